@@ -35,7 +35,7 @@ describe("a supervised command", { timeout: 4 * PATIENCE.timeout }, () => {
   test("validator: a crash does not lose, duplicate or reorder transactions from stdin or blocks printed to stdout", async () => {
     const { code } = await server.room({ seats: 1, preset: "fast" });
     const validator = run("validator", code, ["--stdin", "--json"]);
-    const lines = Array.from({ length: 1_500 }, (_, i) => (i % 500 === 499 ? "" : `pay ${i}`));
+    const lines = Array.from({ length: 1_500 }, (_, i) => (i % 500 === 499 ? "" : `pay ${i % 600}`));
     validator.child.stdin?.end(`${lines.join("\n")}\n`);
     await vi.waitFor(() => expect(validator.of("block")).not.toEqual([]), { ...PATIENCE, interval: 5 });
     process.kill(validator.worker(), "SIGKILL");
@@ -65,6 +65,20 @@ describe("a supervised command", { timeout: 4 * PATIENCE.timeout }, () => {
     for (const type of ["joined", "sealed", "table", "stopped"] as const) expect(validator.of(type)).toHaveLength(1);
   });
 
+  test("validator: --from-line skips lines, but counts them as earlier occurrences", async () => {
+    const { code } = await server.room({ seats: 1, preset: "fast" });
+    async function submit(input: string, ...args: string[]) {
+      const validator = run("validator", code, ["--stdin", "--json", ...args]);
+      validator.child.stdin?.end(input);
+      await vi.waitFor(() => expect(validator.of("accepted")).toHaveLength(2), PATIENCE);
+      validator.child.kill("SIGTERM");
+      await validator.ended;
+      return validator.of("accepted").map(({ duplicate }) => duplicate);
+    }
+    expect(await submit("a\na\n")).toEqual([false, false]);
+    expect(await submit("a\na\na\n", "--from-line", "2")).toEqual([true, false]);
+  });
+
   test("validator: exits with 1 if interrupted while transactions from stdin still wait for the table to start", {
     tags: "long",
   }, async () => {
@@ -76,7 +90,7 @@ describe("a supervised command", { timeout: 4 * PATIENCE.timeout }, () => {
       PATIENCE,
     );
     validator.child.kill("SIGINT");
-    expect([await validator.ended, validator.err]).toEqual([1, [expect.stringContaining("starting at line 1.")]]);
+    expect([await validator.ended, validator.err]).toEqual([1, [expect.stringContaining("with --from-line 1.")]]);
   });
 
   test.each(["validator", "gateway"] as const)(

@@ -6,8 +6,11 @@ import type { Round } from "./rounds";
 
 export interface Validator {
   readonly name: string;
-  /** Resolves when this validator has stored the transaction. Equal texts are the same transaction. A paused validator refuses. */
-  submit(text: string): Promise<{ readonly id: string; readonly duplicate: boolean }>;
+  /**
+   * Resolves when this validator has stored the transaction. Equal texts are the same transaction, unless each has its own
+   * `salt` of up to 16 bytes. A paused validator refuses.
+   */
+  submit(text: string, salt?: Uint8Array): Promise<{ readonly id: string; readonly duplicate: boolean }>;
   /** The validator stops reading and voting. Its links stay open, so the others see silence. */
   pause(): Promise<void>;
   /** Ends a pause. The validator then catches up. */

@@ -1,4 +1,5 @@
 /** A real tab as a {@link Validator}. All that it does and knows goes through `window.roundtable`. */
+
 import { setTimeout } from "node:timers/promises";
 import type { Page } from "@playwright/test";
 import { finalRound, roundsIn } from "@/lib/devnet/rounds";
@@ -8,6 +9,7 @@ import type { ActiveFault, Fault } from "@/lib/trace/fault";
 import type { TraceEvent } from "@/lib/trace/trace";
 import type { View } from "@/lib/trace/view";
 import type { RoundtableApi, Status } from "@/lib/validator/session/api";
+import { parseSalt } from "@/lib/validator/session/arguments";
 import { inTime, POLL_MS } from "./inTime";
 
 /** Rejects a fault that is certain to be a lie. A variable of the type `Fault` is checked when the call runs. */
@@ -104,7 +106,11 @@ export function tabOf(first: Page, name: string, prepare?: (page: Page) => Promi
     round: (height) => finalRound({ name, view, stored }, height),
     rounds: () => view().then(roundsIn),
     exitIdle: () => page.evaluate(() => roundtable.rouse()),
-    submit: (text) => page.evaluate((payload) => roundtable.submit(payload), text),
+    submit: async (text, salt) =>
+      page.evaluate(([payload, bytes]) => roundtable.submit(payload, 0, Uint8Array.from(bytes)), [
+        text,
+        [...parseSalt(salt)],
+      ] as const),
     transaction: (id) => page.evaluate((txId) => roundtable.transaction(txId), id),
     blockId: (height) => page.evaluate(async (at) => (await roundtable.block(at))?.blockId ?? null, height),
     pause: () => page.evaluate(() => roundtable.pause()),

@@ -77,6 +77,8 @@ export interface SubmitCommand {
   readonly text: string;
   /** Default: 0. */
   readonly namespace?: number;
+  /** Hexadecimal. Default: empty. */
+  readonly salt?: string;
   /** The text is submitted in an envelope (P37). */
   readonly sealed?: true;
 }

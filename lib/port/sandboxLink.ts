@@ -196,7 +196,8 @@ function isCommand(value: unknown, seats: number): value is Command {
   }
 }
 
-function isSubmission({ text, namespace = 0, sealed }: Partial<Record<string, unknown>>): boolean {
+function isSubmission({ text, namespace = 0, salt = "", sealed }: Partial<Record<string, unknown>>): boolean {
+  if (typeof salt !== "string" || !/^([0-9a-f]{2}){0,16}$/.test(salt)) return false;
   if (typeof text !== "string" || text.length > TEXT_IN_LINK_MAX || !isUpTo(namespace, 2 ** 32 - 1)) return false;
   return sealed === undefined || (sealed === true && isSealable({ text, namespace: Number(namespace) }));
 }

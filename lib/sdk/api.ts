@@ -215,15 +215,17 @@ export interface Client {
   getReceipt(wanted: { readonly id: string }): Promise<Receipt>;
   /**
    * Submits one transaction. The call resolves when the gateway has stored the transaction on its disk, without waiting
-   * for finality. Submitting the same payload to the same namespace again is safe, because it is the same transaction
+   * for finality. Submitting the same payload, namespace and salt again is safe, because it is the same transaction
    * and is ordered only once. With genesis version 3 this holds within the deduplication window, and beyond the window
    * if the gateway's archive has the first entry.
    *
    * @example
-   * const { id, duplicate } = await client.submit("pay ben 3", 7);
+   * const salt = crypto.getRandomValues(new Uint8Array(16));
+   * const { id, duplicate } = await client.submit("pay ben 3", 7, salt);
    * console.log(id, duplicate);
    * @param payload A `Uint8Array` or a string, at least 1 byte. A string is encoded as UTF-8.
    * @param namespace An integer from 0 to 2^32 - 3. Default: 0.
+   * @param salt Up to 16 bytes. Use a new salt for each command that may repeat, and the same salt to retry. Default: empty.
    * @returns A `Submitted`: the transaction's `id`, and `duplicate`, which is true if the gateway already had the
    * transaction.
    * @throws `oversize` if the encoded transaction exceeds the table's `maxTxBytes`.
@@ -235,12 +237,12 @@ export interface Client {
    * @throws `not-submitter` if the table has `submitters` and the gateway has none of those keys.
    * @throws `unauthorized` if the gateway requires an API key and `key` is missing or wrong.
    */
-  submit(payload: Payload, namespace?: number): Promise<Submitted>;
+  submit(payload: Payload, namespace?: number, salt?: Uint8Array): Promise<Submitted>;
   /**
    * Encrypts a payload for the current validators and submits the envelope, so that the payload can be read only after
    * its place in the log is final. Like `submit`, the call resolves when the gateway has stored the transaction. Unlike
    * with `submit`, each successful call makes a new transaction. After a failed call, the same client sends the same
-   * envelope again for the same payload and namespace. The client polls until the envelope is final, at most for its
+   * envelope again for the same payload, namespace and salt. The client polls until the envelope is final, at most for its
    * `timeoutMs`, and seals the payload again if the log proves that the validator set changed first. Later calls
    * wait for that, so that they keep their order. The polling keeps a Node.js program alive.
    *
@@ -249,6 +251,7 @@ export interface Client {
    * console.log(id);
    * @param payload A `Uint8Array` or a string, at least 1 byte. A string is encoded as UTF-8.
    * @param namespace An integer from 0 to 2^32 - 3. It is not encrypted. Default: 0.
+   * @param salt Up to 16 bytes, not encrypted. A new salt marks the call as a new command, and not a retry. Default: empty.
    * @returns A `Submitted` with the ID of the envelope.
    * @throws `sealing-off` if the table takes no sealed transactions.
    * @throws `oversize` if the envelope would exceed the table's `maxTxBytes`. The error gives the maximum payload size.
@@ -256,7 +259,7 @@ export interface Client {
    * `maxDriftMs` in the future. Nothing is sent.
    * @throws `pool-full` or any other error of `submit`.
    */
-  submitSealed(payload: Payload, namespace?: number): Promise<Submitted>;
+  submitSealed(payload: Payload, namespace?: number, salt?: Uint8Array): Promise<Submitted>;
   /**
    * Waits until a sealed transaction is final and the validators' answers have opened it, or have made it void. If this
    * client has sealed the payload again for a new validator set, the call waits for the new envelope. The calls of one

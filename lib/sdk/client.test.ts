@@ -308,6 +308,14 @@ describe("a client that submits", () => {
     expect(await client.submit(new TextEncoder().encode("pay ada 5"), 7)).toEqual({ ...first, duplicate: true });
   });
 
+  test("makes a new transaction of the same payload with each salt", async () => {
+    const client = open();
+    const submit = (salt: number) => client.submit("pay cleo 5", 7, Uint8Array.of(salt));
+    const [first, second] = [await submit(1), await submit(2)];
+    expect(second.id).not.toBe(first.id);
+    expect([second.duplicate, await submit(1)]).toEqual([false, { id: first.id, duplicate: true }]);
+  });
+
   test("splits a large batch into several requests, and resends transactions refused with pool-full", async () => {
     let requests = 0;
     gateway.change = (path, response) => {

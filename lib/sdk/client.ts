@@ -68,12 +68,12 @@ export function createClient(options: ClientOptions): Client {
       return reading(async (table) => openBlocks(table, await readNamespace(table, namespace, range), waitMs(given)));
     },
     ...transactions,
-    async submit(payload, namespace = 0) {
-      const tx = singleOf(payload, namespace);
+    async submit(payload, namespace = 0, salt) {
+      const tx = singleOf(payload, namespace, salt);
       return submitOne(await open(), tx);
     },
-    async submitSealed(payload, namespace = 0) {
-      const plain = singleOf(payload, namespace);
+    async submitSealed(payload, namespace = 0, salt) {
+      const plain = singleOf(payload, namespace, salt);
       return (await open()).sender.submit(plain);
     },
     waitForOpening: async ({ id, timeoutMs: waitedMs = TIMEOUT_MS }) =>
@@ -105,8 +105,8 @@ function warnOfUnknownNetwork(options: ClientOptions): void {
   );
 }
 
-function singleOf(payload: Payload, namespace: number) {
-  const tx = transactionOf({ payload, namespace });
+function singleOf(payload: Payload, namespace: number, salt: Uint8Array = new Uint8Array(0)) {
+  const tx = transactionOf({ payload, namespace, salt });
   if (tx.payload.length === 0) throw malformed("got an empty payload, want at least 1 byte");
   return tx;
 }

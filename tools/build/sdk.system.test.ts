@@ -120,7 +120,8 @@ test("every example in the SDK reference runs and prints the expected output", a
     .flatMap((section) => blocksIn(section, "js").map((code) => [section.split("\n", 1).join(), code] as const));
   expect(programs.map(([heading]) => heading)).toEqual(Object.keys(PRINTS));
   const cwd = join(home, "ada", "ledger");
-  // The example of a call uses the variables of the quick start, whose transaction is final by then.
+  // The example of a call uses the variables of the quick start.
+  await chain.add([txOf("pay ada 5", 7)]);
   const prelude = `import { createClient, verifyReceipt } from "roundtable-sdk";
     const link = process.argv[2];
     const client = createClient({ url: link, table: link });
@@ -163,9 +164,9 @@ test("the example in sealed-transactions.md saves a receipt that proves the decr
   expect((await run(process.execPath, verify, { cwd: ROOT })).stdout).toContain("Opened payload: buy 5 at 101");
 });
 
-test("the rollup of the guide skips an invalid command, and derives the same state again from block 1", async () => {
+test("the rollup of the guide applies a repeated command, skips an invalid one, and derives the same state again from block 1", async () => {
   const store = programOf("docs/guides/build-a-rollup.md");
-  await store("set color blue");
+  for (const color of ["blue", "red", "blue"]) await store(`set color ${color}`);
   await store("not a command");
   const printed = await store("set size 5");
   expect(printed).toBe(`height ${chain.blocks.length}: {"color":"blue","size":"5"}\n`);

@@ -269,7 +269,7 @@ export const LAYERS = {
     what: "the product's commands, which `roundtable --help` lists",
     program: "page",
     folders: ["lib"],
-    packages: ["node:*", "next", "esbuild", "tar", "tsx", "pino", "prom-client", "zod", "ox"],
+    packages: ["node:*", "next", "esbuild", "tar", "tsx", "pino", "prom-client", "zod", "ox", "libsql"],
     tests: ["tools"],
   },
   "lib/devnet": {
@@ -281,6 +281,7 @@ export const LAYERS = {
       "protocol/chain",
       "trace",
       "network/signaling",
+      "validator/session",
       "lab/scenarios",
       "page/selectors",
       "cli",

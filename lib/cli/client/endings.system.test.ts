@@ -45,13 +45,15 @@ test.concurrent("if its stdout is closed, submit stops, reports how many lines i
   child.stdin?.write(numbered(3));
   await until(() => gateway.pool.length === 3);
   child.stdin?.end(numbered(2_000));
-  const err = expect.stringMatching(/^Stopped after 3 lines: the output was closed\nRun the command again/);
+  const err = expect.stringMatching(
+    /^Stopped after 3 lines: the output was closed\n3 accepted lines are not known to be final.\nRun the command again/,
+  );
   expect([await ended, gateway.pool.length]).toEqual([{ code: 141, out: "", err }, 3]);
 });
 
-test.concurrent("submit exits with 0 if all lines were accepted, even though its stdout was closed", async () => {
+test.concurrent("submit --no-wait exits with 0 if all lines were accepted, even though its stdout was closed", async () => {
   const { gateway, start } = await table();
-  const { child, ended } = start("submit", []);
+  const { child, ended } = start("submit", ["--no-wait"]);
   child.stdout?.destroy();
   child.stdin?.end(numbered(3));
   expect([await ended, gateway.pool.length]).toEqual([{ code: 0, out: "", err: "" }, 3]);
@@ -76,7 +78,7 @@ test.skipIf(isWindows).concurrent("submit refuses a folder as its input", async 
 });
 
 test.skipIf(!existsSync("/dev/full")).concurrent.each([
-  ["submit", []],
+  ["submit", ["--no-wait"]],
   ["follow", []],
   ["follow", ["--once"]],
   ["follow", ["--help"]],
@@ -110,6 +112,30 @@ test.concurrent("submit --wait polls only one of 50 transactions that share a bl
   const out = txIds.map((id, i) => `${id}\t3\t${2 + i}\n`).join("");
   const err = expect.stringContaining(`Line 1 was accepted as ${txIds[0]}. Waiting for it to become final.`);
   expect([await ended, asked.size]).toEqual([{ code: 0, out, err }, 1]);
+});
+
+test.concurrent("with no validator online, submit prints the IDs, says what it waits for, and exits only when the lines are final", async () => {
+  const { chain, gateway, start } = await table();
+  const refusal = { code: "not-ready", detail: "got no link", retryable: true, deserted: true };
+  gateway.change = (path, response) => (path === "ready" ? Response.json(refusal, { status: 503 }) : response);
+  const { child, said, ended } = start("submit", []);
+  child.stdin?.end(numbered(1_500));
+  await until(() => said.err.includes("No validator is online") && said.out.split("\n").length > 1_500);
+  expect([child.exitCode, gateway.pool.length]).toEqual([null, 1_500]);
+  const { txIds } = await chain.add(gateway.pool);
+  expect(await ended).toMatchObject({ code: 0, out: `${txIds.join("\n")}\n` });
+});
+
+test.concurrent("submit --sealed exits only when its lines are opened", async () => {
+  const { chain, gateway, start } = await table(sealingChain());
+  const { child, said, ended } = start("submit", ["--sealed"]);
+  child.stdin?.end("bid 42\nbid 42\n");
+  await until(() => gateway.pool.length === 2);
+  const { txIds } = await chain.add(gateway.pool);
+  await until(() => said.err.includes("Waiting for it to be opened"));
+  expect([child.exitCode, gateway.pool.map(({ salt }) => salt.length)]).toEqual([null, [0, 0]]);
+  await chain.add(await answersOf(chain, 3));
+  expect(await ended).toMatchObject({ code: 0, out: `${txIds.join("\n")}\n` });
 });
 
 /** `follow --once` at a gateway that has one of the two blocks, and knows that it is not ready. */

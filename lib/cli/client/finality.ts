@@ -1,5 +1,5 @@
 /**
- * Finds the positions at which accepted transactions became final, for `submit --wait`. One block stream serves all
+ * Finds the positions at which accepted transactions became final, for `submit`. One block stream serves all
  * transactions. A single transaction is queried only if it may have been final before the stream started, or is slow.
  */
 import type { Client, RoundtableFault } from "@/lib/sdk/api";
@@ -20,7 +20,7 @@ export interface Finality {
    * @param onSlow called with the transaction's state if it is still pending after a few seconds
    * @throws RoundtableError `timeout`, or the error that ended the stream
    */
-  placeOf(submitted: Submitted, onSlow: (state: string) => void): Promise<Place | RoundtableFault>;
+  placeOf(submitted: Submitted, onSlow: (state: string) => Promise<void>): Promise<Place | RoundtableFault>;
   stop(): void;
 }
 
@@ -89,7 +89,7 @@ export async function followFinality(client: Client, onRetry: (error: Error) => 
             "timeout",
             `transaction ${id} is still ${state.type} after ${WAIT_MS / 60_000} minutes`,
           );
-        if (waits > 1) onSlow(state.type);
+        if (waits > 1) await onSlow(state.type);
       }
     },
     stop,

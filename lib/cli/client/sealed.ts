@@ -1,11 +1,14 @@
-/** What `submit --sealed` does differently: it seals each line, and with `--wait` it waits for the opening. */
+/** What `submit --sealed` does differently: it seals each line, and waits for the opening. */
 import type { Client, RoundtableFault } from "@/lib/sdk/api";
 import { RoundtableError } from "@/lib/sdk/error";
 import { submissionOf } from "@/lib/sdk/submit";
 import type { Submitted } from "@/lib/sdk/values";
 import { type Place, WAIT_MS } from "./finality";
 
-/** Like `submitBatch`. Calls of `submitSealed` that are made together keep their order and share a request. */
+/**
+ * Like `submitBatch`. Calls of `submitSealed` that are made together keep their order and share a request. Salts are left
+ * out: every envelope is a new transaction anyway, and its visible salt would reveal that a line is repeated.
+ */
 export const submitAllSealed = (client: Client, list: Parameters<Client["submitBatch"]>[0]) =>
   Promise.all(
     list.map(submissionOf).map(({ payload, namespace }) => client.submitSealed(payload, namespace).catch(faultOf)),

@@ -1,10 +1,11 @@
 import { expect, test } from "vitest";
 import { collected } from "@/lib/base/testing/collected";
-import type { Line } from "@/lib/cli/lines";
+import type { SaltedLine } from "@/lib/cli/salts";
 import { submitAll } from "./submitAll";
 
-async function* linesOf(...texts: readonly string[]): AsyncGenerator<Line> {
-  for (const text of texts) yield { bytes: new TextEncoder().encode(text), length: text.length };
+async function* linesOf(...texts: readonly string[]): AsyncGenerator<SaltedLine> {
+  for (const text of texts)
+    yield { bytes: new TextEncoder().encode(text), length: text.length, salt: new Uint8Array(0) };
 }
 
 test("an empty line is refused with its line number, but empty lines at the end of the input are ignored", async () => {

@@ -1,5 +1,5 @@
 /** Submits lines as transactions, in batches if they arrive quickly, and yields the results in input order. */
-import type { Line } from "@/lib/cli/lines";
+import type { SaltedLine } from "@/lib/cli/salts";
 import type { Client, RoundtableFault } from "@/lib/sdk/api";
 import { RoundtableError } from "@/lib/sdk/error";
 import type { Submitted } from "@/lib/sdk/values";
@@ -20,7 +20,7 @@ const AT_ONCE = 1_000;
  * Later lines are not sent, because they would overtake it.
  */
 export async function* submitAll(
-  lines: AsyncIterable<Line>,
+  lines: AsyncIterable<SaltedLine>,
   namespace: number,
   { submitBatch }: Pick<Client, "submitBatch">,
 ): AsyncGenerator<readonly LineResult[]> {
@@ -28,7 +28,8 @@ export async function* submitAll(
   for await (const batch of batchesOf(withoutEnd(lines))) {
     const faults = batch.map(faultOf);
     const fit = batch.filter((_, i) => faults[i] === undefined);
-    const results = fit.length === 0 ? [] : await submitBatch(fit.map(({ bytes }) => ({ payload: bytes, namespace })));
+    const results =
+      fit.length === 0 ? [] : await submitBatch(fit.map(({ bytes, salt }) => ({ payload: bytes, namespace, salt })));
     let at = 0;
     const responses: LineResult[] = [];
     for (const fault of faults) {
@@ -44,18 +45,18 @@ export async function* submitAll(
 }
 
 /** Drops the empty lines that editors and spreadsheets leave at the end of a file. */
-async function* withoutEnd(lines: AsyncIterable<Line>): AsyncGenerator<Line> {
+async function* withoutEnd(lines: AsyncIterable<SaltedLine>): AsyncGenerator<SaltedLine> {
   let empty = 0;
   for await (const line of lines) {
     if (line.length === 0) empty++;
     else {
-      for (; empty > 0; empty--) yield { bytes: new Uint8Array(0), length: 0 };
+      for (; empty > 0; empty--) yield { bytes: new Uint8Array(0), length: 0, salt: new Uint8Array(0) };
       yield line;
     }
   }
 }
 
-function faultOf({ bytes, length }: Line): RoundtableFault | undefined {
+function faultOf({ bytes, length }: SaltedLine): RoundtableFault | undefined {
   if (length === 0) return { code: "malformed", detail: "got an empty line, want a transaction" };
   if (length > bytes.length)
     return { code: "oversize", detail: `got a line of ${length} bytes, want at most ${LINE_BYTES_MAX}` };
@@ -63,7 +64,7 @@ function faultOf({ bytes, length }: Line): RoundtableFault | undefined {
 }
 
 /** Batches the lines that are already available. A line typed by hand is therefore sent immediately. */
-async function* batchesOf(lines: AsyncIterable<Line>): AsyncGenerator<readonly Line[]> {
+async function* batchesOf(lines: AsyncIterable<SaltedLine>): AsyncGenerator<readonly SaltedLine[]> {
   const iterator = lines[Symbol.asyncIterator]();
   let next = iterator.next();
   for (let first = await next; !first.done; first = await next) {

@@ -8,8 +8,9 @@ import { setTimeout } from "node:timers/promises";
 import { messageOf } from "@/lib/base/messageOf";
 import { countOf } from "@/lib/base/words";
 import { onUnread, runCommand } from "@/lib/cli/command";
-import { type Line, linesOf } from "@/lib/cli/lines";
+import { linesOf } from "@/lib/cli/lines";
 import { type Log, withLog } from "@/lib/cli/log";
+import { type SaltedLine, withSalts } from "@/lib/cli/salts";
 import { EARLIER_RUNS, isSupervisor } from "@/lib/cli/supervise";
 import { NO_NETWORK_ID } from "@/lib/cli/tableOptions";
 import { readIdentity } from "@/lib/cli/validator/known";
@@ -64,7 +65,7 @@ async function validate(wanted: Wanted, log: Log): Promise<number> {
     : (await loadSeat()).runSeat({ ...wanted, identity }, null, write);
   for (const signal of ["SIGINT", "SIGTERM"] as const) process.once(signal, seat.stop);
   onUnread(seat.stop);
-  const leftOver = wanted.stdin ? readLines(seat, write, () => logSize) : () => null;
+  const leftOver = wanted.stdin ? readLines(seat, wanted, write, () => logSize) : () => null;
   const code = await seat.ended;
   const unfinished = leftOver();
   if (code !== 0 || unfinished === null) return code;
@@ -91,16 +92,16 @@ async function serve(wanted: Wanted): Promise<number> {
  */
 function readLines(
   { submit }: Seat,
+  { salt, "from-line": fromLine }: Wanted,
   write: (event: HeadlessEvent) => void,
   logSize: () => number | undefined,
 ): () => string | null {
-  let [read, answered] = [0, 0];
+  let [read, answered] = [0, fromLine - 1];
   let inputFault: string | null = null;
-  async function* counted(): AsyncGenerator<Line> {
-    for await (const line of linesOf(process.stdin, LINE_BYTES_MAX)) {
-      read++;
-      yield line;
-    }
+  async function* counted(): AsyncGenerator<SaltedLine> {
+    // Skipped lines are salted too, so that each later line has the same salt as in the interrupted run.
+    for await (const line of withSalts(linesOf(process.stdin, LINE_BYTES_MAX), salt))
+      if (++read >= fromLine) yield line;
   }
   const tell = (response: HeadlessEvent): void => {
     answered++;
@@ -112,7 +113,7 @@ function readLines(
   });
   return () => {
     if (answered < read)
-      return `Stopped before the end of the input. Submit it again starting at line ${answered + 1}.`;
+      return `Stopped before the end of the input. To finish, pass the whole input again with --from-line ${answered + 1}.`;
     return inputFault === null ? null : `Reading the input failed after ${countOf(read, "line")}: ${inputFault}`;
   };
 }

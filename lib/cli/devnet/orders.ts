@@ -1,4 +1,5 @@
 /** Carries out a page's orders in the validators of a devnet, and keeps the list of their active faults. */
+import { fromHex } from "@/lib/base/bytes";
 import { createSerialQueue } from "@/lib/base/serialQueue";
 import { type Order, type Outcome, storedRoundOf } from "@/lib/network/signaling/devnet";
 import type { ActiveFault } from "@/lib/trace/fault";
@@ -88,8 +89,8 @@ function createPerformer(sessions: readonly Session[], earlier: readonly ActiveF
           ? { views: own.seated().map(({ seat, session }) => [seat, session.store.getState().view]) }
           : {};
       case "submit": {
-        const { seat, text } = order;
-        const draft = { payload: new TextEncoder().encode(text), namespace: 0, salt: new Uint8Array(0) };
+        const { seat, text, salt = "" } = order;
+        const draft = { payload: new TextEncoder().encode(text), namespace: 0, salt: fromHex(salt) };
         const { txId, duplicate } = await own
           .sessionOf(seat)
           .node()

@@ -26,6 +26,8 @@ const OPTIONS = {
   ...KEEP_OPTIONS,
   ...L1_OPTIONS,
   stdin: { type: "flag", what: "submit each line of standard input as a transaction" },
+  salt: { type: "text", what: "with --stdin: submit the lines anew, even if the log has them", default: "" },
+  "from-line": { type: "integer", what: "with --stdin: skip the lines before this one", min: 1, max: 1e15, default: 1 },
   json: { type: "flag", what: "print each event as one line of JSON" },
 } as const satisfies Record<string, OptionSpec>;
 
@@ -42,7 +44,7 @@ export type Wanted = HeadlessOptions & {
   readonly from?: string;
   readonly l1?: L1Endpoint;
 } & Pick<KnownTable, "alloc" | "authorization" | "isServerOptional"> &
-  Pick<Options<typeof OPTIONS>, "stdin" | "json">;
+  Pick<Options<typeof OPTIONS>, "stdin" | "salt" | "from-line" | "json">;
 
 export function readWanted(args: readonly string[]): Result<Wanted, string> {
   const parsed = parseOptions(OPTIONS, args);
@@ -68,6 +70,8 @@ export function readWanted(args: readonly string[]): Result<Wanted, string> {
     "l1-depth": _depth,
     ...flags
   } = parsed.value;
+  if (!flags.stdin && (flags.salt !== "" || flags["from-line"] > 1))
+    return err("got --salt or --from-line, want --stdin with it");
   if (watch && standIn) return err("got --watch and --stand-in, want at most one of them");
   if (foundAgain && (genesis === "" || key === "")) return err("got --found-again, want --genesis and --key with it");
   const table = readKnownTable(genesis, { room, server });

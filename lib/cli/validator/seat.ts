@@ -128,9 +128,9 @@ export function runSeat(wanted: Wanted, restart: Restart | null, tell: Tell, lin
 
   return {
     ended: runMonitored(),
-    async submit(line, retryFrom) {
+    async submit(line, salt, retryFrom) {
       if (headless === null) throw notStarted();
-      const tx = { payload: new Uint8Array(line), namespace: 0, salt: new Uint8Array(0) };
+      const tx = { payload: new Uint8Array(line), namespace: 0, salt: new Uint8Array(salt) };
       const { txId, duplicate } = await headless.session.node().ask({ type: "submit", ...tx, retryFrom });
       return { id: txId, duplicate };
     },

@@ -1,14 +1,15 @@
 /** Every line is answered, and none is lost while the pool is full. */
 import { setImmediate } from "node:timers/promises";
 import { expect, test } from "vitest";
-import type { Line } from "@/lib/cli/lines";
+import type { SaltedLine as Line } from "@/lib/cli/salts";
 import type { TxId } from "@/lib/protocol/chain/ids";
 import { LANE_LIMITS } from "@/lib/protocol/mempool/pool";
 import type { HeadlessEvent } from "@/lib/validator/headless/events";
 import { NodeError } from "@/lib/validator/session/node";
 import { LINE_BYTES_MAX, submitLines } from "./submitLines";
 
-const lineOf = (text: string): Line => ({ bytes: new TextEncoder().encode(text), length: text.length });
+const salt = new Uint8Array(0);
+const lineOf = (text: string): Line => ({ bytes: new TextEncoder().encode(text), length: text.length, salt });
 const textOf = (bytes: string | Uint8Array): string => new TextDecoder().decode(bytes as Uint8Array);
 
 async function* from<T>(items: readonly T[]): AsyncGenerator<T> {
@@ -79,7 +80,7 @@ test("a short input line does not overtake a long line when the mempool's byte l
   const lines = Array.from({ length: 300 }, (_, i) => (i % 2 === 0 ? long : long.subarray(0, i)));
   const taken: number[] = [];
   let waitingBytes = 0;
-  await submitLines(from(lines.map((bytes) => ({ bytes, length: bytes.length }))), {
+  await submitLines(from(lines.map((bytes) => ({ bytes, length: bytes.length, salt }))), {
     async submit({ length }) {
       if (waitingBytes + length > LANE_LIMITS.own.bytes) throw new NodeError("pool-full", "");
       waitingBytes += length;
@@ -99,7 +100,7 @@ test("the retry of an unanswered submission carries the chain's transaction coun
   const faults = ["pool-full", "not-started", "not-started", "expired"];
   const told: HeadlessEvent[] = [];
   await submitLines(from([lineOf("one")]), {
-    async submit(_, retryFrom) {
+    async submit(_payload, _salt, retryFrom) {
       throw new NodeError(faults[attempts.push(retryFrom) - 1] ?? "", "");
     },
     logSize: () => 1_000 * attempts.length,

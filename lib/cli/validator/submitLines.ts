@@ -4,7 +4,7 @@
  */
 
 import { messageOf } from "@/lib/base/messageOf";
-import type { Line } from "@/lib/cli/lines";
+import type { SaltedLine } from "@/lib/cli/salts";
 import type { TxId } from "@/lib/protocol/chain/ids";
 import type { HeadlessEvent } from "@/lib/validator/headless/events";
 import { NodeError } from "@/lib/validator/session/node";
@@ -16,7 +16,7 @@ export interface Accepted {
 
 export interface LineDeps {
   /** @param retryFrom for a line whose earlier attempt got no response: the log size before that attempt (P19) */
-  readonly submit: (payload: Uint8Array, retryFrom?: number) => Promise<Accepted>;
+  readonly submit: (payload: Uint8Array, salt: Uint8Array, retryFrom?: number) => Promise<Accepted>;
   /** The last log size that the validator has reported; undefined before it has started. */
   readonly logSize?: () => number | undefined;
   readonly tell: (response: HeadlessEvent) => void;
@@ -41,13 +41,13 @@ export const LATER: readonly string[] = ["pool-full", "not-started", "busy", "le
 const UNANSWERED: readonly string[] = ["not-started", "left"];
 
 interface Entry {
-  readonly line: Line;
+  readonly line: SaltedLine;
   retryFrom?: number | undefined;
   response: HeadlessEvent | null;
 }
 
 /** Resolves when every line is answered. @throws the error of the input, after the lines before it are answered */
-export async function submitLines(lines: AsyncIterable<Line>, deps: LineDeps): Promise<void> {
+export async function submitLines(lines: AsyncIterable<SaltedLine>, deps: LineDeps): Promise<void> {
   const { tell, pause } = deps;
   /** Lines whose result is not reported yet: those in flight, plus up to as many again that were read ahead. */
   const queue: Entry[] = [];
@@ -102,7 +102,7 @@ function batchOf(queue: readonly Entry[], count: number): readonly Entry[] {
 
 /** Null if the line is to be submitted again. */
 async function answerTo(entry: Entry, { submit, logSize }: LineDeps): Promise<HeadlessEvent | null> {
-  const { bytes, length } = entry.line;
+  const { bytes, length, salt } = entry.line;
   const sizeBefore = logSize?.();
   const refused = (code: string, detail: string): HeadlessEvent => ({
     event: "refused",
@@ -114,7 +114,7 @@ async function answerTo(entry: Entry, { submit, logSize }: LineDeps): Promise<He
   if (length > bytes.length)
     return refused("oversize", `got a line of ${length} bytes, want at most ${LINE_BYTES_MAX}`);
   try {
-    const { id, duplicate } = await submit(bytes, entry.retryFrom);
+    const { id, duplicate } = await submit(bytes, salt, entry.retryFrom);
     return { event: "accepted", id, duplicate };
   } catch (fault) {
     const { code, detail } = refusalOf(fault);

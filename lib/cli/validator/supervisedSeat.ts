@@ -16,7 +16,7 @@ import { type Accepted, notStarted, refusalOf } from "./submitLines";
 type Tell = (event: HeadlessEvent) => void;
 
 /** Lines submitted in the same task are sent as one message, so that a restart cannot fall between them. */
-type Submissions = (readonly [request: number, payload: Uint8Array, retryFrom: number | undefined])[];
+type Submissions = (readonly [request: number, payload: Uint8Array, salt: Uint8Array, retryFrom: number | undefined])[];
 
 type ToSeat = Submissions | { readonly identity: KeyPair | undefined };
 
@@ -72,9 +72,9 @@ export function superviseSeat(tell: Tell, identity?: KeyPair): Seat {
       if (!hasStopped && (code === 0 || hasCrashed)) tell({ event: "stopped" });
       return code;
     }),
-    submit: (payload, retryFrom) =>
+    submit: (payload, salt, retryFrom) =>
       requests.ask((request) => {
-        if (unsent.push([request, payload, retryFrom]) === 1) queueMicrotask(send);
+        if (unsent.push([request, payload, salt, retryFrom]) === 1) queueMicrotask(send);
       }),
     stop: supervisor.stop,
   };
@@ -108,8 +108,8 @@ export async function serveSupervisor(
   }
 
   function submitAll(submissions: Submissions): void {
-    for (const [request, payload, retryFrom] of submissions)
-      (seat?.submit(payload, retryFrom) ?? Promise.reject(notStarted())).then(
+    for (const [request, payload, salt, retryFrom] of submissions)
+      (seat?.submit(payload, salt, retryFrom) ?? Promise.reject(notStarted())).then(
         (accepted) => send({ type: "accepted", request, accepted }),
         (fault) => send({ type: "refused", request, ...refusalOf(fault) }),
       );

@@ -53,6 +53,15 @@ describe("a submitted transaction", () => {
     expect(b.id).toBe(a.id);
   });
 
+  test("takes its salt from the URL only with a raw body", async () => {
+    const { id } = await gateway.tell<{ id: string }>("/transactions", { text: "salted", salt: "02" });
+    const raw = { "content-type": "application/octet-stream" };
+    const ask = async (...given: Parameters<typeof gateway.ask>) => (await gateway.ask(...given)).json();
+    expect(await ask(`${at}/transactions?salt=02`, "salted", raw)).toEqual({ id, duplicate: true });
+    expect(await ask(`${at}/transactions?salt=2`, "salted", raw)).toMatchObject({ code: "malformed" });
+    expect(await ask(`${at}/transactions?salt=02`, { text: "salted" })).toMatchObject({ code: "malformed" });
+  });
+
   test("gets a different ID if its salt or namespace differs", async () => {
     const ids = new Set<string>();
     for (const more of [{}, { salt: "01" }, { namespace: 1 }])

@@ -40,6 +40,9 @@ const waiting = {
 const oneParameters = z.strictObject({
   table: tableParam,
   namespace: namespaceParam.optional().describe("The namespace for an `application/octet-stream` body. Default: 0."),
+  salt: submissionSchema.shape.salt.describe(
+    "The salt for an `application/octet-stream` body, as hexadecimal bytes. Default: empty.",
+  ),
   ...waiting,
 });
 const batchParameters = z.strictObject({ table: tableParam, ...waiting });
@@ -97,7 +100,7 @@ const ONE: SubmitRoute = {
   path: "/tables/:table/transactions",
   parameters: oneParameters,
   bytesMax: BODY_BYTES_MAX,
-  parse: (body, contentType, { namespace }) => transactionIn(body, contentType, namespace),
+  parse: transactionIn,
   cost: () => 0,
   reply: replyToOne,
 };

@@ -1,8 +1,9 @@
 /** Reads the body of a submission within the memory of its client, and keeps only the transactions that it contains. */
 import type { IncomingMessage, ServerResponse } from "node:http";
+import { fromHex } from "@/lib/base/bytes";
 import { err, ok, type Result } from "@/lib/base/result";
 import { type ApiRefusal, refuse } from "@/lib/gateway/problems";
-import { BATCH_MAX, batchSchema, submissionSchema } from "@/lib/gateway/schemas";
+import { BATCH_MAX, batchSchema, type Submission, submissionSchema } from "@/lib/gateway/schemas";
 import { type GivenTransaction, isSubmission, transactionOf } from "@/lib/gateway/submissions";
 import { allowBody, BROKEN_OFF, encodingFault, jsonIn, readBody, tooLarge } from "@/lib/network/http/body";
 import type { Lease } from "@/lib/network/http/budget";
@@ -67,18 +68,24 @@ function bytesOf(entries: readonly Entry[]): number {
   return bytes;
 }
 
-export function transactionIn(body: Uint8Array, contentType = "", namespace: number | undefined): Entries {
+export function transactionIn(
+  body: Uint8Array,
+  contentType = "",
+  { namespace, salt }: Pick<Submission, "namespace" | "salt">,
+): Entries {
   if (/^application\/octet-stream\s*(;|$)/i.test(contentType))
-    return ok([ok({ payload: new Uint8Array(body), namespace: namespace ?? 0, salt: new Uint8Array(0) })]);
-  if (namespace !== undefined) return err(NAMESPACE_IN_QUERY);
+    return ok([ok({ payload: new Uint8Array(body), namespace: namespace ?? 0, salt: fromHex(salt ?? "") })]);
+  if (namespace !== undefined) return err(inQuery("namespace"));
+  if (salt !== undefined) return err(inQuery("salt"));
   const value = jsonIn(body);
   return value.ok ? ok([entryOf(value.value, "body")]) : value;
 }
 
-const NAMESPACE_IN_QUERY = refuse(
-  "malformed",
-  "got a namespace in the URL with a JSON body: put it in the JSON, or send the raw payload as application/octet-stream",
-);
+const inQuery = (name: string) =>
+  refuse(
+    "malformed",
+    `got a ${name} in the URL with a JSON body: put it in the JSON, or send the raw payload as application/octet-stream`,
+  );
 
 export function batchIn(body: Uint8Array): Entries {
   const value = jsonIn(body);

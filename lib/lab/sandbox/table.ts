@@ -4,6 +4,7 @@
  */
 
 import { present } from "@/lib/base/assert";
+import { fromHex } from "@/lib/base/bytes";
 import { crashAndReturn, resume } from "@/lib/lab/simulator/faults/failures";
 import { dispatch } from "@/lib/lab/simulator/hosts/host";
 import { recordFact, recordMode } from "@/lib/lab/simulator/traces/recording";
@@ -226,10 +227,14 @@ function transactionOf({ world, commands, dapp }: Sandbox, command: SubmitComman
   return world.table.params.sealedMax ? sealAt(world, host, plain, commands.length) : null;
 }
 
-const textTransaction = ({ text, namespace = 0 }: Pick<SubmitCommand, "text" | "namespace">): Transaction => ({
+const textTransaction = ({
+  text,
+  namespace = 0,
+  salt = "",
+}: Pick<SubmitCommand, "text" | "namespace" | "salt">): Transaction => ({
   version: 1,
   namespace,
-  salt: new Uint8Array(0),
+  salt: fromHex(salt),
   payload: UTF8.encode(text),
 });
 

@@ -37,7 +37,12 @@ const orderSchema = z.discriminatedUnion("type", [
   z.strictObject({ type: z.literal("heal"), seat: seatField, id: countField }),
   z.strictObject({ type: z.literal("healAll") }),
   /** These two are for the scenarios of the lab. */
-  z.strictObject({ type: z.literal("submit"), seat: seatField, text: z.string() }),
+  z.strictObject({
+    type: z.literal("submit"),
+    seat: seatField,
+    text: z.string(),
+    salt: z.optional(z.string().check(z.regex(/^([0-9a-f]{2}){0,16}$/))),
+  }),
   z.strictObject({ type: z.literal("restart"), seat: seatField }),
   /** These three are for `roundtable/devnet`. */
   z.strictObject({ type: z.literal("rouse"), seat: seatField }),

@@ -13,7 +13,15 @@ import type { BlockDetail } from "@/lib/protocol/chain/proof";
 import { currentRound, type Phase, phaseOf } from "@/lib/trace/phase";
 import type { Mode, ObserverReason, TraceEvent, TxStatus } from "@/lib/trace/trace";
 import type { View } from "@/lib/trace/view";
-import { checkHandler, parseEventType, parseHeight, parseNamespace, parsePayload, parseTxId } from "./arguments";
+import {
+  checkHandler,
+  parseEventType,
+  parseHeight,
+  parseNamespace,
+  parsePayload,
+  parseSalt,
+  parseTxId,
+} from "./arguments";
 import { createFaults, type Faults } from "./faults";
 import { NodeError } from "./node";
 import { type Outcome, ownEnvelopesOf } from "./ownEnvelopes";
@@ -41,13 +49,14 @@ export interface RoundtableApi {
    */
   view(): View;
   /**
-   * Submits a transaction, and resolves when this tab has stored it durably. The same payload in the same namespace is
+   * Submits a transaction, and resolves when this tab has stored it durably. The same payload, namespace and salt are
    * the same transaction. While the mempool is full, the call waits for room, so await each call to get backpressure.
    *
    * @example
    * const { id, duplicate } = await roundtable.submit("pay Ada 5", 7);
    * @param payload A `Uint8Array` or a string, at least 1 byte. A string is encoded as UTF-8.
    * @param namespace An integer from 0 to 2^32 - 3. Default: 0.
+   * @param salt Up to 16 bytes. To submit a payload more than once, use a different salt each time. Default: empty.
    * @returns The transaction's `id`, and `duplicate`, which is true if this tab already had the transaction.
    * @throws `oversize` if the encoded transaction exceeds the table's `maxTxBytes`.
    * @throws `pool-full` if the mempool has no room. Retry after the next block.
@@ -57,7 +66,11 @@ export interface RoundtableApi {
    * @throws `not-submitter` if the table has `submitters`, and this tab has no seat or is about to lose its seat.
    * @throws `paused` if the validator is paused.
    */
-  submit(payload: string | Uint8Array, namespace?: number): Promise<{ readonly id: TxId; readonly duplicate: boolean }>;
+  submit(
+    payload: string | Uint8Array,
+    namespace?: number,
+    salt?: Uint8Array,
+  ): Promise<{ readonly id: TxId; readonly duplicate: boolean }>;
   /**
    * Seals a payload and submits the envelope. No f validators can read the payload until its place in the log is final.
    * The call resolves when this tab has stored the envelope durably. Each call creates a new transaction, even for the
@@ -287,10 +300,10 @@ export function createApi(
   return {
     status: () => statusOf(session.store.getState()),
     view: () => session.store.getState().view,
-    async submit(payload, namespace = 0) {
+    async submit(payload, namespace = 0, salt) {
       // A wrong argument is named also where there is no validator to ask.
-      const given = await parseSubmission(payload, namespace);
-      const { txId, duplicate } = await session.node().ask({ type: "submit", ...given, salt: NO_SALT });
+      const given = { salt: parseSalt(salt), ...(await parseSubmission(payload, namespace)) };
+      const { txId, duplicate } = await session.node().ask({ type: "submit", ...given });
       return { id: txId, duplicate };
     },
     async submitSealed(payload, namespace = 0) {
@@ -383,4 +396,3 @@ function statusOf(state: TabState): Status {
 }
 
 /** A message to the worker copies a shared array only once. */
-const NO_SALT = new Uint8Array(0);

@@ -7,6 +7,7 @@ import {
   parseHeight,
   parseNamespace,
   parsePayload,
+  parseSalt,
   parseTxId,
 } from "./arguments";
 
@@ -53,6 +54,8 @@ test.each<[string, () => unknown, string]>([
     () => parseTxId(it),
     id,
   ]),
+  ["a salt of 17 bytes", () => parseSalt(new Uint8Array(17)), "at most 16 bytes"],
+  ["a string as a salt", () => parseSalt("01"), "a Uint8Array"],
   ["a namespace of 2^32", () => parseNamespace(2 ** 32), "an integer from 0 to"],
   ["on(an unknown type)", () => parseEventType("finall"), "got finall, want one of accused, .*final"],
   ["on('toString')", () => parseEventType("toString"), "want one of"],

@@ -6,6 +6,7 @@ import type { Bytes } from "@/lib/base/bytes";
 import { hashIn, numberIn } from "@/lib/base/pasted";
 import { HALF_CHARACTER, hasHalfCharacter } from "@/lib/base/text";
 import type { Height, PublicKey, Seat, TxId } from "@/lib/protocol/chain/ids";
+import { SALT_BYTES_MAX } from "@/lib/protocol/chain/transaction";
 import type { ActiveFault, Fault } from "@/lib/trace/fault";
 import type { TraceEvent } from "@/lib/trace/trace";
 
@@ -23,6 +24,13 @@ export function parsePayload(payload: unknown): Bytes {
   if (kind === "[object Uint8Array]") return new Uint8Array(payload as Uint8Array);
   if (kind === "[object ArrayBuffer]") return new Uint8Array((payload as ArrayBuffer).slice(0));
   throw wrong(payload, "a payload: a text (string) or bytes (Uint8Array)");
+}
+
+export function parseSalt(salt: unknown = new Uint8Array(0)): Bytes {
+  const isBytes = Object.prototype.toString.call(salt) === "[object Uint8Array]";
+  const bytes = isBytes ? new Uint8Array(salt as Uint8Array) : null;
+  if (bytes !== null && bytes.length <= SALT_BYTES_MAX) return bytes;
+  throw wrong(salt, `a salt: a Uint8Array of at most ${SALT_BYTES_MAX} bytes`);
 }
 
 export const parseNamespace = (namespace: unknown): number =>

@@ -45,7 +45,7 @@ export interface Sandbox {
   /** Resolves when the command has been applied. */
   perform(command: Command): Promise<void>;
   /** @throws NodeError `paused` if the seat is paused */
-  submit(seat: Seat, text: string, how?: Pick<SubmitCommand, "namespace" | "sealed">): Promise<Submitted>;
+  submit(seat: Seat, text: string, how?: Pick<SubmitCommand, "namespace" | "salt" | "sealed">): Promise<Submitted>;
   /** @throws NodeError `paused` if the seat is paused */
   buy(command: BuyCommand): Promise<Submitted>;
   /** What the observed seat's final blocks say of an envelope. */

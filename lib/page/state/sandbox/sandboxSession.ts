@@ -3,6 +3,7 @@
  * links and signatures do not exist; requests for them fail.
  */
 
+import { toHex } from "@/lib/base/bytes";
 import { createListeners } from "@/lib/base/listeners";
 import { sayMistake } from "@/lib/network/signaling/isolate";
 import type { EnvelopeReader } from "@/lib/port/envelopes";
@@ -100,8 +101,12 @@ const createSandboxEnvelopes = (sandbox: Sandbox, toSeal: WeakSet<Uint8Array>): 
 function createSandboxNode(sandbox: Sandbox, seat: () => number, toSeal: WeakSet<Uint8Array>): NodeClient {
   async function ask(question: Question): Promise<NodeResponse> {
     if (question.type !== "submit") return sandbox.ask(question);
-    const { namespace, payload } = question;
-    const how = { ...(namespace !== 0 && { namespace }), ...(toSeal.has(payload) && { sealed: true as const }) };
+    const { namespace, payload, salt } = question;
+    const how = {
+      ...(namespace !== 0 && { namespace }),
+      ...(salt.length > 0 && { salt: toHex(salt) }),
+      ...(toSeal.has(payload) && { sealed: true as const }),
+    };
     return { type: "submit", ...(await sandbox.submit(seat(), new TextDecoder().decode(payload), how)) };
   }
   return {
