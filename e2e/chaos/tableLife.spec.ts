@@ -1,27 +1,28 @@
 /**
- * A table's life by the manual, from the installed package and under load (P40 to P43). Release 1.1.0 founds the table, so
- * ROUNDTABLE_RELEASE must name a checkout of that release with its packages installed. If it also names a later release, two
- * validators run that release during the first amendments.
+ * A table's life by the manual, from the installed package and under load (P40 to P43). It starts from the folders that release
+ * 1.1.0 has stored. If ROUNDTABLE_RELEASE names a checkout of the last release, two validators run that release during the first
+ * amendments.
  */
 import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect as expectBriefly, test } from "@playwright/test";
 import { overHttp } from "@/e2e/helpers/ethereumNodes";
 import { present } from "@/lib/base/assert";
-import { ACCOUNTS } from "@/lib/evm/chain/testing/testChain";
+import { restoreTable, STORED_TABLES } from "@/lib/gateway/testing/storedTables";
 import { freePorts } from "@/lib/network/testing/freePorts";
 import { responds } from "@/tools/harness/process";
-import { releasesFrom, releasesOf } from "./olderRelease";
+import { RELEASES } from "./olderRelease";
 import { type Commands, type Installation, install, type Service } from "./operators";
 import { PAYEE, startTraffic, type Traffic } from "./traffic";
 
 const expect = expectBriefly.configure({ timeout: 120_000 });
-const older = releasesOf("1.1.0")[0]?.checkout ?? "";
-const newer = releasesFrom("1.2.0").at(-1)?.checkout;
+const last = RELEASES.at(-1)?.checkout;
 /** The validators that are upgraded in two steps. A quorum needs one of them. */
-const LAGGING = newer === undefined ? [] : ["cleo", "dan"];
+const LAGGING = last === undefined ? [] : ["cleo", "dan"];
+/** The stored table's `dedupWindow`. */
 const WINDOW = 2_048;
-const FOUNDERS = ["ada", "ben", "cleo", "dan", "eve"];
+const { roomCode, networkId, validators: FOUNDERS } = STORED_TABLES.firstRules;
+const STORED_PAYMENTS = 2;
 const MULTICALL3 = "0xca11bde05977b3631167028862be2a173976ca11";
 
 type Running = Service & { readonly origin: string; readonly commands: Commands };
@@ -38,7 +39,6 @@ const receipts = new Map<string, string>();
 
 test.afterEach(async () => {
   const info = test.info();
-  if (info.status === "skipped") return;
   for (const [at, [folder, service]] of info.status === "passed" ? [] : started.entries())
     writeFileSync(info.outputPath(`${folder}.${at}.log`), service.said());
   traffic?.abandon();
@@ -46,7 +46,6 @@ test.afterEach(async () => {
 });
 
 test("a table of release 1.1.0 is upgraded, amended and revived, and loses nothing", async () => {
-  test.info().skip(older === "", "needs release 1.1.0");
   test.setTimeout(1_500_000);
   installed = await test.step("install", install);
   for (const [name, stage] of Object.entries(STAGES))
@@ -61,44 +60,26 @@ test("a table of release 1.1.0 is upgraded, amended and revived, and loses nothi
   expect(started.flatMap(([folder, service]) => faultsOf(service).map((fault) => `${folder}: ${fault}`))).toEqual([]);
 });
 
-/** `@roamhq/wrtc` can crash when a peer stops. That is excused only in the founders, which run release 1.1.0. */
 function faultsOf(service: Service): readonly string[] {
-  const isOlder = started.slice(0, FOUNDERS.length).some(([, founder]) => founder === service);
   return service
     .of("warning")
     .map(({ code, detail }) => `${code}: ${detail}`)
-    .filter((fault) => /^(evidence|crash|blamed|state-|executor-)/.test(fault))
-    .filter((fault) => !(isOlder && /^crash: .*SIGSEGV/.test(fault)));
+    .filter((fault) => /^(evidence|crash|blamed|state-|executor-)/.test(fault));
 }
 
 const STAGES: Readonly<Record<string, () => Promise<void>>> = {
-  async "found with release 1.1.0"() {
-    const before = installed.release(older);
-    for (const name of [...FOUNDERS, "gateway", "leaked", "ben2"])
-      identities.set(name, (await must(`keys new ${name}.key`, before)).trim());
-    const seats = FOUNDERS.map((name) => `--validator ${name}=${identities.get(name)}`);
-    const submitters = ["gateway", "leaked"].map((name) => `--submitter ${identities.get(name)}`);
-    const params = [`dedupWindow=${WINDOW}`, "roundMs=3000", "idleMs=1000"].map((param) => `--param ${param}`);
-    const chain = `--evm --fund ${ACCOUNTS[0].address}=100`;
-    await must(["genesis table.json --preset fast", chain, ...seats, ...submitters, ...params].join(" "), before);
-    await Promise.all(FOUNDERS.map(async (name) => ready(await validator(name, "", before))));
-    await gateway("gateway", before);
+  async "open the folders of release 1.1.0"() {
+    restoreTable("firstRules", installed.home);
+    receipts.set("receipt.json", read(installed.home, "receipt.json"));
+    for (const name of ["eve", "leaked"]) identities.set(name, (await must(`keys show ${name}.key`)).trim());
+    identities.set("ben2", (await must("keys new ben2.key")).trim());
+    const releaseOf = (name: string) => (last && LAGGING.includes(name) ? installed.release(last) : installed);
+    await Promise.all(FOUNDERS.map(async (name) => ready(await validator(name, "", releaseOf(name)))));
+    await gateway("gateway");
     // The disks of these validators survive.
     const lines = () => ["ada", "ben"].flatMap((name) => current.get(name) ?? []);
-    traffic = startTraffic(clientOf("gateway"), rpc("gateway"), lines);
+    traffic = startTraffic(clientOf("gateway"), rpc("gateway"), lines, STORED_PAYMENTS);
     await traffic.paid();
-  },
-  async "upgrade one process at a time"() {
-    for (const name of FOUNDERS) {
-      await stop(name);
-      await ready(await validator(name, "", newer && LAGGING.includes(name) ? installed.release(newer) : installed));
-      if (name !== "ada") continue;
-      const refused = await installed.run("amend --param evm.gasLimit=60000000 --data ada".split(" "));
-      expect(refused).toMatchObject({ code: 1, err: expect.stringMatching(/cannot apply an amendment.*upgraded/) });
-    }
-    expect(await must("seats list --data ada")).not.toContain("before 1.2.0");
-    await stop("gateway");
-    await gateway("gateway");
   },
   async "raise the gas limit"() {
     await byQuorum("amend --param evm.gasLimit=60000000");
@@ -212,12 +193,9 @@ async function joinPruned(): Promise<void> {
 }
 
 async function verifyReceipts(): Promise<void> {
-  const { networkId } = genesis();
   for (const [name, text] of receipts) {
     writeFileSync(join(installed.home, name), text);
-    // Release 1.1.0 cannot know that an amendment has turned sealing on.
-    const checkouts = [newer ?? [], name.includes("sealed") ? [] : older].flat();
-    for (const commands of [installed, ...checkouts.map(installed.release)])
+    for (const commands of last ? [installed, installed.release(last)] : [installed])
       expect(await commands.run(["verify", name, "--network", networkId]), name).toMatchObject({ code: 0 });
   }
 }
@@ -225,10 +203,8 @@ async function verifyReceipts(): Promise<void> {
 const read = (...path: readonly string[]): string => readFileSync(join(...path), "utf8");
 const at = (folder: string): Running => present(current.get(folder), `a process in ${folder}`);
 const ready = ({ until, origin }: Running) => until(`${origin}/ready`, () => responds(`${origin}/ready`));
-const rpc = (name: string) => overHttp(`http://127.0.0.1:${ports.get(name)}/api/v1/tables/${genesis().roomCode}/rpc`);
-
-const genesis = (): Record<"roomCode" | "networkId", string> => JSON.parse(read(installed.home, "table.json"));
-const linkPath = (): string => `/r/${genesis().roomCode}#${genesis().networkId}`;
+const rpc = (name: string) => overHttp(`http://127.0.0.1:${ports.get(name)}/api/v1/tables/${roomCode}/rpc`);
+const linkPath = (): string => `/r/${roomCode}#${networkId}`;
 
 function clientOf(name: string) {
   const link = at(name).origin + linkPath();
@@ -257,15 +233,14 @@ async function serve(folder: string, line: string, variable: string, commands: C
 }
 
 function validator(name: string, flags = "", commands: Commands = installed): Promise<Running> {
-  const keep = `--keep ${WINDOW} ${commands === installed ? "--keep-for 0s" : ""}`;
-  const line = `validator --genesis table.json --key ${name}.key --json --stdin ${keep} ${flags}`;
+  const line = `validator --genesis table.json --key ${name}.key --json --stdin --keep ${WINDOW} --keep-for 0s ${flags}`;
   return serve(name, line, "METRICS_PORT", commands);
 }
 
-async function gateway(name: string, commands: Commands = installed): Promise<Running> {
+async function gateway(name: string): Promise<Running> {
   const line = `gateway --room ${installed.server.origin}${linkPath()} --key gateway.key`;
-  const service = await serve(name, line, "GATEWAY_PORT", commands);
-  await service.until("the gateway", () => responds(`${service.origin}/api/v1/ready?table=${genesis().roomCode}`));
+  const service = await serve(name, line, "GATEWAY_PORT", installed);
+  await service.until("the gateway", () => responds(`${service.origin}/api/v1/ready?table=${roomCode}`));
   return service;
 }
 

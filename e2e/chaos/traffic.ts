@@ -17,6 +17,7 @@ export function startTraffic(
   client: ReturnType<Installation["createClient"]>,
   rpc: Rpc,
   validators: () => readonly Service[],
+  firstNonce = 0,
 ) {
   const accepted: string[] = [];
   let [pace, payments, isRunning, isAbandoned] = [STEADY, 0, true, false];
@@ -31,7 +32,8 @@ export function startTraffic(
   }
 
   /** Pays one wei. A payment is sent until the gateway accepts it, and never again, so a lost one stops all later ones. */
-  async function pay(nonce: number): Promise<void> {
+  async function pay(count: number): Promise<void> {
+    const nonce = firstNonce + count;
     const { signer, address } = ACCOUNTS[0];
     const chainId = Number(await persist(() => rpc("eth_chainId")));
     const fees = { gas: 21_000n, maxFeePerGas: 10n ** 10n, maxPriorityFeePerGas: 0n };
