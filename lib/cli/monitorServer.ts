@@ -2,7 +2,9 @@
 import { once } from "node:events";
 import { createServer } from "node:http";
 import { err, ok, type Result } from "@/lib/base/result";
+import { createHostCheck } from "@/lib/network/http/local";
 import { originOfAddress } from "@/lib/network/http/reach";
+import { answerRefusal } from "@/lib/network/http/refusals";
 import type { MonitorAddress } from "./validator/monitorAddress";
 
 export interface MonitorServer {
@@ -24,12 +26,15 @@ export async function serveMonitor(
   answerTo: (path: string) => Answer | null,
 ): Promise<Result<MonitorServer, string>> {
   const server = createServer({ requestTimeout: REQUEST_MS }, async (request, response) => {
+    const badHost = foreignHost(request);
+    if (badHost !== undefined) return answerRefusal(request, response, badHost);
     const [path = ""] = (request.url ?? "").split("?");
     if (path === "/metrics")
       return void response.writeHead(200, { "content-type": metrics.contentType }).end(await metrics.read());
     const [status, body] = answerTo(path) ?? NOT_FOUND;
     response.writeHead(status, { "content-type": "application/json" }).end(JSON.stringify(body));
   });
+  const foreignHost = createHostCheck(server);
   server.maxConnections = CONNECTIONS_MAX;
   try {
     await once(server.listen(port, host), "listening");

@@ -107,6 +107,8 @@ test("once a table restricts reading, only validators and nodes with a listed or
   await until(() => expect(stateOf(former).view.peers).toEqual([]));
   const gatewayTip = () => fetch(`${url}`).then(async (response) => (await response.json()).tip?.height, String);
   await gateway.until("a block after the listing", async () => (await gatewayTip()) > listedAt);
+  // The gateway has no API keys, so it serves this machine, but no visitor of a proxy.
+  expect((await fetch(`${url}/blocks/${listedAt}`, { headers: { "x-forwarded-for": "192.0.2.1" } })).status).toBe(401);
   await agree(validators, (seats) => seats.amend({ revokeReaders: [ofGateway.key] }));
   await until(() => expect(guests()).toEqual([]));
 

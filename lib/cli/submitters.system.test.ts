@@ -91,9 +91,10 @@ describe("at a table that restricts who may submit", { timeout: 4 * PATIENCE.tim
       expect(stranger.err.join()).toContain("--room has no network ID");
       expect(validator.err.join()).not.toContain("network ID");
 
-      const env = { GATEWAY_KEY_FILE: listed.path, API_WRITE: "keys", API_KEYS: `ops=${API_KEY}` };
+      const env = { GATEWAY_KEY_FILE: listed.path, API_KEYS: `ops=${API_KEY}` };
       const gateway = run("gateway", code, [], env);
       expect(await post(gateway, "no API key")).toMatchObject({ status: 401 });
+      expect((await fetch(`${(await gateway.line(/The gateway is ready: (\S+)/))[1]}/blocks/1`)).status).not.toBe(401);
       const posted = await post(gateway, "through the gateway", API_KEY);
       await validator.line(new RegExp(posted.id));
       const watcher = run("validator", code, ["--watch", "--stdin", "--json", "--key", listed.path]);

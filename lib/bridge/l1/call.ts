@@ -48,16 +48,19 @@ const QUOTED_CHARS_MAX = 300;
 
 /**
  * A user and a password in the URL become basic authentication. Redirects are refused. Calls are not repeated.
+ * @param apiKey for a Roundtable gateway
  * @throws Error if `url` is no HTTP URL
  */
-export function httpCall(url: string, timeoutMs = TIMEOUT_MS): Call {
+export function httpCall(url: string, timeoutMs = TIMEOUT_MS, apiKey = ""): Call {
   const target = isUrl(url) ? new URL(url) : null;
   if (target === null || !/^https?:$/.test(target.protocol))
     throw new Error("The endpoint's URL must start with http:// or https://.");
   const { host, username, password } = target;
   const authorization = username + password && `Basic ${btoa(loginOf(target))}`;
   // An endpoint may repeat a secret in any of the forms that it has seen.
-  const secrets = [authorization, ...secretsIn(target).flatMap((each) => [each, decoded(each)])].filter(Boolean);
+  const secrets = [authorization, apiKey, ...secretsIn(target).flatMap((each) => [each, decoded(each)])].filter(
+    Boolean,
+  );
   const quoted = (text: unknown): string =>
     secrets
       .reduce((rest, secret) => rest.replaceAll(secret, "…"), String(text))
@@ -66,6 +69,7 @@ export function httpCall(url: string, timeoutMs = TIMEOUT_MS): Call {
   const headers = {
     "content-type": "application/json",
     ...(authorization && { authorization }),
+    ...(apiKey && { "x-api-key": apiKey }),
   };
   target.username = "";
   target.password = "";
@@ -90,6 +94,7 @@ export function httpCall(url: string, timeoutMs = TIMEOUT_MS): Call {
         answer.error,
         status,
       );
+    if (status === 401) throw new Error(`${host} refused ${method} without a valid key or password (HTTP 401).`);
     if (status === 429) throw new Error(`${host} limits the rate of requests (HTTP 429).`);
     if (answer?.result === undefined)
       throw new Error(`${host} answered ${method} with HTTP ${status} and no JSON-RPC result.`);

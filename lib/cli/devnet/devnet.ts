@@ -145,6 +145,7 @@ async function run(devnet: Devnet): Promise<number> {
     relaying: { isOn: values.RELAY },
     rpcTable: code,
     isPatient: true,
+    isPrivate: true,
     endpoints: new Map([[CONTROL_PATH, createControl(secret, faults)]]),
   });
   void served.then(devnet.early.openL1);

@@ -152,8 +152,15 @@ describe("a devnet with injected faults", () => {
     await expect(Promise.all([call("roundtable_heal"), call("roundtable_outage", 503)])).resolves.toHaveLength(2);
   });
 
-  test("hides its fault methods from a site whose host name resolves to the devnet (DNS rebinding)", async () => {
+  test("refuses a site whose host name resolves to loopback (DNS rebinding)", async () => {
     const headers = { host: "rebound.test", origin: "http://rebound.test" };
+    const sent = request(net().url, { method: "POST", headers }).end(JSON.stringify(requestOf("eth_accounts")));
+    expect(await json((await once(sent, "response"))[0])).toMatchObject({ status: 403, code: "foreign-origin" });
+    await expect(connect(headers)).rejects.toThrow("403");
+  });
+
+  test("hides its fault methods from a page that has the devnet's origin under another name", async () => {
+    const headers = { "x-forwarded-host": "rebound.test", origin: "http://rebound.test" };
     const sent = request(net().url, { method: "POST", headers }).end(JSON.stringify(requestOf("roundtable_stall")));
     expect(await json((await once(sent, "response"))[0])).toMatchObject({ error: { code: -32601 } });
     const page = await connect(headers);

@@ -4,6 +4,7 @@ import type { KeptChild, ParentLink } from "@/lib/cli/keepChild";
 import type { Gateway } from "@/lib/gateway/gateway";
 import type { Lender } from "@/lib/gateway/server/borrower";
 import type { LoanEvent } from "@/lib/network/http/gatewayDoor";
+import { markLocal } from "@/lib/network/http/local";
 import { handOn } from "@/lib/network/server/front/forward";
 import { forwardSocket } from "@/lib/network/server/front/forwardSocket";
 import type { FromGateway, ToGateway } from "./messages";
@@ -56,10 +57,14 @@ export function createLoans(send: KeptChild<ToGateway>["send"]): Loans {
 export function takeLoans(server: ParentLink<FromGateway, ToGateway>, gateway: Gateway, origin: string, pass: string) {
   const { hostname, port } = new URL(origin);
   const place = { host: hostname.replace(/^\[|\]$/g, ""), port: Number(port || 80), pass };
-  const forward: Lender["forward"] = (request, response) =>
+  const forward: Lender["forward"] = (request, response) => {
+    markLocal(request, pass);
     handOn({ place }, request.socket.remoteAddress ?? "", request, response);
-  const forwardHandshake: Lender["forwardHandshake"] = (request, socket, head) =>
+  };
+  const forwardHandshake: Lender["forwardHandshake"] = (request, socket, head) => {
+    markLocal(request, pass);
     forwardSocket(place, request.socket.remoteAddress ?? "", { request, socket, head });
+  };
   server.onMessage((message, socket) => {
     if (message.type !== "lend") return;
     const report = (event: LoanEvent): void => void server.send({ type: "loan", id: message.id, event });

@@ -13,7 +13,7 @@ import { setManualFolder } from "@/lib/page/manual/files";
 import { answerNotYet, type Listening } from "./listen";
 
 export interface Served
-  extends Pick<FrontDeps, "hub" | "trustsProxy" | "hsts" | "rpcTable" | "relaying" | "isPatient"> {
+  extends Pick<FrontDeps, "hub" | "trustsProxy" | "hsts" | "rpcTable" | "relaying" | "isPatient" | "isPrivate"> {
   readonly pages: Handle;
   /** Handlers for further paths under /api, which only this command offers. */
   readonly endpoints?: ReadonlyMap<string, Handle>;

@@ -14,7 +14,7 @@ import { BASE_PATH, json, problem, UNCACHED } from "./endpoint";
 import { addFinalRoutes } from "./finalRoutes";
 import { headOf } from "./limits";
 import { connectionOf } from "./memory";
-import { reachTable } from "./reach";
+import { guardTable } from "./reach";
 import { describeRpcRoute, L1_PATH, RPC_PATH } from "./rpcRoute";
 import { addServiceRoutes } from "./serviceRoutes";
 import { PREFLIGHT_HEADERS, siteHeaders, siteRefusal } from "./sites";
@@ -28,7 +28,7 @@ export function createApp(deps: AppDeps): OpenAPIHono {
   // First, because a GET would otherwise take `batch` for the ID of a transaction.
   for (const path of [...SUBMIT_PATHS, RPC_PATH, L1_PATH])
     api.use(path, async (context, next) => (context.req.method === "POST" ? next() : otherMethod(context, ["POST"])));
-  api.use("/tables/:table/*", reachTable(tables));
+  api.use("/tables/:table/*", guardTable(deps));
   addFinalRoutes(api, tables, limits);
   describeSubmitRoutes(api);
   describeRpcRoute(api);

@@ -100,7 +100,9 @@ function refusalsOf({ takes, body }: Description<z.ZodRawShape, z.ZodType>): Rou
 /** The document of all endpoints that are mounted on `app`. */
 export function documentOf(app: OpenAPIHono, basePath: string, writesNeedKey: boolean) {
   const { openAPIRegistry: registry } = app;
-  const description = `A secret from API_KEYS. It raises the rate limit${writesNeedKey ? ", and submitting requires it" : ""}.`;
+  const description =
+    `A secret from API_KEYS. It raises the rate limit${writesNeedKey ? ", and submitting requires it" : ""}. ` +
+    "A table with `readers` requires it for every request, and a table with `submitters` for submitting.";
   registry.registerComponent("securitySchemes", "bearer", { type: "http", scheme: "bearer", description });
   registry.registerComponent("securitySchemes", "apiKey", {
     type: "apiKey",

@@ -35,6 +35,7 @@ export const clientOf = ({ address, key }: Caller): string => (key === null ? ad
 export interface RequestHead {
   readonly method?: string | undefined;
   readonly url?: string | undefined;
+  readonly httpVersion?: string;
   readonly headers: IncomingHttpHeaders;
   readonly socket?: { readonly remoteAddress?: string | undefined };
 }

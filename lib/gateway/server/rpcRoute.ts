@@ -9,6 +9,7 @@ import { answerFaultMethods, hasFaultMethod, hasSubmission } from "@/lib/gateway
 import type { EvmHost } from "@/lib/gateway/evm/host";
 import { type ApiRefusal, refuse } from "@/lib/gateway/problems";
 import { RPC_COST, rpcTableIn } from "@/lib/network/http/gatewayDoor";
+import type { Access } from "./access";
 import { type AppDeps, admit } from "./admission";
 import { describeEndpoint } from "./describe";
 import { problemReply, type Reply, UNCACHED } from "./endpoint";
@@ -16,6 +17,7 @@ import { startedTable } from "./finalRoutes";
 import { type Caller, clientOf } from "./limits";
 import { SMALL_BYTES } from "./memory";
 import { parametersIn, tableParam } from "./parameters";
+import { reachTable } from "./reach";
 import { mayCauseFaults } from "./sites";
 import { type Exchange, receiveBody } from "./uploads";
 
@@ -50,26 +52,32 @@ export function describeRpcRoute(app: OpenAPIHono): void {
   });
 }
 
-/** Admits a request or a WebSocket. Both can submit, so both need an API key if submitting does. */
-export async function reachRpc(
-  deps: AppDeps,
-  { url = "", headers, socket }: IncomingMessage,
-): Promise<Result<{ readonly caller: Caller; readonly evm: Result<EvmHost, ApiRefusal> }, ApiRefusal>> {
+export interface ReachedRpc {
+  readonly caller: Caller;
+  readonly access: Access;
+  readonly evm: Result<EvmHost, ApiRefusal>;
+}
+
+/** Admits a request or a WebSocket. Both can submit, so with `API_WRITE=keys` both need an API key. */
+export async function reachRpc(deps: AppDeps, request: IncomingMessage): Promise<Result<ReachedRpc, ApiRefusal>> {
+  const { url = "", headers, socket } = request;
   const caller = admit(deps, { method: "POST", url, headers, socket }, RPC_COST);
   if (!caller.ok) return caller;
   const asked = parametersIn(parameters, { table: rpcTableIn(url) ?? "" }, new URL(url, "http://gateway").searchParams);
   if (!asked.ok) return asked;
   const name = asked.value.table;
-  const unreached = await deps.tables.reach(name, { archive: false, observer: true });
-  const found = unreached === undefined ? startedTable(deps.tables, name) : err(unreached);
+  const access = await reachTable(deps, request, name, { archive: false, observer: true });
+  if (!access.ok) return access;
+  const found = startedTable(deps.tables, name);
   if (!found.ok) return found;
   const { table, archive } = found.value;
-  if (archive.config.params.evm !== undefined) return ok({ caller: caller.value, evm: ok(table.evm) });
+  const admitted = { caller: caller.value, access: access.value };
+  if (archive.config.params.evm !== undefined) return ok({ ...admitted, evm: ok(table.evm) });
   const none = err(
     refuse("unknown-endpoint", `table ${name} has no Ethereum chain, because its genesis has no parameter evm`),
   );
   // A devnet still has the methods for its faults.
-  return deps.failing === undefined ? none : ok({ caller: caller.value, evm: none });
+  return deps.failing === undefined ? none : ok({ ...admitted, evm: none });
 }
 
 const NO_ROOM = "too many large responses are unread; send fewer requests in parallel";
@@ -87,12 +95,17 @@ function hold(exchange: Exchange, bytes: number): boolean {
 export async function replyToRpc(deps: AppDeps, exchange: Exchange): Promise<Reply> {
   const reached = await reachRpc(deps, exchange.request);
   if (!reached.ok) return problemReply(reached.error);
-  const { caller, evm } = reached.value;
+  const { caller, access, evm } = reached.value;
   const { failing } = deps;
   return replyWith(exchange, caller, async (text) => {
+    const refusal = access.toCall(text);
+    if (refusal !== undefined) return refusal;
     if (failing !== undefined && hasFaultMethod(text) && mayCauseFaults(deps.settings.origins, exchange.request))
       return answerFaultMethods(failing, text, evm.ok ? (other) => evm.value.handle(other, exchange.client) : null);
-    const perform = async () => (evm.ok ? evm.value.handle(text, exchange.client) : evm.error);
+    async function perform(): Promise<string | ApiRefusal> {
+      const response = evm.ok ? await evm.value.handle(text, exchange.client) : evm.error;
+      return access.toRead() ?? response;
+    }
     return (
       failing?.outages.strike(exchange.request, exchange.response, hasSubmission(text) ? perform : undefined) ??
       perform()

@@ -3,7 +3,7 @@ import type { IncomingMessage } from "node:http";
 import type { Duplex } from "node:stream";
 import { type WebSocket, WebSocketServer } from "ws";
 import { err } from "@/lib/base/result";
-import { overLimit } from "@/lib/evm/rpc/errors";
+import { overLimit, refused } from "@/lib/evm/rpc/errors";
 import { refuseAll } from "@/lib/evm/rpc/jsonRpc";
 import { REQUEST_BYTES_MAX } from "@/lib/evm/rpc/limits";
 import { withFaults } from "@/lib/gateway/devnet/methods";
@@ -15,8 +15,8 @@ import { refuseSocket } from "@/lib/network/http/rawSocket";
 import { repeatAfterReading } from "@/lib/network/http/timeouts";
 import { type AppDeps, faultRefusal } from "./admission";
 import { problemReply } from "./endpoint";
-import { type Caller, clientOf } from "./limits";
-import { reachRpc } from "./rpcRoute";
+import { clientOf } from "./limits";
+import { type ReachedRpc, reachRpc } from "./rpcRoute";
 import { mayCauseFaults } from "./sites";
 
 /** A client that has not answered a ping after this time is disconnected. */
@@ -28,6 +28,8 @@ const UNREAD_BYTES_MAX = 16 * 1024 * 1024;
 const REQUEST_BYTES = 16 * 1024;
 /** RFC 6455 §7.4: the service is restarting. */
 const RESTARTING = 1012;
+/** RFC 6455 §7.4: a violation of policy. */
+const NOT_ALLOWED = 1008;
 
 export function createRpcSockets(deps: AppDeps) {
   const server = new WebSocketServer({ noServer: true, maxPayload: REQUEST_BYTES_MAX });
@@ -37,7 +39,7 @@ export function createRpcSockets(deps: AppDeps) {
     const reached = await reachRpc(deps, request).catch((fault) => err(faultRefusal(deps, fault)));
     if (socket.destroyed) return;
     if (!reached.ok) return refuseSocket(socket, problemReply(reached.error));
-    const { caller, evm } = reached.value;
+    const { evm } = reached.value;
     if (!evm.ok) return refuseSocket(socket, problemReply(evm.error));
     const outage = deps.failing?.outages.current();
     if (outage === "refuse") return void socket.destroy();
@@ -47,7 +49,7 @@ export function createRpcSockets(deps: AppDeps) {
     const place = deps.limits.take(request);
     if (!place.ok) return refuseSocket(socket, problemReply(place.error));
     socket.once("close", place.value);
-    server.handleUpgrade(request, socket, head, (client) => serve(deps, client, caller, host));
+    server.handleUpgrade(request, socket, head, (client) => serve(deps, client, reached.value, host));
   }
 
   function close(): void {
@@ -57,12 +59,18 @@ export function createRpcSockets(deps: AppDeps) {
   return { upgrade, close };
 }
 
-function serve({ limits }: AppDeps, client: WebSocket, caller: Caller, evm: Pick<EvmHost, "connect">): void {
+function serve(
+  { limits }: AppDeps,
+  client: WebSocket,
+  { caller, access }: ReachedRpc,
+  evm: Pick<EvmHost, "connect">,
+): void {
   const { submissions, responses } = limits.memory;
 
   /** Unread messages count against the client's memory, over all of its connections. */
   function send(text: string): void {
     if (text === "") return;
+    if (access.toRead() !== undefined) return client.close(NOT_ALLOWED, "the table now requires an API key");
     const lease = client.bufferedAmount > UNREAD_BYTES_MAX ? null : responses.tryTake(clientOf(caller), text.length);
     if (lease === null) client.terminate();
     else client.send(text, () => lease.release());
@@ -82,6 +90,8 @@ function serve({ limits }: AppDeps, client: WebSocket, caller: Caller, evm: Pick
   async function answer(text: string): Promise<string> {
     const tooMuch = charge();
     if (tooMuch !== undefined) return refuseAll(text, overLimit(tooMuch.detail));
+    const refusal = access.toCall(text);
+    if (refusal !== undefined) return refuseAll(text, refused(refusal.detail));
     const lease = submissions.tryTake(clientOf(caller), REQUEST_BYTES + text.length);
     if (lease === null) return refuseAll(text, overLimit("too many open requests; send fewer requests in parallel"));
     return connection.handle(text).finally(() => lease.release());

@@ -3,9 +3,11 @@ import { once } from "node:events";
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
 import { getRequestListener } from "@hono/node-server";
+import { refuse } from "@/lib/gateway/problems";
 import { deferContinue } from "@/lib/network/http/body";
 import { isL1Url, isRpcUrl, rpcTableIn } from "@/lib/network/http/gatewayDoor";
 import { afterEarlierResponses } from "@/lib/network/http/pipelined";
+import { refuseSocket } from "@/lib/network/http/rawSocket";
 import { originOfAddress } from "@/lib/network/http/reach";
 import { answerClientError, answerRefusal, hostFault } from "@/lib/network/http/refusals";
 import { FRONT_OPTIONS, STUCK_MS } from "@/lib/network/http/serverOptions";
@@ -15,6 +17,7 @@ import type { AppDeps } from "./admission";
 import { createApp } from "./app";
 import { type Borrower, createBorrower } from "./borrower";
 import { BASE_PATH, problemReply } from "./endpoint";
+import { createGatewayHostCheck } from "./hostCheck";
 import { L1_PATH, RPC_PATH, replyToL1, replyToRpc } from "./rpcRoute";
 import { createRpcSockets } from "./rpcSockets";
 import { targetOf } from "./submitRoutes";
@@ -41,8 +44,8 @@ export async function listen(deps: AppDeps): Promise<GatewayServer> {
   });
   function respond(request: IncomingMessage, response: ServerResponse): void {
     if (passesBack(request, response)) return;
-    const noHost = hostFault(request);
-    if (noHost !== undefined) return answerRefusal(request, response, noHost);
+    const badHost = hostFault(request) ?? foreignHost(request);
+    if (badHost !== undefined) return answerRefusal(request, response, badHost);
     deps.failing?.outages.identify(request);
     const direct = withOutage(deps, request, response, directRouteOf(request));
     if (direct === null) return void route(request, response);
@@ -58,7 +61,14 @@ export async function listen(deps: AppDeps): Promise<GatewayServer> {
   );
   const { borrow, passesBack, passesHandshakeBack } = createBorrower(server);
   const sockets = createRpcSockets(deps);
-  server.on("upgrade", (...handshake) => passesHandshakeBack(...handshake) || void sockets.upgrade(...handshake));
+  const foreignHost = createGatewayHostCheck(server, deps.settings);
+  server.on("upgrade", (request, socket, head) => {
+    if (passesHandshakeBack(request, socket, head)) return;
+    const badHost = foreignHost(request);
+    if (badHost === undefined) return void sockets.upgrade(request, socket, head);
+    socket.on("error", () => socket.destroy());
+    refuseSocket(socket, problemReply(refuse("foreign-origin", badHost.detail)));
+  });
   watchClients(server, answerClientError, STUCK_MS, deps.failing !== undefined);
   const inTurn = afterAccepting(server);
   deferContinue(server);

@@ -3,12 +3,13 @@
  * names get CORS headers. Requests from other sites are refused before they have an effect (CSRF).
  */
 
-import { isLoopback, LOOPBACK_ORIGINS } from "@/lib/base/loopback";
+import { LOOPBACK_ORIGINS } from "@/lib/base/loopback";
 import { type ApiRefusal, refuse } from "@/lib/gateway/problems";
 import type { Settings } from "@/lib/gateway/settings";
 import { KEY_HEADER } from "@/lib/network/http/credential";
 import { originFaultIn } from "@/lib/network/http/door";
 import { isRpcUrl } from "@/lib/network/http/gatewayDoor";
+import { isUsersOwn } from "@/lib/network/http/local";
 import { DATA_POLICY, SECURITY_HEADERS } from "@/lib/network/http/policy";
 import type { RequestHead } from "./limits";
 
@@ -47,7 +48,7 @@ export function siteRefusal(origins: Origins, { headers, url }: RequestHead): Ap
   return refuse("foreign-origin", `the origin ${origin.slice(0, 100)} is not listed in the gateway's API_ORIGINS`);
 }
 
-/** For a devnet's faults, which its page does not request. A site can pose as that page by DNS rebinding. */
+/** For a devnet's faults, which its page does not request. Beyond loopback, a site can pose as that page by DNS rebinding. */
 export const mayCauseFaults = (origins: Origins, { headers: { origin }, url }: RequestHead): boolean =>
   origin === undefined || isAllowed(origins, origin, url);
 
@@ -57,15 +58,3 @@ const isAllowed = (origins: Origins, origin: string, url = ""): boolean =>
   (isRpcUrl(url) && isUsersOwn(origin));
 
 const LOCAL_PAGE = /^https?:\/\/(localhost|127\.0\.0\.1|\[::1\])(:\d+)?$/;
-
-const EXTENSIONS = ["chrome-extension:", "moz-extension:", "safari-web-extension:"];
-
-/**
- * Whether the origin is a browser extension, such as a wallet, or a page from the user's own machine, such as a dapp under
- * development. No web site can send such an origin, so a site still cannot reach a private gateway through its visitors.
- */
-function isUsersOwn(origin: string): boolean {
-  if (!URL.canParse(origin)) return false;
-  const { protocol, hostname } = new URL(origin);
-  return EXTENSIONS.includes(protocol) || (/^https?:$/.test(protocol) && isLoopback(hostname));
-}

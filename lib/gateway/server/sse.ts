@@ -32,8 +32,23 @@ export function streamTo(context: Context, limits: Limits, events: Events): Resp
   if (context.req.method === "HEAD") return eventResponse(new ReadableStream());
   const place = limits.take(headOf(context));
   if (!place.ok) return problem(place.error);
-  return eventStream(limits.readerOf(context), connectionOf(context)?.outgoing, events, place.value);
+  const access = context.get("access");
+  const allowed = whileAllowed(events, () => access?.toRead() === undefined);
+  return eventStream(limits.readerOf(context), connectionOf(context)?.outgoing, allowed, place.value);
 }
+
+/** Ends a stream in place of the first event that its reader may not get. The reader learns why when it connects again. */
+const whileAllowed =
+  (events: Events, isAllowed: () => boolean): Events =>
+  (reader, sendNow) => {
+    const source = events(reader, (bytes) => isAllowed() && sendNow(bytes));
+    return async () => {
+      const part = await source();
+      if (isAllowed()) return part;
+      part?.lease.release();
+      return null;
+    };
+  };
 
 /** @param leave called once, however the stream ends */
 function eventStream(

@@ -5,9 +5,11 @@ import { diskState } from "@/lib/gateway/disk";
 import { databaseRefusal } from "@/lib/gateway/responses";
 import type { Settings } from "@/lib/gateway/settings";
 import { withDisk } from "@/lib/network/http/diskHealth";
+import { answerRefusal } from "@/lib/network/http/refusals";
 import { FRONT_OPTIONS } from "@/lib/network/http/serverOptions";
 import { type DatabaseStatus, databaseMetrics, healthOf } from "@/lib/network/postgres/health";
 import { BASE_PATH, jsonReply, problemReply, type Reply, UNCACHED } from "./endpoint";
+import { createGatewayHostCheck } from "./hostCheck";
 
 export interface Standby {
   /** Does nothing if it has started already. */
@@ -16,17 +18,20 @@ export interface Standby {
   stop(): Promise<void>;
 }
 
-export function createStandby({ port, host }: Pick<Settings, "port" | "host">, folder: string): Standby {
+export function createStandby(settings: Settings, folder: string): Standby {
   let server: Server | undefined;
   return {
     start(status) {
-      server ??= createServer(FRONT_OPTIONS, ({ url = "" }, response) => {
-        const reply = replyTo(url.split("?")[0], status, folder);
+      if (server !== undefined) return;
+      server = createServer(FRONT_OPTIONS, (request, response) => {
+        const badHost = foreignHost(request);
+        if (badHost !== undefined) return answerRefusal(request, response, badHost);
+        const reply = replyTo(request.url?.split("?")[0], status, folder);
         response.writeHead(reply.status, { ...reply.headers, connection: "close" }).end(reply.text);
-      })
-        // The real server reports a port that cannot be used.
-        .on("error", () => undefined)
-        .listen(port, host);
+      });
+      const foreignHost = createGatewayHostCheck(server, settings);
+      // The real server reports a port that cannot be used.
+      server.on("error", () => undefined).listen(settings.port, settings.host);
     },
     stop: () => new Promise((done) => (server ? server.close(() => done()).closeAllConnections() : done())),
   };

@@ -19,6 +19,7 @@ import { BASE_PATH, problemReply, type Reply } from "./endpoint";
 import { type StartedTable, startedTable } from "./finalRoutes";
 import { clientOf, readerOn } from "./limits";
 import { heldBody, PIECE_BYTES } from "./memory";
+import { reachTable } from "./reach";
 import { siteHeaders } from "./sites";
 import { type Results, type Target, WAIT_MS_MAX } from "./submitRoutes";
 import { type Entry, type Exchange, receive } from "./uploads";
@@ -65,14 +66,17 @@ export async function replyToSubmit(deps: AppDeps, exchange: Exchange, { route, 
   if (!caller.ok) return problemReply(caller.error);
   if (!asked.ok) return problemReply(asked.error);
   const { table: name, wait, waitMs = WAIT_MS_MAX } = asked.value;
-  const unreached = await deps.tables.reach(name, NEED);
-  if (unreached !== undefined) return problemReply(unreached);
+  const access = await reachTable(deps, request, name, NEED);
+  if (!access.ok) return problemReply(access.error);
   const found = startedTable(deps.tables, name);
   if (!found.ok) return problemReply(found.error);
   exchange.client = clientOf(caller.value);
   const entries = await receive(exchange, route.bytesMax, (body) =>
     route.parse(body, request.headers["content-type"], asked.value),
   );
+  // After the upload, which a client can draw out until the table has got a list.
+  const refusal = access.value.toSubmit();
+  if (refusal !== undefined) return problemReply(refusal);
   if (!entries.ok) return problemReply(entries.error);
   const cost = route.cost(entries.value.length);
   const tooMuch = cost === 0 ? undefined : deps.limits.charge(caller.value, cost);

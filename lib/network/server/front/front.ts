@@ -23,6 +23,7 @@ import {
 } from "@/lib/network/http/door";
 import { CLIENT_HEADER, isForGateway, withoutRpcAlias } from "@/lib/network/http/gatewayDoor";
 import { FORWARDED } from "@/lib/network/http/lending";
+import { createHostCheck, markLocal } from "@/lib/network/http/local";
 import {
   answerClientError,
   answerExpectation,
@@ -67,6 +68,8 @@ export interface FrontDeps {
   readonly stuckMs?: number;
   /** Whether a request may wait longer than that for the first byte of its response. */
   readonly isPatient?: boolean;
+  /** Whether only loopback keeps strangers from controlling the server, which must then refuse other host names. */
+  readonly isPrivate?: boolean;
 }
 
 /** The routes run on one thread, so more requests at once would only wait for each other. */
@@ -103,6 +106,7 @@ interface Front extends FrontDeps {
   /** Connections that are waiting for a delayed response. */
   readonly waiting: WeakSet<Duplex>;
   readonly server: Server;
+  readonly foreignHost: (request: IncomingMessage) => Refusal | undefined;
   readonly onUpgrade: (request: IncomingMessage, socket: Duplex, head: Buffer) => void;
 }
 
@@ -120,6 +124,7 @@ export function createFront(server: Server, deps: FrontDeps): (handle: Handle) =
     transfers: createTransfers(),
     waiting: new WeakSet(),
     server,
+    foreignHost: deps.isPrivate && !deps.trustsProxy ? createHostCheck(server) : () => undefined,
     onUpgrade: (request, socket, head) => void upgrade(front, { request, socket, head }),
   };
   deps.hub.relay = front.relay;
@@ -138,6 +143,8 @@ export function createFront(server: Server, deps: FrontDeps): (handle: Handle) =
 }
 
 async function receive(front: Front, handle: Handle, request: IncomingMessage, response: ServerResponse) {
+  const badHost = front.foreignHost(request);
+  if (badHost !== undefined) return answerRefusal(request, response, badHost);
   lendWhenBusy(front.hub.gateway, request, response, front.rpcTable);
   const address = identifyClient(front, request);
   request.url = withoutRpcAlias(request, originForm(request), front.rpcTable);
@@ -197,7 +204,9 @@ async function toGateway({ gateway }: Hub, address: string, request: IncomingMes
  * need no trust, because a client that forges them changes only its own response, as it can with Host.
  * @returns the rate-limit key of the client's address
  */
-function identifyClient({ trustsProxy, hub }: Front, { headers, socket }: IncomingMessage): string {
+function identifyClient({ trustsProxy, hub }: Front, request: IncomingMessage): string {
+  const { headers, socket } = request;
+  markLocal(request, hub.gateway?.place?.pass);
   const isProxied = FORWARDED.some((name) => headers[name] !== undefined);
   for (const name of FORWARDED) {
     const isKept = trustsProxy || name === "x-forwarded-host" || name === "x-forwarded-proto";
@@ -280,6 +289,8 @@ async function upgrade(front: Front, handshake: Handshake): Promise<void> {
   const { request, socket } = handshake;
   const { gateway } = front.hub;
   socket.on("error", () => socket.destroy());
+  const badHost = front.foreignHost(request);
+  if (badHost !== undefined) return refuseHandshake(socket, badHost);
   const address = identifyClient(front, request);
   request.url = withoutRpcAlias(request, originForm(request), front.rpcTable);
   const isForRelay = relayRoomIn(request.url) !== null;

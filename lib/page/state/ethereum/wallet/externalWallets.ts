@@ -85,17 +85,21 @@ export async function probeGateway(
   fetch: typeof globalThis.fetch,
   { rpcUrls, chainId }: WalletChain,
 ): Promise<Gateway> {
-  try {
-    const response = await fetch(rpcUrls[0], {
+  const call = (method: string) =>
+    fetch(rpcUrls[0], {
       method: "POST",
       headers: { "content-type": "application/json" },
-      body: JSON.stringify({ jsonrpc: "2.0", id: 1, method: "eth_chainId" }),
+      body: JSON.stringify({ jsonrpc: "2.0", id: 1, method }),
       signal: AbortSignal.timeout(PROBE_MS),
     });
+  try {
+    const response = await call("eth_chainId");
     if (response.status === 404) return { type: "absent" };
     if (response.status === 401) return { type: "needs-key" };
     const { result, error, detail } = responseSchema.parse(await response.json());
-    if (result === chainId) return { type: "serving" };
+    // A table with `submitters` needs a key only for the methods that submit. Without parameters, this one has no effect.
+    if (result === chainId)
+      return { type: (await call("roundtable_requestFunds")).status === 401 ? "needs-key" : "serving" };
     return { type: "failing", reason: error?.message ?? detail ?? `got chain ID ${result}, want ${chainId}` };
   } catch {
     return { type: "failing", reason: "the server does not respond" };

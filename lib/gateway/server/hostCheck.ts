@@ -1,0 +1,27 @@
+/** Keeps web sites from reaching a gateway's loopback port under their own name (lib/network/http/local.ts). */
+import type { IncomingMessage, Server } from "node:http";
+import type { AddressInfo } from "node:net";
+import type { Settings } from "@/lib/gateway/settings";
+import { forwardedClient, isForGateway } from "@/lib/network/http/gatewayDoor";
+import { createHostCheck } from "@/lib/network/http/local";
+import type { Refusal } from "@/lib/network/signaling/problem";
+
+/** The web server's visitors, and those of a declared proxy, reach the API under a public name. */
+export function createGatewayHostCheck(
+  server: Server,
+  { frontPass, trustsProxy }: Pick<Settings, "frontPass" | "trustsProxy">,
+): (request: IncomingMessage) => Refusal | undefined {
+  const check = createHostCheck(server);
+  let port: number | undefined;
+  server.once("listening", () => {
+    ({ port } = server.address() as AddressInfo);
+  });
+  return (request) => {
+    const { headers, socket, url = "" } = request;
+    if (forwardedClient(headers, frontPass) !== undefined || (trustsProxy && isForGateway(url))) return undefined;
+    const refusal = check(request);
+    // A connection that the web server has lent has the web server's port.
+    if (refusal === undefined || (socket.localPort ?? port) !== port) return undefined;
+    return { ...refusal, detail: `${refusal.detail}. Behind a proxy, set TRUST_PROXY=1` };
+  };
+}
