@@ -196,6 +196,11 @@ const SECURITY: readonly Guarded[] = [
     "lib/gateway/server/requests.story",
     edit("gateway/settings", 'writesNeedKey: values.API_WRITE === "keys"', "writesNeedKey: false"),
   ),
+  promise(
+    "a gateway gives a table with readers only to clients with an API key",
+    "lib/gateway/server/access.story",
+    edit("gateway/server/access", 'toRead = () => unlessTrusted("readers")', "toRead = () => undefined"),
+  ),
   promise("submitters guards the table", "lib/validator/machine/mempool/submitters", "submitters: not enforced"),
   promise(
     "invitations guard the lobby",

@@ -44,10 +44,13 @@ test.each([
   "--room 7QK4MZ2X --server http://ada:pw@127.0.0.1:2/chain/api/v1",
   "--room 7QK4MZ2X --server http://ada:pw@127.0.0.1:2/chain/?seat=1#top",
   "--room 7QK4MZ2X --server http://ada:pw@127.0.0.1:2/chain/r/7QK4MZ2X",
-])("`relay` keeps a proxy's password and path prefix: %s", (args) => {
+])("`relay` keeps a proxy's password and path prefix, and gives the API key only to the gateway: %s", (args) => {
   vi.mocked(httpCall).mockClear();
-  readWanted(args.split(" "), { L1_URL: "http://127.0.0.1:1", RELAYER_KEY: KEY });
-  expect(httpCall).toHaveBeenCalledWith("http://ada:pw@127.0.0.1:2/chain/api/v1/tables/7QK4MZ2X/rpc");
+  readWanted(args.split(" "), { L1_URL: "http://127.0.0.1:1", RELAYER_KEY: KEY, ROUNDTABLE_KEY: "api-key" });
+  expect(vi.mocked(httpCall).mock.calls).toEqual([
+    ["http://127.0.0.1:1"],
+    ["http://ada:pw@127.0.0.1:2/chain/api/v1/tables/7QK4MZ2X/rpc", undefined, "api-key"],
+  ]);
 });
 
 test("`relay` reads a UTF-16 key file from PowerShell", () => {

@@ -40,6 +40,7 @@ const OPTIONS = {
 export const USAGE = usage("relay", OPTIONS, [
   ["L1_URL", "the default of --l1-url, for a URL that contains a secret"],
   ["RELAYER_KEY", "the relayer's private key in hex, instead of --key-file"],
+  ["ROUNDTABLE_KEY", "API key, if the gateway requires one"],
   ...PASSPHRASE_VARIABLES,
   ...variableRows(MONITOR, LOG),
 ]);
@@ -78,7 +79,7 @@ export function readWanted(
   const monitor = readMonitorAddress(env);
   if (!monitor.ok) return monitor;
   const terms = { pollMs, patienceMs: PATIENCE_POLLS * pollMs, feeMax: BigInt(given["max-fee-gwei"]) * 10n ** 9n };
-  const calls = { l1: httpCall(urls["--l1-url"]), l2: httpCall(l2.value) };
+  const calls = { l1: httpCall(urls["--l1-url"]), l2: httpCall(l2.value, undefined, env.ROUNDTABLE_KEY?.trim()) };
   const isNetworkUnknown = tableLinkIn(room)?.identity === "" && !given[ALLOW_UNKNOWN];
   return ok({
     relayer: { ...calls, ...terms, outputMs: 1_000 * given["output-seconds"] },
