@@ -204,5 +204,6 @@ test("the gateway's own port refuses a host name that a web site could have poin
   await expect(connect(direct, rebound)).rejects.toThrow("403");
   const { gateway: behindProxy } = await serve();
   expect(await statusOf(behindProxy, "/api/v1/health", rebound)).toBe(200);
-  expect(await statusOf(behindProxy, "/metrics", rebound)).toBe(403);
+  for (const path of ["/metrics", "/api/v1/../../%6detrics"])
+    expect(await statusOf(behindProxy, path, rebound)).toBe(403);
 });

@@ -1,8 +1,9 @@
 /** Keeps web sites from reaching a gateway's loopback port under their own name (lib/network/http/local.ts). */
 import type { IncomingMessage, Server } from "node:http";
 import type { AddressInfo } from "node:net";
+import querystring from "node:querystring";
 import type { Settings } from "@/lib/gateway/settings";
-import { forwardedClient, isForGateway } from "@/lib/network/http/gatewayDoor";
+import { forwardedClient } from "@/lib/network/http/gatewayDoor";
 import { createHostCheck } from "@/lib/network/http/local";
 import type { Refusal } from "@/lib/network/signaling/problem";
 
@@ -18,10 +19,13 @@ export function createGatewayHostCheck(
   });
   return (request) => {
     const { headers, socket, url = "" } = request;
-    if (forwardedClient(headers, frontPass) !== undefined || (trustsProxy && isForGateway(url))) return undefined;
+    if (forwardedClient(headers, frontPass) !== undefined || (trustsProxy && !mayBeMetrics(url))) return undefined;
     const refusal = check(request);
     // A connection that the web server has lent has the web server's port.
     if (refusal === undefined || (socket.localPort ?? port) !== port) return undefined;
     return { ...refusal, detail: `${refusal.detail}. Behind a proxy, set TRUST_PROXY=1` };
   };
 }
+
+/** The router decodes a path and resolves its dot segments, so a prefix says nothing. */
+const mayBeMetrics = (url: string): boolean => querystring.unescape(url).includes("metrics");

@@ -33,7 +33,7 @@ export function streamTo(context: Context, limits: Limits, events: Events): Resp
   const place = limits.take(headOf(context));
   if (!place.ok) return problem(place.error);
   const access = context.get("access");
-  const allowed = whileAllowed(events, () => access?.toRead() === undefined);
+  const allowed = access === undefined ? events : whileAllowed(events, () => access.toRead() === undefined);
   return eventStream(limits.readerOf(context), connectionOf(context)?.outgoing, allowed, place.value);
 }
 
