@@ -5,9 +5,10 @@ import { isIP, Socket } from "node:net";
 import { homedir } from "node:os";
 import { join } from "node:path";
 import type { ConnectionOptions } from "node:tls";
-import type { Client, ClientConfig } from "pg";
+import type { Client } from "pg";
 import { textOfFile } from "@/lib/base/savedText";
-import { codeIn, connectFault, messageIn, NO_TLS } from "./faults";
+import { type HostConfig, requiring } from "./authentication";
+import { codeIn, connectFault, isHangUp, messageIn, NO_TLS } from "./faults";
 import { DatabaseFault } from "./health";
 import type { Host, Target, Tls } from "./target";
 
@@ -19,7 +20,7 @@ export interface Connection {
 
 export interface Dialed extends Connection {
   /** The configuration for opening more connections to the same host. */
-  readonly config: ClientConfig;
+  readonly config: HostConfig;
   /** The host and port, for the log. */
   readonly label: string;
   readonly isWritable: boolean;
@@ -59,12 +60,13 @@ export const readOnlyFault = ({ label }: Dialed): DatabaseFault =>
 
 const labelOf = ({ address, port }: Host): string => `${isIP(address) === 6 ? `[${address}]` : address}:${port}`;
 
-async function dialHost({ tls, session }: Target, host: Host, connectMs: number): Promise<Dialed> {
+async function dialHost({ tls, session, authentication }: Target, host: Host, connectMs: number): Promise<Dialed> {
   const { default: pg } = await import("pg");
   const faults: DatabaseFault[] = [];
   for (const ssl of encryptionsOf(tls, host)) {
-    const config: ClientConfig = {
+    const config: HostConfig = {
       ...session,
+      Client: requiring(pg.Client, authentication),
       host: host.address,
       port: host.port,
       ssl,
@@ -86,19 +88,19 @@ async function dialHost({ tls, session }: Target, host: Host, connectMs: number)
       connection?.destroy();
       const fault = connectFault(error);
       // Trying another TLS mode does not help if the host is down or out of connections.
-      if (fault.isPassing) throw fault;
+      if (fault.isPassing && !isHangUp(error)) throw fault;
       faults.push(fault);
     }
   }
   const telling = faults.filter(({ message }) => faults.length === 1 || !message.startsWith(NO_TLS));
-  throw new DatabaseFault("unreachable", [...new Set(telling.map(({ message }) => message))].join("; "), false);
+  const isPassing = telling.every((fault) => fault.isPassing);
+  throw new DatabaseFault("unreachable", [...new Set(telling.map(({ message }) => message))].join("; "), isPassing);
 }
 
 /** Opens one connection outside any pool. */
-export async function connect(config: ClientConfig): Promise<Connection> {
-  const { default: pg } = await import("pg");
+export async function connect(config: HostConfig): Promise<Connection> {
   const socket = new Socket();
-  const client = new pg.Client({ ...config, stream: () => socket });
+  const client = new config.Client({ ...config, stream: () => socket });
   // An error event without a listener would crash the process. The next query reports the error.
   client.on("error", () => undefined);
   try {
@@ -134,7 +136,7 @@ function encryptionsOf(tls: Tls, host: Host): readonly (ConnectionOptions | fals
   return tls.mode === "prefer" ? [options, false] : [options];
 }
 
-function tlsOptionsOf({ mode, files, passphrase, minVersion }: Tls, { name }: Host): ConnectionOptions {
+function tlsOptionsOf({ mode, files, passphrase, minVersion, maxVersion }: Tls, { name }: Host): ConnectionOptions {
   const ca = files.sslrootcert === "system" ? undefined : readFile(files, "sslrootcert", "root.crt");
   if (mode === "verify-ca" && ca === undefined)
     throw new DatabaseFault("unreachable", "sslmode=verify-ca needs sslrootcert, the certificate of the CA", false);
@@ -145,6 +147,7 @@ function tlsOptionsOf({ mode, files, passphrase, minVersion }: Tls, { name }: Ho
     crl: readFile(files, "sslcrl", "root.crl"),
     passphrase,
     ...(minVersion === undefined ? {} : { minVersion }),
+    ...(maxVersion === undefined ? {} : { maxVersion }),
     ...(isIP(name) === 0 ? { servername: name } : {}),
     // As in libpq, the weaker modes verify the chain only if a root certificate is given, and never the name.
     rejectUnauthorized: mode === "verify-full" || ca !== undefined,

@@ -21,12 +21,24 @@ export function connectFault(error: unknown): DatabaseFault {
   const [code, message] = [codeIn(error), messageIn(error)];
   const isBusy = code === TOO_MANY_CONNECTIONS || /no more connections|timeout exceeded/.test(message);
   const hint = HINTS.find(([pattern]) => pattern.test(`${code} ${message}`))?.[1];
-  const isPassing = isBusy || NOT_YET.includes(code) || /timeout/.test(message);
+  const isPassing = isBusy || isHangUp(error) || NOT_YET.some((pattern) => pattern.test(`${code} ${message}`));
   return new DatabaseFault(isBusy ? "busy" : "unreachable", hint ? `${message} (${hint})` : message, isPassing);
 }
 
-/** The host or its socket is not up yet, or Postgres is starting or stopping. */
-const NOT_YET = ["ECONNREFUSED", "EHOSTUNREACH", "ENETUNREACH", "ETIMEDOUT", "EAI_AGAIN", "ENOENT", "57P03", "57P01"];
+/** A proxy, such as Docker's, accepts connections before the database behind it does, and then closes them. */
+export const isHangUp = (error: unknown): boolean =>
+  /^(ECONNRESET|ECONNABORTED|EPIPE) |^ Connection terminated unexpectedly/.test(`${codeIn(error)} ${messageIn(error)}`);
+
+/** Patterns for an error's code, a space and its message. */
+const NOT_YET: readonly RegExp[] = [
+  // The network, the host or its socket file is not up. A container's name resolves only while the container runs.
+  /^(ECONNREFUSED|EHOST(UNREACH|DOWN)|ENET(UNREACH|DOWN)|EADDRNOTAVAIL|ETIMEDOUT|EAGAIN|ENOTFOUND|EAI_\w+) |^ENOENT connect /,
+  // Postgres is starting, stopping or recovering, or a connection pooler cannot reach it.
+  /^(57P0[123]|0800[0136]) /,
+  /^08P01 .*(server login has been failing|cannot connect|server conn crashed|(wait|login|connect)_timeout)/,
+  // The driver's own timeouts have no code.
+  /^ .*timeout/,
+];
 
 const HINTS: readonly (readonly [RegExp, string])[] = [
   [/does not support SSL/, "enable ssl at the server, or use sslmode=prefer"],
@@ -69,5 +81,8 @@ const STATEMENT_TROUBLES: readonly (readonly [RegExp, Trouble])[] = [
   [/^(58...|XX...|42501)$/, "failing"],
 ];
 
-/** An unsupported feature, no schema on the search path, or a database table of the same name with other columns. */
-export const isUnsuitable = (code: string): boolean => /^(0A000|3F000|42601|42703)$/.test(code);
+/**
+ * Whether a statement would fail again: an unsupported feature, a value that the database cannot store, no schema on the
+ * search path, a database table of the same name with other columns, or a fixed limit. Concurrent CREATEs are excepted.
+ */
+export const isPermanent = (code: string): boolean => /^(0A|22|3F|42(?!P07|710)|54)...$/.test(code);

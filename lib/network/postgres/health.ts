@@ -45,6 +45,8 @@ export interface DatabaseHealth extends DatabaseStatus {
   report(check: string, fault: DatabaseFault | null): void;
   /** Reports a one-off fault, such as a failed query. The fault expires after `holdMs`. */
   note(fault: DatabaseFault): void;
+  /** Logs the first statement that fails with this SQLSTATE. Other statements still work, so the state does not change. */
+  name(code: string, message: string): void;
   /** Stops reporting. */
   close(): void;
 }
@@ -54,19 +56,25 @@ export function createDatabaseHealth(log: (line: string) => void, holdMs: number
   const found = new Map<string, Trouble>();
   const timers = new Map<Trouble, NodeJS.Timeout>();
   const has = (state: DatabaseState): boolean => [...found.values()].some((trouble) => trouble === state);
+  const namedCodes = new Set<string>();
+  /** The permanent faults that were logged since the database last worked. */
+  const namedFaults = new Set<string>();
   let faults = 0;
   let isClosed = false;
 
   function report(check: string, fault: DatabaseFault | null): void {
     if (isClosed) return;
     if (fault === null) {
-      if (found.delete(check) && found.size === 0) log("The database works again.");
-      return;
+      if (!found.delete(check) || found.size > 0) return;
+      namedFaults.clear();
+      return log("The database works again.");
     }
-    if (!has(fault.trouble)) {
-      faults += 1;
+    const isNew = !has(fault.trouble);
+    if (isNew) faults += 1;
+    // An outage can turn into a permanent fault, as when a database comes back with another password.
+    if (isNew || !(fault.isPassing || namedFaults.has(fault.message)))
       log(`The database ${TROUBLES[fault.trouble]}: ${fault.message}.`);
-    }
+    if (!fault.isPassing) namedFaults.add(fault.message);
     found.set(check, fault.trouble);
   }
 
@@ -83,6 +91,10 @@ export function createDatabaseHealth(log: (line: string) => void, holdMs: number
       report(check, fault);
       clearTimeout(timers.get(fault.trouble));
       timers.set(fault.trouble, setTimeout(report, holdMs, check, null).unref());
+    },
+    name(code, message) {
+      if (!namedCodes.has(code)) log(`The database refuses a statement: ${message} (SQLSTATE ${code}).`);
+      namedCodes.add(code);
     },
     close() {
       isClosed = true;

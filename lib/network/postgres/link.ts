@@ -5,9 +5,9 @@
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { PostgresPoolClient } from "kysely";
-import type { ClientConfig } from "pg";
+import type { HostConfig } from "./authentication";
 import { type Dialed, dial, isWritable, readOnlyFault } from "./dial";
-import { codeIn, connectFault, isUnsuitable, messageIn, NO_SUCH_TABLE, READ_ONLY, statementFault } from "./faults";
+import { codeIn, connectFault, isPermanent, messageIn, NO_SUCH_TABLE, READ_ONLY, statementFault } from "./faults";
 import { DatabaseFault, type DatabaseHealth } from "./health";
 import { type HostPool, openHostPool } from "./pool";
 import type { Target } from "./target";
@@ -29,7 +29,7 @@ export interface Link {
   check(): Promise<void>;
   /** Starts repeating `check`, and reports the results to `health`. */
   watch(): void;
-  config(): ClientConfig | undefined;
+  config(): HostConfig | undefined;
   /** @param limitMs timeout of each statement @throws DatabaseFault */
   connect(limitMs: number): Promise<PostgresPoolClient>;
   end(): Promise<void>;
@@ -145,7 +145,11 @@ function explain(state: State, current: Current, error: unknown): DatabaseFault 
   const code = codeIn(error);
   const isSilent = error instanceof DatabaseFault;
   const fault = isSilent ? error : statementFault(error);
-  if (fault === null) return new DatabaseFault("failing", messageIn(error), !isUnsuitable(code));
+  if (fault === null) {
+    // During the start, the caller reports the error and gives up.
+    if (isPermanent(code) && state.phase === "watching") state.health.name(code, messageIn(error));
+    return new DatabaseFault("failing", messageIn(error), !isPermanent(code));
+  }
   if (code === NO_SUCH_TABLE) state.hasSchema = false;
   // A connection that is silent or read-only stays so, and the other connections to that host are suspect.
   if (isSilent || (code === READ_ONLY && current.dialed.isWritable)) drop(state, current, fault);

@@ -1,7 +1,8 @@
 /** A pool of connections to one Postgres host, in which every statement has a time limit. */
 import { Socket } from "node:net";
 import type { PostgresPoolClient } from "kysely";
-import type { ClientConfig, Pool, PoolClient } from "pg";
+import type { Pool, PoolClient } from "pg";
+import type { HostConfig } from "./authentication";
 import { inTime } from "./dial";
 import { codeIn, connectFault, TOO_MANY_CONNECTIONS } from "./faults";
 
@@ -17,7 +18,7 @@ export interface HostPool {
 }
 
 export interface HostPoolOptions {
-  readonly config: ClientConfig;
+  readonly config: HostConfig;
   readonly connectionsMax: number;
   /** How long after a statement's limit the server may take to report the timeout itself. */
   readonly graceMs: number;

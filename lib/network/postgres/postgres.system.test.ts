@@ -120,6 +120,16 @@ describe.skipIf(POSTGRES_FOLDER === undefined)("a real Postgres", () => {
       [`sslmode=verify-full&sslrootcert=${own}.crt&host=db.example&hostaddr=127.0.0.1`, "encrypted"],
     ] as const)
       expect(await outcome(query), query).toContain(expected);
+
+    await runSql(server.url, "create role ben login superuser password 'sesame'");
+    const rules = "host all ben all scram-sha-256\nhost all all all trust\n";
+    writeFileSync(join(server.folder, "data", "pg_hba.conf"), rules);
+    await runSql(server.url, "select pg_reload_conf()");
+    const ben = "user=ben&password=sesame";
+    await expect.poll(() => outcome(`${ben}&channel_binding=require`), SOON).toBe("encrypted");
+    expect(await outcome(`${ben}&require_auth=scram-sha-256`)).toBe("encrypted");
+    expect(await outcome(`${ben}&channel_binding=require&sslmode=disable`)).toContain("without channel binding");
+    expect(await outcome("channel_binding=require")).toContain("method none without channel binding");
   });
 
   test("that is empty gets its schema when four clients start at once, and again after the schema is dropped", async () => {
@@ -201,10 +211,12 @@ describe.skipIf(POSTGRES_FOLDER === undefined)("a real Postgres", () => {
     await expect.poll(() => writes(other), SOON).toBe("written");
   });
 
-  test("has the health state `full` for a while after a disk-full error, and ordinary SQL errors are not logged", async () => {
+  test("has the health state `full` for a while after a disk-full error, and a permanent SQL error is logged once", async () => {
     const postgres = await open(urlAt(server.port, await newDatabase(server)), { ...PATIENT, statementMs: 1_000 });
-    await expect(ask(postgres, "select 1 / 0")).rejects.toThrow(DatabaseFault);
-    expect(log.join()).not.toContain("division");
+    for (const text of ["select 1 / 0", "select 2 / 0", "do 'begin raise unique_violation; end'"])
+      await expect(ask(postgres, text)).rejects.toThrow(DatabaseFault);
+    expect(log.filter((line) => line.includes("refuses"))).toEqual([expect.stringContaining("division by zero")]);
+    expect(postgres.health.state).toBe("ok");
     await expect(ask(postgres, "do 'begin raise disk_full; end'")).rejects.toThrow(DatabaseFault);
     expect(postgres.health.state).toBe("full");
     await expect.poll(() => postgres.health.state, SOON).toBe("ok");

@@ -4,7 +4,7 @@
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { Kysely, PostgresDialect, sql } from "kysely";
-import type { ClientConfig } from "pg";
+import type { HostConfig } from "./authentication";
 import { createDatabaseHealth, DatabaseFault, type DatabaseHealth } from "./health";
 import { createLink } from "./link";
 import { readTarget } from "./target";
@@ -54,7 +54,7 @@ export interface Postgres<T> {
   readonly slow: Kysely<T>;
   readonly health: DatabaseHealth;
   /** The configuration for opening another connection to the current host; undefined while there is no host. */
-  config(): ClientConfig | undefined;
+  config(): HostConfig | undefined;
   close(): Promise<void>;
 }
 

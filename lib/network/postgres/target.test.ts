@@ -41,6 +41,8 @@ test.each([
   ["", { PGSSLMODE: "verify-full" }, "verify-full"],
   ["sslmode=disable", { PGSSLMODE: "verify-full" }, "disable"],
   ["ssl=true", {}, "require"],
+  ["", { PGREQUIRESSL: "1" }, "require"],
+  ["", { PGREQUIRESSL: "0" }, "prefer"],
   ["sslmode=no-verify", {}, "require"],
   ["sslrootcert=ca.crt", {}, "require"],
   ["sslrootcert=system", {}, "verify-full"],
@@ -53,10 +55,20 @@ test("without a host in the URL, PGHOST is used, and otherwise the local machine
   expect(read("postgres:///app").hosts.map(({ address }) => address)).toContain("/var/run/postgresql");
 });
 
+test("security settings also come from libpq's environment variables", () => {
+  const env = { PGCHANNELBINDING: "require", PGREQUIREAUTH: "!password,!md5", PGSSLMINPROTOCOLVERSION: "TLSv1.3" };
+  expect(read("postgres://h/app", { ...env, PGCONNECT_TIMEOUT: "3" })).toMatchObject({
+    authentication: { needsBinding: true, methods: ["gss", "sspi", "scram-sha-256", "oauth", "none"] },
+    tls: { minVersion: "TLSv1.3" },
+    connectMs: 3_000,
+  });
+  expect(readTarget("postgres://h/app", { PGGSSENCMODE: "require" }).ok).toBe(false);
+});
+
 test("connect_timeout is in seconds, and a setting without effect is named in a warning", () => {
-  expect(read("postgres://h/app?connect_timeout=2&sslmod=require")).toMatchObject({
+  expect(read("postgres://h/app?connect_timeout=2&pgbouncer=true")).toMatchObject({
     connectMs: 2_000,
-    warnings: ["DATABASE_URL: sslmod is not supported and is ignored."],
+    warnings: ["DATABASE_URL: pgbouncer is not supported and is ignored."],
   });
   expect(read("host=h password=open sesame=1").warnings).toEqual([expect.stringContaining("setting number 3")]);
 });
@@ -75,6 +87,15 @@ test.each([
   ["postgres://u:sesame@h/app?sslmode=require&sslrootcert=system", "want sslmode=verify-full"],
   ["postgres://u:sesame@h/app?target_session_attrs=standby", "want read-write"],
   ["postgres://u:sesame@h/app?connect_timeout=5s", "whole seconds"],
+  ["postgres://u:sesame@h/app?channel_binding=required", "want disable, prefer or require"],
+  ["postgres://u:sesame@h/app?require_auth=md5,!password", "all or none"],
+  ["postgres://u:sesame@h/app?gssencmode=require", "cannot be enforced"],
+  ["postgres://u:sesame@h/app?requirepeer=postgres", "cannot be enforced"],
+  ["postgres://u:sesame@h/app?sslcrldir=revoked", "cannot be enforced"],
+  ["postgres://u:sesame@h/app?sslcertmode=require", "cannot be enforced"],
+  ["postgres://u:sesame@h/app?sslmod=require", "sslmod in DATABASE_URL is an unknown security setting"],
+  ["postgres://u:sesame@h/app?channelBinding=require", "unknown security setting"],
+  ["host=h password=open sslsesame=1", "setting number 3"],
   ["service=app password=sesame", "written out"],
 ])("%j is refused with the advice %j", (url, advice) => {
   const target = readTarget(url, {});

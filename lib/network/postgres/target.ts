@@ -4,6 +4,7 @@
  */
 import type { ClientConfig } from "pg";
 import { err, ok, type Result } from "@/lib/base/result";
+import { AUTH_METHODS, type Authentication } from "./authentication";
 import { type Keywords, readKeywords } from "./databaseUrl";
 import { passwordFromFile } from "./passwordFile";
 
@@ -11,6 +12,7 @@ export interface Target {
   /** In the order in which they are tried. */
   readonly hosts: readonly Host[];
   readonly tls: Tls;
+  readonly authentication: Authentication;
   /** False if a read-only host may serve reads while no host accepts writes. */
   readonly needsWritable: boolean;
   /** Per host; undefined for the default. */
@@ -36,6 +38,7 @@ export interface Tls {
   readonly mode: (typeof SSL_MODES)[number];
   readonly isDirect: boolean;
   readonly minVersion: (typeof TLS_VERSIONS)[number] | undefined;
+  readonly maxVersion: (typeof TLS_VERSIONS)[number] | undefined;
   /** Paths by keyword. They are read for each new pool, so a renewed certificate needs no restart. */
   readonly files: Readonly<Record<"sslrootcert" | "sslcert" | "sslkey" | "sslcrl", string | undefined>>;
   readonly passphrase: string | undefined;
@@ -50,7 +53,8 @@ export function readTarget(url: string, env: Environment): Result<Target, string
   if (!keywords.ok) return keywords;
   const setting: Setting = (keyword) =>
     keywords.value.get(keyword) ||
-    (FROM_ENVIRONMENT.includes(keyword) && env[`PG${VARIABLES[keyword] ?? keyword.toUpperCase()}`]) ||
+    (FROM_ENVIRONMENT.includes(keyword) &&
+      env[`PG${VARIABLES[keyword] ?? keyword.toUpperCase().replaceAll("_", "")}`]) ||
     undefined;
   if (setting("service") !== undefined)
     return err("got service in DATABASE_URL, want the host, user and dbname of that service written out");
@@ -58,6 +62,10 @@ export function readTarget(url: string, env: Environment): Result<Target, string
   if (!hosts.ok) return hosts;
   const tls = readTls(setting);
   if (!tls.ok) return tls;
+  const authentication = readAuthentication(setting);
+  if (!authentication.ok) return authentication;
+  const unenforced = unenforcedIn(keywords.value, setting);
+  if (unenforced !== undefined) return err(unenforced);
   const attributes = setting("target_session_attrs") ?? "any";
   if (!["any", "prefer-standby", "read-write", "primary"].includes(attributes))
     return err("got a target_session_attrs in DATABASE_URL that excludes writing, want read-write, primary or any");
@@ -67,6 +75,7 @@ export function readTarget(url: string, env: Environment): Result<Target, string
   return ok({
     hosts: hosts.value,
     tls: tls.value,
+    authentication: authentication.value,
     needsWritable: attributes === "read-write" || attributes === "primary",
     connectMs: connectSeconds > 0 ? 1_000 * connectSeconds : undefined,
     session: sessionOf(setting, env),
@@ -79,11 +88,13 @@ const PORT_MAX = 65_535;
 const words = (text: string): readonly string[] => text.split(/\s+/);
 
 /**
- * Keywords that default to an environment variable: `PG` plus the upper-case keyword or its {@link VARIABLES} entry.
+ * Keywords that default to an environment variable: `PG` plus the upper-case keyword without underscores, or plus its
+ * {@link VARIABLES} entry.
  */
 const FROM_ENVIRONMENT = words(`host hostaddr port sslmode sslrootcert sslcert sslkey sslcrl sslnegotiation
-  connect_timeout target_session_attrs`);
-const VARIABLES: Readonly<Record<string, string>> = { target_session_attrs: "TARGETSESSIONATTRS" };
+  connect_timeout target_session_attrs channel_binding require_auth requiressl ssl_min_protocol_version
+  ssl_max_protocol_version gssencmode sslcertmode sslsni sslcrldir requirepeer`);
+const VARIABLES: Readonly<Record<string, string>> = { connect_timeout: "CONNECT_TIMEOUT" };
 
 /** Without a host node-postgres uses localhost, and libpq a socket in one of these directories. */
 const LOCAL = ["localhost", "/var/run/postgresql", ...(process.platform === "darwin" ? ["/tmp"] : [])];
@@ -118,25 +129,70 @@ function readTls(setting: Setting): Result<Tls, string> {
   const isDirect = setting("sslnegotiation") === "direct";
   if (isDirect && SSL_MODES.indexOf(mode) < SSL_MODES.indexOf("require"))
     return err(`got sslnegotiation=direct with sslmode=${mode} in DATABASE_URL, want sslmode=require or stricter`);
-  const version = setting("ssl_min_protocol_version");
-  const minVersion = TLS_VERSIONS.find((each) => each.toLowerCase() === version?.toLowerCase());
-  if (version !== undefined && minVersion === undefined)
-    return err(`got an unknown ssl_min_protocol_version in DATABASE_URL, want one of ${TLS_VERSIONS.join(", ")}`);
+  const [minVersion, maxVersion] = [readVersion(setting, "min"), readVersion(setting, "max")];
+  if (!minVersion.ok) return minVersion;
+  if (!maxVersion.ok) return maxVersion;
   const files = {
     sslrootcert: setting("sslrootcert"),
     sslcert: setting("sslcert"),
     sslkey: setting("sslkey"),
     sslcrl: setting("sslcrl"),
   };
-  return ok({ mode, isDirect, minVersion, files, passphrase: setting("sslpassword") });
+  const versions = { minVersion: minVersion.value, maxVersion: maxVersion.value };
+  return ok({ mode, isDirect, ...versions, files, passphrase: setting("sslpassword") });
+}
+
+function readVersion(setting: Setting, end: "min" | "max"): Result<Tls["minVersion"], string> {
+  const given = setting(`ssl_${end}_protocol_version`);
+  const version = TLS_VERSIONS.find((each) => each.toLowerCase() === given?.toLowerCase());
+  if (given === undefined || version !== undefined) return ok(version);
+  return err(`got an unknown ssl_${end}_protocol_version in DATABASE_URL, want one of ${TLS_VERSIONS.join(", ")}`);
 }
 
 /** If sslmode is absent but another setting implies TLS, the connection never falls back to plain text. */
 function impliedMode(setting: Setting): string {
   if (setting("sslrootcert") === "system") return "verify-full";
-  const ssl = setting("ssl") ?? setting("requiressl");
+  const ssl = setting("ssl") ?? (setting("requiressl") === "0" ? undefined : setting("requiressl"));
   if (ssl !== undefined) return ssl === "0" || ssl === "false" ? "disable" : "require";
   return setting("sslrootcert") || setting("sslcert") || setting("sslnegotiation") === "direct" ? "require" : "prefer";
+}
+
+function readAuthentication(setting: Setting): Result<Authentication, string> {
+  const binding = setting("channel_binding") ?? "disable";
+  if (!["disable", "prefer", "require"].includes(binding))
+    return err("got an unknown channel_binding in DATABASE_URL, want disable, prefer or require");
+  const listed = setting("require_auth")?.split(",") ?? [];
+  const isNegated = listed.every((entry) => entry.startsWith("!"));
+  const names = listed.map((entry) => (isNegated ? entry.slice(1) : entry));
+  if (!names.every((name) => AUTH_METHODS.some((method) => method === name)))
+    return err(
+      `got an invalid require_auth in DATABASE_URL, want a list of ${AUTH_METHODS.join(", ")}, with ! before all or none of them`,
+    );
+  const methods = AUTH_METHODS.filter((method) => names.includes(method) !== isNegated);
+  return ok({ methods, needsBinding: binding === "require" });
+}
+
+/** Security settings that the driver lacks, each with the values that demand nothing. */
+const UNSUPPORTED: Readonly<Record<string, readonly string[]>> = {
+  gssencmode: ["disable", "prefer"],
+  sslcertmode: ["allow"],
+  sslsni: ["1"],
+  sslcrldir: [],
+  requirepeer: [],
+};
+
+/** Ignoring a security setting would give less protection than was asked for. That includes a misspelled one. */
+function unenforcedIn(keywords: Keywords, setting: Setting): string | undefined {
+  const advice = "remove it, and use sslmode=verify-full to verify the server";
+  for (const [name, harmless] of Object.entries(UNSUPPORTED)) {
+    const value = setting(name);
+    if (value !== undefined && !harmless.includes(value))
+      return `${name} in DATABASE_URL or PG${name.toUpperCase()} cannot be enforced: ${advice}`;
+  }
+  const unknown = [...keywords.keys()].find(
+    (name) => /^(ssl|tls|require|channel)/i.test(name) && !KNOWN.includes(name),
+  );
+  return unknown && `${shownName(keywords, unknown)} in DATABASE_URL is an unknown security setting: ${advice}`;
 }
 
 /** node-postgres takes these from a URL and sends them to the server. */
@@ -159,22 +215,20 @@ const sessionOf = (setting: Setting, { PGPASSFILE, PGPASSWORD }: Environment): C
 const KNOWN = [
   ...FROM_ENVIRONMENT,
   ...SESSION_TIMEOUTS,
-  ...words(`user password dbname options application_name fallback_application_name ssl requiressl sslpassword
-    ssl_min_protocol_version channel_binding gssencmode keepalives keepalives_idle keepalives_interval keepalives_count
-    tcp_user_timeout client_encoding load_balance_hosts sslcompression sslsni uselibpqcompat`),
+  ...words(`user password dbname options application_name fallback_application_name ssl sslpassword keepalives
+    keepalives_idle keepalives_interval keepalives_count tcp_user_timeout client_encoding load_balance_hosts
+    sslcompression uselibpqcompat`),
 ];
 
-function warningsOf(keywords: Keywords): readonly string[] {
-  const names = [...keywords.keys()];
-  return [...keywords].flatMap(([name, value], at) => {
-    if (name === "channel_binding" && value === "require")
-      return "DATABASE_URL: channel binding is used if the server offers it, but not enforced. Use sslmode=verify-full.";
-    if (name === "gssencmode" && value === "require")
-      return "DATABASE_URL: gssencmode=require is not supported and is ignored. Use sslmode=verify-full.";
+const warningsOf = (keywords: Keywords): readonly string[] =>
+  [...keywords.keys()].flatMap((name) => {
     if (name === "passfile") return "DATABASE_URL: passfile is ignored. Set the variable PGPASSFILE instead.";
-    if (KNOWN.includes(name)) return [];
-    // Do not log a name that follows the password: it may be the rest of a password that lacks quoting or encoding.
-    const shown = names.slice(0, at).includes("password") ? `setting number ${at + 1}` : name;
-    return `DATABASE_URL: ${shown} is not supported and is ignored.`;
+    return KNOWN.includes(name) ? [] : `DATABASE_URL: ${shownName(keywords, name)} is not supported and is ignored.`;
   });
+
+/** A name that follows the password is not shown: it may be the rest of a password that lacks quoting or encoding. */
+function shownName(keywords: Keywords, name: string): string {
+  const names = [...keywords.keys()];
+  const at = names.indexOf(name);
+  return names.slice(0, at).includes("password") ? `setting number ${at + 1}` : name;
 }

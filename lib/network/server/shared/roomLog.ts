@@ -78,7 +78,7 @@ export function createRoomLog(database: Database, slow: Database): RoomLog {
     add: createBatches((states) => add(database, states), WRITES_MAX),
     async save({ room, seq, at_ms, streams, state }, sinceMs) {
       await sql`
-        update room_states set seq = ${seq}, at_ms = ${at_ms}, streams = ${streams}, state = ${JSON.stringify(state)}
+        update room_states set seq = ${seq}, at_ms = ${at_ms}, streams = ${streams}, state = ${asciiJson(state)}
         where room = ${room} and seq < ${seq}`
         .execute(database)
         .catch(failed);
@@ -120,7 +120,7 @@ function insertStates(states: readonly StateRow[]) {
     select room, seq, at_ms, string_to_array(streams, ' '), state::json
     from unnest(
       ${column("room")}::text[], ${column("seq")}::bigint[], ${column("at_ms")}::bigint[],
-      ${states.map(({ streams }) => streams.join(" "))}::text[], ${states.map(({ state }) => JSON.stringify(state))}::text[]
+      ${states.map(({ streams }) => streams.join(" "))}::text[], ${states.map(({ state }) => asciiJson(state))}::text[]
     ) as given(room, seq, at_ms, streams, state)
     order by room`;
 }
@@ -162,7 +162,7 @@ async function write(database: Database, rows: readonly Append[]): Promise<reado
       select room, seq, at_ms, date_ms, kind, stream, input::json
       from unnest(
         ${column("room")}::text[], ${column("seq")}::bigint[], ${column("at_ms")}::bigint[], ${column("date_ms")}::bigint[],
-        ${column("kind")}::text[], ${column("stream")}::text[], ${rows.map(({ input }) => JSON.stringify(input))}::text[],
+        ${column("kind")}::text[], ${column("stream")}::text[], ${rows.map(({ input }) => asciiJson(input))}::text[],
         ${column("before_ms")}::bigint[]
       ) as given(room, seq, at_ms, date_ms, kind, stream, input, before_ms)
       where before_ms = (
@@ -239,3 +239,7 @@ async function clean(database: Database, sinceMs: number): Promise<number> {
     .catch(failed);
   return rows[0]?.count ?? 0;
 }
+
+/** A database in any encoding, such as LATIN1, can store every name in this form. */
+const asciiJson = (value: unknown): string =>
+  JSON.stringify(value).replace(/[\u0080-\uffff]/g, (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, "0")}`);

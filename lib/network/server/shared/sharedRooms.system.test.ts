@@ -8,7 +8,7 @@ import { type SharedServer, startSharedServer } from "@/lib/network/server/testi
 import type { StreamId } from "@/lib/network/signaling/fields";
 import type { RoomSnapshot, SignalMessage } from "@/lib/network/signaling/messages";
 import { createPerson, type Person } from "@/lib/network/signaling/testing/fixtures";
-import { POSTGRES_FOLDER, type Postgres, startPostgres } from "@/lib/network/testing/postgres";
+import { POSTGRES_FOLDER, type Postgres, runSql, startPostgres, urlAt } from "@/lib/network/testing/postgres";
 import { SIGNS_CHANNEL } from "./signs";
 
 /** What servers do once a second, on a busy machine. */
@@ -24,8 +24,8 @@ let people: readonly [Person, Person];
 const open: SharedServer[] = [];
 const complaints: string[] = [];
 
-async function start(): Promise<SharedServer> {
-  const server = await startSharedServer(postgres.url, (what) => complaints.push(what));
+async function start(url = postgres.url): Promise<SharedServer> {
+  const server = await startSharedServer(url, (what) => complaints.push(what));
   open.push(server);
   return server;
 }
@@ -66,6 +66,16 @@ describe.skipIf(POSTGRES_FOLDER === undefined)("two servers over one database", 
       expect(move).toHaveBeenCalled();
     }, SOON);
     expect(move.mock.calls).toEqual([["SP11T000"]]);
+  });
+
+  test("a database in LATIN1 stores names in any script", async () => {
+    await runSql(postgres.url, "create database older encoding 'LATIN1' locale 'C' template template0");
+    const url = urlAt(postgres.port, "older");
+    const [writer, kim] = [await start(url), await createPerson("Kim 金")];
+    const { code } = await writer.room({ seats: 2, name: "Kim’s table 🎲" });
+    expect((await writer.join(code, ADAS, await kim.presence(code, dated))).status).toBe(200);
+    const stored = JSON.stringify(await look(await start(url), code));
+    for (const name of ["Kim’s table 🎲", "Kim 金"]) expect(stored).toContain(name);
   });
 
   test("clients can create, join, signal in and leave a room through either server", async () => {
