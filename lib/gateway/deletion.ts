@@ -1,17 +1,22 @@
 /**
- * Deletes tables. One row in the archive marks a table as deleted, so only a process with access to the database can delete.
+ * Deletes tables. One row in the archive marks a table as deleted, so only a process with access to the data can delete.
  * Every gateway on that archive then stops serving the table and erases its data, which also completes a deletion that a
  * crash has interrupted. The mark stays, because a gateway would otherwise download the table again.
  */
 import { messageIn } from "@/lib/network/postgres/faults";
 import type { NetworkId } from "@/lib/protocol/chain/ids";
 import type { Archive } from "./archive/archive";
+import { takeMarkRequests } from "./archive/markRequests";
 import type { Catalog } from "./catalog";
 import type { ServedTableDeps } from "./servedTable";
 import { eraseFolder, foldersByNetwork } from "./tableFolder";
 
 /** Where a gateway keeps its tables. */
-export type Stores = Pick<ServedTableDeps, "folder" | "archive" | "formerArchive">;
+export interface Stores {
+  readonly folder: string;
+  readonly archive: Pick<Archive, "inventory">;
+  readonly formerArchive?: Pick<Archive, "inventory"> | undefined;
+}
 
 export interface DeletionDeps extends Stores, Pick<ServedTableDeps, "tell"> {
   /** The catalog's list of deleted tables, which is kept up to date here. */
@@ -33,6 +38,8 @@ export function followDeletions(deps: DeletionDeps): () => Promise<void> {
   let erasing: Promise<void> | undefined;
 
   async function notice(): Promise<void> {
+    // On a full disk a request fails, but earlier marks must still free space. The command reports the failure.
+    await takeMarkRequests(deps.folder, archive.inventory).catch(() => undefined);
     const current = await archive.inventory.revision();
     const hasChanged = current !== revision;
     if (hasChanged) await readDeleted(archive, deleted);
@@ -77,7 +84,7 @@ export function followDeletions(deps: DeletionDeps): () => Promise<void> {
 }
 
 /** Replaces the contents of `deleted` with the archive's marks. */
-export async function readDeleted({ inventory }: Archive, deleted: Set<NetworkId>): Promise<void> {
+export async function readDeleted({ inventory }: Stores["archive"], deleted: Set<NetworkId>): Promise<void> {
   const marked = await inventory.deleted();
   deleted.clear();
   for (const { networkId } of marked) deleted.add(networkId);

@@ -48,8 +48,10 @@ async function setUp(kind: string, params = {}) {
   const archive = await openArchive(data, url);
   onTestFinished(archive.close);
   const options = { log: () => undefined, timing: PATIENT };
-  const storage = await (url ? openShared(url, options) : openSqlite(join(data, "archive.db"), options));
-  onTestFinished(storage.close);
+  async function execute<R>(text: string, parameters: unknown[] = []) {
+    const storage = await (url ? openShared(url, options) : openSqlite(join(data, "archive.db"), options));
+    return query<R>(storage.database, text, parameters).finally(storage.close);
+  }
   async function start(about = {}) {
     const room = await site.room(about);
     const validator = await site.validator(room);
@@ -63,7 +65,7 @@ async function setUp(kind: string, params = {}) {
     const text = ["tables", "blocks", "transactions", "tiles", "namespaces", "anchors"]
       .map((name) => `select '${name}' as name from ${name} where network_id = $1`)
       .join(" union ");
-    const { rows } = await query<{ name: string }>(storage.database, text, [fromHex(networkId)]);
+    const { rows } = await execute<{ name: string }>(text, [fromHex(networkId)]);
     return [...rows.map(({ name }) => name), ...readdirSync(data).filter((name) => name === room)];
   }
   async function command(args: readonly string[], input = "") {
@@ -72,7 +74,7 @@ async function setUp(kind: string, params = {}) {
     return { code, text: out + err };
   }
   const [gone, kept] = await Promise.all([start({ params }), start()]);
-  return { site, url, data, gateway, archive, storage, gone, kept, remains, command, passHour };
+  return { site, url, data, gateway, archive, execute, gone, kept, remains, command, passHour };
 }
 
 describe.each(POSTGRES_FOLDER === undefined ? ["SQLite"] : ["SQLite", "Postgres"])("on %s", (kind) => {
@@ -125,19 +127,21 @@ describe.each(POSTGRES_FOLDER === undefined ? ["SQLite"] : ["SQLite", "Postgres"
   });
 
   test("the command deletes without a gateway, and a gateway completes a deletion that was interrupted", async () => {
-    const { site, url, data, gateway, archive, storage, gone, kept, remains, command } = await setUp(kind);
-    await gateway.close();
+    const { site, url, data, gateway, archive: watching, execute, gone, kept, remains, command } = await setUp(kind);
+    await Promise.all([gateway.close(), watching.close()]);
     const before = await remains(kept);
     expect(before).toEqual(expect.arrayContaining(["blocks", "transactions", kept.room]));
     const link = `https://table.example/r/${gone.room}#`;
     for (const other of ["ab".repeat(32), kept.networkId])
       expect(await command(["delete", link + other, "--yes"])).toMatchObject({ code: 1 });
     expect(await command(["delete", link + gone.networkId, "--yes"])).toMatchObject({ code: 0 });
+    const archive = await openArchive(data, url);
+    onTestFinished(archive.close);
     // A slow deletion must stop when another operator has allowed the table again.
     await eraseTable({ folder: data, archive }, kept.networkId);
     expect([await remains(gone), await remains(kept)]).toEqual([[], before]);
     await archive.inventory.markDeleted(kept);
-    await storage.database.deleteFrom("transactions").execute();
+    await execute("delete from transactions");
     for (const name of readdirSync(join(data, kept.room)))
       if (name.endsWith(".db")) rmSync(join(data, kept.room, name));
     const restarted = await site.gateway("gateway", url);

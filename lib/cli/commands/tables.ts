@@ -11,8 +11,9 @@ import { isServerFolder, serverFoldersIn } from "@/lib/cli/gateway/gatewayFolder
 import { listingLines, readListing } from "@/lib/cli/gateway/tableListing";
 import { helpText } from "@/lib/cli/help";
 import { readEnvFiles } from "@/lib/cli/server/envFiles";
-import { ARCHIVE_FILE, openArchive, openFormerArchive } from "@/lib/gateway/archive/archive";
+import { ARCHIVE_FILE, openArchive } from "@/lib/gateway/archive/archive";
 import type { NamedTable } from "@/lib/gateway/archive/inventory";
+import { visitArchive } from "@/lib/gateway/archive/visit";
 import { eraseTable, NOTICE_MS, type Stores } from "@/lib/gateway/deletion";
 import { messageIn } from "@/lib/network/postgres/faults";
 import { DatabaseFault } from "@/lib/network/postgres/health";
@@ -94,11 +95,13 @@ async function run(wanted: Wanted): Promise<number> {
       `${folder} has no ${ARCHIVE_FILE}. If the gateway has stored a table, check --data and DATABASE_URL.`,
     );
   try {
-    const archive = await openArchive(folder, databaseUrl);
-    const formerArchive = await openFormerArchive(folder, databaseUrl);
+    const file = { inventory: visitArchive(folder, (line) => console.warn(line)) };
+    const shared = databaseUrl === undefined ? undefined : await openArchive(folder, databaseUrl);
+    // Like its gateway, the command ignores a damaged file that Postgres has replaced.
+    const hasFormer = shared !== undefined && hasArchive(folder) && (await file.inventory.revision().catch(() => null));
     const act = { list, delete: remove, allow }[wanted.action];
-    return await act({ folder, archive, formerArchive }, wanted).finally(() =>
-      Promise.all([archive.close(), formerArchive?.close()]),
+    return await act({ folder, archive: shared ?? file, formerArchive: hasFormer ? file : undefined }, wanted).finally(
+      () => shared?.close(),
     );
   } catch (fault) {
     if (fault instanceof DatabaseFault) return giveUp(`The archive cannot be used: ${fault.message}`);

@@ -6,7 +6,7 @@
 import { type ColumnDataType, CompiledQuery, Kysely, type SqliteDatabase, SqliteDialect, sql } from "kysely";
 import type { Bytes } from "@/lib/base/bytes";
 import type { Result } from "@/lib/base/result";
-import { type SqliteFile, sqliteFileAt } from "@/lib/gateway/sqliteFile";
+import { type Access, type SqliteFile, sqliteFileAt } from "@/lib/gateway/sqliteFile";
 import { codeIn, messageIn } from "@/lib/network/postgres/faults";
 import { DatabaseFault, type DatabaseHealth, type DatabaseStatus, type Trouble } from "@/lib/network/postgres/health";
 import { createHealth, openPostgres, type Schema, type Timing, untilAvailable } from "@/lib/network/postgres/postgres";
@@ -87,6 +87,8 @@ export interface StorageOptions {
   readonly timing: Timing;
   /** Called before each retry while a SQLite file cannot be opened yet. */
   readonly onWait?: ((status: DatabaseStatus) => void) | undefined;
+  /** Of a SQLite file. With `exclusive`, opening fails instead of waiting. Default: `own`. */
+  readonly access?: Access;
 }
 
 /** The highest `user_version` that this release reads. Releases up to 1.2.0 ignore it. */
@@ -100,18 +102,18 @@ const SQLITE_BUSY_MS = 500;
  * @param path of a file, made if it is missing
  * @throws if the file cannot be used
  */
-export async function openSqlite(path: string, { log, timing, onWait }: StorageOptions): Promise<Storage> {
-  const file = sqliteFileAt(path, SQLITE_BUSY_MS);
+export async function openSqlite(path: string, { log, timing, onWait, access }: StorageOptions): Promise<Storage> {
+  const file = sqliteFileAt(path, access === "exclusive" ? 0 : SQLITE_BUSY_MS, access);
   const health = createHealth(log, timing);
   let isOpen = false;
   const watched = withFaults(file, (fault) => (isOpen ? health.note(fault) : undefined));
   const database = new Kysely<ArchiveTables>({ dialect: new SqliteDialect({ database: watched }) });
   async function prepare(): Promise<void> {
     if (health.state !== "ok") onWait?.(health);
-    const { rows } = await database
-      .transaction()
-      .execute((locked) => sql<{ user_version: number }>`pragma user_version`.execute(locked));
+    const version = (from: Database) => sql<{ user_version: number }>`pragma user_version`.execute(from);
+    const { rows } = await (access === "read" ? version(database) : database.transaction().execute(version));
     refuseNewer(rows[0]?.user_version ?? 0, ARCHIVE_FORMAT);
+    if (access === "read") return;
     // A power cut may take the last blocks, which the follower then copies again. The file itself stays whole.
     await sql`pragma journal_mode = WAL`.execute(database);
     await sql`pragma synchronous = NORMAL`.execute(database);
@@ -127,7 +129,7 @@ export async function openSqlite(path: string, { log, timing, onWait }: StorageO
     health.close();
     await database.destroy();
   }
-  await untilAvailable(prepare, health, timing).catch(async (fault) => {
+  await (access === "exclusive" ? prepare() : untilAvailable(prepare, health, timing)).catch(async (fault) => {
     await close();
     throw fault;
   });
