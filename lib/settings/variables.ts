@@ -179,6 +179,13 @@ export const WEBRTC = {
   },
 } satisfies Variables;
 
+export const VOLUME = {
+  ROUNDTABLE_REQUIRE_VOLUME: {
+    what: "1 refuses to store keys outside a mounted volume (default 0; in the image 1)",
+    schema: kind(onOrOff, false),
+  },
+} satisfies Variables;
+
 export const FILES = {
   ROUNDTABLE_ENV_FILES: { what: "set to 0 to ignore a checkout's .env files", schema: kind(onOrOff, true) },
 } satisfies Variables;

@@ -1,6 +1,5 @@
 /** The options of `npm run validator`: table, server, data folder and name. */
 
-import { hostname } from "node:os";
 import { err, ok, type Result } from "@/lib/base/result";
 import type { L1Endpoint } from "@/lib/bridge/format/view";
 import { type OptionSpec, type Options, parseOptions, usage } from "@/lib/cli/arguments";
@@ -9,7 +8,7 @@ import { PEER_OPTIONS, readPeerAddresses } from "@/lib/cli/peerOptions";
 import { TABLE_OPTIONS } from "@/lib/cli/tableOptions";
 import { nameFault, tidyName } from "@/lib/protocol/chain/names";
 import { variableRows } from "@/lib/settings/read";
-import { LOG, MONITOR, SUPERVISE, WEBRTC } from "@/lib/settings/variables";
+import { LOG, MONITOR, SUPERVISE, VOLUME, WEBRTC } from "@/lib/settings/variables";
 import type { HeadlessOptions } from "@/lib/validator/headless/headless";
 import { KEEP_OPTIONS, readKeep } from "./keep";
 import { KNOWN_OPTIONS, type KnownTable, readKnownTable } from "./known";
@@ -20,7 +19,7 @@ const OPTIONS = {
   server: TABLE_OPTIONS.server,
   ...KNOWN_OPTIONS,
   data: { type: "text", what: "folder for the validator's keys and blocks (default .data/<room>)", default: "" },
-  name: { type: "text", what: "name shown to other participants (default: the host name)", default: "" },
+  name: { type: "text", what: "public name, which receipts contain (default: a random name)", default: "" },
   watch: { type: "flag", what: "join as an observer and never take a seat" },
   ...PEER_OPTIONS,
   ...KEEP_OPTIONS,
@@ -34,7 +33,7 @@ const OPTIONS = {
 export const USAGE = usage("validator", OPTIONS, [
   ...PASSPHRASE_VARIABLES,
   L1_VARIABLE,
-  ...variableRows(MONITOR, LOG, SUPERVISE, WEBRTC),
+  ...variableRows(MONITOR, LOG, SUPERVISE, WEBRTC, VOLUME),
 ]);
 
 export type Wanted = HeadlessOptions & {
@@ -88,8 +87,8 @@ export function readWanted(args: readonly string[]): Result<Wanted, string> {
   if (!l1.ok) return l1;
   const isObserver = watch || new URLSearchParams(query).has("watch");
   if (params?.evm?.l1 && !l1.value && !isObserver) return err(missingL1(params.evm.l1));
-  const shown = name === "" ? machineName() : tidyName(name);
-  const fault = nameFault(shown === "" ? name : shown);
+  const shown = tidyName(name);
+  const fault = name === "" ? undefined : nameFault(shown === "" ? name : shown);
   if (fault !== undefined) return err(`--name: ${fault}`);
   return ok({
     ...place,
@@ -106,10 +105,4 @@ export function readWanted(args: readonly string[]): Result<Wanted, string> {
     ...(standIn && { standIn }),
     ...flags,
   });
-}
-
-/** The machine's name if it is a valid name for a validator. */
-function machineName(): string {
-  const name = tidyName(hostname().slice(0, 40));
-  return nameFault(name) === undefined ? name : "headless";
 }

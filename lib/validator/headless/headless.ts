@@ -14,6 +14,7 @@ import type { ActiveFault, Delay } from "@/lib/trace/fault";
 import { createApi, type SessionApi } from "@/lib/validator/session/api";
 import { createSession, type Session } from "@/lib/validator/session/session";
 import { StorageError, type Store } from "@/lib/validator/storage/store";
+import { defaultName } from "./defaultName";
 import { openFolder, type SeatFolder } from "./folder";
 import { withKeyFile } from "./keys/binding";
 import type { KeyPair } from "./keys/keyFile";
@@ -42,6 +43,7 @@ export interface HeadlessOptions extends Pick<WireOptions, "addresses" | "warn">
   readonly allowsBackup?: boolean;
   /** Replaces each store of the folder when it is opened. */
   readonly wrapStore?: (store: Store) => Store;
+  /** If empty, the folder gets a random name. */
   readonly name: string;
   /** Never take a seat. */
   readonly watch: boolean;
@@ -117,7 +119,7 @@ export async function openHeadless(
     roomCode,
     networkId,
     checkpoint,
-    name,
+    name: name || defaultName(folder.value.memory),
     watch: watch && folder.value.memory.getItem(standInKey(roomCode)) === null,
     inOrder,
     linksWithAll: options.linksWithAll ?? false,
