@@ -3,7 +3,7 @@
  * `node ledger.mjs LINK ACCOUNT AMOUNT` also sends AMOUNT coins to ACCOUNT. LINK is the table's link with its network ID.
  */
 import { createPrivateKey, createPublicKey, generateKeyPairSync, sign } from "node:crypto";
-import { existsSync, readFileSync, writeFileSync } from "node:fs";
+import { appendFileSync, existsSync, readFileSync, writeFileSync } from "node:fs";
 import { createClient } from "roundtable-sdk";
 import { accountOf, applyBlock, emptyState, signedText, stateHash } from "./state.mjs";
 
@@ -75,6 +75,8 @@ function stop(message) {
 function openKey() {
   if (!existsSync(KEY)) {
     const { privateKey } = generateKeyPairSync("ed25519");
+    const isIgnored = existsSync(".gitignore") && readFileSync(".gitignore", "utf8").includes(KEY);
+    if (!isIgnored) appendFileSync(".gitignore", `\n${KEY}\n`);
     writeFileSync(KEY, privateKey.export({ type: "pkcs8", format: "pem" }), { mode: 0o600 });
   }
   return createPrivateKey(readFileSync(KEY, "utf8"));

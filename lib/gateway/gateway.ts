@@ -3,6 +3,7 @@
 import { accessSync, constants, rmdirSync, rmSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { PRACTICE_L1 } from "@/lib/bridge/format/view";
+import { ignoreFolder } from "@/lib/files/gitIgnore";
 import { type Refusal, refuse } from "@/lib/network/signaling/problem";
 import type { NetworkId } from "@/lib/protocol/chain/ids";
 import type { PeerAddresses } from "@/lib/validator/headless/addresses";
@@ -78,6 +79,7 @@ export async function openGateway(options: GatewayOptions): Promise<Gateway> {
   const { addresses, identity, awaitSpace, failing } = options;
   const folder = resolve(options.folder);
   makeFolder(folder);
+  ignoreFolder(folder);
   // SQLite would only say that it cannot open its file.
   accessSync(folder, constants.W_OK);
   const standby = createStandby(settings, folder);

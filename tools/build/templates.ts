@@ -10,7 +10,7 @@ export const HASHES_FILE = "tools/build/templates.ts";
 
 /** The start of each file's SHA-256. `npm run docs -- --templates` rewrites these values. */
 const HASHES = {
-  Dockerfile: "2f3167226719a28d",
+  Dockerfile: "273efd0ac9a26ae8",
   "examples/compose/compose.yaml": "223767ab364ae055",
   "examples/compose/createTable.mjs": "68ac9b4016061833",
   "examples/systemd/roundtable-gateway.service": "3f013795235205cd",

@@ -1,13 +1,19 @@
 /** `roundtable keys`: writes a key file, prints its public identity, or gives it a new passphrase. */
+
 import { existsSync } from "node:fs";
 import { parseArgs } from "node:util";
+import { fileFault } from "@/lib/base/fileFault";
 import { err, ok, type Result } from "@/lib/base/result";
 import { attemptParse } from "@/lib/cli/arguments";
 import { runCommand } from "@/lib/cli/command";
 import { helpText } from "@/lib/cli/help";
 import { isConfigured, openKeyFile, PASSPHRASE_VARIABLES, readNewPassphrase } from "@/lib/cli/keys/passphrase";
 import { typed } from "@/lib/cli/tools";
+import { volumeRefusal } from "@/lib/cli/volume";
+import { ignoreFile } from "@/lib/files/gitIgnore";
 import { identityLine, type PublicIdentity } from "@/lib/protocol/chain/identityLine";
+import { variableRows } from "@/lib/settings/read";
+import { VOLUME } from "@/lib/settings/variables";
 import { createKeyFile, encryptKeyFile, isEncrypted, readPublicIdentity } from "@/lib/validator/headless/keys/keyFile";
 
 const USAGE = helpText("keys", "new|show|encrypt FILE [options]", [
@@ -20,6 +26,7 @@ const USAGE = helpText("keys", "new|show|encrypt FILE [options]", [
   ...PASSPHRASE_VARIABLES,
   ["ROUNDTABLE_NEW_PASSPHRASE_FILE", "environment variable, with encrypt: file whose first line is the new passphrase"],
   ["ROUNDTABLE_NEW_PASSPHRASE", "environment variable, with encrypt: the new passphrase itself"],
+  ...variableRows(VOLUME),
 ]);
 
 const ACTIONS = { new: create, show, encrypt: encryptAgain };
@@ -65,6 +72,13 @@ async function create({ path, encrypt }: Wanted): Promise<Result<PublicIdentity,
   // An existing file is refused in any case, so do not ask for a passphrase first.
   if (existsSync(path))
     return err(`Cannot create the key file ${path}: the file already exists, and is not overwritten.`);
+  const refusal = volumeRefusal(path);
+  if (refusal !== null) return err(refusal);
+  try {
+    ignoreFile(path);
+  } catch (fault) {
+    return err(`Cannot create the key file ${path}: ${fileFault(fault)}.`);
+  }
   if (!encrypt) return createPlain(path);
   const passphrase = await readNewPassphrase(path, "ROUNDTABLE_PASSPHRASE");
   return passphrase.ok

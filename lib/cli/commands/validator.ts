@@ -7,7 +7,7 @@
 import { setTimeout } from "node:timers/promises";
 import { messageOf } from "@/lib/base/messageOf";
 import { countOf } from "@/lib/base/words";
-import { onUnread, runCommand } from "@/lib/cli/command";
+import { giveUp, onUnread, runCommand } from "@/lib/cli/command";
 import { linesOf } from "@/lib/cli/lines";
 import { type Log, withLog } from "@/lib/cli/log";
 import { type SaltedLine, withSalts } from "@/lib/cli/salts";
@@ -20,6 +20,7 @@ import { readWanted, USAGE, type Wanted } from "@/lib/cli/validator/options";
 import type { Seat } from "@/lib/cli/validator/seat";
 import { LINE_BYTES_MAX, submitLines } from "@/lib/cli/validator/submitLines";
 import { serveSupervisor, superviseSeat } from "@/lib/cli/validator/supervisedSeat";
+import { volumeRefusal } from "@/lib/cli/volume";
 import type { HeadlessEvent } from "@/lib/validator/headless/events";
 import { isBound } from "@/lib/validator/headless/keys/binding";
 
@@ -40,6 +41,8 @@ process.exit(
 
 /** Resolves to the exit code. */
 async function validate(wanted: Wanted, log: Log): Promise<number> {
+  const refusal = wanted.watch ? null : volumeRefusal(wanted.folder);
+  if (refusal !== null) return giveUp(refusal);
   let logSize: number | undefined;
   const warnOfUnknownNetwork = () =>
     wanted.json ? void process.stderr.write(`Warning: ${NO_NETWORK_ID}\n`) : log("warn", NO_NETWORK_ID);

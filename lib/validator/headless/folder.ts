@@ -2,10 +2,12 @@
  * The data folder of a headless validator: a lock for one process at a time, a file for each seat, and the file that
  * stands for a tab's session storage.
  */
+
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { toHex } from "@/lib/base/bytes";
 import { writeDurablySync } from "@/lib/files/durable";
+import { ignoreFolder } from "@/lib/files/gitIgnore";
 import type { TabMemory } from "@/lib/validator/session/platform";
 import { StorageError } from "@/lib/validator/storage/store";
 import type { Seats } from "@/lib/validator/worker/seats";
@@ -31,6 +33,7 @@ export interface SeatFolder {
 export async function openFolder(path: string, options: SqliteOptions = {}): Promise<SeatFolder> {
   const root = resolve(path);
   makeFolder(root);
+  ignoreFolder(root);
   const lock = await acquireLock(join(root, "lock"));
   try {
     tighten(root);
@@ -84,7 +87,7 @@ function seatsIn(root: string, ending: RegExp): readonly string[] {
 
 /** The entries that a validator, or a gateway for its observer, creates in the folder. */
 const OWN_ENTRY =
-  /^([0-9A-Z]{8}-[0-9a-f]{64}|evm-[0-9a-f]{64}\.db|[0-9a-f]{64}\.founded$|(memory|peers|binding)\.json(\.new)?$|control$|(sealed|halted)(\.new)?$|lock(-guard)?$|lock\.[0-9a-f]{32}$)/;
+  /^([0-9A-Z]{8}-[0-9a-f]{64}|evm-[0-9a-f]{64}\.db|[0-9a-f]{64}\.founded$|(memory|peers|binding)\.json(\.new)?$|control$|\.gitignore$|(sealed|halted)(\.new)?$|lock(-guard)?$|lock\.[0-9a-f]{32}$)/;
 
 /** Earlier releases left keys readable by all users. A folder that also holds other files, such as /tmp, keeps its mode. */
 function tighten(root: string): void {

@@ -1,7 +1,9 @@
 /** Stores each shared moment in its own file. The file's modification time is the time at which it was stored. */
+
 import { mkdir, readdir, readFile, stat } from "node:fs/promises";
 import { join } from "node:path";
 import { writeDurably } from "@/lib/files/durable";
+import { ignoreFolder } from "@/lib/files/gitIgnore";
 import { removeFile } from "@/lib/files/rename";
 import type { MomentStore } from "./moments";
 
@@ -22,6 +24,7 @@ export function momentFiles(folder: string): MomentStore {
     },
     async write(id, bytes) {
       await mkdir(folder, { recursive: true, mode: 0o700 });
+      ignoreFolder(folder);
       await writeDurably(pathOf(id), bytes, { mode: 0o600 });
     },
     async read(id) {
