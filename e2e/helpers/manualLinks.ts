@@ -1,13 +1,13 @@
 /** Follows every link of a server's manual. */
 import { expect } from "@playwright/test";
+import { releasedManual } from "@/lib/cli/build/releasedManual";
 import { ROOT } from "@/lib/cli/tools";
 import { RECOVERY_PAGE } from "@/lib/cli/validator/founded";
-import { readManualFiles } from "@/lib/page/manual/files";
 import { parseManual } from "@/lib/page/manual/manual";
 
 /** The server has every page of this checkout's manual, and each link, anchor and image on them resolves. */
 export async function expectWholeManual(origin: string): Promise<void> {
-  const { pages } = parseManual(readManualFiles(ROOT));
+  const { pages } = parseManual(releasedManual(ROOT));
   const links = new Set([...pages.keys(), RECOVERY_PAGE]);
   const bodies = new Map<string, string>();
   const dead: string[] = [];

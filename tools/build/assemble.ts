@@ -3,16 +3,18 @@
  * static sandbox, the SDK's tarball, the deployment templates, and the file list from which an installed package can
  * repack itself (offers.ts). A server offers these packages for download.
  */
+
 import { createHash } from "node:crypto";
-import { readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
-import { join, resolve, sep } from "node:path";
+import { mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
+import { dirname, join, resolve, sep } from "node:path";
 import { sourcesFingerprint } from "@/lib/cli/build/bundle";
-import { type Contents, fileName, LIST } from "@/lib/cli/build/offers";
+import { type Contents, digestOf, fileName, LIST } from "@/lib/cli/build/offers";
 import { ownParts } from "@/lib/cli/build/parts";
+import { releasedManual } from "@/lib/cli/build/releasedManual";
 import { copyTree } from "@/lib/cli/copyTree";
 import { ROOT } from "@/lib/cli/tools";
 import { removeTreeSync } from "@/lib/files/rename";
-import { readManualFiles } from "@/lib/page/manual/files";
+import { type ManualFiles, PUBLIC_PATHS } from "@/lib/page/manual/files";
 import { bundleCommand } from "./command";
 import { licensesOf, pageFiles } from "./licenses";
 import { stripManifest } from "./manifest";
@@ -27,8 +29,8 @@ const BUILT = resolve(ROOT, ".next");
 const PICTURES = ["first-minute.webp", "start-dark.webp", "start-light.webp", "comparison.svg"].map(
   (name) => `public/shots/${name}`,
 );
-/** The files that npm packs in addition to `dist`. */
-const BESIDE = ["package.json", "LICENSE", ...readManualFiles(ROOT).keys(), ...PICTURES];
+/** The files that npm packs in addition to `dist` and the manual. */
+const BESIDE = ["package.json", "LICENSE", ...PICTURES];
 /**
  * The entries of `.next` that a server needs. `static` is copied separately, because it also holds files of earlier
  * builds.
@@ -39,15 +41,16 @@ const LEFT_OUT = /\.(map|nft\.json|orig)$|[\\/]\.[^\\/]+$/;
 
 /**
  * Requires an up-to-date build.
- * @param folder receives `dist` and, unless it is the checkout itself, the files in {@link BESIDE}
+ * @param folder receives `dist` and, unless it is the checkout itself, the manual and the files in {@link BESIDE}
  */
 export async function assemblePackage(folder: string): Promise<void> {
   const dist = join(folder, "dist");
   removeTreeSync(dist);
   for (const name of readdirSync(BUILT)) if (NEEDED.test(name)) copy(join(BUILT, name), join(dist, ".next", name));
   copy(ownParts(BUILT), join(dist, ".next", "static"));
-  copy(resolve(ROOT, "public"), join(dist, "public"));
-  if (folder !== ROOT) copyBeside(folder);
+  for (const path of PUBLIC_PATHS) copy(resolve(ROOT, path), join(dist, path));
+  const manual = releasedManual(ROOT);
+  if (folder !== ROOT) copyBeside(folder, manual);
   for (const warning of writeTemplates(ROOT, join(dist, "templates"))) console.warn(warning);
   removePrivate(join(dist, ".next"));
   // The nearest package.json marks the folder that is served.
@@ -66,13 +69,20 @@ export async function assemblePackage(folder: string): Promise<void> {
   // The name depends on the sources and not on the built bytes, so that load-balanced servers with the same sources
   // offer the same name.
   const file = fileName("roundtable", sourcesFingerprint(ROOT));
-  const files = [...BESIDE, LIST, ...filesIn(dist).map((path) => `dist/${path}`)];
-  writeFileSync(join(folder, LIST), JSON.stringify({ file, sdkFile, files } satisfies Contents));
+  const files = [...BESIDE, ...manual.keys(), LIST, ...filesIn(dist).map((path) => `dist/${path}`)];
+  const digests = Object.fromEntries(Array.from(manual, ([path, text]) => [path, digestOf(text)]));
+  for (const path of files.filter((name) => name.startsWith("dist/templates/")))
+    digests[path] = digestOf(readFileSync(join(folder, path), "utf8"));
+  writeFileSync(join(folder, LIST), JSON.stringify({ file, sdkFile, files, digests } satisfies Contents));
 }
 
 const copy = (from: string, to: string): void => copyTree(from, to, (path) => !LEFT_OUT.test(path));
 
-function copyBeside(folder: string): void {
+function copyBeside(folder: string, manual: ManualFiles): void {
+  for (const [path, text] of manual) {
+    mkdirSync(dirname(join(folder, path)), { recursive: true });
+    writeFileSync(join(folder, path), text);
+  }
   for (const name of BESIDE) copy(resolve(ROOT, name), join(folder, name));
   stripManifest(folder);
 }

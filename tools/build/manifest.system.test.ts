@@ -1,9 +1,11 @@
 /** Real `npm pack` and `npm install`, on a small package with the checkout's `postpack`. */
+
 import { execSync } from "node:child_process";
 import { mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { expect, test } from "vitest";
+import { copyReleasedManual } from "@/lib/cli/build/releasedManual";
 import { ROOT } from "@/lib/cli/tools";
 import { testFolder } from "@/lib/files/testing/folders";
 
@@ -51,6 +53,21 @@ test.each([
     expect(installed("index.js")).toBe("// content");
   },
 );
+
+test("`npm pack` leaves out the user's files and edits", () => {
+  const { home, npm } = makeSample();
+  const checkout = join(home, "checkout");
+  mkdirSync(join(checkout, "docs"));
+  writeFileSync(join(checkout, "docs/README.md"), "released");
+  copyReleasedManual(checkout);
+  for (const name of ["docs/README.md", "docs/notes.md", "README.old.md"]) writeFileSync(join(checkout, name), "mine");
+  npm("checkout", "pack --pack-destination ../out");
+  npm("project", `install --no-audit ../out/${TARBALL}`);
+  const installed = join(home, "project/node_modules/sample");
+  expect(readdirSync(join(installed, "docs"))).toEqual(["README.md"]);
+  expect(readdirSync(installed)).not.toContain("README.old.md");
+  expect(readFileSync(join(installed, "docs/README.md"), "utf8")).toBe("released");
+});
 
 test("a dry run leaves an earlier tarball alone", () => {
   const { home, npm } = makeSample();

@@ -1,14 +1,20 @@
 /**
  * Removes from a package's `package.json` what only a checkout needs. npm warns of a package with a `prepare` script, and refuses
- * it under `--strict-allow-scripts`. The checkout's own file is never written, so an interrupted `npm pack` cannot change it.
+ * it under `--strict-allow-scripts`. Also removes the user's files and edits, which npm packs with the manual.
+ * The checkout's own file is never written, so an interrupted `npm pack` cannot change it.
  */
+
 import { createHash } from "node:crypto";
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join, resolve } from "node:path";
+import { dirname, join, resolve } from "node:path";
 import { extract } from "tar";
+import { releasedManual } from "@/lib/cli/build/releasedManual";
 import { tarballOf } from "@/lib/cli/build/tarball";
 import { writeDurably } from "@/lib/files/durable";
+
+/** npm also packs every file at the top whose name begins with README. */
+const MAY_BE_USERS = /^(docs\/|examples\/|readme)/i;
 
 /** @param folder a copy of the package's files */
 export function stripManifest(folder: string): void {
@@ -34,7 +40,14 @@ export async function stripPacked(env: Readonly<Record<string, string | undefine
     extract({ file: path, cwd: folder, sync: true, strict: true, onReadEntry });
     const content = join(folder, "package");
     stripManifest(content);
-    await writeDurably(path, await tarballOf(content, files));
+    // npm runs `postpack` in the checkout.
+    const manual = releasedManual(".");
+    for (const [name, text] of manual) {
+      mkdirSync(dirname(join(content, name)), { recursive: true });
+      writeFileSync(join(content, name), text);
+    }
+    const others = files.filter((name) => !manual.has(name) && !MAY_BE_USERS.test(name));
+    await writeDurably(path, await tarballOf(content, [...others, ...manual.keys()]));
     return path;
   } finally {
     rmSync(folder, { recursive: true, force: true, maxRetries: 3 });

@@ -5,12 +5,14 @@
  * The verifying transport imports a fourth file with its first read, and a fifth, which has the EVM, with its first call.
  * Only a chain with a Layer 1 loads the last two files.
  */
+
 import { mkdtempSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { gzipSync } from "node:zlib";
 import { build, type Plugin } from "esbuild";
 import { VERSION } from "@/lib/base/version";
+import { releasedManual } from "@/lib/cli/build/releasedManual";
 import { tarballOf } from "@/lib/cli/build/tarball";
 import { ROOT } from "@/lib/cli/tools";
 import { removeTreeSync } from "@/lib/files/rename";
@@ -116,8 +118,5 @@ function manifest(): object {
 
 /** The SDK's reference page as the package's README, without its links to other files of the repository. */
 function manual(): string {
-  return readFileSync(resolve(ROOT, "docs/reference/sdk.md"), "utf8").replace(
-    /\[([^\]]+)\]\((?!https?:|#)[^)]+\)/g,
-    "$1",
-  );
+  return (releasedManual(ROOT).get("docs/reference/sdk.md") ?? "").replace(/\[([^\]]+)\]\((?!https?:|#)[^)]+\)/g, "$1");
 }

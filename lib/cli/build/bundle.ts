@@ -2,12 +2,14 @@
  * Makes the production build, and checks whether it matches the current sources. A Git checkout changes modification
  * times, so a build stores a fingerprint of its sources instead.
  */
+
 import { createHash } from "node:crypto";
 import { existsSync, readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { join, relative, resolve, sep } from "node:path";
 import { IS_PACKAGE, NO_ENV_FILES, QUIET_ENV, ROOT, run, toolEntry } from "@/lib/cli/tools";
 import { removeFileSync } from "@/lib/files/rename";
 import { addEarlierParts, keepParts } from "./parts";
+import { copyReleasedManual } from "./releasedManual";
 
 const NEXT = resolve(ROOT, ".next");
 const STAMP = join(NEXT, "roundtable-sources");
@@ -35,6 +37,7 @@ export async function buildBundle(output: NodeJS.WriteStream = process.stdout): 
   // Take the fingerprint first and write the stamp last, so that a file changed during the build makes it stale.
   const fingerprint = sourcesFingerprint(ROOT);
   removeFileSync(STAMP);
+  copyReleasedManual(ROOT);
   keepParts(NEXT);
   // Next needs this NODE_ENV for a build, and a developer's shell often sets another value.
   const env = { ...QUIET_ENV, ...NO_ENV_FILES, NODE_ENV: "production" } as const;

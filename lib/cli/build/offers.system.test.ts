@@ -35,7 +35,7 @@ function build(name: string): void {
   rmSync(folder, { recursive: true, force: true });
   mkdirSync(join(folder, "dist"), { recursive: true });
   const manifest = { name: "roundtable", version: "1.0.0", bin: { roundtable: "dist/cli.mjs" } };
-  const contents: Contents = { file: `roundtable-1.0.0-${name}.tgz`, sdkFile: "sdk.tgz", files: FILES };
+  const contents: Contents = { file: `roundtable-1.0.0-${name}.tgz`, sdkFile: "sdk.tgz", files: FILES, digests: {} };
   writeFileSync(join(folder, "package.json"), JSON.stringify(manifest));
   writeFileSync(join(folder, LIST), JSON.stringify(contents));
   writeFileSync(join(folder, "dist/cli.mjs"), `#!/usr/bin/env node\nconsole.log("${name}\\n" + import.meta.dirname);`);

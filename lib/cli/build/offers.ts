@@ -2,13 +2,16 @@
  * The packages that a server offers for download. An installed package reads them from the list that assemble.ts has
  * written. A checkout assembles them after its server has begun to listen.
  */
+import { createHash } from "node:crypto";
 import { existsSync, readFileSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import { join, resolve } from "node:path";
 import { VERSION } from "@/lib/base/version";
 import { IS_PACKAGE, programArgs, ROOT, run } from "@/lib/cli/tools";
 import type { Offers, PackageName, PendingOffers } from "@/lib/network/server/front/packages";
+import { type ManualFiles, readManualFiles } from "@/lib/page/manual/files";
 import { buildBundle, builtFingerprint, isBundleFresh } from "./bundle";
+import { releasedManual } from "./releasedManual";
 import { tarballOf } from "./tarball";
 
 /** Where a checkout keeps the content of its package: inside the build, so that the next build removes it. */
@@ -24,7 +27,11 @@ export interface Contents {
   readonly sdkFile: string;
   /** Every file of the package. Files that appear in its folder later, such as `.data`, are never packed. */
   readonly files: readonly string[];
+  /** The digest of each file that users edit: the manual, the examples and the templates. An edited file is not published. */
+  readonly digests: Readonly<Record<string, string>>;
 }
+
+export const digestOf = (text: string): string => createHash("sha256").update(text).digest("hex").slice(0, 16);
 
 const FINGERPRINT_DIGITS = 12;
 
@@ -61,9 +68,12 @@ export function readOffers(folder = IS_PACKAGE ? resolve(ROOT, "..") : OFFERED):
   const path = join(folder, LIST);
   if (!existsSync(path)) return null;
   const list = readFileSync(path, "utf8");
-  const { file, sdkFile, files } = JSON.parse(list) as Contents;
+  const { file, sdkFile, files, digests } = JSON.parse(list) as Contents;
   async function readOwn(): Promise<Buffer> {
-    const tarball = await tarballOf(folder, files);
+    const isUnedited = (name: string): boolean =>
+      !(name in digests) ||
+      (existsSync(join(folder, name)) && digestOf(readFileSync(join(folder, name), "utf8")) === digests[name]);
+    const tarball = await tarballOf(folder, files.filter(isUnedited));
     if ((await readFile(path, "utf8")) === list) return tarball;
     throw new Error("another build has replaced the one that this server is running. Restart the server.");
   }
@@ -71,4 +81,12 @@ export function readOffers(folder = IS_PACKAGE ? resolve(ROOT, "..") : OFFERED):
     roundtable: { file, read: readOwn },
     "roundtable-sdk": { file: sdkFile, read: () => readFile(join(folder, "dist", sdkFile)) },
   };
+}
+
+/** The manual that the server shows. */
+export function publishedManual(): ManualFiles {
+  if (!IS_PACKAGE) return releasedManual(ROOT);
+  const folder = resolve(ROOT, "..");
+  const { digests } = JSON.parse(readFileSync(join(folder, LIST), "utf8")) as Contents;
+  return new Map([...readManualFiles(folder)].filter(([path, text]) => digestOf(text) === digests[path]));
 }

@@ -1,16 +1,18 @@
 /** Answers the web server's requests for `start` and `devnet`: static files, packages, the API and the pages. */
+
 import { readFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { buildBundle, isBundleFresh } from "@/lib/cli/build/bundle";
-import { openOffers } from "@/lib/cli/build/offers";
+import { openOffers, publishedManual } from "@/lib/cli/build/offers";
 import { IS_PACKAGE, NO_ENV_FILES, ROOT } from "@/lib/cli/tools";
 import { answerApi, isForApi } from "@/lib/network/server/front/api";
 import { createFiles } from "@/lib/network/server/front/files";
 import { createFront, type FrontDeps, type Handle } from "@/lib/network/server/front/front";
 import { offerPackages } from "@/lib/network/server/front/packages";
 import { routes } from "@/lib/network/server/instance";
-import { setManualFolder } from "@/lib/page/manual/files";
+import { setManualSource } from "@/lib/page/manual/files";
 import { answerNotYet, type Listening } from "./listen";
+import { hidingAddedFiles } from "./publicFiles";
 
 export interface Served
   extends Pick<FrontDeps, "hub" | "trustsProxy" | "hsts" | "rpcTable" | "relaying" | "isPatient" | "isPrivate"> {
@@ -62,12 +64,12 @@ export async function openPages({ hostname, port }: Listening): Promise<Pages> {
   const settings = { NEXT_TELEMETRY_DISABLED: "1", __NEXT_PRIVATE_STANDALONE_CONFIG: JSON.stringify(config) };
   // Pages read HOSTNAME to decide whether other devices can open a link (app/origins.ts).
   Object.assign(process.env, { ...settings, ...NO_ENV_FILES, HOSTNAME: hostname, NODE_ENV: "production" });
-  setManualFolder(IS_PACKAGE ? resolve(ROOT, "..") : ROOT);
+  setManualSource(publishedManual);
   // Imported after NODE_ENV is set: Next and React choose their production code when they are loaded.
   const { default: next } = await import("next");
   const app = next({ dev: false, dir: ROOT, hostname, port });
   await app.prepare();
-  return { handle: app.getRequestHandler(), close: () => app.close() };
+  return { handle: hidingAddedFiles(ROOT, app.getRequestHandler()), close: () => app.close() };
 }
 
 /**

@@ -1,32 +1,30 @@
 /** The files of the manual, which have the same paths in a checkout and in the package. `files` in package.json names them too. */
-import { readdirSync, readFileSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { anchorOf, HOME, placeOf } from "./addresses";
+import PUBLISHED from "./published.json";
 
-/**
- * Only these folders and kinds of files are published. Running an example leaves keys and dependencies in its folder, and
- * operators write secrets into the Compose file and the systemd units.
- */
-const FOLDER = /^(docs(\/[\w-]+)?|examples(\/(?!compose|systemd)[\w-]+(\/src|\/script)?)?)$/;
-const FILES = [
-  /^(README|SECURITY|CONTRIBUTING|CHANGELOG)\.md$/,
-  /^docs\/.*\.(md|yml|json)$/,
-  /^examples\/.*\/(\w[\w.-]*\.(md|mjs|ts|sol|html)|package\.json|foundry\.toml)$/,
-];
+/** The text of each file, by its path. */
+export type ManualFiles = ReadonlyMap<string, string>;
+
+/** Only the files in published.json are published, because users add their own. `npm run docs` writes that list. */
+export const MANUAL_PATHS: readonly string[] = PUBLISHED.filter((path) => !path.startsWith("public/"));
+export const PUBLIC_PATHS: readonly string[] = PUBLISHED.filter((path) => path.startsWith("public/"));
 
 /** Next's bundle has its own copy of this module, and does not know where it is installed. */
-const shared = globalThis as { roundtableManual?: string };
+const shared = globalThis as { roundtableManual?: () => ManualFiles };
 
-/** @param folder contains README.md and docs; the working directory by default */
-export function setManualFolder(folder: string): void {
-  shared.roundtableManual = folder;
+/** @param read by default, the files are read from the working directory */
+export function setManualSource(read: () => ManualFiles): void {
+  shared.roundtableManual = read;
 }
 
 /** Derives a value from the files at the first request. The development server reads them at every request. */
-export function fromFiles<T>(derive: (files: ReadonlyMap<string, string>) => T): () => T {
+export function fromFiles<T>(derive: (files: ManualFiles) => T): () => T {
   let value: T | undefined;
   return () => {
-    if (value === undefined || process.env.NODE_ENV === "development") value = derive(readManualFiles());
+    if (value === undefined || process.env.NODE_ENV === "development")
+      value = derive((shared.roundtableManual ?? readManualFiles)());
     return value;
   };
 }
@@ -50,18 +48,12 @@ const rules = fromFiles((files) => {
 export const ruleAt = (address: string): string | undefined =>
   address.startsWith(`${HOME}/rules/`) ? rules().get(address.toLowerCase()) : undefined;
 
-/** The text of each file, by its path. The comments keep Next from tracing the whole checkout. */
-export function readManualFiles(root = shared.roundtableManual ?? "."): ReadonlyMap<string, string> {
-  const under = (prefix: string): readonly string[] =>
-    readdirSync(join(/* turbopackIgnore: true */ root, prefix), { withFileTypes: true }).flatMap((entry) => {
-      const path = prefix + entry.name;
-      if (entry.isDirectory()) return FOLDER.test(path) ? under(`${path}/`) : [];
-      return FILES.some((pattern) => pattern.test(path)) ? [path] : [];
-    });
-  const read = (path: string): string => readFileSync(join(/* turbopackIgnore: true */ root, path), "utf8");
-  return new Map(
-    under("")
-      .toSorted()
-      .map((path) => [path, read(path)]),
-  );
+/** The files as they are on the disk, with any edits. The comment keeps Next from tracing the whole checkout. */
+export function readManualFiles(root = "."): ManualFiles {
+  const files = new Map<string, string>();
+  for (const path of MANUAL_PATHS) {
+    const file = join(/* turbopackIgnore: true */ root, path);
+    if (existsSync(file)) files.set(path, readFileSync(file, "utf8"));
+  }
+  return files;
 }

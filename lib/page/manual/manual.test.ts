@@ -1,10 +1,7 @@
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { dirname, join } from "node:path";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, test } from "vitest";
 import { targetOf } from "./addresses";
 import { diagramOf } from "./diagram";
-import { isMissingFromManual, readManualFiles, ruleAt } from "./files";
+import { isMissingFromManual, ruleAt } from "./files";
 import { highlight } from "./highlight";
 import { parseManual, servedManual } from "./manual";
 import { createSearch, MATCHES_MAX, servedSearch } from "./search";
@@ -89,25 +86,6 @@ test("each rule's ID leads to the rule's heading, and an unknown ID is a missing
   expect(ruleAt("/docs/rules/P8")).toBe("/docs/specification/consensus#p8-attest");
   expect(ruleAt("/docs/rules/b1")).toBe("/docs/specification/bridge#b1-messages");
   expect([ruleAt("/docs/rules/P999"), isMissingFromManual("/docs/rules/P999")]).toEqual([undefined, true]);
-});
-
-test("keys and dependencies in an example's folder are not published", () => {
-  const root = mkdtempSync(join(tmpdir(), "roundtable-manual-"));
-  onTestFinished(() => rmSync(root, { recursive: true }));
-  for (const name of [
-    "run.mjs",
-    ".env",
-    "key.json",
-    "compose.yaml",
-    "server.service",
-    "../compose/a.mjs",
-    "node_modules/a/index.mjs",
-  ]) {
-    const path = join(root, "examples/a", name);
-    mkdirSync(dirname(path), { recursive: true });
-    writeFileSync(path, "");
-  }
-  expect([...readManualFiles(root).keys()]).toEqual(["examples/a/run.mjs"]);
 });
 
 test("every diagram of the manual can be drawn", () => {
