@@ -82,7 +82,15 @@ export function buildBlock(context: Context, build: Build): void {
     ? { txIds: withoutChanges(node, taken, height).map(({ id }) => id), set: null }
     : withChange(context, taken, height);
   const grown = growLog(node.log, txIds);
+  const { version, ...extension } = extensionOf(
+    node.table,
+    txIds,
+    txIds.map((id) => present(pooledTx(node.pool, id), "a transaction of an own block")),
+    set === null ? node.table.setHash : setHashOf(node.table.networkId, set),
+  );
+  // The fields are in the decoder's order, so that a header has the same JSON whether it was built or received.
   const header: Header = {
+    ...(version && { version }),
     height,
     round,
     parentId: tip.id,
@@ -93,12 +101,7 @@ export function buildBlock(context: Context, build: Build): void {
     txCount: txIds.length,
     logSize: grown.log.range.size,
     logRoot: grown.root,
-    ...extensionOf(
-      node.table,
-      txIds,
-      txIds.map((id) => present(pooledTx(node.pool, id), "a transaction of an own block")),
-      set === null ? node.table.setHash : setHashOf(node.table.networkId, set),
-    ),
+    ...extension,
   };
   const blockId = blockIdOf(header);
   begin(node.assembly, blockId, { header, txIds }, (id) => pooledTx(node.pool, id));
