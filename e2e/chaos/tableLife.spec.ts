@@ -11,12 +11,12 @@ import { present } from "@/lib/base/assert";
 import { restoreTable, STORED_TABLES } from "@/lib/gateway/testing/storedTables";
 import { freePorts } from "@/lib/network/testing/freePorts";
 import { responds } from "@/tools/harness/process";
-import { RELEASES } from "./olderRelease";
+import { LAST_RELEASE } from "./olderRelease";
 import { type Commands, type Installation, install, type Service } from "./operators";
 import { PAYEE, startTraffic, type Traffic } from "./traffic";
 
 const expect = expectBriefly.configure({ timeout: 120_000 });
-const last = RELEASES.at(-1)?.checkout;
+const last = LAST_RELEASE || undefined;
 /** The validators that are upgraded in two steps. A quorum needs one of them. */
 const LAGGING = last === undefined ? [] : ["cleo", "dan"];
 /** The stored table's `dedupWindow`. */

@@ -1,3 +1,4 @@
+/** The web server is upgraded from the last release, under tabs that run and with tables that the browser has stored. */
 import { test as base, expect } from "@playwright/test";
 import {
   type Actor,
@@ -7,7 +8,6 @@ import {
   expectOnline,
   expectRole,
   expectSameTip,
-  expectTrouble,
   type Network,
 } from "@/e2e/helpers/actors";
 import { EVM, headOf, rpcOf } from "@/e2e/helpers/ethereumNodes";
@@ -16,11 +16,7 @@ import { expectOneVotePerSlot, type Vote } from "@/e2e/helpers/votes";
 import { type Served, serveBundle } from "@/tools/browser/served";
 import { keepVotes } from "./lives";
 import { beginLoad, endLoad, expectAllFinal } from "./load";
-import { RELEASES, releasesFrom } from "./olderRelease";
-
-const { checkout: older, version: olderVersion } = RELEASES.at(-1) ?? {};
-/** The server of an older release has none of the scripts that today's page loads for later. */
-const MISSING_SCRIPT = /Refused to execute script from '\S+\/_next\/static\//;
+import { LAST_RELEASE, NO_RELEASE } from "./olderRelease";
 
 interface Table {
   readonly network: Network;
@@ -29,46 +25,47 @@ interface Table {
   readonly votes: readonly Vote[];
   /** Ids of all that was submitted by tabs that no longer do so. */
   readonly sent: string[];
-  /** The server gives way to that of another release, on the same port. */
-  replaceServer(checkout?: string): Promise<void>;
+  /** The server gives way to that of this release, on the same port. */
+  upgradeServer(): Promise<void>;
 }
 
-/** A table under load, opened at the server of this release. */
-const test = base.extend<{ openTable: (checkout?: string) => Promise<Table> }>({
-  async openTable({ context }, use, testInfo) {
-    testInfo.skip(older === undefined, "ROUNDTABLE_RELEASE names no built checkout of an older release");
+/** A table under load, opened at the server of the last release. */
+const test = base.extend<{ openTable: () => Promise<Table> }>({
+  async openTable({ context }, use) {
     const votes: Vote[] = [];
     await keepVotes(context, (seen) => void votes.push(...seen));
     let served: Served | null = null;
-    await use(async (checkout) => {
-      let current = await serveBundle(undefined, {}, checkout);
+    await use(async () => {
+      let current = await serveBundle(undefined, {}, LAST_RELEASE);
       served = current;
       const port = Number(new URL(current.url).port);
       const network = createNetwork(context, current.url);
       const actors = await network.open(4);
       await Promise.all(actors.map(beginLoad));
-      const replaceServer = async (next?: string): Promise<void> => {
+      const upgradeServer = async (): Promise<void> => {
         await current.stop();
         await expectOnline(actors, false);
-        current = await serveBundle(port, {}, next);
+        current = await serveBundle(port);
         served = current;
       };
-      return { network, actors, votes, sent: [], replaceServer };
+      return { network, actors, votes, sent: [], upgradeServer };
     });
     await (served as Served | null)?.stop();
   },
 });
 
+// biome-ignore lint/suspicious/noSkippedTests: the checkout is not a dependency; .ci/install installs it.
+test.skip(LAST_RELEASE === "", NO_RELEASE);
 // A busy machine takes a minute for each tab that reloads.
 test.setTimeout(1_200_000);
 
-test("a table of an older release keeps running through a server upgrade and a rollback", async ({ openTable }) => {
-  const table = await openTable(older);
+test("a table of the last release keeps running through a server upgrade", async ({ openTable }) => {
+  const table = await openTable();
   const { actors, network } = table;
   const [ada] = actors as [Actor];
   const startPage = await network.context.newPage();
   await startPage.goto(new URL("/", ada.page.url()).href);
-  await table.replaceServer();
+  await table.upgradeServer();
   await expectOnline(actors, true);
   await expectProgress(actors);
   await startPage.getByLabel(/^Join (a table|with a code)$/).fill((await ada.status()).room);
@@ -78,74 +75,41 @@ test("a table of an older release keeps running through a server upgrade and a r
   await reload(table, ada);
   await expectGuestFromElsewhere(table);
   for (const actor of actors.slice(1)) await reload(table, actor);
-
-  await table.replaceServer(older);
-  await expectOnline(actors, true);
-  await expectProgress(actors);
-  await reload(table, ada);
-  await expectGuestFromElsewhere(table);
   await expectNothingLost(table);
 });
 
-test("a table survives a rollback to a release that cannot read it, and a reloaded tab keeps its seat", async ({
-  openTable,
-}, testInfo) => {
-  testInfo.skip(olderVersion !== "0.1.0", "Only release 0.1.0 cannot read today's tables");
-  const table = await openTable();
-  const { actors, sent } = table;
-  const [ada, ...others] = actors as [Actor, ...Actor[]];
-  const { seat } = await ada.status();
-  await table.replaceServer(older);
-  await expectProgress(actors);
-  sent.push(...(await endLoad(ada)));
-  await ada.reload();
-  await expectTrouble(ada, "storage");
-  await expectProgress(others);
+test("a table that the last release has stored and dropped from its list is listed, opens whole, and can be forgotten", async ({
+  context,
+}) => {
+  let served = await serveBundle(undefined, {}, LAST_RELEASE);
+  try {
+    const [ada] = (await createNetwork(context, served.url).open(1, { params: EVM })) as [Actor];
+    const { page } = ada;
+    const { id } = await ada.submit("before the upgrade");
+    await expectFinal(ada, id);
+    await ada.reload();
+    await expectRole(ada, "validating");
+    await expect(() => headOf(rpcOf(ada))).toPass();
+    await page.goto(served.url);
+    await page.evaluate(() => localStorage.removeItem("roundtable/tables"));
+    await served.stop();
+    served = await serveBundle(Number(new URL(served.url).port));
 
-  await table.replaceServer();
-  await expectOnline(others, true);
-  await ada.reload();
-  await expectRole(ada, "validating");
-  expect((await ada.status()).seat).toBe(seat);
-  await beginLoad(ada);
-  await expectProgress(actors);
-  await expectNothingLost(table);
+    await page.reload();
+    const list = page.getByRole("region", { name: "Tables in this browser" });
+    await list.getByRole("link", { name: /\d [kM]B$/ }).click();
+    await page.waitForFunction(() => window.roundtable !== undefined);
+    await expectRole(ada, "validating");
+    await expectFinal(ada, id);
+    await page.goto(served.url);
+    await press(page, /^Forget /);
+    await press(page, "Delete the keys and forget");
+    await expect(list).toBeHidden();
+    expect(await page.evaluate(() => indexedDB.databases())).toEqual([{ name: "roundtable/trace", version: 1 }]);
+  } finally {
+    await served.stop();
+  }
 });
-
-for (const release of RELEASES)
-  test(`a table that ${release.version} has stored and dropped from its list is listed, opens whole, and can be forgotten`, async ({
-    context,
-  }) => {
-    let served = await serveBundle(undefined, {}, release.checkout);
-    try {
-      const hasEvm = releasesFrom("1.6.0").includes(release);
-      const [ada] = (await createNetwork(context, served.url).open(1, hasEvm ? { params: EVM } : {})) as [Actor];
-      const { page } = ada;
-      const { id } = await ada.submit("before the upgrade");
-      await expectFinal(ada, id);
-      await ada.reload();
-      await expectRole(ada, "validating");
-      if (hasEvm) await expect(() => headOf(rpcOf(ada))).toPass();
-      await page.goto(served.url);
-      await page.evaluate(() => localStorage.removeItem("roundtable/tables"));
-      await served.stop();
-      served = await serveBundle(Number(new URL(served.url).port));
-
-      await page.reload();
-      const list = page.getByRole("region", { name: "Tables in this browser" });
-      await list.getByRole("link", { name: /\d [kM]B$/ }).click();
-      await page.waitForFunction(() => window.roundtable !== undefined);
-      await expectRole(ada, "validating");
-      await expectFinal(ada, id);
-      await page.goto(served.url);
-      await press(page, /^Forget /);
-      await press(page, "Delete the keys and forget");
-      await expect(list).toBeHidden();
-      expect(await page.evaluate(() => indexedDB.databases())).toEqual([{ name: "roundtable/trace", version: 1 }]);
-    } finally {
-      await served.stop();
-    }
-  });
 
 /** What is submitted from here on becomes final everywhere. */
 async function expectProgress(actors: readonly Actor[]): Promise<void> {
@@ -189,5 +153,5 @@ async function expectNothingLost({ network, actors, votes, sent }: Table): Promi
     "everything is there",
   ).toEqual([]);
   await expectOneVotePerSlot(actors, votes);
-  expect(network.mishaps.filter((line) => !MISSING_SCRIPT.test(line))).toEqual([]);
+  expect(network.mishaps).toEqual([]);
 }

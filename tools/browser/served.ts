@@ -30,12 +30,10 @@ export async function serveBundle(
 ): Promise<Served> {
   const chosen = port ?? (await freePort());
   const url = `http://localhost:${chosen}`;
-  // Servers of tests share the checkout, and must not inherit each other's tables. Earlier releases ignore the variable.
-  const data = resolve(checkout, checkout === ROOT ? ".data/tests" : ".data/gateway", String(chosen));
+  // Servers of tests share the checkout, and must not inherit each other's tables.
+  const data = resolve(checkout, ".data/tests", String(chosen));
   const env = { GATEWAY_DATA: data, ...more, PORT: String(chosen), HOSTNAME: "127.0.0.1" };
-  // Earlier releases can be started only in this way.
-  const earlier = ["--import", "tsx", resolve(checkout, "lib/cli/start.ts")];
-  const program = checkout === ROOT ? programArgs("lib/cli/commands/start.ts") : earlier;
+  const program = programArgs("lib/cli/commands/start.ts", checkout);
   const server = startProcess(process.execPath, program, { cwd: checkout, env, stdout: "ignore" });
   const end = async (signal: "SIGTERM" | "SIGKILL"): Promise<void> => {
     await server.end(signal);

@@ -47,7 +47,7 @@ async function campaign({ only, fresh, list }: Options<typeof OPTIONS>): Promise
   }
   if (names.value.includes("chaos") && !process.env.ROUNDTABLE_RELEASE) {
     console.error(
-      "The chaos tests need older releases in ROUNDTABLE_RELEASE. `.ci/install` installs them and prints the variable.",
+      "The chaos tests need the last release in ROUNDTABLE_RELEASE. `.ci/install` installs it and prints the variable.",
     );
     return EXIT_USAGE;
   }

@@ -80,7 +80,7 @@ const SAMPLE = "--seeds 8 --changes 8 --windows 2 --envelopes 10 --forgeries 1 -
 /** The chaos tests that kill a gateway, a browser or a tab, and do not depend on the machine's speed. */
 const KILLS = ["chaos/gateway", "chaos/killed", "chaos/renderer"];
 /** These do not depend on the machine's speed either. */
-const OLDER_PROGRAMS = ["chaos/olderPrograms", "chaos/tableLife"];
+const OLDER_PROGRAMS = ["chaos/olderPrograms", "chaos/tableLife", "chaos/upgrade"];
 const PARALLEL = [`--workers=${WORKERS.playwright}`, "--fully-parallel"];
 const chaos = (files: readonly string[]): Run =>
   playwright("--config=e2e/chaos/playwright.config.ts", ...PARALLEL, ...files);
