@@ -57,7 +57,7 @@ export function FileCheck({ dropped }: { readonly dropped: File | null }) {
           onChange={(event) => take(event.target.value)}
           rows={4}
           {...VERBATIM}
-          placeholder='{"format":"roundtable-receipt/2", …}'
+          placeholder='{"format":"roundtable-receipt/3", …}'
           className="w-full rounded-md border border-edge/70 bg-page p-3 font-mono text-xs placeholder:text-faint"
         />
         <div className="flex gap-2">

@@ -25,7 +25,7 @@ const waysAt = (origin: string, { packagePath, sdkPath }: ProgramsProps): readon
     text: "The response contains the table's code and URL.",
     code: `curl -s '${origin}/api/rooms' \\
   -H 'content-type: application/json' \\
-  -d '{"seats":4,"api":true,"version":3}'`,
+  -d '{"seats":4,"api":true}'`,
   },
   {
     title: "Submit a transaction and stream final blocks",

@@ -16,6 +16,7 @@ import {
 import { ROOT } from "@/lib/cli/tools";
 import { recordField } from "@/lib/network/signaling/fields";
 import { toJson } from "@/lib/network/signaling/messages";
+import { GENESIS_HEADER } from "@/lib/network/signaling/presence";
 import { createPerson, foundTable } from "@/lib/network/signaling/testing/fixtures";
 import { PRESETS } from "@/lib/protocol/chain/params";
 import { type Served, serveBundle } from "@/tools/browser/served";
@@ -151,7 +152,7 @@ async function intrude(origin: string, room: string): Promise<string> {
   const presence = await eve.presence(room, { networkId, issuedAtMs: Date.now() });
   const response = await fetch(`${origin}/api/rooms/${room}/join`, {
     method: "POST",
-    headers: { "content-type": "application/json" },
+    headers: { "content-type": "application/json", [GENESIS_HEADER]: "3" },
     body: JSON.stringify({ stream: "e".repeat(32), presence, record: toJson(recordField, record) }),
   });
   expect(response.status, await response.text()).toBe(200);

@@ -53,7 +53,7 @@ test("after 5 of 12 validators leave, the remaining 7 start a new table, and 2 l
   network,
   browser,
 }) => {
-  const code = await network.room({ seats: 12, version: 3, preset: "lecture" });
+  const code = await network.room({ seats: 12, preset: "lecture" });
   async function arrive(): Promise<Actor> {
     const context = await browser.newContext({ reducedMotion: "reduce" });
     // A second tab of a context is kept behind, so that twelve pages do not draw at once.

@@ -28,7 +28,7 @@ const LINKED_MS = 4_000;
 async function found(processes: Processes, names: readonly string[]) {
   const server = await serveSignaling(`Basic ${btoa("ada:lemons")}`);
   try {
-    const { code } = await server.room({ seats: names.length, preset: "fast", version: 3 });
+    const { code } = await server.room({ seats: names.length, preset: "fast" });
     const room = `${server.url.replace("//", "//ada:lemons@")}/r/${code}`;
     const seats = names.map((name) => processes.validator(name, room));
     for (const seat of seats) await poll(() => seat.remembered().validators).toBe(names.length - 1);

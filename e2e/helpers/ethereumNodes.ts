@@ -1,12 +1,12 @@
 /** Tabs as Ethereum nodes: payments through a tab's provider, and what its chain says. */
 import { expect } from "@playwright/test";
 import { chainIdOf } from "@/lib/evm/chain/chainId";
-import { ACCOUNTS, testGenesis } from "@/lib/evm/chain/testing/testChain";
+import { ACCOUNTS, secondRules, testGenesis } from "@/lib/evm/chain/testing/testChain";
 import type { RoundtableApi } from "@/lib/validator/session/api";
 import { type Actor, JOIN_MS } from "./actors";
 
-/** The parameters of a table with the first rules whose genesis funds `ACCOUNTS`. */
-export const EVM = { evm: testGenesis().params };
+/** The parameters of a table whose genesis funds `ACCOUNTS`. It makes no idle blocks, so that two heads can be compared. */
+export const EVM = { evm: testGenesis(secondRules({ idleSeconds: 0 })).params };
 
 export type Rpc = (method: string, params?: readonly unknown[]) => Promise<unknown>;
 

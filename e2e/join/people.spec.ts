@@ -14,7 +14,7 @@ const practiceKept = ({ page }: Actor) =>
 test("extra validators that run inside a page survive a reload, give up a seat to a real tab, and are deleted with the table", async ({
   network,
 }) => {
-  const code = await network.room({ seats: 3, version: 3 });
+  const code = await network.room({ seats: 3 });
   const first = await network.tab(code);
   await press(first.page, "Fill with 2 practice validators");
   await expectFinal(first, (await submitted(first)).id);
@@ -57,7 +57,7 @@ test("late joiners get new seats, and the remaining users start a new table when
 }) => {
   // Names with a common word, which a lobby would replace if they were new.
   await giveName(network.context, "Calm Yak");
-  const [ada] = (await network.open(1, { version: 3 })) as [Actor];
+  const [ada] = (await network.open(1)) as [Actor];
   const { room } = await ada.status();
   const phone = await browser.newContext(PHONE);
   await phone.grantPermissions(["screen-wake-lock"]).catch(() => undefined);

@@ -30,7 +30,7 @@ async function proposeRemoval(page: Page): Promise<void> {
 test("a user amends a table of in-page validators to enable sealed transactions, and then removes a validator", async ({
   network,
 }) => {
-  const ada = await network.tab(await network.room({ seats: 5, params: { sealedMax: 0 }, version: 3 }));
+  const ada = await network.tab(await network.room({ seats: 5, params: { sealedMax: 0 } }));
   const { page } = ada;
   await press(page, "Fill with 4 practice validators");
   await expectRole(ada, "validating");
@@ -79,7 +79,7 @@ test("two operators restrict read access to an allowlist, then grant access to a
   network,
   browser,
 }) => {
-  const [ada, ben] = (await network.open(2, { version: 3 })) as [Actor, Actor];
+  const [ada, ben] = (await network.open(2)) as [Actor, Actor];
   await openAmendments(ada.page);
   await press(ada.page, "Propose an amendment");
   await ada.page.getByText("All parameters").click();
@@ -127,7 +127,7 @@ test("a table halted by a corrupt store shows a notice, and resumes when both op
   network,
   browser,
 }) => {
-  const code = await network.room({ seats: 2, version: 3 });
+  const code = await network.room({ seats: 2 });
   const ada = await network.tab(code);
   const ben = await network.tab(code, "", await browser.newContext({ reducedMotion: "reduce" }));
   await expectRole(ada, "validating");

@@ -1,6 +1,6 @@
 /** Validators without a browser: among themselves, and beside tabs. */
 import { expect } from "@playwright/test";
-import { expectBlocks, expectFinal, expectRole, test as network } from "@/e2e/helpers/actors";
+import { expectBlocks, expectFinal, expectRole } from "@/e2e/helpers/actors";
 import {
   expectOneChain,
   expectSameHeight,
@@ -10,8 +10,9 @@ import {
   READY_MS,
   startHeadless,
 } from "@/e2e/helpers/processes";
+import { test as base } from "@/e2e/helpers/storedLobby";
 
-const test = network.extend<{ start: (room: string, name: string) => HeadlessActor }>({
+const test = base.extend<{ start: (room: string, name: string) => HeadlessActor }>({
   start: ({ workspace, baseURL }, use) => use((room, name) => startHeadless(workspace, baseURL ?? "", room, name)),
 });
 
@@ -83,12 +84,13 @@ test("a headless validator reports a locked folder or unknown room, and survives
   await expect.poll(() => ada.of("block").length, { timeout: READY_MS }).toBeGreaterThan(blocks + 1);
 });
 
-test("tabs and headless validators warn on exit with pending transactions, and when the transaction log is nearly full", async ({
-  network,
-  start,
+test("tabs and headless validators warn on exit with pending transactions, and when the log of a version 2 table is nearly full", async ({
+  storedLobby,
+  workspace,
 }) => {
-  const code = await network.room({ seats: 2, params: { maxLogSize: 40 } });
-  const [process, ada] = [start(code, "node"), await network.tab(code)];
+  const { network, code } = await storedLobby(2, { awayMs: 600_000, maxLogSize: 40 });
+  const start = () => startHeadless(workspace, network.origin, code, "node");
+  const [process, ada] = [start(), await network.tab(code)];
   await Promise.all([expectValidating(process), expectRole(ada, "validating")]);
   const asksBeforeUnload = () =>
     ada.page.evaluate(() => !window.dispatchEvent(new Event("beforeunload", { cancelable: true })));
@@ -112,7 +114,7 @@ test("tabs and headless validators warn on exit with pending transactions, and w
   expect(await asked).toBe("beforeunload");
   await expect.poll(asksBeforeUnload, { timeout: READY_MS }).toBe(true);
 
-  const back = start(code, "node");
+  const back = start();
   for (const id of ids) await expectFinal(ada, id);
   await expect.poll(asksBeforeUnload).toBe(false);
 

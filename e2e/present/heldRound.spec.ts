@@ -10,7 +10,7 @@ test("a user on a slow phone makes a round fail by asking another validator to p
   network,
   browser,
 }) => {
-  const code = await network.room({ seats: 4, version: 3, preset: "live" });
+  const code = await network.room({ seats: 4, preset: "live" });
   const student = await network.tab(code);
   await student.page.setViewportSize(PHONE.viewport);
   await expect(button(student.page, /^Fill with 3/)).toBeVisible({ timeout: JOIN_MS });

@@ -14,6 +14,7 @@ import {
 } from "@/e2e/helpers/actors";
 import { recordField } from "@/lib/network/signaling/fields";
 import { toJson } from "@/lib/network/signaling/messages";
+import { GENESIS_HEADER } from "@/lib/network/signaling/presence";
 import { createPerson, foundTable } from "@/lib/network/signaling/testing/fixtures";
 import { PRESETS } from "@/lib/protocol/chain/params";
 import type { RoundtableApi } from "@/lib/validator/session/api";
@@ -74,7 +75,7 @@ test("invalid signaling requests get a 4xx with a code and a reason", async ({ n
   for (const [path, body, status, code] of refused) {
     const response = await fetch(`${baseURL}${path}`, {
       method: "POST",
-      headers: { "content-type": "application/json" },
+      headers: { "content-type": "application/json", [GENESIS_HEADER]: "3" },
       body: JSON.stringify(body),
     });
     const problem = (await response.json()) as { code: string; detail: string };
@@ -102,7 +103,7 @@ test("a tab reports an unknown room code, and a tab that joins a full table foll
 test("oversized, empty or premature transactions and malformed IDs are rejected with error codes", async ({
   network,
 }) => {
-  const code = await network.room({ seats: 2, params: { maxTxBytes: 1_024 } });
+  const code = await network.room({ seats: 2, params: { maxTxBytes: 4_096 } });
   const ada = await network.tab(code, "?new");
   await expectRole(ada, "waiting");
   expect(await codesOf(ada)).toEqual({ ...CODES, fits: "not-started", tooLarge: "not-started", empty: "not-started" });
@@ -126,8 +127,8 @@ const codesOf = (actor: Actor): Promise<Record<keyof typeof CODES, string>> =>
         (error: { code?: string }) => error.code ?? String(error),
       );
     return {
-      fits: await code(api.submit("x".repeat(1_000))),
-      tooLarge: await code(api.submit("x".repeat(1_024))),
+      fits: await code(api.submit("x".repeat(4_072))),
+      tooLarge: await code(api.submit("x".repeat(4_096))),
       empty: await code(api.submit("")),
       namespace: await code(api.submit("x", 2 ** 32)),
       id: await code(api.transaction("not an id")),

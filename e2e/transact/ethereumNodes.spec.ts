@@ -39,7 +39,8 @@ test("payments execute with one of four validators paused, stall with two paused
   await payments.expectExecuted(tabs.map(rpcOf));
   expect(await announcedChainId(ada.page)).toBe(await rpcOf(ada)("eth_chainId"));
   await openView(ada.page, "Ethereum");
-  await expect(ada.page.getByRole("heading", { name: /same state root as 3 other tabs/ })).toBeVisible();
+  const { number } = await headOf(rpcOf(ada));
+  await expect(ada.page.getByRole("heading", { name: `certified up to block ${number}` })).toBeVisible();
 });
 
 /** Asks the provider that the page announces by EIP-6963. */

@@ -1,15 +1,15 @@
 /** Tabs sign the state of their Ethereum chain, join it from snapshots, and prune (E17 to E19). */
 import { expect } from "@playwright/test";
-import { type Actor, expectRole, JOIN_MS, openView, test } from "@/e2e/helpers/actors";
+import { type Actor, expectRole, JOIN_MS, openView } from "@/e2e/helpers/actors";
 import { expectAccessible } from "@/e2e/helpers/axe";
 import { EVM, headOf, paymentsOn, rpcOf } from "@/e2e/helpers/ethereumNodes";
 import { fillWindows, firstBlockError, keepRecentOnly, WINDOW } from "@/e2e/helpers/pruning";
+import { test } from "@/e2e/helpers/storedLobby";
 import { storeName, type ToEthereum } from "@/lib/evm/browser/messages";
-import { secondRules, testGenesis } from "@/lib/evm/chain/testing/testChain";
+import { testGenesis } from "@/lib/evm/chain/testing/testChain";
+import { UNBOUNDED_LOG_SIZE } from "@/lib/protocol/chain/params";
 import type { RoundtableApi } from "@/lib/validator/session/api";
 
-/** Without idle blocks, so that the heads of two tabs can be compared. */
-const SIGNED = { evm: testGenesis(secondRules({ idleSeconds: 0 })).params };
 const PATIENT = { timeout: JOIN_MS };
 const WATCH = "?watch&v=ethereum";
 
@@ -39,12 +39,12 @@ const overlookBlock = ({ page }: Actor): Promise<void> =>
 test("extra validators that run inside a tab sign the Ethereum state, even while the tab's own validator is paused", async ({
   network,
 }) => {
-  const code = await network.room({ seats: 4, params: { ...SIGNED, roundMs: 1_000, idleMs: 700 } });
+  const code = await network.room({ seats: 4, params: { ...EVM, roundMs: 1_000, idleMs: 700 } });
   const ada = await network.tab(code, "?new");
   await ada.page.getByRole("button", { name: "Fill with 3 practice validators" }).click();
   await expectRole(ada, "validating");
   await openView(ada.page, "Ethereum");
-  const payments = await paymentsOn(ada, SIGNED);
+  const payments = await paymentsOn(ada);
   await payments.send(rpcOf(ada), 0);
   await payments.expectExecuted([rpcOf(ada)]);
   await expectHeadCertified(ada);
@@ -61,8 +61,8 @@ test("extra validators that run inside a tab sign the Ethereum state, even while
 test("a late tab syncs from a state snapshot and loads history on demand; a tab short of storage shows an error", async ({
   network,
 }) => {
-  const [ada] = (await network.open(1, { params: SIGNED })) as [Actor];
-  const payments = await paymentsOn(ada, SIGNED);
+  const [ada] = (await network.open(1, { params: EVM })) as [Actor];
+  const payments = await paymentsOn(ada);
   for (const account of [0, 1, 2] as const) {
     await payments.send(rpcOf(ada), account);
     await payments.expectExecuted([rpcOf(ada)]);
@@ -108,12 +108,15 @@ test("a late tab syncs from a state snapshot and loads history on demand; a tab 
 });
 
 test("E20: an amendment upgrades a running chain to version 2 of the EVM rules, and a new tab can still sync after pruning", async ({
-  network,
+  storedLobby,
 }) => {
-  const params = { evm: { ...EVM.evm, faucet: false }, dedupWindow: WINDOW };
-  const [ada] = (await network.open(1, { params })) as [Actor];
+  const evm = testGenesis({ faucet: false }).params;
+  const unbounded = { maxLogSize: UNBOUNDED_LOG_SIZE, awayMs: 600_000, dedupWindow: WINDOW };
+  const { network, code } = await storedLobby(1, { ...unbounded, evm });
+  const ada = await network.tab(code, "?new");
+  await expectRole(ada, "validating");
   await openView(ada.page, "Ethereum");
-  const payments = await paymentsOn(ada);
+  const payments = await paymentsOn(ada, { evm });
   await payments.send(rpcOf(ada), 0);
   await payments.expectExecuted([rpcOf(ada)]);
   const changes = { "evm.rules": 2, "evm.idleSeconds": 0, "evm.gasLimit": 50_000_000, "evm.faucet": true };
@@ -136,9 +139,9 @@ test("E20: an amendment upgrades a running chain to version 2 of the EVM rules, 
 test("a non-voting tab with a wrong Ethereum state loads the quorum-signed state, and a validator with a wrong state is reported", async ({
   network,
 }) => {
-  const [ada, ben] = (await network.open(2, { params: SIGNED })) as [Actor, Actor];
+  const [ada, ben] = (await network.open(2, { params: EVM })) as [Actor, Actor];
   const cai = await network.tab((await ada.status()).room, WATCH);
-  const payments = await paymentsOn(ada, SIGNED);
+  const payments = await paymentsOn(ada);
   await openView(ada.page, "Ethereum");
   await expectHeadCertified(cai);
   await overlookBlock(cai);
@@ -158,7 +161,7 @@ test("a non-voting tab with a wrong Ethereum state loads the quorum-signed state
 test("after pruning, a validator can still sync a new tab, and recovers its Ethereum state when its EVM storage is deleted", async ({
   network,
 }) => {
-  const [ada] = (await network.open(1, { params: { ...SIGNED, dedupWindow: WINDOW } })) as [Actor];
+  const [ada] = (await network.open(1, { params: { ...EVM, dedupWindow: WINDOW } })) as [Actor];
   await keepRecentOnly(ada);
   await openView(ada.page, "Ethereum");
   const account = card(ada, "Your account");
@@ -166,7 +169,7 @@ test("after pruning, a validator can still sync a new tab, and recovers its Ethe
   await expect(account).toContainText("The faucet has paid", PATIENT);
   await account.getByRole("button", { name: "Deploy a sample token" }).click();
   await expect(account).toContainText("1,000,000 EXT");
-  const payments = await paymentsOn(ada, SIGNED);
+  const payments = await paymentsOn(ada);
   await payments.send(rpcOf(ada), 0);
   await fillWindows(ada, 3);
   await expect.poll(() => firstBlockError(ada), PATIENT).toMatchObject({ code: "pruned" });

@@ -6,7 +6,7 @@ import { button, press } from "@/e2e/helpers/visitor";
 test("a held view returns to live, the Lab opens on its list, and the title and the focus survive", {
   tag: "@long",
 }, async ({ network }) => {
-  const ada = await network.tab(await network.room({ seats: 4, version: 3, preset: "live" }));
+  const ada = await network.tab(await network.room({ seats: 4, preset: "live" }));
   const { page } = ada;
   await press(page, /^Fill with 3/);
   await expectRole(ada, "validating");

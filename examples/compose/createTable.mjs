@@ -7,7 +7,7 @@ if (!existsSync(file)) {
   const response = await fetch(`${server}/api/rooms`, {
     method: "POST",
     headers: { "content-type": "application/json" },
-    body: JSON.stringify({ name: "Devnet", seats: 4, version: 3 }),
+    body: JSON.stringify({ name: "Devnet", seats: 4 }),
   });
   if (!response.ok) throw new Error(`The server responded with ${response.status}: ${await response.text()}`);
   writeFileSync(`${file}.new`, (await response.json()).code, { flush: true });

@@ -22,7 +22,7 @@ let roomCode: HeadlessOptions["roomCode"];
 beforeEach(async () => {
   workspace = openWorkspace("readers");
   server = await serveSignaling(authorization);
-  roomCode = (await server.room({ seats: 5, preset: "fast", version: 3 })).code;
+  roomCode = (await server.room({ seats: 5, preset: "fast" })).code;
 });
 afterEach(async () => {
   await Promise.all([...running].map(({ close }) => close()));

@@ -34,7 +34,6 @@ test("a burst of small and large messages between two Ethereum executors arrives
     name: "link",
     seats: 2,
     preset: "fast",
-    version: 3,
     params: { evm: defaultEvm() },
   });
   const [a, b] = [await start(origin, code, "a"), await start(origin, code, "b")];

@@ -24,7 +24,7 @@ const fileOf = (name: string) => openPeersFile(join(home, name), () => undefined
 test("without the server, a new validator joins, and all validators reconnect and finalize after a restart", {
   timeout: 5 * PATIENCE.timeout,
 }, async () => {
-  const { code: roomCode } = await server.room({ seats: 2, preset: "fast", version: 3 });
+  const { code: roomCode } = await server.room({ seats: 2, preset: "fast" });
   async function start(name: string, options: Partial<HeadlessOptions> = {}): Promise<Headless> {
     const origin = server.url;
     const fetch = createServerFetch({ origin, authorization });

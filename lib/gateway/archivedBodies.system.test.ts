@@ -82,7 +82,7 @@ async function dropBodies() {
   const site = await startSite();
   onTestFinished(site.close);
   const gateway = await site.gateway();
-  const code = await site.room({ version: 3 });
+  const code = await site.room();
   const data = join(site.home, "gateway");
   const ada = await site.validator(code);
   const head = `/tables/${code}/head`;

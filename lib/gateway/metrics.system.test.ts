@@ -6,7 +6,8 @@ import { startTestGateway, type TestGateway } from "./testing/testGateway";
 
 let gateway: TestGateway;
 beforeAll(async () => {
-  gateway = await startTestGateway();
+  // Only a bounded log has the metric `log_used_ratio`.
+  gateway = await startTestGateway({}, { maxLogSize: 2 ** 24 });
 });
 afterAll(() => gateway.close());
 

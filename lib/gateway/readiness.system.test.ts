@@ -19,7 +19,6 @@ test("a gateway that has just joined or restarted never returns a stale head, no
   const site = await startSite();
   onTestFinished(site.close);
   const room = await site.room({
-    version: 3,
     params: { evm: { ...defaultEvm(), accounts: testGenesis().params.accounts } },
   });
   const path = `/tables/${room}`;

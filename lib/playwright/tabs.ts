@@ -17,8 +17,8 @@ export interface TableOptions {
   readonly preset?: Preset;
   /** Overrides parameters of the preset, such as `roundMs`. */
   readonly params?: { readonly [Name in keyof Params]?: unknown };
-  /** The genesis version. Default: the oldest that has the parameters. */
-  readonly version?: 2 | 3;
+  /** The genesis version. Every new table has version 3. */
+  readonly version?: 3;
   /** Opens the table to programs over HTTP. `open` then also waits until the HTTP API accepts transactions. */
   readonly api?: boolean;
 }

@@ -12,7 +12,7 @@ export const HASHES_FILE = "tools/build/templates.ts";
 const HASHES = {
   Dockerfile: "273efd0ac9a26ae8",
   "examples/compose/compose.yaml": "223767ab364ae055",
-  "examples/compose/createTable.mjs": "68ac9b4016061833",
+  "examples/compose/createTable.mjs": "d884bca18a9d6090",
   "examples/systemd/roundtable-gateway.service": "3f013795235205cd",
   "examples/systemd/roundtable-server.service": "f503a36b47e713df",
   "examples/systemd/roundtable-validator.service": "203823bcff1189f1",

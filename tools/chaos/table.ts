@@ -35,7 +35,7 @@ const SEALED_EVERY = 20;
 
 export async function openSeats(url: string, seats: number, preset: string, record: ChaosRecord): Promise<ChaosSeat[]> {
   const { sealedMax } = withSealing(PRESETS.live, seats);
-  const code = await createTable(url, { seats, preset, name: "chaos", version: 3, params: { sealedMax } });
+  const code = await createTable(url, { seats, preset, name: "chaos", params: { sealedMax } });
   const table: ChaosSeat[] = [];
   for (let seat = 0; seat < seats; seat++) table.push(await openSeat(seat, `${url}/r/${code}`, record));
   if (await until(() => table.every((seat) => seat.isValidating()), JOIN_MS)) return table;

@@ -7,7 +7,6 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import { ROOT } from "@/lib/cli/tools";
 import { type Served, serveOverSockets } from "@/lib/gateway/testing/sockets";
 import { startTestGateway, type TestGateway } from "@/lib/gateway/testing/testGateway";
-import { AWAY_MS } from "@/lib/protocol/chain/params";
 import { blocksIn } from "./markdown";
 
 const page = readFileSync(resolve(ROOT, "docs/reference/http-api.md"), "utf8");
@@ -17,7 +16,7 @@ let gateway: TestGateway;
 let served: Served;
 const children: ChildProcess[] = [];
 beforeAll(async () => {
-  gateway = await startTestGateway({}, { awayMs: AWAY_MS });
+  gateway = await startTestGateway();
   served = await serveOverSockets(gateway);
 });
 afterAll(async () => {

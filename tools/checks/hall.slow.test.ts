@@ -17,7 +17,7 @@ import { createRoutes } from "@/lib/network/server/routes";
 import { attach } from "@/lib/network/server/streams/stream";
 import type { SessionId, StreamId } from "@/lib/network/signaling/fields";
 import { readIceServers } from "@/lib/network/signaling/ice";
-import type { Presence } from "@/lib/network/signaling/presence";
+import { GENESIS_HEADER, type Presence } from "@/lib/network/signaling/presence";
 import { problemOf } from "@/lib/network/signaling/problem";
 import { createSignalingClient } from "@/lib/network/signaling/signaling";
 import type { FromStream } from "@/lib/network/signaling/signalingPort";
@@ -102,7 +102,11 @@ function createServer(time: VirtualTime): HallServer {
         await wait(heldUntilMs - time.nowMs());
         return Response.json(problemOf(refusal), { status: 429 });
       }
-      const headers = { [CHARGED_HEADER]: receiptOf(hub.pass, ENDPOINT_COST[what]), "x-forwarded-for": HALL };
+      const headers = {
+        [CHARGED_HEADER]: receiptOf(hub.pass, ENDPOINT_COST[what]),
+        "x-forwarded-for": HALL,
+        [GENESIS_HEADER]: "3",
+      };
       const request = new Request("http://table.example", { method: "POST", body, headers });
       const response = await routes[what].POST(request, { params: Promise.resolve({ code }) });
       await travel();

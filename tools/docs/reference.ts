@@ -13,7 +13,7 @@ import { NO_VITALS } from "@/lib/cli/validator/readiness";
 import { codesWith, problemOf as gatewayProblem, isApiCode } from "@/lib/gateway/problems";
 import { noCounts, relayMetrics } from "@/lib/network/server/relay/metrics";
 import { problemSchema, problemOf as serverProblem } from "@/lib/network/signaling/problem";
-import { PARAM_RANGES, PRESETS } from "@/lib/protocol/chain/params";
+import { CHANGE_BYTES_MIN, PARAM_RANGES, PRESETS } from "@/lib/protocol/chain/params";
 import { readHelp } from "@/tools/testing/help";
 import { callEntry, typeEntry } from "./calls";
 import { commandEntry, variableTable } from "./commands";
@@ -113,10 +113,17 @@ const problemTable = (problems: readonly { code: string; status: number; retryab
     problems.map((problem) => [code(problem.code), problem.status, problem.retryable ? "yes" : "no", problem.title]),
   );
 
+/** A new table has no `maxLogSize`, and its transactions must be able to hold a validator set change. */
+const { maxLogSize: _bounded, ...NEW_TABLE_RANGES } = {
+  ...PARAM_RANGES,
+  maxTxBytes: [CHANGE_BYTES_MIN, PARAM_RANGES.maxTxBytes[1]],
+  maxBlockBytes: [CHANGE_BYTES_MIN, PARAM_RANGES.maxBlockBytes[1]],
+};
+
 const parameterTable = (): string =>
   table(
     ["Parameter", "Minimum", "Maximum", ...Object.keys(PRESETS).map(code)],
-    Object.entries(PARAM_RANGES).map(([name, range]) => [
+    Object.entries(NEW_TABLE_RANGES).map(([name, range]) => [
       code(name),
       ...range,
       ...Object.values(PRESETS).map((preset) => preset[name as keyof typeof PARAM_RANGES]),

@@ -4,6 +4,7 @@
  * the servers under test.
  */
 import { connect, type Socket } from "node:net";
+import { GENESIS_HEADER } from "@/lib/network/signaling/presence";
 
 export interface Reply {
   readonly status: number;
@@ -43,7 +44,7 @@ const servers = new Map<number, Server>();
 
 /** Sends a POST request with the headers that the server's own page would send. */
 export function post({ port, path, address }: Ask, body: string): Promise<Reply> {
-  const text = `POST ${path} HTTP/1.1\r\n${headersOf(port, address)}content-type: application/json\r\ncontent-length: ${Buffer.byteLength(body)}\r\n\r\n${body}`;
+  const text = `POST ${path} HTTP/1.1\r\n${headersOf(port, address)}${GENESIS_HEADER}: 3\r\ncontent-type: application/json\r\ncontent-length: ${Buffer.byteLength(body)}\r\n\r\n${body}`;
   return new Promise((resolve, reject) => {
     const server = servers.get(port) ?? { lines: new Set(), free: [], waiting: [] };
     servers.set(port, server);

@@ -5,6 +5,7 @@ import { afterEach, expect, onTestFinished, test, vi } from "vitest";
 import { toHex } from "@/lib/base/bytes";
 import { startSite } from "@/lib/gateway/testing/testSite";
 import { streamId } from "@/lib/network/server/testing/serverFixtures";
+import { GENESIS_HEADER } from "@/lib/network/signaling/presence";
 import { createPerson } from "@/lib/network/signaling/testing/fixtures";
 import { createClient } from "@/lib/sdk/client";
 import { report } from "@/lib/validator/headless/events";
@@ -24,15 +25,16 @@ const laterFetch: typeof fetch = async (...request) => {
 };
 afterEach(() => void vi.unstubAllGlobals());
 
-test("a client of an older release can join a table with an older genesis format, but not a table with genesis version 3", async () => {
+test("a client that does not name genesis version 3 cannot join a new table", async () => {
   const site = await startSite();
   onTestFinished(site.close);
-  const joinOf = async (code: string) => {
+  const joinOf = async (known: string) => {
+    const code = await site.room({ api: false });
     const body = { stream: streamId(1), presence: await (await createPerson("ada")).presence(code) };
-    return (await site.server.ask("join", body, { code })).json();
+    return (await site.server.ask("join", body, { code, headers: { [GENESIS_HEADER]: known } })).json();
   };
-  expect(await joinOf(await site.room({ api: false }))).toHaveProperty("room");
-  expect(await joinOf(await site.room({ api: false, version: 3 }))).toMatchObject({ code: "wrong-version" });
+  expect(await joinOf("3")).toHaveProperty("room");
+  expect(await joinOf("")).toMatchObject({ code: "wrong-version" });
 });
 
 test("at a table of a later release, the SDK and a headless node fail with an error that names the unknown parameter", async () => {

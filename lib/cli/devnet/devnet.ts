@@ -208,7 +208,6 @@ async function createTable(
     name: "Devnet",
     seats,
     preset,
-    version: 3,
     api: true,
     params: { ...chain, ...(sealing && { sealedMax }) },
   });

@@ -17,7 +17,7 @@ const SOON = { timeout: 30_000, interval: 10 };
 let gateway: TestGateway;
 let served: Served;
 beforeAll(async () => {
-  gateway = await startTestGateway({}, { awayMs: 600_000 });
+  gateway = await startTestGateway();
   served = await serveOverSockets(gateway);
   await submit("first", 1, 10);
 });

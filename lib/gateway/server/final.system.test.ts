@@ -36,7 +36,7 @@ const TEXTS = ["pay ada 5", "pay ben 1", "pay ada 7"];
 let gateway: TestGateway;
 let ids: readonly string[];
 beforeAll(async () => {
-  gateway = await startTestGateway({}, { awayMs: 600_000 });
+  gateway = await startTestGateway();
   ids = [];
   for (const [at, text] of TEXTS.entries()) {
     const { id } = await gateway.tell<{ id: string }>("/transactions", { text, namespace: 1 + (at % 2) });
@@ -113,7 +113,7 @@ test("a namespace query returns only that namespace's transactions, with a proof
 });
 
 test("if headers have no namespace root, a namespace query returns the whole block as proof that no transaction is missing", async () => {
-  const old = await startTestGateway();
+  const old = await startTestGateway({}, { maxLogSize: 2 ** 24 });
   const { id } = await old.tell<{ id: string }>("/transactions", { text: "pay ada 5", namespace: 7 });
   await old.tell("/transactions", { text: "pay ben 1" });
   await old.archived(id);

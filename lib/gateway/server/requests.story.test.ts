@@ -13,7 +13,7 @@ let at: string;
 async function start(): Promise<void> {
   gateway = await startTestGateway(
     { API_KEYS: `app=${KEY}`, API_ORIGINS: "https://app.example" },
-    { maxTxBytes: 2_000 },
+    { maxTxBytes: 4_096 },
   );
   at = `/tables/${gateway.table.room}`;
 }
@@ -70,7 +70,7 @@ describe("a submitted transaction", () => {
   });
 
   test("is accepted or refused independently of the other transactions in its batch", async () => {
-    const transactions = [{ text: "a" }, { text: "" }, { txt: "b" }, { text: "a" }, { text: "x".repeat(2_001) }];
+    const transactions = [{ text: "a" }, { text: "" }, { txt: "b" }, { text: "a" }, { text: "x".repeat(4_097) }];
     const { results } = batchResponseSchema.parse(await gateway.tell("/transactions/batch", { transactions }));
     const told = results.map((result) => ("code" in result ? result.code : result.duplicate));
     expect(told).toEqual([false, "malformed", "malformed", true, "oversize"]);
@@ -82,7 +82,7 @@ test.each<readonly [string, string, unknown, number, string]>([
   ["neither text nor payload", "/transactions", {}, 400, "malformed"],
   ["an unpaired UTF-16 surrogate", "/transactions", { text: "\ud83d" }, 400, "malformed"],
   ["a body that is not JSON", "/transactions", "text=a", 400, "malformed"],
-  ["a transaction above maxTxBytes", "/transactions", { text: "x".repeat(2_001) }, 413, "oversize"],
+  ["a transaction above maxTxBytes", "/transactions", { text: "x".repeat(4_097) }, 413, "oversize"],
   ["a body above the gateway's size limit", "/transactions", "x".repeat(700_000), 413, "body-too-large"],
   [
     "a batch of 1,001 transactions",
@@ -148,7 +148,7 @@ describe("a stream of blocks", () => {
     const { id } = await gateway.tell<{ id: string }>("/transactions", { text: "in five", namespace: 5 });
     for await (const { txIds, body, proof } of events("?from=1&namespace=5")) {
       if (txIds.length === 0) continue;
-      expect([txIds, body?.length, proof?.type]).toEqual([[id], 1, "whole"]);
+      expect([txIds, body?.length, proof?.type]).toEqual([[id], 1, "present"]);
       break;
     }
   });

@@ -19,7 +19,7 @@ import { readSettings } from "@/lib/gateway/settings";
 import { createTable, type GatewayTable } from "@/lib/gateway/table";
 import { QUICK } from "@/lib/network/testing/postgres";
 import type { TxId } from "@/lib/protocol/chain/ids";
-import type { Params } from "@/lib/protocol/chain/params";
+import { AWAY_MS, DEDUP_WINDOW, type Params, UNBOUNDED_LOG_SIZE } from "@/lib/protocol/chain/params";
 import type { TraceEvent } from "@/lib/trace/trace";
 import { createTestNetwork, type TestHost, type TestNetwork } from "@/lib/validator/runtime/testing/testNetwork";
 import { NodeError } from "@/lib/validator/session/node";
@@ -49,12 +49,17 @@ export interface TestGateway {
   close(): Promise<void>;
 }
 
-/** @param env as the operator sets it */
+const VERSION_3 = { maxLogSize: UNBOUNDED_LOG_SIZE, dedupWindow: DEDUP_WINDOW, awayMs: AWAY_MS };
+
+/**
+ * @param env as the operator sets it
+ * @param params with `maxLogSize`, they also decide the genesis version, which is otherwise 3
+ */
 export async function startTestGateway(
   env: Readonly<Record<string, string>> = {},
   params: Partial<Params> = {},
 ): Promise<TestGateway> {
-  const network = await createTestNetwork(4, params);
+  const network = await createTestNetwork(4, "maxLogSize" in params ? params : { ...VERSION_3, ...params });
   const folder = mkdtempSync(join(tmpdir(), "roundtable-gateway-"));
   const warnings: string[] = [];
   const log = (line: string) => void warnings.push(`database: ${line}`);

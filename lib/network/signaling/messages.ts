@@ -79,11 +79,11 @@ export const createRoomSchema = z.strictObject({
   preset: z._default(z.enum(PRESET_NAMES), "live"),
   params: z.optional(z.partial(z.strictObject(paramsShape))),
   delegation: z.optional(paramsShape.delegation),
-  /** The genesis version. Default: 3 if the request uses a feature of version 3, otherwise 2. */
-  version: z.optional(z.literal([2, 3])),
+  /** The genesis version. */
+  version: z.optional(z.custom<3>((version) => version === 3, "want no such field: a new table has genesis version 3")),
   /** Whether programs may reach the table over HTTP, through a gateway of this server. */
   api: z._default(z.boolean(), false),
-  /** Whether only joiners that the creator admits get a seat (admission.ts). It needs version 3. */
+  /** Whether only joiners that the creator admits get a seat (admission.ts). */
   byInvitation: z.optional(z.boolean()),
 });
 export type CreateRoom = z.output<typeof createRoomSchema>;

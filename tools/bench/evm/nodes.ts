@@ -66,7 +66,7 @@ export async function createPruningTable(workspace: Workspace, window: number) {
   const origin = await serveApi(workspace);
   const { maxTxBytes, evm } = evmParamsOf({ chainId: DEVNET_CHAIN_ID, workPerSecond: WORK_PER_SECOND });
   const params = { maxTxBytes, dedupWindow: window, evm: { ...evm, rules: { ...evm.rules, development: false } } };
-  const code = await createTable(origin, { name: "pruning", seats: 1, preset: "fast", version: 3, params });
+  const code = await createTable(origin, { name: "pruning", seats: 1, preset: "fast", params });
   const args = ["--server", origin, "--room", code];
   async function startValidator(): Promise<Peer> {
     const own = ["--no-webrtc", "--json", "--keep", String(window), "--keep-for", "0s"];

@@ -34,7 +34,7 @@ process.on("message", () => (gc(), gc(), process.send(process.memoryUsage())));
 process.on("disconnect", () => process.exit());`;
 
 export async function prepareTable(origin: string, folder: string, window: number): Promise<Table> {
-  const wanted = { name: "pruning", seats: 1, preset: "fast", version: 3, params: { dedupWindow: window } };
+  const wanted = { name: "pruning", seats: 1, preset: "fast", params: { dedupWindow: window } };
   const table = { origin, room: await createTable(origin, wanted), folder, window };
   await withValidator(table, (validator) => validator.submit(1));
   await fillReserve(table);

@@ -5,14 +5,9 @@ import { OPEN_ATTEMPT_FIRST } from "@/lib/network/signaling/listedTable";
 import type { Created, CreateRoom, RoomSnapshot } from "@/lib/network/signaling/messages";
 import { type Refusal, refuse } from "@/lib/network/signaling/problem";
 import { newRoom, snapshotOf } from "@/lib/network/signaling/state";
-import {
-  AWAY_MS,
-  CHANGE_BYTES_MIN,
-  type Params,
-  PRESETS,
-  paramsFault,
-  unboundedParams,
-} from "@/lib/protocol/chain/params";
+import { defaultRules, type EvmParams, PORTAL_VERSION } from "@/lib/protocol/chain/evmParams";
+import { driftFault } from "@/lib/protocol/chain/harm";
+import { type Params, PRESETS, paramsFault, unboundedParams } from "@/lib/protocol/chain/params";
 import { newEntry } from "./entry";
 import { codeFrom, defaultName } from "./ownCode";
 import { unknownRoom } from "./rooms";
@@ -47,41 +42,32 @@ export async function createRoom(
   }
 }
 
-/** A request that uses nothing of genesis version 3 gets an earlier version, which deployed programs can verify (P1). */
-function paramsOf({
-  preset,
-  params: asked = {},
-  delegation,
-  version,
-  seats,
-  byInvitation,
-}: CreateRoom): Result<Params, string> {
-  const { sealedMax = 0 } = asked;
+/** Every new table has genesis version 3 (P1). */
+function paramsOf({ preset, params: asked = {}, delegation, seats }: CreateRoom): Result<Params, string> {
+  if (asked.maxLogSize !== undefined)
+    return err(`got maxLogSize ${asked.maxLogSize}, want none: the log of a new table has no end`);
   const given = Object.entries({
     ...asked,
     delegation: delegation ?? asked.delegation,
-    sealedMax: sealedMax === 0 ? undefined : sealedMax,
+    evm: asked.evm && newChainOf(asked.evm),
   });
-  const params: Params = {
+  const params = unboundedParams({
     ...PRESETS[preset],
     ...Object.fromEntries(given.filter(([, value]) => value !== undefined)),
-  };
-  if (asked.evm !== undefined && version === 2) return err("got evm with version 2, want version 3");
-  if (sealedMax > 0 && version === 2) return err("got sealedMax with version 2, want version 3");
-  const needsThird =
-    sealedMax > 0 || [asked.dedupWindow, asked.submitters, asked.readers, asked.evm].some((it) => it !== undefined);
-  if (needsThird && version === 2) return err("got dedupWindow, submitters or readers with version 2, want version 3");
-  if (byInvitation && version === 2) return err("got byInvitation with version 2, want version 3");
-  const isUnbounded = needsThird || byInvitation || version === 3;
-  if (isUnbounded && asked.maxLogSize !== undefined)
-    return err(`got maxLogSize ${asked.maxLogSize}, want none: the log of genesis version 3 has no end`);
-  // If the maximum transaction size is too small for a validator set change, the set is fixed (P29).
-  const isFixed = version === undefined && params.awayMs === undefined && params.maxTxBytes < CHANGE_BYTES_MIN;
-  const bounded = isFixed ? params : { awayMs: AWAY_MS, ...params };
-  const chosen = isUnbounded ? unboundedParams(params) : bounded;
-  const fault = paramsFault(chosen, seats);
-  return fault === undefined ? ok(chosen) : err(fault);
+  });
+  const fault = paramsFault(params, seats) ?? driftFault(params);
+  return fault === undefined ? ok(params) : err(fault);
 }
+
+/**
+ * Gives a new chain the second rules and the current portal. The schema cannot add them, because it also reads stored rooms,
+ * in which their absence means the first versions.
+ */
+const newChainOf = ({ rules, l1, ...evm }: EvmParams): EvmParams => ({
+  ...evm,
+  rules: rules ?? { ...defaultRules(), keyless: evm.faucet },
+  ...(l1 && { l1: { ...l1, portal: PORTAL_VERSION } }),
+});
 
 /** Refuses with `unknown-room`, and with `room-closed` if the room was empty for a day. */
 export async function lookAt(hub: Hub, code: string): Promise<Result<RoomSnapshot, Refusal>> {

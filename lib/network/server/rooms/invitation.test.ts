@@ -38,19 +38,6 @@ test("the record that admits a validator to an invitation-only table survives a 
   expect(inputFromJson(inputToJson(input))).toEqual(input);
 });
 
-test("an invitation-only table cannot be created with the older genesis version 2", async () => {
-  await expect(startServer().room({ byInvitation: true, version: 2 })).rejects.toThrow("want version 3");
-});
-
-test("a table with a read allowlist gets genesis version 3, and cannot be created with version 2", async () => {
-  const server = startServer();
-  const params = { readers: [seatKeyOf(1)] };
-  const { code } = await server.room({ params });
-  const snapshot = await server.tell<RoomSnapshot>("room", undefined, { code });
-  expect(snapshot.params).toMatchObject({ ...params, dedupWindow: 2 ** 22 });
-  await expect(server.room({ params, version: 2 })).rejects.toThrow("want version 3");
-});
-
 test.each([
   ["a host", { [HOSTED_HEADER]: "1" }, true],
   ["no host", {}, false],

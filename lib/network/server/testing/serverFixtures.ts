@@ -87,7 +87,11 @@ export function clientOf(routes: ReturnType<typeof createRoutes>): ApiClient {
     ask(endpoint, body, { code, headers = {}, query = "" } = {}) {
       const method = body === undefined ? "GET" : "POST";
       const text = typeof body === "string" || body instanceof Uint8Array ? body : JSON.stringify(body);
-      const init = { method, headers, ...(body === undefined ? {} : { body: text as BodyInit }) };
+      const init = {
+        method,
+        headers: { [GENESIS_HEADER]: "3", ...headers },
+        ...(body === undefined ? {} : { body: text as BodyInit }),
+      };
       const params = Promise.resolve(code === undefined ? undefined : { code });
       return routes[endpoint][method](new Request(`${ORIGIN}/api/${endpoint}${query}`, init), { params });
     },
@@ -103,7 +107,7 @@ export function clientOf(routes: ReturnType<typeof createRoutes>): ApiClient {
     },
     join(code, stream, presence, record) {
       const along = record === undefined ? {} : { record: toJson(recordField, record) };
-      return server.ask("join", { stream, presence, ...along }, { code, headers: { [GENESIS_HEADER]: "3" } });
+      return server.ask("join", { stream, presence, ...along }, { code });
     },
     signal: (code, stream, ...messages) =>
       server.ask("signal", { stream, messages: messages.map((m) => toJson(signalMessageSchema, m)) }, { code }),

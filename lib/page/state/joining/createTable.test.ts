@@ -16,16 +16,14 @@ describe("creating a table", () => {
   test("sends only the parameters that differ from the preset", () => {
     const live = { ...emptyForm, preset: "live" } as const;
     expect(requestOf(live)).toEqual({
-      version: 3,
       seats: 4,
       preset: "live",
       delegation: "fair",
       params: { sealedMax: 256 },
     });
-    expect(requestOf({ ...live, seats: 3 })).toEqual({ version: 3, seats: 3, preset: "live", delegation: "fair" });
+    expect(requestOf({ ...live, seats: 3 })).toEqual({ seats: 3, preset: "live", delegation: "fair" });
     expect(requestOf({ ...live, name: "Tea", overrides: { roundMs: "4000", idleMs: "1000" } })).toEqual({
       name: "Tea",
-      version: 3,
       seats: 4,
       preset: "live",
       delegation: "fair",

@@ -72,20 +72,31 @@ test("an invitation to a new table expires once the old table has produced block
 });
 
 test.each([
-  ["version 2", table.params, undefined],
-  ["version 3", unboundedParams(table.params), 3],
-])(
-  "starting over from a genesis %s table copies its settings, with a seat for each current member",
-  (_, params, version) => {
-    const state = { members: [0, 1, 2].map((seat) => memberOf(seat)), room: null, record: null };
-    const request = parse(createRoomSchema, requestLike({ ...table, params }, state));
-    expect(request).toMatchObject({
-      ok: true,
-      value: { name: "Tea", seats: 3, params: { roundMs: 8_000 }, api: false },
-    });
-    expect(request.ok && request.value.version).toBe(version);
-  },
-);
+  ["version 2", table.params],
+  ["version 3", unboundedParams(table.params)],
+])("starting over from a genesis %s table copies its settings, with a seat for each current member", (_, params) => {
+  const state = { members: [0, 1, 2].map((seat) => memberOf(seat)), room: null, record: null };
+  const request = parse(createRoomSchema, requestLike({ ...table, params }, state));
+  expect(request).toMatchObject({
+    ok: true,
+    value: { name: "Tea", seats: 3, params: { roundMs: 8_000 }, api: false },
+  });
+  expect(request).not.toHaveProperty("value.params.maxLogSize");
+});
+
+test("starting over from a genesis version 1 table makes room for a validator set change", () => {
+  const params = { ...table.params, awayMs: undefined, maxTxBytes: 1_024, maxBlockBytes: 2_048 };
+  expect(requestLike({ ...table, params }, { members: [], room: null, record: null })).toMatchObject({
+    params: { maxTxBytes: 4_096, maxBlockBytes: 4_096 },
+  });
+});
+
+test("starting over from a chain with the first rules asks for the window and the clock drift of the second rules", () => {
+  const evm = { ...defaultEvm(), rules: undefined };
+  const { params } = startedOver({ evm, maxDriftMs: 3_600_000 });
+  expect([params?.dedupWindow, params?.maxDriftMs]).toEqual([undefined, 60_000]);
+  expect(startedOver({ evm, dedupWindow: 2_048 }).params?.dedupWindow).toBe(2_048);
+});
 
 function startedOver(given: Partial<Params>) {
   const params = unboundedParams({ ...table.params, maxTxBytes: EVM_MAX_TX_BYTES, ...given });

@@ -3,8 +3,8 @@ import { messageOf } from "@/lib/base/messageOf";
 import { ROOM_SEATS_MAX } from "@/lib/network/signaling/fields";
 import { isMarkedOpen } from "@/lib/network/signaling/listedTable";
 import type { EvmParams } from "@/lib/protocol/chain/evmParams";
-import { isGenesisVersion3 } from "@/lib/protocol/chain/features";
-import { paramsFault } from "@/lib/protocol/chain/params";
+import { EVM_DRIFT_MS_MAX } from "@/lib/protocol/chain/harm";
+import { CHANGE_BYTES_MIN, DEDUP_WINDOW, type Params, paramsFault } from "@/lib/protocol/chain/params";
 import type { TableView } from "@/lib/trace/trace";
 import type { Session } from "@/lib/validator/session/session";
 import type { TabState } from "@/lib/validator/session/state";
@@ -38,18 +38,28 @@ export function requestLike(
     ROOM_SEATS_MAX,
     members.filter(({ role, practice }) => role !== "observer" && !practice).length,
   );
-  const { maxLogSize, ...unbounded } = { ...params, ...(params.evm && { evm: emptyChainLike(params.evm) }) };
   // Every visitor of the old link can read the offer, and a seat would let that visitor read and submit.
   const isPrivate = params.readers !== undefined || params.submitters !== undefined;
-  const isThird = isGenesisVersion3(params);
   return {
     // The server names an unnamed table after its own code.
     ...(!name.includes(roomCode) && { name }),
     seats: wanted > n && paramsFault(params, wanted) === undefined ? wanted : n,
-    params: isThird ? unbounded : params,
-    ...(isThird && { version: 3 }),
+    params: paramsLike(params),
     ...(record !== null && isMarkedOpen(record) && { api: true }),
     ...((isPrivate || room?.byInvitation) && { byInvitation: true }),
+  };
+}
+
+/** The server creates genesis version 3 and the second Ethereum rules, whose limits an older table may not meet. */
+function paramsLike({ maxLogSize, dedupWindow, evm, ...params }: Params): Partial<Params> {
+  // The second rules have a smaller default window.
+  const hasOldDefault = evm !== undefined && evm.rules === undefined && dedupWindow === DEDUP_WINDOW;
+  return {
+    ...params,
+    maxTxBytes: Math.max(params.maxTxBytes, CHANGE_BYTES_MIN),
+    maxBlockBytes: Math.max(params.maxBlockBytes, CHANGE_BYTES_MIN),
+    ...(!hasOldDefault && { dedupWindow }),
+    ...(evm && { evm: emptyChainLike(evm), maxDriftMs: Math.min(params.maxDriftMs, EVM_DRIFT_MS_MAX) }),
   };
 }
 
