@@ -2,7 +2,7 @@
  * A small rollup. `node ledger.mjs LINK` derives the ledger's state up to the newest block and prints the state hash.
  * `node ledger.mjs LINK ACCOUNT AMOUNT` also sends AMOUNT coins to ACCOUNT. LINK is the table's link with its network ID.
  */
-import { createPrivateKey, createPublicKey, generateKeyPairSync, sign } from "node:crypto";
+import { createPrivateKey, createPublicKey, generateKeyPairSync, randomBytes, sign } from "node:crypto";
 import { appendFileSync, existsSync, readFileSync, writeFileSync } from "node:fs";
 import { createClient } from "roundtable-sdk";
 import { accountOf, applyBlock, emptyState, signedText, stateHash } from "./state.mjs";
@@ -31,7 +31,8 @@ if (to !== undefined) {
   const { sent } = accountOf(state, own);
   const transfer = { from: own, to, amount: Number(amount), nonce: sent };
   const signature = sign(null, Buffer.from(signedText(networkId, transfer)), key).toString("hex");
-  const { id } = await client.submit(JSON.stringify({ ...transfer, signature }), NAMESPACE);
+  // A skipped transfer leaves its nonce unused. Without a new salt, the same transfer would not be ordered again.
+  const { id } = await client.submit(JSON.stringify({ ...transfer, signature }), NAMESPACE, randomBytes(16));
   await followTo((await client.waitForReceipt({ id })).height);
   if (accountOf(state, own).sent === sent)
     console.error("The ledger skipped this transfer: the recipient is your own account, or your balance is too low.");

@@ -75,6 +75,9 @@ test("two installations of the ledger example reach the same state hash, whether
   expect(later).toMatchObject({ height: "3", balance: "130", state: same.state });
   rmSync(join(home, "ben", "ledger", "ledger-state.json"));
   expect((await ledger("ben")).state).toBe(same.state);
+  // The skipped transfer has the same nonce and signature when it is sent again.
+  await ledger("ben", paid.account ?? "", "1");
+  expect(await ledger("ada", ben.account ?? "", "71")).toMatchObject({ balance: "0" });
 });
 
 test("the ledger example prints its usage for wrong arguments, and an error for a malformed table link", async () => {
