@@ -157,6 +157,7 @@ const isSameTransaction = (a: Command, b: Command): boolean =>
   !a.sealed &&
   !b.sealed &&
   a.text === b.text &&
+  (a.salt ?? "") === (b.salt ?? "") &&
   (a.namespace ?? 0) === (b.namespace ?? 0);
 
 /** Advances until the observed seat enters another round, or for as long as the longest round lasts (P14). */

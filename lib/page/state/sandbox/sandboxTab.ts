@@ -23,6 +23,7 @@ import type { Session } from "@/lib/validator/session/session";
 import { createSandboxClient, type Sandbox, type Screen } from "./sandboxClient";
 import { createSandboxPlayer } from "./sandboxPlayer";
 import { createSandboxSession } from "./sandboxSession";
+import { submitAnew } from "./submitAnew";
 
 export interface SandboxTab extends Tab {
   readonly sandbox: Sandbox;
@@ -98,7 +99,7 @@ export function openSandboxTab(page: Window & typeof globalThis, { instant, prob
     isSandbox: true,
     checkSimulated: sandbox.check,
     sandbox,
-    submit: (text) => submitted(submissions, text, sandbox.nowMs, () => sandbox.submit(seat(), text)),
+    submit: (text) => submitted(submissions, text, sandbox.nowMs, () => submitAnew(sandbox, seat(), text)),
     close() {
       lab.clear();
       load.stop();
