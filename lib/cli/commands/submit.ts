@@ -56,6 +56,8 @@ async function submit(options: Options<typeof OPTIONS>): Promise<number> {
   if (!client.ok) return refuse(client.error);
   if (options.wait && options["no-wait"]) return refuse("got --wait and --no-wait, want at most one of them");
   isSealed = options.sealed;
+  if (isSealed && options.salt !== "")
+    return refuse("got --sealed and --salt, want at most one of them: every run submits its sealed lines anew");
   if (isSealed && options.namespace >= ANSWERS_NAMESPACE)
     return refuse(`--namespace ${options.namespace} is reserved: --sealed needs at most ${ANSWERS_NAMESPACE - 1}`);
   // Node reads a folder as an empty input.
