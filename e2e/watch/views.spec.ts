@@ -103,7 +103,7 @@ test.describe("on a table with two validators", () => {
     await expect(stranger.page.getByText(/^Not valid: the check failed at “/)).toBeInViewport(inSight);
     await box.fill('{"format":"something else"}');
     await expect(
-      stranger.page.getByText("got format something else, want roundtable-receipt/2 or roundtable-proof/1"),
+      stranger.page.getByText("got format something else, want roundtable-receipt/3 or roundtable-proof/2"),
     ).toBeVisible();
     // A receipt, in the encoding in which some shells on Windows save what a program prints.
     const chain = await growingChain();

@@ -107,7 +107,7 @@ export function bundleFromText(file: string): Result<InclusionBundle, string> {
     string,
     unknown
   >;
-  if (format === undefined) return err(`got JSON without a format field, want ${BUNDLE_FORMAT}`);
+  if (format === undefined) return err(`got JSON without a format field, want ${WIDE_BUNDLE_FORMAT}`);
   if (format !== BUNDLE_FORMAT && format !== WIDE_BUNDLE_FORMAT)
     return err(`got format ${String(format)}, want ${BUNDLE_FORMAT} or ${WIDE_BUNDLE_FORMAT}`);
   if (typeof seats !== "number") return err(`got seats ${JSON.stringify(seats)}, want a number from 1 to ${SEATS_MAX}`);

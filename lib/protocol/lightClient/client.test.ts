@@ -154,7 +154,7 @@ describe("P21: a self-contained inclusion proof", () => {
       '{"format":"roundtable-proof/1","seats":"4","bytes":"00"}',
       /got seats "4", want a number/,
     ],
-    ["has no format field", "[]", /got JSON without a format field, want roundtable-proof\/1/],
+    ["has no format field", "[]", /got JSON without a format field, want roundtable-proof\/2/],
     [
       "has an unknown format",
       '{"format":"roundtable-proof/3"}',

@@ -8,7 +8,7 @@ import type { InclusionBundle, Receipt } from "@/lib/protocol/chain/proof";
 import type { Verifier } from "@/lib/protocol/crypto/verifier";
 import { BUNDLE_FORMAT, bundleFromText, verifyBundle, WIDE_BUNDLE_FORMAT } from "./bundle";
 import { anyReceiptFromText, isOpened, OPENED_BYTES_MAX, type OpenedReceipt, verifyAnyReceipt } from "./openedReceipt";
-import { RECEIPT_BYTES_MAX, RECEIPT_FORMAT, receiptFromJson } from "./receipt";
+import { RECEIPT_BYTES_MAX, receiptFromJson, WIDE_RECEIPT_FORMAT } from "./receipt";
 import { parseSaved } from "./savedJson";
 import { sealingOf } from "./sealing";
 import type { CheckStep } from "./steps";
@@ -32,7 +32,7 @@ export function proofFromText(file: string): Result<ProofFile, string> {
   if (typeof format !== "string" || format === BUNDLE_FORMAT || format === WIDE_BUNDLE_FORMAT)
     return bundleFromText(file);
   if (format.startsWith("roundtable-receipt/")) return anyReceiptFromText(file);
-  return err(`got format ${format.slice(0, 40)}, want ${RECEIPT_FORMAT} or ${BUNDLE_FORMAT}`);
+  return err(`got format ${format.slice(0, 40)}, want ${WIDE_RECEIPT_FORMAT} or ${WIDE_BUNDLE_FORMAT}`);
 }
 
 /** None if the file is no JSON object; the reader of the older format then says what it is instead. */
