@@ -8,6 +8,9 @@ import { serveMonitor } from "./monitorServer";
 test.each([
   ["localhost", 200],
   ["127.0.0.1:9100", 200],
+  ["host.docker.internal:9100", 200],
+  ["host.containers.internal:9100", 200],
+  ["host.docker.internal.rebound.example", 403],
   ["rebound.example", 403],
   ["localhost.rebound.example", 403],
 ])("on loopback, the metrics port answers the Host %s with %i", async (host, status) => {

@@ -10,9 +10,9 @@ import type { Refusal } from "@/lib/network/signaling/problem";
 /** The web server's visitors, and those of a declared proxy, reach the API under a public name. */
 export function createGatewayHostCheck(
   server: Server,
-  { frontPass, trustsProxy }: Pick<Settings, "frontPass" | "trustsProxy">,
+  { host, frontPass, trustsProxy }: Pick<Settings, "host" | "frontPass" | "trustsProxy">,
 ): (request: IncomingMessage) => Refusal | undefined {
-  const check = createHostCheck(server);
+  const check = createHostCheck(server, host);
   let port: number | undefined;
   server.once("listening", () => {
     ({ port } = server.address() as AddressInfo);

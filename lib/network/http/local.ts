@@ -50,11 +50,14 @@ export function isUsersOwn(origin: string): boolean {
   return EXTENSIONS.includes(protocol) || (/^https?:$/.test(protocol) && isLoopback(hostname));
 }
 
-/** By this name a container reaches its host. No web site can have it, because `.internal` is not in the public DNS. */
-const DOCKER_HOST = "host.docker.internal";
+/** How a container of Docker, Podman or minikube reaches its host. No web site has such a name, because `.internal` is not in the public DNS. */
+const CONTAINER_HOST = /^host\.\w+\.internal$/;
 
-/** Returns the check of a server that listens on loopback: it refuses every Host that a web site could own. */
-export function createHostCheck(server: Server): (request: Head) => Refusal | undefined {
+/**
+ * Returns the check of a server that listens on loopback: it refuses every Host that a web site could own.
+ * @param ownName what the operator has told the server to listen on, which can be a name for a loopback address
+ */
+export function createHostCheck(server: Server, ownName?: string): (request: Head) => Refusal | undefined {
   let isOnLoopback = false;
   function note(): void {
     const address = server.address();
@@ -66,7 +69,8 @@ export function createHostCheck(server: Server): (request: Head) => Refusal | un
     // Browsers always send the header, but the health checks of some load balancers do not.
     if (!isOnLoopback || host === undefined) return undefined;
     const name = hostnameOf(host);
-    if (isLoopback(name) || name === DOCKER_HOST || isIP(name.replace(/^\[|\]$/g, "")) !== 0) return undefined;
+    if (name === ownName?.toLowerCase() || CONTAINER_HOST.test(name)) return undefined;
+    if (isLoopback(name) || isIP(name.replace(/^\[|\]$/g, "")) !== 0) return undefined;
     const want = "want localhost or an IP address, because this port is only for its own machine";
     return refuse("foreign-origin", `got the Host ${host.slice(0, 100)}, ${want}`);
   };
