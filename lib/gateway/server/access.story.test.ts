@@ -144,6 +144,7 @@ describe.each(WAYS)("at the %s's port, a table with readers", (way) => {
       `%${gateway.table.room.charCodeAt(0).toString(16)}${gateway.table.room.slice(1)}`,
     ])
       expect(await statusOf(port, `/api/v1/tables/${name}/blocks/1`), name).toBe(401);
+    expect(await text(await open(port, pathOf("/blocks/1")))).toContain("ROUNDTABLE_KEY");
     await expect(connect(port)).rejects.toThrow("401");
     expect(await (await connect(port, WITH_KEY)).ask(READ)).toContain("result");
   });

@@ -10,7 +10,7 @@ import { isNamed } from "@/lib/gateway/tables";
 import { credentialOf } from "@/lib/network/http/credential";
 import { isRpcUrl } from "@/lib/network/http/gatewayDoor";
 import { isLocalClient } from "@/lib/network/http/local";
-import type { AppDeps } from "./admission";
+import { type AppDeps, SEND_KEY, SEND_RPC_KEY } from "./admission";
 import type { RequestHead } from "./limits";
 
 /** What one request may do with its table. An amendment can change that, so ask again before each step. */
@@ -60,8 +60,6 @@ export function accessOf({ tables, settings }: AppDeps, request: RequestHead, na
   };
 }
 
-const SEND_KEY = "send it as Authorization: Bearer <key>";
-const SEND_RPC_KEY = `add ?key=<key> to the URL, or ${SEND_KEY}`;
 const SET_KEYS =
   "until its operator sets API_KEYS, the gateway allows only clients on its own machine, without a proxy";
 

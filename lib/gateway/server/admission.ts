@@ -39,11 +39,10 @@ export function admit({ limits, settings }: AppDeps, request: RequestHead, cost 
   return err(rpcTableIn(request.url ?? "") === null ? NO_KEY : NO_RPC_KEY);
 }
 
-const NO_KEY = refuse("unauthorized", "submitting requires an API key: send it as Authorization: Bearer <key>");
-const NO_RPC_KEY = refuse(
-  "unauthorized",
-  "JSON-RPC requires an API key: add ?key=<key> to the URL, or send Authorization: Bearer <key>",
-);
+export const SEND_KEY = "send it as Authorization: Bearer <key>, or set ROUNDTABLE_KEY for a roundtable command";
+export const SEND_RPC_KEY = `add ?key=<key> to the URL, or ${SEND_KEY}`;
+const NO_KEY = refuse("unauthorized", `submitting requires an API key: ${SEND_KEY}`);
+const NO_RPC_KEY = refuse("unauthorized", `JSON-RPC requires an API key: ${SEND_RPC_KEY}`);
 
 /** Reports what an endpoint has thrown, and returns the refusal for its client. */
 export function faultRefusal({ report }: AppDeps, fault: unknown): ApiRefusal {
