@@ -1,4 +1,4 @@
-/** What a gateway leaves behind when it has no table (any more). */
+/** A gateway's folder: who may open it, and what stays when the gateway has no table. */
 import { existsSync, mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
@@ -10,12 +10,11 @@ import { readSettings } from "./settings";
 
 const home = suiteFolder();
 
-/** Whether the folder is there after a gateway has been opened in it and closed. */
-async function staysAfterUse(folder: string, isFolderOwn: boolean): Promise<boolean> {
+function open(folder: string, isFolderOwn: boolean) {
   const settings = readSettings({ GATEWAY_PORT: "0" }, 0);
   if (!settings.ok) throw new Error(settings.error);
   const [tell, report] = [() => undefined, () => undefined];
-  const gateway = await openGateway({
+  return openGateway({
     origin: "http://127.0.0.1:1",
     folder,
     settings: settings.value,
@@ -23,9 +22,21 @@ async function staysAfterUse(folder: string, isFolderOwn: boolean): Promise<bool
     report,
     directory: isFolderOwn ? async () => [] : null,
   });
-  await gateway.close();
+}
+
+/** Whether the folder is there after a gateway has been opened in it and closed. */
+async function staysAfterUse(folder: string, isFolderOwn: boolean): Promise<boolean> {
+  await (await open(folder, isFolderOwn)).close();
   return existsSync(join(folder, "archive.db"));
 }
+
+test("a second gateway cannot open a folder until the first has closed", async () => {
+  const folder = join(home, "twice");
+  const first = await open(folder, false);
+  await expect(open(folder, false)).rejects.toThrow("another gateway uses the folder");
+  await first.close();
+  expect(await staysAfterUse(folder, false)).toBe(true);
+});
 
 test("on close, a web server's gateway that has no tables deletes its data folder, but leaves unrelated files in place", async () => {
   expect(await staysAfterUse(join(home, "3000"), true)).toBe(false);

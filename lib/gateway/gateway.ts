@@ -1,6 +1,6 @@
 /** A gateway: the archive, the tables that it serves (catalog.ts), and the HTTP server that answers for them. */
 
-import { accessSync, constants, rmdirSync, rmSync } from "node:fs";
+import { accessSync, constants, existsSync, rmdirSync, rmSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { PRACTICE_L1 } from "@/lib/bridge/format/view";
 import { ignoreFolder } from "@/lib/files/gitIgnore";
@@ -8,9 +8,11 @@ import { type Refusal, refuse } from "@/lib/network/signaling/problem";
 import type { NetworkId } from "@/lib/protocol/chain/ids";
 import type { PeerAddresses } from "@/lib/validator/headless/addresses";
 import type { HeadlessEvent } from "@/lib/validator/headless/events";
+import { guardOf, holdGuard } from "@/lib/validator/headless/fileLock";
 import type { KeyPair } from "@/lib/validator/headless/keys/keyFile";
 import { makeFolder } from "@/lib/validator/headless/privateFiles";
 import { createServerFetch, type ServerFetch } from "@/lib/validator/headless/serverFetch";
+import { StorageError } from "@/lib/validator/storage/store";
 import { ARCHIVE_FILE, type Archive, openArchive, openFormerArchive } from "./archive/archive";
 import { createAttendance, OBSERVERS_MAX } from "./attendance";
 import { type Catalog, type CatalogDeps, createCatalog } from "./catalog";
@@ -75,13 +77,25 @@ const FULL = refuse("server-full", `the gateway already serves its maximum of ${
 
 /** @throws where the folder or the port can't be used */
 export async function openGateway(options: GatewayOptions): Promise<Gateway> {
-  const { origin, directory, settings, tell, report, fetch = createServerFetch({ origin }) } = options;
-  const { addresses, identity, awaitSpace, failing } = options;
   const folder = resolve(options.folder);
   makeFolder(folder);
   ignoreFolder(folder);
   // SQLite would only say that it cannot open its file.
   accessSync(folder, constants.W_OK);
+  const file = join(folder, ARCHIVE_FILE);
+  // Only one process may write a SQLite file (archive/visit.ts).
+  const usesFile = options.settings.databaseUrl === undefined || existsSync(file);
+  const unlock = usesFile ? await holdGuard(file) : () => undefined;
+  if (unlock === null) throw new StorageError("blocked", `another gateway uses the folder ${folder}.`);
+  return openLocked(options, folder, unlock).catch((fault) => {
+    unlock();
+    throw fault;
+  });
+}
+
+async function openLocked(options: GatewayOptions, folder: string, unlock: () => void): Promise<Gateway> {
+  const { origin, directory, settings, tell, report, fetch = createServerFetch({ origin }) } = options;
+  const { addresses, identity, awaitSpace, failing } = options;
   const standby = createStandby(settings, folder);
   const archive = await openArchive(folder, settings.databaseUrl, {
     onWait: standby.start,
@@ -132,7 +146,7 @@ export async function openGateway(options: GatewayOptions): Promise<Gateway> {
       server.close();
       await Promise.all([stopUpkeep(), tables.close(), l1?.close()]);
       const isUnused = directory !== null && (await holdsNothing(folder, archive));
-      await closeArchives();
+      await closeArchives().finally(unlock);
       if (isUnused) removeIfPossible(folder, settings.databaseUrl === undefined);
     },
   };
@@ -165,7 +179,7 @@ async function holdsNothing(folder: string, archive: Archive): Promise<boolean> 
 /** The folder may be one that the operator has chosen, so other files in it stay. */
 function removeIfPossible(folder: string, hasArchiveFile: boolean): void {
   try {
-    for (const ending of hasArchiveFile ? ["", "-wal", "-shm"] : [])
+    for (const ending of hasArchiveFile ? ["", "-wal", "-shm", guardOf("")] : [])
       rmSync(join(folder, ARCHIVE_FILE + ending), { force: true });
     rmdirSync(folder);
   } catch {

@@ -7,6 +7,7 @@
 
 import { setTimeout } from "node:timers/promises";
 import { fileFault } from "@/lib/base/fileFault";
+import { messageOf } from "@/lib/base/messageOf";
 import { err, ok, type Result } from "@/lib/base/result";
 import { type OptionSpec, optionRows, parseOptions } from "@/lib/cli/arguments";
 import { awaitingSpace } from "@/lib/cli/awaitSpace";
@@ -251,13 +252,15 @@ async function open(options: GatewayOptions, tries = TRIES): Promise<Result<Gate
     return ok(await openGateway(options));
   } catch (fault) {
     const { settings } = options;
-    // The web server's previous gateway may still be exiting, so retry. Unless GATEWAY_PORT is set, fall back to any
+    // The web server's previous gateway may still have the folder or the port, so retry. Unless GATEWAY_PORT is set, fall back to any
     // free port, which is then reported to the web server.
     const mayRetry = tries > 0 || !settings.isPortChosen;
     if (IS_OF_SERVER && codeOf(fault) === "EADDRINUSE" && settings.port !== 0 && mayRetry) {
       await setTimeout(RETRY_MS);
       return open(tries > 0 ? options : { ...options, settings: { ...settings, port: 0 } }, tries - 1);
     }
+    if (IS_OF_SERVER && codeOf(fault) === "blocked" && tries > 0)
+      return setTimeout(RETRY_MS).then(() => open(options, tries - 1));
     return err(`The gateway cannot start: ${startFault(fault, options)}`);
   }
 }
@@ -268,6 +271,7 @@ function startFault(fault: unknown, { settings: { host, port, databaseUrl }, fol
     return `${host} is not an address of this machine. Choose another with GATEWAY_HOST.`;
   if (fault instanceof DatabaseFault) return `${databaseUrl === undefined ? folder : "DATABASE_URL"}: ${fault.message}`;
   const way = IS_OF_SERVER ? "" : " Choose another with --data.";
+  if (codeOf(fault) === "blocked") return `${messageOf(fault)}${way}`;
   const isOfFile = fault instanceof Error && "path" in fault;
   return isOfFile ? `the folder ${folder} cannot be used: ${fileFault(fault)}.${way}` : fileFault(fault);
 }
