@@ -28,6 +28,7 @@ import { createLimits } from "./server/limits";
 import { type GatewayServer, listen } from "./server/server";
 import { createStandby } from "./server/standby";
 import type { Settings } from "./settings";
+import { stopServing } from "./stopping";
 import { tablesIn } from "./tableFolder";
 
 export interface GatewayOptions extends Pick<CatalogDeps, "validators"> {
@@ -65,7 +66,8 @@ export interface Gateway extends Pick<Catalog, "add" | "resume"> {
   readonly borrow: GatewayServer["borrow"];
   /** The web server has created a room, or a validator has joined one. Resolves to a refusal if no observer is left. */
   serve(room: string): Promise<Refusal | undefined>;
-  close(): Promise<void>;
+  /** Answers all open requests. @param graceMs how long pending transactions may take to become final. Default: 0. */
+  close(graceMs?: number): Promise<void>;
 }
 
 /** How often tables without an observer are checked for validators. */
@@ -142,9 +144,9 @@ async function openLocked(options: GatewayOptions, folder: string, unlock: () =>
       await tables.update(room);
       return attendance.isFull() ? FULL : undefined;
     },
-    async close() {
-      server.close();
-      await Promise.all([stopUpkeep(), tables.close(), l1?.close()]);
+    async close(graceMs = 0) {
+      await Promise.all([stopUpkeep(), stopServing({ server, tables, tell }, graceMs)]);
+      await l1?.close();
       const isUnused = directory !== null && (await holdsNothing(folder, archive));
       await closeArchives().finally(unlock);
       if (isUnused) removeIfPossible(folder, settings.databaseUrl === undefined);

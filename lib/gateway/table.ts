@@ -61,6 +61,8 @@ export interface GatewayTable {
    * @param client the sender. Clients take turns, and their pending envelopes are limited (P19, P38).
    */
   submit(txs: readonly GivenTransaction[], untilMs: number, client: string): Submission;
+  /** The transactions that `submit` has accepted since this process started, and that are still pending, oldest first. */
+  readonly pendingIds: ReadonlySet<TxId>;
   /** Whether another gateway on the same database has accepted a transaction. */
   isPendingElsewhere(id: TxId): Promise<boolean>;
   /**
@@ -107,6 +109,7 @@ export function createTable(deps: TableDeps): GatewayTable {
     room,
     observer,
     submissions,
+    pendingIds: trackPending({ observer, submissions, grown: archiving.grown }, accepted?.forget),
     submitter: deps.submitter,
     newest: trackNewest(deps),
     newestHeight,
@@ -160,9 +163,7 @@ export function createTable(deps: TableDeps): GatewayTable {
   };
   const evm = createEvmHost(table, deps.evm, (detail) => warn("evm", detail));
   const submitRequest = createSubmit(table, () => isUnbounded);
-  table.grown.add(({ txIds }) => accepted?.forget(txIds));
   table.grown.add(createKeyWarnings(table, table.pace.isCurrent, warn));
-  for (const type of ["expired", "unsendable"] as const) observer.on(type, ({ ids }) => accepted?.forget(ids));
   observer.on("final", ({ block }) => {
     isCutOff = false;
     onFinal(archiving, block);
@@ -182,6 +183,24 @@ export function createTable(deps: TableDeps): GatewayTable {
         .then(evm.start),
   );
   return table;
+}
+
+/** @param onGone gets the transactions that are final, have expired or can no longer be sent */
+function trackPending(
+  { observer, submissions, grown }: Pick<GatewayTable, "observer" | "submissions" | "grown">,
+  onGone: ((ids: readonly TxId[]) => void) | undefined,
+): ReadonlySet<TxId> {
+  const pending = new Set<TxId>();
+  submissions.add((outcomes) => {
+    for (const outcome of outcomes) if (outcome.ok && !outcome.value.duplicate) pending.add(outcome.value.id);
+  });
+  function forget(ids: readonly TxId[]): void {
+    for (const id of pending.size === 0 ? [] : ids) pending.delete(id);
+    onGone?.(ids);
+  }
+  grown.add(({ txIds }) => forget(txIds));
+  for (const type of ["expired", "unsendable"] as const) observer.on(type, ({ ids }) => forget(ids));
+  return pending;
 }
 
 /** Every stream of the table listens to the signal. */

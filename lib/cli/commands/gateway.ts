@@ -24,6 +24,7 @@ import { PASSPHRASE_VARIABLES } from "@/lib/cli/keys/passphrase";
 import { type Log, withLog } from "@/lib/cli/log";
 import { PEER_OPTIONS, readPeerAddresses } from "@/lib/cli/peerOptions";
 import { withVariable } from "@/lib/cli/shellHints";
+import { onStopSignal, STOP_GRACE_MS } from "@/lib/cli/stopSignals";
 import { EARLIER_RUNS, isSupervisor, joinSupervisor } from "@/lib/cli/supervise";
 import {
   NO_NETWORK_ID,
@@ -205,7 +206,7 @@ async function serve({ table, authorization, keyFile, ...options }: Wanted, log:
   log.started(`listens at ${gateway.url}`);
   void supervisor?.send({ port: gateway.port });
   const code = await ended;
-  await gateway.close();
+  await gateway.close(STOP_GRACE_MS);
   return code;
 }
 
@@ -282,7 +283,7 @@ function untilEnd(): { readonly ended: Promise<number>; readonly end: (code: num
   const ended = new Promise<number>((resolve) => {
     end = resolve;
   });
-  for (const signal of ["SIGINT", "SIGTERM"] as const) process.once(signal, () => end(0));
+  onStopSignal(() => end(0));
   onUnread(() => end(0));
   return { ended, end: (code) => end(code) };
 }

@@ -4,7 +4,7 @@ import { once } from "node:events";
 import { existsSync } from "node:fs";
 import { createServer } from "node:net";
 import { text } from "node:stream/consumers";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test } from "vitest";
 import { OWNED_FOLDER_VARIABLE, OWNED_VARIABLE } from "@/lib/base/owned";
 import { withVariable } from "@/lib/cli/shellHints";
 import { programArgs, ROOT } from "@/lib/cli/tools";
@@ -39,7 +39,7 @@ test("if ICE_SERVERS has a TURN server without credentials, the server exits wit
 });
 
 test("if DATABASE_URL does not lead to a database, the server exits with 1 and names the variable", async () => {
-  const other = createServer((socket) => socket.destroy());
+  const other = createServer((socket) => socket.on("error", () => undefined).end("HTTP/1.1 400 Bad Request\r\n\r\n"));
   const port = await listenLocally(other);
   const { code, complaint } = await start({ PORT: "0", DATABASE_URL: `postgres://127.0.0.1:${port}/roundtable` });
   expect(code).toBe(1);
@@ -54,6 +54,23 @@ test("a test's server deletes its folder when its standard input closes, as it d
   const server = startProcess(process.execPath, programArgs("lib/cli/commands/start.ts"), { cwd: folder, env });
   server.child.stdin?.end();
   expect([await server.ended, existsSync(folder)]).toEqual([0, false]);
+});
+
+test("a server that stops answers its long polls", async ({ skip }) => {
+  skip(process.platform === "win32", "a signal kills the process there");
+  const env = { PORT: "0", HOSTNAME: "127.0.0.1", STUN_PORT: "0", GATEWAY_PORT: "0" };
+  const server = startProcess(process.execPath, programArgs("lib/cli/commands/start.ts"), { cwd: testFolder(), env });
+  onTestFinished(() => void server.child.kill("SIGKILL"));
+  const [origin] = await new Promise<RegExpExecArray>((resolve) =>
+    server.child.stdout?.on("data", (chunk) => {
+      const found = /http:\/\/[\w.]+:\d+/.exec(String(chunk));
+      if (found !== null) resolve(found);
+    }),
+  );
+  const poll = await fetch(`${origin}/api/remotes/${"ab".repeat(16)}?side=phone&after=0`);
+  server.child.kill("SIGINT");
+  expect(await poll.json()).toEqual({ number: 0, word: null });
+  expect(await server.ended).toBe(0);
 });
 
 async function start(

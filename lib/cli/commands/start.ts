@@ -3,7 +3,6 @@
  * HOSTNAME (all interfaces) until it is stopped.
  */
 
-import { once } from "node:events";
 import { networkInterfaces } from "node:os";
 import { dirname, resolve } from "node:path";
 import { fileFault } from "@/lib/base/fileFault";
@@ -22,6 +21,7 @@ import { type Listening, listen } from "@/lib/cli/server/listen";
 import { buildIfStale, openPages, serve } from "@/lib/cli/server/serve";
 import { readServerSettings, type ServerSettings, USAGE } from "@/lib/cli/server/settings";
 import { shellEnded } from "@/lib/cli/server/shell";
+import { onStopSignal } from "@/lib/cli/stopSignals";
 import { removeTreeSync } from "@/lib/files/rename";
 import { EVERY_INTERFACE } from "@/lib/network/http/reach";
 import { FOLDERS, theHub } from "@/lib/network/server/instance";
@@ -129,10 +129,10 @@ async function serveUntilStopped(
   log.started(`listens at ${formatAddress({ host: hostname, port })}`);
   if (stun?.ok === false) log("warn", stun.error);
 
-  await Promise.race([once(process, "SIGINT"), once(process, "SIGTERM"), shellEnded()]);
-  const ended = gateway.end();
-  stop();
-  await Promise.all([pages.close(), ended]);
+  await Promise.race([new Promise<void>(onStopSignal), shellEnded()]);
+  await gateway.end();
+  await stop();
+  await pages.close();
   await folder.release();
 }
 

@@ -11,6 +11,7 @@ import { giveUp, onUnread, runCommand } from "@/lib/cli/command";
 import { linesOf } from "@/lib/cli/lines";
 import { type Log, withLog } from "@/lib/cli/log";
 import { type SaltedLine, withSalts } from "@/lib/cli/salts";
+import { onStopSignal } from "@/lib/cli/stopSignals";
 import { EARLIER_RUNS, isSupervisor } from "@/lib/cli/supervise";
 import { NO_NETWORK_ID } from "@/lib/cli/tableOptions";
 import { readIdentity } from "@/lib/cli/validator/known";
@@ -66,7 +67,7 @@ async function validate(wanted: Wanted, log: Log): Promise<number> {
   const seat = isSupervisor()
     ? superviseSeat(write, identity)
     : (await loadSeat()).runSeat({ ...wanted, identity }, null, write);
-  for (const signal of ["SIGINT", "SIGTERM"] as const) process.once(signal, seat.stop);
+  onStopSignal(seat.stop);
   onUnread(seat.stop);
   const leftOver = wanted.stdin ? readLines(seat, wanted, write, () => logSize) : () => null;
   const code = await seat.ended;

@@ -3,6 +3,7 @@
  * validators. The children start at the same time. Next.js is loaded when the first page is requested, because a
  * program needs no page.
  */
+
 import { request as httpRequest, type IncomingMessage } from "node:http";
 import { networkInterfaces } from "node:os";
 import { join } from "node:path";
@@ -19,6 +20,7 @@ import type { Log } from "@/lib/cli/log";
 import { type Listening, listen } from "@/lib/cli/server/listen";
 import { buildIfStale, openPages, type Pages, serve } from "@/lib/cli/server/serve";
 import { shellEnded } from "@/lib/cli/server/shell";
+import { STOP_GRACE_MS } from "@/lib/cli/stopSignals";
 import { RPC_ALIAS } from "@/lib/network/http/gatewayDoor";
 import type { Handle } from "@/lib/network/server/front/front";
 import type { Hub } from "@/lib/network/server/hub";
@@ -160,9 +162,11 @@ async function run(devnet: Devnet): Promise<number> {
     return await whileReady(devnet, ready.value, faults, Promise.race([stopped, validators.failed.then(giveUp)]));
   } finally {
     ending.abort();
+    // Pending transactions need the validators.
+    if (STOP_GRACE_MS > 0) await gateway.end();
     // The children leave their room first, which needs the server.
     await Promise.all([devnet.early.close(), validators.end(), gateway.end()]);
-    stop();
+    await stop();
   }
 }
 

@@ -34,7 +34,9 @@ export async function runValidators(plan: Plan, log: Log): Promise<number> {
   const end = (code: number): void => stopping.abort(code);
   const ended = new Promise((resolve) => stopping.signal.addEventListener("abort", resolve));
   const parent = joinParent<FromValidators, ToValidators>(() => end(0));
-  for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"]) process.on(signal, () => end(0));
+  process.on("SIGTERM", () => end(0));
+  // A terminal signals the whole process group. The parent stops the validators once its gateway no longer needs them.
+  for (const signal of ["SIGINT", "SIGHUP"]) process.on(signal, () => undefined);
   onUnread(() => end(0));
   /** The parent's messages wait until all validators are open. */
   const early: Task[] = [];

@@ -42,6 +42,7 @@ const RESPONSE_MS = 30_000;
 /** Far less than the day for which pruning validators keep their blocks by default. */
 const RETRY_MS = 300_000;
 const CANNOT_START = refuse("gateway-down", "the gateway cannot start; see the server's log for the reason");
+const STOPPING = refuse("gateway-down", "the server is stopping", { retryAfterMs: 1_000 });
 export const NO_RESPONSE = refuse("gateway-down", "the gateway did not respond");
 
 /**
@@ -63,7 +64,8 @@ export function keepGateway(
   let place: GatewayPlace | null = null;
   let isFirstRun = true;
   let hasGivenUp = false;
-  const loans = createLoans((message, socket) => place !== null && child.send(message, socket));
+  let isEnding = false;
+  const loans = createLoans((message, socket) => place !== null && !isEnding && child.send(message, socket));
   const child = keepChild<FromGateway, ToGateway>({
     spawn: (earlierRuns) => spawnGateway(origin, folder, pass, earlierRuns, launch),
     onMessage: take,
@@ -107,6 +109,7 @@ export function keepGateway(
 
   /** A gateway that has exited restarts only after its backoff, however many requests need it in the meantime. */
   async function listening(): Promise<Refusal | null> {
+    if (isEnding) return STOPPING;
     if (place !== null) return null;
     child.start();
     return hasGivenUp && child.pid === null ? CANNOT_START : waiting.ask(() => undefined);
@@ -131,7 +134,11 @@ export function keepGateway(
     ...(process.platform !== "win32" && { lend: loans.lend }),
     tellExecutor: (message) => void child.send({ type: "executor", message }),
     tellCondition: (condition) => void child.send({ type: "condition", condition }),
-    end: child.stop,
+    end() {
+      isEnding = true;
+      waiting.settleAll(STOPPING);
+      return child.stop();
+    },
   };
 }
 

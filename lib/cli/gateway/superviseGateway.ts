@@ -2,7 +2,9 @@
  * Runs a standalone gateway in a child process, and restarts it if it crashes. For a web server's gateway, see
  * keepGateway.ts.
  */
+
 import { onUnread } from "@/lib/cli/command";
+import { onStopSignal } from "@/lib/cli/stopSignals";
 import { supervise } from "@/lib/cli/supervise";
 
 /** Sent by the child once it is listening and has printed its URL. */
@@ -30,7 +32,7 @@ export function superviseGateway(): Promise<number> {
       else console.error(`failed: ${detail}`);
     },
   });
-  for (const signal of ["SIGINT", "SIGTERM"] as const) process.once(signal, supervisor.stop);
+  onStopSignal(supervisor.stop);
   onUnread(supervisor.stop);
   return supervisor.ended;
 }

@@ -5,11 +5,13 @@ import { resolve } from "node:path";
 import { buildBundle, isBundleFresh } from "@/lib/cli/build/bundle";
 import { openOffers, publishedManual } from "@/lib/cli/build/offers";
 import { IS_PACKAGE, NO_ENV_FILES, ROOT } from "@/lib/cli/tools";
+import { trackResponses, waitUpTo } from "@/lib/network/http/openResponses";
 import { answerApi, isForApi } from "@/lib/network/server/front/api";
 import { createFiles } from "@/lib/network/server/front/files";
 import { createFront, type FrontDeps, type Handle } from "@/lib/network/server/front/front";
 import { offerPackages } from "@/lib/network/server/front/packages";
 import { routes } from "@/lib/network/server/instance";
+import { closeReader } from "@/lib/network/server/streams/stream";
 import { setManualSource } from "@/lib/page/manual/files";
 import { answerNotYet, type Listening } from "./listen";
 import { hidingAddedFiles } from "./publicFiles";
@@ -21,8 +23,11 @@ export interface Served
   readonly endpoints?: ReadonlyMap<string, Handle>;
 }
 
-/** Returns a function that stops the server. Event streams stay open for hours, so it closes them forcibly. */
-export function serve({ server }: Listening, { pages, endpoints, ...deps }: Served): () => void {
+/** For the responses that are open at a stop. With the gateway's stop before it, this stays within Docker's 10 s. */
+const FINISH_MS = 2_000;
+
+/** Returns a function that stops the server. Stop the gateway first, because its observers need the server. */
+export function serve({ server }: Listening, { pages, endpoints, ...deps }: Served): () => Promise<void> {
   const readFiles = () => createFiles(resolve(ROOT, ".next", "static"));
   // Most installed devnets never serve a page. Other servers read the files now, before a build or an upgrade replaces them.
   let files = IS_PACKAGE && deps.rpcTable !== undefined ? null : readFiles();
@@ -38,16 +43,25 @@ export function serve({ server }: Listening, { pages, endpoints, ...deps }: Serv
   const api: Handle = (request, response) => answerApi(routes, request, response);
   const handlerOf = (url = ""): Handle => (isForApi(url) ? (endpoints?.get(url) ?? api) : pages);
   const receive = front((request, response) => handlerOf(request.url)(request, response));
+  const responses = trackResponses(server);
   server.off("request", answerNotYet);
   server.on("request", (request, response) => {
     // Next skips proxy.ts if this header contains the build's key, and the key of a published package is not secret.
     delete request.headers["x-prerender-revalidate"];
     void receive(request, response);
   });
-  return () => {
-    stopping.abort();
-    deps.hub.relay?.stop();
+  return async () => {
+    const { hub } = deps;
+    hub.relay?.stop();
+    responses.endKeepAlive();
     server.close();
+    // Clients reconnect when their event streams and long polls end.
+    await waitUpTo(FINISH_MS, () => {
+      for (const stream of hub.streams.byId.values()) closeReader(stream, hub.now());
+      for (const answer of hub.longPolls) answer();
+      return responses.areSent();
+    });
+    stopping.abort();
     server.closeAllConnections();
   };
 }

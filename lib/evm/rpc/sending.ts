@@ -29,11 +29,13 @@ export function sendingMethods(pool: Pool, waiters: ReturnType<typeof createWait
 export function createWaiters() {
   const waiters = new Map<Hex, (outcome: Place | RpcError) => void>();
   let closed = false;
-  const closing = () => refused("the server is closing");
+  /** The pool keeps the transaction, so the client gets the same code as after a timeout. */
+  const closing = (hash: Hex) =>
+    new RpcError(CODES.notExecutedYet, "the server is closing before the transaction was processed", hash);
   return {
     wait: (hash: Hex, waitMs: number) =>
       new Promise<Place>((resolve, reject) => {
-        if (closed) return reject(closing());
+        if (closed) return reject(refused("the server is closing"));
         waiters.get(hash)?.(refused("the transaction was replaced"));
         const message = `The transaction was added to the transaction pool but wasn't processed in ${waitMs}ms`;
         const timer = setTimeout(() => settle(new RpcError(CODES.notExecutedYet, message, hash)), waitMs);
@@ -51,7 +53,7 @@ export function createWaiters() {
     onDropped: (hash: Hex, reason: string) => waiters.get(hash)?.(refused(reason)),
     close(): void {
       closed = true;
-      for (const settle of waiters.values()) settle(closing());
+      for (const [hash, settle] of waiters) settle(closing(hash));
     },
   };
 }

@@ -3,14 +3,15 @@ import type { IncomingMessage } from "node:http";
 import type { Duplex } from "node:stream";
 import { type WebSocket, WebSocketServer } from "ws";
 import { err } from "@/lib/base/result";
-import { overLimit, refused } from "@/lib/evm/rpc/errors";
+import { overLimit, refused, unavailable } from "@/lib/evm/rpc/errors";
 import { refuseAll } from "@/lib/evm/rpc/jsonRpc";
 import { REQUEST_BYTES_MAX } from "@/lib/evm/rpc/limits";
 import { withFaults } from "@/lib/gateway/devnet/methods";
 import { outageRefusal } from "@/lib/gateway/devnet/outages";
 import type { EvmHost } from "@/lib/gateway/evm/host";
-import type { ApiRefusal } from "@/lib/gateway/problems";
+import { type ApiRefusal, refuse } from "@/lib/gateway/problems";
 import { RPC_COST } from "@/lib/network/http/gatewayDoor";
+import { waitUpTo } from "@/lib/network/http/openResponses";
 import { refuseSocket } from "@/lib/network/http/rawSocket";
 import { repeatAfterReading } from "@/lib/network/http/timeouts";
 import { type AppDeps, faultRefusal } from "./admission";
@@ -31,11 +32,24 @@ const RESTARTING = 1012;
 /** RFC 6455 §7.4: a violation of policy. */
 const NOT_ALLOWED = 1008;
 
+/** For the clients to confirm that their connections close. */
+const GOODBYE_MS = 250;
+
+export const STOPPING_REFUSAL = refuse("not-ready", "the gateway is stopping", { retryAfterMs: 1_000 });
+
+/** Of all connections. */
+interface Traffic {
+  openRequests: number;
+  isStopping: boolean;
+}
+
 export function createRpcSockets(deps: AppDeps) {
+  const traffic: Traffic = { openRequests: 0, isStopping: false };
   const server = new WebSocketServer({ noServer: true, maxPayload: REQUEST_BYTES_MAX });
 
   async function upgrade(request: IncomingMessage, socket: Duplex, head: Buffer): Promise<void> {
     socket.on("error", () => socket.destroy());
+    if (traffic.isStopping) return refuseSocket(socket, problemReply(STOPPING_REFUSAL));
     const reached = await reachRpc(deps, request).catch((fault) => err(faultRefusal(deps, fault)));
     if (socket.destroyed) return;
     if (!reached.ok) return refuseSocket(socket, problemReply(reached.error));
@@ -49,14 +63,25 @@ export function createRpcSockets(deps: AppDeps) {
     const place = deps.limits.take(request);
     if (!place.ok) return refuseSocket(socket, problemReply(place.error));
     socket.once("close", place.value);
-    server.handleUpgrade(request, socket, head, (client) => serve(deps, client, reached.value, host));
+    server.handleUpgrade(request, socket, head, (client) => serve(deps, client, reached.value, host, traffic));
   }
 
   function close(): void {
     server.close();
     for (const client of server.clients) client.terminate();
   }
-  return { upgrade, close };
+  return {
+    upgrade,
+    close,
+    refuseNew(): void {
+      traffic.isStopping = true;
+    },
+    isIdle: () => traffic.openRequests === 0,
+    sayGoodbye(): Promise<void> {
+      for (const client of server.clients) client.close(RESTARTING);
+      return waitUpTo(GOODBYE_MS, () => server.clients.size === 0);
+    },
+  };
 }
 
 function serve(
@@ -64,6 +89,7 @@ function serve(
   client: WebSocket,
   { caller, access }: ReachedRpc,
   evm: Pick<EvmHost, "connect">,
+  traffic: Traffic,
 ): void {
   const { submissions, responses } = limits.memory;
 
@@ -75,7 +101,9 @@ function serve(
     if (lease === null) client.terminate();
     else client.send(text, () => lease.release());
   }
-  const connection = evm.connect({ send, drop: () => client.close(RESTARTING) }, clientOf(caller));
+  // A gateway that stops closes the connection itself, after the last response.
+  const drop = () => void (traffic.isStopping || client.close(RESTARTING));
+  const connection = evm.connect({ send, drop }, clientOf(caller));
 
   /** A refusal also takes CPU time, so a client over its limit is not read for a while. */
   function charge(): ApiRefusal | undefined {
@@ -88,6 +116,7 @@ function serve(
   }
 
   async function answer(text: string): Promise<string> {
+    if (traffic.isStopping) return refuseAll(text, unavailable(STOPPING_REFUSAL.detail));
     const tooMuch = charge();
     if (tooMuch !== undefined) return refuseAll(text, overLimit(tooMuch.detail));
     const refusal = access.toCall(text);
@@ -110,7 +139,12 @@ function serve(
   client.on("ping", () => {
     if (charge() !== undefined || client.bufferedAmount > UNREAD_BYTES_MAX) client.terminate();
   });
-  client.on("message", (data) => void answer(String(data)).then(send));
+  client.on("message", (data) => {
+    traffic.openRequests++;
+    void answer(String(data))
+      .then(send)
+      .finally(() => traffic.openRequests--);
+  });
   // After a protocol error the library closes the connection itself.
   client.on("error", () => undefined);
   client.on("close", () => {

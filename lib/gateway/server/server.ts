@@ -6,6 +6,7 @@ import { getRequestListener } from "@hono/node-server";
 import { refuse } from "@/lib/gateway/problems";
 import { deferContinue } from "@/lib/network/http/body";
 import { isL1Url, isRpcUrl, rpcTableIn } from "@/lib/network/http/gatewayDoor";
+import { trackResponses, waitUpTo } from "@/lib/network/http/openResponses";
 import { afterEarlierResponses } from "@/lib/network/http/pipelined";
 import { refuseSocket } from "@/lib/network/http/rawSocket";
 import { originOfAddress } from "@/lib/network/http/reach";
@@ -19,7 +20,7 @@ import { type Borrower, createBorrower } from "./borrower";
 import { BASE_PATH, problemReply } from "./endpoint";
 import { createGatewayHostCheck } from "./hostCheck";
 import { L1_PATH, RPC_PATH, replyToL1, replyToRpc } from "./rpcRoute";
-import { createRpcSockets } from "./rpcSockets";
+import { createRpcSockets, STOPPING_REFUSAL } from "./rpcSockets";
 import { targetOf } from "./submitRoutes";
 import { type DirectRoute, replyToSubmit, serveDirectly } from "./submitting";
 
@@ -28,11 +29,25 @@ export interface GatewayServer extends Pick<Borrower, "borrow"> {
   readonly url: string;
   /** The one that it listens on. */
   readonly port: number;
+  /** From now on, every new request is told to retry, and its connection is closed. */
+  refuseNew(): void;
+  /** Whether all requests are answered, except for streams. */
+  isIdle(): boolean;
+  /** Gives the open responses a moment to end, and then closes. */
+  finish(): Promise<void>;
+  /** Cuts all connections. */
   close(): void;
 }
 
 /** A batch over a slow line: 4 MiB at a megabit a second take half a minute. */
 const REQUEST_MS = 60_000;
+
+/** A closed table still takes a last look at its archive (finality.ts). Only a client that stalls needs this long. */
+const FINISH_MS = 2_500;
+const STOPPING: DirectRoute = { path: "/*", reply: async () => problemReply(STOPPING_REFUSAL) };
+
+/** The web server's streams and long polls, which a lent connection may carry, end only after the gateway. */
+const isOwn = (url: string): boolean => !/^\/api\/(events|remotes)\b/.test(url);
 
 /** @throws where it cannot listen */
 export async function listen(deps: AppDeps): Promise<GatewayServer> {
@@ -42,12 +57,15 @@ export async function listen(deps: AppDeps): Promise<GatewayServer> {
     // It closes a connection that its response has declared open; `discardUnread` does the job instead.
     autoCleanupIncoming: false,
   });
+  let isStopping = false;
   function respond(request: IncomingMessage, response: ServerResponse): void {
     if (passesBack(request, response)) return;
     const badHost = hostFault(request) ?? foreignHost(request);
     if (badHost !== undefined) return answerRefusal(request, response, badHost);
     deps.failing?.outages.identify(request);
-    const direct = withOutage(deps, request, response, directRouteOf(request));
+    // The Ethereum chains read the practice Layer 1 until they close.
+    const isRefused = isStopping && !isL1Url(request.url ?? "");
+    const direct = isRefused ? STOPPING : withOutage(deps, request, response, directRouteOf(request));
     if (direct === null) return void route(request, response);
     inTurn(() => {
       serveDirectly(deps, direct, request, response).catch((fault: Error) => {
@@ -60,6 +78,7 @@ export async function listen(deps: AppDeps): Promise<GatewayServer> {
     afterEarlierResponses(request, response, () => respond(request, response)),
   );
   const { borrow, passesBack, passesHandshakeBack } = createBorrower(server);
+  const responses = trackResponses(server);
   const sockets = createRpcSockets(deps);
   const foreignHost = createGatewayHostCheck(server, deps.settings);
   server.on("upgrade", (request, socket, head) => {
@@ -75,15 +94,29 @@ export async function listen(deps: AppDeps): Promise<GatewayServer> {
   server.listen(deps.settings.port, deps.settings.host);
   await once(server, "listening");
   const { address, port } = server.address() as AddressInfo;
+  function close(): void {
+    server.close();
+    server.closeAllConnections();
+    sockets.close();
+  }
   return {
     port,
     borrow,
     url: `${originOfAddress(address, port)}${BASE_PATH}`,
-    close() {
-      server.close();
-      server.closeAllConnections();
-      sockets.close();
+    refuseNew() {
+      isStopping = true;
+      responses.endKeepAlive();
+      sockets.refuseNew();
+      // A devnet's hanging requests would never be answered.
+      if (deps.failing?.outages.current() === "hang") deps.failing.outages.set("refuse");
     },
+    isIdle: () => sockets.isIdle() && responses.areSent((url) => isOwn(url) && !url.includes("/stream/")),
+    async finish() {
+      await waitUpTo(FINISH_MS, () => sockets.isIdle() && responses.areSent(isOwn));
+      await sockets.sayGoodbye();
+      close();
+    },
+    close,
   };
 }
 

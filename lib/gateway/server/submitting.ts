@@ -86,7 +86,10 @@ export async function replyToSubmit(deps: AppDeps, exchange: Exchange, { route, 
   for (const entry of entries.value) if (entry.ok) txs.push(entry.value);
   const untilMs = performance.now() + Math.max(waitMs, RESPONSE_MS);
   const submission = found.value.table.submit(txs, untilMs - RESPONSE_MS, exchange.client);
-  const outcomes = merged(entries.value, await outcomesWithin(submission, txs, untilMs, exchange));
+  const outcomes = merged(
+    entries.value,
+    await outcomesWithin(submission, txs, untilMs, exchange, found.value.table.closed),
+  );
   const results = wait === "final" ? await withPlaces(found.value, outcomes, untilMs, response) : outcomes;
   return route.reply(results, found.value.archive, () => readerOn(exchange));
 }
@@ -100,17 +103,19 @@ const NO_RESPONSE = err(
   }),
 );
 
-/** Withdraws the request when its client disconnects. */
+/** Withdraws the request when its client disconnects or its table closes. */
 async function outcomesWithin(
   { outcomes, withdraw }: Submission,
   txs: readonly GivenTransaction[],
   untilMs: number,
   exchange: Exchange,
+  closed: AbortSignal,
 ): Promise<readonly Outcome[]> {
   const { response, lease } = exchange;
   let timer: NodeJS.Timeout | undefined;
   if (response.destroyed) withdraw();
   else response.on("close", withdraw);
+  closed.addEventListener("abort", withdraw);
   try {
     return await new Promise((resolve, reject) => {
       outcomes.then(resolve, reject);
@@ -125,6 +130,7 @@ async function outcomesWithin(
   } finally {
     clearTimeout(timer);
     response.off("close", withdraw);
+    closed.removeEventListener("abort", withdraw);
   }
 }
 
@@ -145,11 +151,13 @@ async function withPlaces(
   const over = new AbortController();
   const end = (): void => over.abort();
   const timer = setTimeout(end, Math.max(0, untilMs - performance.now()));
-  if (response.destroyed) end();
-  else response.on("close", end);
+  if (response.destroyed || table.closed.aborted) end();
+  response.on("close", end);
+  table.closed.addEventListener("abort", end);
   const places = await untilFinal(archive, table.grown, ids, over.signal).finally(() => {
     clearTimeout(timer);
     response.off("close", end);
+    table.closed.removeEventListener("abort", end);
   });
   return outcomes.map((outcome): Results[number] => {
     if (!outcome.ok) return outcome;

@@ -77,6 +77,8 @@ export interface Hub extends HubDeps {
   /** Rate limits per session, that is, per tab. */
   readonly sessions: Buckets;
   readonly remotes: Remotes;
+  /** Each function answers an open long poll at once. */
+  readonly longPolls: Set<() => void>;
   /** The STUN server of this process, for its pages; null where there is none. */
   stun: StunPlace | null;
   /** The gateway that serves tables to programs; null if there is none. */
@@ -107,6 +109,7 @@ export function createHub(deps: HubDeps): Hub {
     addresses: createBuckets(API_BUCKET),
     sessions: createBuckets(SESSION_BUCKET),
     remotes: deps.remotes ?? createRemotes(),
+    longPolls: new Set(),
     stun: null,
     gateway: null,
     relay: null,

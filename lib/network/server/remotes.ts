@@ -60,7 +60,7 @@ export function createRemotes(waitMs = REMOTE_WAIT_MS): Remotes {
             waiting.delete(wake);
             resolve();
           };
-          const timer = setTimeout(end, waitMs);
+          const timer = setTimeout(end, waitMs).unref();
           waiting.add(wake);
         });
       return isNew() ? said[other] : { number: after, word: null };

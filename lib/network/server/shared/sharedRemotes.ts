@@ -34,7 +34,7 @@ export function createSharedRemotes(database: Database, waitMs = REMOTE_WAIT_MS)
     waiting.set(id, sleepers);
     let end = (): void => {};
     const over = new Promise<void>((resolve) => {
-      const timer = setTimeout(() => end(), forMs);
+      const timer = setTimeout(() => end(), forMs).unref();
       end = () => {
         clearTimeout(timer);
         sleepers.delete(end);
