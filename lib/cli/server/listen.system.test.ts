@@ -27,3 +27,10 @@ test.each(LOOPBACK)("the server refuses a port for as long as another program li
   if (listening.ok) listening.value.server.close();
   expect(listening).toMatchObject({ ok: true, value: { port } });
 });
+
+test("a server that listens on another name for loopback is reached by its address", async () => {
+  // The only such name that every system has.
+  const listening = await listen("LOCALHOST", 0, "devnet");
+  if (listening.ok) listening.value.server.close();
+  expect(listening).toMatchObject({ value: { origin: expect.stringMatching(/^http:\/\/(127\.0\.0\.1|\[::1\]):/) } });
+});

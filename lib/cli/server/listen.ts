@@ -1,6 +1,8 @@
 /** Opens the web server's port for `start` and `devnet`. Until serve.ts takes over, browsers are told to retry. */
 import { once } from "node:events";
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
+import type { AddressInfo } from "node:net";
+import { isLoopback } from "@/lib/base/loopback";
 import { NO_PLUG_AND_PLAY } from "@/lib/base/npmCommands";
 import { err, ok, type Result } from "@/lib/base/result";
 import { withVariable } from "@/lib/cli/shellHints";
@@ -39,9 +41,10 @@ export async function listen(
   } catch (failure) {
     return err(listenFailure(failure as NodeJS.ErrnoException, hostname, wanted, hint));
   }
-  const address = server.address();
-  const port = typeof address === "object" && address !== null ? address.port : 0;
-  const origin = originOfAddress(isEveryInterface(hostname) ? "127.0.0.1" : hostname, port);
+  const { address, port } = server.address() as AddressInfo;
+  // Another name for loopback, such as the host name on Debian, would fail the Host check (lib/network/http/local.ts).
+  const name = isLoopback(address) && !isLoopback(hostname) ? address : hostname;
+  const origin = originOfAddress(isEveryInterface(name) ? "127.0.0.1" : name, port);
   return ok({ server, hostname, port, origin });
 }
 
