@@ -4,6 +4,7 @@ import { hasSeatOf } from "@/lib/network/signaling/listedTable";
 import type { TableLink } from "@/lib/port/execution";
 import type { SignedGenesis } from "@/lib/protocol/chain/signedGenesis";
 import { type HeadlessEvent, report } from "@/lib/validator/headless/events";
+import { exportForks } from "@/lib/validator/headless/forkFile";
 import { type HeadlessOptions, openHeadless } from "@/lib/validator/headless/headless";
 import type { SessionApi } from "@/lib/validator/session/api";
 import type { NodeClient } from "@/lib/validator/session/node";
@@ -74,6 +75,7 @@ export async function openObserverSession(
   const { session, api, close } = opened.value;
   let isOpen = true;
   const tell = (event: HeadlessEvent): void => (isOpen ? onEvent(event) : undefined);
+  exportForks(session, options.folder, warn);
   report(session, tell);
   session.store.subscribe(({ record }, before) => {
     if (isOpen && record !== null && before.record === null) onGenesis(record);

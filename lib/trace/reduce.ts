@@ -175,8 +175,9 @@ function apply(view: DraftView, event: Exclude<TraceEvent, { type: "began" | "tx
     case "healed":
       return set(view, { faults: withoutHealed(view, event) });
     case "halted": {
-      const { height, blockIds, liars } = event;
-      return set(view, { mode: { type: "halted" }, halt: { height, blockIds, liars } });
+      const { height, blockIds, liars, certificates } = event;
+      const halt = { height, blockIds, liars, ...(certificates && { certificates }) };
+      return set(view, { mode: { type: "halted" }, halt });
     }
     case "disputed":
       return set(view, { dispute: { height: event.height, blockIds: event.blockIds } });

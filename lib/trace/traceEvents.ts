@@ -272,7 +272,8 @@ export const EVENT_TYPES: readonly string[] = Object.keys(EVENTS);
 export type RoundFact = UnionOf<typeof ROUND_EVENTS>;
 /** An event without its number, time and cause. */
 export type TraceFact =
-  | Exclude<Declared, Seated | Sets | Missing | Accused>
+  | Exclude<Declared, Seated | Sets | Missing | Accused | Halted>
+  | (Omit<Halted, "certificates"> & { readonly certificates?: Halted["certificates"] | undefined })
   | (Omit<Accused, "signingKey"> & { readonly signingKey?: PublicKey | undefined })
   | (Omit<Missing, "pruned"> & { readonly pruned?: boolean | undefined })
   | (Omit<Seated, Optional> & Readonly<Partial<Record<Optional, Params>>>)
@@ -283,6 +284,7 @@ type Optional = "params" | "paramsBefore";
 type Seated = Extract<Declared, { type: "seated" }>;
 type Missing = Extract<Declared, { type: "missing" }>;
 type Accused = Extract<Declared, { type: "accused" }>;
+type Halted = Extract<Declared, { type: "halted" }>;
 type Sets = Extract<Declared, { type: "sets" }>;
 export type TraceEvent = TraceBase & TraceFact;
 

@@ -330,4 +330,18 @@ export const activeFault: Fields<ActiveFault> = { id: whole, seat, fault, sinceM
 /** P24: the ids of two final blocks of one height. */
 export const bothIds: Shape<readonly [BlockId, BlockId]> = (value, path) =>
   list(hash)(value, path) ?? kind("two ids", (it) => Array.isArray(it) && it.length === 2)(value, path);
-export const halt = { height: whole, blockIds: bothIds, liars: list(seat) };
+
+/** P24: a finality certificate of a fork. `signatures[i]`, in hex, is by the seat `signers[i]`. */
+export interface ForkCertificate {
+  readonly blockId: BlockId;
+  readonly round: Round;
+  readonly signers: readonly Seat[];
+  readonly signatures: readonly string[];
+}
+const forkCertificate = record<ForkCertificate>({
+  blockId: hash,
+  round: whole,
+  signers: list(seat),
+  signatures: list(text),
+});
+export const halt = { height: whole, blockIds: bothIds, liars: list(seat), certificates: maybe(list(forkCertificate)) };

@@ -1,8 +1,10 @@
 /** The state that the page draws: small, readonly, and a function of the trace (reduce.ts). */
+
 import type { BlockId, Height, Round, Seat, TxId } from "@/lib/protocol/chain/ids";
 import type { NullifyReason } from "@/lib/protocol/chain/votes";
 import type { ActiveFault } from "./fault";
 import type { AgendaView, AwayView, BlockSummary, Mode, PastSetView, StandInView, TableView, TxStatus } from "./trace";
+import type { ForkCertificate } from "./traceParts";
 
 export interface View {
   /** Number of the last event. */
@@ -80,6 +82,8 @@ export interface View {
     readonly blockIds: readonly [BlockId, BlockId];
     /** The seats that signed both blocks in one round. Empty if the certificates prove no single seat faulty (P24). */
     readonly liars: readonly Seat[];
+    /** Both certificates. Absent in a trace of a release before 2.0.0. */
+    readonly certificates?: readonly ForkCertificate[] | undefined;
   } | null;
 }
 

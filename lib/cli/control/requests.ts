@@ -100,6 +100,7 @@ function planOf(view: View, motion: Motion, isInEffect: boolean, effect: string,
 export function planRevival(vitals: Vitals, absent: readonly string[], acceptsLoss = false): Plan {
   const { view } = vitals;
   const table = tableOf(view);
+  if (view.halt !== null) throw new NodeError("not-stuck", HALTED);
   const without = [...new Set(absent.map((validator) => validatorKey(table, validator)))].sort();
   if (stuckIn(vitals) === null && !isStuckWithout(vitals, table, without)) throw new NodeError("not-stuck", NOT_STUCK);
   const { effect, warning } = revivalOutlook(table, view, without);
@@ -112,6 +113,8 @@ export function planRevival(vitals: Vitals, absent: readonly string[], acceptsLo
   };
 }
 
+const HALTED =
+  "This validator has halted at a fork, which no revival can undo. Create a new table without the faulty validators";
 const FIND_BLOCKS = "First start a gateway or an observer that has the newer blocks, if necessary from a backup";
 
 /** What a revival from this tip is known to lose, or cannot be checked for. @param mayLoseBlocks too few stores survive */

@@ -25,7 +25,7 @@ const STATES: readonly (readonly [Vitals, readonly string[], Readonly<Record<str
   [WELL, [NOT_READY], { roundtable_validator_ready: "0 0 0 1 ".repeat(5).trim() }],
   [vitalsAfter([], { mode: { type: "observing", why: "replaced" }, seat: null }), ["ValidatorLostSeat", NOT_READY]],
   [STUCK, ["TableStuck", NOT_READY]],
-  [{ ...WELL, forkFile: "halted" }, ["ValidatorSawFork", NOT_READY]],
+  [{ ...WELL, view: { ...WELL.view, mode: { type: "halted" } } }, ["ValidatorSawFork", NOT_READY]],
   [{ ...vitalsAfter([], { table: QUOTED }), duties: { ...DUTIES, accused: [2] } }, ["ValidatorSeesDoubleSigning"]],
   [vitalsAfter([{ type: "disputed", height: 1, blockIds: [block(1).id, block(2).id] }]), ["ValidatorSeesFormerKeys"]],
   [vitalsAfter([], { peers: WELL.view.peers.slice(1) }), ["ValidatorsMissing"]],

@@ -48,7 +48,6 @@ test.each<[string, Vitals, string]>([
   ["is shutting down", { ...WELL, isStopping: true }, "stopped"],
   ["has stopped for lack of disk space", inMode({ type: "stopped", code: "storage-quota", detail: "full" }), "stopped"],
   ["has halted on a fork", inMode({ type: "halted" }), "fork"],
-  ["had halted on a fork before its restart", { ...WELL, forkFile: "ada/halted" }, "fork"],
   ["belongs to a table that has lost too many disks for a quorum", STUCK, "stuck"],
   ["was replaced in the validator set", observer("replaced"), "seat-lost"],
   [
@@ -111,6 +110,10 @@ test("a node that lacks old blocks is ready if its peers have pruned them, and n
   const vitals = vitalsAfter([pruned]);
   expect([reasonsOf(vitals), vitals.view.missing]).toEqual([[], 40]);
   expect(reasonsOf(vitalsAfter([pruned, { type: "missing", blocks: 39 }]))).toEqual(["backfilling"]);
+});
+
+test("a validator that has halted on a fork is healthy, because a restart would not help", () => {
+  expect(whyUnhealthy(inMode({ type: "halted" }))).toBeNull();
 });
 
 test("an executor that has failed makes its validator unhealthy, and one that is loading does not", () => {

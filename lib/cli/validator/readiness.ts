@@ -26,8 +26,6 @@ export interface Vitals {
   readonly stuckMs: number;
   readonly isOnline: boolean;
   readonly isStopping: boolean;
-  /** The file that records a fork (P24) which this validator saw before its start; null if there is none. */
-  readonly forkFile: string | null;
   /** P36: why this founder does not sign the genesis; null unless the table waits for that signature. */
   readonly foundingRefusal: string | null;
   /** Null on a table without state certificates. */
@@ -44,7 +42,6 @@ export const NO_VITALS: Vitals = {
   stuckMs: 0,
   isOnline: false,
   isStopping: false,
-  forkFile: null,
   foundingRefusal: null,
   execution: null,
   hasLostBlocks: false,
@@ -58,9 +55,11 @@ export interface Unready {
 /**
  * Why the validator or its executor does not run; null if both do. A missing quorum is no reason, because a restart won't
  * help. Neither is an executor that is loading its state, a full disk or a locked store: the validator resumes by itself.
+ * Nor is a halt at a fork, which outlasts a restart.
  */
 export function whyUnhealthy(vitals: Vitals): Unready | null {
   if (isStoppedBy(vitals, "storage-quota") || isStoppedBy(vitals, "storage-blocked")) return null;
+  if (vitals.view.mode.type === "halted") return null;
   const ended = whyEnded(vitals);
   if (ended !== null || isDiskFull(vitals)) return ended;
   return whyNotReady(vitals).find(({ reason }) => reason === "executor-failed") ?? null;
@@ -83,13 +82,11 @@ function whyEnded({ view: { mode } }: Vitals): Unready | null {
 
 /** All reasons why the process is not ready, the most basic first. Empty if the process is ready. */
 export function whyNotReady(vitals: Vitals): readonly Unready[] {
-  const { view, duties, isStopping, forkFile, foundingRefusal } = vitals;
+  const { view, duties, isStopping, foundingRefusal } = vitals;
   const { table } = view;
   const first = whyEnded(vitals);
   if (first !== null) return [first];
   if (isStopping) return [{ reason: "stopped", detail: "the validator is shutting down" }];
-  if (forkFile !== null)
-    return [{ reason: "fork", detail: `the validator saw two final blocks at one height, as ${forkFile} records` }];
   if (table === null && foundingRefusal !== null)
     return [{ reason: "not-started", detail: `the table has not started: ${foundingRefusal}` }];
   if (table === null || duties === null) return [{ reason: "not-started", detail: "the table has not started" }];

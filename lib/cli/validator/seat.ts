@@ -1,7 +1,7 @@
 /** Runs the validator of `npm run validator`, in the process that owns its store and its links. */
 
 import { fileFault } from "@/lib/base/fileFault";
-import { ok, type Result } from "@/lib/base/result";
+import { err, ok, type Result } from "@/lib/base/result";
 import { countOf } from "@/lib/base/words";
 import { awaitingSpace } from "@/lib/cli/awaitSpace";
 import { respondTo } from "@/lib/cli/control/seats";
@@ -9,6 +9,7 @@ import { serveControl } from "@/lib/cli/control/socket";
 import { EARLIER_RUNS } from "@/lib/cli/supervise";
 import type { Height } from "@/lib/protocol/chain/ids";
 import { type HeadlessEvent, report } from "@/lib/validator/headless/events";
+import { exportForks } from "@/lib/validator/headless/forkFile";
 import { type Headless, openHeadless } from "@/lib/validator/headless/headless";
 import { createServerFetch } from "@/lib/validator/headless/serverFetch";
 import { reportWaits } from "@/lib/validator/headless/waiting";
@@ -19,6 +20,7 @@ import { fillingGap } from "./continuity";
 import { ignoringAbsentServer } from "./defaultServer";
 import { keepExecutor } from "./execution";
 import { checkFounding } from "./founded";
+import { haltRefusal, notingHalt } from "./halted";
 import { harmWarning } from "./harm";
 import { keepWarning } from "./keep";
 import { checkEndpoint } from "./l1";
@@ -64,7 +66,6 @@ export function runSeat(wanted: Wanted, restart: Restart | null, tell: Tell, lin
   function handle(event: HeadlessEvent): void {
     monitor?.count(event);
     void gap(event);
-    if (event.event === "failed" && event.code === "halted") watch?.noteFork(event.detail);
     if (event.event === "failed") end(1);
     const params = headless ? paramsIn(headless.session.store.getState()) : undefined;
     for (const warning of [keepWarning(event, wanted.keep, params), harmWarning(event, params)])
@@ -73,7 +74,8 @@ export function runSeat(wanted: Wanted, restart: Restart | null, tell: Tell, lin
 
   /** Listens first, so that a port that is in use ends the command before it takes a seat. */
   async function runMonitored(): Promise<number> {
-    const opened = await monitorIfWanted(vitals);
+    const refusal = haltRefusal(wanted.folder);
+    const opened = refusal === null ? await monitorIfWanted(vitals) : err(refusal);
     if (!opened.ok) {
       console.error(opened.error);
       return 1;
@@ -103,9 +105,10 @@ export function runSeat(wanted: Wanted, restart: Restart | null, tell: Tell, lin
     process.once("unhandledRejection", (reason) => take({ event: "failed", code: "crash", detail: String(reason) }));
     take({ event: "listening", peers: headless.address, metrics: monitor?.url ?? null });
     markFounding(session.store);
-    report(session, take);
+    exportForks(session, wanted.folder, warn);
+    report(session, notingHalt(wanted.folder, take));
     const executor = keepExecutor({ session, folder: wanted.folder, l1: wanted.l1, linkOf, tell: take });
-    watch = watchVitals(session, wanted.folder, take, executor.read, refusal);
+    watch = watchVitals(session, take, executor.read, refusal);
     const stopReporting = reportWaits(session.store, take, wanted.genesis?.genesis.validators, refusal);
     const closeControl = await openControl(wanted, headless, vitals, take);
     if (restart === null) checkEndpoint(session, wanted, take);

@@ -1,6 +1,5 @@
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import type { BridgeView, NewestOutput } from "@/lib/bridge/format/view";
-import { testFolder } from "@/lib/files/testing/folders";
 import { BEFORE_ALL } from "@/lib/trace/reduce";
 import { block, tableOf } from "@/lib/trace/testing/samples";
 import { reportWaits } from "@/lib/validator/headless/waiting";
@@ -11,10 +10,8 @@ import { type Vitals, whyNotReady } from "./readiness";
 import { DUTIES, executing, STUCK, vitalsAfter } from "./testing";
 import { watchVitals } from "./vitals";
 
-let folder = "";
 beforeEach(() => {
   vi.useFakeTimers({ toFake: ["setInterval", "clearInterval", "performance", "Date"] });
-  folder = testFolder();
 });
 afterEach(() => vi.useRealTimers());
 
@@ -24,7 +21,6 @@ function watched(execution: Vitals["execution"] = null, refusal: string | null =
   const lines: string[] = [];
   const watch = watchVitals(
     session,
-    folder,
     (event) => lines.push(lineOf(event)),
     () => state.execution,
     refusal,
@@ -49,15 +45,6 @@ test("a node that wants to become a validator logs once that it is waiting for i
   state.view = { ...state.view, seat: null, mode: { type: "observing", why: "standing-in" } };
   await vi.advanceTimersByTimeAsync(20_000);
   expect(lines.filter((line) => line.startsWith("waiting for the Ethereum chain's executor"))).toHaveLength(1);
-});
-
-test("a validator that has seen a fork still reports the fork after a restart", async () => {
-  const first = watched();
-  first.watch.noteFork("two final blocks at height 7");
-  first.watch.stop();
-  const second = watched();
-  await vi.advanceTimersByTimeAsync(1_000);
-  expect(second.reasons()).toEqual(["fork"]);
 });
 
 const outputOf = (number: number) => ({ number, l2BlockNumber: 10 * number, outputRoot: `0x${number}` as const });

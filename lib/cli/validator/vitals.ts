@@ -1,9 +1,6 @@
 /** Collects the facts from which readiness.ts decides, and reports when the decision changes. */
-import { existsSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
 import type { Duties } from "@/lib/port/port";
 import type { HeadlessEvent } from "@/lib/validator/headless/events";
-import { FILE_MODE } from "@/lib/validator/headless/privateFiles";
 import { awaitsFounding } from "@/lib/validator/headless/waiting";
 import type { Session } from "@/lib/validator/session/session";
 import { createLossWatch } from "./lostBlocks";
@@ -11,8 +8,6 @@ import { missingIn, stuckAtPresent, stuckIn, type Vitals, whyNotReady } from "./
 
 export interface VitalsWatch {
   read(): Vitals;
-  /** Records a fork in the data folder. The validator exits after a fork, and a restart must not hide it. */
-  noteFork(detail: string): void;
   /** From now on the validator is not ready. */
   stop(): void;
 }
@@ -23,13 +18,10 @@ const LOOKS_UNTIL_TOLD = 10;
 
 export function watchVitals(
   session: Session,
-  folder: string,
   tell: (event: HeadlessEvent) => void,
   execution = (): Vitals["execution"] => null,
   foundingRefusal: string | null = null,
 ): VitalsWatch {
-  const path = join(folder, "halted");
-  const forkFile = existsSync(path) ? path : null;
   const [inRound, atHeight, whileStuck] = [createStopwatch(), createStopwatch(), createStopwatch()];
   const logs = [createChangeLog(tell), createWaitLog(tell)];
   const hasLost = createLossWatch();
@@ -50,7 +42,6 @@ export function watchVitals(
       stuckMs,
       isOnline: online === true,
       isStopping,
-      forkFile,
       foundingRefusal: foundingRefusal !== null && awaitsFounding(state) ? foundingRefusal : null,
       execution: execution(),
       hasLostBlocks: false,
@@ -66,13 +57,6 @@ export function watchVitals(
 
   return {
     read,
-    noteFork(detail) {
-      try {
-        writeFileSync(path, `${detail}\n`, { mode: FILE_MODE });
-      } catch (fault) {
-        tell({ event: "warning", code: "storage", detail: String(fault) });
-      }
-    },
     stop() {
       isStopping = true;
       clearInterval(timer);

@@ -47,6 +47,9 @@ export interface NullificationCertificate extends Quorum {
   readonly reasons: readonly NullifyReason[];
 }
 
+/** P24: finality certificates for two different blocks of one height. */
+export type Fork = readonly [FinalityCertificate, FinalityCertificate];
+
 export type Certificate = AttestationCertificate | FinalityCertificate | NullificationCertificate;
 
 /** Certificates with equal keys are interchangeable, whoever signed them. */

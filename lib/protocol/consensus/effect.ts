@@ -40,6 +40,7 @@ export type Effect =
   /** Store a mark that own votes may have been lost; it holds until the vote floor is above them (P17). */
   | { readonly type: "forgot" }
   | { readonly type: "standDown"; readonly reason: StandDownReason }
+  /** Store both certificates, broadcast them, and stop for good (P24). */
   | { readonly type: "halt"; readonly certificates: readonly [FinalityCertificate, FinalityCertificate] }
   /** A round has begun, so a busy validator may forward transactions again (P19). */
   | { readonly type: "roundBegan" }

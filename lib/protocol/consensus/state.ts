@@ -9,6 +9,7 @@ import type {
   AttestationCertificate,
   Certificate,
   FinalityCertificate,
+  Fork,
   NullificationCertificate,
 } from "@/lib/protocol/chain/certificate";
 import type { ChainConfig } from "@/lib/protocol/chain/genesis";
@@ -71,7 +72,10 @@ export type Mode =
   | { readonly type: "active" }
   | { readonly type: "listening" }
   | { readonly type: "amnesiac"; readonly raising: boolean }
-  | { readonly type: "stopped" };
+  | { readonly type: "stopped"; readonly fork: Fork };
+
+/** P24: the fork that has stopped the core, if any. */
+export const forkIn = ({ mode }: State): Fork | undefined => (mode.type === "stopped" ? mode.fork : undefined);
 
 export interface CommitmentAhead {
   readonly height: Height;

@@ -1,5 +1,6 @@
 /** P17: the stored data and settings from which a validator's state is built, for a new chain or after a restart. */
 
+import type { Fork } from "@/lib/protocol/chain/certificate";
 import type { Checkpoint } from "@/lib/protocol/chain/checkpoint";
 import type { Accusation } from "@/lib/protocol/chain/evidence";
 import { type ChainConfig, seatOf, withSet } from "@/lib/protocol/chain/genesis";
@@ -9,6 +10,7 @@ import type { SignedGenesis } from "@/lib/protocol/chain/signedGenesis";
 import type { SubmitterProof } from "@/lib/protocol/chain/submitter";
 import type { Validator, ValidatorSet } from "@/lib/protocol/chain/validatorSet";
 import { genesisTip, tipOf } from "@/lib/protocol/chain/validity";
+import type { Effect } from "@/lib/protocol/consensus/effect";
 import type { Instant } from "@/lib/protocol/consensus/input";
 import { restore } from "@/lib/protocol/consensus/recovery/restore";
 import { begin } from "@/lib/protocol/gossip/assembly";
@@ -27,6 +29,7 @@ import type { ChainImage } from "@/lib/validator/records/image";
 import { drive, translate } from "./drive";
 import { restoreEvidence, suspectsOf } from "./evidence";
 import { FEATURES } from "./features";
+import { forkWrite } from "./halt";
 
 export interface Boot {
   /** The table's configuration, with the genesis validator set. */
@@ -57,6 +60,8 @@ export interface Boot {
   readonly alwaysSkips?: boolean;
   /** P18: the image's evidence with its verified signers. Default: each signer had the seat at the evidence's height. */
   readonly evidence?: readonly Accusation[];
+  /** P24: the fork that the run before this one saw. That run may have failed to store it. */
+  readonly fork?: Fork | undefined;
 }
 
 /** Returns the validator set that the genesis defines. */
@@ -125,8 +130,29 @@ export function bootNode(boot: Boot, now: Instant): { node: NodeState; effects: 
     node.durableBlocks.add(blockId);
   }
   if (tip !== null) node.recentIds.set(tip.header.height, tip.blockId);
+  const fork = image.fork ?? boot.fork;
+  return {
+    node,
+    effects: fork === undefined ? resume(node, image, restored.effects, reserved, now) : startHalted(node, fork, image),
+  };
+}
+
+/** P24: a validator that has seen a fork never votes again. */
+function startHalted(node: NodeState, fork: Fork, image: ChainImage): NodeEffect[] {
+  node.core = { ...node.core, mode: { type: "stopped", fork } };
+  return [image.fork === undefined ? forkWrite(fork) : { type: "halt", certificates: fork }];
+}
+
+/** Takes up the work of the last run. @param reserved the stored submissions that the mempool no longer takes */
+function resume(
+  node: NodeState,
+  image: ChainImage,
+  effects: readonly Effect[],
+  reserved: TxId[],
+  now: Instant,
+): NodeEffect[] {
   const context: Context = { node, now, out: [], queue: [], features: FEATURES };
-  for (const effect of restored.effects) translate(context, effect);
+  for (const effect of effects) translate(context, effect);
   if (node.ancestry !== null) trace(context, { type: "behind", by: node.sync.goal - node.core.tip.height });
   restoreExpired(context, image.expired ?? [], reserved);
   reportUnsendable(context);
@@ -139,5 +165,5 @@ export function bootNode(boot: Boot, now: Instant): { node: NodeState; effects: 
   if (image.requests !== undefined) reviewAsks(context);
   pumpRequests(context, true);
   drive(context);
-  return { node, effects: context.out };
+  return context.out;
 }

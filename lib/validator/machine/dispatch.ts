@@ -240,6 +240,7 @@ function onWritten(context: Context, { purpose, slot }: NodeInput & { type: "wri
       return feed(context, { type: "floorRaised", voteFloor: purpose.voteFloor });
     case "requests":
       return onRequestsStored(context.node);
+    case "fork": // Only a halted validator gets this input (halt.ts).
     case "nothing":
       return;
   }

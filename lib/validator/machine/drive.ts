@@ -18,6 +18,7 @@ import { hear, noteVoter } from "@/lib/validator/machine/requests/absence";
 import { type Context, livePeers, sendTo, trace } from "@/lib/validator/machine/state/context";
 import { decideBlock } from "@/lib/validator/machine/sync/finalize";
 import { onEvidence } from "./evidence";
+import { forkWrite } from "./halt";
 
 /** Processes the queued inputs until the queue is empty. Processing an input may queue more inputs. */
 export function drive(context: Context): void {
@@ -77,8 +78,10 @@ export function translate(context: Context, effect: Effect): void {
       return;
     case "roundBegan":
       return onRoundBegan(context);
-    case "standDown":
     case "halt":
+      out.push(forkWrite(effect.certificates));
+      return;
+    case "standDown":
       out.push(effect);
       return;
   }

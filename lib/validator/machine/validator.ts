@@ -5,6 +5,7 @@
 
 import { assert } from "@/lib/base/assert";
 import type { Input, Instant } from "@/lib/protocol/consensus/input";
+import { forkIn } from "@/lib/protocol/consensus/state";
 import { due, FETCH_RETRY_MS } from "@/lib/protocol/gossip/fetcher";
 import { isSyncing } from "@/lib/protocol/sync/sync";
 import { IDS_PER_MESSAGE_MAX } from "@/lib/protocol/wire/limits";
@@ -22,9 +23,12 @@ import { pumpPruning } from "@/lib/validator/machine/sync/prune";
 import { apply } from "./dispatch";
 import { drive } from "./drive";
 import { FEATURES } from "./features";
+import { handleHalted, untilFork } from "./halt";
 import { tellOutdated } from "./peers";
 
 export function handle(node: NodeState, input: NodeInput, now: Instant): NodeEffect[] {
+  const fork = forkIn(node.core);
+  if (fork !== undefined) return handleHalted(node, fork, input);
   const out: NodeEffect[] = [];
   const queue: Input[] = [];
   const context: Context = { node, now, out, queue, features: FEATURES };
@@ -51,7 +55,7 @@ export function handle(node: NodeState, input: NodeInput, now: Instant): NodeEff
   if (node.isExpiredChanged && node.writing === null) scheduleFlush(context, FORWARD_DELAY_MS);
   if (!neededUpgrade && needsUpgrade(node)) tellOutdated(context, neighbours(context));
   assert(queue.length === 0, "the consensus core has handled every queued input");
-  return withheld(node, out);
+  return withheld(node, node.core.mode.type === "stopped" ? untilFork(out) : out);
 }
 
 const STEPS = FEATURES.flatMap(({ onHandled = [] }) => onHandled);

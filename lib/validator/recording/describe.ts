@@ -120,7 +120,13 @@ export const idsOf = (node: NodeState, blockId: BlockId): readonly TxId[] =>
  */
 export function haltedFact([a, b]: readonly [FinalityCertificate, FinalityCertificate]): TraceFact {
   const liars = a.round === b.round ? a.signers.filter((seat) => b.signers.includes(seat)) : [];
-  return { type: "halted", height: a.height, blockIds: [a.blockId, b.blockId], liars };
+  const certificates = [a, b].map(({ blockId, round, signers, signatures }) => ({
+    blockId,
+    round,
+    signers,
+    signatures: signatures.map((signature) => toHex(signature)),
+  }));
+  return { type: "halted", height: a.height, blockIds: [a.blockId, b.blockId], liars, certificates };
 }
 
 /** A message received from a peer or sent to a peer. */

@@ -1,5 +1,6 @@
 import { expect, onTestFinished, test } from "vitest";
 import { present } from "@/lib/base/assert";
+import { toHex } from "@/lib/base/bytes";
 import { certificateFrom } from "@/lib/protocol/chain/certificate";
 import type { BlockId } from "@/lib/protocol/chain/ids";
 import { signedBytes } from "@/lib/protocol/chain/votes";
@@ -10,7 +11,7 @@ import { haltedFact } from "./describe";
 import { createRecorder } from "./recorder";
 import { writeRecording } from "./replay";
 
-test("P24: a validator that halts while it records no inputs exports both certificates, and its trace verifies", async () => {
+test("P24: a validator that halts while it records no inputs exports both certificates, and its trace verifies, also after a restart", async () => {
   const network = await createTestNetwork(4);
   onTestFinished(network.stop);
   const [host, ...liars] = [present(network.hosts[0], "a host"), ...network.hosts.slice(1)];
@@ -32,7 +33,16 @@ test("P24: a validator that halts while it records no inputs exports both certif
   for (const stop of host.stops) if (stop.type === "halt") host.tracer.record(haltedFact(stop.certificates));
 
   const recorded = present(host.recorder.recording(), "a recording");
-  expect(recorded.steps).toMatchObject([{ input: { certificates: expect.arrayContaining([certificate]) } }]);
+  expect(recorded.state.core.mode).toMatchObject({ fork: expect.arrayContaining([certificate]) });
   const trace = { events: host.tracer.events, recording: [...writeRecording(recorded)] };
   expect(await checkSignedTrace(trace, network.messageVerifier)).toMatchObject({ ok: true, events: 1 });
+
+  network.restart(0);
+  for (const stop of host.stops.slice(1)) if (stop.type === "halt") host.tracer.record(haltedFact(stop.certificates));
+  const recording = [...writeRecording(present(host.recorder.recording(), "a recording after the restart"))];
+  const restarted = await checkSignedTrace({ events: host.tracer.events, recording }, network.messageVerifier);
+  expect(restarted).toMatchObject({ ok: true, events: 1 });
+  // The events have the certificates too, for an export that leaves out a large recording.
+  const signatures = certificate.signatures.map((signature) => toHex(signature));
+  expect(host.tracer.view.halt?.certificates?.[1]).toMatchObject({ blockId: "ab".repeat(32), signatures });
 });

@@ -3,7 +3,7 @@ import type { FinalityCertificate } from "@/lib/protocol/chain/certificate";
 import { haltedFact } from "./describe";
 
 const certificate = (blockId: string, round: number, signers: readonly number[]) =>
-  ({ type: "finality", height: 1, round, blockId, signers }) as unknown as FinalityCertificate;
+  ({ type: "finality", height: 1, round, blockId, signers, signatures: [] }) as unknown as FinalityCertificate;
 
 test("P24: a halt names the common signers of two certificates only if both are of one round", () => {
   const first = certificate("aa", 0, [0, 2, 3]);

@@ -3,7 +3,6 @@
  * compare them. The cost is one array push per input and an occasional snapshot. Digests are computed only on export.
  */
 import type { PeerId } from "@/lib/base/peer";
-import type { FinalityCertificate } from "@/lib/protocol/chain/certificate";
 import type { Instant } from "@/lib/protocol/consensus/input";
 import { poolSize } from "@/lib/protocol/mempool/pool";
 import type { WireMessage } from "@/lib/protocol/wire/message";
@@ -42,10 +41,10 @@ export interface Recorder {
   /** Call after admit.ts has changed the state by a message: see {@link Unadmitted}. */
   unadmitted(from: PeerId, message: WireMessage, now: Instant): void;
   /**
-   * Call before the trace reports a halt (P24). The recording is the only place that keeps the two certificates. If recording has
-   * stopped under load, it becomes one step in which the validator receives both.
+   * Call before the trace reports a halt (P24). If nothing is recorded, as under load or after a restart, the recording becomes
+   * the one step that halts, so that a replay still verifies both certificates.
    */
-  halted(node: NodeState, certificates: readonly [FinalityCertificate, FinalityCertificate], now: Instant): void;
+  halted(node: NodeState, now: Instant): void;
   /** Discards the recording. Call after a restart, which creates a new state. */
   renew(): void;
   /** The message behind this trace event; null if the event is not a message, or the message is no longer kept. */
@@ -94,8 +93,6 @@ export function createRecorder(seq: () => number, isRacing = (): boolean => fals
   /** When the last input was handled, and when the pool was last too large, on the monotonic clock. */
   let lastMs = 0;
   let busyMs = Number.NEGATIVE_INFINITY;
-  /** The mode of the consensus core before it has stopped. A stopped core would ignore the certificates of a halt. */
-  let mode: NodeState["core"]["mode"] | undefined;
   const isFull = ({ steps, heldBytes }: Part): boolean => steps.length >= STEPS_MAX || heldBytes >= HELD_BYTES_MAX;
   function keep(now: Instant, input: Step["input"], effects: readonly NodeEffect[]): void {
     lastMs = now.monotonicMs;
@@ -105,7 +102,6 @@ export function createRecorder(seq: () => number, isRacing = (): boolean => fals
   }
   return {
     before(node) {
-      if (node.core.mode.type !== "stopped") mode = node.core.mode;
       const hasOutline = node.applying?.skipped != null || node.writing?.skipped != null;
       const isLoaded = poolSize(node.pool) > POOL_MAX || node.admission.own.txs > WAITING_MAX;
       if (isLoaded || isRacing() || node.sync.ranges.size >= RANGES_MIN || hasOutline) {
@@ -118,12 +114,11 @@ export function createRecorder(seq: () => number, isRacing = (): boolean => fals
     },
     after: keep,
     unadmitted: (from, message, now) => keep(now, { type: "door", from, message }, []),
-    halted(node, certificates, now) {
-      if (current !== null || mode === undefined) return;
-      const state = structuredClone({ ...node, core: { ...node.core, mode } });
-      const input = { type: "forked", certificates } as const;
-      current = { state, steps: [], heldBytes: 0 };
-      keep(now, input, handle(structuredClone(state), input, now));
+    halted(node, now) {
+      if (current !== null) return;
+      const input = { type: "written", purpose: { type: "fork" }, slot: null } as const;
+      current = { state: structuredClone(node), steps: [], heldBytes: 0 };
+      keep(now, input, handle(node, input, now));
     },
     renew() {
       [before, current] = [null, null];

@@ -1,4 +1,4 @@
-import type { Certificate } from "@/lib/protocol/chain/certificate";
+import type { Certificate, Fork } from "@/lib/protocol/chain/certificate";
 import type { Evidence } from "@/lib/protocol/chain/evidence";
 import type { Height, NetworkId, TxId } from "@/lib/protocol/chain/ids";
 import type { SignedGenesis } from "@/lib/protocol/chain/signedGenesis";
@@ -38,5 +38,7 @@ export interface ChainImage {
   readonly expired?: readonly TxId[];
   readonly revival?: Revival;
   readonly requests?: StoredRequests;
+  /** P24: the fork at which the validator has halted. */
+  readonly fork?: Fork;
   readonly evidence: readonly Evidence[];
 }

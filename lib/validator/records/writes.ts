@@ -1,7 +1,7 @@
 /** The contents of one storage transaction, and its result. */
 
 import type { Bytes } from "@/lib/base/bytes";
-import type { Certificate } from "@/lib/protocol/chain/certificate";
+import type { Certificate, Fork } from "@/lib/protocol/chain/certificate";
 import type { Evidence } from "@/lib/protocol/chain/evidence";
 import type { Height, NetworkId, TxId } from "@/lib/protocol/chain/ids";
 import type { LogPart } from "@/lib/protocol/chain/logPart";
@@ -67,6 +67,8 @@ export interface WriteBatch {
   readonly revival?: Revival;
   /** P41: replaces the operator's requests. */
   readonly requests?: StoredRequests;
+  /** P24: kept for good, also by pruning. */
+  readonly fork?: Fork;
   /** Own submissions: kept until final. */
   readonly pool?: readonly PoolEntry[];
   /** Own submissions that must not come back after a restart, although they are not final. Applied after `pool`. */

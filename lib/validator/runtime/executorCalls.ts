@@ -36,7 +36,7 @@ export const executorCalls = (
 });
 
 const isServing = ({ alive, pause, deps }: ValidatorRuntime): boolean =>
-  alive && pause === null && deps.node.execution !== undefined;
+  alive && pause === null && deps.node.core.mode.type !== "stopped" && deps.node.execution !== undefined;
 
 function send(runtime: ValidatorRuntime, sessions: readonly string[], bytes: Bytes): void {
   if (!isServing(runtime) || bytes.length > EXECUTOR_BYTES_MAX) return;

@@ -36,7 +36,7 @@ export function dispatch(runtime: ValidatorRuntime, input: NodeInput): void {
     const effects = handle(node, input, now);
     recorder?.after(now, input, effects);
     for (const effect of effects) perform(runtime, effect);
-    runtime.deps.executor?.update(runtime.alive);
+    runtime.deps.executor?.update(runtime.alive && node.core.mode.type !== "stopped");
   } catch (error) {
     halt(runtime, { type: "assertion", error });
   }
@@ -128,7 +128,7 @@ function carryOut(runtime: ValidatorRuntime, effect: NodeEffect): void {
     case "wrongChain":
       return halt(runtime, effect);
     case "halt":
-      runtime.deps.recorder?.halted(runtime.deps.node, effect.certificates, runtime.deps.clock.now());
+      runtime.deps.recorder?.halted(runtime.deps.node, runtime.deps.clock.now());
       return halt(runtime, effect);
   }
 }

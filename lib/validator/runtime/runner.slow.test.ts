@@ -6,6 +6,7 @@ import { votesIn } from "@/lib/protocol/chain/certificate";
 import { signatureChecks } from "@/lib/protocol/chain/checks";
 import { hashOf } from "@/lib/protocol/chain/testing/samples";
 import { signedBytes } from "@/lib/protocol/chain/votes";
+import { forkIn } from "@/lib/protocol/consensus/state";
 import { finalized } from "@/lib/protocol/consensus/testing/testMessages";
 import { LANE_LIMITS } from "@/lib/protocol/mempool/pool";
 import { leafHash } from "@/lib/protocol/merkle/hasher";
@@ -231,6 +232,34 @@ describe("P24: a finality certificate that conflicts with an earlier final block
     const { one, ada, certificate } = await shown();
     await one.until(() => ada.stops.length > 0);
     expect(ada.stops).toMatchObject([{ type: "halt", certificates: [ada.tables.blocks[0]?.certificate, certificate] }]);
+  });
+
+  test("keeps the validator halted after a restart, with both certificates", async () => {
+    const { one, ada } = await shown();
+    await one.until(() => ada.stops.length > 0);
+    one.restart(0);
+    expect(ada.stops).toEqual([ada.stops[0], ada.stops[0]]);
+    expect(await ada.runner.submit(txOf("pay Ben 5"))).toMatchObject({ ok: false });
+  });
+
+  test("is stored by the next run if the disk was full, and is not broadcast before", async () => {
+    const full = new StorageError("quota", "the disk is full");
+    const { one, ada, certificate } = await shown((store) => ({
+      ...store,
+      write: (batch) => (batch.fork ? Promise.reject(full) : store.write(batch)),
+    }));
+    const sent: unknown[] = [];
+    ada.alter = (message) => {
+      sent.push(message);
+      return message;
+    };
+    await one.until(() => ada.stops.length > 0);
+    expect([ada.stops, ada.tables.fork]).toEqual([[{ type: "storage", error: full }], undefined]);
+    expect(sent).not.toContainEqual({ type: "certificate", certificate });
+    ada.options = { fork: forkIn(ada.runner.node.core) };
+    one.restart(0);
+    await one.until(() => ada.stops.length > 1);
+    expect([ada.stops[1]?.type, ada.tables.fork?.[1]]).toEqual(["halt", certificate]);
   });
 
   test.each<readonly [string, "foreign" | "forged" | "none"]>([

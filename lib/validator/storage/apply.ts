@@ -5,7 +5,7 @@
 
 import { assert } from "@/lib/base/assert";
 import { compareBytes } from "@/lib/base/bytes";
-import type { Certificate } from "@/lib/protocol/chain/certificate";
+import type { Certificate, Fork } from "@/lib/protocol/chain/certificate";
 import type { Evidence } from "@/lib/protocol/chain/evidence";
 import { genesisCodec } from "@/lib/protocol/chain/genesis";
 import type { Header } from "@/lib/protocol/chain/header";
@@ -43,6 +43,7 @@ export interface Tables {
   lowerFloor(voteFloor: Height): void;
   markRevival(revival: Revival): void;
   markRequests(requests: StoredRequests): void;
+  markFork(fork: Fork): void;
   markForgot(forgot: boolean): void;
   promise(attempt: number, network: NetworkId | null): void;
   putGenesis(record: SignedGenesis): void;
@@ -80,6 +81,7 @@ export function applyBatch(tables: Tables, batch: WriteBatch): WriteResult {
   if (voteFloor !== undefined && voteFloor > tables.voteFloor) tables.raiseFloor(voteFloor);
   if (forgot !== undefined) tables.markForgot(forgot);
   if (batch.revival !== undefined) revive(tables, batch.revival);
+  if (batch.fork !== undefined) tables.markFork(batch.fork);
   if (batch.requests !== undefined) tables.markRequests(batch.requests);
   if (promisedAttempt !== undefined && promisedAttempt > tables.promisedAttempt)
     tables.promise(promisedAttempt, promisedNetwork ?? null);

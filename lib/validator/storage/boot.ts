@@ -33,9 +33,11 @@ import {
   certificateRecord,
   evidenceRecord,
   expiredRecord,
+  forkRecord,
   heightRecord,
   open,
   openBody,
+  openWhole,
   poolRecord,
   revivalRecord,
   slotRecord,
@@ -81,7 +83,9 @@ export async function readBootImage(engine: Engine, { identity, whole }: Birth, 
     const expired = open("marks", "expired", expiredRecord, await reader.get("marks", "expired"));
     const heights = await readAnchorMarks(reader, records.kept);
     const revival = open("marks", "revival", revivalRecord, await reader.get("marks", "revival"));
-    const marks = { heights, expired, revival, requests: await readRequests(reader) };
+    // P24: with this record damaged the store does not open, because its validator must not vote.
+    const fork = openWhole("marks", "fork", forkRecord, await reader.get("marks", "fork"));
+    const marks = { heights, expired, revival, fork, requests: await readRequests(reader) };
     return { ...records, ...marks, slots, certificates, candidates, evidence, submitted, decided };
   });
   const { voteFloor, promise, promised, slots, certificates, candidates, evidence, decided } = image;
@@ -111,6 +115,7 @@ export async function readBootImage(engine: Engine, { identity, whole }: Birth, 
     ...(typeof image.expired === "object" && image.expired.length > 0 && { expired: image.expired }),
     ...(typeof image.revival === "object" && { revival: image.revival }),
     ...(image.requests && { requests: image.requests }),
+    ...(image.fork && { fork: image.fork }),
     evidence: evidence.values,
   };
 }

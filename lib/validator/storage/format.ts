@@ -15,7 +15,9 @@ import { flagRecord, put } from "./records";
 import { StorageError } from "./store";
 
 /** The highest version that this release reads. */
-export const STORE_FORMAT = 0;
+export const STORE_FORMAT = 1;
+/** The version of a store that records a fork (P24). */
+export const FORK_FORMAT = 1;
 
 /** Each version has a mark of its own, so that no write can lower the version. */
 const MARKS = "format";

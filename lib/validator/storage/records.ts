@@ -3,8 +3,13 @@
  * are encoded as for a network of the largest size, so that a record can be read before its network is known.
  */
 import { type Bytes, concatBytes } from "@/lib/base/bytes";
-import { certificateCodec, certificateParts, type FinalityCertificate } from "@/lib/protocol/chain/certificate";
-import { type Codec, codec, flag, listUpTo, nullable, struct, u64 } from "@/lib/protocol/chain/codec";
+import {
+  certificateCodec,
+  certificateParts,
+  type FinalityCertificate,
+  type Fork,
+} from "@/lib/protocol/chain/certificate";
+import { type Codec, codec, flag, listUpTo, mapped, nullable, struct, u64 } from "@/lib/protocol/chain/codec";
 import { evidencePart } from "@/lib/protocol/chain/evidence";
 import { type Header, headerPart } from "@/lib/protocol/chain/header";
 import {
@@ -84,6 +89,15 @@ export const setRecord = codec<ValidatorSet>("validator set", {
 });
 export const revivalRecord = codec("revival", revivalPart);
 export const evidenceRecord = codec("evidence", evidencePart);
+const finalityPart = certificateParts(SEATS_MAX).finality;
+export const forkRecord = codec<Fork>(
+  "fork",
+  mapped(
+    struct<Record<"held" | "other", FinalityCertificate>>({ held: finalityPart, other: finalityPart }),
+    ({ held, other }): Fork => [held, other],
+    ([held, other]) => ({ held, other }),
+  ),
+);
 const bodyPart = listUpTo(BLOCK_TXS_MAX, transactionPart);
 const bodyRecord = codec("body", bodyPart);
 export const candidateRecord = codec(
@@ -96,7 +110,7 @@ export const blockRecord = codec(
     blockId: blockIdPart,
     header: headerPart,
     certified: flag,
-    certificate: nullable(certificateParts(SEATS_MAX).finality),
+    certificate: nullable(finalityPart),
   }),
 );
 const poolPart = listUpTo(POOL_CHUNK_MAX, struct<PoolEntry>({ id: txIdPart, tx: transactionPart }));

@@ -6,7 +6,7 @@
 
 import { assert } from "@/lib/base/assert";
 import type { Bytes } from "@/lib/base/bytes";
-import type { Certificate } from "@/lib/protocol/chain/certificate";
+import type { Certificate, Fork } from "@/lib/protocol/chain/certificate";
 import type { Evidence } from "@/lib/protocol/chain/evidence";
 import type { Header } from "@/lib/protocol/chain/header";
 import type { Height, NetworkId, TxId } from "@/lib/protocol/chain/ids";
@@ -64,6 +64,7 @@ export interface MemoryTables {
   expired: readonly TxId[];
   revival?: Revival;
   requests?: StoredRequests;
+  fork?: Fork;
   readonly evidence: Map<string, Evidence>;
 }
 
@@ -138,6 +139,7 @@ export const bootImageOf = (tables: MemoryTables): BootImage => ({
   ...(tables.expired.length > 0 && { expired: tables.expired }),
   ...(tables.revival && { revival: tables.revival }),
   ...(tables.requests && { requests: tables.requests }),
+  ...(tables.fork && { fork: tables.fork }),
   evidence: byKey(tables.evidence),
 });
 
@@ -259,6 +261,7 @@ function actOn(tables: MemoryTables): Tables {
     fillSlot: (message) => slots.set(slotKey(slotOf(message)), message),
     lowerFloor: (voteFloor) => Object.assign(tables, { voteFloor }),
     markRevival: (revival) => Object.assign(tables, { revival }),
+    markFork: (fork) => Object.assign(tables, { fork }),
     markRequests: (requests) => Object.assign(tables, { requests }),
     raiseFloor(voteFloor) {
       tables.voteFloor = voteFloor;

@@ -9,6 +9,7 @@ import { ALL_KEPT, type Candidate, type FinalBlock, type Kept, type Span } from 
 import { correctionsRecord, requestNotesRecord, requestsRecord } from "@/lib/validator/records/requests";
 import type { Tables, TipMark } from "./apply";
 import type { Change, TableName } from "./engine";
+import { FORK_FORMAT, needsFormat } from "./format";
 import { idsRecord, packIds, pieces, recordOf } from "./idsRecord";
 import { keptFrom } from "./kept";
 import type { SetChange } from "./keptMark";
@@ -38,6 +39,7 @@ import {
   evidenceRecord,
   expiredRecord,
   flagRecord,
+  forkRecord,
   heightRecord,
   missingRecord,
   plainRecord,
@@ -118,6 +120,8 @@ function tablesOf(writes: OpenWriteSet, reads: ReadSet, tip: TipMark | null): Ta
     },
     lowerFloor: setFloor,
     markRevival: (revival) => changes.push(put("marks", "revival", revivalRecord, revival)),
+    // An earlier release would ignore the record, and vote.
+    markFork: (fork) => changes.push(put("marks", "fork", forkRecord, fork), needsFormat(FORK_FORMAT)),
     markRequests({ setFrom, items, ignoringOlder, corrections }) {
       changes.push(put("marks", "requests", requestsRecord, { setFrom, items }));
       if (ignoringOlder) changes.push(put("marks", "requestNotes", requestNotesRecord, { setFrom, ignoringOlder }));

@@ -10,7 +10,7 @@ import type { SignedGenesis } from "@/lib/protocol/chain/signedGenesis";
 import type { SubmitterProof } from "@/lib/protocol/chain/submitter";
 import type { Validator } from "@/lib/protocol/chain/validatorSet";
 import type { FaultInjector, Target } from "@/lib/validator/faults/faultInjector";
-import { bootNode } from "@/lib/validator/machine/boot";
+import { type Boot, bootNode } from "@/lib/validator/machine/boot";
 import { KEEP_EVERYTHING, KEEP_WINDOW, type Retention } from "@/lib/validator/machine/state/joinState";
 import { hasRecoverableSeat } from "@/lib/validator/machine/state/sets";
 import type { NodeState } from "@/lib/validator/machine/state/state";
@@ -38,6 +38,7 @@ export interface StartDeps {
   readonly keys: Opened["keys"];
   readonly formerVrfSecret?: RunnerDeps["formerVrfSecret"];
   readonly restarted: boolean;
+  readonly fork: Boot["fork"];
   /** Before a restart the disk was reported as full. */
   readonly wasFull: boolean;
   /** Read just before it begins. */
@@ -96,6 +97,7 @@ export async function startValidator(deps: StartDeps): Promise<Runner> {
     image,
     log,
     signingKey,
+    fork: deps.fork,
     isOfKeyFile: deps.isOfKeyFile,
     alwaysSkips: deps.alwaysSkips ?? false,
     submitter: deps.submitter,

@@ -7,6 +7,7 @@ import { messageOf } from "@/lib/base/messageOf";
 import { createSerialQueue, type SerialQueue } from "@/lib/base/serialQueue";
 import type { ExecutionProgress } from "@/lib/port/execution";
 import type { FromNode, Keep } from "@/lib/port/port";
+import type { Fork } from "@/lib/protocol/chain/certificate";
 import type { Checkpoint } from "@/lib/protocol/chain/checkpoint";
 import { type ChainConfig, isChanging, seatOf } from "@/lib/protocol/chain/genesis";
 import { genesisBlockId, type Height } from "@/lib/protocol/chain/ids";
@@ -154,7 +155,7 @@ export function setPaused(supervisor: Supervisor, paused: boolean): void {
 
 function showPaused(supervisor: Supervisor): void {
   const { tracer } = supervisor.deps;
-  if (tracer.view.mode.type === "paused") return;
+  if (tracer.view.mode.type === "paused" || tracer.view.mode.type === "halted") return;
   supervisor.modeBeforePause = tracer.view.mode;
   tracer.record({ type: "mode", mode: { type: "paused" } });
 }
@@ -199,6 +200,7 @@ async function run(
     keys,
     formerVrfSecret: why === "replaced" ? opened.vrfSecret : undefined,
     restarted,
+    fork: forkSeenBy(supervisor),
     messageVerifier,
     clock,
     tracer,
@@ -238,7 +240,19 @@ async function onStopped(supervisor: Supervisor, stop: Stop, from: Height): Prom
   if ((supervisor.running?.runner.node.core.tip.height ?? from) > from) supervisor.restarts = 0;
   if (stop.error.code === "quota") awaitRoom(supervisor, stop.error);
   else if (supervisor.restarts++ < RESTARTS_MAX) await restart(supervisor);
-  else post({ type: "failed", code: "storage", detail: stop.error.message });
+  else giveUp(supervisor, "storage", stop.error.message);
+}
+
+function forkSeenBy({ running }: Supervisor): Fork | undefined {
+  const mode = running?.runner.node.core.mode;
+  return mode?.type === "stopped" ? mode.fork : undefined;
+}
+
+/** P24: if the store cannot take a fork, the trace is the last place for its certificates. */
+function giveUp(supervisor: Supervisor, code: "storage" | "seat-lost", detail: string): void {
+  const fork = forkSeenBy(supervisor);
+  if (fork !== undefined) supervisor.deps.tracer.record(haltedFact(fork));
+  supervisor.deps.post({ type: "failed", code, detail });
 }
 
 /** Restarts when the store has its reserve again (P22). The same wait serves for a store that is locked. */
@@ -282,7 +296,7 @@ async function runAgain(supervisor: Supervisor): Promise<void> {
     if (error instanceof StorageError && (error.code === "quota" || error.code === "blocked"))
       return awaitRoom(supervisor, error);
     const lost = error instanceof StorageError && error.code === "lost";
-    post({ type: "failed", code: lost ? "seat-lost" : "storage", detail: String(error) });
+    giveUp(supervisor, lost ? "seat-lost" : "storage", String(error));
   }
 }
 

@@ -20,13 +20,15 @@ export interface ForkResult {
   /** The oracle reported a violation of S1 in the same run. */
   readonly seen: boolean;
   readonly honest: number;
-  /** Honest hosts that halted with two certificates whose common signers are the liars. */
+  /** Honest hosts that halted with two certificates whose common signers are the liars, and stay halted after a restart. */
   readonly halted: number;
 }
 
 /** The rounds that the two halves get to decide separately, and the rounds that they then run connected. */
 const ROUNDS_APART = 400;
 const ROUNDS_TOGETHER = 40;
+/** The rounds after the restart of the halted validators. */
+const ROUNDS_RESTARTED = 4;
 
 export function runFork(seats: number, k: number): ForkResult {
   const dials = forkOf(seats, k);
@@ -39,7 +41,13 @@ export function runFork(seats: number, k: number): ForkResult {
   while (world.nowMs < endMs) meet(world, endMs);
   const liars = dials.weak.map(({ seat }) => seat);
   const honest = world.hosts.filter(({ liar }) => !liar);
-  const halted = honest.filter(({ index }) => named(world, index, liars)).length;
+  for (const host of honest.filter(({ disk }) => disk.fork !== undefined)) {
+    host.present = true;
+    put(world.heap, world.nowMs, { type: "restart", host: host.index });
+  }
+  const restartedMs = world.nowMs + ROUNDS_RESTARTED * roundMs;
+  while (world.nowMs < restartedMs) meet(world, restartedMs);
+  const halted = honest.filter(({ index, node }) => node === null && named(world, index, liars)).length;
   return { seats, forked, seen: isSeen(seats, k), honest: honest.length, halted };
 }
 

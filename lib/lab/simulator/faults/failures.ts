@@ -11,6 +11,7 @@ import { put } from "@/lib/lab/simulator/world/heap";
 import { chance, exponential, integer, shuffled } from "@/lib/lab/simulator/world/random";
 import { streamOf } from "@/lib/lab/simulator/world/streams";
 import { type Host, mark, type World } from "@/lib/lab/simulator/world/world";
+import { forkIn } from "@/lib/protocol/consensus/state";
 import { isPaused } from "@/lib/validator/faults/tamper";
 import type { WriteBatch } from "@/lib/validator/records/writes";
 import { injectFault } from "./draws";
@@ -23,6 +24,7 @@ const TAMPERED_MS_MAX = 2_000;
 /** Discards all state except the disk. The peers notice a little later. */
 export function crash(world: World, host: Host): void {
   disconnectAll(world, host);
+  host.fork = undefined;
   world.executors?.crashed(host);
   if (host.node !== null) stopNode(world, host);
 }
@@ -46,6 +48,7 @@ export function crashAndReturn(world: World, host: Host): void {
  * (lib/validator/worker/supervisor).
  */
 export function restartNode(world: World, host: Host): void {
+  if (host.node !== null) host.fork = forkIn(host.node.core);
   stopNode(world, host);
   comeBack(world, host);
 }

@@ -76,6 +76,7 @@ export function boot(world: World, host: Host): void {
   const settings = {
     signingKey,
     newcomer,
+    fork: host.fork,
     checkpoint: host.checkpoint ?? null,
     retention: retentionOf(world, host),
     submitter: submitterProofOf(world, host),

@@ -122,6 +122,8 @@ export const observe = {
     judgeAdmission(world, host, effect);
     switch (effect.type) {
       case "write":
+        if (effect.batch.fork)
+          fail("S1", `host ${host.index} saw two finality certificates of height ${effect.batch.fork[0].height}`);
         if (isCorrect(host)) {
           judgeIntent(world, host, effect);
           judgeWrite(world, host, effect);
@@ -147,10 +149,7 @@ export const observe = {
       case "blame":
         return judgeBlame(world, host, effect.peer, effect.rejection);
       case "halt":
-        return fail(
-          "S1",
-          `host ${host.index} saw two finality certificates of height ${effect.certificates[0].height}`,
-        );
+        return fail("S1", `host ${host.index} halts at height ${effect.certificates[0].height}`);
       case "wrongChain":
         return fail("S1", `host ${host.index} stops, although its chain leads to its checkpoint`);
       case "standDown":
@@ -221,9 +220,15 @@ function onStandDown(world: World, host: Host, reason: StandDownReason): void {
   if (!world.dials.weak.some(({ seat }) => seat === host.key)) fail("S5", `host ${host.index} stood down: ${reason}`);
 }
 
-/** In a planned fork the oracle checks nothing, and only records the hosts that halt. */
+/** In a planned fork the oracle records the hosts that halt, and checks only that they stay halted (P24). */
 function onUnjudged({ oracle }: World, host: Host, effect: NodeEffect): void {
-  if (effect.type !== "halt" || host.liar) return;
+  if (host.liar) return;
+  const hasHalted = oracle.halts.some((halt) => halt.host === host.index);
+  if (hasHalted && effect.type !== "halt")
+    fail("S1", `host ${host.index} has halted, and returns the effect ${effect.type}`);
+  if (effect.type !== "halt") return;
+  if (host.disk.fork === undefined) fail("S1", `host ${host.index} halts before its disk has the certificates`);
+  if (hasHalted) return;
   const [a, b] = effect.certificates;
   const liars = a.signers.filter((seat) => b.signers.includes(seat));
   oracle.halts.push({ host: host.index, height: a.height, liars });

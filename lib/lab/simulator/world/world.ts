@@ -9,6 +9,7 @@ import type { FaultName, ObserverFault } from "@/lib/lab/simulator/faults/faultN
 import type { Mark } from "@/lib/lab/simulator/oracle/marks";
 import type { Oracle } from "@/lib/lab/simulator/oracle/state";
 import type { Recording } from "@/lib/lab/simulator/traces/traceLines";
+import type { Fork } from "@/lib/protocol/chain/certificate";
 import type { Checkpoint } from "@/lib/protocol/chain/checkpoint";
 import type { ChainConfig } from "@/lib/protocol/chain/genesis";
 import type { Seat } from "@/lib/protocol/chain/ids";
@@ -135,6 +136,8 @@ export interface Host {
   readonly unreadable: Set<number>;
   /** The height of the last block on the disk when the validator last started. */
   startHeight: number;
+  /** P24: the fork that the validator saw before a restart in an open tab. A crash loses it. */
+  fork?: Fork | undefined;
   /** Older copies of the disk. Kept only for a host whose disk will be rolled back. */
   readonly copies: { readonly atMs: number; readonly disk: MemoryTables }[];
   /** The disk is full, and writes fail, until this time. */

@@ -2,7 +2,7 @@
  * P24: two finality certificates of one height for different blocks prove that at least 2q − n seats are faulty. The
  * second one can come as a message, in the Status of a peer, or from votes that were tallied here.
  */
-import type { FinalityCertificate } from "@/lib/protocol/chain/certificate";
+import type { FinalityCertificate, Fork } from "@/lib/protocol/chain/certificate";
 import { finalityIn } from "@/lib/protocol/consensus/state";
 import { draftState, emit, type StepContext } from "@/lib/protocol/consensus/stepContext";
 
@@ -16,14 +16,9 @@ export function haltIfForked(context: StepContext, certificate: FinalityCertific
   return true;
 }
 
-/** Broadcasts both certificates as proof and stops: no further vote could be safe. */
-export function onForked(
-  context: StepContext,
-  certificates: readonly [FinalityCertificate, FinalityCertificate],
-): void {
+/** Stops the core: no further vote could be safe. */
+export function onForked(context: StepContext, certificates: Fork): void {
   if (context.state.mode.type === "stopped") return;
-  draftState(context).mode = { type: "stopped" };
-  for (const certificate of certificates)
-    emit(context, { type: "broadcast", message: { type: "certificate", certificate } });
+  draftState(context).mode = { type: "stopped", fork: certificates };
   emit(context, { type: "halt", certificates });
 }

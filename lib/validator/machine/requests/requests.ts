@@ -28,6 +28,7 @@ import { reviewAsks, tellStandIns } from "./seating";
 
 /** Why this node refuses its operator's request, or undefined. */
 export function requestFault(node: NodeState, request: OperatorRequest): string | undefined {
+  if (node.core.mode.type === "stopped") return "this validator has halted at a fork for good: create a new table";
   if (heldSeat(node) === null) return "got a node without a seat, want a validator";
   if (request.type === "revive") return revivalFault(node, request.tipId, request.without);
   const motion = motionOf(request);

@@ -84,7 +84,7 @@ export function sendTo({ out }: Context, to: readonly PeerId[], message: WireMes
 export const neighbours = ({ node }: Context): PeerId[] => peersWhere(node, () => true);
 
 /** P44: the peers that get live traffic, which are all but the silent validators that follow by sync. */
-export const livePeers = ({ node }: Context): PeerId[] =>
+export const livePeers = ({ node }: Pick<Context, "node">): PeerId[] =>
   peersWhere(node, (seat) => !followsBySync(node.table, node.core, seat));
 
 /** The peers to send transactions to: the validators that get live traffic, or all peers if there is no such validator. */

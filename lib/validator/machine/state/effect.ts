@@ -107,6 +107,7 @@ export type WritePurpose =
   | Submitted
   | { readonly type: "floor"; readonly voteFloor: Height }
   | { readonly type: "requests" }
+  | { readonly type: "fork" }
   | { readonly type: "nothing" };
 
 export interface Submitted {

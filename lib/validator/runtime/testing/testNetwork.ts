@@ -44,7 +44,7 @@ export interface TestHost {
   tables: MemoryTables;
   runner: Runner;
   /** Options for the next start. */
-  options?: Pick<Boot, "retention" | "checkpoint" | "inOrder">;
+  options?: Pick<Boot, "retention" | "checkpoint" | "inOrder" | "fork">;
   /** Replaces each message that this host sends. Null drops the message. */
   alter?: (message: WireMessage) => WireMessage | null;
   readonly notes: NodeNote[];
