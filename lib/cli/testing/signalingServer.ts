@@ -18,8 +18,8 @@ export interface SignalingServer extends Pick<ApiClient, "room" | "join"> {
   stop(): void;
 }
 
-/** @param authorization every request without this header is refused, as by a proxy with a password */
-export async function serveSignaling(authorization: string): Promise<SignalingServer> {
+/** @param authorization if given, every request without this header is refused, as by a proxy with a password */
+export async function serveSignaling(authorization?: string): Promise<SignalingServer> {
   const hub = createHub({
     now: () => performance.now(),
     dateMs: () => Date.now(),

@@ -4,13 +4,15 @@
  * relayed them. Joining the room and founding are the caller's task.
  */
 import type { Bytes } from "@/lib/base/bytes";
+import { createListeners } from "@/lib/base/listeners";
 import { remember } from "@/lib/base/recent";
 import { createSerialQueue, type SerialQueue } from "@/lib/base/serialQueue";
 import type { SignalChecks } from "@/lib/network/signaling/checks";
 import { type DialMessage, dialMessageSchema, signDialMessage } from "@/lib/network/signaling/dialMessage";
 import { parse, ROOM_SESSIONS_MAX, type RoomCode, type SessionId } from "@/lib/network/signaling/fields";
 import type { IceServers } from "@/lib/network/signaling/ice";
-import { type Presence, presenceSchema, SIGNAL_VERSION } from "@/lib/network/signaling/presence";
+import { sayMistake } from "@/lib/network/signaling/isolate";
+import { isNewer, type Presence, presenceSchema, SIGNAL_VERSION } from "@/lib/network/signaling/presence";
 import type { SignalingClient } from "@/lib/network/signaling/signaling";
 import type { SignalingEvent } from "@/lib/network/signaling/signalingEvents";
 import type { SigningKey } from "@/lib/protocol/crypto/signer";
@@ -36,16 +38,22 @@ export interface Dispatch {
   readonly path: SignalPath;
   /** To be called once, with the mesh that was made with `path`. */
   attach(mesh: Mesh): void;
-  /** Sets this session's own presence; also relayed to neighbours while the server can't be reached. */
+  /** Sets this session's own presence; also relayed to neighbours if the server may not deliver it. */
   announce(presence: Presence): void;
+  /** Calls back on each sign that another running session claims this session's key (P26). Returns how to stop. */
+  onRival(handler: () => void): () => void;
   close(): void;
 }
 
 export function createDispatch(deps: DispatchDeps): Dispatch {
+  const rivals = createListeners<void>(sayMistake);
   const state: State = {
     deps,
     mesh: null,
     own: null,
+    first: null,
+    hasRival: false,
+    tellRival: rivals.tell,
     known: new Map(),
     calls: new Map(),
     introduced: new Map(),
@@ -72,9 +80,12 @@ export function createDispatch(deps: DispatchDeps): Dispatch {
       );
     },
     announce(presence) {
+      const hasOtherKey = state.own !== null && state.own.seatKey !== presence.seatKey;
       state.own = presence;
-      if (state.isOffline) post(state, null, { presence });
+      state.first ??= presence;
+      if (state.isOffline || state.hasRival || hasOtherKey) post(state, null, { presence });
     },
+    onRival: rivals.add,
     close() {
       for (const stop of state.stops.splice(0)) stop();
     },
@@ -85,6 +96,11 @@ interface State {
   readonly deps: DispatchDeps;
   mesh: Mesh | null;
   own: Presence | null;
+  /** This session's first presence. Sessions that have ended before it are no rivals. */
+  first: Presence | null;
+  /** The server lists one session of a key, so it may not list this one. */
+  hasRival: boolean;
+  readonly tellRival: () => void;
   /** The last presence of each session in the room. */
   readonly known: Map<SessionId, Presence>;
   /** Offers and dial requests to each session since the last link with it. */
@@ -156,6 +172,7 @@ function onSignaling(state: State, event: SignalingEvent): void {
       if (state.own !== null) post(state, null, { presence: state.own });
       return learnEarly(state);
     case "problem":
+      if (event.problem.code === "replaced") noteRival(state);
       return learnEarly(state);
   }
 }
@@ -204,11 +221,28 @@ function learnEarly(state: State): void {
   for (const presence of seatsFirst(presences)) learn(state, presence);
 }
 
-function learn({ deps, known, mesh }: State, presence: Presence): void {
+function learn(state: State, presence: Presence): void {
+  const { deps, known, mesh } = state;
   const { session, seq } = presence;
   if (session === deps.session || (known.get(session)?.seq ?? -1) >= seq) return;
   remember(known, session, presence, KNOWN_MAX);
+  findRivals(state, presence);
   mesh?.onPresence(presence);
+}
+
+/** A neighbour with the same key is about to lose its link, and may have no other way to learn why. */
+function findRivals(state: State, presence: Presence): void {
+  const { first, known, mesh } = state;
+  const { session, seatKey } = presence;
+  if (seatKey === null) return;
+  if (first?.seatKey === seatKey && isNewer(presence, first)) noteRival(state);
+  for (const neighbour of mesh?.neighbours() ?? [])
+    if (neighbour !== session && known.get(neighbour)?.seatKey === seatKey) post(state, neighbour, { presence });
+}
+
+function noteRival(state: State): void {
+  state.hasRival = true;
+  state.tellRival();
 }
 
 /** The server may not know this session, so even the first dial takes both ways. */

@@ -34,6 +34,7 @@ import { createServerWay, type ServerWay } from "./serverWay";
 import type { Self, Standing } from "./topology";
 
 export interface PeersDeps {
+  /** Its `seatKey` is null while the session has released its seat. */
   readonly self: Self;
   /** Of an observer with a key file. */
   readonly proof?: SubmitterProof | undefined;

@@ -65,8 +65,8 @@ export type SignalingEvent =
   | { readonly type: "online" }
   | { readonly type: "offline" }
   /**
-   * A request was refused for good. About `join` with `stale`, `foreign-session` or `replaced`: this presence is
-   * refused from now on. Sign a newer one and `refresh` it, as an observer if another session has the seat.
+   * A request was refused for good. About `join` with `stale` or `foreign-session`: this presence is refused from now on.
+   * Sign a newer one and `refresh` it. After `replaced`, a session that has been in the room keeps trying to join.
    */
   | { readonly type: "problem"; readonly about: ProblemSubject; readonly problem: Problem };
 

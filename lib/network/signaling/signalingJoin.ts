@@ -56,8 +56,9 @@ export async function joinAgain(state: State): Promise<void> {
   const joined = await attempt(state);
   if (joined.ok || joined.error.retryable) return;
   state.emit({ type: "problem", about: "join", problem: joined.error });
-  // Another member may restore the room with its record.
-  if (joined.error.code === "unknown-room" && state.joinedMs > 0) state.backoff.again(() => void joinAgain(state));
+  // Another member may restore the room with its record, and the newer session may end or release the seat.
+  const mayPass = joined.error.code === "unknown-room" || joined.error.code === "replaced";
+  if (mayPass && state.joinedMs > 0) state.backoff.again(() => void joinAgain(state));
 }
 
 /** The server does not know the session, or events were lost: joins again, after a pause if the last join is recent. */

@@ -186,11 +186,15 @@ describe("if the server loses a session, the client", () => {
     expect([here.joins.length, types().includes("joined")]).toEqual([2, true]);
   });
 
-  test("tries to rejoin after a newer session has replaced it, and reports the refusal", async () => {
+  test("reports that a newer session has replaced it, and rejoins once that session is gone", async () => {
+    const { join } = here.responses;
     here.responses.join = () => problemResponse("replaced");
     await here.event({ type: "left", room: ROOM, revision: 4, session: ada.session, reason: "replaced", seats });
     await here.pass(1_000);
-    expect(problems()).toEqual([["join", "replaced"]]);
+    expect([problems()[0], types().includes("joined")]).toEqual([["join", "replaced"], false]);
+    here.responses.join = join;
+    await here.pass(15_000);
+    expect(types()).toContain("joined");
   });
 
   test("emits offline and online as its stream and its requests fail and recover", async () => {

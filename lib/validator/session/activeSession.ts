@@ -23,6 +23,7 @@ import { createNodeClient, type NodeClient, NodeError, type Report, type WorkerL
 import type { TabPlatform } from "./platform";
 import { createPresenceMaker } from "./presence";
 import { followRefusals } from "./refusals";
+import { followSeatClaim } from "./seatClaim";
 import { showStorageWarning } from "./storageWarning";
 import { type BatchSink, createBatchSink, type TabStore } from "./store";
 
@@ -128,7 +129,12 @@ export async function openActiveSession(
     linksWithAll: options.linksWithAll ?? false,
     platform,
   });
-  const stopFollowing = [followSeats(store, links), followRefusals(store, links.mesh, opened.signingKey ?? proof?.key)];
+  const claim = followSeatClaim(store, links, () => void active.refresh());
+  const stopFollowing = [
+    claim.stop,
+    followSeats(store, links),
+    followRefusals(store, links.mesh, opened.signingKey ?? proof?.key),
+  ];
   const sink = createBatchSink(store, platform.soon, () => node.post({ type: "drawn" }), onEvents);
   const active: ActiveSession = {
     store,
@@ -143,8 +149,9 @@ export async function openActiveSession(
     isPinned: options.pinned !== undefined,
     isFounded: options.isFounded,
     async presence() {
+      const self = claim.isReleased() ? { ...opened, signingKey: null } : opened;
       const presence = await maker.make(
-        { ...opened, isStandIn: isStandIn(store, options.standIn ? { type: "standIn" } : wish, opened) },
+        { ...self, isStandIn: isStandIn(store, options.standIn ? { type: "standIn" } : wish, self) },
         active.networkId,
       );
       links.announce(presence);

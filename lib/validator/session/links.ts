@@ -5,7 +5,7 @@
 import type { Bytes } from "@/lib/base/bytes";
 import type { PeerId } from "@/lib/base/peer";
 import { createDataPath } from "@/lib/network/links/dataPath";
-import { createDispatch } from "@/lib/network/links/dispatch";
+import { createDispatch, type Dispatch } from "@/lib/network/links/dispatch";
 import { createLinkFactory } from "@/lib/network/links/link";
 import { createMesh, type Mesh } from "@/lib/network/links/mesh";
 import { createPageMessages, type PageMessages } from "@/lib/network/links/pageMessages";
@@ -42,7 +42,7 @@ export interface LinksDeps {
   readonly platform: TabPlatform;
 }
 
-export interface TabLinks {
+export interface TabLinks extends Pick<Dispatch, "onRival"> {
   readonly mesh: Mesh;
   readonly sights: Sights;
   readonly looks: PageMessages;
@@ -70,8 +70,9 @@ export function createLinks(deps: LinksDeps): TabLinks {
     },
     dateMs: () => Date.now(),
   });
+  const self = { session, seatKey, linksWithAll: deps.linksWithAll };
   const mesh = createMesh({
-    self: { session, seatKey, linksWithAll: deps.linksWithAll },
+    self,
     proof: deps.proof,
     links:
       rtc &&
@@ -113,8 +114,10 @@ export function createLinks(deps: LinksDeps): TabLinks {
     sights,
     looks,
     roots,
+    onRival: dispatch.onRival,
     announce(presence) {
       own = presence;
+      self.seatKey = presence.seatKey;
       dispatch.announce(presence);
       mesh.callContacts();
     },

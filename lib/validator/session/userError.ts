@@ -34,8 +34,8 @@ const WORDS: Readonly<Record<string, Words>> = {
   "members-full": ["This table has reached its visitor limit", "You can join when another visitor leaves.", "retry"],
   "key-taken": ["Another tab has this key", "Two tabs must not sign with one key. Take a new seat.", "reload"],
   replaced: [
-    "A newer tab has taken over your seat",
-    "Only one tab can use a seat, so this tab stopped voting. You can watch here and vote in the newer tab.",
+    "Another tab or process is using your seat",
+    "The other validators connect only to the one that started last. Close one of the two, because both sign with the same key.",
     "watch",
   ],
   "wrong-version": [
