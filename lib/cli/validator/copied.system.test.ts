@@ -2,12 +2,9 @@
 import { join } from "node:path";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { assert } from "@/lib/base/assert";
-import { readWanted } from "@/lib/cli/keys/genesisOptions";
+import { pinnedTable } from "@/lib/cli/testing/pinnedTable";
 import { serveSignaling } from "@/lib/cli/testing/signalingServer";
 import { testFolder } from "@/lib/files/testing/folders";
-import { withOwnCode } from "@/lib/network/server/rooms/ownCode";
-import { networkIdOf } from "@/lib/protocol/chain/genesis";
-import { identityLine } from "@/lib/protocol/chain/identityLine";
 import { parseAddress } from "@/lib/validator/headless/addresses";
 import { type HeadlessEvent, report } from "@/lib/validator/headless/events";
 import { type Headless, openHeadless } from "@/lib/validator/headless/headless";
@@ -26,11 +23,7 @@ test.each(["up", "down"])(
       server.stop();
     });
     const keys = { ada: generateKeyPair(), ben: generateKeyPair() };
-    const founders = Object.entries(keys).map(([name, key]) => `--validator=${name}=${identityLine(key)}`);
-    const asked = readWanted(["table.json", "--preset=fast", ...founders]);
-    assert(asked.ok && asked.value.pinned !== null, "the options describe a genesis");
-    const genesis = await withOwnCode(asked.value.pinned.genesis);
-    const table = { roomCode: genesis.roomCode, networkId: networkIdOf(genesis), genesis: { genesis, api: false } };
+    const table = await pinnedTable(keys);
     async function start(name: keyof typeof keys, folder: string, peer?: Headless) {
       const addresses = { isTcpOnly: true, peers: [parseAddress(peer?.address ?? "") ?? []].flat() };
       const own = { name, identity: keys[name], folder: join(home, folder), addresses };

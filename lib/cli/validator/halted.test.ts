@@ -12,6 +12,7 @@ test("P24: a new halt ends the process, and the same halt after a restart is a w
   const told: HeadlessEvent[] = [];
   for (const _run of [1, 2]) notingHalt(folder, (event) => told.push(event))(HALT);
   expect(told).toMatchObject([{ event: "failed" }, { event: "warning", detail: expect.stringContaining("fork.json") }]);
+  expect(haltRefusal(folder)).toBeNull();
 });
 
 test("P24: a validator that an earlier release has halted does not start", () => {
@@ -19,6 +20,4 @@ test("P24: a validator that an earlier release has halted does not start", () =>
   expect(haltRefusal(folder)).toBeNull();
   writeFileSync(join(folder, "halted"), `${HALT.detail}\n`);
   expect(haltRefusal(folder)).toContain("must not vote again");
-  writeFileSync(join(folder, "fork.json"), "{}");
-  expect(haltRefusal(folder)).toBeNull();
 });

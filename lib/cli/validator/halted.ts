@@ -2,7 +2,7 @@
  * P24: the file `halted` in a validator's folder. A validator exits when it first sees a fork. After a restart it stays up, halted
  * by its store, so that its readiness and its metrics report the fork.
  */
-import { existsSync, writeFileSync } from "node:fs";
+import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { HeadlessEvent } from "@/lib/validator/headless/events";
 import { FORK_FILE } from "@/lib/validator/headless/forkFile";
@@ -21,16 +21,16 @@ export const notingHalt =
     const detail = `${event.detail}; the evidence is in ${join(folder, FORK_FILE)}`;
     if (existsSync(path)) return tell({ event: "warning", code: "halted", detail });
     try {
-      writeFileSync(path, `${event.detail}\n`, { mode: FILE_MODE });
+      writeFileSync(path, `${detail}\n`, { mode: FILE_MODE });
     } catch (fault) {
       tell({ event: "warning", code: "storage", detail: String(fault) });
     }
     tell({ ...event, detail });
   };
 
-/** Releases before 2.0.0 stored no certificates, so only the file tells of their halt. Null if the validator may start. */
+/** Releases before 2.0.0 stored no certificates, so only their file, which names no evidence, tells of the halt. Null otherwise. */
 export function haltRefusal(folder: string): string | null {
   const path = join(folder, HALTED_FILE);
-  if (!existsSync(path) || existsSync(join(folder, FORK_FILE))) return null;
+  if (!existsSync(path) || readFileSync(path, "utf8").includes(FORK_FILE)) return null;
   return `This validator has seen two final blocks at one height, as ${path} records, and must not vote again. Create a new table without the faulty validators.`;
 }

@@ -6,6 +6,7 @@
 import type { BlockId, Height, NetworkId, PublicKey, Round, Seat, TxId } from "@/lib/protocol/chain/ids";
 import { logWarningOf } from "@/lib/trace/logWarning";
 import type { Mode, TraceEvent } from "@/lib/trace/trace";
+import type { View } from "@/lib/trace/view";
 import type { Session } from "@/lib/validator/session/session";
 import type { Self, TabState, UserError } from "@/lib/validator/session/state";
 import { type Missing, seatWords } from "./attendance";
@@ -171,7 +172,6 @@ const REPORTED = [
   "pruned",
   "expired",
   "unsendable",
-  "halted",
 ] as const;
 
 function changes(state: TabState, before: TabState): HeadlessEvent[] {
@@ -197,7 +197,17 @@ function changes(state: TabState, before: TabState): HeadlessEvent[] {
     told.push({ event: "warning", code: "through-server", detail: THROUGH_SERVER });
   if (trouble !== null && !isSame(trouble, before.trouble))
     told.push({ event: isFatal(state, trouble) ? "failed" : "warning", code: trouble.code, detail: trouble.detail });
+  // From the view, so that the evidence is exported before the process ends (forkFile.ts).
+  if (view.halt !== null && before.view.halt === null)
+    told.push({ event: "failed", code: "halted", detail: haltDetail(view, view.halt) });
   return told;
+}
+
+function haltDetail({ table, seatedFrom }: View, { height, liars }: NonNullable<View["halt"]>): string {
+  // The signers of an older height had other seats than the current validators.
+  const signers = liars.map((seat) => seatWords(seat, height >= seatedFrom ? table?.validators[seat]?.name : undefined));
+  const proof = signers.length === 0 ? "finalized in different rounds" : `both signed by ${signers.join(", ")}`;
+  return `two final blocks at height ${height}, ${proof}`;
 }
 
 const THROUGH_SERVER =
@@ -286,16 +296,6 @@ function eventOf(event: TraceEvent, known: Known): HeadlessEvent | null {
         code: "disputed",
         detail: `former validators signed another block at height ${event.height}`,
       };
-    case "halted": {
-      // The signers of an older height had other seats than the current validators.
-      const signers = event.liars.map((seat) => (event.height >= known.from ? whose(seat) : seatWords(seat)));
-      const proof = signers.length === 0 ? "finalized in different rounds" : `both signed by ${signers.join(", ")}`;
-      return {
-        event: "failed",
-        code: "halted",
-        detail: `two final blocks at height ${event.height}, ${proof}`,
-      };
-    }
     default:
       return null;
   }

@@ -11,7 +11,7 @@ export const FORK_FILE = "fork.json";
 export function exportForks(session: Session, folder: string, warn?: (code: string, detail: string) => void): void {
   const path = join(folder, FORK_FILE);
   session.store.subscribe(({ view }, before) => {
-    if (view.halt === null || view.halt === before.view.halt) return;
+    if (view.halt === null || before.view.halt !== null) return;
     try {
       writeDurablySync(path, forkText(view, view.halt), FILE_MODE);
     } catch (fault) {

@@ -180,6 +180,7 @@ describe("P24: an event log that ends with a halt on a fork", () => {
     };
     dispatch({ type: "woke" });
     dispatch({ type: "forked", certificates: [certificate("a", [0, 1, 3]), certificate("b", [1, 2, 3])] });
+    dispatch({ type: "written", purpose: { type: "fork" }, slot: null });
     tracer.record(NOTHING_MUCH);
     return { events: [...tracer.events], recording: [...writeRecording(recorder.recording() as Recording)] };
   }

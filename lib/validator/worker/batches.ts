@@ -42,6 +42,8 @@ export function createBatches(
   let periodMs = VISIBLE_MS;
   let cancel: (() => void) | null = null;
   let watched: ReadonlySet<TraceEvent["type"]> = new Set();
+  /** P24: a validator that starts halted does so before anybody can watch for it. */
+  let halted: TraceEvent | null = null;
   const told = gather<TraceEvent>(defer, (events) => post({ type: "events", events }));
 
   function flush(): void {
@@ -60,6 +62,7 @@ export function createBatches(
   }
 
   tracer.onEvent = (event) => {
+    if (event.type === "halted") halted = event;
     if (watched.has(event.type)) told(event);
     if (isHeadless || waiting.push(event) > BACKLOG_MAX) {
       waiting = [];
@@ -86,6 +89,7 @@ export function createBatches(
       schedule();
     },
     watch(types) {
+      if (halted !== null && types.includes("halted") && !watched.has("halted")) told(halted);
       watched = new Set(types);
       if (isHeadless) tracer.details = watched;
     },
