@@ -89,7 +89,7 @@ services:
       [
         "sh",
         "-c",
-        "exec roundtable gateway --room $$(cat /table/code) --server http://server:3000 --peer ada:7100,ben:7100,cleo:7100,dan:7100",
+        "exec roundtable gateway --room $$(cat /table/code) --server http://server:3000 --allow-unknown-network --peer ada:7100,ben:7100,cleo:7100,dan:7100",
       ]
     environment: { "GATEWAY_HOST": "0.0.0.0" }
     ports: ["127.0.0.1:3001:3001"]

@@ -67,9 +67,13 @@ export const NO_NETWORK_ID =
 /** As {@link readTable}, but only a server on this machine may choose the network, unless the flag allows it. */
 export function readClientTable(options: Options<typeof TABLE_OPTIONS>): Result<TableWanted, string> {
   const table = readTable(options);
-  if (!table.ok || table.value.networkId !== null || options[ALLOW_UNKNOWN]) return table;
-  const { hostname } = new URL(table.value.origin);
-  if (isLoopback(hostname)) return table;
+  return table.ok ? requireNetwork(table.value, options[ALLOW_UNKNOWN]) : table;
+}
+
+/** Refuses a table whose network a server on another machine would choose. */
+export function requireNetwork(table: TableWanted, allowsUnknown: boolean): Result<TableWanted, string> {
+  const { hostname } = new URL(table.origin);
+  if (table.networkId !== null || allowsUnknown || isLoopback(hostname)) return ok(table);
   return err(
     `got --room without a network ID, so ${hostname} could choose the validators whose signatures count. ` +
       `Pass the table's whole link, in quotes. ${WHERE_THE_ID_IS} To trust the server, pass --${ALLOW_UNKNOWN}.`,

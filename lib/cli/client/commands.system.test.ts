@@ -75,6 +75,13 @@ test("follow --once prints nothing and exits with 0 if the table has no block ye
 test.concurrent.each([
   ["--wait with --no-wait", "submit", ["--wait", "--no-wait"], 64, "want at most one of them"],
   ["--sealed with --salt", "submit", ["--sealed", "--salt", "march"], 64, "every run submits its sealed lines anew"],
+  [
+    "no network ID for a server that it does not know as loopback",
+    "gateway",
+    ["--room", "7QK4MZ2X", "--server", "http://[::ffff:7f00:1]:1"],
+    64,
+    "could choose the validators",
+  ],
   ["an invalid room code", "submit", ["--room", "somewhere"], 64, "got --room somewhere, want a room code"],
   [
     "a server URL without a scheme",

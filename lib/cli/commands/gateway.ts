@@ -27,10 +27,11 @@ import { withVariable } from "@/lib/cli/shellHints";
 import { onStopSignal, STOP_GRACE_MS } from "@/lib/cli/stopSignals";
 import { EARLIER_RUNS, isSupervisor, joinSupervisor } from "@/lib/cli/supervise";
 import {
+  ALLOW_UNKNOWN,
   NO_NETWORK_ID,
   passwordIn,
+  readClientTable,
   readServer,
-  readTable,
   TABLE_OPTIONS,
   type TableWanted,
 } from "@/lib/cli/tableOptions";
@@ -57,6 +58,7 @@ const OPTIONS = {
     default: "",
   },
   server: TABLE_OPTIONS.server,
+  [ALLOW_UNKNOWN]: TABLE_OPTIONS[ALLOW_UNKNOWN],
   data: { type: "text", what: "folder for the archive and the observers' data", default: ".data/gateway" },
   key: { type: "text", what: "key file of a submitter, for tables that list their submitters", default: "" },
   ...PEER_OPTIONS,
@@ -119,7 +121,7 @@ function readWanted(args: readonly string[]): Result<Wanted, string> {
   const parsed = parseOptions(OPTIONS, args);
   if (!parsed.ok) return parsed;
   const { room, server, data: folder, key } = parsed.value;
-  const table = room === "" ? null : readTable({ room, server });
+  const table = room === "" ? null : readClientTable(parsed.value);
   if (table?.ok === false) return table;
   const origin = table === null ? readServer(server) : ok(table.value.origin);
   if (!origin.ok) return origin;

@@ -19,6 +19,14 @@ test.each([
   },
 );
 
+test.each(["--watch", "--stand-in"])("with %s, only a server on loopback may choose the network", (role) => {
+  const read = (room: string, ...more: string[]) => readWanted(["--room", room, role, ...more]);
+  const link = "https://table.example/r/7QK4MZ2X";
+  expect(read(link)).toEqual({ ok: false, error: expect.stringContaining("table.example could choose") });
+  for (const wanted of [read(`${link}#${ID}`), read(link, "--allow-unknown-network"), read("7QK4MZ2X")])
+    expect(wanted).toMatchObject({ ok: true });
+});
+
 test.each([
   [["--room", "somewhere"], "got --room somewhere, want a room code"],
   [["--room", "http://x/r/7QK4MZ2X#abc"], "got --room with abc after the #, want a network ID"],

@@ -5,7 +5,7 @@ import type { L1Endpoint } from "@/lib/bridge/format/view";
 import { type OptionSpec, type Options, parseOptions, usage } from "@/lib/cli/arguments";
 import { PASSPHRASE_VARIABLES } from "@/lib/cli/keys/passphrase";
 import { PEER_OPTIONS, readPeerAddresses } from "@/lib/cli/peerOptions";
-import { TABLE_OPTIONS } from "@/lib/cli/tableOptions";
+import { ALLOW_UNKNOWN, requireNetwork, TABLE_OPTIONS } from "@/lib/cli/tableOptions";
 import { nameFault, tidyName } from "@/lib/protocol/chain/names";
 import { variableRows } from "@/lib/settings/read";
 import { LOG, MONITOR, SUPERVISE, VOLUME, WEBRTC } from "@/lib/settings/variables";
@@ -17,6 +17,7 @@ import { L1_OPTIONS, L1_VARIABLE, missingL1, readL1 } from "./l1";
 const OPTIONS = {
   room: { type: "text", what: "room code or link of the table (required without --genesis)", default: "" },
   server: TABLE_OPTIONS.server,
+  [ALLOW_UNKNOWN]: TABLE_OPTIONS[ALLOW_UNKNOWN],
   ...KNOWN_OPTIONS,
   data: { type: "text", what: "folder for the validator's keys and blocks (default .data/<room>)", default: "" },
   name: { type: "text", what: "public name, which receipts contain (default: a random name)", default: "" },
@@ -86,6 +87,9 @@ export function readWanted(args: readonly string[]): Result<Wanted, string> {
   const l1 = readL1(parsed.value, params);
   if (!l1.ok) return l1;
   const isObserver = watch || new URLSearchParams(query).has("watch");
+  // A founder cannot have the network ID, because it has yet to sign the genesis.
+  const named = isObserver || standIn ? requireNetwork(table.value, flags[ALLOW_UNKNOWN]) : table;
+  if (!named.ok) return named;
   if (params?.evm?.l1 && !l1.value && !isObserver) return err(missingL1(params.evm.l1));
   const shown = tidyName(name);
   const fault = name === "" ? undefined : nameFault(shown === "" ? name : shown);
