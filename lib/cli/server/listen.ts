@@ -42,7 +42,7 @@ export async function listen(
     return err(listenFailure(failure as NodeJS.ErrnoException, hostname, wanted, hint));
   }
   const { address, port } = server.address() as AddressInfo;
-  // Another name for loopback, such as the host name on Debian, would fail the Host check (lib/network/http/local.ts).
+  // With another name for loopback, such as the host name on Debian, a client would not count as local (lib/network/http/local.ts).
   const name = isLoopback(address) && !isLoopback(hostname) ? address : hostname;
   const origin = originOfAddress(isEveryInterface(name) ? "127.0.0.1" : name, port);
   return ok({ server, hostname, port, origin });

@@ -27,7 +27,7 @@ export interface Served
 const FINISH_MS = 2_000;
 
 /** Returns a function that stops the server. Stop the gateway first, because its observers need the server. */
-export function serve({ server }: Listening, { pages, endpoints, ...deps }: Served): () => Promise<void> {
+export function serve({ server, hostname }: Listening, { pages, endpoints, ...deps }: Served): () => Promise<void> {
   const readFiles = () => createFiles(resolve(ROOT, ".next", "static"));
   // Most installed devnets never serve a page. Other servers read the files now, before a build or an upgrade replaces them.
   let files = IS_PACKAGE && deps.rpcTable !== undefined ? null : readFiles();
@@ -35,6 +35,7 @@ export function serve({ server }: Listening, { pages, endpoints, ...deps }: Serv
   const packages = offerPackages(openOffers(stopping.signal), (line) => console.error(line));
   const front = createFront(server, {
     ...deps,
+    hostname,
     answerFile(request, response) {
       if (!isForApi(request.url ?? "")) files ??= readFiles();
       return files?.(request, response) || packages(request, response);

@@ -70,6 +70,8 @@ export interface FrontDeps {
   readonly isPatient?: boolean;
   /** Whether only loopback keeps strangers from controlling the server, which must then refuse other host names. */
   readonly isPrivate?: boolean;
+  /** What the server was told to listen on. A private server accepts it as Host. */
+  readonly hostname?: string;
 }
 
 /** The routes run on one thread, so more requests at once would only wait for each other. */
@@ -124,7 +126,7 @@ export function createFront(server: Server, deps: FrontDeps): (handle: Handle) =
     transfers: createTransfers(),
     waiting: new WeakSet(),
     server,
-    foreignHost: deps.isPrivate && !deps.trustsProxy ? createHostCheck(server) : () => undefined,
+    foreignHost: deps.isPrivate && !deps.trustsProxy ? createHostCheck(server, deps.hostname) : () => undefined,
     onUpgrade: (request, socket, head) => void upgrade(front, { request, socket, head }),
   };
   deps.hub.relay = front.relay;
