@@ -53,8 +53,11 @@ export const programArgs = (path: string, root = ROOT): readonly [launcher: stri
   resolve(root, path),
 ];
 
+/** The exit code that shells give a process after Ctrl+C. */
+export const INTERRUPTED = 130;
+
 /**
- * Resolves to the exit code; a child that was ended by a signal or never started counts as 1. SIGTERM is passed on to
+ * Resolves to the exit code; a child that never started, or was ended by another signal than Ctrl+C, counts as 1. SIGTERM is passed on to
  * the child; an interrupt at the terminal reaches both processes anyway.
  */
 export function run(command: string, args: readonly string[], options: SpawnOptions = {}): Promise<number> {
@@ -67,7 +70,7 @@ export function run(command: string, args: readonly string[], options: SpawnOpti
     };
     process.on("SIGTERM", end);
     child.once("error", () => settle(1));
-    child.once("exit", (code) => settle(code ?? 1));
+    child.once("exit", (code, signal) => settle(code ?? (signal === "SIGINT" ? INTERRUPTED : 1)));
   });
 }
 

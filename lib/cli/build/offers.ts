@@ -7,7 +7,7 @@ import { existsSync, readFileSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import { join, resolve } from "node:path";
 import { VERSION } from "@/lib/base/version";
-import { IS_PACKAGE, programArgs, ROOT, run } from "@/lib/cli/tools";
+import { INTERRUPTED, IS_PACKAGE, programArgs, ROOT, run } from "@/lib/cli/tools";
 import type { Offers, PackageName, PendingOffers } from "@/lib/network/server/front/packages";
 import { type ManualFiles, readManualFiles } from "@/lib/page/manual/files";
 import { buildBundle, builtFingerprint, isBundleFresh } from "./bundle";
@@ -50,7 +50,8 @@ export function openOffers(signal: AbortSignal): Offers | PendingOffers | null {
   const fingerprint = builtFingerprint();
   if (offers !== null || IS_PACKAGE || fingerprint === null || !isBundleFresh()) return offers;
   const made = assemble([IN_BACKGROUND], signal).then((code) => {
-    if (code !== 0 && !signal.aborted) console.error("The packages could not be built, so the server offers none.");
+    const isStopping = signal.aborted || code === INTERRUPTED;
+    if (code !== 0 && !isStopping) console.error("The packages could not be built, so the server offers none.");
     return builtFingerprint() === fingerprint ? readOffers() : null;
   });
   return { file: fileName("roundtable", fingerprint), made };
