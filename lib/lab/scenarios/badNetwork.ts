@@ -8,7 +8,7 @@ const BLOCKS = 3;
 function blocksUnder(scene: Scene): number {
   const faults = atWork(scene);
   if (faults === null) return 0;
-  const sinceMs = Math.max(...faults.map((fault) => fault.sinceMs));
+  const sinceMs = Math.max(scene.before.at, ...faults.map((fault) => fault.sinceMs));
   return scene.view.blocks.filter(({ finalAtMs }) => finalAtMs > sinceMs).length;
 }
 

@@ -1,6 +1,6 @@
 /** A practice seat proposes two blocks in one round, and all others keep the evidence (P18). */
 import type { Scenario, Scene } from "./scenario";
-import { agree, always, finalSince, isSafe, name } from "./sight";
+import { agree, always, finalSince, hasNewEvidence, isSafe, name } from "./sight";
 
 const liar = ({ liars }: Scene): number | null => liars[0] ?? null;
 
@@ -24,8 +24,8 @@ export const equivocation: Scenario = {
       expect: {
         text: "Every honest validator holds both signatures",
         holds: (scene) =>
-          [...scene.views].every(
-            ([seat, view]) => seat === liar(scene) || (view.seats[liar(scene) ?? -1]?.evidence ?? 0) > 0,
+          [...scene.views.keys()].every(
+            (seat) => seat === liar(scene) || hasNewEvidence(scene, seat, liar(scene) ?? -1),
           ),
       },
       within: 100,

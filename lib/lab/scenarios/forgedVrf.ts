@@ -9,7 +9,8 @@ const forger = ({ liars }: Scene): number | null => liars[0] ?? null;
 
 const refused = (scene: Scene) =>
   failedRounds(scene).find(
-    ({ committer, nullified }) =>
+    ({ committer, nullified, enteredAt }) =>
+      enteredAt > scene.first.at &&
       committer === forger(scene) &&
       nullified.some(({ seat, reason }) => seat !== committer && reason === REASON.noCommitment),
   );

@@ -1,7 +1,7 @@
 /** A validator that was away for many blocks catches up and votes again. */
 import { askWords } from "./people";
 import type { Scenario, Scene } from "./scenario";
-import { agree, always, failedRounds, isSafe, name } from "./sight";
+import { agree, always, failedRounds, finalSince, isSafe, name } from "./sight";
 
 const BLOCKS_MISSED = 4;
 
@@ -45,7 +45,7 @@ export const lateJoiner: Scenario = {
       act: (scene) => (asks(scene).length > 0 ? [] : [{ type: "inject", seat: away(scene), fault: { type: "pause" } }]),
       expect: {
         text: `${BLOCKS_MISSED} blocks are final without it`,
-        holds: (scene) => missed(scene) >= BLOCKS_MISSED,
+        holds: (scene) => Math.min(missed(scene), finalSince(scene)) >= BLOCKS_MISSED,
       },
       within: 60,
     },

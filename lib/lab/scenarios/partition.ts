@@ -31,9 +31,9 @@ export const partition: Scenario = {
       expect: {
         text: "The round times out, and one side alone cannot give it up",
         // Votes on their way may still finish a height or two, depending on the machine; then one stays undecided.
-        holds: ({ view, nowMs }) => {
+        holds: ({ view, before, nowMs }) => {
           const round = currentRound(view);
-          if (round === undefined || nowMs <= round.enteredAt + 2 * round.deadlineMs) return false;
+          if (round === undefined || nowMs <= Math.max(round.enteredAt, before.at) + 2 * round.deadlineMs) return false;
           return round.nullified.length > 0 && !round.certificates.nullify;
         },
       },

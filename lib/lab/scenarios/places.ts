@@ -27,5 +27,5 @@ function* placesIn({ blocks, transactions }: View, above: number): Generator<rea
   for (const { height, logSize, txCount, txIds } of blocks)
     if (height > above) for (const [at, id] of txIds.entries()) yield [id, { height, index: logSize - txCount + at }];
   for (const { id, status } of transactions)
-    if (status.type === "final") yield [id, { height: status.height, index: status.index }];
+    if (status.type === "final" && status.height > above) yield [id, { height: status.height, index: status.index }];
 }

@@ -12,7 +12,7 @@ import { about } from "./waiting";
 
 export type Verdict = "open" | "pass" | "fail";
 
-export interface Play extends Pick<Scene, "bridgeBefore" | "bridgeFirst"> {
+export interface Play extends Pick<Scene, "bridgeBefore" | "bridgeFirst" | "firstViews"> {
   readonly scenario: Scenario;
   readonly state: "running" | "passed" | "failed" | "aborted";
   /** The index of the present step, and whether its event has come. */
@@ -49,14 +49,14 @@ export interface Play extends Pick<Scene, "bridgeBefore" | "bridgeFirst"> {
   readonly why: string | null;
 }
 
-export type Sight = Omit<Scene, "before" | "first" | "told" | "sent" | "read" | "places">;
+export type Sight = Omit<Scene, "before" | "first" | "firstViews" | "told" | "sent" | "read" | "places">;
 
 export interface Advanced {
   readonly play: Play;
   readonly acts: readonly Act[];
 }
 
-export function beginPlay(scenario: Scenario, { view, nowMs, bridge }: Sight): Play {
+export function beginPlay(scenario: Scenario, { view, views, nowMs, bridge }: Sight): Play {
   return {
     scenario,
     state: "running",
@@ -64,6 +64,7 @@ export function beginPlay(scenario: Scenario, { view, nowMs, bridge }: Sight): P
     begun: false,
     sinceMs: nowMs,
     first: view,
+    firstViews: views,
     before: view,
     bridgeFirst: bridge,
     bridgeBefore: bridge,
@@ -90,8 +91,8 @@ const PEOPLE_MS = 240_000;
 export function advance(given: Play, sight: Sight): Advanced {
   if (given.state !== "running") return { play: given, acts: [] };
   const looked = lookedFor(given, sight);
-  const { before, first, told, sent, read, places, bridgeBefore, bridgeFirst } = looked;
-  const scene: Scene = { ...sight, before, first, told, sent, read, places, bridgeBefore, bridgeFirst };
+  const { before, first, firstViews, told, sent, read, places, bridgeBefore, bridgeFirst } = looked;
+  const scene: Scene = { ...sight, before, first, firstViews, told, sent, read, places, bridgeBefore, bridgeFirst };
   const chains = looked.scenario.chains?.(scene, looked.chains ?? null);
   const play = chains ? { ...looked, chains } : looked;
   const step = play.scenario.steps[play.at];
@@ -118,6 +119,8 @@ function beginStep(play: Play, step: Step, scene: Scene): Advanced {
     // The expectation compares later views with the one before the act.
     before: scene.view,
     bridgeBefore: scene.bridge,
+    // Some views may be missing when a play starts.
+    firstViews: play.at === 0 ? scene.views : play.firstViews,
     sinceMs: scene.nowMs,
     told: [...play.told, ...acts],
     // A validator without a name is called "seat 1", also where a sentence begins.

@@ -163,6 +163,8 @@ export interface Scene {
   /** The observer's view when the present step began, and when the play began. */
   readonly before: View;
   readonly first: View;
+  /** The `views` when the first step began. */
+  readonly firstViews: ReadonlyMap<number, View>;
   /** The acts so far; the cast may have changed since. */
   readonly told: readonly Act[];
   readonly sent: readonly Sent[];

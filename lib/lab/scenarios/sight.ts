@@ -10,13 +10,17 @@ export const always = (): boolean => true;
 /** How many heights became final since the step began. */
 export const finalSince = ({ view, before }: Scene): number => view.tip.height - before.tip.height;
 
-/** Rounds that failed since the play began, oldest first. */
+/** Rounds that failed since the play began, oldest first. A round that had a vote to give it up by then does not count. */
 export function failedRounds({ view, first }: Scene): readonly FailedRoundView[] {
   const now = currentRound(view)?.round ?? 0;
   const here = view.rounds
     .filter(({ round, enteredAt }) => enteredAt > 0 && round < now)
     .map((round) => ({ ...round, height: view.height }));
-  return [...view.failed, ...here].filter(({ enteredAt, deadlineMs }) => enteredAt + deadlineMs > first.at);
+  const { round: begun = 0, nullified = [] } = currentRound(first) ?? {};
+  const from = nullified.length === 0 ? begun : begun + 1;
+  return [...view.failed, ...here].filter(
+    ({ height, round }) => height > first.height || (height === first.height && round >= from),
+  );
 }
 
 /**
@@ -77,17 +81,24 @@ function blockId(view: View, height: number): string | null {
   return view.blocks.find((block) => block.height === height)?.id ?? null;
 }
 
-/** A block since the play began that was proposed in one round and finalized in a later one. */
+/** A block that was proposed in one round and finalized in a later one, at a height that began during the play. */
 export const carriedBlock = ({ view, first }: Scene) =>
   view.blocks.find(
     ({ height, proposedRound, finalRound }) =>
-      height > first.tip.height && finalRound !== null && finalRound > proposedRound,
+      height > first.height && finalRound !== null && finalRound > proposedRound,
   );
 
-/** Whether no validator has halted over a fork, and no honest seat is accused. */
-export const isSafe = ({ views, liars }: Scene): boolean =>
-  [...views.values()].every(
-    (view) => view.halt === null && view.seats.every(({ evidence }, seat) => evidence === 0 || liars.includes(seat)),
+/** Whether the validator in the seat `holder` has got evidence against the seat `accused` since the play began. */
+export function hasNewEvidence({ views, firstViews, first }: Scene, holder: number, accused: number): boolean {
+  const evidenceIn = (view: View | undefined): number => view?.seats[accused]?.evidence ?? 0;
+  return evidenceIn(views.get(holder)) > evidenceIn(firstViews.get(holder) ?? first);
+}
+
+/** Whether no validator has halted over a fork, and no honest seat was accused since the play began. */
+export const isSafe = (scene: Scene): boolean =>
+  [...scene.views].every(
+    ([holder, { halt, seats }]) =>
+      halt === null && seats.every((_, seat) => scene.liars.includes(seat) || !hasNewEvidence(scene, holder, seat)),
   );
 
 /** The first seats of the cast. */

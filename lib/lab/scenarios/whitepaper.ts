@@ -6,8 +6,11 @@ const BLOCKS = 8;
 
 const last = ({ view }: Scene): number | null => (view.table === null ? null : view.table.n - 1);
 
-const turns = (scene: Scene, seat: number): number =>
-  (scene.view.seats[seat]?.committed ?? 0) + (scene.view.seats[seat]?.proposed ?? 0);
+/** How often the seat has committed or proposed since the play began. */
+const turns = ({ view, first }: Scene, seat: number): number => turnsIn(view, seat) - turnsIn(first, seat);
+
+const turnsIn = ({ seats }: Scene["view"], seat: number): number =>
+  (seats[seat]?.committed ?? 0) + (seats[seat]?.proposed ?? 0);
 
 export const whitepaper: Scenario = {
   id: "whitepaper",
@@ -28,7 +31,10 @@ export const whitepaper: Scenario = {
       focus: last,
       expect: {
         text: "The last seat has neither committed nor proposed; others have",
-        holds: (scene) => turns(scene, last(scene) ?? 0) === 0 && turns(scene, 0) > 0 && isSafe(scene),
+        holds: (scene) =>
+          turns(scene, last(scene) ?? 0) === 0 &&
+          scene.view.seats.some((_, seat) => turns(scene, seat) > 0) &&
+          isSafe(scene),
       },
       within: 4,
     },
