@@ -3,7 +3,7 @@
 import { expect, test } from "vitest";
 import { SCENARIOS } from "@/lib/lab/scenarios/all";
 import { fork } from "@/lib/lab/scenarios/fork";
-import type { Act } from "@/lib/lab/scenarios/scenario";
+import type { Act, Scenario } from "@/lib/lab/scenarios/scenario";
 import { STARTED_MS } from "@/lib/protocol/chain/testing/samples";
 import { viewOf } from "@/lib/trace/testing/samples";
 import { createLab } from "./lab";
@@ -18,6 +18,7 @@ function staged({ n = 4, cast = [1, 0] as readonly number[], breaks = false } = 
   const lab = createLab(
     {
       hasTabs: true,
+      position: () => sight.nowMs - STARTED_MS,
       scenarios: SCENARIOS,
       sight: () => (isThere ? sight : null),
       rouse: () => void roused++,
@@ -92,7 +93,7 @@ test("if the tab leaves the table, the scenario aborts, heals its faults and doe
   show(false);
   expect(lab.run("happy")).toBe("There is no table to run it on: it has not started yet, or this tab has left it.");
   await look();
-  const why = "this tab left the table, or was rewound to before the scenario began";
+  const why = "this tab left the table";
   expect(lab.store.getState().play).toMatchObject({ state: "aborted", why });
   expect([acts.at(-1), isIdle()]).toEqual([{ type: "heal" }, true]);
   show(true);
@@ -145,4 +146,36 @@ test("the fork scenario is available only in an environment that lists it, such 
   const never = () => () => undefined;
   expect(createLab(stage, never).unmet(fork)).toBe("It runs only in the sandbox.");
   expect(createLab({ ...stage, scenarios: [fork] }, never).run("fork")).toMatch(/^There is no table/);
+});
+
+test("after a rewind, a scenario shows its state of that moment and continues from there", async () => {
+  const { lab, acts, look, sight } = staged();
+  const goTo = async (position: number) => {
+    const isBack = STARTED_MS + position < sight.nowMs;
+    sight.nowMs = STARTED_MS + position;
+    if (isBack) lab.goBack(position);
+    await look();
+    await look();
+    return lab.store.getState().play;
+  };
+  const from = (position: number): Scenario["steps"][number] => ({
+    when: () => true,
+    say: () => `Waiting for ${position}.`,
+    act: () => [{ type: "restart", seat: position }],
+    expect: { text: "It is reached", holds: ({ nowMs }) => nowMs >= STARTED_MS + position },
+    within: 100,
+  });
+  await goTo(10);
+  lab.run({ id: "two", title: "", sees: "", needs: { seats: [1, 4], cast: 0 }, steps: [from(20), from(30)] });
+  await look();
+  await goTo(20);
+  expect(await goTo(30)).toMatchObject({ state: "passed" });
+  acts.length = 0;
+  expect(await goTo(25)).toMatchObject({ state: "running", verdicts: ["pass", "open"] });
+  expect(await goTo(15)).toMatchObject({ verdicts: ["open", "open"], said: ["Waiting for 20."] });
+  expect(acts).toEqual([]);
+  await goTo(20);
+  expect(await goTo(30)).toMatchObject({ state: "passed" });
+  expect(acts).toEqual([{ type: "restart", seat: 30 }, { type: "heal" }]);
+  expect(await goTo(5)).toBeNull();
 });

@@ -9,6 +9,7 @@ import { abort, advance, beginPlay, type Play, type Sight, withResult } from "@/
 import { type Act, type Scenario, type Sent, unmet } from "@/lib/lab/scenarios/scenario";
 import type { Reading } from "@/lib/lab/scenarios/swaps";
 import type { Refused } from "./labOffer";
+import { createPastPlays } from "./pastPlays";
 
 export interface Stage {
   /** True if some of the cast may run in other tabs, which can be frozen or stopped in a debugger. */
@@ -22,6 +23,8 @@ export interface Stage {
    * start together, because both sides of a partition must be cut at once.
    */
   perform(act: Act): Promise<Sent | Reading | null>;
+  /** The number of events so far, on a stage that can be rewound. */
+  position?(): number;
   /** Ends idle mode, so that there are rounds to see (P14). */
   rouse(): void;
   /** Why this stage cannot show a scenario although it has the validators for it, as a sentence; null if it can. */
@@ -54,6 +57,8 @@ export interface Lab {
   setAuto(isAuto: boolean): void;
   /** Returns to the list of scenarios. */
   clear(): void;
+  /** The stage was rewound to this position. The play continues from its state there, or is closed if it began later. */
+  goBack(position: number): void;
 }
 
 /** Interval at which the table's state is polled. */
@@ -65,12 +70,49 @@ const ROUSE_MS = 20_000;
 
 const NOTHING = { play: null, isInLive: false, isWaiting: false, refused: null } as const;
 
-export function createLab(stage: Stage, after: (delayMs: number, run: () => void) => () => void): Lab {
+type After = (delayMs: number, run: () => void) => () => void;
+
+export function createLab(stage: Stage, after: After): Lab {
   const store = createStore<LabState>(() => ({ ...NOTHING, isAuto: true }));
+  const { start, stop, goBack } = createRunner(stage, store, after);
+  return {
+    store,
+    unmet: (scenario) => unmetOn(stage, scenario),
+    run(given, options) {
+      const begun = beginOn(stage, given);
+      if (typeof begun === "string") {
+        store.setState({ refused: { id: typeof given === "string" ? given : given.id, why: begun } });
+        return begun;
+      }
+      stop("another scenario was started");
+      store.setState({ ...NOTHING, ...options, play: begun });
+      start();
+      return null;
+    },
+    next() {
+      const { play } = store.getState();
+      const sight = stage.sight();
+      if (play !== null && sight !== null) store.setState({ play: goOn(stage, play, sight), isWaiting: false });
+    },
+    setAuto(isAuto) {
+      store.setState({ isAuto });
+      if (isAuto) this.next();
+    },
+    clear() {
+      stop("it was closed");
+      store.setState(NOTHING);
+    },
+    goBack,
+  };
+}
+
+/** Advances the store's play, one look at a time. */
+function createRunner(stage: Stage, store: StoreApi<LabState>, after: After) {
   let cancel: () => void = () => undefined;
   /** Numbers the runs, so that a slow act cannot affect the next run. */
   let number = 0;
   const keepAwake = createWaker(stage);
+  const past = createPastPlays(() => stage.position?.() ?? 0);
 
   const isOver = (of: number): boolean => of !== number || store.getState().play?.state !== "running";
 
@@ -85,8 +127,9 @@ export function createLab(stage: Stage, after: (delayMs: number, run: () => void
       const { play: next, acts } = advance(play, sight);
       store.setState({ play: next, isWaiting: !isAuto && isToRead(next, play) });
       await Promise.all(acts.map((act) => carryOut(act, of)));
-      if (next.state !== "running") return end();
+      if (next.state !== "running") await healAll(stage);
     }
+    if (of === number) past.note(store.getState());
     if (!isOver(of)) cancel = after(LOOK_MS, () => void look(of, looks + 1));
   }
 
@@ -105,41 +148,31 @@ export function createLab(stage: Stage, after: (delayMs: number, run: () => void
     if (play?.state !== "running") return;
     store.setState({ play: abort(play, why), isWaiting: false });
     cancel();
-    end();
+    past.note(store.getState());
+    void healAll(stage);
   }
 
-  // Healing fails if a seat has left meanwhile. That is harmless, because its faults went with it.
-  const end = (): void => void stage.perform({ type: "heal" }).catch(() => undefined);
+  function start(): void {
+    past.forget();
+    past.note(store.getState());
+    void look(++number);
+  }
 
-  return {
-    store,
-    unmet: (scenario) => unmetOn(stage, scenario),
-    run(given, options) {
-      const begun = beginOn(stage, given);
-      if (typeof begun === "string") {
-        store.setState({ refused: { id: typeof given === "string" ? given : given.id, why: begun } });
-        return begun;
-      }
-      stop("another scenario was started");
-      store.setState({ ...NOTHING, ...options, play: begun });
-      void look(++number);
-      return null;
-    },
-    next() {
-      const { play } = store.getState();
-      const sight = stage.sight();
-      if (play !== null && sight !== null) store.setState({ play: goOn(stage, play, sight), isWaiting: false });
-    },
-    setAuto(isAuto) {
-      store.setState({ isAuto });
-      if (isAuto) this.next();
-    },
-    clear() {
-      stop("it was closed");
-      store.setState(NOTHING);
-    },
-  };
+  function goBack(position: number): void {
+    const { play, isAuto } = store.getState();
+    if (play === null) return;
+    const then = past.goBack(position);
+    const of = ++number;
+    cancel();
+    store.setState(then === undefined ? NOTHING : { play: then.play, isWaiting: then.isWaiting && !isAuto });
+    if (!isOver(of)) cancel = after(LOOK_MS, () => void look(of));
+  }
+
+  return { start, stop, goBack };
 }
+
+/** Healing fails if a seat has left meanwhile. That is harmless, because its faults went with it. */
+const healAll = (stage: Stage): Promise<unknown> => stage.perform({ type: "heal" }).catch(() => undefined);
 
 /**
  * Restarts the step's clock, because reading time does not count, and ends idle mode, which may have begun meanwhile.
@@ -187,7 +220,7 @@ function beginOn(stage: Stage, given: string | Scenario): Play | string {
 
 const NO_TABLE = "There is no table to run it on: it has not started yet, or this tab has left it.";
 /** Rejoining creates a new session, which does not have the injected faults. */
-const TABLE_GONE = "this tab left the table, or was rewound to before the scenario began";
+const TABLE_GONE = "this tab left the table";
 /** Longer than any scenario's id. */
 const NAME_MAX = 40;
 
