@@ -12,7 +12,7 @@ import {
   SANDBOX_SEATS_MAX,
   type Settings,
 } from "@/lib/port/sandbox";
-import { formatInstant, parseInstant } from "@/lib/port/sandboxLink";
+import { formatChanged } from "@/lib/port/sandboxLink";
 
 export interface SettingsMenuProps {
   readonly settings: Settings;
@@ -51,14 +51,10 @@ export function SettingsMenu({ settings, onOpen }: SettingsMenuProps) {
         className="flex flex-col gap-2 text-sm"
         onSubmit={(event) => {
           event.preventDefault();
-          const typed = new URLSearchParams([...new FormData(event.currentTarget)].map(([k, v]) => [k, String(v)]));
-          // Parsed like a link, so that values out of range are corrected.
-          onOpen(formatInstant(parseInstant(typed).instant) ?? "");
+          onOpen(formatChanged(settings, new FormData(event.currentTarget)));
           setOpen(false);
         }}
       >
-        <input type="hidden" name="named" value={settings.named ? 1 : 0} />
-        <input type="hidden" name="payments" value={settings.payments ? 1 : 0} />
         {FIELDS.map(({ key, label, max }) => (
           <label key={key} className="flex items-center justify-between gap-2">
             {label}

@@ -1,7 +1,14 @@
 /** Links to a sandbox: what goes in comes out, and what is wrong is said and replaced by what works. */
 import { expect, test } from "vitest";
 import { type Command, type Instant, SETTINGS } from "./sandbox";
-import { COMMANDS_IN_LINK_MAX, EVENTS_IN_LINK_MAX, formatInstant, parseInstant, whyNoLink } from "./sandboxLink";
+import {
+  COMMANDS_IN_LINK_MAX,
+  EVENTS_IN_LINK_MAX,
+  formatChanged,
+  formatInstant,
+  parseInstant,
+  whyNoLink,
+} from "./sandboxLink";
 
 const instant: Instant = {
   settings: { ...SETTINGS, seats: 7, seed: 42, delegation: "whitepaper", delayKind: "pareto", lossPercent: 5 },
@@ -160,3 +167,12 @@ test("a sandbox URL of an older release still parses to the same settings and co
   const instant = { settings: { ...settings, delayKind: "pareto", newcomers: 0 }, commands, events: 40 };
   expect(parseInstant(query)).toEqual({ instant, problems: [expect.stringContaining("another release")] });
 });
+
+test.each(["ethereum=1", "sealing=0", "newcomers=2", "named=0&payments=1", "seed=3&named=1"])(
+  "a new table keeps the settings of ?%s that were not changed",
+  (query) => {
+    const { settings } = parseInstant(new URLSearchParams(query)).instant;
+    const changed = new URLSearchParams(formatChanged(settings, [["seats", "7"]]));
+    expect(parseInstant(changed).instant).toEqual({ settings: { ...settings, seats: 7 }, commands: [], events: 0 });
+  },
+);

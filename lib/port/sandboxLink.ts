@@ -74,6 +74,13 @@ export function formatSettings(settings: Settings): URLSearchParams {
   return query;
 }
 
+/** The query of a new table that has these settings, except for the typed ones. Values out of range are corrected. */
+export function formatChanged(settings: Settings, typed: Iterable<readonly [string, unknown]>): string {
+  const query = new URLSearchParams(queryOf({ settings, commands: [], events: 0 }));
+  for (const [key, value] of typed) query.set(key, String(value));
+  return queryOf(parseInstant(query).instant);
+}
+
 function addSettings(query: URLSearchParams, settings: Settings): void {
   for (const key of Object.keys(SETTINGS) as (keyof Settings)[])
     if (settings[key] !== SETTINGS[key]) query.set(key, String(settings[key]));
