@@ -60,7 +60,8 @@ type AnyRound = RoundView & { readonly height?: number };
  * The reason that most validators signed. Up to f of them may lie, so a reason with no more votes than that gives way to this
  * validator's own reason, and to what this tab has seen.
  */
-function signedReason({ table, seat }: View, round: RoundView): number {
+function signedReason(view: View, round: RoundView): number {
+  const { table, seat } = view;
   const votes = (reason: number): number => votersFor(round, reason).length;
   const given = REASONS.filter((reason) => votes(reason) > 0).toSorted((a, b) => votes(b) - votes(a));
   const isDoubtful = (reason: number): boolean =>
@@ -69,7 +70,7 @@ function signedReason({ table, seat }: View, round: RoundView): number {
     (reason < REASON.noQuorum && round.attested.some((vote) => vote.seat === seat));
   return (
     given.find((reason) => votes(reason) > (table?.f ?? 0)) ??
-    given.find((reason) => votersFor(round, reason).some((voter) => voter === seat)) ??
+    given.find((reason) => hasSigned(view, round, reason)) ??
     given.find((reason) => !isDoubtful(reason)) ??
     REASON.followed
   );
@@ -104,7 +105,18 @@ export const earlyWords = ({ blocks }: View, height: number, round: number | nul
     ? " That need not be a lie: it may have been made early, for a block that did not become final."
     : "";
 
-function badCommitment(view: View, { height = view.height, round, committer, drawn, unverified }: AnyRound): Told {
+/** Whether this validator has itself voted to give up the round for this reason. */
+const hasSigned = ({ seat }: View, round: RoundView, reason: number): boolean =>
+  votersFor(round, reason).some((voter) => voter === seat);
+
+/** For a message that this tab has, and that others lacked. It may be this validator's own. */
+const lateWords = (view: View, round: RoundView, what: "commitment" | "proposal", name: string): string =>
+  hasSigned(view, round, what === "commitment" ? REASON.noCommitment : REASON.noProposal)
+    ? `no ${what} from ${name} in time`
+    : `others lacked the ${what} of ${name}`;
+
+function badCommitment(view: View, failed: AnyRound): Told {
+  const { height = view.height, round, committer, drawn, unverified } = failed;
   const name = seatName(view, committer);
   const but = `${name} was the committer, but its VRF commitment`;
   const excuse = earlyWords(view, height, round);
@@ -117,7 +129,7 @@ function badCommitment(view: View, { height = view.height, round, committer, dra
     };
   // The signed reason does not tell a missing commitment from a refused one.
   const rest = drawn === null ? ", so no proposer was drawn" : " at the others in time, or they refused it";
-  const words = `no commitment from ${name}${drawn === null ? "" : " in time"}`;
+  const words = drawn === null ? `no commitment from ${name}` : lateWords(view, failed, "commitment", name);
   return { words, cause: `${but} did not arrive${rest}.`, topic: "deadline" };
 }
 
@@ -155,7 +167,8 @@ function badBlock(view: View, round: RoundView, reason: number): Told {
     return refusedAs(false, `${voters} reported refusing its block. This tab has found no fault in the block`);
   }
   const cause = `${but} no block arrived${proposal === null ? "" : " at the others in time"}.`;
-  return { words: `no proposal from ${name}${proposal === null ? "" : " in time"}`, cause, topic: "deadline" };
+  const words = proposal === null ? `no proposal from ${name}` : lateWords(view, round, "proposal", name);
+  return { words, cause, topic: "deadline" };
 }
 
 /** A liar may attest a block that nobody has proposed. A block that an honest validator has attested was proposed. */

@@ -143,11 +143,21 @@ test.each([1, 2, 3, 4] as const)("one voter's reason %i blames no leader whose b
 });
 
 test.each([
-  [1, "no commitment from Ada in time"],
-  [2, "no proposal from Ben in time"],
+  [1, "others lacked the commitment of Ada"],
+  [2, "others lacked the proposal of Ben"],
   [3, "a refused proposal from Ben"],
 ] as const)("reason %i of several voters does not deny what this tab has verified", (reason, words) => {
   const failure = failureOfValidBlock(...nullifies(reason, 2, 3));
   expect(failure.words).toBe(words);
   expect(failure.isAccused).not.toBe(true);
+});
+
+test("a proposal is called missing only by a validator that lacked it at its deadline", () => {
+  const wordsAfter = (...facts: TraceFact[]) => {
+    const view = viewOf([entered(), ...facts]);
+    return failureOf(view, present(view.rounds[0], "the round")).words;
+  };
+  const split = [...nullifies(5, 0, 1), ...nullifies(2, 2, 3)];
+  expect(wordsAfter(drawn(0), proposed(0), counted("attest", 0), ...split)).toBe("others lacked the proposal of Ada");
+  expect(wordsAfter(drawn(1), ...nullifies(2, 0, 2, 3), proposed(1))).toBe("no proposal from Ben in time");
 });
