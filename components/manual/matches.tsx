@@ -8,6 +8,7 @@ export function Matches({ matches }: { readonly matches: readonly Match[] }) {
     <>
       <h1>{count === MATCHES_MAX ? `The best ${count} matches` : `${countOf(count, "section")} found`}</h1>
       {count === 0 && <p>Try fewer or other words.</p>}
+      {matches[0]?.isPartial && <p>No section has every word. The sections with the most words come first.</p>}
       <Group name="Definitions" matches={matches.filter((match) => match.isDefinition)} />
       <Group name="Sections" matches={matches.filter((match) => !match.isDefinition)} />
     </>

@@ -53,6 +53,19 @@ test("a search ignores punctuation and the end of a long query, and limits its m
   for (const { excerpt } of search("genesis.json")) expect(excerpt.join("").length).toBeLessThan(300);
 });
 
+test("if no section has every word, those with the most words come first, and common words do not count", async () => {
+  const text =
+    "# Home\n## Common\nHow do I do this for you, with me?\n## Invite\nInvite, invite.\n## Both\nInvite a class.";
+  const find = await createSearch(parseManual(new Map([["docs/README.md", text]])));
+  const found = (query: string) => find(query).map(({ title, isPartial }) => [title, isPartial]);
+  expect(found("how do I invite friends for this class with me")).toEqual([
+    ["Both", true],
+    ["Invite", true],
+  ]);
+  expect(found("invite class")).toEqual([["Both", false]]);
+  expect(found("how do I xyzzy for you")).toEqual([]);
+});
+
 test("an excerpt marks other forms of the words, in the passage that has most of them", async () => {
   const text = `# Home\nA disk.\n\n${"before ".repeat(50)}a [filled](x.md)\n**Disk** ${"after ".repeat(50)}`;
   const [match] = (await createSearch(parseManual(new Map([["docs/README.md", text]]))))("filling disks");

@@ -1,5 +1,5 @@
 /** Searches the manual's sections with MiniSearch, and lists the definitions of the query first. */
-import MiniSearch from "minisearch";
+import MiniSearch, { type SearchResult } from "minisearch";
 import { stemmer } from "stemmer";
 import { present } from "@/lib/base/assert";
 import { fromFiles } from "./files";
@@ -9,6 +9,8 @@ type Section = Heading & { readonly pageTitle: string };
 
 export interface Match extends Section {
   readonly isDefinition: boolean;
+  /** True if no section has every word of the query. */
+  readonly isPartial: boolean;
   /** Plain text and matching words in turn, beginning with plain text. */
   readonly excerpt: readonly string[];
 }
@@ -21,6 +23,9 @@ export const MATCHES_MAX = 40;
 /** A name such as `STUN_PORT`, `--data` or `127.0.0.1` is one word. */
 const WORD = /(?:--)?[\p{L}\p{N}]+(?:(?:[_-]|\.(?=\d))[\p{L}\p{N}]+)*/gu;
 const STOP_WORD = /^(an?|and|the|that|it|of|to|is|are|do|does|can|i|my|how|what|where|why)$/i;
+/** These narrow a search, as in "stand in", but do not make a section a partial match. */
+const COMMON_WORD =
+  /^(about|as|at|be|but|by|could|did|for|from|get|has|have|if|in|me|no|not|on|or|our|should|so|there|this|want|was|we|when|which|who|will|with|would|you|your)$/i;
 const CONTRACTION = /\w+n['’]t\b|\b['’](s|m|re|ve)\b/gi;
 
 const wordsOf = (text: string): string[] => text.match(WORD)?.filter((word) => !STOP_WORD.test(word)) ?? [];
@@ -53,7 +58,8 @@ export async function createSearch({ pages }: Manual): Promise<(query: string) =
     let hits = index.search("", { tokenize: () => [...new Set(words)] });
     if (hits.length === 0)
       hits = index.search("", { tokenize: () => [...new Set(words.flatMap(partsOf))], fuzzy: 0.2 });
-    return hits
+    const isPartial = hits.length === 0;
+    return (isPartial ? withMostWords(index, words) : hits)
       .map(({ id, terms }) => {
         const section = present(sections[id], "an indexed section");
         const definition = definitionIn(section, words);
@@ -64,9 +70,17 @@ export async function createSearch({ pages }: Manual): Promise<(query: string) =
       .slice(0, MATCHES_MAX)
       .map(({ section, stems, definition }) => {
         const texts = (definition === undefined ? section.passages : [definition]).map(({ text }) => text);
-        return { ...section, isDefinition: definition !== undefined, excerpt: excerptOf(texts, stems) };
+        return { ...section, isDefinition: definition !== undefined, isPartial, excerpt: excerptOf(texts, stems) };
       });
   };
+}
+
+/** The sections that have any of the words: those with more words first, and then by score. */
+function withMostWords(index: MiniSearch, words: readonly string[]): SearchResult[] {
+  const telling = [...new Set(words)].filter((word) => !COMMON_WORD.test(word));
+  return index
+    .search("", { tokenize: () => telling, combineWith: "OR" })
+    .sort((a, b) => b.queryTerms.length - a.queryTerms.length);
 }
 
 /** Equal for a term and its plural. Stems would confuse terms such as "proposer" and "proposal". */
