@@ -4,20 +4,24 @@ import { useRouter } from "next/navigation";
 import { type FormEvent, useState, useTransition } from "react";
 import { Button } from "@/components/ui/button";
 import { Field, Input } from "@/components/ui/field";
-import { destinationOf } from "@/lib/page/state/joining/roomCode";
+import { pastedAddress } from "@/lib/page/state/joining/pastedAddress";
+
+const isTable = (address: string | null): address is `/r/${string}` => address?.startsWith("/r/") === true;
 
 export function JoinForm() {
   const router = useRouter();
   const [typed, setTyped] = useState("");
   const [tried, setTried] = useState(false);
   const [isOpening, startOpening] = useTransition();
-  const where = destinationOf(typed);
+  const where = pastedAddress(typed);
   const fault = tried && where === null ? "A code has 8 letters and digits, like 7QK4 MZ2X." : undefined;
 
   function join(event: FormEvent): void {
     event.preventDefault();
     setTried(true);
-    if (where !== null) startOpening(() => router.push(where));
+    if (isTable(where)) startOpening(() => router.push(where));
+    // The router would keep this page's content security policy, which allows no frames.
+    else if (where !== null) window.location.assign(where);
   }
 
   return (
