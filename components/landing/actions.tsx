@@ -2,26 +2,23 @@
 /** The ways in: start a table, see four validators side by side, open the sandbox, join by a code, or use a table from a program. */
 import { LayoutGrid, SlidersHorizontal, Terminal } from "lucide-react";
 import { Button } from "@/components/ui/button";
+import { cn } from "@/components/ui/cn";
 import { JoinForm } from "./joinForm";
 import { Refused, useStart } from "./starting";
 
 const LINK = "touchable flex items-center gap-1.5 py-1 underline-offset-4 hover:text-ink hover:underline";
+/** The query is FITS_FOUR. */
+const IF_FOUR_FITS = "[@media(width<73rem)_or_(height<36rem)]:hidden";
 
 export function Actions() {
-  const { start, error, button } = useStart("Start a table");
+  const { start, error, fault, button } = useStart("Start a table");
   const four = useStart("Four side by side", true);
   const refusal = error ?? four.error;
   return (
     <div className="flex flex-col gap-3 *:max-w-md">
       <div className="flex max-w-none! flex-wrap gap-3">
         <Button {...button} onClick={start} />
-        {/* The query is FITS_FOUR. */}
-        <Button
-          {...four.button}
-          variant="secondary"
-          className="[@media(width<73rem)_or_(height<36rem)]:hidden"
-          onClick={four.start}
-        >
+        <Button {...four.button} variant="secondary" className={IF_FOUR_FITS} onClick={four.start}>
           <LayoutGrid /> {four.button.children}
         </Button>
         {/* Very large letters need two lines on a phone. */}
@@ -29,6 +26,14 @@ export function Actions() {
           <a href="/sandbox">Try the sandbox</a>
         </Button>
       </div>
+      {(fault ?? four.fault) !== undefined && (
+        <p className={cn("text-fail text-sm", fault === undefined && IF_FOUR_FITS)}>
+          <a href="#start" className="underline underline-offset-4">
+            {fault === undefined ? "An option is invalid for four seats." : "An option is invalid."}
+          </a>{" "}
+          {fault ?? four.fault}
+        </p>
+      )}
       {refusal !== null && <Refused error={refusal} />}
       <div className="mb-3 flex flex-wrap gap-x-6 text-muted text-sm [&_svg]:size-4 [&_svg]:shrink-0">
         <a href="#start" className={LINK}>

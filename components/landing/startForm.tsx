@@ -13,7 +13,7 @@ import { loadCreateTable, Refused, unasked, useStart, useTableForm } from "./sta
 
 export function StartForm() {
   const { form, change } = useTableForm();
-  const { start, error, button } = useStart("Start this table");
+  const { start, error, fault, button } = useStart("Start this table");
   const faults = faultsOf(form);
   const pace = paceOf(form);
 
@@ -66,9 +66,9 @@ export function StartForm() {
           </ApiSwitch>
         )}
       </ParamsFields>
-      {faults.together !== undefined && (
-        <p role="alert" className="text-fail text-sm">
-          {faults.together}
+      {fault !== undefined && (
+        <p role="status" className="text-fail text-sm">
+          {fault}
         </p>
       )}
       {error !== null && <Refused error={error} />}

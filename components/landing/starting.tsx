@@ -6,7 +6,7 @@ import { err } from "@/lib/base/result";
 /** The options of a new table and the request that starts it, shared by the first screen's button and the form. */
 import { fourPath, QUARTERS } from "@/lib/page/state/four/fourAddress";
 import { rememberStarter } from "@/lib/page/state/joining/starter";
-import { emptyForm, faultsOf, isFine, type TableForm } from "@/lib/page/state/joining/tableForm";
+import { emptyForm, faultsOf, firstFaultOf, type TableForm } from "@/lib/page/state/joining/tableForm";
 import type { UserError } from "@/lib/validator/session/state";
 
 /** Apart from the page's first scripts, because it includes the parser of the response. */
@@ -57,13 +57,14 @@ export function useStart(label: string, isFour = false) {
     setAsking(false);
   }
 
+  const fault = firstFaultOf(faultsOf(form));
   const button: ButtonProps = {
     variant: "primary",
     size: "lg",
-    disabled: isAsking || !isFine(faultsOf(form)),
+    disabled: isAsking || fault !== undefined,
     children: isAsking ? "Starting…" : error === null ? label : "Try again",
   };
-  return { start: () => void start(), error, button };
+  return { start: () => void start(), error, fault, button };
 }
 
 export const unasked = (cause: unknown): UserError => ({

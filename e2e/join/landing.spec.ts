@@ -45,6 +45,16 @@ test("Four side by side is in sight in every window that fits four tiles, and hi
   }
 });
 
+test("an invalid option is named beside the start buttons, also when its field is folded away", async ({ page }) => {
+  await page.goto("/");
+  const fold = page.locator("summary", { hasText: "All parameters" });
+  await fold.click();
+  await page.getByLabel("Round, ms").fill("soon");
+  await fold.click();
+  await expect(page.getByRole("button", { name: "Start this table" })).toBeDisabled();
+  await expect(page.getByText("Correct “Round, ms”").filter({ visible: true })).toHaveCount(2);
+});
+
 test("the landing page links to the sandbox and the replay page", async ({ page }) => {
   await page.goto("/");
   await page.getByRole("link", { name: "Try the sandbox" }).click();

@@ -17,7 +17,7 @@ import { parseChainPage } from "@/lib/page/state/chain/chainPage";
 import { parseSelection } from "@/lib/page/state/display/selection";
 import { requestOf } from "@/lib/page/state/joining/createTable";
 import { addressOfPath, destinationOf } from "@/lib/page/state/joining/roomCode";
-import { emptyForm, faultsOf, isFine, paramsOf } from "@/lib/page/state/joining/tableForm";
+import { emptyForm, faultsOf, firstFaultOf, paramsOf } from "@/lib/page/state/joining/tableForm";
 import { recordedNameFault } from "@/lib/protocol/chain/names";
 import { idOf, tableOf } from "@/lib/sdk/arguments";
 import { serverOf } from "@/lib/sdk/server";
@@ -94,7 +94,7 @@ table(
   {
     "the field in the lobby": (typed) => nameFaultWords(typed) ?? rememberName(null, typed),
     "the form for a new table": (name) =>
-      isFine(faultsOf({ ...emptyForm, name })) && requestOf({ ...emptyForm, name }).name,
+      !firstFaultOf(faultsOf({ ...emptyForm, name })) && requestOf({ ...emptyForm, name }).name,
     "POST /api/rooms": async (name) => JSON.parse(await ask("room", (await server.room({ name })).code)).name,
     "--name": (typed) => flags("--name", typed).name,
   },

@@ -4,7 +4,7 @@ import { SEATS_MAX } from "@/lib/protocol/chain/validatorSet";
 import {
   emptyForm,
   faultsOf,
-  isFine,
+  firstFaultOf,
   PARAM_TEXTS,
   PRESET_TEXTS,
   paramsOf,
@@ -20,7 +20,7 @@ const form = (changes: Partial<TableForm>): TableForm => ({ ...emptyForm, ...cha
 describe("the form for a new table", () => {
   test.each(PRESET_NAMES)("the preset %s is offered, and valid with its defaults", (preset) => {
     expect(PRESET_TEXTS.map((text) => text.preset)).toContain(preset);
-    expect(isFine(faultsOf(form({ preset })))).toBe(true);
+    expect(firstFaultOf(faultsOf(form({ preset })))).toBeUndefined();
   });
 
   test("lists nine distinct parameters", () => {
@@ -36,7 +36,7 @@ describe("the form for a new table", () => {
       256,
       undefined,
     ]);
-    expect(seats.every((n) => isFine(faultsOf(form({ seats: n }))))).toBe(true);
+    expect(seats.every((n) => !firstFaultOf(faultsOf(form({ seats: n }))))).toBe(true);
     expect(paramsOf(form({ overrides: { sealedMax: "0" } })).sealedMax).toBe(0);
     expect(paramsOf(form({ seats: 20, overrides: { sealedMax: "32" } })).sealedMax).toBe(32);
   });
@@ -64,7 +64,7 @@ describe("the form for a new table", () => {
     ["a block size limit below the transaction size limit", { overrides: { maxBlockBytes: "2048" } }, /maxTxBytes/],
   ])("rejects %s, and says why", (_, changes, words) => {
     const faults = faultsOf(form(changes));
-    expect(isFine(faults)).toBe(false);
+    expect(firstFaultOf(faults)).toBeDefined();
     expect(JSON.stringify(faults)).toMatch(words);
   });
 
@@ -97,4 +97,13 @@ test("a table with an L1 bridge has no faucet, and an L1 deadline longer than it
     paramsOf({ ...emptyForm, preset, ethereum: true, settles: true }).evm;
   expect(evmOf("live")).toMatchObject({ faucet: false, l1: { chainId: 900, deadlineSeconds: 60 } });
   expect(evmOf("whitepaper")?.l1?.deadlineSeconds).toBe(1_800);
+});
+
+test.each<[Partial<TableForm>, RegExp]>([
+  [{ name: "x".repeat(500) }, /^Correct “Name”: \w/],
+  [{ seats: 0 }, /^Correct “Seats”: From 1 to 64 seats\.$/],
+  [{ overrides: { roundMs: "soon" } }, /^Correct “Round, ms” under “All parameters”: A whole number from/],
+  [{ overrides: { roundMs: "1000", clearingMs: "2000" } }, /^Correct “All parameters”: \w/],
+])("the reason why a table cannot start names the invalid option (%#)", (changes, reason) => {
+  expect(firstFaultOf(faultsOf(form(changes)))).toMatch(reason);
 });

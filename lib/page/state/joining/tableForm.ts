@@ -179,8 +179,17 @@ export function faultsOf(form: TableForm): FormFaults {
   };
 }
 
-export const isFine = ({ name, seats, params, together }: FormFaults): boolean =>
-  name === undefined && seats === undefined && together === undefined && Object.keys(params).length === 0;
+/** Why the table cannot start. It names the field, which may be folded away or out of sight. */
+export function firstFaultOf({ name, seats, params, together }: FormFaults): string | undefined {
+  const fields = [
+    ["“Name”", name],
+    ["“Seats”", seats],
+    ...PARAM_TEXTS.map((it) => [`“${it.title}, ${it.unit}” under “All parameters”`, params[it.name]]),
+    ["“All parameters”", together],
+  ];
+  const [field, fault] = fields.find(([, it]) => it !== undefined) ?? [];
+  return fault && `Correct ${field}: ${fault}`;
+}
 
 /** What this number of seats means for quorum and failures (P2), as a sentence. */
 export function quorumSentence(seats: number): string {
