@@ -1,5 +1,6 @@
 /** What the bar's buttons do with the four quarters: play an edge case, split the table, and freeze. */
 import type { StoreApi } from "zustand/vanilla";
+import { createEdgePlayer } from "./edgePlayer";
 import type { FourState } from "./fourState";
 import type { Guest } from "./quarter";
 import type { Samples } from "./samples";
@@ -7,7 +8,7 @@ import { halvesOf, isSplit } from "./split";
 import type { Stepper } from "./stepper";
 
 export interface BarActions {
-  /** As {@link Guest.play}. */
+  /** Starts an edge case, or with null cancels the one that runs. */
   play(id: string | null): void;
   /** Cuts the links between the upper and the lower quarters, or restores them. */
   split(isSplit: boolean): void;
@@ -32,11 +33,7 @@ export function createBarActions(
     if (isSplit(state)) isSplitting = false;
   });
 
-  function play(id: string | null): void {
-    const { quarters } = store.getState();
-    for (const guest of guests.values()) guest.play(null);
-    if (id !== null) guests.get(quarters.findIndex(({ report }) => report?.obstacle === null))?.play(id);
-  }
+  const play = createEdgePlayer(store, guests);
 
   async function split(isOn: boolean): Promise<void> {
     const { quarters } = store.getState();

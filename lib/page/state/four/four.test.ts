@@ -1,4 +1,4 @@
-import { expect, test } from "vitest";
+import { describe, expect, test, vi } from "vitest";
 import { createStore } from "zustand/vanilla";
 import { present } from "@/lib/base/assert";
 import { storeNameOf } from "@/lib/base/storeNames";
@@ -10,7 +10,7 @@ import { createHistory } from "@/lib/trace/history";
 import { createFour, quarterName } from "./four";
 import { fourPath, isOwnFour, keyStartsIn } from "./fourAddress";
 import { type KeyPress, pressKey } from "./keys";
-import type { Report } from "./quarter";
+import type { Guest, Report } from "./quarter";
 import { createSamples, UNASKED_MS } from "./samples";
 import { isSplit } from "./split";
 import type { HeldTogether, Stepper } from "./stepper";
@@ -57,12 +57,74 @@ function open(reporting = [...STARTS.keys()]) {
     host(index).tell({
       ...{ signingKey: keyOf(index), name: "Ada", hasLeft: false, height: 8, shownHeight: 8, takesTransactions: true },
       ...{ validators: [], isPaused: false, hasRound: true, cuts: [] },
-      ...{ table: { name: "Demo", identity: "" }, obstacle: null, playing: null, ...changes },
+      ...{ table: { name: "Demo", identity: "" }, obstacle: null, playing: null, whyEnded: null, ...changes },
     });
   for (const index of reporting) tell(index);
   const places = () => four.store.getState().quarters.map(({ place }) => place);
   return { four, clock, inTabs, host, tell, places, answer: (key: PublicKey) => answer(key) };
 }
+
+const guestWith = (changes: Partial<Guest>): Guest => ({
+  ...{ recording: { history: createHistory(null), payments: { typed: () => [], read: async () => undefined } } },
+  ...{ show: () => undefined, newestRound: () => null, pay: () => undefined, row: () => [], play: () => null },
+  ...{ isCutOff: () => false, split: async () => undefined, ...changes },
+});
+
+describe("an edge case that the upper left quarter plays", () => {
+  const playing = { id: "committer-silent", wait: null, isPending: true };
+  const PAUSED = { isPaused: true, obstacle: "Paused." };
+  function begin() {
+    const page = open([]);
+    const started: string[] = [];
+    for (const index of STARTS.keys()) {
+      const play: Guest["play"] = (id, keepsPauses) => {
+        if (id !== null) started.push(`${id} in ${index}${keepsPauses ? ", keeping pauses" : ""}`);
+        return null;
+      };
+      page.host(index).attach(guestWith({ play }));
+      page.tell(index);
+    }
+    page.four.play(playing.id);
+    page.tell(0, { playing });
+    return { ...page, started, fault: () => page.four.store.getState().edgeFault };
+  }
+
+  test.each<[string, (page: ReturnType<typeof begin>) => void]>([
+    ["paused", ({ tell }) => tell(0, { playing, ...PAUSED })],
+    ["closed", ({ host }) => host(0).close()],
+    ["moved to a tab", ({ host }) => host(0).moveToTab()],
+    ["reloaded", ({ host }) => host(0).attach(null)],
+  ])("goes on in the next quarter if the first is %s", async (_, lose) => {
+    const page = begin();
+    lose(page);
+    await vi.waitFor(() => expect(page.started).toHaveLength(2), { interval: 1 });
+    expect(page.started).toEqual(["committer-silent in 0", "committer-silent in 1, keeping pauses"]);
+    expect(page.fault()).toBeNull();
+  });
+
+  test("is not played again after its round has failed", async () => {
+    const { tell, host, started } = begin();
+    tell(0, { playing: { ...playing, isPending: false } });
+    host(0).close();
+    await new Promise(setImmediate);
+    expect(started).toHaveLength(1);
+  });
+
+  test("says why it has ended if no quarter can take over, until the next press", async () => {
+    const { four, tell, host, fault } = begin();
+    for (const index of [1, 2, 3]) tell(index, PAUSED);
+    host(0).close();
+    await vi.waitFor(() => expect(fault()).toMatch(/^“Fails to commit” has ended early\. It needs a/), { interval: 1 });
+    four.play(null);
+    expect(fault()).toBeNull();
+  });
+
+  test("says why its scenario has given up", () => {
+    const { tell, fault } = begin();
+    tell(0, { whyEnded: "its fault expired" });
+    expect(fault()).toBe("“Fails to commit” has ended early. Reason: its fault expired.");
+  });
+});
 
 test("while every quarter has its seat, the page has no timer but the end of the payments", () => {
   const { four, clock } = open();
@@ -191,12 +253,7 @@ test("a quarter that loads at a split table gets its cut, and the table counts a
   const validators = STARTS.map((keyStart) => ({ keyStart, name: "" }));
   const cut: number[] = [];
   const attach = (index: number, isCutOff: boolean): void =>
-    host(index).attach({
-      ...{ recording: { history: createHistory(null), payments: { typed: () => [], read: async () => undefined } } },
-      ...{ show: () => undefined, newestRound: () => null, pay: () => undefined, row: () => [], play: () => undefined },
-      isCutOff: () => isCutOff,
-      split: async () => void cut.push(index),
-    });
+    host(index).attach(guestWith({ isCutOff: () => isCutOff, split: async () => void cut.push(index) }));
   attach(0, true);
   tell(0, {
     validators,

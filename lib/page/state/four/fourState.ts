@@ -20,4 +20,6 @@ export interface FourState {
   readonly quarters: readonly Quarter[];
   readonly enlarged: number | null;
   readonly isInviting: boolean;
+  /** Why the last edge case has made no round fail, as a sentence; null if it has, still runs, or was cancelled. */
+  readonly edgeFault: string | null;
 }

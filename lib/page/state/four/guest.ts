@@ -31,8 +31,6 @@ export function asGuest(page: Window, tab: Tab & { readonly payments: Payments }
     const report = reportOf(tab);
     if (report === null || isEqual(report, told)) return;
     told = report;
-    // An edge case watches the table through this validator.
-    if (report.isPaused && report.playing?.wait) lab.clear();
     host.tell(report);
   }
 
@@ -51,7 +49,11 @@ export function asGuest(page: Window, tab: Tab & { readonly payments: Payments }
       isCutOff: (halves) => isCutOff(session.store.getState().view, halves),
       pay: (count) => void pay(tab, count).catch(() => undefined),
       row: () => rowOf(tab),
-      play: (id) => (id === null ? lab.clear() : void runEdgeCase(tab, id)),
+      play(id, keepsPauses) {
+        if (id !== null) return runEdgeCase(tab, id, keepsPauses);
+        lab.clear();
+        return null;
+      },
     });
   }
 
@@ -110,8 +112,9 @@ function reportOf({ session, displayed, lab }: Tab): Report | null {
     obstacle: view.table === null ? "The validators are joining." : edgeObstacle(state),
     playing:
       isEdgeCase(play) && play.state === "running"
-        ? { id: play.scenario.id, wait: play.failed === null ? play.wait : null }
+        ? { id: play.scenario.id, wait: play.failed === null ? play.wait : null, isPending: play.failed === null }
         : null,
+    whyEnded: isEdgeCase(play) && play.failed === null ? play.why : null,
   };
 }
 

@@ -50,8 +50,12 @@ export interface Guest {
   pay(count: number): void;
   /** Its newest blocks, which the quarter goes on showing when it is closed. */
   row(): readonly KeptBlock[];
-  /** @param id the scenario of an edge case; null cancels the one that runs */
-  play(id: string | null): void;
+  /**
+   * @param id the scenario of an edge case; null cancels the one that runs
+   * @param keepsPauses true: paused validators stay paused
+   * @returns why it cannot play, as a sentence; otherwise null
+   */
+  play(id: string | null, keepsPauses?: boolean): string | null;
 }
 
 /** The seats of the upper quarters, and those of the lower quarters. */
@@ -93,8 +97,10 @@ export interface Report {
   readonly table: { readonly name: string; readonly identity: string } | null;
   /** Why this guest cannot play an edge case, as a sentence; null if it can. */
   readonly obstacle: string | null;
-  /** The edge case that it plays, and what that waits for. */
-  readonly playing: { readonly id: string; readonly wait: string | null } | null;
+  /** The edge case that it plays, what that waits for, and whether its round has yet to fail. */
+  readonly playing: { readonly id: string; readonly wait: string | null; readonly isPending: boolean } | null;
+  /** Why its last edge case has ended before a round failed; otherwise null. */
+  readonly whyEnded: string | null;
 }
 
 /** The host sets this property on its frames before they load. */

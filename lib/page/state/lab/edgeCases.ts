@@ -31,14 +31,15 @@ export function edgeObstacle(state: TabState, isSandbox = false): string | null 
 /**
  * Plays an edge case in the live view, with this browser's validators resumed.
  * @param id the ID of its scenario
+ * @param keepsPauses true: paused validators stay paused
  * @returns why it cannot play, as a sentence; null if it has started
  */
-export function runEdgeCase(tab: Tab, id: string): string | null {
+export function runEdgeCase(tab: Tab, id: string, keepsPauses = false): string | null {
   const obstacle = edgeObstacle(tab.session.store.getState(), tab.isSandbox);
   if (obstacle !== null) return obstacle;
   tab.walk.live();
   if (isStopped(tab)) tab.player.toggle();
-  resumeAll(tab);
+  if (!keepsPauses) resumeAll(tab);
   return tab.lab.run(EDGE_CASES.find(({ scenario }) => scenario.id === id)?.scenario ?? id, { isInLive: true });
 }
 
