@@ -11,7 +11,21 @@ interface NameQuestionProps {
   readonly onAnswered: () => void;
 }
 
-export function NameQuestion({ given, faultOf, take, onAnswered }: NameQuestionProps) {
+export const NameQuestion = (props: NameQuestionProps) => (
+  <div className="flex flex-col gap-3">
+    <h2 className="font-semibold text-2xl tracking-tight">Who is joining?</h2>
+    <NameForm {...props} submit="Save" />
+  </div>
+);
+
+/** @param submit the label of its button */
+export function NameForm({
+  given,
+  faultOf,
+  take,
+  onAnswered,
+  submit,
+}: NameQuestionProps & { readonly submit: string }) {
   const [typed, setTyped] = useState("");
   const fault = typed === "" ? undefined : faultOf(typed);
   function save(event: FormEvent): void {
@@ -21,8 +35,7 @@ export function NameQuestion({ given, faultOf, take, onAnswered }: NameQuestionP
     onAnswered();
   }
   return (
-    <form onSubmit={save} noValidate className="flex flex-col gap-3">
-      <h2 className="font-semibold text-2xl tracking-tight">Who is joining?</h2>
+    <form onSubmit={save} noValidate>
       <Field label="Your name" hint={`Everyone at the table sees it. Without one, you are ${given}.`} fault={fault}>
         {(aria) => (
           <div className="flex gap-2">
@@ -35,7 +48,7 @@ export function NameQuestion({ given, faultOf, take, onAnswered }: NameQuestionP
               onChange={(event) => setTyped(event.target.value)}
             />
             <Button type="submit" variant="primary">
-              Save
+              {submit}
             </Button>
           </div>
         )}

@@ -10,6 +10,7 @@ import { ReviveDialog } from "@/components/amendments/reviveDialog";
 import { PauseRequestBar } from "@/components/faults/pauseRequestBar";
 import { ReplayBar } from "@/components/replay/replayBar";
 import { SeatNewsBar, useSeatNews } from "@/components/seats/seatNewsBar";
+import { StandInDialog } from "@/components/seats/standInDialog";
 import { OfferBar, StartOverButton } from "@/components/seats/startOver";
 import { Button } from "@/components/ui/button";
 import { CopyButton } from "@/components/ui/copyButton";
@@ -126,6 +127,7 @@ function TableBars() {
       {rank === "status" && bar}
       {rank === "minor" && bar}
       {dialog === "revive" && <ReviveDialog onClose={() => open(null)} />}
+      {dialog === "standIn" && <StandInDialog onClose={() => open(null)} />}
     </BarStack>
   );
 }
@@ -195,17 +197,17 @@ export function HeldBar() {
 }
 
 function NoticeBar({ notice, onDismiss }: { readonly notice: Notice; readonly onDismiss: () => void }) {
-  const { tone, title, text, action, also } = notice;
+  const { tone, title, text, action, also, canDismiss } = notice;
+  const dismiss = (
+    <Button size="sm" variant="ghost" onClick={onDismiss}>
+      Dismiss
+    </Button>
+  );
   return (
     <Bar tone={tone} icon={notice.kind === "through-server" ? <Info /> : <TriangleAlert />} title={title} text={text}>
-      {action === "dismiss" ? (
-        <Button size="sm" variant="ghost" onClick={onDismiss}>
-          Dismiss
-        </Button>
-      ) : (
-        <ActionButton action={action} />
-      )}
+      {action === "dismiss" ? dismiss : <ActionButton action={action} />}
       {also !== undefined && <ActionButton action={also} isSecond />}
+      {canDismiss && dismiss}
     </Bar>
   );
 }
@@ -244,6 +246,7 @@ export function ActionButton({ action, isSecond = false }: ActionButtonProps) {
     freeSpace: ["Free space", () => void window.open("/#tables", "_blank", "noopener")],
     moveSeat: ["Use the seat here", () => askForSeat(roomCode, rememberedSeat(sessionMemory(), roomCode))],
     standIn: ["Stand in", () => void session.seats.standIn()],
+    chooseName: ["Choose a name", () => open("standIn")],
     askAccess: ["Ask for access", () => void session.seats.standIn()],
     revive: ["Revive", () => open("revive")],
     requests: ["Show the request", () => show("amendments")],

@@ -20,6 +20,7 @@ export type DialogName =
   | "submit"
   | "leave"
   | "revive"
+  | "standIn"
   | "split"
   | "startOver";
 

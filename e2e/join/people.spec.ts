@@ -27,7 +27,10 @@ test("extra validators that run inside a page survive a reload, give up a seat t
   expect(await ada.trace("accused", "halted")).toEqual([]);
 
   const ben = await network.tab(code);
-  await press(ben.page, "Stand in");
+  await press(ben.page, "Choose a name");
+  await ben.page.getByLabel("Your name").fill("Benedikt");
+  await press(ben.page, "Ask for a seat");
+  await expect(notices(ada.page)).toContainText("Benedikt is waiting for a seat", { timeout: JOIN_MS });
   await press(notices(ada.page), /^Replace /);
   await expectRole(ben, "validating");
   await expectFinal(ada, (await submitted(ben)).id);

@@ -15,12 +15,12 @@ const everybody = [peerUp(1), peerUp(2), peerUp(3), entered()];
 const word = (seat: number) => ({ seat, vouched: true });
 
 /** What is told at a table of four that may give a seat away after ten minutes. */
-function told(facts: readonly TraceFact[], { seat = 0, awayMs = 10 * MINUTE_MS, afterMs = 0 } = {}) {
+function told(facts: readonly TraceFact[], { seat = 0, awayMs = 10 * MINUTE_MS, afterMs = 0, online = true } = {}) {
   const view = viewOf([...everybody, ...facts], { seat });
   const { table } = view;
   if (table === null) throw new Error("there is a table");
   const changing = { ...view, table: { ...table, params: { ...table.params, awayMs } } };
-  return seatNews(changing, { members: [], online: true }, STARTED_MS + afterMs).map(
+  return seatNews(changing, { members: [], online }, STARTED_MS + afterMs).map(
     ({ title, text, choices }) => [`${title}. ${text}`, choices[0]?.scope] as const,
   );
 }
@@ -74,8 +74,19 @@ describe("P31: the notice about validator set changes", () => {
     ]);
   });
 
-  test("offers no action if too few validators are online for the change", () => {
-    expect(told([down(3), standIns([], false)])[0]).toEqual([
+  test("offers the seat of an offline validator at once, also after another validator has acted", () => {
+    const offer =
+      "Ben is offline, and loses the seat permanently if 3 validators give it away. Do so only if you know Eve.";
+    const first = (seat: number, ...approvals: number[]) =>
+      told([down(1), { type: "standIns", standIns: [{ ...EVE, seat, approvals: approvals.map(word) }], away: [] }])[0];
+    expect(first(0)).toEqual([`Eve is waiting for a seat. ${offer}`, 1]);
+    expect(first(4, 2)).toEqual([`Eve is waiting for a seat. ${offer}`, 1]);
+    expect(first(1, 2)).toEqual([`Eve is taking over the seat of Ben. ${offer}`, 1]);
+    expect([first(1, 1)?.[1], first(2, 2)?.[1]]).toEqual(["handover", "handover"]);
+  });
+
+  test("offers no action if too few validators are linked, and the server cannot say who has left", () => {
+    expect(told([down(3), standIns([], false)], { online: false })[0]).toEqual([
       "Eve is waiting for a seat. A new seat needs 4 validators online.",
       undefined,
     ]);

@@ -130,30 +130,60 @@ function newcomerNews(view: View, presence: ServerPresence, practice: readonly S
   const next = queue.find((it) => it.vouchedFor === table.n || (it.seat === table.n && it.approvals.length > 0));
   const open = queue.filter(({ isVouched }) => !isVouched);
   const takeovers = open.filter((it) => it.seat !== table.n && it.approvals.length > 0);
-  const waiting = (standIn: StandIn): SeatNews => ({
-    id: `newcomer ${standIn.signingKey}`,
-    title: `${shortName(standIn)} is waiting for a seat`,
-    text:
-      addObstacle(view, presence) ??
-      (table.n === 1 ? "" : `A new seat needs the approval of ${table.q} of ${countOf(table.n, "validator")}.`),
-    choices: seatChoices(view, presence, standIn, practice),
-  });
+  const waiting = (standIn: StandIn): SeatNews => {
+    const obstacle = addObstacle(view, presence);
+    const offer = offlineSeatOffer(view, presence, standIn);
+    const adding =
+      table.n === 1 ? "" : `A new seat needs the approval of ${table.q} of ${countOf(table.n, "validator")}.`;
+    return {
+      id: `newcomer ${standIn.signingKey}`,
+      title: `${shortName(standIn)} is waiting for a seat`,
+      text: offer?.text ?? obstacle ?? adding,
+      choices: [...seatChoices(view, presence, standIn, practice), ...(offer?.choices ?? [])],
+    };
+  };
   return [
-    ...takeovers.map((standIn) => takeoverNews(view, standIn)),
+    ...takeovers.map((standIn) => takeoverNews(view, presence, standIn)),
     ...(next === undefined
       ? open.filter(({ approvals }) => approvals.length === 0).map(waiting)
       : [additionNews(view, presence, next)]),
   ];
 }
 
-function takeoverNews(view: View, standIn: StandIn): SeatNews {
-  const { signingKey, seat } = standIn;
+/**
+ * P31: a quorum can assign a seat at any time, so the page offers the seat of a validator that has left the server long before
+ * `view.away` lists it. All pages offer the same seat: the one that has approvals, or the newcomer's name, or else the first.
+ */
+function offlineSeatOffer(
+  view: View,
+  presence: ServerPresence,
+  standIn: StandIn,
+): Pick<SeatNews, "text" | "choices"> | null {
+  const { validators = [], q = 0 } = view.table ?? {};
+  const offline = linksOf({ ...presence, view }).flatMap((link, seat) => (link === "away" ? [seat] : []));
+  const seat =
+    standIn.approvals.length > 0 && standIn.seat !== validators.length
+      ? offline.find((it) => it === standIn.seat)
+      : (offline.find((it) => validators[it]?.name === standIn.name) ?? offline[0]);
+  if (seat === undefined) return null;
+  const [name, owner] = [shortName(standIn), seatName(view, seat)];
+  return {
+    text: `${owner} is offline, and loses the seat permanently if ${countOf(q, "validator gives", "validators give")} it away. Do so only if you know ${name}.`,
+    choices: [{ label: `Give ${name} the seat of ${owner}`, signingKey: standIn.signingKey, scope: seat }],
+  };
+}
+
+function takeoverNews(view: View, presence: ServerPresence, standIn: StandIn): SeatNews {
+  const { signingKey, seat, approvals } = standIn;
+  // A vouch for a handover counts only if the seat's own validator has approved.
+  const offer = approvals.some((it) => it.seat === seat) ? null : offlineSeatOffer(view, presence, standIn);
   return {
     id: `begun ${signingKey} ${seat}`,
     title: `${shortName(standIn)} is taking over the seat of ${seatName(view, seat)}`,
     text: `Vouch if you know ${shortName(standIn)}.`,
     choices: [{ label: "Vouch", signingKey, scope: "handover" }],
-    isAwaited: true,
+    isAwaited: offer === null,
+    ...offer,
   };
 }
 
@@ -172,6 +202,7 @@ function additionNews(view: View, presence: ServerPresence, standIn: StandIn): S
     text: obstacle ?? `${names} approved a new seat, which needs ${countOf(q, "approval")}.`,
     choices: isAwaited ? [{ label: ADD, signingKey, scope: n }] : [],
     isAwaited,
+    ...(obstacle !== null && offlineSeatOffer(view, presence, standIn)),
   };
 }
 

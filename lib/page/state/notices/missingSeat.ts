@@ -1,6 +1,6 @@
 /** Tells a user that the browser lacks the seat which the address names. An eviction leaves no trace, so the cause is unknown. */
 import { storeNameOf } from "@/lib/base/storeNames";
-import { linksOf } from "@/lib/page/selectors/quorum";
+import { linksOf, quorumOf } from "@/lib/page/selectors/quorum";
 import { seatName } from "@/lib/page/selectors/rounds";
 import type { TabState } from "@/lib/validator/session/state";
 import type { TabStore } from "@/lib/validator/session/store";
@@ -11,14 +11,18 @@ export function missingSeatNotice(state: TabState): Notice | null {
   const { view, missingKeyStart, left } = state;
   if (missingKeyStart === undefined || left || view.table === null || view.seat !== null) return null;
   const seat = view.table.validators.findIndex(({ signingKey }) => signingKey.startsWith(missingKeyStart));
-  if (linksOf(state)[seat] !== "away") return null;
+  const { mode, table } = view;
+  if (linksOf(state)[seat] !== "away" || (mode.type === "observing" && mode.why === "standing-in")) return null;
+  const canStandIn = mode.type === "observing" && table.params.awayMs !== undefined && quorumOf(state) !== "missing";
+  const remedy = canStandIn
+    ? "Stand in, and a quorum can give you the seat at once."
+    : "Only a quorum can give the seat to a new validator.";
   return {
     kind: "seat-missing",
     tone: "warn",
     title: `This browser does not have the keys of ${seatName(view, seat)}`,
-    text: "The address names that seat. If the seat was in this browser, its data has been deleted, and no link restores it. Only a quorum can give the seat to a new validator.",
-    action: "dismiss",
-    also: "home",
+    text: `The address names that seat. If the seat was in this browser, its data has been deleted, and no link restores it. ${remedy}`,
+    ...(canStandIn ? { action: "standIn", also: "chooseName", canDismiss: true } : { action: "dismiss", also: "home" }),
   };
 }
 

@@ -151,6 +151,7 @@ function observingNotice(
         title: isRemoved ? REMOVED_TITLE : words[0],
         text: words[1],
         action: canStandIn ? "standIn" : (ACTIONS[why] ?? "none"),
+        ...(canStandIn && { also: "chooseName" }),
       };
 }
 
@@ -158,6 +159,7 @@ const ACTIONS: Partial<Record<keyof typeof OBSERVING, Notice["action"]>> = {
   "no-seat": "home",
   "memory-lost": "home",
   "seat-in-use": "moveSeat",
+  "standing-in": "chooseName",
 };
 
 /** Reasons for observing that are not errors. */

@@ -13,6 +13,7 @@ export type NoticeAction =
   | "rejoin"
   | "moveSeat"
   | "standIn"
+  | "chooseName"
   | "askAccess"
   | "copyKey"
   | "revive"
@@ -36,6 +37,8 @@ export interface Notice {
   readonly action: NoticeAction;
   /** A second choice. */
   readonly also?: Exclude<NoticeAction, "dismiss">;
+  /** True if the notice can be dismissed although it has another action. */
+  readonly canDismiss?: boolean;
 }
 
 export type NoticeKind =

@@ -1,4 +1,5 @@
 import { describe, expect, test } from "vitest";
+import { present } from "@/lib/base/assert";
 import { memberOf } from "@/lib/network/signaling/testing/samples";
 import { seatName } from "@/lib/page/selectors/rounds";
 import type { BlockId, PublicKey, TxId } from "@/lib/protocol/chain/ids";
@@ -275,4 +276,17 @@ describe("a notice claims only what holds now", () => {
     const notices = noticesOf(stateOf({ ...lobby, self: SELF, online: false, wasDiscarded: true }));
     expect(notices.map(({ text }) => /(its|your) seat/i.test(text))).toEqual([false, false]);
   });
+});
+
+test("the address of a seat whose keys are lost first offers to stand in, and then says that the tab waits", () => {
+  function first(why: "no-seat" | "standing-in", peers = [0, 2, 3]) {
+    const mode = { type: "observing", why } as const;
+    const view = viewOf([...peers.map((seat) => peerUp(seat)), entered(), { type: "mode", mode }], { seat: null });
+    const table = present(view.table, "a table");
+    const changing = { ...view, table: { ...table, params: { ...table.params, awayMs: 0 } } };
+    return noticesOf(stateOf({ view: changing, missingKeyStart: table.validators[1]?.signingKey ?? "" }))[0];
+  }
+  expect(first("no-seat")).toMatchObject({ kind: "seat-missing", action: "standIn", also: "chooseName" });
+  expect(first("standing-in")).toMatchObject({ title: "You are waiting for a seat", action: "chooseName" });
+  expect(first("no-seat", [0]), "without a quorum").toMatchObject({ kind: "seat-missing", action: "dismiss" });
 });
