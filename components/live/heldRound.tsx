@@ -21,7 +21,7 @@ import { presentUnknown } from "@/lib/trace/phase";
 import { Why, whyWords } from "./why";
 
 export function HeldRound({ held, hasDetails }: { readonly held: Held; readonly hasDetails: boolean }) {
-  const { walk } = useTab();
+  const { walk, replay } = useTab();
   const [, select] = useSelection();
   const { height, round, of, failure, steps, at, isOpen } = held;
   const hasFailed = failure !== null && round === of.round;
@@ -60,7 +60,7 @@ export function HeldRound({ held, hasDetails }: { readonly held: Held; readonly 
         </Button>
         <Meanwhile isAwaited={isLast && isOpen} />
         <Button size="sm" variant={isLast && !isOpen ? "primary" : "secondary"} className="ml-auto" onClick={walk.live}>
-          <Radio /> Go live
+          <Radio /> {replay === undefined ? "Go live" : "To the end"}
         </Button>
       </div>
     </>

@@ -1,53 +1,60 @@
 "use client";
-/** Keeps the held moment in the address: `?at=<event>`; without it the page is live. */
-import { parseAsInteger, useQueryState } from "nuqs";
-import { useEffect, useRef } from "react";
+/** Keeps the held moment in the address: `?at=<event>`, or `?step=` for a held round. Without them the page is live. */
+import { parseAsInteger, parseAsString, useQueryStates } from "nuqs";
+import { useEffect, useRef, useState } from "react";
 import { toast } from "@/components/ui/toaster";
-import { numberIn } from "@/lib/base/pasted";
+import { formatStep, parsePosition, showPosition, stepPosition } from "@/lib/page/state/history/position";
 import { useWalk } from "@/lib/page/state/history/useWalk";
+import type { Tab } from "@/lib/page/state/tab";
 import { useLab, useLastSeq, usePlayer, useTab } from "@/lib/page/state/useTab";
 
 /** Duration of the toast, which is long because the page has just been opened. */
 const TOLD_MS = 15_000;
 
-/** The value in the address, even if it is not a number. */
-const inAddress = (): string | null => new URLSearchParams(window.location.search).get("at") || null;
+const POSITION = { at: parseAsInteger, ms: parseAsInteger, step: parseAsString };
 
 export function useMoment(): void {
-  const [at, setAt] = useQueryState("at", parseAsInteger);
-  const { player, replay, isSandbox } = useTab();
-  const last = useLastSeq();
-  // A reload cannot return to the steps of a round or of a scenario.
-  const isWalking = useWalk((state) => state.held !== null);
-  const isNarrated = useLab(({ isWaiting }) => isWaiting) || isWalking;
+  const [{ at, step }, set] = useQueryStates(POSITION);
+  const isRecording = useTab().replay !== undefined;
+  const isOpening = useLinkedPosition();
+  const heldStep = useWalk(({ held }) => held && formatStep(stepPosition(held)));
+  const isNarrated = useLab(({ isWaiting }) => isWaiting) || heldStep !== null;
   const held = usePlayer(({ mode, seq }) => (mode === "held" && !isNarrated ? seq : null));
   const isLive = usePlayer(({ mode }) => mode === "live");
-  /** The moment that the address requested when the page was opened, until it is displayed or known to be missing. */
-  const wanted = useRef(inAddress());
-  /**
-   * True if event numbers mean the same to everybody: in recordings and sandboxes. A validator numbers its own events.
-   */
-  const isShared = replay !== undefined || isSandbox;
+  // A reload can return to a step only in a recording.
+  const keptStep = isRecording ? heldStep : null;
   useEffect(() => {
-    if (wanted.current === null || last === 0) return;
-    const asked = wanted.current;
-    const seq = numberIn(asked);
-    wanted.current = null;
-    if (seq !== null && seq === player.store.getState().seq) return;
-    const seeking = seq !== null && isShared ? player.seek(seq) : Promise.resolve(false);
-    void seeking.then((isThere) => {
-      if (isThere) return;
-      const why = isShared
-        ? "This trace has no such event."
-        : "Only the tab that recorded the event has it, until that tab is reloaded.";
-      toast(`The linked event ${asked.slice(0, 20)} cannot be shown`, { description: why, duration: TOLD_MS });
-      void setAt(null);
-    });
-  }, [last, player, setAt, isShared]);
-  useEffect(() => {
-    if (wanted.current !== null) return;
+    if (isOpening) return;
     // The browser's Back button restores an old address, but the displayed moment stays.
-    if (held !== null && at !== held) void setAt(held);
-    else if (isLive && at !== null) void setAt(null);
-  }, [at, held, isLive, setAt]);
+    if (keptStep === null && held === null && !isLive) return;
+    if (at !== held || step !== keptStep) void set({ at: held, ms: null, step: keptStep });
+  }, [isOpening, at, step, held, keptStep, isLive, set]);
+}
+
+/** Goes to the position that the address had when the page was opened. True until it is displayed or known to be missing. */
+function useLinkedPosition(): boolean {
+  const tab = useTab();
+  const hasEvents = useLastSeq() > 0;
+  const [query] = useState(() => new URLSearchParams(window.location.search));
+  const [isOpening, setOpening] = useState(Boolean(query.get("step") || query.get("at")));
+  const hasBegun = useRef(false);
+  useEffect(() => {
+    if (!isOpening || !hasEvents || hasBegun.current) return;
+    hasBegun.current = true;
+    void open(tab, query).then(() => setOpening(false));
+  }, [isOpening, hasEvents, tab, query]);
+  return isOpening;
+}
+
+async function open(tab: Tab, query: URLSearchParams): Promise<void> {
+  const position = parsePosition(query);
+  // Event numbers mean the same to everybody only in recordings and sandboxes. A validator numbers its own events.
+  const isShared = tab.replay !== undefined || tab.isSandbox;
+  if (position !== null && isShared && (await showPosition(tab, position))) return;
+  if (position !== null && "seq" in position && position.seq === tab.player.store.getState().seq) return;
+  const [kind, asked] = query.get("step") ? ["step", query.get("step")] : ["event", query.get("at")];
+  const description = isShared
+    ? `This trace has no such ${kind}.`
+    : `Only the tab that recorded the ${kind} has it, until that tab is reloaded.`;
+  toast(`The linked ${kind} ${asked?.slice(0, 20)} cannot be shown`, { description, duration: TOLD_MS });
 }

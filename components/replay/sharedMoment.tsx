@@ -8,6 +8,7 @@ import { Button } from "@/components/ui/button";
 import { Loading } from "@/components/ui/loading";
 import { showAsShared } from "@/lib/page/state/history/moment";
 import { type MomentFault, momentPlatform, openMoment } from "@/lib/page/state/history/momentLink";
+import { parsePosition } from "@/lib/page/state/history/position";
 import { useAsync } from "@/lib/page/state/useAsync";
 import { readTraceFile, type TraceFile } from "@/lib/trace/traceFile";
 import { Replay } from "./replay";
@@ -42,7 +43,7 @@ async function load(id: string): Promise<State> {
     return { type: "refused", fault: { code: "unreadable", detail, title: "This moment cannot be shown", text } };
   }
   // An address that was copied later names the moment that its sender had gone to.
-  if (!new URLSearchParams(window.location.search).has("at")) showAsShared(window, file.value);
+  if (parsePosition(new URLSearchParams(window.location.search)) === null) showAsShared(window, file.value);
   return { type: "open", file: file.value, text: opened.value };
 }
 

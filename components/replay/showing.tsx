@@ -1,8 +1,9 @@
 "use client";
 /** An opened trace file in the views of a table. */
-import { NuqsAdapter } from "nuqs/adapters/next/app";
+import { NuqsAdapter } from "nuqs/adapters/react";
 import { type ReactNode, useEffect, useState } from "react";
 import { Shell } from "@/components/shell/shell";
+import { forgetShown } from "@/lib/page/state/history/moment";
 import { prove } from "@/lib/page/state/history/prove";
 import { createProof, openReplay } from "@/lib/page/state/history/replay";
 import { useAsync } from "@/lib/page/state/useAsync";
@@ -38,10 +39,19 @@ export function Showing({ file, text, opening, onClose, onFile }: ShowingProps) 
   );
   if (fault !== null) throw fault.reason;
   if (tab === undefined) return opening;
+  function close(): void {
+    forgetShown(window);
+    onClose?.();
+  }
+  function open(next: File): void {
+    forgetShown(window);
+    onFile(next);
+  }
+  // This adapter reads the address itself. Next's router does not learn of the changes that `replaceAddress` makes.
   return (
     <NuqsAdapter>
       <TabProvider value={tab}>
-        <ReplayControls value={{ setPerspective, close: onClose, open: onFile }}>
+        <ReplayControls value={{ setPerspective, close: onClose && close, open }}>
           <Shell key={perspective} />
         </ReplayControls>
       </TabProvider>

@@ -2,11 +2,13 @@
 import { expect } from "@playwright/test";
 import { expectBlocks, expectRole, test } from "@/e2e/helpers/actors";
 import { expectAccessible } from "@/e2e/helpers/axe";
+import { bar as barOf } from "@/e2e/helpers/replay";
+import { lastFailure, press } from "@/e2e/helpers/visitor";
 import { FAILED_ROUND_MS } from "@/e2e/helpers/waits";
 import type { RoundtableApi } from "@/lib/validator/session/api";
 
 const OPENS_MS = 30_000;
-const WHY = /no (commitment|proposal) from .+/;
+const OPENS = /^Opens when round (\d+) of block (\d+) failed: (no .+)\.$/;
 
 test("a user shares a link to a failed round, and the recipient steps through the round's events and sees why it failed", async ({
   network,
@@ -24,7 +26,7 @@ test("a user shares a link to a failed round, and the recipient steps through th
   await expect(page.getByRole("button", { name: /^Last failed/ })).toBeVisible({ timeout: FAILED_ROUND_MS });
   await page.keyboard.press("m");
   const dialog = page.getByRole("dialog", { name: "Share this moment" });
-  await expect(dialog.getByText(/^Opens when round \d+ of block \d+ failed: no /)).toBeVisible();
+  const [, round, height, why] = OPENS.exec(await dialog.getByText(OPENS).innerText()) ?? [];
   const link = await dialog.getByRole("textbox", { name: "Link to this moment" }).inputValue();
   expect(link).toMatch(/\/m\/[0-9a-z]{16}#[0-9a-f]{32}$/);
   await expectAccessible(page, "sharing a moment");
@@ -36,14 +38,17 @@ test("a user shares a link to a failed round, and the recipient steps through th
   const friends = await browser.newContext({ reducedMotion: "reduce" });
   const friend = network.adopt(await friends.newPage()).page;
   await friend.goto(link);
-  const main = friend.getByRole("main", { name: "Live" });
-  await expect(main.getByText(WHY).first()).toBeVisible({ timeout: OPENS_MS });
-  const bar = friend.getByRole("region", { name: "Replay" });
+  const card = lastFailure(friend);
+  const title = card.getByRole("heading");
+  await expect(title).toHaveText(`#${height} round ${round} · ${why}`, { timeout: OPENS_MS });
+  const bar = barOf(friend);
   const event = async () => Number(/event (\d+) of/.exec((await bar.textContent()) ?? "")?.[1]);
   const failedAt = await event();
-  await friend.keyboard.press("ArrowRight");
+  await press(card, "Next");
   await expect.poll(event).toBeGreaterThan(failedAt);
-  await friend.keyboard.press("[");
+  await expect(friend).toHaveURL(/step=\d+\.\d+\.end/);
+  await friend.reload();
+  await expect(card.getByRole("status")).toContainText("voted to give up", { timeout: OPENS_MS });
   await bar.getByRole("button", { name: "Play from the beginning" }).click();
   await expect.poll(event).toBeLessThan(failedAt);
   await expectAccessible(friend, "a shared moment");
@@ -51,8 +56,18 @@ test("a user shares a link to a failed round, and the recipient steps through th
   // Without a server the file leads to the same moment.
   await friend.goto("/replay");
   await friend.getByLabel("Trace file").setInputFiles(await download.path());
-  await expect(main.getByText(WHY).first()).toBeVisible({ timeout: OPENS_MS });
+  await expect(title).toContainText(`${why}`, { timeout: OPENS_MS });
   expect(await event()).toBe(failedAt);
+
+  // The next file gets nothing of this one's position, view or selection.
+  await friend.keyboard.press("1");
+  await press(friend, /^Events/);
+  await expect(friend).toHaveURL(/v=events/);
+  await press(bar, "Open another");
+  await expect(friend).toHaveURL("/replay");
+  await friend.getByLabel("Trace file").setInputFiles("e2e/watch/looks/table.ndjson");
+  await expect(friend.getByRole("main", { name: "Live" })).toBeVisible({ timeout: OPENS_MS });
+  await expect(friend).toHaveURL(/\/replay\?at=\d+$/);
 
   await friend.goto(link.replace(/#.*/, ""));
   await expect(friend.getByRole("heading", { level: 1 })).toHaveText("This link is not complete");

@@ -12,20 +12,28 @@ export const MOMENT_MS = 20_000;
 /** After a moment that lies in the past. */
 const AFTERWARDS_MS = 10_000;
 
-type Source = Pick<History, "range" | "eventAt" | "load" | "pieceBefore" | "marks">;
+type Source = Pick<History, "eventAt" | "load" | "pieceBefore" | "marks">;
+
+interface Span {
+  /** The first and the last event of the moment. They differ for a held round. */
+  readonly from: number;
+  readonly to: number;
+  /** No later event is included. */
+  readonly last: number;
+}
 
 /**
- * @param seq the event after which the moment is
- * @param spanMs time before it; a short one leaves out whole rounds too
+ * @param spanMs time before the moment; a short one leaves out whole rounds too
  * @returns null if this browser no longer has the moment
  */
-export async function excerptOf(history: Source, seq: number, spanMs = MOMENT_MS): Promise<Piece | null> {
-  const moment = await history.load(seq);
-  if (moment === null) return null;
+export async function excerptOf(history: Source, span: Span, spanMs = MOMENT_MS): Promise<Piece | null> {
+  const { from: seq, to } = span;
+  const [moment, end] = [await history.load(seq), await history.load(to)];
+  if (moment === null || end === null) return null;
   const before = history.marks().filter((mark) => mark.seq <= seq);
   const roundSeq = spanMs < MOMENT_MS ? seq : (before.at(-2) ?? before.at(-1))?.seq;
   const isWanted = (event: TraceEvent) => event.at >= moment.at - spanMs || event.seq >= (roundSeq ?? seq);
-  const last = await lastUntil(history, seq, moment.at + AFTERWARDS_MS);
+  const last = await lastUntil(history, span, end.at + AFTERWARDS_MS);
   const pieces: Piece[] = [];
   for (let next = last + 1; ; ) {
     const piece = await history.pieceBefore(next);
@@ -42,9 +50,8 @@ export async function excerptOf(history: Source, seq: number, spanMs = MOMENT_MS
   return { base: reduceAll(oldest.base, events.slice(0, from)), events: events.slice(from) };
 }
 
-async function lastUntil(history: Source, seq: number, untilMs: number): Promise<number> {
-  const { last } = history.range();
-  let at = seq;
+async function lastUntil(history: Source, { to, last }: Span, untilMs: number): Promise<number> {
+  let at = to;
   while (at < last) {
     if (history.eventAt(at + 1) === undefined && (await history.load(at + 1)) === null) return at;
     if ((history.eventAt(at + 1)?.at ?? untilMs) > untilMs) return at;

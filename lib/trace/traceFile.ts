@@ -43,6 +43,8 @@ export interface TraceHeader {
   readonly rules?: number;
   /** For a shared moment: what was on the screen, as the query of the page's address. */
   readonly shown?: string | undefined;
+  /** For an exported trace: the step or event that was on the screen, as such a query. */
+  readonly opensAt?: string | undefined;
 }
 
 /** The trace of one validator. */
@@ -85,6 +87,7 @@ const HEADER = record<TraceHeader>({
   exportedAtMs: moment,
   rules: whole,
   shown: maybe(text),
+  opensAt: maybe(text),
 });
 const RUN = record<{ seed: number; digest: string; rules: number }>({ seed: whole, digest: text, rules: whole });
 /** Values for fields that older files lack. */
@@ -93,7 +96,7 @@ const VIOLATION = record<{ invariant: string; detail: string }>({ invariant: tex
 
 /** The lines of a file, in this order; recorded inputs stand between the events and the end. */
 export const headLine = ({ rules = RULES_VERSION, ...header }: TraceHeader): string => {
-  const { networkId, genesis, roomCode, seat, exportedAtMs, shown } = header;
+  const { networkId, genesis, roomCode, seat, exportedAtMs, shown, opensAt } = header;
   return toText({
     type: "roundtable-trace",
     version: FILE_VERSION,
@@ -104,6 +107,7 @@ export const headLine = ({ rules = RULES_VERSION, ...header }: TraceHeader): str
     exportedAtMs,
     rules,
     ...(shown === undefined ? {} : { shown }),
+    ...(opensAt === undefined ? {} : { opensAt }),
   });
 };
 export const baseLine = (base: View): string => toText({ type: "base", view: base });

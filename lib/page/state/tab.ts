@@ -140,7 +140,7 @@ export function openTab(page: Window & typeof globalThis, roomCode: string): Tab
     close: closeControls,
     ...controls
   } = openControls(page, session, practice, devnet, ethereum.store);
-  const exportTrace = () => traceTextOf({ session, roomCode, history: timeTravel.history });
+  const exportTrace = () => traceTextOf({ ...timeTravel, session, roomCode, displayed });
   page.roundtable = { ...createApi(session, pageFaults, ethereum.provider, ethereum.hasEnded), exportTrace };
   const stops = [
     ethereum.close,

@@ -1,7 +1,7 @@
 /** Reads a round from the history, and explains it. */
 import type { TxLine } from "@/lib/page/selectors/blockRow";
 import { type NamedTx, paymentIn } from "@/lib/page/selectors/roundPayment";
-import { type RoundSteps, roundSteps } from "@/lib/page/selectors/roundSteps";
+import { type RoundSteps, roundSteps, STAGES, type Stage } from "@/lib/page/selectors/roundSteps";
 import type { TxId } from "@/lib/protocol/chain/ids";
 import type { History } from "@/lib/trace/history";
 import type { TraceEvent } from "@/lib/trace/trace";
@@ -49,6 +49,10 @@ export async function explainRound(
   };
 }
 
+/** The index of the last step up to that stage; -1 if there is none. */
+export const stepAt = ({ steps }: RoundSteps, stage: Stage): number =>
+  steps.findLastIndex((step) => STAGES[step.stage] <= STAGES[stage]);
+
 /** Null if no transaction waited in the round, or if the validator cannot read it. */
 export async function readPayment(history: History, of: RoundPlace, reader: PaymentReader): Promise<NamedTx | null> {
   const span = spanOf(history, of);
@@ -59,7 +63,7 @@ export async function readPayment(history: History, of: RoundPlace, reader: Paym
 }
 
 /** The first and the last event of the round, and the last event of its height. */
-function spanOf(history: History, of: RoundPlace) {
+export function spanOf(history: History, of: RoundPlace) {
   const marks = history.marks();
   const at = marks.findLastIndex(({ height, round }) => height === of.height && round === of.round);
   const lastAt = marks.findLastIndex(({ height }) => height === of.height);

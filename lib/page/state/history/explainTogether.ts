@@ -15,6 +15,7 @@ import {
   explainRound,
   type PaymentReader,
   readPayment,
+  stepAt,
 } from "./explainRound";
 import type { RoundPlace } from "./looks";
 
@@ -27,6 +28,8 @@ export type Moment = Pick<RoundStep, "seq" | "atMs">;
 
 export interface Together {
   readonly explained: Explained;
+  /** The index of the recording that supplies the sentences. */
+  readonly narrator: number;
   /** By step, then by recording. Null if the recording does not have that step. */
   readonly moments: readonly (readonly (Moment | null)[])[];
   /** False while a validator may still record more of the round. */
@@ -71,7 +74,7 @@ export async function explainTogether(
     return view === null || view.mode.type === "paused" || view.tip.height >= of.height;
   };
   const isSettled = !explained.isOpen && (await Promise.all(histories.map(isOver))).every(Boolean);
-  return { explained: { ...explained, steps }, moments, isSettled };
+  return { explained: { ...explained, steps }, narrator, moments, isSettled };
 }
 
 const viewAt = async (history: History | null | undefined, seq: number | undefined): Promise<View | null> =>
@@ -120,7 +123,7 @@ async function momentOf(
   const then = await viewAt(history, seqAt(history, atMs));
   if (then === null) return null;
   if (then.mode.type === "paused" && then.height <= height) return { seq: then.seq, atMs: then.at };
-  const step = own?.steps.findLast((it) => STAGES[it.stage] <= STAGES[stage]);
+  const step = own?.steps[stepAt(own, stage)];
   if (step !== undefined) return step;
   const capped = await viewAt(history, Math.min(then.seq, endOfHeight(history, height)));
   return capped === null || capped.height > height ? null : { seq: capped.seq, atMs: capped.at };

@@ -33,8 +33,6 @@ const EVENTS: readonly TraceEvent[] = FACTS.map((fact, at) => ({
   at: 1_000_000 + at * PAUSE_MS,
   causeSeq: null,
 }));
-/** The event that starts round 2. */
-const NEXT_ROUND = 9;
 
 const viewAt = (seq: number) => EVENTS.slice(0, seq).reduce(reduce, BEFORE_ALL);
 const tab = (displayed = EVENTS.length) =>
@@ -71,11 +69,10 @@ test("event history shared from a live view opens at the last failed round, with
   const moment = momentOf(live(), "?watch&v=timeline&sel=v2&at=3");
   expect(moment.what).toBe("when round 1 of block 1 failed: no proposal from Ben");
   const { of, perspectives } = await read(await moment.read());
-  expect(of).toMatchObject({ type: "tab", shown: `v=timeline&sel=v2&at=${NEXT_ROUND - 1}` });
+  expect(of).toMatchObject({ type: "tab", shown: "v=timeline&sel=v2&step=1.1.failure" });
   const [seen] = perspectives;
   // The excerpt includes the whole failed round and the round before it.
-  expect(seen?.events.map(({ seq }) => seq)).toEqual([2, 3, 4, 5, 6, 7, 8, 9, 10]);
-  expect(seen?.base).toEqual(viewAt(1));
+  expect(seen?.events.map(({ seq }) => seq)).toEqual(EVENTS.map(({ seq }) => seq));
 });
 
 test("event history shared from a paused view opens at the displayed event", async () => {
@@ -87,11 +84,11 @@ test("event history shared from a paused view opens at the displayed event", asy
 test("event history that a peer requests opens at the end of the requested round, whatever this tab displays", async () => {
   const shown = async (round: { height: number; round: number } | null) =>
     (await read(await momentOfRound(tab(3), round).read())).of;
-  expect(await shown({ height: 1, round: 1 })).toMatchObject({ shown: `at=${NEXT_ROUND - 1}` });
+  expect(await shown({ height: 1, round: 1 })).toMatchObject({ shown: "step=1.1.end" });
   expect(await shown({ height: 1, round: 2 })).toMatchObject({ shown: `at=${EVENTS.length}` });
   // For "now", and for a round that this page never saw, the moment shows the most recent failure.
-  expect(await shown(null)).toMatchObject({ shown: `at=${NEXT_ROUND - 1}` });
-  expect(await shown({ height: 7, round: 0 })).toMatchObject({ shown: `at=${NEXT_ROUND - 1}` });
+  expect(await shown(null)).toMatchObject({ shown: "step=1.1.failure" });
+  expect(await shown({ height: 7, round: 0 })).toMatchObject({ shown: "step=1.1.failure" });
 });
 
 test.each([
@@ -173,16 +170,20 @@ test("sharing returns an error instead of throwing if the server is unreachable 
 test("opening shared event history copies only known view parameters into the URL", async () => {
   const file = await read(await momentOf(live(), "").read());
   const replaced: unknown[] = [];
-  const page = (shown?: string) => {
+  const page = (shown?: string, opensAt?: string) => {
     showAsShared(
       {
-        location: { pathname: "/m/x", hash: "#key" },
+        location: { pathname: "/m/x", search: "?v=events&at=2", hash: "#key" },
         history: { state: 7, replaceState: (...to: unknown[]) => replaced.push(to) },
       } as unknown as Window,
-      { ...file, of: { ...file.of, shown } as typeof file.of },
+      { ...file, of: { ...file.of, shown, opensAt } as typeof file.of },
     );
     return replaced.splice(0);
   };
   expect(page("v=chain&evil=1&at=8&sel=b1")).toEqual([[7, "", "/m/x?v=chain&sel=b1&at=8#key"]]);
   expect(page()).toEqual([]);
+  // Earlier releases have stored the Lab view.
+  expect(page("v=lab&at=8")).toEqual([[7, "", "/m/x?at=8#key"]]);
+  // An exported trace has only a position.
+  expect(page(undefined, "step=1.1.end&evil=1")).toEqual([[7, "", "/m/x?v=events&step=1.1.end#key"]]);
 });

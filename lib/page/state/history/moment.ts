@@ -2,14 +2,23 @@
  * A shared moment: an excerpt of the trace, plus the view and selection on screen. It is a trace file that /replay
  * opens. momentLink.ts turns it into a link.
  */
-import { failureOf } from "@/lib/page/selectors/failure";
-import { failedRound } from "@/lib/page/selectors/rounds";
+
+import { failureStory } from "@/lib/page/selectors/failureStory";
 import { replaceAddress } from "@/lib/page/state/browser/address";
 import type { Tab } from "@/lib/page/state/tab";
 import type { History } from "@/lib/trace/history";
 import { excerptOf, MOMENT_MS, momentText } from "@/lib/trace/moment";
 import type { TraceFile } from "@/lib/trace/traceFile";
+import { spanOf } from "./explainRound";
 import type { RoundPlace } from "./looks";
+import {
+  eventPosition,
+  formatPosition,
+  POSITION_PARAMETERS,
+  type Position,
+  positionOf,
+  recentFailure,
+} from "./position";
 import { headerOf } from "./traceHeader";
 
 export interface Moment {
@@ -22,18 +31,13 @@ export interface Moment {
   read(spanMs?: number): Promise<string | null>;
 }
 
-/** @param search the page's query string, whose view and selection are kept */
-export function momentOf(tab: Tab, search: string): Moment {
-  const { seq, what } = placeOf(tab);
-  return { what, read: readerOf(tab, seq, search) };
-}
-
-function readerOf(tab: Tab, seq: number, search: string): Moment["read"] {
-  const header = { ...headerOf(tab), shown: shownOf(search, seq) };
-  return async (spanMs = MOMENT_MS) => {
-    const excerpt = await excerptOf(tab.history, seq, spanMs);
-    return excerpt === null ? null : momentText(header, excerpt);
-  };
+/**
+ * @param search the page's query string, whose view and selection are kept
+ * @param narrator the history from which the held steps come, if it is another tab's (four/stepper.ts)
+ */
+export function momentOf(tab: Tab, search: string, narrator = tab.history): Moment {
+  const position = positionOf(tab) ?? eventPosition(tab);
+  return { what: whatOf(tab, position), read: readerOf(tab, narrator, position, search) };
 }
 
 /**
@@ -42,56 +46,81 @@ function readerOf(tab: Tab, seq: number, search: string): Moment["read"] {
  * @param round if null or unknown to this page, the excerpt ends at a recent failure, or else now
  */
 export function momentOfRound(tab: Tab, round: RoundPlace | null): Pick<Moment, "read"> {
-  const { view } = tab.session.store.getState();
-  const seq = endOf(tab.history, round) ?? lastFailure(tab.history, view.at)?.seq ?? tab.history.range().last;
-  return { read: readerOf(tab, seq, "") };
+  const { history, session } = tab;
+  const position = (round && endOf(history, round)) ??
+    recentFailure(history, session.store.getState().view) ?? { seq: history.range().last };
+  return { read: readerOf(tab, history, position, "") };
 }
 
-/** The last event of a round: the one before the next begins. */
-function endOf({ marks, range }: Pick<History, "marks" | "range">, round: RoundPlace | null): number | undefined {
-  const all = marks();
-  const at = all.findIndex((mark) => mark.height === round?.height && mark.round === round.round);
-  return at < 0 ? undefined : (all[at + 1]?.seq ?? range().last + 1) - 1;
+/** The last event of a round. A failed round is held at that step, because the view at that event has no result yet. */
+function endOf(history: History, round: RoundPlace): Position | null {
+  const span = spanOf(history, round);
+  if (span === null) return null;
+  return span.to < span.heightEnd ? { ...round, stage: "end" } : { seq: span.to };
 }
 
-/** The displayed moment if the view is held. Otherwise the last failed round if it is recent, or else now. */
-function placeOf({ displayed, history }: Pick<Tab, "displayed" | "history">): { seq: number; what: string } {
-  const { view, held } = displayed.store.getState();
-  const here = { seq: view.seq, what: `at block ${view.height}` };
-  if (held) return here;
-  const failure = lastFailure(history, view.at);
-  if (failure === undefined) return here;
-  const { seq, height, round } = failure;
-  const failed = failedRound(view, height, round);
-  const why = failed === undefined ? "" : `: ${failureOf(view, failed).words}`;
-  return { seq, what: `when round ${round} of block ${height} failed${why}` };
+function readerOf(tab: Tab, history: History, position: Position, search: string): Moment["read"] {
+  const header = {
+    ...headerOf(tab),
+    shown: `${queryAt(sightIn(search), formatPosition(position))}`,
+    opensAt: undefined,
+  };
+  // Later events could change the explanation of a round that is still open.
+  const { last } = history.range();
+  const span = eventsFor(history, position);
+  return async (spanMs = MOMENT_MS) => {
+    const view = span && (await history.load(span.to));
+    const excerpt = span && (await excerptOf(history, { ...span, last }, spanMs));
+    // Objects of another frame have other prototypes.
+    return view && excerpt && momentText({ ...header, seat: view.seat }, structuredClone(excerpt));
+  };
 }
 
-/** The end of the last round that failed within the span of a moment: the event before the next round. */
-function lastFailure(history: Pick<History, "marks">, nowMs: number) {
-  const next = history.marks().findLast(({ afterFailure }) => afterFailure);
-  if (next === undefined || next.at < nowMs - MOMENT_MS) return undefined;
-  return { seq: next.seq - 1, height: next.height, round: next.round - 1 };
+/** The explanation of any step needs all events from the round's start to the end of its height. */
+function eventsFor(history: History, position: Position): { from: number; to: number } | null {
+  if ("seq" in position) return { from: position.seq, to: position.seq };
+  const span = spanOf(history, position);
+  return span && { from: span.from, to: span.heightEnd };
 }
 
-/** The query parameters that a moment keeps: view, selection and event. */
-const KEPT = ["v", "sel", "at"] as const;
-
-function shownOf(search: string, seq: number): string {
-  const shown = partsOf(search);
-  shown.set("at", String(seq));
-  return shown.toString();
+function whatOf({ displayed, walk }: Tab, position: Position): string {
+  const { view } = displayed.store.getState();
+  if ("seq" in position) return `at block ${view.height}`;
+  const round = `round ${position.round} of block ${position.height}`;
+  const { held } = walk.store.getState();
+  if (held !== null) return `at step ${held.at + 1} of ${round}${held.failure === null ? "" : `: ${held.failure}`}`;
+  const story = failureStory(view, [], true);
+  return story?.isStuck === false ? `when ${round} failed: ${story.text.slice(0, -1)}` : `when ${round} timed out`;
 }
 
-function partsOf(search: string): URLSearchParams {
-  const address = new URLSearchParams(search);
-  return new URLSearchParams(KEPT.flatMap((name) => (address.has(name) ? [[name, address.get(name) ?? ""]] : [])));
+/** The view and the selection. A recording runs no scenario, so the Live view shows what the Lab view showed. */
+function sightIn(search: string): URLSearchParams {
+  const query = new URLSearchParams(search);
+  return only(query, query.get("v") === "lab" ? [] : ["v", "sel"]);
 }
+
+const only = (query: URLSearchParams, names: readonly string[]): URLSearchParams =>
+  new URLSearchParams(names.flatMap((name) => (query.has(name) ? [[name, query.get(name) ?? ""]] : [])));
+
+/** Replaces the position in a query. */
+function queryAt(query: URLSearchParams, position: string): URLSearchParams {
+  const others = [...query].filter(([name]) => !POSITION_PARAMETERS.some((it) => it === name));
+  return new URLSearchParams([...others, ...only(new URLSearchParams(position), POSITION_PARAMETERS)]);
+}
+
+type Page = Pick<Window, "location" | "history">;
 
 /**
- * Restores the shared view and selection into the URL, before the views read it. Does nothing for other trace files.
+ * Puts into the address what the file's sender saw, before the views read it: the position, and for a moment also the
+ * view and the selection.
  */
-export function showAsShared({ location, history }: Pick<Window, "location" | "history">, { of }: TraceFile): void {
-  if (of.type !== "tab" || of.shown === undefined) return;
-  replaceAddress(history, `${location.pathname}?${partsOf(of.shown)}${location.hash}`);
+export function showAsShared({ location, history }: Page, { of }: TraceFile): void {
+  const { shown, opensAt = shown } = of.type === "tab" ? of : {};
+  if (opensAt === undefined) return;
+  const query = queryAt(shown === undefined ? new URLSearchParams(location.search) : sightIn(shown), opensAt);
+  replaceAddress(history, `${location.pathname}?${query}${location.hash}`);
 }
+
+/** Removes the position, view, selection and filters of a file from the address, so that they do not apply to the next one. */
+export const forgetShown = ({ location, history }: Page): void =>
+  replaceAddress(history, `${location.pathname}${location.hash}`);

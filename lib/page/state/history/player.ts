@@ -107,6 +107,9 @@ export function createPlayer(
   };
 }
 
+/** The event at which a recording opens: the first round, after the lobby. */
+export const startOf = (history: History): number => history.marks()[0]?.seq ?? history.range().first;
+
 interface Reel {
   /** Holds the view after that event, or the nearest one. */
   show(seq: number, mode: "held" | "playing", shown?: Shown): Promise<boolean>;

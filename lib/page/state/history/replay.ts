@@ -25,7 +25,7 @@ import type { Session } from "@/lib/validator/session/session";
 import { initialState } from "@/lib/validator/session/state";
 import { createTabStore } from "@/lib/validator/session/store";
 import { userErrorOf } from "@/lib/validator/session/userError";
-import { createPlayer } from "./player";
+import { createPlayer, startOf } from "./player";
 import { recordedTransactions } from "./recordedTransactions";
 import { createWalk } from "./walk";
 
@@ -59,8 +59,7 @@ export async function openReplay(
   const clock = { dateMs: Date.now, after };
   const displayed = createDisplayedView(session.store, clock);
   const player = createPlayer(history, displayed, clock, false);
-  // Starts at the first round, after the lobby.
-  void player.seek(history.marks()[0]?.seq ?? history.range().first);
+  void player.seek(startOf(history));
   const replay: Replay = { file, perspective, proof, transactionOf: async (id) => (await transactions)?.get(id) };
   return {
     roomCode,

@@ -3,7 +3,7 @@ import { createStore, type StoreApi } from "zustand/vanilla";
 import { beforeDraw, type Stage } from "@/lib/page/selectors/roundSteps";
 import type { History } from "@/lib/trace/history";
 import type { View } from "@/lib/trace/view";
-import { type Explained, explainRound, type PaymentReader, readPayment } from "./explainRound";
+import { type Explained, explainRound, type PaymentReader, readPayment, stepAt } from "./explainRound";
 import type { RoundPlace } from "./looks";
 import type { Player } from "./player";
 
@@ -25,6 +25,8 @@ export interface Walk {
   readonly store: StoreApi<WalkState>;
   /** @param at the index of the displayed step. Default: 0. */
   hold(height: number, round: number, at?: number): void;
+  /** As `hold`, at the step of that stage. False if the history does not have the round. */
+  open(of: RoundPlace, stage: Stage): Promise<boolean>;
   /** Displays one of the given steps, which are not extended. */
   follow(explained: Explained, at: number): void;
   /** False if there is no such step. */
@@ -55,16 +57,17 @@ export function createWalk(history: History, player: Player, payments?: PaymentR
     return true;
   }
 
-  async function read(of: RoundPlace, at = 0): Promise<void> {
+  /** False if the history does not have the round. */
+  async function read(of: RoundPlace, at: number | Stage = 0): Promise<boolean> {
     const ask = ++asked;
     readSeq = history.range().last;
     const explained = await explainRound(history, of, payments ? await readPayment(history, of, payments) : null);
-    if (ask !== asked) return;
+    if (ask !== asked) return explained !== null;
     const { held } = store.getState();
-    if (explained !== null && show(explained, held?.of === of ? held.at : Math.min(at, explained.steps.length - 1)))
-      return;
+    if (explained !== null && show(explained, held?.of === of ? held.at : indexOf(explained, at))) return true;
     if (held !== null) player.live();
     store.setState({ missing: of });
+    return false;
   }
 
   // Any other move of the view ends the walk.
@@ -77,6 +80,7 @@ export function createWalk(history: History, player: Player, payments?: PaymentR
   return {
     store,
     hold: (height, round, at) => void read({ height, round }, at),
+    open: ({ height, round }, stage) => read({ height, round }, stage),
     follow(explained, at) {
       asked++;
       show(explained, at, true);
@@ -94,6 +98,9 @@ export function createWalk(history: History, player: Player, payments?: PaymentR
     },
   };
 }
+
+const indexOf = (explained: Explained, at: number | Stage): number =>
+  typeof at === "number" ? Math.min(at, explained.steps.length - 1) : stepAt(explained, at);
 
 /** A step shows its round, even if the validator read that round from old messages. */
 export const viewAtStep = (view: View, height: number, stage: Stage): View => ({

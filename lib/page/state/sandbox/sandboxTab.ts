@@ -64,7 +64,7 @@ export function openSandboxTab(page: Window & typeof globalThis, { instant, prob
     ...loadClock(page),
   });
   const faults = createSandboxFaults(sandbox);
-  const exportTrace = () => traceTextOf({ session, roomCode: ROOM_CODE, history: timeTravel.history });
+  const exportTrace = () => traceTextOf({ ...timeTravel, session, roomCode: ROOM_CODE, displayed });
   page.roundtable = { ...createApi(session, faults), exportTrace };
   const stops = [
     session.onEvents(submissions.take),
