@@ -26,7 +26,7 @@ test("a user shares a link to a failed round, and the recipient steps through th
   await expect(page.getByRole("button", { name: /^Last failed/ })).toBeVisible({ timeout: FAILED_ROUND_MS });
   await page.keyboard.press("m");
   const dialog = page.getByRole("dialog", { name: "Share this moment" });
-  const [, round, height, why] = OPENS.exec(await dialog.getByText(OPENS).innerText()) ?? [];
+  const [, round, height, why] = OPENS.exec((await dialog.getByText(OPENS).textContent()) ?? "") ?? [];
   const link = await dialog.getByRole("textbox", { name: "Link to this moment" }).inputValue();
   expect(link).toMatch(/\/m\/[0-9a-z]{16}#[0-9a-f]{32}$/);
   await expectAccessible(page, "sharing a moment");
