@@ -170,6 +170,7 @@ function SortHeader<Row extends object>({ header: { column }, children }: SortHe
     <Th aria-sort={sorted === false ? "none" : ARIA[sorted]} {...pin}>
       <button
         type="button"
+        data-repeats
         onClick={column.getToggleSortingHandler()}
         className="touchable flex h-8 items-center gap-1 hover:text-ink"
       >

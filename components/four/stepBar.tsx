@@ -34,7 +34,7 @@ export function StepBar({ four, held }: { readonly four: Four; readonly held: He
     <section aria-label="Held round" data-steps className={BAR}>
       <div className="pt-[0.15em]">
         <div className="flex gap-1.5">
-          <Button className={BUTTON} aria-disabled={at === 0} onClick={() => stepper.step(-1)}>
+          <Button className={BUTTON} aria-disabled={at === 0} data-repeats onClick={() => stepper.step(-1)}>
             <ChevronLeft /> Back
           </Button>
           {/* The control that had the focus has gone with the other bar. */}
@@ -43,6 +43,7 @@ export function StepBar({ four, held }: { readonly four: Four; readonly held: He
             className={BUTTON}
             variant={isLast ? "secondary" : "primary"}
             aria-disabled={isLast}
+            data-repeats
             onClick={() => stepper.step(1)}
           >
             Next <ChevronRight />

@@ -114,13 +114,14 @@ export function Narration({ play, holdsView = false }: { readonly play: Play; re
         {isWaiting ? "Press Next when you are ready." : (play.wait ?? "Still waiting for it to happen …")}
       </p>
       <div className="mt-auto flex flex-wrap items-center gap-2">
-        <Button size="sm" variant="ghost" disabled={at === 0} onClick={() => setBack(back + 1)}>
+        <Button size="sm" variant="ghost" disabled={at === 0} data-repeats onClick={() => setBack(back + 1)}>
           <ChevronLeft /> Back
         </Button>
         <Button
           size="sm"
           variant={isWaiting ? "primary" : "secondary"}
           disabled={isLast && !isWaiting}
+          data-repeats
           onClick={() => (isLast ? lab.next() : setBack(back - 1))}
         >
           Next <ChevronRight />

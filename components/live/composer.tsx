@@ -5,12 +5,11 @@
  */
 
 import { ArrowUp } from "lucide-react";
-import { type FormEvent, type KeyboardEvent, useId, useRef, useState } from "react";
+import { type FormEvent, type KeyboardEvent, useId } from "react";
 import { Button } from "@/components/ui/button";
 import { VERBATIM } from "@/components/ui/field";
 import { isComposing } from "@/components/ui/isComposing";
 import { Switch } from "@/components/ui/switch";
-import { toast } from "@/components/ui/toaster";
 import { useIsBeside } from "@/lib/page/state/four/useQuarter";
 import { draftRefusal } from "@/lib/page/state/transactions/draft";
 import { sendSealedText } from "@/lib/page/state/transactions/sealing";
@@ -18,6 +17,7 @@ import { usePayments } from "@/lib/page/state/transactions/usePayments";
 import { useSealChoice } from "@/lib/page/state/transactions/useSealing";
 import { useTab, useTabState } from "@/lib/page/state/useTab";
 import { SealHint, SealSwitch } from "./sealSwitch";
+import { useSubmit } from "./useSubmit";
 
 /** Visible lines; more are scrolled. */
 const LINES_SHOWN_MAX = 6;
@@ -31,28 +31,14 @@ export interface ComposerProps {
 export function Composer({ id, onSubmitted, autoFocus = false }: ComposerProps) {
   const tab = useTab();
   const seal = { choice: useSealChoice(), hintId: useId() };
-  const [text, setText] = useState("");
+  const { text, setText, submit } = useSubmit();
   const refusal = useTabState(draftRefusal);
   const isOff = refusal !== null;
   // A space alone is mostly meant for the view, which it freezes.
   const isBlank = text.trim() === "";
-  const isSending = useRef(false);
 
   async function send(): Promise<void> {
-    // The text stays until it is accepted, so a second key press must not send it again.
-    if (isSending.current) return;
-    isSending.current = true;
-    const sent = await (seal.choice.isOn ? sendSealedText(tab, text) : tab.submit(text)).finally(() => {
-      isSending.current = false;
-    });
-    if (!sent.ok) {
-      const { code, title, text: why, detail } = sent.error;
-      toast(title, { description: code === "oversize" ? `Not submitted: ${detail}.` : why });
-      return;
-    }
-    // Keeps what was typed meanwhile.
-    setText((now) => (now === text ? "" : now));
-    onSubmitted?.();
+    if (await submit((typed) => (seal.choice.isOn ? sendSealedText(tab, typed) : tab.submit(typed)))) onSubmitted?.();
   }
 
   function onSubmit(event: FormEvent): void {
@@ -123,5 +109,5 @@ function onKeyDown(event: KeyboardEvent<HTMLTextAreaElement>): void {
   if (key === "Escape") currentTarget.blur();
   if (key !== "Enter" || shiftKey) return;
   event.preventDefault();
-  currentTarget.form?.requestSubmit();
+  if (!event.repeat) currentTarget.form?.requestSubmit();
 }

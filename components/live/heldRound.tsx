@@ -47,13 +47,14 @@ export function HeldRound({ held, hasDetails }: { readonly held: Held; readonly 
       </div>
       <Step held={held} />
       <div className="flex flex-wrap items-center gap-x-1.5 gap-y-1">
-        <Button size="sm" aria-disabled={at === 0} onClick={() => walk.step(-1)}>
+        <Button size="sm" aria-disabled={at === 0} data-repeats onClick={() => walk.step(-1)}>
           <ChevronLeft /> Back
         </Button>
         <Button
           size="sm"
           variant={isLast ? "secondary" : "primary"}
           aria-disabled={isLast}
+          data-repeats
           onClick={() => walk.step(1)}
         >
           Next <ChevronRight />

@@ -74,7 +74,7 @@ function Filling({ lobby }: Pick<LobbyActionsProps, "lobby">) {
             disabled={isLost}
             // Not disabled meanwhile, so that it keeps the focus.
             aria-disabled={isFilling}
-            onClick={() => !isFilling && void fill()}
+            onClick={() => void fill()}
           >
             <Users />
             {isFilling ? "Joining…" : `${more === free ? "Fill with" : "Seat"} ${countOf(more, "practice validator")}`}

@@ -68,7 +68,7 @@ interface PlaybackButtonProps {
 
 const PlaybackButton = ({ label, keys, isDisabled = false, onClick, children }: PlaybackButtonProps) => (
   <Tooltip label={`${label} (${keys})`}>
-    <Button variant="ghost" size="icon" aria-label={label} aria-disabled={isDisabled} onClick={onClick}>
+    <Button variant="ghost" size="icon" aria-label={label} aria-disabled={isDisabled} data-repeats onClick={onClick}>
       {children}
     </Button>
   </Tooltip>

@@ -5,10 +5,10 @@ import { ArrowUp } from "lucide-react";
 import { type FormEvent, useId, useState } from "react";
 import { Section } from "@/components/inspect/rows";
 import { SealHint, SealSwitch } from "@/components/live/sealSwitch";
+import { useSubmit } from "@/components/live/useSubmit";
 import { Button } from "@/components/ui/button";
 import { Field, Input, VERBATIM } from "@/components/ui/field";
 import { Segmented } from "@/components/ui/segmented";
-import { toast } from "@/components/ui/toaster";
 import { numberIn } from "@/lib/base/pasted";
 import { countOf } from "@/lib/base/words";
 import {
@@ -37,7 +37,7 @@ export function Compose() {
   const tab = useTab();
   const seal = { choice: useSealChoice(), hintId: useId() };
   const [format, setFormat] = useState<Format>("text");
-  const [typed, setTyped] = useState("");
+  const { text: typed, setText: setTyped, submit } = useSubmit();
   const [namespace, setNamespace] = useState("0");
   const [salt, setSalt] = useState(freshSalt);
   const { networkId, maxBytes, refusal } = useTaking();
@@ -52,16 +52,9 @@ export function Compose() {
 
   async function send(): Promise<void> {
     if (draft === null) return;
-    const sent = await (seal.choice.isOn ? sendSealed : sendDraft)(tab, draft.tx, typed);
-    if (!sent.ok) {
-      const { code, title, text, detail } = sent.error;
-      toast(title, { description: code === "oversize" || code === "malformed" ? `Not submitted: ${detail}.` : text });
-      return;
-    }
-    // Keeps what was typed meanwhile.
-    setTyped((now) => (now === typed ? "" : now));
+    const isStored = await submit((text) => (seal.choice.isOn ? sendSealed : sendDraft)(tab, draft.tx, text));
     // With a new salt the same text is another transaction.
-    setSalt(freshSalt());
+    if (isStored) setSalt(freshSalt());
   }
 
   function onSubmit(event: FormEvent): void {

@@ -145,12 +145,24 @@ export function Drive({ sandbox }: PartProps) {
 export const Steps = ({ sandbox }: PartProps) => (
   <span className="flex gap-1">
     <Tooltip label="One event">
-      <Button size="icon" variant="ghost" aria-label="Step one event" onClick={() => sandbox.step("event")}>
+      <Button
+        size="icon"
+        variant="ghost"
+        aria-label="Step one event"
+        data-repeats
+        onClick={() => sandbox.step("event")}
+      >
         <StepForward />
       </Button>
     </Tooltip>
     <Tooltip label="To the next round">
-      <Button size="icon" variant="ghost" aria-label="Step one round" onClick={() => sandbox.step("round")}>
+      <Button
+        size="icon"
+        variant="ghost"
+        aria-label="Step one round"
+        data-repeats
+        onClick={() => sandbox.step("round")}
+      >
         <SkipForward />
       </Button>
     </Tooltip>

@@ -23,7 +23,7 @@ export function Rewind({ sandbox }: RewindProps) {
   const back = () => go(String(Math.max(0, eventsOf(sandbox.store.getState()) - BACK)));
   return (
     <span className="flex items-center gap-1.5">
-      <Button size="sm" variant="ghost" onClick={back}>
+      <Button size="sm" variant="ghost" data-repeats onClick={back}>
         {`−${BACK}`}
       </Button>
       <EventBox sandbox={sandbox} onGo={go} />

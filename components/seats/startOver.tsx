@@ -41,7 +41,7 @@ export function StartOverButton(props: Pick<ButtonProps, "size" | "variant">) {
       });
   }
   return (
-    <Button variant="primary" {...props} aria-disabled={isAsking} onClick={() => isAsking || start()}>
+    <Button variant="primary" {...props} aria-disabled={isAsking} onClick={start}>
       Start over
     </Button>
   );

@@ -1,7 +1,8 @@
 "use client";
-/** The providers of the whole page: theme, tooltips, toasts, preferences, and the rule for the focus. */
+/** The providers of the whole page: theme, tooltips, toasts, preferences, and the rules for the focus and for double clicks. */
 import { ThemeProvider } from "next-themes";
 import { type ReactNode, useEffect } from "react";
+import { actOnce } from "@/components/ui/actOnce";
 import { keepFocus } from "@/components/ui/keepFocus";
 import { Toaster } from "@/components/ui/toaster";
 import { TooltipProvider } from "@/components/ui/tooltip";
@@ -19,6 +20,7 @@ interface ProvidersProps {
 export function Providers({ nonce, children }: ProvidersProps) {
   const asked = useAskedTheme();
   useEffect(keepFocus, []);
+  useEffect(() => actOnce(), []);
   useReloadOffer();
   return (
     <ThemeProvider

@@ -132,7 +132,7 @@ interface IconButtonProps {
 }
 
 const IconButton = ({ label, onClick, children }: IconButtonProps) => (
-  <Button variant="ghost" size="icon" aria-label={label} title={label} onClick={onClick}>
+  <Button variant="ghost" size="icon" aria-label={label} title={label} data-repeats onClick={onClick}>
     {children}
   </Button>
 );

@@ -1,6 +1,6 @@
 /** A button. A view has at most one primary button. A button without a text needs an `aria-label`. */
 import { Slot } from "radix-ui";
-import type { ComponentProps } from "react";
+import type { ComponentProps, MouseEvent } from "react";
 import { cn } from "./cn";
 
 const VARIANTS = {
@@ -36,9 +36,17 @@ export function Button({
 }: ButtonProps) {
   const Element = asChild ? Slot.Root : "button";
   return (
-    <Element {...(asChild ? {} : { type })} className={cn(BASE, VARIANTS[variant], SIZES[size], className)} {...rest} />
+    <Element
+      {...(asChild ? {} : { type })}
+      className={cn(BASE, VARIANTS[variant], SIZES[size], className)}
+      {...rest}
+      {...(rest["aria-disabled"] === true && { onClick: doNothing })}
+    />
   );
 }
+
+/** A button with `aria-disabled` keeps the focus, but neither acts nor lets Enter submit its form. */
+const doNothing = (event: MouseEvent): void => event.preventDefault();
 
 const BASE =
   "touchable inline-flex shrink-0 select-none items-center justify-center whitespace-nowrap rounded-md font-medium transition-colors duration-150 disabled:pointer-events-none disabled:opacity-45 aria-disabled:pointer-events-none aria-disabled:opacity-45 [&_svg]:size-4 [&_svg]:shrink-0";

@@ -89,7 +89,7 @@ function History({ address }: { readonly address: Hex }) {
           </Button>
         )}
         {(from !== null || older !== null) && (
-          <Button size="sm" aria-disabled={older === null} onClick={() => setFrom(older ?? from)}>
+          <Button size="sm" aria-disabled={older === null} data-repeats onClick={() => setFrom(older ?? from)}>
             Search older blocks
           </Button>
         )}

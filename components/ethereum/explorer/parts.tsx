@@ -92,7 +92,13 @@ export function Paged<T>({ what, items, children }: PagedProps<T>) {
   const page = Math.min(chosen, last);
   const [first, end] = [page * ITEMS_PER_PAGE, Math.min(items.length, (page + 1) * ITEMS_PER_PAGE)];
   const step = (to: number, label: string, content: ReactNode) => (
-    <Button size="sm" aria-label={`${label} ${what}`} aria-disabled={to === page} onClick={() => choose(to)}>
+    <Button
+      size="sm"
+      aria-label={`${label} ${what}`}
+      aria-disabled={to === page}
+      data-repeats
+      onClick={() => choose(to)}
+    >
       {content}
     </Button>
   );

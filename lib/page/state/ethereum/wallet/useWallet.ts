@@ -23,10 +23,10 @@ export function useWallet(wallet: Wallet): WalletState {
 }
 
 export interface Action {
+  /** For the `aria-disabled` of the action's button, which then starts no second run. */
   readonly isRunning: boolean;
   /** Why the last run failed, as a sentence. */
   readonly refusal: string | null;
-  /** Does nothing while an earlier run is under way. */
   run(task: () => Promise<unknown>): void;
 }
 
@@ -46,7 +46,6 @@ export function useAction(words: (cause: unknown) => string = refusalWords): Act
     isRunning,
     refusal: failure && words(failure.cause),
     run(task) {
-      if (isRunning) return;
       returnToLive(tab);
       setRunning(true);
       setFailure(null);
