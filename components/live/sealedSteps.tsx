@@ -13,6 +13,7 @@ import type { OwnEnvelope } from "@/lib/validator/session/ownEnvelopes";
 export interface SealedStepsProps {
   readonly submission: Submission;
   readonly envelope: OwnEnvelope;
+  readonly isTimed: boolean;
   readonly className?: string | undefined;
 }
 
@@ -24,7 +25,7 @@ interface Stage {
   readonly doneAt?: number | undefined;
 }
 
-export function SealedSteps({ submission, envelope, className }: SealedStepsProps) {
+export function SealedSteps({ submission, envelope, isTimed, className }: SealedStepsProps) {
   const { isSandbox } = useTab();
   const ending = endingOf(envelope);
   if (ending !== null) return <p className={cn("text-sm text-warn", className)}>{ending}</p>;
@@ -51,7 +52,7 @@ export function SealedSteps({ submission, envelope, className }: SealedStepsProp
             {sign}
           </span>
           <span>{words}</span>
-          {isReached && doneAt !== undefined && (
+          {isTimed && isReached && doneAt !== undefined && (
             <span className="text-muted text-xs tabular-nums">
               {`${Math.max(0, Math.round(doneAt - submission.submittedAt))} ms`}
             </span>

@@ -93,11 +93,14 @@ export function Steps({ submission, className }: StepsProps) {
   const reached = stepReached(submission);
   const others = useOthers();
   const envelope = useOwnEnvelope(submission.id);
+  // The time of the submission is not stored.
+  const isTimed = useView(({ transactions }) => !transactions.some((it) => it.restored && it.id === submission.id));
   if (submission.status.type === "refused")
     return (
       <p className={cn("text-muted text-sm first-letter:uppercase", className)}>{statusWords(submission.status)}</p>
     );
-  if (envelope !== null) return <SealedSteps submission={submission} envelope={envelope} className={className} />;
+  if (envelope !== null)
+    return <SealedSteps submission={submission} envelope={envelope} isTimed={isTimed} className={className} />;
   return (
     <ol
       aria-label="Progress"
@@ -119,7 +122,7 @@ export function Steps({ submission, className }: StepsProps) {
             )}
             <StepSign step={step} isDone={isDone} />
             <span>{wordsOf(step, submission, others)}</span>
-            {doneAt !== undefined && (
+            {isTimed && doneAt !== undefined && (
               <span
                 className={cn("text-muted text-xs tabular-nums", step !== reached && "md:@max-[43rem]:hidden")}
               >{`${Math.max(0, Math.round(doneAt - submission.submittedAt))} ms`}</span>

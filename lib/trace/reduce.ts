@@ -239,10 +239,10 @@ function onFinal(view: DraftView, block: BlockSummary): void {
 
 type Tracked = Map<TxId, View["transactions"][number]>;
 
-function onTx(tracked: Tracked, { id, status, at }: Extract<TraceEvent, { type: "tx" }>): void {
+function onTx(tracked: Tracked, { id, status, at, restored }: Extract<TraceEvent, { type: "tx" }>): void {
   const known = tracked.get(id);
   const finalAt = status.type === "final" ? at : (known?.finalAt ?? null);
-  tracked.set(id, { id, status, at: known?.at ?? at, finalAt });
+  tracked.set(id, { ...known, id, status, at: known?.at ?? at, finalAt, ...(restored && { restored }) });
   if (known === undefined) dropOldest(tracked, TRACKED_TXS_MAX);
 }
 

@@ -162,7 +162,13 @@ const VIEW = record<View>({
   seats: list(record<SeatView>(SEAT)),
   peers: list(record<PeerView>(PEER)),
   transactions: list(
-    record<View["transactions"][number]>({ id: hash, status: txStatus, at: moment, finalAt: orNull(moment) }),
+    record<View["transactions"][number]>({
+      id: hash,
+      status: txStatus,
+      at: moment,
+      finalAt: orNull(moment),
+      restored: maybe(flag),
+    }),
   ),
   checked: record<CheckedView>({
     votes: whole,

@@ -67,7 +67,14 @@ describe.each(Object.entries(SAMPLES))("in an exported event file, an event of t
     expect(read).toMatchObject({ ok: false, error: expect.stringContaining(`got ${type}.more, want only `) });
   });
 });
-const MAY_BE_ABSENT = ["missing.pruned", "seated.params", "seated.paramsBefore", "sets.sealedFrom", "fault.fault.from"];
+const MAY_BE_ABSENT = [
+  "tx.restored",
+  "missing.pruned",
+  "seated.params",
+  "seated.paramsBefore",
+  "sets.sealedFrom",
+  "fault.fault.from",
+];
 
 test.each([
   ["entered", "cause", "boredom"],

@@ -170,8 +170,8 @@ const POOL_EVENTS = {
     sizes: list(whole),
   },
   pool: { waiting: whole, own: whole },
-  /** The status of a transaction that was submitted here. */
-  tx: { id: txId, status: txStatus },
+  /** The status of a transaction that was submitted here. `restored`: it was stored before the validator's start. */
+  tx: { id: txId, status: txStatus, restored: maybe(flag) },
 };
 
 const VALIDATOR_EVENTS = {
@@ -272,9 +272,10 @@ export const EVENT_TYPES: readonly string[] = Object.keys(EVENTS);
 export type RoundFact = UnionOf<typeof ROUND_EVENTS>;
 /** An event without its number, time and cause. */
 export type TraceFact =
-  | Exclude<Declared, Seated | Sets | Missing | Accused | Halted>
+  | Exclude<Declared, Seated | Sets | Missing | Accused | Halted | Tx>
   | (Omit<Halted, "certificates"> & { readonly certificates?: Halted["certificates"] | undefined })
   | (Omit<Accused, "signingKey"> & { readonly signingKey?: PublicKey | undefined })
+  | (Omit<Tx, "restored"> & { readonly restored?: boolean | undefined })
   | (Omit<Missing, "pruned"> & { readonly pruned?: boolean | undefined })
   | (Omit<Seated, Optional> & Readonly<Partial<Record<Optional, Params>>>)
   | (Omit<Sets, "sealedFrom"> & { readonly sealedFrom?: number | undefined });
@@ -285,6 +286,7 @@ type Seated = Extract<Declared, { type: "seated" }>;
 type Missing = Extract<Declared, { type: "missing" }>;
 type Accused = Extract<Declared, { type: "accused" }>;
 type Halted = Extract<Declared, { type: "halted" }>;
+type Tx = Extract<Declared, { type: "tx" }>;
 type Sets = Extract<Declared, { type: "sets" }>;
 export type TraceEvent = TraceBase & TraceFact;
 

@@ -56,6 +56,8 @@ export interface View {
     readonly status: TxStatus;
     readonly at: number;
     readonly finalAt: number | null;
+    /** True if it was stored before the validator's start. Then `at` is the time of that start. */
+    readonly restored?: boolean | undefined;
   }[];
   /** What this validator has verified itself since it began. */
   readonly checked: CheckedView;

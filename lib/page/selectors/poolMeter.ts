@@ -61,8 +61,8 @@ export function createPoolMeter(): PoolMeter {
     dropOldest(begun, OPEN_MAX);
   }
 
-  function onTx({ id, status, at }: Extract<TraceEvent, { type: "tx" }>): void {
-    if (status.type === "pooled") begin(id, at);
+  function onTx({ id, status, at, restored }: Extract<TraceEvent, { type: "tx" }>): void {
+    if (status.type === "pooled" && !restored) begin(id, at);
     const fromMs = begun.get(id);
     if (status.type !== "final" || fromMs === undefined) return;
     begun.delete(id);

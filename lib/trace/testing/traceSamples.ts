@@ -133,6 +133,7 @@ export const SAMPLES: { readonly [T in TraceFact["type"]]: readonly TraceFact[] 
   tx: [
     { ...tx, status: { type: "unknown" } },
     { ...tx, status: { type: "pooled", own: true } },
+    { ...tx, status: { type: "pooled", own: true }, restored: true },
     { ...tx, status: { type: "proposed", ...slot } },
     { ...tx, status: { type: "attested", ...slot } },
     { ...tx, status: { type: "final", height: 1, index: 0 } },

@@ -1,7 +1,9 @@
 import { describe, expect, test } from "vitest";
 import { present } from "@/lib/base/assert";
-import type { BlockId } from "@/lib/protocol/chain/ids";
+import type { BlockId, TxId } from "@/lib/protocol/chain/ids";
+import type { Transaction } from "@/lib/protocol/chain/transaction";
 import { attestation, carrying, peerOf, proposal } from "@/lib/protocol/consensus/testing/testMessages";
+import { confirm, submitToPool } from "@/lib/protocol/mempool/pool";
 import type { WireMessage } from "@/lib/protocol/wire/message";
 import { emptyView, reduce } from "@/lib/trace/reduce";
 import type { TraceEvent } from "@/lib/trace/trace";
@@ -167,6 +169,43 @@ describe("P19: a locally submitted transaction", () => {
       node.wait(5);
     }
     expect(ofType(tracer, "tx")).toHaveLength(TRACKED_TXS_MAX);
+  });
+});
+
+describe("submissions that were stored before a restart", () => {
+  test("are listed and followed until final, also without a subscriber and if they became final meanwhile", async () => {
+    const four = await createTestNetwork(4);
+    const host = present(four.hosts[0], "a host");
+    host.tracer.details = new Set();
+    const { id } = await host.runner.submit(txOf("rent"));
+    await four.until(
+      () => four.hosts[1]?.tracer.view.pool.shown.length === 1 || four.hosts[1]?.tracer.view.final === 1,
+    );
+    host.runner.stop();
+    await host.runner.stored();
+    await four.until(() => four.hosts[1]?.tracer.view.final === 1);
+    four.restart(0);
+    expect(host.tracer.view.transactions).toMatchObject([{ id, restored: true, status: { type: "pooled" } }]);
+    expect(host.tracer.view.pool).toMatchObject({ own: 1, shown: [{ id, own: true }] });
+    await four.until(() => host.tracer.view.final === 1);
+    four.stop();
+    expect(host.tracer.view.transactions).toMatchObject([{ id, restored: true, status: { type: "final", index: 0 } }]);
+  });
+
+  test("P23: are limited to the oldest and the newest, and leave room for a new submission", () => {
+    const { node, tracer } = traced();
+    const txs = Array.from({ length: TRACKED_TXS_MAX + 1 }, (_, i) => txOf(`${i}`));
+    const store = (tx: Transaction): TxId => {
+      const id = idIn(node.table, tx);
+      submitToPool(node.node.pool, id, tx);
+      confirm(node.node.pool, id);
+      return id;
+    };
+    for (const tx of txs) store(tx);
+    tracer.follow(node.node);
+    tracer.note({ type: "pooled", ids: [store(txOf("new"))], own: true });
+    const listed = [...txs.toSpliced(TRACKED_TXS_MAX / 2, 1), txOf("new")];
+    expect(ofType(tracer, "tx").map(({ id }) => id)).toEqual(listed.map((tx) => idIn(node.table, tx)));
   });
 });
 

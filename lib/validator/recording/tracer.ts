@@ -7,7 +7,7 @@ import { fullBucket, spend } from "@/lib/base/tokenBucket";
 import type { TxId } from "@/lib/protocol/chain/ids";
 import { heightAt, type LogPart } from "@/lib/protocol/chain/logPart";
 import { encodedTxBytes } from "@/lib/protocol/chain/transaction";
-import { ownSize, type Pool, pooledTx, poolSize } from "@/lib/protocol/mempool/pool";
+import { ownIds, ownSize, type Pool, pooledTx, poolSize } from "@/lib/protocol/mempool/pool";
 import { reduceAll } from "@/lib/trace/reduce";
 import { type Mode, SUMMARY_TX_IDS_MAX, type TraceEvent, type TraceFact, type TxStatus } from "@/lib/trace/trace";
 import { TRACKED_TXS_MAX, type View } from "@/lib/trace/view";
@@ -104,8 +104,7 @@ export function createTracer(first: View, wallMs: () => number): Tracer {
     },
     follow(next) {
       node = next;
-      // Transactions submitted before a restart may still be pending.
-      if (ownSize(next.pool) > 0) record({ type: "pool", waiting: poolSize(next.pool), own: ownSize(next.pool) });
+      for (const fact of restoredFacts(next, followed.restore(next))) record(fact);
     },
     note(note) {
       if (node === null) return;
@@ -119,7 +118,7 @@ export function createTracer(first: View, wallMs: () => number): Tracer {
       // An anchor can skip several validator sets, and `seated` names only the newest.
       if (note.type === "checkpoint") record(setsFact(node.table, node.sets));
       if (gathered.startsWait(node, note)) tracer.settle();
-      for (const fact of followed(node, note, tracer.details.has("tx"))) record(fact);
+      for (const fact of followed.after(node, note, tracer.details.has("tx"))) record(fact);
     },
     message(passage) {
       if (node === null || (passage.verified === null && !tracer.details.has("message"))) return;
@@ -219,6 +218,17 @@ function createGathered() {
   };
 }
 
+/** Reports the submissions that were stored before this start and are still pending. @param ids the tracked ones */
+function restoredFacts({ pool }: NodeState, ids: readonly TxId[]): TraceFact[] {
+  if (ids.length === 0) return [];
+  const [own, named] = [ownSize(pool), ids.slice(-SUMMARY_TX_IDS_MAX)];
+  return [
+    { type: "pooled", count: named.length, ids: named, own: true, sizes: named.map((id) => sizeOf(pool, id)) },
+    { type: "pool", waiting: poolSize(pool), own },
+    ...ids.map((id): TraceFact => ({ type: "tx", id, status: { type: "pooled", own: true }, restored: true })),
+  ];
+}
+
 const poolFact = (node: NodeState): TraceFact => ({
   type: "pool",
   waiting: poolSize(node.pool),
@@ -237,20 +247,31 @@ function sizeOf(pool: Pool, id: TxId): number {
 const SAMPLE_MAX = 16;
 
 /** Tracks local submissions from the mempool to finality. Under load it tracks only a sample. */
-function createFollowed(): (node: NodeState, note: NodeNote, takesNew: boolean) => TraceFact[] {
-  const followed = new Set<TxId>();
+function createFollowed() {
+  let followed = new Set<TxId>();
+  /** Those from before the start. They leave all room to new submissions. */
+  let restored: readonly TxId[] = [];
+
+  /** Of many, tracks the oldest and the newest, because a person's transaction mostly comes before or after a load. */
+  function restore({ pool }: NodeState): readonly TxId[] {
+    const half = TRACKED_TXS_MAX / 2;
+    restored = ownIds(pool).filter((_, at, all) => at < half || at >= all.length - half);
+    followed = new Set(restored);
+    return restored;
+  }
 
   function follow({ pool }: NodeState, ids: readonly TxId[]): void {
     // Count submissions that are still being written, because a page can submit hundreds at once.
     const most = ownSize(pool) + pool.unwritten.size > TRACKED_TXS_MAX ? SAMPLE_MAX : TRACKED_TXS_MAX;
-    for (const id of ids.slice(0, Math.max(0, most - followed.size))) followed.add(id);
+    restored = restored.filter((id) => followed.has(id));
+    for (const id of ids.slice(0, Math.max(0, most + restored.length - followed.size))) followed.add(id);
   }
 
-  return (node, note, takesNew) => {
+  function after(node: NodeState, note: NodeNote, takesNew: boolean): TraceFact[] {
     if (!takesNew && followed.size === 0) return [];
     if (takesNew && note.type === "pooled" && note.own) follow(node, note.ids);
     if (note.type === "expired") {
-      // After a restart no transaction is tracked yet, so the newest IDs are reported as well.
+      // Those that expired before a restart are not tracked, so the newest IDs are reported as well.
       const ids = note.ids.filter((id, at) => followed.delete(id) || at >= note.ids.length - SAMPLE_MAX);
       return ids.map((id) => ({ type: "tx", id, status: EXPIRED }));
     }
@@ -265,7 +286,9 @@ function createFollowed(): (node: NodeState, note: NodeNote, takesNew: boolean) 
     for (const id of followed) if (isStranded(node, id)) facts.push({ type: "tx", id, status: STRANDED });
     for (const { id } of facts) followed.delete(id);
     return facts;
-  };
+  }
+
+  return { restore, after };
 }
 
 type TxFact = Extract<TraceFact, { type: "tx" }>;

@@ -62,6 +62,15 @@ test("a tab encrypts and submits its sealed transaction again if a validator set
   });
 });
 
+test("a tab reports an earlier page's sealed transaction as void after a validator set change, and submits nothing", async () => {
+  const { session, state, idOf, add, addSeat } = createChain();
+  const tx = await sealFor(session, plainOf("lost"));
+  addSeat();
+  add([tx]);
+  expect(await ownEnvelopesOf(session).adopt(idOf(tx))).toMatchObject({ state: "void", reason: "former-set" });
+  expect(state.submitted).toEqual([]);
+});
+
 test.each([
   ["fast", 304],
   ["live", 308],

@@ -39,6 +39,8 @@ export interface OwnEnvelopes {
   readonly store: StoreApi<ReadonlyMap<TxId, OwnEnvelope>>;
   /** Resolves when the validator has stored the envelope. */
   submit(plain: Plain, events?: SealingEvents): Promise<{ readonly txId: TxId; readonly duplicate: boolean }>;
+  /** Follows an envelope that an earlier page has submitted. Its payload is lost, so it cannot be sealed again. */
+  adopt(id: TxId): Promise<Outcome>;
   /** The outcome of any envelope. For an own envelope that was sealed again, it is the outcome of the replacement. */
   outcome(id: TxId): Promise<Outcome>;
 }
@@ -67,21 +69,26 @@ function createOwnEnvelopes(session: SealingSession): OwnEnvelopes {
     events.onSealed?.(envelope);
     const { namespace, salt, payload } = envelope;
     const { txId, duplicate } = await session.node().ask({ type: "submit", namespace, salt, payload });
-    const all = new Map(store.getState());
-    remember(all, txId, { status: { type: "pending" }, changedAt: Date.now() }, TRACKED_TXS_MAX);
-    store.setState(all, true);
-    const followed = follow(txId, plain, events);
-    remember(outcomes, txId, followed, OUTCOMES_MAX);
-    followed.catch((fault: unknown) => {
-      outcomes.delete(txId);
-      note(txId, { fault: messageOf(fault) });
-    });
+    void track(txId, plain, events);
     return { txId, duplicate };
   }
 
-  async function follow(id: TxId, plain: Plain, events: SealingEvents): Promise<Outcome> {
+  function track(id: TxId, plain: Plain | null = null, events: SealingEvents = {}): Promise<Outcome> {
+    const all = new Map(store.getState());
+    remember(all, id, { status: { type: "pending" }, changedAt: Date.now() }, TRACKED_TXS_MAX);
+    store.setState(all, true);
+    const followed = follow(id, plain, events);
+    remember(outcomes, id, followed, OUTCOMES_MAX);
+    followed.catch((fault: unknown) => {
+      outcomes.delete(id);
+      note(id, { fault: messageOf(fault) });
+    });
+    return followed;
+  }
+
+  async function follow(id: TxId, plain: Plain | null, events: SealingEvents): Promise<Outcome> {
     const opening = await openingOf(session, id, (status) => note(id, { status, changedAt: Date.now() }));
-    if (opening.state !== "void" || opening.reason !== "former-set") return { ...opening, id };
+    if (plain === null || opening.state !== "void" || opening.reason !== "former-set") return { ...opening, id };
     // A tab that is catching up finds the void envelope in an old block.
     const { txId: successor } = await send(await sealWhenCurrent(session, plain), plain, events);
     note(id, { successor });
@@ -92,5 +99,10 @@ function createOwnEnvelopes(session: SealingSession): OwnEnvelopes {
   const outcome = (id: TxId): Promise<Outcome> =>
     outcomes.get(id) ?? openingOf(session, id).then((opening) => ({ ...opening, id }));
 
-  return { store, submit: async (plain, events = {}) => send(await sealFor(session, plain), plain, events), outcome };
+  return {
+    store,
+    submit: async (plain, events = {}) => send(await sealFor(session, plain), plain, events),
+    adopt: (id) => outcomes.get(id) ?? track(id),
+    outcome,
+  };
 }

@@ -156,6 +156,8 @@ const IDLE: LoadState = {
   code: null,
 };
 
+export const isLoadText = (text: string): boolean => /^load \d+$/.test(text);
+
 /** After these refusals all further submissions would be refused too. */
 const FINAL_CODES: ReadonlySet<string> = new Set([
   "left",

@@ -3,8 +3,7 @@ import { UPDATE_INTERVAL_MS } from "@/lib/page/selectors/renderInterval";
 import { createDisplayedView } from "@/lib/page/state/display/displayedView";
 import { txId } from "@/lib/trace/testing/samples";
 import type { TraceEvent } from "@/lib/trace/trace";
-import { initialState } from "@/lib/validator/session/state";
-import { createTabStore } from "@/lib/validator/session/store";
+import { createChain } from "@/lib/validator/session/testing/sealingSession";
 import { followOwn, WAITING_MAX } from "./followOwn";
 import { createSubmissions } from "./submissions";
 
@@ -27,7 +26,8 @@ function stage() {
     return () => {};
   };
   const visibility = { isVisible: () => isVisible, onVisible };
-  const store = createTabStore(initialState("7QK4MZ2X", "Ada", null));
+  const { session } = createChain();
+  const { store } = session;
   const clock = {
     dateMs: () => 1_000,
     after(_delayMs: number, run: () => void) {
@@ -42,7 +42,7 @@ function stage() {
     return () => {};
   };
   const submissions = createSubmissions();
-  followOwn({ store, onEvents }, displayed, submissions, visibility);
+  followOwn({ ...session, onEvents }, displayed, submissions, visibility);
   let changes = 0;
   submissions.store.subscribe(() => changes++);
   return {

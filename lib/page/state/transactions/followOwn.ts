@@ -3,7 +3,9 @@
 import type { Visibility } from "@/lib/page/state/browser/visibility";
 import type { DisplayedView } from "@/lib/page/state/display/displayedView";
 import type { TraceEvent } from "@/lib/trace/trace";
+import type { SealingSession } from "@/lib/validator/session/envelopes";
 import type { Session } from "@/lib/validator/session/session";
+import { nameRestored } from "./restored";
 import { concernsOwn, type Submission, type Submissions } from "./submissions";
 
 /** A hidden page keeps at least this many of the newest events, ten for each transaction that the page lists. */
@@ -11,11 +13,12 @@ export const WAITING_MAX = 2_000;
 
 /** Returns a function that unsubscribes. */
 export function followOwn(
-  { store, onEvents }: Pick<Session, "store" | "onEvents">,
+  session: SealingSession & Pick<Session, "onEvents">,
   { beforeDraw }: Pick<DisplayedView, "beforeDraw">,
   submissions: Submissions,
   visibility: Visibility,
 ): () => void {
+  const { store, onEvents } = session;
   let waiting: TraceEvent[] = [];
   let { transactions } = store.getState().view;
 
@@ -30,6 +33,7 @@ export function followOwn(
   }
 
   const stops = [
+    nameRestored(session, submissions),
     beforeDraw(tell),
     onEvents((events) => {
       waiting.push(...events.filter(concernsOwn));

@@ -246,7 +246,6 @@ function begin(
       for (const look of [...waiting]) look();
     },
   });
-  host.tracer.follow(node);
   host.tracer.record({
     type: "began",
     table: tableViewOf(table),
@@ -255,6 +254,7 @@ function begin(
     logSize: size,
     blocks: [],
   });
+  host.tracer.follow(node);
   runner.begin(effects);
   return runner;
 }

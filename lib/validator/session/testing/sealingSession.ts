@@ -68,6 +68,10 @@ export function createChain(sealedMax = 256, preset: keyof typeof PRESETS = "liv
       const isPooled = state.submitted.some((tx) => idOf(tx) === question.txId);
       return { type: "transaction", status: isPooled ? { type: "pooled", own: true } : { type: "unknown" } };
     }
+    if (question.type === "content") {
+      const tx = state.submitted.find((it) => idOf(it) === question.txId);
+      return { type: "content", content: tx === undefined ? null : { tx, height: state.blocks.length + 1 } };
+    }
     if (question.type !== "blocks") throw new Error(`got the question ${question.type}`);
     const { from } = question;
     if (from < state.first) return { type: "error", code: "pruned", detail: "", first: state.first };
