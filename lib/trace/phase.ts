@@ -17,9 +17,14 @@ export type Phase =
 export const currentRound = (view: View): RoundView | undefined =>
   view.rounds.findLast(({ enteredAt }) => enteredAt > 0);
 
+/** The view of a tab that has left the table. No event says so, and therefore no trace stores the mark. */
+export const afterLeaving = (view: View): View & { readonly hasLeft: true } => ({ ...view, peers: [], hasLeft: true });
+
+export const hasLeft = (view: Pick<View, "mode">): boolean => "hasLeft" in view;
+
 /** Whether the validator receives nothing, so that its view stays as it was. */
-export const isStandingStill = ({ mode }: Pick<View, "mode">): boolean =>
-  mode.type === "paused" || mode.type === "halted" || mode.type === "stopped";
+export const isStandingStill = (view: Pick<View, "mode">): boolean =>
+  hasLeft(view) || view.mode.type === "paused" || view.mode.type === "halted" || view.mode.type === "stopped";
 
 /** A shorter lag is over before it could be read. */
 export const BEHIND_MIN = 3;

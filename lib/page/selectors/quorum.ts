@@ -1,5 +1,5 @@
 /** The validators that are voting, and whether the table has a quorum, as far as this tab can tell. */
-import { currentRound, hasOnlyOldNews, hasTimedOut, presentUnknown } from "@/lib/trace/phase";
+import { currentRound, hasLeft, hasOnlyOldNews, hasTimedOut, presentUnknown } from "@/lib/trace/phase";
 import type { View } from "@/lib/trace/view";
 import { isShort, linkOf, onlineOf, type SeatLink, type ServerPresence, takesPart } from "./seatSummary";
 
@@ -35,7 +35,7 @@ export function votingOf(known: Attendance): Voting {
     need: view.table?.q ?? 0,
     bound: mayBeMore ? "at least" : null,
     quorum: quorumOf(known),
-    ...(hasOnlyOldNews(view) && { uncounted: STILL_WORDS[view.mode.type] ?? "Catching up" }),
+    ...(hasOnlyOldNews(view) && { uncounted: hasLeft(view) ? "Left" : (STILL_WORDS[view.mode.type] ?? "Catching up") }),
   };
 }
 

@@ -1,9 +1,10 @@
 import { describe, expect, test } from "vitest";
 import { memberOf } from "@/lib/network/signaling/testing/samples";
 import { hexId } from "@/lib/protocol/chain/testing/samples";
+import { afterLeaving } from "@/lib/trace/phase";
 import { block, counted, drawn, entered, heard, peerUp, viewOf } from "@/lib/trace/testing/samples";
 import type { TraceFact } from "@/lib/trace/trace";
-import { votingOf } from "./quorum";
+import { votingOf, votingWords } from "./quorum";
 import { browserWords, healthOf, rosterOf, spareWords } from "./roster";
 
 const HEARSAY = { members: [0, 1, 2, 3].map(memberOf), online: true };
@@ -78,6 +79,14 @@ describe("the remaining fault tolerance", () => {
       expect([spareWords(health), browserWords(health)]).toEqual([spare, browser]);
     },
   );
+
+  test("is unknown to a tab that has left, which counts nobody", () => {
+    const known = { view: afterLeaving(viewOf([entered(), ...linkedTo(1, 2, 3)])), members: [], online: null };
+    const rows = rosterOf(known.view, known, null);
+    const health = healthOf(known.view, votingOf(known), rows, null);
+    expect([votingWords(health), spareWords(health)]).toEqual(["Left", "other validators' status unknown"]);
+    expect(rows.map(({ status }) => status)).toEqual(["left", "unknown", "unknown", "unknown"]);
+  });
 
   test("in a non-voting tab counts the validators that the server lists, or only the tab's peers if the server is down", () => {
     const view = viewOf([peerUp(1), peerUp(2)], { seat: null });

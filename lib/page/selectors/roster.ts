@@ -3,7 +3,7 @@
  * how many of them run in this browser.
  */
 import { countOf } from "@/lib/base/words";
-import { hasOnlyOldNews, isCatchingUp, presentRound } from "@/lib/trace/phase";
+import { hasLeft, hasOnlyOldNews, isCatchingUp, presentRound } from "@/lib/trace/phase";
 import type { View } from "@/lib/trace/view";
 import type { Voting } from "./quorum";
 import { LINK_WORDS, type SeatSummary, type ServerPresence, seatSummaries, THROUGH_SERVER_WORDS } from "./seatSummary";
@@ -136,6 +136,7 @@ export function browserWords({ here, n, spare, uncounted }: Health): string | nu
 }
 
 function statusOf(view: View, { link, isThroughServer }: SeatSummary): string {
+  if (link === "self" && hasLeft(view)) return "left";
   if (link === "self") return isCatchingUp(view) ? "catching up" : SELF_WORDS[view.mode.type];
   return link === "linked" && isThroughServer ? THROUGH_SERVER_WORDS : LINK_WORDS[link];
 }

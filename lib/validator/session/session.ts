@@ -14,6 +14,7 @@ import type { EnvelopeReader } from "@/lib/port/envelopes";
 import type { TableLink } from "@/lib/port/execution";
 import type { Wish } from "@/lib/port/port";
 import type { PublicKey } from "@/lib/protocol/chain/ids";
+import { afterLeaving } from "@/lib/trace/phase";
 import type { TraceEvent } from "@/lib/trace/trace";
 import { type ActiveSession, openActiveSession, type SessionOptions } from "./activeSession";
 import type { TabLinks } from "./links";
@@ -137,7 +138,7 @@ export function createSession(options: SessionOptions): Session {
     leave() {
       close();
       // The links are closed; the rest of the view stays as it was.
-      store.setState({ left: true, online: null, view: { ...store.getState().view, peers: [] } });
+      store.setState({ left: true, online: null, view: afterLeaving(store.getState().view) });
     },
     async rejoin() {
       if (active !== null) return;
