@@ -9,18 +9,18 @@ import { Button } from "@/components/ui/button";
 import { isFailure } from "@/lib/page/selectors/rounds";
 import type { Sandbox } from "@/lib/page/state/sandbox/sandboxClient";
 import { TabProvider, useSandboxState } from "@/lib/page/state/useTab";
-import type { Instant, Standing } from "@/lib/port/sandbox";
+import type { Standing } from "@/lib/port/sandbox";
 import { Drive, Steps } from "./clockBar";
 import { useSandbox } from "./useSandbox";
 
 export interface ForkProps {
-  readonly instant: Instant;
+  readonly from: Standing;
   readonly original: Sandbox;
   readonly onClose: () => void;
 }
 
-export function Fork({ instant, original, onClose }: ForkProps) {
-  const opened = useMemo(() => ({ instant, problems: [] }), [instant]);
+export function Fork({ from, original, onClose }: ForkProps) {
+  const opened = useMemo(() => ({ instant: from.instant, problems: [], original: from }), [from]);
   const tab = useSandbox(opened, null);
   if (tab === null) return null;
   return (
@@ -41,8 +41,9 @@ function Comparison({ original, fork, onClose }: Pick<ForkProps, "original" | "o
   const other = useSandboxState(fork, (state) => state.standing);
   const failed = useSandboxState(fork, (state) => state.failed);
   if (failed !== null) return <p className="flex-1 text-fail text-sm">{`The fork has stopped: ${failed}.`}</p>;
-  if (one === null || other === null)
+  if (one === null || other === null || other.goal !== null)
     return <p className="flex-1 text-muted text-sm">Replaying up to the same moment …</p>;
+  const isSameMoment = one.wallMs === other.wallMs;
   return (
     <div className="flex min-w-0 flex-1 flex-col gap-3 text-sm">
       <div className="flex flex-wrap items-center gap-2">
@@ -56,14 +57,14 @@ function Comparison({ original, fork, onClose }: Pick<ForkProps, "original" | "o
       <table className="w-full max-w-lg table-fixed text-left md:table-auto">
         <thead>
           <tr className="text-muted">
-            <th className="font-normal">at the same moment</th>
+            <th className="font-normal">{isSameMoment ? "at the same moment" : "at different moments"}</th>
             <th className="font-normal">first</th>
             <th className="font-normal">fork</th>
           </tr>
         </thead>
         <tbody>
           {FIGURES.map(([name, figure]) => (
-            <tr key={name} className={figure(one) === figure(other) ? "" : "text-fault"}>
+            <tr key={name} className={isSameMoment && figure(one) !== figure(other) ? "text-fault" : ""}>
               <td>{name}</td>
               <td className="break-all font-mono">{figure(one)}</td>
               <td className="break-all font-mono">{figure(other)}</td>

@@ -7,10 +7,11 @@ import { cn } from "@/components/ui/cn";
 import { later } from "@/components/ui/later";
 import { Loading } from "@/components/ui/loading";
 import { TabProvider } from "@/lib/page/state/useTab";
-import type { Instant } from "@/lib/port/sandbox";
+import type { Standing } from "@/lib/port/sandbox";
 import { parseInstant } from "@/lib/port/sandboxLink";
 import { ClockBar, type ClockBarProps } from "./clockBar";
 import { Fork } from "./fork";
+import { JumpProgress } from "./jumpProgress";
 import { useSandbox } from "./useSandbox";
 
 const LOADING = <Loading what="the views" />;
@@ -49,6 +50,7 @@ export function SandboxPage() {
           ) : (
             <Full sandbox={tab.sandbox} isMoment={moment?.instant.events !== 0} onOpen={reopen} />
           )}
+          <JumpProgress sandbox={tab.sandbox} />
         </TabProvider>
       </RoutesContext>
     </NuqsAdapter>
@@ -61,15 +63,11 @@ function isSameRun(a: string, b: string): boolean {
 }
 
 function Full({ sandbox, ...rest }: Omit<ClockBarProps, "onFork">) {
-  const [fork, setFork] = useState<Instant | null>(null);
+  const [fork, setFork] = useState<Standing | null>(null);
   return (
     <div className="flex min-h-dvh flex-col md:h-dvh tile:has-data-live:h-dvh">
-      <ClockBar
-        sandbox={sandbox}
-        onFork={() => setFork(sandbox.store.getState().standing?.instant ?? null)}
-        {...rest}
-      />
-      {fork !== null && <Fork instant={fork} original={sandbox} onClose={() => setFork(null)} />}
+      <ClockBar sandbox={sandbox} onFork={() => void sandbox.freeze().then(setFork)} {...rest} />
+      {fork !== null && <Fork from={fork} original={sandbox} onClose={() => setFork(null)} />}
       {/* With a fork open, the table keeps its minimum height, and the page scrolls if the window is low. */}
       <div
         className={cn(

@@ -6,14 +6,20 @@ import { listedOf } from "@/lib/lab/scenarios/groups";
 import { onceShown, watchSight } from "@/lib/page/state/browser/visibility";
 import type { SandboxTab } from "@/lib/page/state/sandbox/sandboxTab";
 import { useAsync } from "@/lib/page/state/useAsync";
+import type { Standing } from "@/lib/port/sandbox";
 import type { Opened } from "@/lib/port/sandboxLink";
+
+interface Opening extends Opened {
+  /** The sandbox that this one is forked from. */
+  readonly original?: Standing;
+}
 
 /**
  * @param moment the same object while the table is the same; null while it is unknown
  * @param isCompact the form for other sites, which does not start by itself if the reader prefers reduced motion
  * @throws the error that kept it from opening, for the page's error boundary
  */
-export function useSandbox(moment: Opened | null, run: string | null, isCompact = false): SandboxTab | null {
+export function useSandbox(moment: Opening | null, run: string | null, isCompact = false): SandboxTab | null {
   const [tab, setTab] = useState<SandboxTab | null>(null);
   const [fault, setFault] = useState<{ readonly reason: unknown } | null>(null);
   useAsync(
@@ -30,7 +36,8 @@ export function useSandbox(moment: Opened | null, run: string | null, isCompact 
       });
       setTab(opened);
       const { sandbox } = opened;
-      stops.push(watchSight(document.documentElement, sandbox.see));
+      stops.push(watchSight(document.documentElement, sandbox.see), opened.lab.follow(sandbox));
+      if (moment.original !== undefined) sandbox.align(moment.original);
       const isStill = isCompact && window.matchMedia(REDUCED_MOTION).matches;
       const hasScenario = listedOf(run ?? "") !== undefined;
       const start = (): void => {
@@ -40,7 +47,7 @@ export function useSandbox(moment: Opened | null, run: string | null, isCompact 
       // A scenario plays once, and a deck may keep its next slide on the screen, transparent.
       if (hasScenario && window.parent !== window) stops.push(onceShown(document.documentElement, start));
       // A link to a moment shows that moment; a new table starts running.
-      else if (hasScenario || moment.instant.events === 0) start();
+      else if (hasScenario || (moment.instant.events === 0 && moment.original === undefined)) start();
       beginPlay(opened, run);
     },
     [moment, run, isCompact],
@@ -58,7 +65,7 @@ function beginPlay({ sandbox, lab }: SandboxTab, id: string | null): void {
   if (id === null) return;
   if (listedOf(id) === undefined) return void lab.run(id);
   const stop = sandbox.store.subscribe(({ standing }) => {
-    if ((standing?.view.tip.height ?? 0) < BLOCKS_BEFORE_START) return;
+    if (standing?.goal !== null || standing.view.tip.height < BLOCKS_BEFORE_START) return;
     stop();
     lab.run(id);
   });

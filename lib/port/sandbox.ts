@@ -125,7 +125,9 @@ export const isPaying = ({ settings, commands }: Pick<Instant, "settings" | "com
 
 export type ToSandbox =
   | { readonly type: "open"; readonly instant: Instant; readonly seat: Seat }
-  /** Virtual seconds per second; 0 pauses. */
+  /** Gives a fork the seat and the time of its original, which may be between two events. */
+  | { readonly type: "align"; readonly seat: Seat; readonly wallMs: number }
+  /** Virtual seconds per second; 0 pauses, and gives up the `goal`. */
   | { readonly type: "run"; readonly speed: number }
   | { readonly type: "step"; readonly until: "event" | "round" }
   /** Jumps to the state after this many events, back or ahead. */
@@ -179,6 +181,8 @@ export interface Standing {
   /** The table's wall clock, milliseconds since the Unix epoch. */
   readonly wallMs: number;
   readonly speed: number;
+  /** The distant event that the sandbox is computing its way to; null if there is none. */
+  readonly goal: number | null;
   /** Virtual seconds per second, as measured; `speed` is what was asked for. */
   readonly pace: number;
   readonly digest: string;

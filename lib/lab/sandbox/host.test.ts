@@ -2,18 +2,25 @@
  * The sandbox's worker: virtual time is in whole milliseconds, commands run between events, the page gets the results.
  */
 import { expect, test } from "vitest";
+import { present } from "@/lib/base/assert";
 import { type FromSandbox, SETTINGS } from "@/lib/port/sandbox";
 import { createSandboxHost } from "./host";
 
-/** @param tookMs what a batch takes the page to draw */
-function served(tookMs = 1) {
+/**
+ * @param tookMs what a batch takes the page to draw
+ * @param workMs what the worker takes between two looks at its clock
+ */
+function served(tookMs = 1, workMs = 0) {
   const told: FromSandbox[] = [];
   const due: (() => void)[] = [];
   let nowMs = 0;
   const serve = createSandboxHost({
     post: (message) => told.push(message),
     // A clock as a browser's: not in whole milliseconds.
-    nowMs: () => nowMs,
+    nowMs() {
+      nowMs += workMs;
+      return nowMs;
+    },
     after: (_, run) => void due.push(run),
   });
   return {
@@ -110,4 +117,40 @@ test("a stopped or hidden sandbox sets no timer, and a hidden sandbox later resu
   serve({ type: "run", speed: 0 });
   beat(1);
   expect(timers()).toBe(0);
+});
+
+test.each(["link", "jump"])("a %s to a distant event reports its progress, and can be stopped", (how) => {
+  const { serve, beat, timers, standing } = served(1, 200);
+  const events = 99_999_999;
+  serve({ type: "open", instant: { settings: SETTINGS, commands: [], events: how === "link" ? events : 0 }, seat: 0 });
+  if (how === "jump") serve({ type: "seek", events });
+  const first = standing()?.instant.events ?? 0;
+  beat(2);
+  expect(standing()?.goal).toBe(events);
+  expect(standing()?.instant.events).toBeGreaterThan(first);
+  serve({ type: "run", speed: 0 });
+  beat(1);
+  expect([standing()?.goal, timers()]).toEqual([null, 0]);
+});
+
+test("a link that is opened in slices reaches the same state as one that is opened at once", () => {
+  const commands = [{ afterEvents: 300, atMs: 0, command: { type: "submit", seat: 1, text: "x" } }] as const;
+  const [slow, fast] = [served(1, 200), served()];
+  for (const { serve } of [slow, fast])
+    serve({ type: "open", instant: { settings: SETTINGS, commands, events: 500 }, seat: 0 });
+  expect(slow.standing()?.goal).toBe(500);
+  slow.beat(10);
+  expect(slow.standing()).toEqual(fast.standing());
+});
+
+test("a fork opens at the exact time of its original, also between two events", () => {
+  const [original, fork] = [served(), served()];
+  original.serve({ type: "open", instant: { settings: SETTINGS, commands: [], events: 0 }, seat: 2 });
+  original.serve({ type: "run", speed: 1 });
+  original.beat(50);
+  original.serve({ type: "run", speed: 0 });
+  const { instant, seat, wallMs, digest } = present(original.standing(), "a state");
+  fork.serve({ type: "open", instant, seat: 0 });
+  fork.serve({ type: "align", seat, wallMs });
+  expect(fork.standing()).toMatchObject({ instant, seat, wallMs, digest });
 });

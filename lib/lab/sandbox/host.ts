@@ -20,8 +20,8 @@ import { checkIn, contentIn, detailIn } from "./blocks";
 import { lookAt } from "./envelopes";
 import type { Dapp } from "./ethereum/dapp";
 import { createPageFeed, note, onDrawn, type PageFeed, renew, tell } from "./pageFeed";
-import { advance, idOfNext, isSubmission, nextMs, type Seen, step, takes } from "./table";
-import { keep, openInstant, seek, turn } from "./timeline";
+import { advance, idOfNext, isSubmission, nextMs, type Seen, step, takes, wallMs } from "./table";
+import { furthest, keep, openInstant, runTo, seek, turn } from "./timeline";
 
 export interface SandboxPlatform {
   readonly post: (message: FromSandbox) => void;
@@ -38,6 +38,10 @@ const PAUSE_MS = 8;
 const REST_MS = 50;
 /** Virtual time until an empty block in idle mode (P14). */
 const IDLE_BLOCK_MS = 60_000;
+/** A jump that takes longer than this continues in slices, so that the page can show its progress and stop it. */
+const JUMP_MS = 1_000;
+/** Longer than SLICE_MS, because the page redraws everything after each slice of a jump. */
+const JUMP_SLICE_MS = 250;
 /** Events between two looks at the clock. */
 const CHUNK = 32;
 
@@ -50,9 +54,11 @@ export function createSandboxHost(platform: SandboxPlatform, dapp?: Dapp): (mess
   /** Advances for one slice, then pauses so that messages are handled. A clock that stands still needs no timer. */
   function runSlice(): void {
     isDue = false;
-    if (feed === null || !isSeen || feed.pace.speed() === 0) return;
-    const isOnTime = move(feed, nowMs);
-    tell(feed, nowMs(), false, post);
+    if (feed === null || !isSeen || !isMoving(feed)) return;
+    const isJumping = feed.goal !== null;
+    if (isJumping) approach(feed, nowMs, JUMP_SLICE_MS);
+    const isOnTime = !isJumping && move(feed, nowMs);
+    tell(feed, nowMs(), isJumping && feed.goal === null, post);
     plan(isOnTime && feed.pace.speed() <= 1 ? REST_MS : PAUSE_MS);
   }
 
@@ -63,14 +69,41 @@ export function createSandboxHost(platform: SandboxPlatform, dapp?: Dapp): (mess
 
   return (message) => {
     if (message.type === "open") {
-      feed = createPageFeed(openInstant(message.instant, dapp), message.seat);
+      const { instant, seat } = message;
+      feed = createPageFeed(openInstant({ ...instant, events: 0 }, dapp), seat);
+      feed.goal = instant;
+      approach(feed, nowMs, JUMP_MS);
       tell(feed, nowMs(), true, post);
     } else if (message.type === "see") {
       if (message.isSeen !== isSeen) feed?.pace.jump();
       isSeen = message.isSeen;
     } else if (feed !== null) onMessage(feed, message, platform);
-    if (isSeen && feed !== null && feed.pace.speed() > 0) plan(PAUSE_MS);
+    if (isSeen && feed !== null && isMoving(feed)) plan(PAUSE_MS);
   };
+}
+
+const isMoving = ({ goal, pace }: PageFeed): boolean => goal !== null || pace.speed() > 0;
+
+/** Computes events until the goal is reached or the time is up. */
+function approach(feed: PageFeed, nowMs: () => number, forMs: number): void {
+  const { timeline, goal } = feed;
+  const { sandbox } = timeline;
+  const { world } = sandbox;
+  if (goal === null) return;
+  const untilMs = nowMs() + forMs;
+  const isThere = (): boolean => world.events >= goal.events || nextMs(sandbox) === Number.POSITIVE_INFINITY;
+  do runTo(timeline, goal.commands, Math.min(goal.events, world.events + CHUNK));
+  while (!isThere() && nowMs() < untilMs);
+  if (isThere()) {
+    world.nowMs += Math.max(0, (goal.wallMs ?? 0) - wallMs(sandbox));
+    feed.goal = null;
+  }
+  renew(feed, timeline, feed.seat);
+}
+
+function freeze(feed: PageFeed): void {
+  feed.pace.set(0);
+  feed.goal = null;
 }
 
 /** Advances virtual time until it is where the speed wants it, or the slice is over. Returns whether it got there. */
@@ -101,23 +134,36 @@ function onMessage(
     void result.then(post, (error: unknown) => post({ type: "failed", detail: String(error) }));
   switch (message.type) {
     case "run":
-      pace.set(message.speed === 0 ? 0 : Math.min(SPEED_MAX, Math.max(SPEED_MIN, message.speed)));
+      if (message.speed === 0) freeze(feed);
+      else pace.set(Math.min(SPEED_MAX, Math.max(SPEED_MIN, message.speed)));
       return tell(feed, nowMs(), true, post);
     case "step":
-      pace.set(0);
+      freeze(feed);
       note(feed, message.until === "event" ? step(timeline.sandbox) : stepRound(feed));
       keep(timeline);
       return tell(feed, nowMs(), true, post);
     case "seek":
       pace.set(0);
-      renew(feed, seek(timeline, message.events), feed.seat);
+      feed.timeline = seek(timeline, Math.min(message.events, furthest(timeline)));
+      feed.goal = { events: message.events, commands: [] };
+      approach(feed, nowMs, JUMP_MS);
+      return tell(feed, nowMs(), true, post);
+    case "align":
+      feed.seat = message.seat;
+      feed.goal = { events: world.events, commands: [], ...feed.goal, wallMs: message.wallMs };
+      approach(feed, nowMs, JUMP_MS);
       return tell(feed, nowMs(), true, post);
     case "observe":
       renew(feed, timeline, message.seat);
       return tell(feed, nowMs(), true, post);
-    case "command":
-      post({ type: "done", id: message.id, submitted: done(feed, message.command) });
-      return tell(feed, nowMs(), true, post);
+    case "command": {
+      // The command is meant for the table that the page shows.
+      feed.goal = null;
+      const submitted = done(feed, message.command);
+      // The batch comes first, so that the page knows after which event the command was applied.
+      tell(feed, nowMs(), true, post);
+      return post({ type: "done", id: message.id, submitted });
+    }
     case "survey":
       feed.surveys = message.all;
       return tell(feed, nowMs(), message.all, post);

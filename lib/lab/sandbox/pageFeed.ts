@@ -5,7 +5,7 @@
 
 import { present } from "@/lib/base/assert";
 import { digestOf } from "@/lib/lab/simulator/world/digest";
-import type { FromSandbox, Standing } from "@/lib/port/sandbox";
+import type { FromSandbox, Instant, Standing } from "@/lib/port/sandbox";
 import type { Seat } from "@/lib/protocol/chain/ids";
 import { reduceAll } from "@/lib/trace/reduce";
 import type { TraceEvent } from "@/lib/trace/trace";
@@ -20,6 +20,8 @@ export interface PageFeed {
   /** The validator that had this seat when it was chosen: the page stays with it when the seat changes hands. */
   host: number;
   readonly pace: Pace;
+  /** The moment that a link or a jump has asked for, until it is reached. */
+  goal: (Pick<Instant, "commands" | "events"> & { readonly wallMs?: number }) | null;
   /** Events of the observed seat that are not sent yet. */
   waiting: TraceEvent[];
   /** Events that were sent, as far as they are kept for the page to ask for, and the view before them. */
@@ -54,6 +56,7 @@ export function createPageFeed(timeline: Timeline, seat: Seat): PageFeed {
     seat,
     host,
     pace: createPace(),
+    goal: null,
     waiting: [],
     past: [],
     base,
@@ -106,13 +109,14 @@ function remember(feed: PageFeed, events: readonly TraceEvent[]): void {
 }
 
 /** The state of the sandbox as the page shows it. */
-function standingOf(sandbox: Sandbox, { seat, host, pace, surveys }: PageFeed): Standing {
+function standingOf(sandbox: Sandbox, { seat, host, pace, goal, surveys }: PageFeed): Standing {
   const { settings, commands, world, views } = sandbox;
   return {
     instant: { settings, commands: [...commands], events: world.events },
     seat,
     wallMs: wallMs(sandbox),
     speed: pace.speed(),
+    goal: goal?.events ?? null,
     pace: pace.measured(),
     // `digestOf` changes the world's digest, so it gets a copy.
     digest: digestOf({ ...world, digest: [...world.digest] }),

@@ -91,7 +91,12 @@ export function turn({ sandbox, copies }: Timeline, command: Command): Seen[] {
 export const openInstant = ({ settings, commands, events }: Instant, dapp?: Dapp): Timeline =>
   runTo(createTimeline(settings, dapp), commands, events);
 
-function runTo(timeline: Timeline, commands: Instant["commands"], events: number): Timeline {
+/** The furthest event that has been computed. A `seek` up to there takes no longer than running has. */
+export const furthest = ({ sandbox, copies }: Timeline): number =>
+  Math.max(sandbox.world.events, copies.at(-1)?.events ?? 0);
+
+/** Advances to the moment after so many events, with the commands on the way. */
+export function runTo(timeline: Timeline, commands: Instant["commands"], events: number): Timeline {
   const { sandbox } = timeline;
   while (sandbox.world.events < events) {
     const before = sandbox.world.events;

@@ -1,6 +1,7 @@
 /** Runs scenarios on a stage that the test controls, to check when a scenario advances and that it cleans up. */
 
 import { expect, test } from "vitest";
+import { createListeners } from "@/lib/base/listeners";
 import { SCENARIOS } from "@/lib/lab/scenarios/all";
 import { fork } from "@/lib/lab/scenarios/fork";
 import type { Act, Scenario } from "@/lib/lab/scenarios/scenario";
@@ -18,7 +19,6 @@ function staged({ n = 4, cast = [1, 0] as readonly number[], breaks = false } = 
   const lab = createLab(
     {
       hasTabs: true,
-      position: () => sight.nowMs - STARTED_MS,
       scenarios: SCENARIOS,
       sight: () => (isThere ? sight : null),
       rouse: () => void roused++,
@@ -150,10 +150,12 @@ test("the fork scenario is available only in an environment that lists it, such 
 
 test("after a rewind, a scenario shows its state of that moment and continues from there", async () => {
   const { lab, acts, look, sight } = staged();
+  const rewinds = createListeners<number>((error) => expect.unreachable(String(error)));
+  lab.follow({ events: () => sight.nowMs - STARTED_MS, onRewind: rewinds.add });
   const goTo = async (position: number) => {
     const isBack = STARTED_MS + position < sight.nowMs;
     sight.nowMs = STARTED_MS + position;
-    if (isBack) lab.goBack(position);
+    if (isBack) rewinds.tell(position);
     await look();
     await look();
     return lab.store.getState().play;

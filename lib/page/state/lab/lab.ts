@@ -23,12 +23,16 @@ export interface Stage {
    * start together, because both sides of a partition must be cut at once.
    */
   perform(act: Act): Promise<Sent | Reading | null>;
-  /** The number of events so far, on a stage that can be rewound. */
-  position?(): number;
   /** Ends idle mode, so that there are rounds to see (P14). */
   rouse(): void;
   /** Why this stage cannot show a scenario although it has the validators for it, as a sentence; null if it can. */
   unfit?(scenario: Scenario): string | null;
+}
+
+/** The clock of a stage that can be rewound. */
+interface Rewindable {
+  events(): number;
+  onRewind(handler: (events: number) => void): () => void;
 }
 
 export interface LabState {
@@ -57,8 +61,11 @@ export interface Lab {
   setAuto(isAuto: boolean): void;
   /** Returns to the list of scenarios. */
   clear(): void;
-  /** The stage was rewound to this position. The play continues from its state there, or is closed if it began later. */
-  goBack(position: number): void;
+  /**
+   * After each rewind, the play continues from its state at that moment, or is closed if it began later.
+   * @returns the function that unsubscribes
+   */
+  follow(clock: Rewindable): () => void;
 }
 
 /** Interval at which the table's state is polled. */
@@ -74,7 +81,7 @@ type After = (delayMs: number, run: () => void) => () => void;
 
 export function createLab(stage: Stage, after: After): Lab {
   const store = createStore<LabState>(() => ({ ...NOTHING, isAuto: true }));
-  const { start, stop, goBack } = createRunner(stage, store, after);
+  const { start, stop, follow } = createRunner(stage, store, after);
   return {
     store,
     unmet: (scenario) => unmetOn(stage, scenario),
@@ -102,7 +109,7 @@ export function createLab(stage: Stage, after: After): Lab {
       stop("it was closed");
       store.setState(NOTHING);
     },
-    goBack,
+    follow,
   };
 }
 
@@ -112,7 +119,8 @@ function createRunner(stage: Stage, store: StoreApi<LabState>, after: After) {
   /** Numbers the runs, so that a slow act cannot affect the next run. */
   let number = 0;
   const keepAwake = createWaker(stage);
-  const past = createPastPlays(() => stage.position?.() ?? 0);
+  let clock: Rewindable | null = null;
+  const past = createPastPlays(() => clock?.events() ?? 0);
 
   const isOver = (of: number): boolean => of !== number || store.getState().play?.state !== "running";
 
@@ -168,7 +176,12 @@ function createRunner(stage: Stage, store: StoreApi<LabState>, after: After) {
     if (!isOver(of)) cancel = after(LOOK_MS, () => void look(of));
   }
 
-  return { start, stop, goBack };
+  function follow(given: Rewindable): () => void {
+    clock = given;
+    return given.onRewind(goBack);
+  }
+
+  return { start, stop, follow };
 }
 
 /** Healing fails if a seat has left meanwhile. That is harmless, because its faults went with it. */

@@ -37,6 +37,14 @@ export interface Sandbox {
   see(isSeen: boolean): void;
   step(until: "event" | "round"): void;
   seek(events: number): void;
+  /** Stops the clock, and resolves with the state in which it has stopped. */
+  freeze(): Promise<Standing>;
+  /** The number of events that the worker has reported. The store follows with the next frame. */
+  events(): number;
+  /** Calls the handler with the number of events after each rewind. Returns the function that unsubscribes. */
+  onRewind(handler: (events: number) => void): () => void;
+  /** Takes the seat and the exact time of the sandbox that this one is forked from. */
+  align(original: Standing): void;
   /** Runs the table again from its beginning. */
   startOver(): void;
   observe(seat: number): void;
@@ -102,6 +110,7 @@ export function createSandboxClient(
   let newestMs = 0;
   let heardMs = 0;
   let isSurveyed = false;
+  let events = 0;
   const post = (message: ToSandbox): void => worker.postMessage(message);
   const perform = (command: Command) => doing.ask((id) => post({ type: "command", id, command }));
   const show = (batch: Batch): void => {
@@ -115,6 +124,7 @@ export function createSandboxClient(
     switch (data.type) {
       case "batch":
         newestMs = screen.nowMs();
+        events = data.standing.instant.events;
         return take(data);
       case "response":
         return asked.settle(data.id, data.response);
@@ -137,6 +147,10 @@ export function createSandboxClient(
     see: (isSeen) => post({ type: "see", isSeen }),
     step: (until) => post({ type: "step", until }),
     seek: (events) => post({ type: "seek", events }),
+    freeze: () => freeze(store, post),
+    onRewind: (handler) => onRewind(store, handler),
+    align: ({ seat, wallMs }) => post({ type: "align", seat, wallMs }),
+    events: () => events,
     startOver() {
       post({ type: "seek", events: 0 });
       post({ type: "run", speed: 1 });
@@ -156,15 +170,8 @@ export function createSandboxClient(
       if (response.type === "error") throw new NodeError(response.code, response.detail);
       return response as Extract<NodeResponse, { type: T }>;
     },
-    nowMs() {
-      const { standing } = store.getState();
-      if (standing === null) return 0;
-      return standing.wallMs + Math.min(GUESS_MS, screen.nowMs() - heardMs) * paceOf(standing);
-    },
-    pace() {
-      const { standing } = store.getState();
-      return standing === null ? 0 : paceOf(standing);
-    },
+    nowMs: () => guessMs(store.getState().standing, screen.nowMs() - heardMs),
+    pace: () => paceOf(store.getState().standing),
     onBatch(handler) {
       onBatch = handler;
     },
@@ -172,13 +179,31 @@ export function createSandboxClient(
   };
 }
 
+const onRewind = (store: StoreApi<SandboxState>, handler: (events: number) => void): (() => void) =>
+  store.subscribe(({ standing: now }, { standing: before }) => {
+    if (now !== null && now.instant.events < (before?.instant.events ?? 0)) handler(now.instant.events);
+  });
+
+const freeze = (store: StoreApi<SandboxState>, post: (message: ToSandbox) => void): Promise<Standing> =>
+  new Promise((resolve) => {
+    post({ type: "run", speed: 0 });
+    const stop = store.subscribe(({ standing }) => {
+      if (standing?.speed !== 0 || standing.goal !== null) return;
+      stop();
+      resolve(standing);
+    });
+  });
+
 function accepted(submitted: Submitted | null): Submitted {
   if (submitted === null) throw new NodeError("paused", "got a transaction for a seat that is paused, want it running");
   return submitted;
 }
 
 /** The requested speed, or the achieved speed if that is lower. */
-const paceOf = ({ speed, pace }: Standing): number => Math.min(speed, pace);
+const paceOf = (standing: Standing | null): number => Math.min(standing?.speed ?? 0, standing?.pace ?? 0);
+
+const guessMs = (standing: Standing | null, sinceMs: number): number =>
+  (standing?.wallMs ?? 0) + Math.min(GUESS_MS, sinceMs) * paceOf(standing);
 
 /** Batches that arrived since the last frame are drawn together. */
 function createDrawing(
