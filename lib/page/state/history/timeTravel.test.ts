@@ -147,6 +147,7 @@ describe("a sandbox", () => {
     seat: 0,
     wallMs: view.at,
     speed: 1,
+    goal: null,
     pace: 1,
     digest: "",
     network: SETTINGS,
