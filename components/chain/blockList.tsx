@@ -6,7 +6,6 @@
  */
 import { ArrowUp, ChevronsUpDown } from "lucide-react";
 import { useRef, useState } from "react";
-import { Glyph } from "@/components/glyphs/glyph";
 import { Hash } from "@/components/glyphs/hash";
 import { Tick } from "@/components/glyphs/provenance";
 import { useRowPx } from "@/components/shell/useRowPx";
@@ -17,8 +16,9 @@ import { Skeleton } from "@/components/ui/skeleton";
 import { countOf } from "@/lib/base/words";
 import type { BlockRow } from "@/lib/page/selectors/blockFacts";
 import type { BlockLine } from "@/lib/page/selectors/blockLines";
+import { tryWords } from "@/lib/page/selectors/finality";
 import { asOf } from "@/lib/page/selectors/pastSeats";
-import { seatName, skippedAt } from "@/lib/page/selectors/rounds";
+import { seatName } from "@/lib/page/selectors/rounds";
 import type { BlockBook } from "@/lib/page/state/chain/blockBook";
 import { useView } from "@/lib/page/state/useTab";
 import { BlockLink } from "./blockLink";
@@ -158,17 +158,12 @@ function Line({ book, height, isSelected, href, onOpen }: LineProps) {
 function About({ row }: { readonly row: BlockRow }) {
   const proposer = useView((view) => seatName(asOf(view, row.height), row.proposer));
   const seats = useView(({ table }) => table?.n ?? 0);
-  const failed = useView((view) => (row.failedRounds ?? 0) - skippedAt(view, row.height));
+  const tries = tryWords(row.proposedRound);
   return (
     <span className="flex w-full items-center gap-1.5 text-muted text-xs">
       <Tick of={row.from} className="size-3" />
       <SignaturePips signers={row.signers} seats={seats} className="text-final" />
-      {failed > 0 && (
-        <span className="flex items-center gap-0.5 text-fail">
-          <Glyph kind="failed" label={countOf(failed, "failed round")} className="size-3" />
-          {failed > 1 && failed}
-        </span>
-      )}
+      {tries !== null && <span className="shrink-0 text-fail">{tries}</span>}
       <span className="ml-auto truncate">{proposer}</span>
     </span>
   );

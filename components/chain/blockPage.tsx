@@ -1,5 +1,5 @@
 "use client";
-import { useState } from "react";
+import { type ReactNode, useState } from "react";
 import { Hash } from "@/components/glyphs/hash";
 /** The page of one block: its content, its rounds, its certificate, and its verification in this tab. */
 import { BlockDetails } from "@/components/inspect/blockDetails";
@@ -28,6 +28,7 @@ import { CertificateRow } from "./certificateRow";
 import { AmendmentLines } from "./content";
 import { GrowthPanel } from "./growthPanel";
 import { Namespaces } from "./namespaces";
+import { LISTED_MAX, OrderList } from "./orderList";
 import { PlaceLink } from "./placeLink";
 import { Raw } from "./raw";
 import { Transactions } from "./transactions";
@@ -110,6 +111,18 @@ interface LoadedProps {
 function Loaded({ detail, table, onTransaction }: LoadedProps) {
   const [tab, setTab] = useState<"block" | "transactions" | "raw">("block");
   const { header, blockId } = detail;
+  const order = header.txCount > 0 && (
+    <Section title="The order">
+      <OrderList
+        height={header.height}
+        txCount={header.txCount}
+        txIds={detail.txIds.slice(0, LISTED_MAX)}
+        body={detail.body}
+        onTransaction={onTransaction}
+        onAll={() => setTab("transactions")}
+      />
+    </Section>
+  );
   return (
     <>
       <div className="flex h-12 pointer-coarse:h-14 shrink-0 items-center gap-3 px-4">
@@ -127,7 +140,7 @@ function Loaded({ detail, table, onTransaction }: LoadedProps) {
           {
             value: "block",
             label: "How it became final",
-            panel: <Story detail={detail} facts={factsOf(detail, table)} />,
+            panel: <Story detail={detail} facts={factsOf(detail, table)} order={order} />,
           },
           {
             value: "transactions",
@@ -141,11 +154,18 @@ function Loaded({ detail, table, onTransaction }: LoadedProps) {
   );
 }
 
-function Story({ detail, facts }: { readonly detail: BlockDetail; readonly facts: BlockFacts }) {
+interface StoryProps {
+  readonly detail: BlockDetail;
+  readonly facts: BlockFacts;
+  readonly order: ReactNode;
+}
+
+function Story({ detail, facts, order }: StoryProps) {
   const { isSandbox } = useTab();
   return (
     <div className="flex flex-col gap-6 p-4 [&>section]:mt-0">
       <Amendment detail={detail} />
+      {order}
       <BlockRounds detail={detail} />
       <Draw detail={detail} facts={facts} />
       <CertificateRow detail={detail} facts={facts} />

@@ -1,5 +1,7 @@
 "use client";
 import { useChainPage } from "@/components/chain/chainAddress";
+import { LISTED_MAX, OrderList } from "@/components/chain/orderList";
+import { useBlockBook } from "@/components/chain/useBlock";
 import { Glyph } from "@/components/glyphs/glyph";
 import { Hash } from "@/components/glyphs/hash";
 import { useSelection } from "@/components/shell/address";
@@ -7,10 +9,10 @@ import { Button } from "@/components/ui/button";
 import { Moment } from "@/components/ui/moment";
 import { countOf } from "@/lib/base/words";
 import { isOnItsWay } from "@/lib/page/selectors/catchUp";
-import { shortHash } from "@/lib/page/selectors/hashes";
 import { asOf } from "@/lib/page/selectors/pastSeats";
 import { prunedBlockWords } from "@/lib/page/selectors/pruned";
 import { listWords, seatName } from "@/lib/page/selectors/rounds";
+import { useAsync } from "@/lib/page/state/useAsync";
 import { useTab, useWholeView } from "@/lib/page/state/useTab";
 /** The details of a final block: its certificate, header and transactions. */
 import { presentUnknown } from "@/lib/trace/phase";
@@ -36,6 +38,9 @@ export function BlockDetails({ height }: { readonly height: number }) {
   return (
     <>
       <Certificate view={view} block={block} />
+      <Section title={countOf(block.txCount, "transaction")}>
+        <Transactions key={block.id} block={block} />
+      </Section>
       <Section title="Header">
         <Rows>
           <Row name="Block" from="verified">
@@ -58,9 +63,6 @@ export function BlockDetails({ height }: { readonly height: number }) {
             <Hash hash={block.logRoot} />
           </Row>
         </Rows>
-      </Section>
-      <Section title={countOf(block.txCount, "transaction")}>
-        <Transactions block={block} />
       </Section>
     </>
   );
@@ -106,35 +108,22 @@ function Certificate({ view, block: { signers } }: { readonly view: View; readon
 function Transactions({ block: { height, txIds, txCount } }: { readonly block: BlockSummary }) {
   const [, select] = useSelection();
   const [, openInChain] = useChainPage();
-  const isRecording = useTab().replay !== undefined;
+  const { replay } = useTab();
+  const book = useBlockBook();
+  const body = useAsync(async () => {
+    if (txIds.length === 0) return null;
+    if (replay !== undefined) return Promise.all(txIds.map((id) => replay.transactionOf(id)));
+    return (await book.block(height).catch(() => null))?.body ?? null;
+  }, [book, replay, height, txIds]);
   if (txCount === 0) return <p className="text-muted text-sm">Empty block: no transactions were pending.</p>;
   return (
-    <ul className="flex flex-wrap gap-1.5">
-      {txIds.map((id) => (
-        <li key={id}>
-          <button
-            type="button"
-            onClick={() => select({ type: "transaction", id })}
-            className="touchable rounded-sm border border-line px-1.5 py-0.5 font-mono text-xs hover:border-edge"
-          >
-            {shortHash(id)}
-          </button>
-        </li>
-      ))}
-      {txIds.length < txCount && isRecording && (
-        <li className="text-muted text-sm">{`and ${txCount - txIds.length} more`}</li>
-      )}
-      {txIds.length < txCount && !isRecording && (
-        <li>
-          <button
-            type="button"
-            onClick={() => openInChain({ type: "block", height })}
-            className="touchable text-muted text-sm underline decoration-dotted underline-offset-4"
-          >
-            {`and ${txCount - txIds.length} more, in the chain`}
-          </button>
-        </li>
-      )}
-    </ul>
+    <OrderList
+      height={height}
+      txCount={txCount}
+      txIds={replay === undefined ? txIds.slice(0, LISTED_MAX) : txIds}
+      body={body}
+      onTransaction={(id) => select({ type: "transaction", id })}
+      onAll={replay === undefined ? () => openInChain({ type: "block", height }) : undefined}
+    />
   );
 }

@@ -5,9 +5,10 @@
  */
 import { type ComponentProps, type KeyboardEvent, useLayoutEffect, useRef, useState } from "react";
 import { cn } from "@/components/ui/cn";
-import { type RowRoom, rowHeights, rowRoom, TILE_PLACES } from "@/lib/page/selectors/blockRow";
+import { type RowRoom, rowRoom, TILE_PLACES } from "@/lib/page/selectors/blockRow";
+import { type RowPart, rowPlan, rowWidths } from "@/lib/page/selectors/rowPlan";
 import { isEqual } from "@/lib/page/state/display/sharing";
-import { Block, Gap, Next, type RowBlock, Waiting, type WaitingProps } from "./blockRowPlaces";
+import { Between, Block, Gap, Next, type RowBlock, Waiting, type WaitingProps } from "./blockRowPlaces";
 
 export interface BlockRowProps extends ComponentProps<"div"> {
   /** The validator's newest blocks. Those outside the row are left out. */
@@ -34,11 +35,13 @@ export const ROW_FRAME = "h-12 shrink-0 px-2 pt-0.5 pb-2 ample:h-17 ample:px-3 a
 /** It fills its parent, which needs a height. */
 export function BlockRow({ blocks, tip, top, waiting, links, className, onKeyDown, ...rest }: BlockRowProps) {
   const [row, { places, isWide, isTall }] = useRoom();
-  const heights = rowHeights(top, places);
-  const shown = blocks.filter(({ height }) => heights.includes(height));
+  const parts = rowPlan({ blocks, tip, top, places, isWaiting: waiting !== undefined });
+  const columns = rowWidths(parts, places).map((width) => `minmax(0, ${width}fr)`);
+  const shown = blocks.filter(({ height }) => parts.some((it) => it.height === height && it.to === undefined));
   const stop = shown.find(({ height }) => height === links?.selected) ?? shown.at(-1);
 
-  function placeAt(height: number) {
+  function placeOf({ height, span, to }: RowPart) {
+    if (to !== undefined) return <Between key="between" from={height} to={to} />;
     const block = shown.find((it) => it.height === height);
     if (block === undefined && height > top)
       return waiting ? <Waiting key="next" {...waiting} isTall={isTall} /> : <Next key="next" />;
@@ -48,6 +51,7 @@ export function BlockRow({ blocks, tip, top, waiting, links, className, onKeyDow
         key={height}
         {...block}
         makers={isTall ? block.makers : undefined}
+        span={span}
         hasId={isWide}
         href={links?.hrefOf(height)}
         onOpen={links?.open}
@@ -68,13 +72,13 @@ export function BlockRow({ blocks, tip, top, waiting, links, className, onKeyDow
         onKeyDown?.(event);
         if (links?.hasArrowKeys) moveFocus(event);
       }}
-      style={{ gridTemplateColumns: `repeat(${places}, minmax(0, 1fr))` }}
+      style={{ gridTemplateColumns: columns.join(" ") }}
       className={cn(
         "grid h-full grid-rows-1 gap-1 text-xs/4 contain-strict ample:gap-1.5 ample:text-base/5",
         className,
       )}
     >
-      {heights.map(placeAt)}
+      {parts.map(placeOf)}
     </div>
   );
 }

@@ -7,23 +7,24 @@ import { hashStyle } from "@/components/glyphs/hash";
 import { cn } from "@/components/ui/cn";
 import { countOf } from "@/lib/base/words";
 import type { TxLine } from "@/lib/page/selectors/blockRow";
+import { type BlockText, textsInOrder } from "@/lib/page/selectors/blockTexts";
+import { tryWords } from "@/lib/page/selectors/finality";
 import { shortHash } from "@/lib/page/selectors/hashes";
+import type { PlannedBlock } from "@/lib/page/selectors/rowPlan";
 
-export interface RowBlock {
-  readonly height: number;
+/** Without texts, a block shows the number of its transactions. */
+export interface RowBlock extends PlannedBlock {
   /** Hexadecimal. */
   readonly id: string;
-  readonly txCount: number;
-  /** The transaction that stands for all; without it, the block shows only the count. */
-  readonly first?: TxLine | undefined;
+  readonly proposedRound: number;
   /** Its description for screen readers. Default: the height and the count. */
   readonly words?: string;
-  /** The number of rounds that failed at its height. */
-  readonly failures?: number;
   readonly makers?: (SignaturePipsProps & { readonly proposer: string }) | undefined;
 }
 
 interface BlockProps extends RowBlock {
+  /** The number of its places, each of which shows one text. */
+  readonly span: number;
   readonly hasId: boolean;
   readonly href: string | undefined;
   /** Without it, the block is no button. */
@@ -39,10 +40,13 @@ const SMALL = "text-xs/4 ample:text-sm/5";
 const ICON = "size-3 shrink-0 ample:size-3.5";
 
 export const Block = memo(function Block(props: BlockProps) {
-  const { height, id, txCount, first, makers, href, onOpen, isSelected, isTabStop } = props;
+  const { height, id, txCount, texts = [], span, makers, href, onOpen, isSelected, isTabStop } = props;
   const { words = `Block ${height}, ${countOf(txCount, "transaction")}` } = props;
+  const shown = textsInOrder(texts, span);
+  const spoken = shown.map(({ position, text }) => (txCount === 1 ? text : `Position ${position}: ${text}`));
+  const more = shown.length > 0 && shown.length < txCount ? [`And ${txCount - shown.length} more`] : [];
   const shared = {
-    "aria-label": first === undefined ? words : `${words}. ${first.text}`,
+    "aria-label": [words, ...spoken, ...more].join(". "),
     style: { ...hashStyle(id), ...lightnessOf(id) },
     className: cn(
       PLACE,
@@ -55,7 +59,7 @@ export const Block = memo(function Block(props: BlockProps) {
     ),
     children: (
       <>
-        {txCount === 0 ? <Empty {...props} /> : <Filled {...props} />}
+        {txCount === 0 ? <Empty {...props} /> : <Filled {...props} shown={shown} />}
         {makers !== undefined && (
           <span className={cn(LINE, "justify-between text-xs/5", txCount === 0 && "text-muted")}>
             <span className="truncate">by {makers.proposer}</span>
@@ -77,10 +81,10 @@ export const Block = memo(function Block(props: BlockProps) {
   );
 });
 
-const Empty = ({ height, id, hasId, failures = 0 }: BlockProps) => (
+const Empty = ({ height, id, hasId, proposedRound }: BlockProps) => (
   <span className={cn(LINE, "text-muted text-xs/4 ample:text-sm/4")}>
-    {failures > 0 ? (
-      <Failures rounds={failures} className="text-fail" />
+    {proposedRound > 0 ? (
+      <Try round={proposedRound} className="text-fail" />
     ) : (
       <span className="hash-ink keep-colors size-2 shrink-0 rounded-xs bg-current" />
     )}
@@ -91,33 +95,50 @@ const Empty = ({ height, id, hasId, failures = 0 }: BlockProps) => (
   </span>
 );
 
-const Filled = ({ height, id, txCount, first, hasId, failures = 0 }: BlockProps) => (
-  <>
-    <span className={LINE}>
-      <b className={HEIGHT}>{`#${height}`}</b>
-      {failures > 0 && <Failures rounds={failures} hasWords={txCount === 1} />}
-      {first !== undefined && <More count={txCount} isShort={failures > 0} className={hasId ? "" : "ml-auto"} />}
-      {hasId && <Id id={id} />}
-    </span>
-    <Text first={first} count={txCount} />
-  </>
+function Filled(props: BlockProps & { readonly shown: readonly BlockText[] }) {
+  const { height, id, txCount, shown, span, hasId, proposedRound } = props;
+  const more = shown.length === 0 ? 0 : txCount - shown.length;
+  const isTight = span === 1 && more > 0 && proposedRound > 0;
+  return (
+    <>
+      <span className={LINE}>
+        <b className={HEIGHT}>{`#${height}`}</b>
+        {proposedRound > 0 && <Try round={proposedRound} hasWords={!isTight} />}
+        <More count={more} isShort={isTight} className={hasId ? "" : "ml-auto"} />
+        {hasId && <Id id={id} />}
+      </span>
+      {txCount === 1 || shown.length === 0 ? <Text first={shown[0]} count={txCount} /> : <Order texts={shown} />}
+    </>
+  );
+}
+
+/** A long text gives way, so that a short one beside it stays whole. */
+const Order = ({ texts }: { readonly texts: readonly BlockText[] }) => (
+  <span className="grid auto-cols-[minmax(0,auto)] grid-flow-col gap-1 ample:gap-2">
+    {texts.map((it) => (
+      <span key={it.position} className="flex items-center gap-[0.2em]">
+        <b className="min-w-[1.05em] shrink-0 rounded-[0.25em] bg-[#0b0f14] px-[0.15em] text-center text-[0.9em]/[1.25] text-white tabular-nums">
+          {it.position}
+        </b>
+        <Text first={it} count={1} />
+      </span>
+    ))}
+  </span>
 );
 
 const Id = ({ id }: { readonly id: string }) => <span className="ml-auto font-mono text-xs">{shortHash(id)}</span>;
 
-interface FailuresProps {
-  readonly rounds: number;
+interface TryProps {
+  readonly round: number;
   /** False where there is room only for a sign. */
   readonly hasWords?: boolean;
   readonly className?: string;
 }
 
-const TRIES = ["2nd try", "3rd try"];
-
 /** The block is final, so it must not look as if it had failed. */
-const Failures = ({ rounds, hasWords = false, className }: FailuresProps) => (
-  <span title={`After ${countOf(rounds, "failed round")}`} className={cn("flex items-center", SMALL, className)}>
-    {hasWords ? (TRIES[rounds - 1] ?? `try ${rounds + 1}`) : <RotateCw aria-hidden strokeWidth={3} className={ICON} />}
+const Try = ({ round, hasWords = false, className }: TryProps) => (
+  <span title={`${tryWords(round)} at this height`} className={cn("flex items-center", SMALL, className)}>
+    {hasWords ? tryWords(round) : <RotateCw aria-hidden strokeWidth={3} className={ICON} />}
   </span>
 );
 
@@ -128,7 +149,7 @@ interface MoreProps {
 }
 
 const More = ({ count, isShort, className }: MoreProps) =>
-  count > 1 && <span className={cn("truncate", SMALL, className)}>{`+${count - 1}${isShort ? "" : " more"}`}</span>;
+  count > 0 && <span className={cn("truncate", SMALL, className)}>{`+${count}${isShort ? "" : " more"}`}</span>;
 
 /** The letters are a little closer than usual, so that a payment fits the smallest tile. */
 const Text = ({ first, count }: WaitingProps) => (
@@ -145,6 +166,18 @@ export const Gap = ({ height }: { readonly height: number }) => (
   >
     <b className={HEIGHT}>{`#${height}`}</b>
     <span>missing</span>
+  </div>
+);
+
+/** The blocks for which the row has no room while it keeps older ones. */
+export const Between = ({ from, to }: { readonly from: number; readonly to: number }) => (
+  <div
+    role="img"
+    aria-label={`Not shown: blocks ${from} to ${to}`}
+    className={cn(PLACE, SMALL, "px-0! text-center text-muted")}
+  >
+    <span className="truncate">{`+${to - from + 1} blocks`}</span>
+    <span className="truncate">{`up to #${to}`}</span>
   </div>
 );
 
@@ -166,7 +199,7 @@ export function Waiting({ first, count, isTall }: WaitingProps & { readonly isTa
       <span className={cn(LINE, "text-muted")}>
         <Hourglass aria-hidden className={ICON} />
         {first === undefined && count > 1 ? "wait" : "waits"}
-        {first !== undefined && <More count={count} isShort={!isTall} className="ml-auto" />}
+        {first !== undefined && <More count={count - 1} isShort={!isTall} className="ml-auto" />}
       </span>
       <Text first={first} count={count} />
       {isTall && <span className="truncate text-muted text-xs/5">in the mempool</span>}

@@ -4,14 +4,15 @@ import { useRef } from "react";
 import { useBlockHref, useOpenBlock } from "@/components/chain/chainAddress";
 import { useHold } from "@/components/chain/useHold";
 import { useSelection } from "@/components/shell/address";
-import { ROW_PLACES } from "@/lib/page/selectors/blockRow";
+import { withFirst } from "@/lib/page/selectors/blockTexts";
 import { newestBlocks } from "@/lib/page/selectors/catchUp";
-import { blockWords, failuresBefore } from "@/lib/page/selectors/finality";
+import { blockWords } from "@/lib/page/selectors/finality";
 import { asOf } from "@/lib/page/selectors/pastSeats";
-import { seatName, skippedAt } from "@/lib/page/selectors/rounds";
+import { seatName } from "@/lib/page/selectors/rounds";
+import { ROW_BLOCKS } from "@/lib/page/selectors/rowPlan";
 import { useWalk } from "@/lib/page/state/history/useWalk";
-import type { Wanted } from "@/lib/page/state/tile/firstLines";
-import { useFirstLines } from "@/lib/page/state/tile/useFirstLines";
+import type { Wanted } from "@/lib/page/state/tile/rowTexts";
+import { useRowTexts } from "@/lib/page/state/tile/useRowTexts";
 import { useRowTop } from "@/lib/page/state/tile/useRowTop";
 import { useWaiting } from "@/lib/page/state/tile/useWaiting";
 import { useDisplayed, useView } from "@/lib/page/state/useTab";
@@ -25,7 +26,6 @@ export function TileBlocks() {
   const isStepping = useWalk(({ held }) => held !== null);
   // The row prefers the payment of a held round to any other transaction, while it waits and in its block.
   const payment = useWalk(({ held }) => held?.payment ?? null);
-  const paidAt = useView(({ blocks }) => payment && blocks.findLast(({ txIds }) => txIds.includes(payment.id))?.height);
   const newest = {
     byHeight: useView(blocksOf),
     tip: useView(({ tip }) => tip.height),
@@ -36,13 +36,17 @@ export function TileBlocks() {
   if (!isPointedAt || isFrozen || newest.top < shown.current.top) shown.current = newest;
   const { byHeight, tip, top, waiting } = shown.current;
   const blocks = Object.values(byHeight);
-  const lines = useFirstLines(blocks, tip);
+  const read = useRowTexts(blocks, tip);
+  function textsOf({ txIds }: Wanted, at: number) {
+    const position = payment === null ? 0 : txIds.indexOf(payment.id) + 1;
+    return payment === null || position === 0 ? read[at] : withFirst(read[at] ?? [], payment.line, position);
+  }
   const [selection] = useSelection();
   const selected = selection?.type === "block" ? selection.height : undefined;
   return (
     <BlockRow
       {...handlers}
-      blocks={blocks.map((block, at) => ({ ...block, first: block.height === paidAt ? payment?.line : lines[at] }))}
+      blocks={blocks.map((block, at) => ({ ...block, texts: textsOf(block, at) }))}
       tip={tip}
       top={top}
       waiting={waiting}
@@ -54,18 +58,17 @@ export function TileBlocks() {
 /** By height, so that a block keeps its identity, and does not render again, when the row moves on. */
 function blocksOf(view: View): Readonly<Record<number, RowBlock & Wanted>> {
   const blocks: Record<number, RowBlock & Wanted> = {};
-  for (const block of newestBlocks(view).slice(-ROW_PLACES)) {
-    const { height, id, txCount, signers } = block;
+  for (const block of newestBlocks(view).slice(-ROW_BLOCKS)) {
+    const { height, id, txCount, txIds, proposedRound, signers } = block;
     const then = asOf(view, height);
     const proposer = seatName(then, block.proposer);
-    const skipped = skippedAt(view, height);
     blocks[height] = {
       height,
       id,
       txCount,
-      txIds: block.txIds.slice(0, 1),
-      words: blockWords(block, proposer, skipped),
-      failures: failuresBefore(block, skipped),
+      txIds,
+      proposedRound,
+      words: blockWords(block, proposer),
       makers: { proposer, signers, seats: then.table?.n ?? 0 },
     };
   }

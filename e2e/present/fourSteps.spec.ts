@@ -76,6 +76,8 @@ test("a payment waits on its side of a split, and after healing all four have on
     await expect(tileOf(page, 2 * half).getByText(/^Final in #/)).toBeVisible({ timeout: WEAKENED_BLOCK_MS });
   const rows = () => Promise.all(QUARTERS.map((index) => rowOf(page, index).getByRole("button").allTextContents()));
   await expect.poll(async () => new Set((await rows()).map(String)).size, "one order").toBe(1);
+  for (const index of QUARTERS)
+    for (const text of texts) await expect(rowOf(page, index).getByRole("button").getByText(text)).toBeInViewport();
   await page.getByRole("switch", { name: "Sample payments" }).click();
 });
 

@@ -12,8 +12,7 @@ export interface BlockRow {
   readonly timestampMs: number;
   readonly proposer: number;
   readonly txCount: number;
-  /** Rounds that failed before the decided one; null without a certificate. */
-  readonly failedRounds: number | null;
+  readonly proposedRound: number;
   readonly signers: readonly number[] | null;
   /** Whether this tab verified the signatures, or only stores them. */
   readonly from: "verified" | "reported";
@@ -21,7 +20,6 @@ export interface BlockRow {
 
 export const rowOfSummary = (block: BlockSummary): BlockRow => ({
   ...block,
-  failedRounds: block.finalRound,
   from: block.signers === null ? "reported" : "verified",
 });
 
@@ -35,7 +33,7 @@ export const rowOfDetail = ({
   timestampMs: header.timestampMs,
   proposer: header.proposer,
   txCount: header.txCount,
-  failedRounds: certificate?.round ?? null,
+  proposedRound: header.round,
   signers: certificate?.signers ?? null,
   from: "reported",
 });

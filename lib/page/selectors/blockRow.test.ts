@@ -3,15 +3,9 @@ import { ANSWER_TAG, ANSWERS_NAMESPACE, ENVELOPE_TAG } from "@/lib/protocol/chai
 import type { TxId } from "@/lib/protocol/chain/ids";
 import type { Transaction } from "@/lib/protocol/chain/transaction";
 import { block, entered, viewOf } from "@/lib/trace/testing/samples";
-import { isDelayed, lackWords, mayFallBehind, rowHeights, rowRoom, rowTop, txLine, waitingIn } from "./blockRow";
+import { isDelayed, type LineParams, lackWords, mayFallBehind, rowRoom, rowTop, txLine, waitingIn } from "./blockRow";
 
 const view = viewOf([entered(), { type: "final", block: block(1), synced: false }]);
-
-test("the row ends with the place of the next block, and a short chain starts at the left", () => {
-  expect(rowHeights(0, 6)).toEqual([1]);
-  expect(rowHeights(2, 6)).toEqual([1, 2, 3]);
-  expect(rowHeights(14, 6)).toEqual([10, 11, 12, 13, 14, 15]);
-});
 
 test.each([
   ["a phone", 330, 44, 12, { places: 3, isWide: false, isTall: false }],
@@ -102,6 +96,12 @@ test.each([
   ["test transaction", txOf(staged, { salt: new Uint8Array(0) })],
 ])("a block has the label '%s' in place of such a payload", (text, tx) => {
   expect(txLine(SEALING, tx)).toEqual({ text, isLabel: true });
+});
+
+test("bytes in the namespace of the Ethereum chain are named so", () => {
+  const params = { evm: { namespace: 7 } } as LineParams;
+  const texts = [7, 0].map((namespace) => txLine(params, txOf(Uint8Array.of(2, 248), { namespace })).text);
+  expect(texts).toEqual(["Ethereum", "binary, 2 B"]);
 });
 
 test("at a table without sealing, the tag of an envelope is only binary", () => {

@@ -7,11 +7,11 @@ import type { Params } from "@/lib/protocol/chain/params";
 import { changeIn } from "@/lib/protocol/chain/seatChange";
 import type { Transaction } from "@/lib/protocol/chain/transaction";
 import type { View } from "@/lib/trace/view";
-import { sealingLabel } from "./envelopeWords";
+import { sealingAt, sealingLabel } from "./envelopeWords";
 import { lineOf, payloadText } from "./payload";
 
 /** The most places that a row has. */
-export const ROW_PLACES = 10;
+const ROW_PLACES = 10;
 /** A row has more places than these only if each of them is wide. */
 export const TILE_PLACES = 6;
 /** The width of a place that shows a whole payment, in units of the font size. */
@@ -33,12 +33,6 @@ export function rowRoom(widthPx: number, heightPx: number, fontPx: number): RowR
   const wanted = Math.min(ROW_PLACES, Math.max(TILE_PLACES, widthPx / WIDE_PX));
   const places = Math.max(2, Math.floor(Math.min(wanted, widthPx / (PLACE_EM * fontPx))));
   return { places, isWide: widthPx / places >= WIDE_PX, isTall: heightPx >= TALL_PX * Math.max(1, fontPx / 16) };
-}
-
-/** The heights of the row's places, oldest first. The last one is that of the next block. A short chain starts at the left. */
-export function rowHeights(top: number, places: number): readonly number[] {
-  const count = Math.min(places, top + 1);
-  return Array.from({ length: count }, (_, at) => top + 2 - count + at);
 }
 
 /**
@@ -95,8 +89,15 @@ const QUOTED_BYTES_MAX = 2_000;
 /** The ending of `fresh` in lib/lab/scenarios/sight.ts. A scenario's transactions have no salt, and typed ones have. */
 const SCENARIO_TEXT = /, play \d+( \d+)?$/;
 
-/** @param params those that hold at the height of the transaction's block */
-export function txLine(params: Pick<Params, "sealedMax">, tx: Transaction): TxLine {
+export type LineParams = Pick<Params, "sealedMax" | "evm">;
+
+/** The settings that decide the labels in the block of that height. */
+export const lineParams = (view: Pick<View, "table" | "sealedFrom">, height: number): LineParams => ({
+  sealedMax: sealingAt(view, height).sealedMax,
+  evm: view.table?.params.evm,
+});
+
+export function txLine(params: LineParams, tx: Transaction): TxLine {
   const label = (text: string): TxLine => ({ text, isLabel: true });
   const sealing = sealingLabel(params, tx);
   if (sealing !== null) return label(sealing === "sealed transaction" ? "sealed" : "key shares");
@@ -104,7 +105,7 @@ export function txLine(params: Pick<Params, "sealedMax">, tx: Transaction): TxLi
   const { length } = tx.payload;
   const size = length < 1_000 ? `${length} B` : `${Math.round(length / 1_000)} kB`;
   const text = payloadText(tx.payload);
-  if (text === null) return label(`binary, ${size}`);
+  if (text === null) return label(tx.namespace === params.evm?.namespace ? "Ethereum" : `binary, ${size}`);
   if (length > QUOTED_BYTES_MAX) return label(`text, ${size}`);
   if (text.trim() === "") return label(`blank, ${size}`);
   if (tx.salt.length === 0 && SCENARIO_TEXT.test(text)) return label("test transaction");

@@ -11,14 +11,21 @@ import {
   proposed,
   viewOf,
 } from "@/lib/trace/testing/samples";
-import { blockWords, failuresBefore } from "./finality";
+import { blockWords, tryWords } from "./finality";
 import { linkOf, seatSummaries } from "./seatSummary";
 
 describe("a block's finality", () => {
-  test("comes after the failed rounds of its height, among which skipped rounds do not count (P44)", () => {
-    expect(failuresBefore(block(3, { finalRound: 2 }), 1)).toBe(1);
-    expect(failuresBefore(block(3, { finalRound: null }), 1)).toBe(0);
+  test("names its try in one form", () => {
+    const words = [null, "2nd try", "3rd try", "4th try", "11th try", "21st try"];
+    expect([0, 1, 2, 3, 10, 20].map(tryWords)).toEqual(words);
   });
+
+  test.each([null, 1, 3])(
+    "has the try of its header, whether this validator's certificate is of round %s",
+    (finalRound) => {
+      expect(blockWords(block(3, { proposedRound: 1, finalRound }), "Ada")).toMatch(/, 2nd try$/);
+    },
+  );
 
   test.each([
     ["its number of signatures", block(3), "Block 3, 0 transactions, proposed by Ada, final with 3 signatures"],
@@ -28,14 +35,14 @@ describe("a block's finality", () => {
       "Block 3, 0 transactions, proposed by Ada, final with a later block, signatures not checked here",
     ],
     [
-      "the two failed rounds before it",
-      block(3, { finalRound: 2, txCount: 5 }),
-      "Block 3, 5 transactions, proposed by Ada, final with 3 signatures, after 2 failed rounds",
+      "its try",
+      block(3, { proposedRound: 2, txCount: 5 }),
+      "Block 3, 5 transactions, proposed by Ada, final with 3 signatures, 3rd try",
     ],
     [
-      "singular nouns for one signature and one failed round",
-      block(3, { finalRound: 1, txCount: 1, signers: [0] }),
-      "Block 3, 1 transaction, proposed by Ada, final with 1 signature, after 1 failed round",
+      "singular nouns for one signature and one transaction",
+      block(3, { txCount: 1, signers: [0] }),
+      "Block 3, 1 transaction, proposed by Ada, final with 1 signature",
     ],
   ])("is described with %s", (_, of, words) => expect(blockWords(of, "Ada")).toBe(words));
 

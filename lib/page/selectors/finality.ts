@@ -2,18 +2,24 @@
 import { countOf } from "@/lib/base/words";
 import type { BlockSummary } from "@/lib/trace/trace";
 
-/** The number of rounds that failed at a block's height. Skipped rounds do not count (P44). */
-export const failuresBefore = ({ finalRound }: BlockSummary, skipped: number): number =>
-  Math.max(0, (finalRound ?? 0) - skipped);
+const ORDINALS = new Intl.PluralRules("en", { type: "ordinal" });
+const ENDINGS: Readonly<Record<string, string>> = { one: "st", two: "nd", few: "rd" };
+
+/**
+ * Names the try that made a block; null for the first. Only the header's round is the same at all validators: their
+ * certificates may be of different rounds, and one that was away cannot tell a skipped round (P44) from a failed one.
+ */
+export const tryWords = (proposedRound: number): string | null =>
+  proposedRound === 0 ? null : `${proposedRound + 1}${ENDINGS[ORDINALS.select(proposedRound + 1)] ?? "th"} try`;
 
 /** The description of a final block for screen readers. */
-export function blockWords(block: BlockSummary, proposer: string, skipped = 0): string {
+export function blockWords(block: BlockSummary, proposer: string): string {
   const { height, txCount, signers } = block;
   const grounds =
     signers === null
       ? "final with a later block, signatures not checked here"
       : `final with ${countOf(signers.length, "signature")}`;
-  const failed = failuresBefore(block, skipped);
-  const rounds = failed === 0 ? "" : `, after ${countOf(failed, "failed round")}`;
+  const tries = tryWords(block.proposedRound);
+  const rounds = tries === null ? "" : `, ${tries}`;
   return `Block ${height}, ${countOf(txCount, "transaction")}, proposed by ${proposer}, ${grounds}${rounds}`;
 }

@@ -29,7 +29,7 @@ describe("the cache of final blocks", () => {
     expect((await block(7))?.header.height).toBe(7);
     expect((await block(7))?.header.height).toBe(7);
     expect(asked).toEqual([7]);
-    expect(row(7)).toMatchObject({ height: 7, signers: null, failedRounds: null, from: "reported" });
+    expect(row(7)).toMatchObject({ height: 7, signers: null, from: "reported" });
   });
 
   test("asks again for a block that was not final yet", async () => {

@@ -1,5 +1,6 @@
 /** What the bar's buttons do with the four quarters: play an edge case, split the table, and freeze. */
 import type { StoreApi } from "zustand/vanilla";
+import { SPLIT_PAYMENT_OFFSET } from "@/lib/port/samplePayments";
 import { createEdgePlayer } from "./edgePlayer";
 import type { FourState } from "./fourState";
 import type { Guest } from "./quarter";
@@ -17,9 +18,6 @@ export interface BarActions {
   /** A validator that is loaded again has lost its cut, so it gets one if the table is split. */
   rejoinSplit(index: number): void;
 }
-
-/** Far from the height, so that no sample payment in the row has the same text. */
-const SPLIT_PAYMENT_OFFSET = 1_000;
 
 export function createBarActions(
   store: StoreApi<FourState>,

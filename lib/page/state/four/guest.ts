@@ -1,15 +1,15 @@
 /** Connects a table's page that is a quarter to the page around it (quarter.ts). */
 
 import { present } from "@/lib/base/assert";
-import { ROW_PLACES } from "@/lib/page/selectors/blockRow";
 import { newestRound } from "@/lib/page/selectors/newestRound";
+import { ROW_BLOCKS } from "@/lib/page/selectors/rowPlan";
 import { isEqual } from "@/lib/page/state/display/sharing";
 import { paymentReader } from "@/lib/page/state/history/paymentReader";
 import { identityOf } from "@/lib/page/state/joining/invite";
 import { keyStartOf } from "@/lib/page/state/joining/seatAddress";
 import { edgeObstacle, isEdgeCase, runEdgeCase } from "@/lib/page/state/lab/edgeCases";
 import type { Tab } from "@/lib/page/state/tab";
-import { firstLinesOf } from "@/lib/page/state/tile/firstLines";
+import { rowTextsOf } from "@/lib/page/state/tile/rowTexts";
 import { draftRefusal, freshSalt } from "@/lib/page/state/transactions/draft";
 import type { Payments } from "@/lib/page/state/transactions/payments";
 import { paymentOf } from "@/lib/port/samplePayments";
@@ -141,9 +141,15 @@ async function pay({ session }: Tab, count: number): Promise<void> {
 }
 
 function rowOf({ session }: Tab): readonly KeptBlock[] {
-  const lines = firstLinesOf(session).store.getState();
-  const newest = session.store.getState().view.blocks.slice(-ROW_PLACES);
-  return newest.map(({ height, id, txCount }) => ({ height, id, txCount, first: lines.get(id) }));
+  const texts = rowTextsOf(session).store.getState();
+  const newest = session.store.getState().view.blocks.slice(-ROW_BLOCKS);
+  return newest.map(({ height, id, txCount, proposedRound }) => ({
+    height,
+    id,
+    txCount,
+    proposedRound,
+    texts: texts.get(id),
+  }));
 }
 
 /** A script's transaction is the person's own too. */

@@ -3,7 +3,7 @@
  * one origin, so the calls are direct. The host reads the traces to align their steps, and passes no state of a validator
  * between the frames.
  */
-import type { TxLine } from "@/lib/page/selectors/blockRow";
+import type { BlockText } from "@/lib/page/selectors/blockTexts";
 import type { Explained } from "@/lib/page/state/history/explainRound";
 import type { Recording } from "@/lib/page/state/history/explainTogether";
 import type { RoundPlace } from "@/lib/page/state/history/looks";
@@ -65,7 +65,8 @@ export interface KeptBlock {
   readonly height: number;
   readonly id: string;
   readonly txCount: number;
-  readonly first: TxLine | undefined;
+  readonly proposedRound: number;
+  readonly texts: readonly BlockText[] | undefined;
 }
 
 export interface Shown {

@@ -1,6 +1,5 @@
 /** Reads the line of one transaction from the tab's own validator, or from a recording. */
-import { type TxLine, txLine } from "@/lib/page/selectors/blockRow";
-import { sealingAt } from "@/lib/page/selectors/envelopeWords";
+import { lineParams, type TxLine, txLine } from "@/lib/page/selectors/blockRow";
 import type { TxId } from "@/lib/protocol/chain/ids";
 import type { Transaction } from "@/lib/protocol/chain/transaction";
 import type { Session } from "@/lib/validator/session/session";
@@ -14,9 +13,9 @@ export async function readWaiting(session: Session, txId: TxId, replay?: Recorde
   const { view } = session.store.getState();
   try {
     const tx = await replay?.transactionOf(txId);
-    if (tx !== undefined) return txLine(sealingAt(view, view.height), tx);
+    if (tx !== undefined) return txLine(lineParams(view, view.height), tx);
     const { content } = await session.node().ask({ type: "content", txId });
-    return content ? txLine(sealingAt(view, content.height), content.tx) : undefined;
+    return content ? txLine(lineParams(view, content.height), content.tx) : undefined;
   } catch {
     return undefined;
   }

@@ -1,22 +1,22 @@
 "use client";
-/** Reads first transactions for as long as a row of blocks is displayed. */
+/** Reads the texts of blocks for as long as a row of blocks is displayed. */
 import { useEffect } from "react";
 import { useStore } from "zustand";
 import { useShallow } from "zustand/react/shallow";
-import type { TxLine } from "@/lib/page/selectors/blockRow";
+import type { BlockText } from "@/lib/page/selectors/blockTexts";
 import { useTab } from "@/lib/page/state/useTab";
-import { firstLinesOf, type Wanted } from "./firstLines";
+import { rowTextsOf, type Wanted } from "./rowTexts";
 
-/** The validator reads a whole block for its first transaction. At a racing table, a larger one is not worth that. */
+/** The validator reads a whole block for a few texts. At a racing table, a larger one is not worth that. */
 const RACING_TXS_MAX = 64;
 
 /**
  * @param tip the blocks above this height are not in the store yet
- * @returns a line for each block; undefined if the block is empty or has not been read
+ * @returns the texts of each block; undefined if the block is empty or has not been read
  */
-export function useFirstLines(blocks: readonly Wanted[], tip: number): readonly (TxLine | undefined)[] {
+export function useRowTexts(blocks: readonly Wanted[], tip: number): readonly (readonly BlockText[] | undefined)[] {
   const { session, displayed, replay } = useTab();
-  const lines = firstLinesOf(session, replay);
+  const lines = rowTextsOf(session, replay);
   useEffect(() => {
     const txsMax = displayed.racingMs() === undefined ? Number.POSITIVE_INFINITY : RACING_TXS_MAX;
     for (const block of blocks) if (block.height <= tip && block.txCount <= txsMax) void lines.read(block);

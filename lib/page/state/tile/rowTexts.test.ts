@@ -5,7 +5,7 @@ import type { TxId } from "@/lib/protocol/chain/ids";
 import type { Transaction } from "@/lib/protocol/chain/transaction";
 import { block, viewOf } from "@/lib/trace/testing/samples";
 import type { Session } from "@/lib/validator/session/session";
-import { firstLinesOf } from "./firstLines";
+import { rowTextsOf } from "./rowTexts";
 
 const txOf = (text: string) =>
   ({ namespace: 0, salt: new Uint8Array(0), payload: new TextEncoder().encode(text) }) as Transaction;
@@ -15,8 +15,8 @@ function open(replay?: Replay) {
     blocks: [{ blockId: block(from).id, body: [txOf(`first of ${from}`), txOf("second")] }],
   }));
   const session = { store: createStore(() => ({ view: viewOf([]) })), node: () => ({ ask }) };
-  const { store, read } = firstLinesOf(session as unknown as Session, replay);
-  return { ask, read, texts: () => [...store.getState().values()].map(({ text }) => text) };
+  const { store, read } = rowTextsOf(session as unknown as Session, replay);
+  return { ask, read, texts: () => [...store.getState().values()].map((all) => all.map(({ text }) => text).join()) };
 }
 
 test("a block is read once, and an empty block never", async () => {
@@ -25,7 +25,7 @@ test("a block is read once, and an empty block never", async () => {
   await Promise.all([read(block(1, { txCount: 0 })), read(full), read(full)]);
   await read(full);
   expect(ask.mock.calls).toEqual([[{ type: "blocks", from: 2, count: 1 }]]);
-  expect(texts()).toEqual(["first of 2"]);
+  expect(texts()).toEqual(["first of 2,second"]);
 });
 
 test("a block that could not be read is read at the next request", async () => {
@@ -34,7 +34,7 @@ test("a block that could not be read is read at the next request", async () => {
   await read(block(2, { txCount: 2 }));
   expect(texts()).toEqual([]);
   await read(block(2, { txCount: 2 }));
-  expect(texts()).toEqual(["first of 2"]);
+  expect(texts()).toEqual(["first of 2,second"]);
 });
 
 test("another block of the same height lends no text", async () => {
@@ -43,16 +43,16 @@ test("another block of the same height lends no text", async () => {
   expect(texts()).toEqual([]);
 });
 
-test("only the lines of the newest blocks are kept", async () => {
+test("only the texts of the newest blocks are kept", async () => {
   const { read, texts } = open();
   for (let height = 1; height <= 100; height++) await read(block(height, { txCount: 2 }));
-  expect(texts()).toHaveLength(20);
-  expect(texts().at(-1)).toBe("first of 100");
+  expect(texts()).toHaveLength(28);
+  expect(texts().at(-1)).toBe("first of 100,second");
 });
 
-test("a recording has no validator, and gives the transaction by its ID", async () => {
+test("a recording has no validator, and gives the transactions by their IDs", async () => {
   const { ask, read, texts } = open({ transactionOf: async (id: TxId) => txOf(`recorded ${id}`) } as Replay);
   await read(block(2, { txCount: 2, txIds: ["a", "b"] as TxId[] }));
-  expect(texts()).toEqual(["recorded a"]);
+  expect(texts()).toEqual(["recorded a,recorded b"]);
   expect(ask).not.toHaveBeenCalled();
 });
