@@ -10,6 +10,7 @@ import { Button } from "@/components/ui/button";
 import { CopyButton } from "@/components/ui/copyButton";
 import { Dialog } from "@/components/ui/dialog";
 import type { Result } from "@/lib/base/result";
+import { quarterHost } from "@/lib/page/state/four/quarter";
 import { type Moment, momentOf } from "@/lib/page/state/history/moment";
 import { type MomentFault, type MomentLink, momentPlatform, shareMoment } from "@/lib/page/state/history/momentLink";
 import { useTab } from "@/lib/page/state/useTab";
@@ -28,7 +29,10 @@ export const MomentDialog = ({ onClose }: { readonly onClose: () => void }) => (
 
 function Sharing() {
   const tab = useTab();
-  const [moment] = useState(() => momentOf(tab, window.location.search));
+  const [moment] = useState(() => {
+    const narrator = tab.walk.store.getState().held?.isLed ? quarterHost()?.narrator() : undefined;
+    return momentOf(tab, window.location.search, narrator?.history);
+  });
   const [shared, setShared] = useState<Result<MomentLink, MomentFault> | null>(null);
   const [tries, setTries] = useState(0);
   const tried = useRef(-1);

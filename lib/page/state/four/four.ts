@@ -94,6 +94,7 @@ export function createFour(keyStarts: KeyStarts, deps: FourDeps): Four {
     invite: () => store.setState({ isInviting: true }),
     hold: stepper.hold,
     live: stepper.live,
+    narrator: () => guests.get(stepper.store.getState()?.narrator ?? -1)?.recording,
     pressKey: onKey,
     hasSeat: (query) => indexOf(query) >= 0,
     reopen: (query) => reopen(indexOf(query)),

@@ -22,6 +22,8 @@ export interface Host {
   /** Holds all four on that round, at that step. */
   hold(of: RoundPlace, at: number): void;
   live(): void;
+  /** The recording from which the held steps come. Undefined if no round is held, or if that quarter is closed. */
+  narrator(): Recording | undefined;
   /** Takes the keys of the four quarters' clock (keys.ts). */
   pressKey(event: KeyboardEvent): void;
   /** Whether one of the quarters has that seat. @param query see `ClosedSeat` */
