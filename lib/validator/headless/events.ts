@@ -205,7 +205,9 @@ function changes(state: TabState, before: TabState): HeadlessEvent[] {
 
 function haltDetail({ table, seatedFrom }: View, { height, liars }: NonNullable<View["halt"]>): string {
   // The signers of an older height had other seats than the current validators.
-  const signers = liars.map((seat) => seatWords(seat, height >= seatedFrom ? table?.validators[seat]?.name : undefined));
+  const signers = liars.map((seat) =>
+    seatWords(seat, height >= seatedFrom ? table?.validators[seat]?.name : undefined),
+  );
   const proof = signers.length === 0 ? "finalized in different rounds" : `both signed by ${signers.join(", ")}`;
   return `two final blocks at height ${height}, ${proof}`;
 }
