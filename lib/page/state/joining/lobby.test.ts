@@ -220,3 +220,10 @@ test("a name that a tab has brought from its last table is replaced only if an e
   expect(renamed("Keen Finch")).toBeNull();
   expect(renamed("Keen Vole")).toBe("Amber Badger");
 });
+
+test("a newcomer keeps the name that its request for a seat carries", () => {
+  const named = members.map((it) => ({ ...it, name: "Keen Finch" }));
+  const lobby = stateOf({ name: "Keen Vole", self: selfOf(1), members: named });
+  const started = { ...lobby, room: lobby.room && { ...lobby.room, phase: "sealed" as const } };
+  expect([lobby, started].map((state) => distinctName(state, () => 0))).toEqual(["Amber Badger", null]);
+});

@@ -97,15 +97,16 @@ const UNLIKE_NAMES_MAX = 8;
 
 /**
  * A new name if this tab's given name is also that of an earlier seat, or in a small room shares a word with it; otherwise
- * null. A signed name stays.
+ * null. A signed name stays, and so does that of a newcomer, whose request for a seat carries it.
  * @param brought the tab's name before a reload or "Start over". It may share a word, because people know it already.
  */
 export function distinctName(
-  { name, self, members, lobbySeats, acknowledged, view }: TabState,
+  { name, self, room, members, lobbySeats, acknowledged, view }: TabState,
   random: () => number,
   brought: string | null = null,
 ): string | null {
-  if (view.seat !== null || acknowledged !== null || self?.signingKey == null || !isGivenName(name)) return null;
+  if (room?.phase === "sealed" || view.table !== null || acknowledged !== null) return null;
+  if (self?.signingKey == null || !isGivenName(name)) return null;
   const own = lobbySeats.indexOf(self.signingKey);
   const earlier = own < 0 ? lobbySeats : lobbySeats.slice(0, own);
   const mayShareWord = name === brought || members.length > UNLIKE_NAMES_MAX;
