@@ -61,6 +61,7 @@ export function SeatNewsBar({ news, dismiss }: SeatNewsProps) {
       icon={news.tab === "amendments" ? <ScrollText /> : <Armchair />}
       title={closed ? `The tab of ${closed.name} is closed` : news.title}
       text={closed ? "Its keys and votes are in this browser." : news.text}
+      isWarning={news.isWarning}
     >
       {news.choices.map((choice, at) => (
         <ChoiceButton key={choice.label} choice={choice} variant={at === 0 ? "primary" : "secondary"} />

@@ -18,6 +18,8 @@ interface BarProps {
   readonly icon: ReactNode;
   readonly title: string;
   readonly text?: string;
+  /** True if the text warns of what a button does. Where the text is folded away, the buttons are too. */
+  readonly isWarning?: boolean | undefined;
   readonly children?: ReactNode;
 }
 
@@ -53,8 +55,9 @@ export function BarStack({ children }: { readonly children: ReactNode }) {
   );
 }
 
-export function Bar({ tone, icon, title, text, children }: BarProps) {
-  const { isOpen } = useContext(Folding);
+export function Bar({ tone, icon, title, text, isWarning = false, children }: BarProps) {
+  const { isOpen, setOpen } = useContext(Folding);
+  const folded = isWarning ? "upright:hidden" : "upright:[&>*~*]:hidden";
   return (
     <BarFrame tone={tone}>
       <div className="flex min-w-0 flex-1 basis-64 items-center gap-[inherit] [&_svg]:size-4 [&_svg]:shrink-0">
@@ -64,7 +67,12 @@ export function Bar({ tone, icon, title, text, children }: BarProps) {
           {text !== undefined && <span className={cn("text-muted", !isOpen && "upright:hidden")}> {text}</span>}
         </p>
       </div>
-      <div className={cn("flex flex-wrap gap-2", !isOpen && "upright:[&>*~*]:hidden")}>{children}</div>
+      <div className={cn("flex flex-wrap gap-2", !isOpen && folded)}>{children}</div>
+      {isWarning && !isOpen && (
+        <Button size="sm" variant="primary" className="md:hidden" onClick={() => setOpen(true)}>
+          Review
+        </Button>
+      )}
     </BarFrame>
   );
 }

@@ -23,6 +23,8 @@ export interface SeatNews {
   readonly choices: readonly SeatChoice[];
   /** True if other validators wait for this user, so that the news has no button to dismiss it. */
   readonly isAwaited?: boolean;
+  /** True if a choice takes a seat from its holder, so that the user must see the text first. */
+  readonly isWarning?: boolean;
   /** The tab of the Validators view that has the details. */
   readonly tab?: "roster" | "amendments";
 }
@@ -95,6 +97,7 @@ function awayNews(view: View, nowMs: number): readonly SeatNews[] {
       title,
       text: takeoverWords(view, standIn, nowMs - sinceMs),
       choices: canHelp ? [{ label: `Give ${name} the seat`, signingKey, scope: seat }] : [],
+      isWarning: canHelp,
     };
   });
 }
@@ -140,6 +143,7 @@ function newcomerNews(view: View, presence: ServerPresence, practice: readonly S
       title: `${shortName(standIn)} is waiting for a seat`,
       text: offer?.text ?? obstacle ?? adding,
       choices: [...seatChoices(view, presence, standIn, practice), ...(offer?.choices ?? [])],
+      isWarning: offer !== null,
     };
   };
   return [
@@ -158,7 +162,7 @@ function offlineSeatOffer(
   view: View,
   presence: ServerPresence,
   standIn: StandIn,
-): Pick<SeatNews, "text" | "choices"> | null {
+): Pick<SeatNews, "text" | "choices" | "isWarning"> | null {
   const { validators = [], q = 0 } = view.table ?? {};
   const offline = linksOf({ ...presence, view }).flatMap((link, seat) => (link === "away" ? [seat] : []));
   const seat =
@@ -170,6 +174,7 @@ function offlineSeatOffer(
   return {
     text: `${owner} is offline, and loses the seat permanently if ${countOf(q, "validator gives", "validators give")} it away. Do so only if you know ${name}.`,
     choices: [{ label: `Give ${name} the seat of ${owner}`, signingKey: standIn.signingKey, scope: seat }],
+    isWarning: true,
   };
 }
 
