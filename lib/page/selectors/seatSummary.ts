@@ -124,7 +124,8 @@ export function linkOf(view: View, seat: number, known: ServerPresence): SeatLin
   return isPaused || hasLapsed(view, seat) ? "suspect" : link;
 }
 
-function connectionOf(view: View, seat: number, { members, online }: ServerPresence): SeatLink {
+/** As {@link linkOf}, but from the links and the server alone, which are current also while the tab catches up. */
+export function connectionOf(view: View, seat: number, { members, online }: ServerPresence): SeatLink {
   if (view.seat === seat) return "self";
   const peer = view.peers.find((it) => it.seat === seat);
   if (peer !== undefined) return peer.state === "suspect" || isQuiet(view, peer) ? "suspect" : "linked";

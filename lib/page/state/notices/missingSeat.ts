@@ -1,7 +1,8 @@
 /** Tells a user that the browser lacks the seat which the address names. An eviction leaves no trace, so the cause is unknown. */
 import { storeNameOf } from "@/lib/base/storeNames";
-import { linksOf, quorumOf } from "@/lib/page/selectors/quorum";
+import { quorumOf } from "@/lib/page/selectors/quorum";
 import { seatName } from "@/lib/page/selectors/rounds";
+import { connectionOf } from "@/lib/page/selectors/seatSummary";
 import type { TabState } from "@/lib/validator/session/state";
 import type { TabStore } from "@/lib/validator/session/store";
 import type { Notice } from "./notice";
@@ -12,7 +13,8 @@ export function missingSeatNotice(state: TabState): Notice | null {
   if (missingKeyStart === undefined || left || view.table === null || view.seat !== null) return null;
   const seat = view.table.validators.findIndex(({ signingKey }) => signingKey.startsWith(missingKeyStart));
   const { mode, table } = view;
-  if (linksOf(state)[seat] !== "away" || (mode.type === "observing" && mode.why === "standing-in")) return null;
+  if (seat < 0 || connectionOf(view, seat, state) !== "away") return null;
+  if (mode.type === "observing" && mode.why === "standing-in") return null;
   const canStandIn = mode.type === "observing" && table.params.awayMs !== undefined && quorumOf(state) !== "missing";
   const remedy = canStandIn
     ? "Stand in, and a quorum can give you the seat at once."

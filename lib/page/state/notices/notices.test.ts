@@ -279,14 +279,15 @@ describe("a notice claims only what holds now", () => {
 });
 
 test("the address of a seat whose keys are lost first offers to stand in, and then says that the tab waits", () => {
-  function first(why: "no-seat" | "standing-in", peers = [0, 2, 3]) {
+  function first(why: "no-seat" | "standing-in", peers = [0, 2, 3], behindBy = 0) {
     const mode = { type: "observing", why } as const;
     const view = viewOf([...peers.map((seat) => peerUp(seat)), entered(), { type: "mode", mode }], { seat: null });
     const table = present(view.table, "a table");
-    const changing = { ...view, table: { ...table, params: { ...table.params, awayMs: 0 } } };
+    const changing = { ...view, behindBy, table: { ...table, params: { ...table.params, awayMs: 0 } } };
     return noticesOf(stateOf({ view: changing, missingKeyStart: table.validators[1]?.signingKey ?? "" }))[0];
   }
   expect(first("no-seat")).toMatchObject({ kind: "seat-missing", action: "standIn", also: "chooseName" });
+  expect(first("no-seat", [0, 2, 3], 50), "while it catches up").toMatchObject({ kind: "seat-missing" });
   expect(first("standing-in")).toMatchObject({ title: "You are waiting for a seat", action: "chooseName" });
   expect(first("no-seat", [0]), "without a quorum").toMatchObject({ kind: "seat-missing", action: "dismiss" });
 });
