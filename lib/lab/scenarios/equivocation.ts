@@ -1,4 +1,5 @@
 /** A practice seat proposes two blocks in one round, and all others keep the evidence (P18). */
+import { EVIDENCE_PER_KEY_MAX } from "@/lib/protocol/chain/evidence";
 import type { Scenario, Scene } from "./scenario";
 import { agree, always, finalSince, hasNewEvidence, isSafe, name } from "./sight";
 
@@ -9,6 +10,10 @@ export const equivocation: Scenario = {
   title: "Equivocating proposer, evidence captured",
   sees: "A proposer signs two blocks in one round and sends one to each half of the table. The two signatures are evidence against it.",
   needs: { seats: [4, 64], cast: 1, liars: 1 },
+  obstacle: ({ view, liars }) =>
+    (view.seats[liars[0] ?? -1]?.evidence ?? 0) < EVIDENCE_PER_KEY_MAX
+      ? null
+      : `It needs a new table: the validators store at most ${EVIDENCE_PER_KEY_MAX} pieces of evidence against one liar.`,
   steps: [
     {
       when: always,

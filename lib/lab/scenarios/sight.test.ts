@@ -69,3 +69,13 @@ test("the late joiner must miss its blocks during the scenario", () => {
     scenarioOf("late-joiner")?.steps[0]?.expect?.holds({ ...sceneOf(first, ahead), views });
   expect([misses(ahead), misses(start)]).toEqual([false, true]);
 });
+
+test("the equivocation scenario does not start when the validators would store no further evidence", () => {
+  const obstacleAt = (evidence: number) => {
+    const view = viewOf([]);
+    const seats = view.seats.map((it) => ({ ...it, evidence }));
+    return scenarioOf("equivocation")?.obstacle?.({ view: { ...view, seats }, cast: [1], liars: [1] });
+  };
+  expect(obstacleAt(15)).toBeNull();
+  expect(obstacleAt(16)).toMatch(/^It needs a new table/);
+});

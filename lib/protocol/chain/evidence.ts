@@ -41,3 +41,6 @@ export const evidencePart = refine(
   struct<Evidence>({ first: slotMessagePart, second: slotMessagePart }),
   evidenceFault,
 );
+
+/** P23: further evidence against one validator is only counted. */
+export const EVIDENCE_PER_KEY_MAX = 16;

@@ -2,6 +2,7 @@
 import { describe, expect, test } from "vitest";
 import { present } from "@/lib/base/assert";
 import { checksOf } from "@/lib/protocol/chain/checks";
+import { EVIDENCE_PER_KEY_MAX } from "@/lib/protocol/chain/evidence";
 import type { BlockId, Height, Seat } from "@/lib/protocol/chain/ids";
 import { hashOf } from "@/lib/protocol/chain/testing/samples";
 import { attestation, commitment, peerOf } from "@/lib/protocol/consensus/testing/testMessages";
@@ -10,7 +11,7 @@ import { AHEAD_PER_PEER_MAX } from "@/lib/validator/machine/state/state";
 import { chainOf, rangeBlock } from "@/lib/validator/machine/testing/testChain";
 import { createTestNode, effectsOf, notesOf, sentTo, type TestNode } from "@/lib/validator/machine/testing/testNode";
 import { admit, checkContextOf, mayBeOfFormerSet, WAITS } from "./admit";
-import { EVIDENCE_PER_KEY_MAX, withSigners } from "./evidence";
+import { withSigners } from "./evidence";
 
 const params = { awayMs: 0 };
 const LIAR = 2;

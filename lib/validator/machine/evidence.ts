@@ -3,15 +3,12 @@
  * that had the seat at the evidence's height.
  */
 import { present } from "@/lib/base/assert";
-import type { Accusation, Evidence } from "@/lib/protocol/chain/evidence";
+import { type Accusation, EVIDENCE_PER_KEY_MAX, type Evidence } from "@/lib/protocol/chain/evidence";
 import { seatOf } from "@/lib/protocol/chain/genesis";
 import type { Height, PublicKey } from "@/lib/protocol/chain/ids";
 import { type Context, neighbours, sendTo, trace } from "@/lib/validator/machine/state/context";
 import { finalTableAt } from "@/lib/validator/machine/state/sets";
 import type { NodeState } from "@/lib/validator/machine/state/state";
-
-/** P23: further evidence against one validator is only counted. */
-export const EVIDENCE_PER_KEY_MAX = 16;
 
 /** Stores and broadcasts the first verified evidence for each validator and height. */
 export function onEvidence(context: Context, evidence: Evidence): void {
