@@ -32,7 +32,7 @@ export function Rewind({ sandbox }: RewindProps) {
   );
 }
 
-/** Shows the event's number and accepts another. A number that is being typed is not overwritten. */
+/** Shows the event's number and accepts another. From the focus until Enter it stands still, so that a selection stays. */
 function EventBox({ sandbox, onGo }: RewindProps & { readonly onGo: (text: string) => void }) {
   const events = useSandboxState(sandbox, eventsOf);
   const box = useRef<HTMLInputElement>(null);
@@ -41,6 +41,9 @@ function EventBox({ sandbox, onGo }: RewindProps & { readonly onGo: (text: strin
     if (box.current !== null && !isTyping.current) box.current.value = String(events);
   }, [events]);
   useEffect(show, [show]);
+  function startTyping(): void {
+    isTyping.current = true;
+  }
   return (
     <form
       onSubmit={(event) => {
@@ -55,9 +58,8 @@ function EventBox({ sandbox, onGo }: RewindProps & { readonly onGo: (text: strin
         aria-label="Event"
         inputMode="numeric"
         defaultValue={events}
-        onInput={() => {
-          isTyping.current = true;
-        }}
+        onFocus={startTyping}
+        onInput={startTyping}
         onBlur={() => {
           isTyping.current = false;
           show();
