@@ -69,10 +69,7 @@ export function openSandboxTab(page: Window & typeof globalThis, { instant, prob
   const stops = [
     session.onEvents(submissions.take),
     sandbox.store.subscribe(({ standing: now }, { standing: before }) => {
-      if (now === null || before === null || now.wallMs >= before.wallMs) return;
-      submissions.goBack(now.view);
-      // The fork that the play shows is undone.
-      if (before.view.halt !== null) lab.clear();
+      if (now !== null && before !== null && now.wallMs < before.wallMs) submissions.goBack(now.view);
     }),
     holdFailures(lab, timeTravel.walk),
     lab.store.subscribe(({ play }) => sandbox.survey(play?.state === "running")),
