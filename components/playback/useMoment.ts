@@ -15,14 +15,14 @@ const POSITION = { at: parseAsInteger, ms: parseAsInteger, step: parseAsString }
 
 export function useMoment(): void {
   const [{ at, step }, set] = useQueryStates(POSITION);
-  const isRecording = useTab().replay !== undefined;
+  const { replay, isSandbox } = useTab();
   const isOpening = useLinkedPosition();
   const heldStep = useWalk(({ held }) => held && formatStep(stepPosition(held)));
   const isNarrated = useLab(({ isWaiting }) => isWaiting) || heldStep !== null;
   const held = usePlayer(({ mode, seq }) => (mode === "held" && !isNarrated ? seq : null));
   const isLive = usePlayer(({ mode }) => mode === "live");
-  // A reload can return to a step only in a recording.
-  const keptStep = isRecording ? heldStep : null;
+  // A reload can return to a step only in a recording, and in a sandbox whose link has named one.
+  const keptStep = replay !== undefined || (isSandbox && step !== null) ? heldStep : null;
   useEffect(() => {
     if (isOpening) return;
     // The browser's Back button restores an old address, but the displayed moment stays.
@@ -34,7 +34,9 @@ export function useMoment(): void {
 /** Goes to the position that the address had when the page was opened. True until it is displayed or known to be missing. */
 function useLinkedPosition(): boolean {
   const tab = useTab();
-  const hasEvents = useLastSeq() > 0;
+  // The events of a sandbox's link arrive in several parts.
+  const hasEvents =
+    useLastSeq() > 0 && (!tab.isSandbox || tab.history.range().last >= tab.session.store.getState().view.seq);
   const [query] = useState(() => new URLSearchParams(window.location.search));
   const [isOpening, setOpening] = useState(Boolean(query.get("step") || query.get("at")));
   const hasBegun = useRef(false);

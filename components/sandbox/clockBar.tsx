@@ -7,8 +7,9 @@ import { cn } from "@/components/ui/cn";
 import { CopyButton } from "@/components/ui/copyButton";
 import { Tooltip } from "@/components/ui/tooltip";
 import { seatName } from "@/lib/page/selectors/rounds";
+import { formatPosition, stepPosition } from "@/lib/page/state/history/position";
 import type { Sandbox } from "@/lib/page/state/sandbox/sandboxClient";
-import { useLiveView, useSandboxState } from "@/lib/page/state/useTab";
+import { useLiveView, useSandboxState, useTab } from "@/lib/page/state/useTab";
 import { SETTINGS, type Standing } from "@/lib/port/sandbox";
 import { formatInstant, whyNoLink } from "@/lib/port/sandboxLink";
 import { EmbedButton } from "./embedButton";
@@ -216,7 +217,12 @@ function Settings({ sandbox, onOpen }: PartProps & Pick<ClockBarProps, "onOpen">
 }
 
 function LinkButton({ sandbox }: PartProps) {
-  const query = () => formatInstant((sandbox.store.getState().standing as Standing).instant);
+  const { walk } = useTab();
+  function query(): string {
+    const { held } = walk.store.getState();
+    const run = formatInstant((sandbox.store.getState().standing as Standing).instant);
+    return held === null ? `${run}` : `${run}&${formatPosition(stepPosition(held))}`;
+  }
   const why = useSandboxState(sandbox, ({ standing }) => (standing === null ? null : whyNoLink(standing.instant)));
   const id = useId();
   return (

@@ -6,9 +6,10 @@ import { RoutesContext, useRoutes, withTheme } from "@/components/shell/routes";
 import { cn } from "@/components/ui/cn";
 import { later } from "@/components/ui/later";
 import { Loading } from "@/components/ui/loading";
+import { parsePosition } from "@/lib/page/state/history/position";
 import { TabProvider } from "@/lib/page/state/useTab";
 import type { Standing } from "@/lib/port/sandbox";
-import { parseInstant } from "@/lib/port/sandboxLink";
+import { type Opened, parseInstant } from "@/lib/port/sandboxLink";
 import { ClockBar, type ClockBarProps } from "./clockBar";
 import { Fork } from "./fork";
 import { JumpProgress } from "./jumpProgress";
@@ -31,7 +32,7 @@ export function SandboxPage() {
     return () => window.removeEventListener("popstate", follow);
   }, []);
   const address = useMemo(() => (query === null ? null : new URLSearchParams(query)), [query]);
-  const moment = useMemo(() => (address === null ? null : parseInstant(address)), [address]);
+  const moment = useMemo(() => (address === null ? null : openedBy(address)), [address]);
   const isCompact = address !== null && !["0", null].includes(address.get("compact"));
   const tab = useSandbox(moment, address?.get("run") ?? null, isCompact);
   const routes = useRoutes();
@@ -55,6 +56,11 @@ export function SandboxPage() {
       </RoutesContext>
     </NuqsAdapter>
   );
+}
+
+function openedBy(address: URLSearchParams): Opened {
+  const position = parsePosition(address);
+  return { ...parseInstant(address), ...(position !== null && "stage" in position && { heldHeight: position.height }) };
 }
 
 function isSameRun(a: string, b: string): boolean {

@@ -124,7 +124,8 @@ export const isPaying = ({ settings, commands }: Pick<Instant, "settings" | "com
   );
 
 export type ToSandbox =
-  | { readonly type: "open"; readonly instant: Instant; readonly seat: Seat }
+  /** With `heldHeight`, the page also gets the events from shortly before that height, so that it can show its rounds. */
+  | { readonly type: "open"; readonly instant: Instant; readonly seat: Seat; readonly heldHeight?: number | undefined }
   /** Gives a fork the seat and the time of its original, which may be between two events. */
   | { readonly type: "align"; readonly seat: Seat; readonly wallMs: number }
   /** Virtual seconds per second; 0 pauses, and gives up the `goal`. */

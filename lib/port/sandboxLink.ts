@@ -88,6 +88,8 @@ function addSettings(query: URLSearchParams, settings: Settings): void {
 
 export interface Opened {
   readonly instant: Instant;
+  /** The height of the round that the page is to hold. */
+  readonly heldHeight?: number;
   /** What was replaced or left out, as sentences. */
   readonly problems: readonly string[];
 }

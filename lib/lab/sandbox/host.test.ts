@@ -4,6 +4,7 @@
 import { expect, test } from "vitest";
 import { present } from "@/lib/base/assert";
 import { type FromSandbox, SETTINGS } from "@/lib/port/sandbox";
+import { reduceAll } from "@/lib/trace/reduce";
 import { createSandboxHost } from "./host";
 
 /**
@@ -153,4 +154,17 @@ test("a fork opens at the exact time of its original, also between two events", 
   fork.serve({ type: "open", instant, seat: 0 });
   fork.serve({ type: "align", seat, wallMs });
   expect(fork.standing()).toMatchObject({ instant, seat, wallMs, digest });
+});
+
+test("a link to a held round gives the page the events from before that height until the link's last", () => {
+  const { serve, beat, told, standing } = served(1, 200);
+  serve({ type: "open", instant: { settings: SETTINGS, commands: [], events: 1_500 }, seat: 0, heldHeight: 5 });
+  beat(40);
+  const { snapshot, events } = present(
+    told.findLast((it) => it.type === "batch"),
+    "a batch",
+  );
+  expect(snapshot?.tip.height).toBe(2);
+  expect(standing()?.view.tip.height).toBeGreaterThan(5);
+  expect(reduceAll(present(snapshot, "a view"), events)).toEqual(standing()?.view);
 });

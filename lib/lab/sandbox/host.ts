@@ -19,7 +19,7 @@ import { bootImageOf } from "@/lib/validator/storage/tables";
 import { checkIn, contentIn, detailIn } from "./blocks";
 import { lookAt } from "./envelopes";
 import type { Dapp } from "./ethereum/dapp";
-import { createPageFeed, note, onDrawn, type PageFeed, renew, tell } from "./pageFeed";
+import { createPageFeed, note, noteOnTheWay, onDrawn, type PageFeed, renew, restoreKept, tell } from "./pageFeed";
 import { advance, idOfNext, isSubmission, nextMs, type Seen, step, takes, wallMs } from "./table";
 import { furthest, keep, openInstant, runTo, seek, turn } from "./timeline";
 
@@ -69,9 +69,9 @@ export function createSandboxHost(platform: SandboxPlatform, dapp?: Dapp): (mess
 
   return (message) => {
     if (message.type === "open") {
-      const { instant, seat } = message;
+      const { instant, seat, heldHeight } = message;
       feed = createPageFeed(openInstant({ ...instant, events: 0 }, dapp), seat);
-      feed.goal = instant;
+      feed.goal = { ...instant, heldHeight };
       approach(feed, nowMs, JUMP_MS);
       tell(feed, nowMs(), true, post);
     } else if (message.type === "see") {
@@ -92,13 +92,14 @@ function approach(feed: PageFeed, nowMs: () => number, forMs: number): void {
   if (goal === null) return;
   const untilMs = nowMs() + forMs;
   const isThere = (): boolean => world.events >= goal.events || nextMs(sandbox) === Number.POSITIVE_INFINITY;
-  do runTo(timeline, goal.commands, Math.min(goal.events, world.events + CHUNK));
+  do runTo(timeline, goal.commands, Math.min(goal.events, world.events + CHUNK), (seen) => noteOnTheWay(feed, seen));
   while (!isThere() && nowMs() < untilMs);
   if (isThere()) {
     world.nowMs += Math.max(0, (goal.wallMs ?? 0) - wallMs(sandbox));
     feed.goal = null;
   }
   renew(feed, timeline, feed.seat);
+  if (feed.goal === null) restoreKept(feed, goal);
 }
 
 function freeze(feed: PageFeed): void {

@@ -14,6 +14,14 @@ import { createPace, type Pace } from "./pace";
 import { hostIndexOf, poolOf, type Sandbox, type Seen, seatedViews, wallMs, watch } from "./table";
 import type { Timeline } from "./timeline";
 
+interface Goal extends Pick<Instant, "commands" | "events"> {
+  readonly wallMs?: number;
+  /** The height of a round that the page is to show. */
+  readonly heldHeight?: number | undefined;
+  /** The observed seat's events since shortly before that height, and its view before them. */
+  kept?: { readonly base: View; readonly events: TraceEvent[] };
+}
+
 export interface PageFeed {
   timeline: Timeline;
   seat: Seat;
@@ -21,7 +29,7 @@ export interface PageFeed {
   host: number;
   readonly pace: Pace;
   /** The moment that a link or a jump has asked for, until it is reached. */
-  goal: (Pick<Instant, "commands" | "events"> & { readonly wallMs?: number }) | null;
+  goal: Goal | null;
   /** Events of the observed seat that are not sent yet. */
   waiting: TraceEvent[];
   /** Events that were sent, as far as they are kept for the page to ask for, and the view before them. */
@@ -70,6 +78,26 @@ export function createPageFeed(timeline: Timeline, seat: Seat): PageFeed {
 
 export function note(feed: PageFeed, seen: readonly Seen[]): void {
   for (const { host, event } of seen) if (host === feed.host) feed.waiting.push(event);
+}
+
+/** The events of a held round's height start at least this many heights earlier. */
+const HEIGHTS_BEFORE = 2;
+
+/** Collects the events that explain the goal's held round, while the sandbox computes its way there. */
+export function noteOnTheWay({ goal, host, timeline }: PageFeed, seen: readonly Seen[]): void {
+  if (goal?.heldHeight === undefined) return;
+  const { kept } = goal;
+  const base = timeline.sandbox.views[host] as View;
+  if (kept === undefined) {
+    if (base.tip.height + 1 >= goal.heldHeight - HEIGHTS_BEFORE) goal.kept = { base, events: [] };
+  } else if (kept.events.length <= PAST_MAX) for (const it of seen) if (it.host === host) kept.events.push(it.event);
+}
+
+/** Starts a renewed feed with the events that were collected, unless they are more than it keeps. */
+export function restoreKept(feed: PageFeed, { kept }: Goal): void {
+  if (kept === undefined || kept.events.length > PAST_MAX) return;
+  feed.base = kept.base;
+  feed.waiting = kept.events;
 }
 
 /** Switches the feed to another timeline or another seat. */

@@ -117,18 +117,20 @@ export function advance(sandbox: Sandbox, untilMs: number, eventsMax = Number.PO
   return seen;
 }
 
+export type OnSeen = (seen: readonly Seen[]) => void;
+
 /** Advances to `untilEvents`, with each command at the place where it was recorded. */
-export function replay(sandbox: Sandbox, commands: readonly DatedCommand[], untilEvents: number): void {
+export function replay(sandbox: Sandbox, commands: readonly DatedCommand[], untilEvents: number, onSeen: OnSeen): void {
   const { world } = sandbox;
   for (;;) {
     for (const { afterEvents, atMs, command } of commands.slice(sandbox.commands.length)) {
       if (afterEvents > world.events) break;
       // A command comes between two events: what it starts is timed from there.
       world.nowMs = Math.max(world.nowMs, atMs);
-      perform(sandbox, command);
+      onSeen(perform(sandbox, command));
     }
     if (world.events >= untilEvents || nextMs(sandbox) === Number.POSITIVE_INFINITY) return;
-    step(sandbox);
+    onSeen(step(sandbox));
   }
 }
 

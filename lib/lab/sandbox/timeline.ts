@@ -7,7 +7,7 @@ import { assert } from "@/lib/base/assert";
 import { copyWorld } from "@/lib/lab/simulator/world/copy";
 import type { Command, Instant, Settings } from "@/lib/port/sandbox";
 import type { Dapp } from "./ethereum/dapp";
-import { createSandbox, perform, replay, type Sandbox, type Seen } from "./table";
+import { createSandbox, type OnSeen, perform, replay, type Sandbox, type Seen } from "./table";
 
 export interface Timeline {
   readonly sandbox: Sandbox;
@@ -96,15 +96,20 @@ export const furthest = ({ sandbox, copies }: Timeline): number =>
   Math.max(sandbox.world.events, copies.at(-1)?.events ?? 0);
 
 /** Advances to the moment after so many events, with the commands on the way. */
-export function runTo(timeline: Timeline, commands: Instant["commands"], events: number): Timeline {
+export function runTo(
+  timeline: Timeline,
+  commands: Instant["commands"],
+  events: number,
+  onSeen: OnSeen = () => undefined,
+): Timeline {
   const { sandbox } = timeline;
   while (sandbox.world.events < events) {
     const before = sandbox.world.events;
-    replay(sandbox, commands, Math.min(events, before + timeline.spacing));
+    replay(sandbox, commands, Math.min(events, before + timeline.spacing), onSeen);
     if (sandbox.world.events === before) break;
     keep(timeline);
   }
-  replay(sandbox, commands, sandbox.world.events);
+  replay(sandbox, commands, sandbox.world.events, onSeen);
   return timeline;
 }
 

@@ -99,6 +99,7 @@ export function createSandboxClient(
   instant: Instant,
   problems: readonly string[],
   screen: Screen,
+  heldHeight?: number,
 ): Sandbox {
   const store = createStore<SandboxState>(() => ({ standing: null, failed: null, problems }));
   const asked = createCalls<NodeResponse>();
@@ -139,7 +140,7 @@ export function createSandboxClient(
     }
   };
   worker.onerror = (event) => store.setState({ failed: event.message || "the worker did not load" });
-  post({ type: "open", instant, seat: 0 });
+  post({ type: "open", instant, seat: 0, heldHeight });
 
   return {
     store,

@@ -32,8 +32,9 @@ export interface SandboxTab extends Tab {
 const ROOM_CODE = "SANDBOX";
 
 /** @param moment as parsed from the URL (sandboxLink.ts) */
-export function openSandboxTab(page: Window & typeof globalThis, { instant, problems }: Opened): SandboxTab {
-  const sandbox = createSandboxClient(spawnSandbox(), instant, problems, createScreen(page));
+export function openSandboxTab(page: Window & typeof globalThis, moment: Opened): SandboxTab {
+  const { instant, problems, heldHeight } = moment;
+  const sandbox = createSandboxClient(spawnSandbox(), instant, problems, createScreen(page), heldHeight);
   const session = createSandboxSession(sandbox);
   const after = (delayMs: number, run: () => void) => {
     const timer = page.setTimeout(run, delayMs);
