@@ -8,7 +8,7 @@ import { cn } from "@/components/ui/cn";
 import { countOf } from "@/lib/base/words";
 import type { TxLine } from "@/lib/page/selectors/blockRow";
 import { type BlockText, textsInOrder } from "@/lib/page/selectors/blockTexts";
-import { tryWords } from "@/lib/page/selectors/finality";
+import { ordinal, tryWords } from "@/lib/page/selectors/finality";
 import { shortHash } from "@/lib/page/selectors/hashes";
 import type { PlannedBlock } from "@/lib/page/selectors/rowPlan";
 
@@ -95,19 +95,26 @@ const Empty = ({ height, id, hasId, proposedRound }: BlockProps) => (
   </span>
 );
 
+/** A single text has its position in words: a bare number would seem to rank it against the text of the next block. */
 function Filled(props: BlockProps & { readonly shown: readonly BlockText[] }) {
   const { height, id, txCount, shown, span, hasId, proposedRound } = props;
   const more = shown.length === 0 ? 0 : txCount - shown.length;
+  const single = shown.length === 1 && more > 0 ? shown[0] : undefined;
+  const beside = hasId ? "" : "ml-auto";
   const isTight = span === 1 && more > 0 && proposedRound > 0;
   return (
     <>
       <span className={LINE}>
         <b className={HEIGHT}>{`#${height}`}</b>
         {proposedRound > 0 && <Try round={proposedRound} hasWords={!isTight} />}
-        <More count={more} isShort={isTight} className={hasId ? "" : "ml-auto"} />
+        {single === undefined ? (
+          <More count={more} isShort={false} className={beside} />
+        ) : (
+          <span className={cn("truncate", SMALL, beside)}>{`${ordinal(single.position)} of ${txCount}`}</span>
+        )}
         {hasId && <Id id={id} />}
       </span>
-      {txCount === 1 || shown.length === 0 ? <Text first={shown[0]} count={txCount} /> : <Order texts={shown} />}
+      {shown.length < 2 ? <Text first={shown[0]} count={txCount} /> : <Order texts={shown} />}
     </>
   );
 }

@@ -5,12 +5,14 @@ import type { BlockSummary } from "@/lib/trace/trace";
 const ORDINALS = new Intl.PluralRules("en", { type: "ordinal" });
 const ENDINGS: Readonly<Record<string, string>> = { one: "st", two: "nd", few: "rd" };
 
+export const ordinal = (count: number): string => `${count}${ENDINGS[ORDINALS.select(count)] ?? "th"}`;
+
 /**
  * Names the try that made a block; null for the first. Only the header's round is the same at all validators: their
  * certificates may be of different rounds, and one that was away cannot tell a skipped round (P44) from a failed one.
  */
 export const tryWords = (proposedRound: number): string | null =>
-  proposedRound === 0 ? null : `${proposedRound + 1}${ENDINGS[ORDINALS.select(proposedRound + 1)] ?? "th"} try`;
+  proposedRound === 0 ? null : `${ordinal(proposedRound + 1)} try`;
 
 /** The description of a final block for screen readers. */
 export function blockWords(block: BlockSummary, proposer: string): string {
