@@ -25,7 +25,7 @@ export function Neighbours({ id, block: { header, txIds, body }, onOpen }: Neigh
   const before = header.logSize - header.txCount;
   return (
     <Section title={`Position ${at + 1} of ${countOf(txIds.length, "transaction")} in block #${header.height}`}>
-      <ol className="flex flex-col divide-y divide-line border-line border-y text-sm">
+      <ol data-repeats className="flex flex-col divide-y divide-line border-line border-y text-sm">
         {txIds.slice(from, at + BESIDE + 1).map((other, i) => {
           const tx = body?.[from + i];
           const isIt = other === id;

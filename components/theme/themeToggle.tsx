@@ -16,6 +16,7 @@ export function ThemeToggle() {
         variant="ghost"
         size="icon"
         aria-label={`Theme: ${theme}. Switch to ${next}`}
+        data-repeats
         onClick={() => setTheme(next)}
       >
         <Icon />
