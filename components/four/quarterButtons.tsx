@@ -22,19 +22,19 @@ function Buttons({ host }: { readonly host: Host }) {
   if (!isBeside)
     return (
       <Button size="sm" className="ml-1" onClick={showAll}>
-        <LayoutGrid /> All four
+        <LayoutGrid /> <span className="slim:sr-only">All four</span>
       </Button>
     );
   const buttons = [
-    { label: "Move to a tab", Icon: SquareArrowOutUpRight, act: host.moveToTab },
+    { label: "Move to a tab", Icon: SquareArrowOutUpRight, act: host.moveToTab, className: "slim:hidden" },
     { label: "Enlarge", Icon: Maximize2, act: () => host.enlarge(true) },
     { label: "Close", Icon: X, act: host.close },
   ].filter(({ label }) => !isLed || label === "Enlarge");
   return (
     <div className="flex">
-      {buttons.map(({ label, Icon, act }) => (
+      {buttons.map(({ label, Icon, act, className }) => (
         <Tooltip key={label} label={label}>
-          <Button variant="ghost" size="icon" aria-label={label} onClick={() => act()}>
+          <Button variant="ghost" size="icon" aria-label={label} className={className} onClick={() => act()}>
             <Icon />
           </Button>
         </Tooltip>

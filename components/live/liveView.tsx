@@ -34,8 +34,9 @@ const SeatTable = later(() => import("./seatTable").then((it) => it.SeatTable), 
  * A tile has the ring beside the text, or above it in a tall window. Its first screen ends above the panel. No size depends on
  * the content, because the browser would then lay out the ring several times for each changed word.
  */
-const TILE = "relative h-full min-h-36 [--text:max(min(21.5rem,52%),45%)]";
-const TILE_RING = "absolute inset-0 px-15 py-1 contain-layout not-flat:bottom-56 flat:right-(--text) flat:left-2";
+const TILE = "relative h-full min-h-36 [--text:max(min(21.5rem,52%),45%)] slim:[--text:calc(100%-0.5rem)]";
+const TILE_RING =
+  "absolute inset-0 px-15 py-1 contain-layout not-flat:bottom-56 flat:right-(--text) flat:left-2 slim:hidden";
 const TILE_TEXT =
   "absolute inset-x-2 bottom-0 mx-auto flex h-56 max-w-md flex-col justify-center-safe overflow-y-auto px-1 contain-strict [scrollbar-width:none] ample:right-3 flat:left-[calc(100%-var(--text))] flat:h-full";
 

@@ -93,7 +93,7 @@ function FaceAndName() {
       ) : (
         <Face signingKey={own.signingKey} head={null} className="size-5! shrink-0 text-ink!" />
       )}
-      <span className="truncate font-semibold text-2xl text-ink tracking-tight">{name}</span>
+      <span className="truncate font-semibold text-2xl text-ink tracking-tight slim:text-base">{name}</span>
     </>
   );
 }

@@ -14,6 +14,7 @@ import { Sheet } from "@/components/ui/sheet";
 import { loadToasts } from "@/components/ui/toaster";
 import { sessionMemory } from "@/lib/page/state/browser/storages";
 import { useHasEthereum } from "@/lib/page/state/ethereum/useEthereum";
+import { useIsBeside } from "@/lib/page/state/four/useQuarter";
 import { useWalk } from "@/lib/page/state/history/useWalk";
 import { isSeatedByScript } from "@/lib/page/state/joining/scripted";
 import type { Tab } from "@/lib/page/state/tab";
@@ -56,10 +57,14 @@ loadedAhead(loadProofWriters);
 export function Shell() {
   useEffect(prepareRingThread, []);
   const isWaiting = useIsScriptedWait();
+  const isBeside = useIsBeside();
   useEffect(() => (isWaiting ? undefined : loadToasts()), [isWaiting]);
   return (
     <ShellProvider>
-      <div className="flex min-h-dvh flex-col md:h-dvh md:min-h-0 md:overflow-hidden tile:has-[>[data-live]]:h-dvh">
+      <div
+        data-beside={isBeside || undefined}
+        className="flex min-h-dvh flex-col md:h-dvh md:min-h-0 md:overflow-hidden tile:has-[>[data-live]]:h-dvh"
+      >
         <Guarded what="The top bar">{!isWaiting && <TopBar />}</Guarded>
         <Bars />
         <Presenting />

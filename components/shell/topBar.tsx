@@ -85,7 +85,11 @@ export function TileBar() {
       {!hasLeft && <RoleBadge />}
       <div className="mr-1 ml-auto flex shrink-0 items-center gap-3">
         <ServerChip />
-        {!isHeld && !isSplit && <PeersChip />}
+        {!isHeld && !isSplit && (
+          <span className="contents slim:hidden">
+            <PeersChip />
+          </span>
+        )}
       </div>
       {isPresenting && <PresentButton />}
       {!isLed && <PauseButton />}

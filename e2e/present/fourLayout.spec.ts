@@ -23,6 +23,7 @@ import { present } from "@/lib/base/assert";
 test.use({ actionTimeout: 15_000 });
 
 const SMALL_TILE = { width: 640, height: 280 };
+const PHONE = { width: 390, height: 844 };
 const KEYS = ["o", "n", "Shift+?", "p"];
 /** A layout has this long to settle after a press. */
 const SETTLE_MS = 2_000;
@@ -185,6 +186,13 @@ test("no part is covered or cut off on any screen: held, split, and with a pause
   await press(page, "Split");
   await expect(page.getByText("Neither half has a quorum")).toBeVisible();
   await expectWholeOnAll("split");
+  await page.setViewportSize(PHONE);
+  for (const index of QUARTERS) {
+    await expect(rowOf(page, index)).toBeVisible();
+    await quarter(page, index).scrollIntoViewIfNeeded();
+    await expect(rowOf(page, index)).toBeInViewport();
+  }
+  await page.setViewportSize(SCREENS[2]);
   await press(page, "Heal the split");
   await press(tileOf(page, 1).getByRole("banner"), "Pause");
   await expectWholeOnAll("paused");
