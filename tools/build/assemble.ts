@@ -1,6 +1,6 @@
 /**
  * Assembles `dist`, the content of the package: the built page, the `roundtable` command, the modules for tests, the
- * static sandbox, the SDK's tarball, the deployment templates, and the file list from which an installed package can
+ * static sandbox, the SDK, the deployment templates, and the file list from which an installed package can
  * repack itself (offers.ts). A server offers these packages for download.
  */
 
@@ -8,7 +8,7 @@ import { createHash } from "node:crypto";
 import { mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { dirname, join, resolve, sep } from "node:path";
 import { sourcesFingerprint } from "@/lib/cli/build/bundle";
-import { type Contents, digestOf, fileName, LIST } from "@/lib/cli/build/offers";
+import { type Contents, digestOf, fileName, LIST, SDK_FOLDER } from "@/lib/cli/build/offers";
 import { ownParts } from "@/lib/cli/build/parts";
 import { releasedManual } from "@/lib/cli/build/releasedManual";
 import { copyTree } from "@/lib/cli/copyTree";
@@ -19,7 +19,7 @@ import { bundleCommand } from "./command";
 import { licensesOf, pageFiles } from "./licenses";
 import { stripManifest } from "./manifest";
 import { copyNext } from "./nextRuntime";
-import { packSdk } from "./sdkPackage";
+import { buildSdk } from "./sdkPackage";
 import { buildStaticSandbox } from "./staticSandbox";
 import { writeTemplates } from "./templates";
 import { buildTestModules } from "./testModules";
@@ -55,8 +55,8 @@ export async function assemblePackage(folder: string): Promise<void> {
   removePrivate(join(dist, ".next"));
   // The nearest package.json marks the folder that is served.
   writeFileSync(join(dist, "package.json"), `${JSON.stringify({ type: "module" })}\n`);
-  const [{ tarball }, ...bundled] = await Promise.all([
-    packSdk(),
+  const [tarball, ...bundled] = await Promise.all([
+    buildSdk(join(folder, SDK_FOLDER)),
     bundleCommand(dist),
     pageFiles(),
     copyNext(dist),
@@ -65,7 +65,6 @@ export async function assemblePackage(folder: string): Promise<void> {
   ]);
   writeFileSync(join(dist, "LICENSES.txt"), licensesOf(bundled.flat()));
   const sdkFile = fileName("roundtable-sdk", createHash("sha256").update(tarball).digest("hex"));
-  writeFileSync(join(dist, sdkFile), tarball);
   // The name depends on the sources and not on the built bytes, so that load-balanced servers with the same sources
   // offer the same name.
   const file = fileName("roundtable", sourcesFingerprint(ROOT));

@@ -3,10 +3,10 @@
  * module runs in Node and in browsers. A second module, `roundtable-sdk/viem`, imports the first and viem. A third file has
  * the WebAssembly for envelopes. The first module imports it with the first envelope, and uses JavaScript if it is missing.
  * The verifying transport imports a fourth file with its first read, and a fifth, which has the EVM, with its first call.
- * Only a chain with a Layer 1 loads the last two files.
+ * Only a chain with a Layer 1 loads the last two files. The package roundtable exports the same files as `roundtable/sdk`.
  */
 
-import { mkdtempSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { copyFileSync, mkdtempSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { gzipSync } from "node:zlib";
@@ -34,18 +34,25 @@ const MODULES = {
 export async function packSdk(): Promise<{ readonly tarball: Buffer; readonly moduleBytes: number }> {
   const folder = mkdtempSync(join(tmpdir(), "roundtable-sdk-"));
   try {
-    const bundled = await Promise.all(Object.entries(MODULES).map((module) => buildModule(folder, ...module)));
-    writeFileSync(join(folder, "LICENSES.txt"), licensesOf(bundled.flat()));
-    for (const [name, text] of declarations(["lib/sdk/index.ts", "lib/sdk/viem.ts"], TYPE_IMPORTS))
-      writeFileSync(join(folder, `${name}.d.ts`), text);
-    writeFileSync(join(folder, "package.json"), `${JSON.stringify(manifest(), null, 2)}\n`);
-    writeFileSync(join(folder, "README.md"), manual());
-    writeFileSync(join(folder, "LICENSE"), readFileSync(resolve(ROOT, "LICENSE")));
-    const tarball = await tarballOf(folder, readdirSync(folder).toSorted());
+    const tarball = await buildSdk(folder);
     return { tarball, moduleBytes: gzipSync(readFileSync(join(folder, "index.mjs"))).length };
   } finally {
     removeTreeSync(folder);
   }
+}
+
+/** Writes the package's files into a new or empty folder. Resolves to their tarball. */
+export async function buildSdk(folder: string): Promise<Buffer> {
+  const bundled = await Promise.all(Object.entries(MODULES).map((module) => buildModule(folder, ...module)));
+  writeFileSync(join(folder, "LICENSES.txt"), licensesOf(bundled.flat()));
+  for (const [name, text] of declarations(["lib/sdk/index.ts", "lib/sdk/viem.ts"], TYPE_IMPORTS))
+    writeFileSync(join(folder, `${name}.d.ts`), text);
+  // Node can `require` an ES module, but TypeScript's node16 mode does not let a CommonJS file use that module's types.
+  copyFileSync(join(folder, "index.d.ts"), join(folder, "index.d.cts"));
+  writeFileSync(join(folder, "package.json"), `${JSON.stringify(manifest(), null, 2)}\n`);
+  writeFileSync(join(folder, "README.md"), manual());
+  writeFileSync(join(folder, "LICENSE"), readFileSync(resolve(ROOT, "LICENSE")));
+  return tarballOf(folder, readdirSync(folder).toSorted());
 }
 
 /** The other files share the first one's client and error class, and use the program's own viem. */
@@ -105,14 +112,14 @@ function manifest(): object {
     type: "module",
     engines: { node: ">=20" },
     exports: {
-      ".": { types: "./index.d.ts", default: "./index.mjs" },
+      ".": { types: { require: "./index.d.cts", default: "./index.d.ts" }, default: "./index.mjs" },
       "./viem": { types: "./viem.d.ts", default: "./viem.mjs" },
     },
     peerDependencies: { viem: "^2.58.0" },
     peerDependenciesMeta: { viem: { optional: true } },
     types: "./index.d.ts",
     sideEffects: false,
-    files: [...Object.keys(MODULES), "index.d.ts", "viem.d.ts", "LICENSES.txt"],
+    files: [...Object.keys(MODULES), "index.d.ts", "index.d.cts", "viem.d.ts", "LICENSES.txt"],
   };
 }
 

@@ -28,18 +28,18 @@ afterAll(() => {
   Reflect.deleteProperty(globalThis, "roundtableOffers");
 });
 
-const FILES = ["package.json", LIST, "dist/cli.mjs", "dist/sdk.tgz"];
+const FILES = ["package.json", LIST, "dist/cli.mjs", "dist/sdk/index.mjs"];
 
 /** Writes a build whose command prints the build's name and its own folder. All builds have the same version. */
 function build(name: string): void {
   rmSync(folder, { recursive: true, force: true });
-  mkdirSync(join(folder, "dist"), { recursive: true });
+  mkdirSync(join(folder, "dist/sdk"), { recursive: true });
   const manifest = { name: "roundtable", version: "1.0.0", bin: { roundtable: "dist/cli.mjs" } };
   const contents: Contents = { file: `roundtable-1.0.0-${name}.tgz`, sdkFile: "sdk.tgz", files: FILES, digests: {} };
   writeFileSync(join(folder, "package.json"), JSON.stringify(manifest));
   writeFileSync(join(folder, LIST), JSON.stringify(contents));
   writeFileSync(join(folder, "dist/cli.mjs"), `#!/usr/bin/env node\nconsole.log("${name}\\n" + import.meta.dirname);`);
-  linkSync(join(folder, "dist/cli.mjs"), join(folder, "dist/sdk.tgz"));
+  linkSync(join(folder, "dist/cli.mjs"), join(folder, "dist/sdk/index.mjs"));
 }
 
 /** Starts the server on a new build. Returns the address that its start page shows. */
@@ -92,9 +92,13 @@ test("an installed package suggests `roundtable` or `npx --no-install roundtable
   ]);
 });
 
-test("the package's tarball contains only the listed files, with no owner and a fixed date", async () => {
-  const url = upgrade("listed");
-  writeFileSync(join(folder, "dist/.env"), "API_KEYS=secret");
+test.each([
+  ["roundtable", FILES],
+  ["roundtable-sdk", ["index.mjs"]],
+] as const)("the tarball of %s contains only the listed files, with no owner and a fixed date", async (name, files) => {
+  upgrade("listed");
+  const url = `${origin}${packagePath(name)}`;
+  writeFileSync(join(folder, "dist/sdk/.env"), "API_KEYS=secret");
   const entries: unknown[] = [];
   const parser = new Parser({
     onReadEntry(entry) {
@@ -105,7 +109,7 @@ test("the package's tarball contains only the listed files, with no owner and a 
   const ended = once(parser, "end");
   parser.end(Buffer.from(await (await fetch(url)).arrayBuffer()));
   await ended;
-  expect(entries).toEqual(FILES.map((file) => [`package/${file}`, "File", "", 1985]));
+  expect(entries).toEqual(files.map((file) => [`package/${file}`, "File", "", 1985]));
 });
 
 test("caches must revalidate a package, and must not keep a redirect or an error", async () => {

@@ -17,13 +17,15 @@ import { tarballOf } from "./tarball";
 /** Where a checkout keeps the content of its package: inside the build, so that the next build removes it. */
 export const OFFERED = resolve(ROOT, ".next", "offered");
 export const LIST = "dist/contents.json";
+/** The files of the package roundtable-sdk, which the package roundtable exports as `roundtable/sdk`. */
+export const SDK_FOLDER = "dist/sdk/";
 /** Gives the assembly the lowest priority. A build does not, because it would wait for minutes on a busy machine. */
 export const IN_BACKGROUND = "in-background";
 
 export interface Contents {
   /** The file name under which the package is offered. */
   readonly file: string;
-  /** The file name of the SDK's tarball in `dist`. */
+  /** The file name under which the SDK is offered. */
   readonly sdkFile: string;
   /** Every file of the package. Files that appear in its folder later, such as `.data`, are never packed. */
   readonly files: readonly string[];
@@ -70,17 +72,22 @@ export function readOffers(folder = IS_PACKAGE ? resolve(ROOT, "..") : OFFERED):
   if (!existsSync(path)) return null;
   const list = readFileSync(path, "utf8");
   const { file, sdkFile, files, digests } = JSON.parse(list) as Contents;
-  async function readOwn(): Promise<Buffer> {
-    const isUnedited = (name: string): boolean =>
-      !(name in digests) ||
-      (existsSync(join(folder, name)) && digestOf(readFileSync(join(folder, name), "utf8")) === digests[name]);
-    const tarball = await tarballOf(folder, files.filter(isUnedited));
+  const isUnedited = (name: string): boolean =>
+    !(name in digests) ||
+    (existsSync(join(folder, name)) && digestOf(readFileSync(join(folder, name), "utf8")) === digests[name]);
+  /** @param prefix a folder of the package with its final slash, or "" for the whole package */
+  async function pack(prefix: string): Promise<Buffer> {
+    const inside = files.filter((name) => name.startsWith(prefix) && isUnedited(name));
+    const tarball = await tarballOf(
+      join(folder, prefix),
+      inside.map((name) => name.slice(prefix.length)),
+    );
     if ((await readFile(path, "utf8")) === list) return tarball;
     throw new Error("another build has replaced the one that this server is running. Restart the server.");
   }
   return {
-    roundtable: { file, read: readOwn },
-    "roundtable-sdk": { file: sdkFile, read: () => readFile(join(folder, "dist", sdkFile)) },
+    roundtable: { file, read: () => pack("") },
+    "roundtable-sdk": { file: sdkFile, read: () => pack(SDK_FOLDER) },
   };
 }
 

@@ -1,11 +1,9 @@
 /** Finds the built package that the benchmarks run. Its bundles are faster than the sources under tsx. */
 import { existsSync } from "node:fs";
-import { mkdir, readFile } from "node:fs/promises";
 import { join, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
-import { extract } from "tar";
 import type { OptionSpec } from "@/lib/cli/arguments";
-import { buildWithOffers, type Contents, LIST, OFFERED } from "@/lib/cli/build/offers";
+import { buildWithOffers, OFFERED, SDK_FOLDER } from "@/lib/cli/build/offers";
 import type { Client, ClientOptions } from "@/lib/sdk/api";
 
 export const PACKAGE_OPTION = {
@@ -32,11 +30,5 @@ interface Sdk {
   createClient(options: ClientOptions): Client;
 }
 
-/** Unpacks the package's SDK into a new folder under `scratch`, and imports it. */
-export async function importSdk(packageFolder: string, scratch: string): Promise<Sdk> {
-  const { sdkFile }: Contents = JSON.parse(await readFile(join(packageFolder, LIST), "utf8"));
-  const cwd = join(scratch, "sdk");
-  await mkdir(cwd);
-  await extract({ file: join(packageFolder, "dist", sdkFile), cwd, strip: 1 });
-  return import(pathToFileURL(join(cwd, "index.mjs")).href);
-}
+export const importSdk = (packageFolder: string): Promise<Sdk> =>
+  import(pathToFileURL(join(packageFolder, SDK_FOLDER, "index.mjs")).href);

@@ -86,7 +86,7 @@ export async function withTable<T>(
       serverPid: web.pid,
       validatorPid: present(validators[0], "a validator").pid,
       client: async () =>
-        (await importSdk(packageFolder, workspace.folder)).createClient({
+        (await importSdk(packageFolder)).createClient({
           url: gateway,
           table: code,
           key,
