@@ -71,7 +71,11 @@ function follow(times, count) {
         stop();
         done();
       },
-      onError: (error) => error.retryable || fail(error),
+      onError(error) {
+        if (error.retryable) return;
+        stop();
+        fail(error);
+      },
     });
   });
 }

@@ -54,7 +54,11 @@ function followTo(height) {
         stop();
         done();
       },
-      onError: (error) => error.retryable || fail(error),
+      onError(error) {
+        if (error.retryable) return;
+        stop();
+        fail(error);
+      },
     });
   });
 }

@@ -2,6 +2,7 @@
  * The public types of the SDK's client and its options. This file imports only from its own folder, so the package's type
  * declarations are self-contained. `npm run docs` copies the docstrings into docs/reference/sdk.md.
  */
+import type { RoundtableError } from "./error";
 import type { Block, Checkpoint, Head, Opening, Receipt, Submitted, Table, TransactionState } from "./values";
 
 /** The options of `createClient`. After a link, leave out `url` and `table`. */
@@ -86,14 +87,17 @@ export interface WatchOptions {
   readonly from?: number;
   /**
    * Called once for each block, in height order. If it returns a promise, the watch waits for that promise before it
-   * delivers the next block. If it throws, the error is handled as described for `onError`.
+   * delivers the next block. An exception ends the watch, with the code `watch-failed` unless it is a `RoundtableError`.
+   * After a retryable `RoundtableError`, the watch delivers the same block again.
    */
   readonly onBlock: (block: Block) => void | Promise<void>;
   /**
-   * Called with every error of the watch. After a `RoundtableError` with `retryable: true`, the watch resumes. Any
-   * other error stops the watch, and without `onError` it becomes an unhandled promise rejection.
+   * Called with every error of the watch. If `error.retryable` is true, the watch goes on. Otherwise the watch has ended,
+   * and the error becomes an unhandled promise rejection, unless `onError` [stops the watch](#when-a-watch-ends).
    */
-  readonly onError?: (error: Error) => void;
+  readonly onError?: (error: RoundtableError) => unknown;
+  /** Aborting it stops the watch, as the returned function does. `onError` is not called. */
+  readonly signal?: AbortSignal | undefined;
 }
 
 /**
@@ -327,7 +331,10 @@ export interface Client {
    *     console.log(`block ${header.height}`);
    *     if (header.height === 2) stop();
    *   },
-   *   onError: (error) => console.error(error.message),
+   *   onError(error) {
+   *     if (!error.retryable) throw error; // The watch has ended.
+   *     console.warn(`retrying after ${error.message}`);
+   *   },
    * });
    * @param options A `WatchOptions`. Blocks are raw, unless `opened: true` asks to open them as `watchNamespace` does.
    * @returns A function that stops the watch.

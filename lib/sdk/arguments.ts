@@ -130,7 +130,17 @@ export const rangeOf = ({ from = 1, count = COUNT }: RangeOptions = {}): Range =
 export function watchOf<T extends WatchOptions>(options: T): T & { readonly from: number } {
   if (typeof options.onBlock !== "function")
     throw malformed(`got onBlock of type ${typeof options.onBlock}, want a function`);
+  if (options.onError != null && typeof options.onError !== "function")
+    throw malformed(`got onError of type ${typeof options.onError}, want a function`);
+  signalOf(options);
   return { ...options, from: wholeNumber("from", options.from ?? 1, 1) };
+}
+
+/** The signal among a call's options. */
+function signalOf(options: { readonly signal?: AbortSignal | undefined } | undefined): AbortSignal | undefined {
+  const signal = options?.signal ?? undefined;
+  if (signal === undefined || typeof signal.aborted === "boolean") return signal;
+  throw malformed(`got signal ${shown(signal)}, want an AbortSignal`);
 }
 
 function wholeNumber(name: string, given: number, min: number, max = Number.MAX_SAFE_INTEGER): number {

@@ -6,7 +6,7 @@ import { growingChain } from "@/lib/protocol/lightClient/testing/growingChain";
 import { txOf } from "@/lib/protocol/lightClient/testing/realChain";
 import type { Client, ClientOptions } from "./api";
 import { createClient } from "./client";
-import { codeOf } from "./testing/calls";
+import { codeOf, firstError } from "./testing/calls";
 import { createTestGateway, type TestGateway } from "./testing/gateway";
 import type { TestResponse } from "./testing/responses";
 import type { Checkpoint } from "./values";
@@ -28,7 +28,9 @@ afterAll(() => vi.unstubAllGlobals());
 const open = (options: Partial<ClientOptions> = {}) =>
   createClient({ url: "http://127.0.0.1:1", table: "7QK4MZ2X", timeoutMs: 50, ...options });
 const watched = (client: Client) =>
-  new Promise((_, onError) => client.watchNamespace({ namespace: 7, from: 2, onBlock: () => {}, onError }));
+  firstError((onError) => client.watchNamespace({ namespace: 7, from: 2, onBlock: () => {}, onError })).then((error) =>
+    Promise.reject(error),
+  );
 
 test.each<readonly [string, (client: Client) => Promise<unknown>, string, string]>([
   ["getReceipt with another transaction", (client) => client.getReceipt({ id }), id, other],

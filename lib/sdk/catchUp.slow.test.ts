@@ -4,7 +4,7 @@ import { ANSWERS_NAMESPACE, ENVELOPE_TAG } from "@/lib/protocol/chain/envelopeTa
 import { txOf } from "@/lib/protocol/lightClient/testing/realChain";
 import type { Client, WatchOptions } from "./api";
 import { createClient } from "./client";
-import { codeOf, textsOf } from "./testing/calls";
+import { codeOf, firstError, textsOf } from "./testing/calls";
 import { createTestGateway } from "./testing/gateway";
 import { problem } from "./testing/responses";
 import { addAnswered, envelopeOf, sealingChain } from "./testing/sealingChain";
@@ -31,9 +31,9 @@ function serve(start = ofNamespace) {
   const client = createClient({ url: "http://127.0.0.1:1", table: chain.table.networkId, checkpoint });
   const blocks: Block[] = [];
   const watched = (onHeight?: (height: number) => void, last = TIP) =>
-    new Promise<Block[]>((done, onError) => {
+    new Promise<Block[]>((done, fail) => {
       const stop = start(client, {
-        onError,
+        onError: (error) => [stop(), fail(error)],
         onBlock(block) {
           expect(block.header.height).toBe(blocks.push(block));
           expect(saved.at(-1)).toBeGreaterThanOrEqual(blocks.length);
@@ -106,7 +106,7 @@ test("a page of another chain causes a diverged error with the proofs of both ch
     (url.includes("namespaces/") ? second : first).fetch(url, init),
   );
   const client = createClient({ url: "http://127.0.0.1:1", table: chain.table.networkId });
-  const fault = await new Promise((onError) => ofNamespace(client, { onBlock() {}, onError }));
+  const fault = await firstError((onError) => ofNamespace(client, { onBlock() {}, onError }));
   const proven = { proof: { certificate: expect.anything() } };
   expect(fault).toMatchObject({ code: "diverged", heads: [proven, proven] });
 });

@@ -9,7 +9,7 @@ import type { Client, ClientOptions } from "./api";
 import { createClient } from "./client";
 import type { RoundtableError } from "./error";
 import { verifyReceipt } from "./receipt";
-import { codeOf, textsOf } from "./testing/calls";
+import { codeOf, firstError, textsOf } from "./testing/calls";
 import { createTestGateway, type TestGateway } from "./testing/gateway";
 import { problem, type TestResponse } from "./testing/responses";
 import type { Block, Checkpoint } from "./values";
@@ -382,11 +382,13 @@ describe("a block watcher", () => {
 
   test("calls onError if a block fails verification, or if onBlock throws", async () => {
     gateway.change = (path, response) => (path === "stream/blocks" ? { ...response, body: [] } : response);
-    const first = await new Promise((onError) => open().watchBlocks({ onBlock: () => expect.unreachable(), onError }));
+    const first = await firstError((onError) => open().watchBlocks({ onBlock: () => expect.unreachable(), onError }));
     expect(first).toMatchObject({ code: "not-proven" });
     gateway.change = (_path, response) => response;
     const own = new Error("mine");
     const onBlock = () => Promise.reject(own);
-    expect(await new Promise((onError) => open().watchBlocks({ onBlock, onError }))).toBe(own);
+    const second = await firstError((onError) => open().watchBlocks({ onBlock, onError }));
+    expect(second.code).toBe("watch-failed");
+    expect(second.cause).toBe(own);
   });
 });

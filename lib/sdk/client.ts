@@ -1,5 +1,5 @@
 /** A client of one table over its server's HTTP interface. It puts the parts of this folder together. */
-import type { Client, ClientOptions, Payload } from "./api";
+import type { Client, ClientOptions, Payload, WatchOptions } from "./api";
 import { durationOf, heightOf, idOf, namespaceOf, QUOTE_THE_LINK, rangeOf, tableOf, watchOf } from "./arguments";
 import { readBlock, readBlocks, readHeaders, readNamespace } from "./blocks";
 import { connect, TIMEOUT_MS } from "./connection";
@@ -12,6 +12,7 @@ import { createSender } from "./sealed/sender";
 import { createWaitForOpening } from "./sealed/waitForOpening";
 import { watchOpened } from "./sealed/watchOpened";
 import { submissionOf, submitMany, submitOne, transactionOf } from "./submit";
+import { supervise } from "./supervise";
 import { tableView } from "./table";
 import { createTransactions } from "./transactions";
 import { watch } from "./watch";
@@ -33,6 +34,10 @@ export function createClient(options: ClientOptions): Client {
   const advance = () => reading(({ heads }) => heads.advance());
   const transactions = createTransactions({ transport, verifier, timeoutMs, reading });
   const waitForOpening = createWaitForOpening({ ...transactions, reading });
+  function start(run: typeof watch, given: WatchOptions, namespace?: number): () => void {
+    const { from, onBlock, onError } = watchOf(given);
+    return supervise(given, (signal) => run(open, { from, namespace, signal, onBlock, onRetry: onError }));
+  }
   let amendedAtMs = 0;
   let amending: Promise<unknown> | null = null;
   return {
@@ -82,8 +87,8 @@ export function createClient(options: ClientOptions): Client {
       const txs = list.map((given) => transactionOf(submissionOf(given)));
       return submitMany(await open(), txs);
     },
-    watchBlocks: (given) => (given.opened ? watchOpened : watch)(open, { ...watchOf(given), namespace: undefined }),
-    watchNamespace: (given) => watchOpened(open, { ...watchOf(given), namespace: namespaceOf(given.namespace) }),
+    watchBlocks: (given) => start(given.opened ? watchOpened : watch, given),
+    watchNamespace: (given) => start(watchOpened, given, namespaceOf(given.namespace)),
     async checkGrowth() {
       const { older, newer } = await advance();
       return { older, newer };

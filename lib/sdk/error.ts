@@ -29,6 +29,8 @@ export interface OwnCodes {
   void: false;
   /** `roundtable-sdk/viem`: the transaction was opened, but not executed. It is now public. */
   skipped: false;
+  /** An exception, such as one in `onBlock` or in the checkpoint store, ended a watch. `cause` is that exception. */
+  "watch-failed": false;
   /** An argument or the stored checkpoint is invalid. */
   malformed: false;
 }
@@ -53,6 +55,8 @@ export class RoundtableError extends Error {
   readonly heads?: readonly [Checkpoint, Checkpoint];
   /** For `pruned`: the first height in the gateway's archive. */
   first?: number;
+  /** For `watch-failed`: the exception. */
+  declare readonly cause?: unknown;
 
   constructor(
     code: OwnCode | (string & {}),

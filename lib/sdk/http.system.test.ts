@@ -185,7 +185,13 @@ test.each<readonly [string, (response: ServerResponse) => unknown]>([
 test("watchBlocks fails with unauthorized if a proxy answers both streaming and polling with 403", async () => {
   const { url } = await serve((request, response) => request.url?.includes("blocks") && page(response, 403));
   const errors: unknown[] = [];
-  open(url).watchBlocks({ onBlock: () => expect.unreachable(), onError: (error) => errors.push(error) });
+  const stop = open(url).watchBlocks({
+    onBlock: () => expect.unreachable(),
+    onError(error) {
+      errors.push(error);
+      if (!error.retryable) stop();
+    },
+  });
   await vi.waitUntil(() => errors.length === 2, { timeout: 20_000 });
   expect(errors).toMatchObject([{ retryable: true }, { code: "unauthorized", retryable: false }]);
 });

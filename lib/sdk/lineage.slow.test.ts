@@ -33,8 +33,13 @@ afterAll(() => vi.unstubAllGlobals());
 const open = (options: Partial<ClientOptions> = {}) =>
   createClient({ url: "http://127.0.0.1:1", table: networkId, timeoutMs: 50, ...options });
 const firstWatched = (client: Client, from: number) =>
-  new Promise((done, onError) => {
-    const stop = client.watchNamespace({ namespace: 7, from, onBlock: (block) => void [stop(), done(block)], onError });
+  new Promise((done, fail) => {
+    const stop = client.watchNamespace({
+      namespace: 7,
+      from,
+      onBlock: (block) => void [stop(), done(block)],
+      onError: (error) => [stop(), fail(error)],
+    });
   });
 
 const CALLS: readonly (readonly [string, (client: Client, height: number) => Promise<unknown>])[] = [

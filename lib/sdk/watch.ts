@@ -10,8 +10,11 @@ import { notProven } from "./refusals";
 import { LIST_MAX } from "./responses";
 import { pause, waitAfter } from "./retry";
 
-export interface Watch extends WatchOptions {
+export interface Watch extends Pick<WatchOptions, "onBlock"> {
   readonly from: number;
+  readonly signal: AbortSignal;
+  /** Called with each error after which the watch goes on. */
+  readonly onRetry: WatchOptions["onError"];
   /** All transactions if undefined. */
   readonly namespace: number | undefined;
   /** Called instead of `onBlock` for the blocks of pages. */
@@ -24,53 +27,47 @@ const POLLS_MAX = 300;
 /** After a shorter page, the watch is near the newest block or the blocks are large, and it returns to the stream. */
 const PAGE_MIN = 16;
 
-/** @param open resolves when the table is known @returns a function that ends it */
-export function watch(open: () => Promise<BlocksDeps>, options: Watch): () => void {
-  const { onError } = options;
-  const stopped = new AbortController();
-  const { signal } = stopped;
+/**
+ * Resolves after the signal has aborted, and rejects with an error that no retry can cure.
+ * @param open resolves when the table is known
+ */
+export async function watch(open: () => Promise<BlocksDeps>, options: Watch): Promise<void> {
+  const { signal, onRetry } = options;
   let failed = 0;
-  const reader = createReader(options, signal, () => {
+  let isStreamFailing = false;
+  const reader = createReader(options, () => {
     failed = 0;
   });
-
-  async function run(): Promise<void> {
-    let isStreamFailing = false;
-    while (!signal.aborted) {
-      const before = reader.next();
-      try {
-        const deps = await open();
-        // Polls and streams take turns, so that a fault of either one does not keep the other from being tried.
-        if (isStreamFailing) {
-          isStreamFailing = false;
-          await reader.poll(deps);
-          continue;
-        }
-        const end = await reader.follow(deps).finally(() => {
-          isStreamFailing = reader.next() === before;
-        });
-        if (end === "behind") await reader.catchUp(deps);
-        // A server that closes its streams in order, as it does when it restarts, is there again in a moment.
-        else await pause(waitAfter(ENDED, failed++) ?? 0, signal);
-      } catch (fault) {
-        if (signal.aborted) return;
-        const waitMs = waitAfter(fault, failed++);
-        const error = fault instanceof Error ? fault : new Error(String(fault));
-        if (waitMs === null) stopped.abort();
-        if (onError !== undefined) onError(error);
-        else if (waitMs === null) throw error;
-        if (waitMs !== null) await pause(waitMs, signal);
+  while (!signal.aborted) {
+    const before = reader.next();
+    try {
+      const deps = await open();
+      if (signal.aborted) return;
+      // Polls and streams take turns, so that a fault of either one does not keep the other from being tried.
+      if (isStreamFailing) {
+        isStreamFailing = false;
+        await reader.poll(deps);
+        continue;
       }
+      const end = await reader.follow(deps).finally(() => {
+        isStreamFailing = reader.next() === before;
+      });
+      if (end === "behind") await reader.catchUp(deps);
+      // A server that closes its streams in order, as it does when it restarts, is there again in a moment.
+      else await pause(waitAfter(ENDED, failed++) ?? 0, signal);
+    } catch (fault) {
+      if (signal.aborted) return;
+      const waitMs = waitAfter(fault, failed++);
+      if (waitMs === null) throw fault;
+      onRetry?.(fault as RoundtableError);
+      await pause(waitMs, signal);
     }
   }
-
-  void run();
-  return () => stopped.abort();
 }
 
 /** The ways to read on from the last delivered block. Each reads more only when the consumer has taken what it has. */
-function createReader(options: Watch, signal: AbortSignal, onHealthy: () => void) {
-  const { namespace, onBlock, onPagedBlock = onBlock } = options;
+function createReader(options: Watch, onHealthy: () => void) {
+  const { namespace, signal, onBlock, onPagedBlock = onBlock } = options;
   const backlog = createBacklog(signal);
   let next = options.from;
   let last: { readonly blockId: string; readonly head: ProvenBlock["head"] } | null = null;

@@ -86,7 +86,10 @@ export function startTraffic(client: Client, rate: number, bytesMin: number): Tr
     onBlock: ({ txIds }) => {
       for (const id of txIds) if (!waiting.delete(id)) early.add(id);
     },
-    onError: (error) => note(error.message),
+    onError(error) {
+      note(error.message);
+      if (!error.retryable) stop();
+    },
   });
   return {
     get accepted() {

@@ -36,7 +36,12 @@ async function follow({ origin, room }: ValidatorWanted): Promise<() => void> {
   const client = createClient({ url: origin, table: room, allowUnknownNetwork: true });
   const head = await client.getHead().catch(() => null);
   if (head === null) return () => undefined;
-  return client.watchBlocks({ from: head.header.height, onBlock: () => undefined, onError: () => undefined });
+  const stop: () => void = client.watchBlocks({
+    from: head.header.height,
+    onBlock: () => undefined,
+    onError: (error) => error.retryable || stop(),
+  });
+  return stop;
 }
 
 /** Resolves to true after the pause, or to false as soon as the signal is aborted. */

@@ -51,7 +51,8 @@ export async function followFinality(client: Client, onRetry: (error: Error) => 
     from: (await newestHeight(client)) + 1,
     onBlock: note,
     onError(error) {
-      if (error instanceof RoundtableError && error.retryable) return onRetry(error);
+      if (error.retryable) return onRetry(error);
+      stop();
       ended = error;
       wake();
     },

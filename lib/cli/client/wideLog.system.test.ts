@@ -45,7 +45,7 @@ const before = await client.getHead();
 
 function watched(start: (options: WatchOptions) => () => void): Promise<readonly Block[]> {
   const seen: Block[] = [];
-  return new Promise((resolve, onError) => {
+  return new Promise((resolve, reject) => {
     const stop = start({
       from: FIRST,
       onBlock(block) {
@@ -53,7 +53,7 @@ function watched(start: (options: WatchOptions) => () => void): Promise<readonly
         stop();
         resolve(seen);
       },
-      onError,
+      onError: (error) => [stop(), reject(error)],
     });
   });
 }

@@ -212,11 +212,17 @@ async function printAlways(client: Client, wanted: Wanted): Promise<never> {
         await printBlock(client, block, wanted);
         progress.show(null, `block ${block.header.height}`);
       },
-      onError: (error: Error) =>
-        error instanceof RoundtableError && error.retryable ? patience.wait(error) : fail(error),
+      onError(error: RoundtableError): void {
+        if (error.retryable) return patience.wait(error);
+        stop();
+        // The command reports its own exceptions, such as a failed write.
+        fail(error.cause ?? error);
+      },
     };
-    if (namespace === ALL) client.watchBlocks({ ...watched, opened: true });
-    else client.watchNamespace({ ...watched, namespace });
+    const stop =
+      namespace === ALL
+        ? client.watchBlocks({ ...watched, opened: true })
+        : client.watchNamespace({ ...watched, namespace });
   });
 }
 

@@ -36,7 +36,7 @@ function watched(client: Client, count: number, seen: Block[] = []): Promise<Blo
         stop();
         done(seen);
       },
-      onError: fail,
+      onError: (error) => [stop(), fail(error)],
     });
   });
 }

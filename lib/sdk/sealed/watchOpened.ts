@@ -4,9 +4,9 @@
  * While the watch reads pages, it reads the answers in pages too.
  */
 import { ANSWERS_NAMESPACE } from "@/lib/protocol/chain/envelopeTags";
+import { onAbort } from "@/lib/sdk/abort";
 import { type BlocksDeps, readNamespace } from "@/lib/sdk/blocks";
 import { pageOrNone } from "@/lib/sdk/catchUp";
-import { RoundtableError } from "@/lib/sdk/error";
 import { LIST_MAX } from "@/lib/sdk/responses";
 import type { Block } from "@/lib/sdk/values";
 import { type Watch, watch } from "@/lib/sdk/watch";
@@ -14,11 +14,10 @@ import { ANSWERS_PAGE, type AnswersAt, openBlock } from "./opening";
 
 type Open = () => Promise<BlocksDeps>;
 
-/** @returns a function that ends the watch */
-export function watchOpened(open: Open, options: Watch): () => void {
-  const feed = createAnswerFeed(open, options.onError);
-  const stopped = new AbortController();
-  const { signal } = stopped;
+/** Ends as {@link watch} does. */
+export async function watchOpened(open: Open, options: Watch): Promise<void> {
+  const { signal, onRetry } = options;
+  const feed = createAnswerFeed(open, onRetry);
   /** Blocks of answers above the last delivered height. */
   const paged = new Map<number, Block>();
   /** After a failed page, the answers below this height come from the stream. */
@@ -42,12 +41,13 @@ export function watchOpened(open: Open, options: Watch): () => void {
     paged.delete(block.header.height);
     feed.release(block.header.height);
   };
-  const stop = watch(open, { ...options, onBlock: deliverWith(fromStream), onPagedBlock: deliverWith(fromPages) });
-  return () => {
-    stopped.abort();
-    stop();
+  const unlisten = onAbort(signal, feed.close);
+  try {
+    await watch(open, { ...options, onBlock: deliverWith(fromStream), onPagedBlock: deliverWith(fromPages) });
+  } finally {
+    unlisten();
     feed.close();
-  };
+  }
 }
 
 const STOPPED = new Error("the watch was stopped");
@@ -61,7 +61,7 @@ interface Stream {
   next: number;
   /** The greatest height that the reader has reached. */
   reached: number;
-  fault: Error | null;
+  fault: unknown;
   readonly waiting: (() => void)[];
   stop(): void;
 }
@@ -72,7 +72,7 @@ function wake({ waiting }: Stream): void {
   for (const each of waiting.splice(0)) each();
 }
 
-function createAnswerFeed(open: Open, onError: Watch["onError"]) {
+function createAnswerFeed(open: Open, onRetry: Watch["onRetry"]) {
   let stream: Stream | null = null;
   let idle: ReturnType<typeof setTimeout> | undefined;
 
@@ -89,7 +89,7 @@ function createAnswerFeed(open: Open, onError: Watch["onError"]) {
     clearTimeout(idle);
     if (stream !== null && !stream.blocks.has(height) && (height < stream.next || height > stream.next + AHEAD))
       close();
-    stream ??= startStream(open, height, onError);
+    stream ??= startStream(open, height, onRetry);
     const own = stream;
     own.reached = Math.max(own.reached, height);
     wake(own);
@@ -117,28 +117,21 @@ function createAnswerFeed(open: Open, onError: Watch["onError"]) {
   return { at, release, close };
 }
 
-function startStream(open: Open, from: number, onError: Watch["onError"]): Stream {
-  const stream: Stream = {
-    blocks: new Map(),
-    next: from,
-    reached: from,
-    fault: null,
-    waiting: [],
-    stop: watch(open, {
-      from,
-      namespace: ANSWERS_NAMESPACE,
-      async onBlock(block) {
-        stream.blocks.set(stream.next++, block);
-        wake(stream);
-        while (stream.next > stream.reached + AHEAD && stream.fault === null) await changed(stream);
-      },
-      onError(error) {
-        if (error instanceof RoundtableError && error.retryable) return onError?.(error);
-        // The reader throws the error when it needs the missing block, which ends the first stream too.
-        stream.fault = error;
-        wake(stream);
-      },
-    }),
-  };
+function startStream(open: Open, from: number, onRetry: Watch["onRetry"]): Stream {
+  const stopped = new AbortController();
+  const stop = (): void => stopped.abort();
+  const stream: Stream = { blocks: new Map(), next: from, reached: from, fault: null, waiting: [], stop };
+  async function onBlock(block: Block): Promise<void> {
+    stream.blocks.set(stream.next++, block);
+    wake(stream);
+    while (stream.next > stream.reached + AHEAD && stream.fault === null) await changed(stream);
+  }
+  watch(open, { from, namespace: ANSWERS_NAMESPACE, signal: stopped.signal, onBlock, onRetry }).catch(
+    (fault: unknown) => {
+      // The reader throws the error when it needs the missing block, which ends the first stream too.
+      stream.fault = fault;
+      wake(stream);
+    },
+  );
   return stream;
 }

@@ -12,3 +12,14 @@ export const codeOf = (call: Promise<unknown>): Promise<string> =>
     () => "none",
     (fault: RoundtableError) => fault.code,
   );
+
+/** Resolves to the first error of a watch, and stops the watch. */
+export const firstError = (
+  start: (onError: (error: RoundtableError) => void) => () => void,
+): Promise<RoundtableError> =>
+  new Promise((done) => {
+    const stop = start((error) => {
+      stop();
+      done(error);
+    });
+  });

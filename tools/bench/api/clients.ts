@@ -91,7 +91,9 @@ export function watchVerified(client: Client, reader: Reader): Promise<() => voi
       },
       onError(error) {
         console.error(`The SDK's watch reported an error: ${error.message}`);
-        if (!("retryable" in error && error.retryable)) reject(error);
+        if (error.retryable) return;
+        stop();
+        reject(error);
       },
     });
   });

@@ -1,0 +1,40 @@
+/** Starts and stops a watch, and makes sure that the program notices when an error has ended it. */
+import { onAbort } from "./abort";
+import type { WatchOptions } from "./api";
+import { RoundtableError } from "./error";
+import { pause } from "./retry";
+
+/**
+ * @param run resolves after the signal has aborted, and rejects with the error that ends the watch
+ * @returns a function that stops the watch
+ */
+export function supervise(
+  { onError, signal: given }: Pick<WatchOptions, "onError" | "signal">,
+  run: (signal: AbortSignal) => Promise<void>,
+): () => void {
+  const stopped = new AbortController();
+  const { signal } = stopped;
+  const stop = (): void => stopped.abort();
+  const unlisten = onAbort(given, stop);
+  signal.addEventListener("abort", unlisten);
+
+  async function report(fault: unknown): Promise<void> {
+    if (signal.aborted) return;
+    const error = endingError(fault);
+    await onError?.(error);
+    // An `onError` that rejects a promise leaves it to the awaiting code to stop the watch.
+    await pause(0, signal);
+    // Nobody handles this rejection, on purpose: a program that only logs must not go on with stale state.
+    if (!signal.aborted) throw error;
+  }
+
+  if (!signal.aborted) void run(signal).catch(report).finally(unlisten);
+  return stop;
+}
+
+/** `retryable` tells a program that the watch goes on, so this error never has it. */
+function endingError(fault: unknown): RoundtableError {
+  if (fault instanceof RoundtableError && !fault.retryable) return fault;
+  const detail = `an exception ended the watch: ${fault instanceof Error ? fault.message : String(fault)}`;
+  return Object.assign(new RoundtableError("watch-failed", detail), { cause: fault });
+}
