@@ -2,16 +2,14 @@
 import { type IncomingMessage, request } from "node:http";
 import { text } from "node:stream/consumers";
 import { present } from "@/lib/base/assert";
-import { toHex } from "@/lib/base/bytes";
 import { controlIn } from "@/lib/base/pasted";
 import type { Announcement } from "@/lib/cli/devnet/announcement";
 import { CONTROL_PATH, type Order, type Outcome, RESTART_MS } from "@/lib/network/signaling/devnet";
 import { seatName } from "@/lib/page/selectors/rounds";
 import { FAULT_MS_MAX } from "@/lib/trace/fault";
-import { parseSalt } from "@/lib/validator/session/arguments";
 import { finalRound, roundsIn } from "./rounds";
 import { sleep } from "./sleep";
-import { isHealedBy, type Validator } from "./validator";
+import { isHealedBy, submissionOf, type Validator } from "./validator";
 
 type Ask = (order: Order) => Promise<Outcome>;
 
@@ -67,8 +65,8 @@ function validatorOf(ask: Ask, seat: number, name: string): Validator {
     pause: () => inject({ type: "pause" }).then(() => untilShown(true)),
     resume: () => end("pause"),
     heal: end,
-    async submit(text, salt) {
-      const order = { type: "submit", seat, text, salt: toHex(parseSalt(salt)) } as const;
+    async submit(payload, namespace, salt) {
+      const order = { type: "submit", seat, ...submissionOf(payload, namespace, salt) } as const;
       const { id, duplicate } = present((await ask(order)).sent, "the transaction");
       return { id, duplicate };
     },

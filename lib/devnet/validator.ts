@@ -1,16 +1,22 @@
 /** What a test can do with a validator, whether it runs in a tab or in a devnet. */
+import { toHex } from "@/lib/base/bytes";
 import type { ActiveFault, Fault } from "@/lib/trace/fault";
 import type { TxStatus } from "@/lib/trace/trace";
 import type { View } from "@/lib/trace/view";
+import { parseNamespace, parsePayload, parseSalt } from "@/lib/validator/session/arguments";
 import type { Round } from "./rounds";
 
 export interface Validator {
   readonly name: string;
   /**
-   * Resolves when this validator has stored the transaction. Equal texts are the same transaction, unless each has its own
-   * `salt` of up to 16 bytes. A paused validator refuses.
+   * Takes the arguments of the SDK's `submit`: a text or bytes, a namespace (default: 0), and a salt of up to 16 bytes. The same
+   * payload, namespace and salt are the same transaction. Resolves when this validator has stored it. A paused validator refuses.
    */
-  submit(text: string, salt?: Uint8Array): Promise<{ readonly id: string; readonly duplicate: boolean }>;
+  submit(
+    payload: string | Uint8Array,
+    namespace?: number,
+    salt?: Uint8Array,
+  ): Promise<{ readonly id: string; readonly duplicate: boolean }>;
   /** The validator stops reading and voting. Its links stay open, so the others see silence. */
   pause(): Promise<void>;
   /** Ends a pause. The validator then catches up. */
@@ -41,6 +47,13 @@ export type Several<T, Count extends number, Found extends readonly T[] = []> = 
   : Count extends Found["length"]
     ? Found
     : Several<T, Count, [...Found, T]>;
+
+/** Checks the arguments of `submit`. Bytes travel to a validator as hexadecimal digits. */
+export const submissionOf = (payload: unknown, namespace: unknown = 0, salt?: unknown) => ({
+  payload: toHex(parsePayload(payload)),
+  namespace: parseNamespace(namespace),
+  salt: toHex(parseSalt(salt)),
+});
 
 /** Whether `heal(only)` ends this fault. */
 export function isHealedBy(only: Parameters<Validator["heal"]>[0], active: ActiveFault): boolean {

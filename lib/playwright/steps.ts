@@ -66,7 +66,8 @@ export const namesOf = (validators: Validator | readonly Validator[]): string =>
     .join(", ");
 
 export const validatorTitles = ({ name }: Validator): Titles<Tab> => ({
-  submit: (text) => `${name} submits ${shown(text)}`,
+  submit: (payload, namespace) =>
+    `${name} submits ${shown(payload)}${namespace ? ` in namespace ${shown(namespace)}` : ""}`,
   pause: () => `${name} pauses`,
   resume: () => `${name} resumes`,
   reload: () => `${name} reloads`,

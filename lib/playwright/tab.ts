@@ -3,13 +3,12 @@
 import { setTimeout } from "node:timers/promises";
 import type { Page } from "@playwright/test";
 import { finalRound, roundsIn } from "@/lib/devnet/rounds";
-import { isHealedBy, type Validator } from "@/lib/devnet/validator";
+import { isHealedBy, submissionOf, type Validator } from "@/lib/devnet/validator";
 import { storedRoundOf } from "@/lib/network/signaling/devnet";
 import type { ActiveFault, Fault } from "@/lib/trace/fault";
 import type { TraceEvent } from "@/lib/trace/trace";
 import type { View } from "@/lib/trace/view";
 import type { RoundtableApi, Status } from "@/lib/validator/session/api";
-import { parseSalt } from "@/lib/validator/session/arguments";
 import { inTime, POLL_MS } from "./inTime";
 
 /** Rejects a fault that is certain to be a lie. A variable of the type `Fault` is checked when the call runs. */
@@ -106,11 +105,7 @@ export function tabOf(first: Page, name: string, prepare?: (page: Page) => Promi
     round: (height) => finalRound({ name, view, stored }, height),
     rounds: () => view().then(roundsIn),
     exitIdle: () => page.evaluate(() => roundtable.rouse()),
-    submit: async (text, salt) =>
-      page.evaluate(([payload, bytes]) => roundtable.submit(payload, 0, Uint8Array.from(bytes)), [
-        text,
-        [...parseSalt(salt)],
-      ] as const),
+    submit: async (payload, namespace, salt) => page.evaluate(submitInTab, submissionOf(payload, namespace, salt)),
     transaction: (id) => page.evaluate((txId) => roundtable.transaction(txId), id),
     blockId: (height) => page.evaluate(async (at) => (await roundtable.block(at))?.blockId ?? null, height),
     pause: () => page.evaluate(() => roundtable.pause()),
@@ -152,6 +147,14 @@ export function tabOf(first: Page, name: string, prepare?: (page: Page) => Promi
       return JSON.parse(events);
     },
   };
+}
+
+/** Runs in the tab. Older versions of Playwright cannot pass a `Uint8Array` to a page. */
+function submitInTab({ payload, namespace, salt }: ReturnType<typeof submissionOf>) {
+  const [bytes, salted] = [payload, salt].map((hex) =>
+    Uint8Array.from(hex.match(/../g) ?? [], (it) => Number(`0x${it}`)),
+  );
+  return roundtable.submit(bytes as Uint8Array, namespace, salted);
 }
 
 async function linkOf(page: Page): Promise<string> {

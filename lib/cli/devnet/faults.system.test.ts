@@ -90,16 +90,16 @@ describe("a devnet whose validators' process crashes or hangs", { timeout: 180_0
   test.skipIf(process.platform === "win32")("carries out no order that has timed out, except a heal", async () => {
     await startWith(4);
     await pause(3);
-    const text = "sent while the validators hang";
+    const payload = Buffer.from("sent while the validators hang").toString("hex");
     process.kill(validatorsPid(), "SIGSTOP");
     const late = await Promise.all([
       pause(0),
-      order({ type: "submit", seat: 1, text }),
+      order({ type: "submit", seat: 1, payload }),
       order({ type: "heal", seat: 3, id: 1 }),
     ]).finally(() => process.kill(validatorsPid(), "SIGCONT"));
     expect(late).toMatchObject(late.map(() => ({ code: "unreachable" })));
     expect((await order({ type: "list" })).faults).toEqual([]);
-    expect((await order({ type: "submit", seat: 1, text })).sent?.duplicate).toBe(false);
+    expect((await order({ type: "submit", seat: 1, payload })).sent?.duplicate).toBe(false);
     expect((await pause(0)).injected?.id).toBe(1);
   });
 
@@ -109,7 +109,7 @@ describe("a devnet whose validators' process crashes or hangs", { timeout: 180_0
     await pause(0);
     await order({ type: "heal", seat: 0, id: 1 });
     for (const seat of [0, 1, 2]) await pause(seat);
-    const { faults, sent } = await order({ type: "submit", seat: 3, text: "needs five of seven" });
+    const { faults, sent } = await order({ type: "submit", seat: 3, payload: "0507" });
     const state = async () => (await order({ type: "transaction", seat: 3, id: sent?.id ?? "" })).transaction?.type;
     expect(faults.map(({ id }) => id)).toEqual([2, 1, 1]);
 

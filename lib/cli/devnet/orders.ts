@@ -3,7 +3,7 @@ import { fromHex } from "@/lib/base/bytes";
 import { createSerialQueue } from "@/lib/base/serialQueue";
 import { type Order, type Outcome, storedRoundOf } from "@/lib/network/signaling/devnet";
 import type { ActiveFault } from "@/lib/trace/fault";
-import { parseTxId } from "@/lib/validator/session/arguments";
+import { parseNamespace, parseSalt, parseTxId } from "@/lib/validator/session/arguments";
 import { createFaults } from "@/lib/validator/session/faults";
 import { NodeError } from "@/lib/validator/session/node";
 import { createOwnSeats } from "@/lib/validator/session/ownSeats";
@@ -89,8 +89,12 @@ function createPerformer(sessions: readonly Session[], earlier: readonly ActiveF
           ? { views: own.seated().map(({ seat, session }) => [seat, session.store.getState().view]) }
           : {};
       case "submit": {
-        const { seat, text, salt = "" } = order;
-        const draft = { payload: new TextEncoder().encode(text), namespace: 0, salt: fromHex(salt) };
+        const { seat, payload, namespace = 0, salt = "" } = order;
+        const draft = {
+          payload: fromHex(payload),
+          namespace: parseNamespace(namespace),
+          salt: parseSalt(fromHex(salt)),
+        };
         const { txId, duplicate } = await own
           .sessionOf(seat)
           .node()

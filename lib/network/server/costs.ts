@@ -6,6 +6,7 @@
 
 import type { BucketSize } from "@/lib/network/http/buckets";
 import { isRpcUrl, RPC_COST } from "@/lib/network/http/gatewayDoor";
+import { CONTROL_BYTES_MAX, CONTROL_PATH } from "@/lib/network/signaling/devnet";
 import { BODY_BYTES_MAX, type SignalMessage } from "@/lib/network/signaling/messages";
 import { MOMENT_BYTES_MAX } from "@/lib/network/signaling/moment";
 import type { Poll } from "@/lib/network/signaling/polls";
@@ -83,8 +84,10 @@ export const MOMENT_BUCKET: BucketSize = { burst: 65_536, perSecond: 18, keysMax
 export const FAULT_BUCKET: BucketSize = { burst: 100, perSecond: 10, keysMax: 10_000 };
 
 /** The maximum body size for a path, in bytes. */
-export const bodyBytesMax = (path: string): number =>
-  path.startsWith("/api/") && endpointOf(path) === "moments" ? MOMENT_BYTES_MAX : BODY_BYTES_MAX;
+export function bodyBytesMax(path: string): number {
+  if (path === CONTROL_PATH) return CONTROL_BYTES_MAX;
+  return path.startsWith("/api/") && endpointOf(path) === "moments" ? MOMENT_BYTES_MAX : BODY_BYTES_MAX;
+}
 
 /** The icons that browsers request unprompted. The app has none of them. */
 export const MISSING_ICON = /^\/(favicon\.ico|apple-touch-icon(-\d+x\d+)?(-precomposed)?\.png)$/;

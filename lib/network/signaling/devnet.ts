@@ -10,6 +10,10 @@ import type { View } from "@/lib/trace/view";
 import { countField, seatField } from "./fields";
 
 export const CONTROL_PATH = "/api/devnet";
+/** Room for the largest transaction that any table accepts, 256 KiB, as hexadecimal digits. */
+export const CONTROL_BYTES_MAX = 640 * 1024;
+
+const hexField = z.string().check(z.regex(/^(?:[0-9a-f]{2})*$/));
 
 /** The validator checks the ranges. The devnet limits the number of liars. */
 const faultSchema = z.discriminatedUnion("type", [
@@ -36,12 +40,13 @@ const orderSchema = z.discriminatedUnion("type", [
   z.strictObject({ type: z.literal("inject"), seat: seatField, fault: faultSchema, forMs: z.number() }),
   z.strictObject({ type: z.literal("heal"), seat: seatField, id: countField }),
   z.strictObject({ type: z.literal("healAll") }),
-  /** These two are for the scenarios of the lab. */
+  /** These two are for the scenarios of the lab, and `submit` also for `roundtable/devnet`. */
   z.strictObject({
     type: z.literal("submit"),
     seat: seatField,
-    text: z.string(),
-    salt: z.optional(z.string().check(z.regex(/^([0-9a-f]{2}){0,16}$/))),
+    payload: hexField,
+    namespace: z.optional(z.number()),
+    salt: z.optional(hexField),
   }),
   z.strictObject({ type: z.literal("restart"), seat: seatField }),
   /** These three are for `roundtable/devnet`. */

@@ -1,9 +1,10 @@
 /** Extends the fault controls and the lab from this page's validators to those of a devnet. */
 import { present } from "@/lib/base/assert";
+import { toHex } from "@/lib/base/bytes";
 import { partition } from "@/lib/lab/scenarios/partition";
 import type { Stage } from "@/lib/page/state/lab/lab";
 import { type ActiveFault, FAULT_MS_MAX } from "@/lib/trace/fault";
-import { checkActiveFault, checkFault, parseSeat } from "@/lib/validator/session/arguments";
+import { checkActiveFault, checkFault, parsePayload, parseSeat } from "@/lib/validator/session/arguments";
 import type { Faults } from "@/lib/validator/session/faults";
 import type { Devnet } from "./devnet";
 
@@ -54,7 +55,9 @@ export function stageWithDevnet(own: Stage, devnet: Devnet): Stage {
     async perform(act) {
       if ((act.type !== "submit" && act.type !== "restart") || !devnet.seats().includes(act.seat))
         return own.perform(act);
-      return (await devnet.order(act)).sent ?? null;
+      const order =
+        act.type === "submit" ? { type: act.type, seat: act.seat, payload: toHex(parsePayload(act.text)) } : act;
+      return (await devnet.order(order)).sent ?? null;
     },
   };
 }
