@@ -41,7 +41,7 @@ export function BlockRow({ blocks, tip, top, waiting, links, className, onKeyDow
   const stop = shown.find(({ height }) => height === links?.selected) ?? shown.at(-1);
 
   function placeOf({ height, span, to }: RowPart) {
-    if (to !== undefined) return <Between key="between" from={height} to={to} />;
+    if (to !== undefined) return <Between key={height} from={height} to={to} />;
     const block = shown.find((it) => it.height === height);
     if (block === undefined && height > top)
       return waiting ? <Waiting key="next" {...waiting} isTall={isTall} /> : <Next key="next" />;

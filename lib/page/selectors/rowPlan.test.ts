@@ -37,6 +37,12 @@ test("typed transactions stay while other blocks follow, and then leave", () => 
   expect(planOf(20 + ROW_BLOCKS, { 20: "tt" })).toBe("30 31 32 33 34 35");
 });
 
+test("typed transactions stay if other blocks lie between them", () => {
+  expect(planOf(28, { 20: "t", 26: "t" })).toBe("20 21-25 26 27 28 29");
+  expect(planOf(22, { 20: "t", 22: "t" }, { places: 3 })).toBe("20 22 23");
+  expect(planOf(25, { 20: "t", 22: "t" }, { places: 3 })).toBe("20 22 23-25");
+});
+
 test("the two samples of a split stay too, and a single transaction does not", () => {
   expect(planOf(30, { 20: "ss" })).toBe("20x2 21-28 29 30 31");
   expect(planOf(30, { 20: "t" })).toBe("26 27 28 29 30 31");

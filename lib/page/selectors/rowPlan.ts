@@ -35,6 +35,7 @@ const OTHER_PLACES = 3;
 
 const typedIn = ({ texts = [] }: PlannedBlock): number => texts.filter(({ isTyped }) => isTyped).length;
 const placesOf = (parts: readonly RowPart[]): number => parts.reduce((sum, { span }) => sum + span, 0);
+const between = (height: number, to: number): RowPart => ({ height, span: 1, ...(to > height && { to }) });
 
 function spanOf(block: PlannedBlock | undefined, places: number): number {
   if (block?.texts === undefined) return 1;
@@ -77,9 +78,11 @@ export function rowPlan({ blocks, tip, top, places, isWaiting }: RowFacts): read
   const [from, to] = typed.length > 1 ? typed.slice(-2) : [several, several];
   if (from === undefined || to === undefined) return plain;
   const whole = Array.from({ length: to - from + 1 }, (_, at) => partAt(from + at));
-  // A narrow row keeps only the typed texts.
-  const narrow = ({ height }: RowPart) => ({ height, span: typed.filter((it) => it === height).length || 1 });
-  const kept = placesOf(whole) > Math.max(2, places - 2) ? whole.map(narrow) : whole;
+  const keptMax = Math.max(2, places - 2);
+  // A narrow row keeps only the typed texts. The blocks between them share one place, and on a phone they have none.
+  const narrow = (height: number) => ({ height, span: typed.filter((it) => it === height).length || 1 });
+  const gap = to - from > 1 && keptMax > 2 ? [between(from + 1, to - 1)] : [];
+  const kept = placesOf(whole) <= keptMax ? whole : [narrow(from), ...gap, ...(to > from ? [narrow(to)] : [])];
   const room = places - placesOf(kept);
   const isInSight = plain.some(({ height, span }) => height === from && span >= (kept[0]?.span ?? 1));
   // A missing block, a waiting transaction and the block of a held round matter more.
@@ -88,5 +91,5 @@ export function rowPlan({ blocks, tip, top, places, isWaiting }: RowFacts): read
   const last = newest(room - 1);
   const end = (last[0]?.height ?? top + 1) - 1;
   if (end <= to) return [...kept, ...newest(room).filter(({ height }) => height > to)];
-  return [...kept, { height: to + 1, span: 1, ...(end > to + 1 && { to: end }) }, ...last];
+  return [...kept, between(to + 1, end), ...last];
 }
