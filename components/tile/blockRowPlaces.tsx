@@ -5,10 +5,10 @@ import { BlockLink } from "@/components/chain/blockLink";
 import { SignaturePips, type SignaturePipsProps } from "@/components/chain/signaturePips";
 import { hashStyle } from "@/components/glyphs/hash";
 import { cn } from "@/components/ui/cn";
-import { countOf } from "@/lib/base/words";
+import { countOf, ordinal } from "@/lib/base/words";
 import type { TxLine } from "@/lib/page/selectors/blockRow";
 import { type BlockText, textsInOrder } from "@/lib/page/selectors/blockTexts";
-import { ordinal, tryWords } from "@/lib/page/selectors/finality";
+import { tryWords } from "@/lib/page/selectors/finality";
 import { shortHash } from "@/lib/page/selectors/hashes";
 import type { PlannedBlock } from "@/lib/page/selectors/rowPlan";
 
@@ -183,7 +183,7 @@ export const Between = ({ from, to }: { readonly from: number; readonly to: numb
     aria-label={`Not shown: blocks ${from} to ${to}`}
     className={cn(PLACE, SMALL, "px-0! text-center text-muted")}
   >
-    <span className="truncate">{`+${to - from + 1} blocks`}</span>
+    <span className="truncate">{`+${countOf(to - from + 1, "block")}`}</span>
     <span className="truncate">{`up to #${to}`}</span>
   </div>
 );

@@ -8,3 +8,8 @@ export function withSeat(name: string, seat: number): string {
   const words = `seat ${seat}`;
   return name === words || name.endsWith(`(${words})`) ? name : `${name} (${words})`;
 }
+
+const ORDINALS = new Intl.PluralRules("en", { type: "ordinal" });
+const ENDINGS: Readonly<Record<string, string>> = { one: "st", two: "nd", few: "rd" };
+
+export const ordinal = (count: number): string => `${count}${ENDINGS[ORDINALS.select(count)] ?? "th"}`;

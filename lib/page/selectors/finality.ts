@@ -1,11 +1,6 @@
 /** How a block became final. */
-import { countOf } from "@/lib/base/words";
+import { countOf, ordinal } from "@/lib/base/words";
 import type { BlockSummary } from "@/lib/trace/trace";
-
-const ORDINALS = new Intl.PluralRules("en", { type: "ordinal" });
-const ENDINGS: Readonly<Record<string, string>> = { one: "st", two: "nd", few: "rd" };
-
-export const ordinal = (count: number): string => `${count}${ENDINGS[ORDINALS.select(count)] ?? "th"}`;
 
 /**
  * Names the try that made a block; null for the first. Only the header's round is the same at all validators: their

@@ -17,7 +17,7 @@ export const EXEMPT: Readonly<Record<string, Readonly<Record<string, string>>>> 
     rounds: "failedRound failedRounds isFailure lastFailed sidesOf skippedAt tallyOf",
     roundsGrid: "lastVoteOf missedSince seatAt stoppedSince",
     seatNews: "seatChoices",
-    seatSummary: "isLinking isShort isSilent linkOf onlineOf takesPart",
+    seatSummary: "connectionOf isLinking isShort isSilent linkOf onlineOf takesPart",
     shownRound: "roundsBefore",
     tableNotices: "stuckNotice unlistedNotice",
   },
