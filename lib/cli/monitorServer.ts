@@ -34,7 +34,7 @@ export async function serveMonitor(
     const [status, body] = answerTo(path) ?? NOT_FOUND;
     response.writeHead(status, { "content-type": "application/json" }).end(JSON.stringify(body));
   });
-  const foreignHost = createHostCheck(server, host);
+  const foreignHost = createHostCheck(server, "To serve metrics under that name, set METRICS_HOST", host);
   server.maxConnections = CONNECTIONS_MAX;
   try {
     await once(server.listen(port, host), "listening");

@@ -7,6 +7,8 @@ import { type Launch, startProcess } from "./process";
 export interface EvmDevnet {
   readonly ready: Promise<Required<Announcement>>;
   readonly pid: number;
+  /** The lines of the standard error, if it is kept. */
+  readonly err: readonly string[];
   /** Also ends a devnet that is not ready yet. */
   stop(): Promise<unknown>;
 }
@@ -23,6 +25,7 @@ export function startEvmDevnet(
   return {
     ready: devnet.until("the devnet's announcement", () => devnet.out[0], Infinity).then((line) => JSON.parse(line)),
     pid: devnet.pid,
+    err: devnet.err,
     stop() {
       // On Windows a signal would kill the devnet before it deletes its folder.
       devnet.child.stdin?.end();

@@ -1,5 +1,6 @@
 /** The options and environment variables of `roundtable devnet`. */
 import { hostname as machineName } from "node:os";
+import { LOOPBACK_ORIGINS } from "@/lib/base/loopback";
 import { messageOf } from "@/lib/base/messageOf";
 import { err, ok, type Result } from "@/lib/base/result";
 import { type OptionSpec, parseOptions, usage } from "@/lib/cli/arguments";
@@ -203,6 +204,8 @@ export function readEnvironment(
     GATEWAY_EXPIRE_DAYS: "",
     // The printed curl line has no API key.
     API_WRITE: "",
+    // The page that a developer is working on has a port of its own.
+    API_ORIGINS: env.API_ORIGINS || LOOPBACK_ORIGINS,
     // How the gateway logs the Ethereum chain's transactions.
     ROUNDTABLE_DEVNET: ["warn", "error"].includes(values.LOG_LEVEL) ? "quiet" : values.LOG_FORMAT,
     GATEWAY_EVM_STATE_SECONDS: env.GATEWAY_EVM_STATE_SECONDS || "forever",

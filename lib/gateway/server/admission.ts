@@ -8,6 +8,7 @@ import { databaseRefusal } from "@/lib/gateway/responses";
 import type { Settings } from "@/lib/gateway/settings";
 import type { Tables } from "@/lib/gateway/tables";
 import { rpcTableIn } from "@/lib/network/http/gatewayDoor";
+import { logRefusedSite } from "@/lib/network/http/refusedSites";
 import { DatabaseFault } from "@/lib/network/postgres/health";
 import type { Caller, Limits, RequestHead } from "./limits";
 import { siteRefusal } from "./sites";
@@ -30,7 +31,10 @@ export interface AppDeps {
 /** Checks the request's origin and key, and charges its caller `cost` requests. */
 export function admit({ limits, settings }: AppDeps, request: RequestHead, cost = 1): Result<Caller, ApiRefusal> {
   const foreign = siteRefusal(settings.origins, request);
-  if (foreign !== undefined) return err(foreign);
+  if (foreign !== undefined) {
+    logRefusedSite(`Refused a request: ${foreign.detail}. If you trust that site, add its origin there.`);
+    return err(foreign);
+  }
   const caller = limits.callerOf(request);
   if (!caller.ok) return caller;
   const tooMuch = limits.charge(caller.value, cost);

@@ -4,7 +4,7 @@ import type { AddressInfo } from "node:net";
 import querystring from "node:querystring";
 import type { Settings } from "@/lib/gateway/settings";
 import { forwardedClient } from "@/lib/network/http/gatewayDoor";
-import { createHostCheck } from "@/lib/network/http/local";
+import { createHostCheck, DECLARE_PROXY } from "@/lib/network/http/local";
 import type { Refusal } from "@/lib/network/signaling/problem";
 
 /** The web server's visitors, and those of a declared proxy, reach the API under a public name. */
@@ -12,7 +12,7 @@ export function createGatewayHostCheck(
   server: Server,
   { host, frontPass, trustsProxy }: Pick<Settings, "host" | "frontPass" | "trustsProxy">,
 ): (request: IncomingMessage) => Refusal | undefined {
-  const check = createHostCheck(server, host);
+  const check = createHostCheck(server, DECLARE_PROXY, host);
   let port: number | undefined;
   server.once("listening", () => {
     ({ port } = server.address() as AddressInfo);
@@ -20,10 +20,10 @@ export function createGatewayHostCheck(
   return (request) => {
     const { headers, socket, url = "" } = request;
     if (forwardedClient(headers, frontPass) !== undefined || (trustsProxy && !mayBeMetrics(url))) return undefined;
-    const refusal = check(request);
     // A connection that the web server has lent has the web server's port.
-    if (refusal === undefined || (socket.localPort ?? port) !== port) return undefined;
-    return { ...refusal, detail: `${refusal.detail}. Behind a proxy, set TRUST_PROXY=1` };
+    if ((socket.localPort ?? port) !== port) return undefined;
+    const refusal = check(request);
+    return refusal && { ...refusal, detail: `${refusal.detail}. ${DECLARE_PROXY}` };
   };
 }
 

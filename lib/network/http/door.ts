@@ -10,6 +10,7 @@ import { BODY_BYTES_MAX } from "@/lib/network/signaling/messages";
 import { problemOf, type Refusal, refuse } from "@/lib/network/signaling/problem";
 import { BROKEN_OFF, jsonIn, tooLarge } from "./body";
 import { forwardedClient } from "./gatewayDoor";
+import { logRefusedSite } from "./refusedSites";
 
 /**
  * The parts of a Request that the routes use. front/api.ts builds only these, because constructing a full Request takes
@@ -67,9 +68,26 @@ export function originFault(request: Pick<ApiRequest, "url" | "headers">): Refus
   return refuse("foreign-origin", `got a request from ${who}, want ${originOf(request)}${advice}`);
 }
 
-/** {@link originFault} for the headers of Node's request. The URL only stands in for a missing or invalid Host header. */
-export const originFaultIn = (headers: IncomingHttpHeaders): Refusal | undefined =>
-  originFault({ url: "http://table.invalid/", headers: { get: (name) => headers[name]?.toString() ?? null } });
+/** {@link originFault} for the headers of Node's request. */
+export const originFaultIn = (headers: IncomingHttpHeaders): Refusal | undefined => originFault(requestWith(headers));
+
+/** The URL only stands in for a missing or invalid Host header. */
+export const requestWith = (headers: IncomingHttpHeaders): Pick<ApiRequest, "url" | "headers"> => ({
+  url: "http://table.invalid/",
+  headers: { get: (name) => headers[name]?.toString() ?? null },
+});
+
+/** {@link originFault} for the endpoints that only the server's own pages may call. Logs the refusal of another site's page. */
+export function refuseOtherSites(request: Pick<ApiRequest, "url" | "headers">): Refusal | undefined {
+  const fault = originFault(request);
+  const origin = request.headers.get("origin");
+  if (fault !== undefined && origin !== null)
+    logRefusedSite(
+      `Refused a request from ${origin.slice(0, 100)} to an endpoint for this server's own pages. ${PROXY_WORDS}. ` +
+        "Other sites can call only /api/v1, if API_ORIGINS lists them.",
+    );
+  return fault;
+}
 
 /**
  * Whether the origin names the public host, or the Host header, to which a tunnel may have rewritten both. A page of another

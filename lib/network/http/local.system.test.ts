@@ -1,12 +1,12 @@
 import { once } from "node:events";
 import { createServer } from "node:net";
 import { expect, onTestFinished, test } from "vitest";
-import { createHostCheck } from "./local";
+import { createHostCheck, DECLARE_PROXY } from "./local";
 
 test("a port on loopback accepts the name that its operator has told it to listen on", async () => {
   const server = createServer();
   onTestFinished(() => void server.close());
-  const check = createHostCheck(server, "Workstation");
+  const check = createHostCheck(server, DECLARE_PROXY, "Workstation");
   await once(server.listen(0, "127.0.0.1"), "listening");
   expect(check({ headers: { host: "workstation:3001" } })).toBeUndefined();
   expect(check({ headers: { host: "workstation.rebound.example:3001" } })).toMatchObject({ code: "foreign-origin" });

@@ -7,6 +7,7 @@ import { isIP, type Server } from "node:net";
 import { isLoopback } from "@/lib/base/loopback";
 import { type Refusal, refuse } from "@/lib/network/signaling/problem";
 import { CLIENT_HEADER, forwardedClient } from "./gatewayDoor";
+import { logRefusedSite } from "./refusedSites";
 
 interface Head {
   readonly httpVersion?: string;
@@ -50,14 +51,21 @@ export function isUsersOwn(origin: string): boolean {
   return EXTENSIONS.includes(protocol) || (/^https?:$/.test(protocol) && isLoopback(hostname));
 }
 
+export const DECLARE_PROXY = "Behind a proxy, set TRUST_PROXY=1";
+
 /** How a container of Docker, Podman or minikube reaches its host. No web site has such a name, because `.internal` is not in the public DNS. */
 const CONTAINER_HOST = /^host\.\w+\.internal$/;
 
 /**
  * Returns the check of a server that listens on loopback: it refuses every Host that a web site could own.
+ * @param remedy the sentence for the log that names the setting which would allow the request
  * @param ownName what the operator has told the server to listen on, which can be a name for a loopback address
  */
-export function createHostCheck(server: Server, ownName?: string): (request: Head) => Refusal | undefined {
+export function createHostCheck(
+  server: Server,
+  remedy: string,
+  ownName?: string,
+): (request: Head) => Refusal | undefined {
   let isOnLoopback = false;
   function note(): void {
     const address = server.address();
@@ -72,7 +80,9 @@ export function createHostCheck(server: Server, ownName?: string): (request: Hea
     if (name === ownName?.toLowerCase() || CONTAINER_HOST.test(name)) return undefined;
     if (isLoopback(name) || isIP(name.replace(/^\[|\]$/g, "")) !== 0) return undefined;
     const want = "want localhost or an IP address, because this port is only for its own machine";
-    return refuse("foreign-origin", `got the Host ${host.slice(0, 100)}, ${want}`);
+    const detail = `got the Host ${host.slice(0, 100)}, ${want}`;
+    logRefusedSite(`Refused a request: ${detail}. ${remedy}.`);
+    return refuse("foreign-origin", detail);
   };
 }
 

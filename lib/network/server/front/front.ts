@@ -23,7 +23,7 @@ import {
 } from "@/lib/network/http/door";
 import { CLIENT_HEADER, isForGateway, withoutRpcAlias } from "@/lib/network/http/gatewayDoor";
 import { FORWARDED } from "@/lib/network/http/lending";
-import { createHostCheck, markLocal } from "@/lib/network/http/local";
+import { createHostCheck, DECLARE_PROXY, markLocal } from "@/lib/network/http/local";
 import {
   answerClientError,
   answerExpectation,
@@ -126,7 +126,8 @@ export function createFront(server: Server, deps: FrontDeps): (handle: Handle) =
     transfers: createTransfers(),
     waiting: new WeakSet(),
     server,
-    foreignHost: deps.isPrivate && !deps.trustsProxy ? createHostCheck(server, deps.hostname) : () => undefined,
+    foreignHost:
+      deps.isPrivate && !deps.trustsProxy ? createHostCheck(server, DECLARE_PROXY, deps.hostname) : () => undefined,
     onUpgrade: (request, socket, head) => void upgrade(front, { request, socket, head }),
   };
   deps.hub.relay = front.relay;

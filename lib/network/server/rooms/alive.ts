@@ -5,7 +5,7 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { err, ok, type Result } from "@/lib/base/result";
 import { jsonIn } from "@/lib/network/http/body";
-import { originFaultIn } from "@/lib/network/http/door";
+import { refuseOtherSites, requestWith } from "@/lib/network/http/door";
 import { DATA_POLICY, SECURITY_HEADERS } from "@/lib/network/http/policy";
 import { answerRefusal } from "@/lib/network/http/refusals";
 import { ENDPOINT_COST } from "@/lib/network/server/costs";
@@ -45,7 +45,7 @@ export async function answerAlive(
   { request, body }: { readonly request: IncomingMessage; readonly body: Uint8Array },
   response: ServerResponse,
 ): Promise<void> {
-  const foreign = originFaultIn(request.headers);
+  const foreign = refuseOtherSites(requestWith(request.headers));
   const said = foreign === undefined ? jsonIn(body) : err(foreign);
   const reply = said.ok ? await hearAlive(hub, address, said.value).catch(unreached) : said;
   if (!reply.ok) return answerRefusal(request, response, reply.error);
