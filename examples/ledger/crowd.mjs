@@ -8,7 +8,7 @@
 import { generateKeyPairSync, sign } from "node:crypto";
 import { writeFileSync } from "node:fs";
 import { setTimeout } from "node:timers/promises";
-import { createClient } from "roundtable-sdk";
+import { createClient } from "roundtable/sdk";
 import { accountOf, applyBlock, emptyState, FIRST_BALANCE, signedText, stateHash } from "./state.mjs";
 
 const NAMESPACE = 7;

@@ -4,7 +4,7 @@
  */
 import { createPrivateKey, createPublicKey, generateKeyPairSync, randomBytes, sign } from "node:crypto";
 import { appendFileSync, existsSync, readFileSync, writeFileSync } from "node:fs";
-import { createClient } from "roundtable-sdk";
+import { createClient } from "roundtable/sdk";
 import { accountOf, applyBlock, emptyState, signedText, stateHash } from "./state.mjs";
 
 const NAMESPACE = 7;

@@ -1,13 +1,14 @@
 /**
- * The package roundtable-sdk as it is installed elsewhere, with examples/ledger as the program that uses it. Its calls are
- * tested in lib/sdk; a real gateway answers it in e2e/package.
+ * The SDK as it is installed elsewhere, as `roundtable/sdk` and as the package roundtable-sdk, with examples/ledger and the
+ * manual's programs. Its calls are tested in lib/sdk; a real gateway answers it in e2e/package.
  */
 import { execFile } from "node:child_process";
-import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { promisify } from "node:util";
 import { gzipSync } from "node:zlib";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
+import { VERSION } from "@/lib/base/version";
 import { copyTree } from "@/lib/cli/copyTree";
 import { serveGateway } from "@/lib/cli/testing/gatewayServer";
 import { programArgs, ROOT, toolEntry } from "@/lib/cli/tools";
@@ -18,6 +19,7 @@ import { txOf } from "@/lib/protocol/lightClient/testing/realChain";
 import { createTestGateway } from "@/lib/sdk/testing/gateway";
 import { addAnswered, sealingChain } from "@/lib/sdk/testing/sealingChain";
 import { blocksIn } from "@/tools/checks/markdown";
+import { installSdk } from "@/tools/testing/installSdk";
 
 const run = promisify(execFile);
 const home = suiteFolder();
@@ -49,12 +51,12 @@ beforeAll(async () => {
   stop = served.stop;
   link = `${served.url}/r/7QK4MZ2X#${chain.table.networkId}`;
   await run(process.execPath, [...programArgs("tools/commands/sdk.ts"), "--out", home], { cwd: ROOT });
-  // The example looks for the package two folders up, where `npm run sdk` puts it in a checkout.
-  for (const name of ["ada", "ben"]) {
-    copyTree(resolve(ROOT, "examples/ledger"), join(home, name, "ledger"));
-    const args = ["install", "--no-audit", "--no-fund", "--prefix", join(home, name, "ledger")];
-    await run("npm", args, { cwd: join(home, name, "ledger"), shell: process.platform === "win32" });
-  }
+  await installSdk(home);
+  for (const name of ["ada", "ben"]) copyTree(resolve(ROOT, "examples/ledger"), join(home, name, "ledger"));
+  // Only Ada also has the small package.
+  const cwd = join(home, "ada", "ledger");
+  const args = ["install", "--no-audit", "--no-fund", "--prefix", cwd, `../../roundtable-sdk-${VERSION}.tgz`];
+  await run("npm", args, { cwd, shell: process.platform === "win32" });
 });
 afterAll(() => stop());
 
@@ -90,6 +92,25 @@ test("the ledger example prints its usage for wrong arguments, and an error for 
   const usage = "Usage: node ledger.mjs LINK [ACCOUNT AMOUNT]\n";
   expect([await said(), await said(link, "ben", "30")]).toEqual([usage, usage]);
   expect(await said("somewhere")).toMatch(/^malformed: got link somewhere, want .+\n$/);
+});
+
+test("after `npm run sdk`, the ledger example runs in the checkout", async () => {
+  const cwd = join(home, "cai");
+  mkdirSync(cwd);
+  const { stdout } = await run(process.execPath, [resolve(ROOT, "examples/ledger/ledger.mjs"), link], { cwd });
+  expect(stdout).toMatch(/^balance +100$/m);
+});
+
+test("no example depends on a Roundtable tarball, or installs a Playwright beside the one that the fixture loads", () => {
+  const manifests = readdirSync(resolve(ROOT, "examples")).map((name) =>
+    resolve(ROOT, "examples", name, "package.json"),
+  );
+  const names = manifests.filter(existsSync).flatMap((path) => {
+    const { dependencies, devDependencies } = JSON.parse(readFileSync(path, "utf8"));
+    return Object.keys({ ...dependencies, ...devDependencies });
+  });
+  expect(names).toContain("viem");
+  expect(names.filter((name) => /roundtable|playwright/.test(name))).toEqual([]);
 });
 
 /** What each program of the SDK's reference prints, by the heading above it. */
@@ -189,7 +210,7 @@ test("the SDK's entry file is under 64 KiB gzipped, and its type declarations co
     "object\n",
   );
   mkdirSync(join(home, "ada", "ledger", "src"));
-  const program = join(home, "ada", "ledger", "src", "program.ts");
+  const program = join(home, "ada", "ledger", "src", "program.mts");
   writeFileSync(
     program,
     `import { type Block, createClient, RoundtableError, verifyReceipt } from "roundtable-sdk";
@@ -218,3 +239,25 @@ test("the SDK's entry file is under 64 KiB gzipped, and its type declarations co
   );
   expect(findings).toBe("");
 });
+
+test.each([
+  ["node16", "node16", "cts"],
+  ["node16", "node16", "mts"],
+  ["preserve", "bundler", "mts"],
+])(
+  "roundtable/sdk loads and has types with module %s and resolution %s in a .%s file",
+  async (module, resolution, ending) => {
+    writeFileSync(
+      join(home, `typed.${ending}`),
+      `import { createClient } from "roundtable/sdk";
+    // @ts-expect-error A link is text.
+    void (() => createClient(1));
+    console.log(typeof createClient);`,
+    );
+    const flags = ["--ignoreConfig", "--strict", "--types", "", "--module", module, "--moduleResolution", resolution];
+    await run(process.execPath, [toolEntry("typescript"), ...flags, `typed.${ending}`], { cwd: home });
+    expect((await run(process.execPath, [`typed.${ending.replace("t", "j")}`], { cwd: home })).stdout).toBe(
+      "function\n",
+    );
+  },
+);

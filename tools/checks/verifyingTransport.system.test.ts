@@ -3,7 +3,7 @@
  * need the validators' keys are in lib/sdk/verifying.
  */
 import { execFile } from "node:child_process";
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { createServer } from "node:http";
 import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
@@ -13,7 +13,6 @@ import { promisify } from "node:util";
 import { gzipSync } from "node:zlib";
 import { type BuildOptions, build } from "esbuild";
 import { chromium } from "playwright";
-import { extract } from "tar";
 import { createWalletClient, type Hex, http, publicActions } from "viem";
 import { privateKeyToAccount } from "viem/accounts";
 import { afterAll, beforeAll, beforeEach, describe, expect, onTestFinished, test } from "vitest";
@@ -28,8 +27,8 @@ import type { TestResponse } from "@/lib/sdk/testing/responses";
 import type * as Sdk from "@/lib/sdk/viem";
 import { findBrowser } from "@/tools/browser/browser";
 import { bundledIn } from "@/tools/build/licenses";
-import { packSdk } from "@/tools/build/sdkPackage";
 import { type EvmDevnet, startEvmDevnet } from "@/tools/harness/devnet";
+import { installSdk } from "@/tools/testing/installSdk";
 import { blocksIn } from "./markdown";
 
 /** By method. Each gets the true result, and returns another. */
@@ -50,7 +49,7 @@ describe("the verifying transport", { tags: ["long"] }, () => {
   let sdk: typeof Sdk;
   let address: Hex;
   let lies: Lies = {};
-  const installed = (file = "") => join(folder, "node_modules/roundtable-sdk", file);
+  const installed = (file = "") => join(folder, "node_modules/roundtable/dist/sdk", file);
   const scripts = new Map<string, string>();
   const proxy = createServer(async (request, response) => {
     const { url = "", method = "GET" } = request;
@@ -88,10 +87,7 @@ describe("the verifying transport", { tags: ["long"] }, () => {
   beforeAll(async () => {
     folder = mkdtempSync(join(tmpdir(), "roundtable-verifying-test-"));
     child = startEvmDevnet(["--evm", "--seats", "4"]);
-    mkdirSync(installed(), { recursive: true });
-    writeFileSync(join(folder, "sdk.tgz"), (await packSdk()).tarball);
-    await extract({ file: join(folder, "sdk.tgz"), cwd: installed(), strip: 1 });
-    symlinkSync(join(ROOT, "node_modules/viem"), join(folder, "node_modules/viem"), "junction");
+    await installSdk(folder);
     sdk = await import(pathToFileURL(installed("viem.mjs")).href);
     [devnet] = await Promise.all([child.ready, listenLocally(proxy)]);
     const client = await clientOf();
@@ -187,7 +183,7 @@ describe("the verifying transport", { tags: ["long"] }, () => {
   });
 
   test("loads its verifier on a browser's first read and its EVM on the first contract call, and rejects a forged balance", async () => {
-    const program = `import { verifyingTransport } from "roundtable-sdk/viem";
+    const program = `import { verifyingTransport } from "roundtable/sdk/viem";
       import { createPublicClient } from "viem";
       window.client = createPublicClient({ transport: verifyingTransport(${JSON.stringify(optionsOf())}) });`;
     for (const file of (await bundle(program, { splitting: true })).outputFiles)
@@ -210,7 +206,7 @@ describe("the verifying transport", { tags: ["long"] }, () => {
   });
 
   test("is left out of bundles that do not import it, stays within its size limits, and ships its licenses", async () => {
-    const { metafile } = await bundle('export { getChain, sealedTransport } from "roundtable-sdk/viem";', {
+    const { metafile } = await bundle('export { getChain, sealedTransport } from "roundtable/sdk/viem";', {
       external: ["viem"],
     });
     expect(bundledIn(metafile).filter((file) => /(verifying|engine)\.mjs$/.test(file))).toEqual([]);

@@ -195,7 +195,7 @@ describe("a devnet with --evm", () => {
     const programs = Array.from(guide.matchAll(/^```js\n(.*?)^```/gms), ([, program = ""]) => program);
     // sealedEvm.system.test.ts runs the program that needs the SDK.
     const outputs = programs
-      .filter((program) => !program.includes("roundtable-sdk"))
+      .filter((program) => !program.includes("roundtable/sdk"))
       .map(async (program, at) => {
         const env = { ...process.env, RPC_URL: devnet.rpc, PRIVATE_KEY: keyOf(5 + at) };
         return (await run(process.execPath, ["--input-type=module", "-e", program], { cwd: ROOT, env })).stdout;

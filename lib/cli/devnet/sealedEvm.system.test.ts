@@ -1,12 +1,11 @@
 /** Unmodified viem sends sealed transactions to `roundtable devnet --evm`, through a proxy that records every request. */
 import { execFile } from "node:child_process";
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { createServer, request as forward } from "node:http";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { promisify } from "node:util";
-import { extract } from "tar";
 import {
   BaseError,
   createNonceManager,
@@ -31,8 +30,8 @@ import { listenLocally } from "@/lib/network/testing/loopback";
 import { defaultEvm } from "@/lib/protocol/chain/evmParams";
 import { createClient } from "@/lib/sdk/index";
 import { getChain, type SealedOptions, sealedTransport } from "@/lib/sdk/viem";
-import { packSdk } from "@/tools/build/sdkPackage";
 import { startEvmDevnet } from "@/tools/harness/devnet";
+import { installSdk } from "@/tools/testing/installSdk";
 import type { Announcement } from "./announcement";
 
 const abi = parseAbi([
@@ -158,11 +157,7 @@ describe("with viem's sealedTransport", { tags: ["long"] }, () => {
   });
 
   test("the example in the Ethereum guide runs against the packed SDK, and the SDK's types compile", async () => {
-    const installed = join(folder, "node_modules", "roundtable-sdk");
-    mkdirSync(installed, { recursive: true });
-    writeFileSync(join(folder, "sdk.tgz"), (await packSdk()).tarball);
-    await extract({ file: join(folder, "sdk.tgz"), cwd: installed, strip: 1 });
-    symlinkSync(join(ROOT, "node_modules/viem"), join(folder, "node_modules/viem"), "junction");
+    await installSdk(folder);
     const guide = readFileSync(join(ROOT, "docs/guides/ethereum.md"), "utf8");
     writeFileSync(join(folder, "guide.mjs"), /^```js\n(import \{ getChain.*?)^```/ms.exec(guide)?.[1] ?? "");
     const env = { ...process.env, TABLE_URL: devnet.link, PRIVATE_KEY: keyOf(5) };
@@ -170,7 +165,7 @@ describe("with viem's sealedTransport", { tags: ["long"] }, () => {
     expect(stdout).toMatch(/^Final in block \d+\n$/);
     writeFileSync(
       join(folder, "types.mts"),
-      `import { sealedTransport } from "roundtable-sdk/viem";
+      `import { sealedTransport } from "roundtable/sdk/viem";
       export const transport: import("viem").Transport = sealedTransport({ url: "", table: "" });
       // @ts-expect-error The table is required.
       sealedTransport({ url: "" });`,
