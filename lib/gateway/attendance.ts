@@ -3,9 +3,10 @@
  * table that needs one takes it from a table that needs it less. A table without an observer answers from the archive.
  * An observer also leaves after a day without a validator, because it would keep the room open for ever.
  */
+import { forStrangers } from "@/lib/network/http/strangers";
 
 /** Eight observers take about 190 MB and 15 % of a CPU. */
-export const OBSERVERS_MAX = 16;
+export const OBSERVERS_MAX = forStrangers(16);
 export const ALONE_MAX_MS = 24 * 3_600_000;
 /** A restart or a request gives an abandoned table an observer only for this long. */
 export const VISIT_MS = 300_000;

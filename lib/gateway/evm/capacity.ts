@@ -1,6 +1,8 @@
 /** Bounds the Ethereum chains of one gateway. Behind a web server, every visitor can create a table with a chain. */
+
 import type { AgentHost } from "@/lib/bridge/host/lazyAgent";
 import type { Settings } from "@/lib/gateway/settings";
+import { forStrangers } from "@/lib/network/http/strangers";
 import type { WorkerPlan } from "./messages";
 
 export interface Capacity {
@@ -31,7 +33,7 @@ export interface Runner {
 }
 
 /** The defaults of a web server's gateway. A standalone gateway serves only the tables that its operator has named. */
-export const BOUNDS = { chains: 4, diskMib: 1024, heapMib: 1024 } as const;
+export const BOUNDS = { chains: forStrangers(4), diskMib: 1024, heapMib: 1024 } as const;
 const UNBOUNDED = { chains: Number.POSITIVE_INFINITY, diskMib: Number.POSITIVE_INFINITY, heapMib: undefined };
 
 /** A chain in use keeps its place at least this long. Without a limit, a few open connections would hold every place. */

@@ -2,6 +2,7 @@
  * Who may ask how much: an address has a burst and a rate, the holder of a key ten times that, and streams are counted.
  * Keys and other sites are named by the gateway's operator (settings.ts).
  */
+
 import type { IncomingHttpHeaders, ServerResponse } from "node:http";
 import type { Context } from "hono";
 import { err, ok, type Result } from "@/lib/base/result";
@@ -10,12 +11,13 @@ import { holderOf, type Settings } from "@/lib/gateway/settings";
 import { type BucketSize, createBuckets } from "@/lib/network/http/buckets";
 import { credentialOf } from "@/lib/network/http/credential";
 import { addressKey, clientAddress } from "@/lib/network/http/door";
+import { forStrangers } from "@/lib/network/http/strangers";
 import { connectionOf, createMemory, type Memory, type Reader } from "./memory";
 
 /** Requests a second and at once. */
 export const ADDRESS_RATE: BucketSize = { burst: 600, perSecond: 60, keysMax: 10_000 };
 export const KEY_FACTOR = 10;
-export const STREAMS_PER_ADDRESS_MAX = 64;
+export const STREAMS_PER_ADDRESS_MAX = forStrangers(64);
 export const STREAMS_MAX = 1_024;
 /** Transactions of a batch that cost as much as one request. */
 const BATCH_PART = 100;

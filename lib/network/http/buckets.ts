@@ -3,8 +3,10 @@
  * too, because a rate-limited client may invent keys. The least recently used key is evicted first, and an evicted key
  * starts again with a full bucket.
  */
+
 import { remember } from "@/lib/base/recent";
 import { fullBucket, type TokenBucket, type TokenRate, tokensAt } from "@/lib/base/tokenBucket";
+import { forStrangers } from "./strangers";
 
 export interface BucketSize extends TokenRate {
   readonly keysMax: number;
@@ -20,7 +22,9 @@ export interface Buckets {
   owe(key: string, cost: number, nowMs: number): number;
 }
 
-export function createBuckets(size: BucketSize): Buckets {
+/** On a test's own server, the buckets never run out. */
+export function createBuckets(given: BucketSize): Buckets {
+  const size = { ...given, burst: forStrangers(given.burst) };
   const { burst, perSecond, keysMax } = size;
   const buckets = new Map<string, TokenBucket>();
 

@@ -3,16 +3,18 @@
  * are read at once. Further new connections wait unread, so that a thousand simultaneous connections from one address
  * do not delay other addresses.
  */
+
 import type { Server } from "node:http";
 import type { Socket } from "node:net";
 import { addressKey } from "@/lib/network/http/door";
+import { forStrangers } from "@/lib/network/http/strangers";
 import { createLanes } from "./lanes";
 import { createResponseDelay } from "./responseDelay";
 
 /** Each takes about 20 KiB. Event streams have their own limit in lib/network/server/streams/streams.ts. */
 const SOCKETS_MAX = 8_192;
 /** Enough for a lecture hall behind one address, at six per browser. */
-const SOCKETS_PER_ADDRESS_MAX = 2_048;
+const SOCKETS_PER_ADDRESS_MAX = forStrangers(2_048);
 /** How many new connections of one address are read at once: enough for ten browsers. */
 export const NEW_AT_ONCE = 64;
 /** How long a connection counts as new. With NEW_AT_ONCE, this admits about 200 connections a second per address. */

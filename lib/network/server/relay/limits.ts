@@ -1,4 +1,5 @@
 /** The relay's limits. Any client can create a room, so the relay must not become a free pipe or starve other tables. */
+import { forStrangers } from "@/lib/network/http/strangers";
 
 const KIB = 1024;
 const MIB = 1024 * KIB;
@@ -9,7 +10,7 @@ export const RELAY_LIMITS = {
   /** Each can have 25 KiB on their way to the operating system, which count towards the total below. */
   socketsMax: 2_048,
   /** Enough for two full rooms behind one address. */
-  socketsPerAddressMax: 256,
+  socketsPerAddressMax: forStrangers(256),
   /** From one sender to one receiver. Two links with full windows of small packets stay below this. */
   queueBytesMax: 512 * KIB,
   receiverBytesMax: 4 * MIB,

@@ -2,7 +2,9 @@
  * The event streams of the browsers that listen to this server, their limits, and the sessions whose events go to each.
  * A stream's id is 128 random bits made by its browser; a session is bound to the stream with which it joined.
  */
+
 import { err, ok, type Result } from "@/lib/base/result";
+import { forStrangers } from "@/lib/network/http/strangers";
 import { keyOf, type RoomEntry, type StreamKey } from "@/lib/network/server/rooms/entry";
 import type { RoomCode, SessionId, StreamId } from "@/lib/network/signaling/fields";
 import { type Refusal, refuse } from "@/lib/network/signaling/problem";
@@ -12,7 +14,7 @@ import { createStream, type Stream } from "./stream";
 /** One per browser. An idle stream takes about 20 KiB, and the total size of all buffers is bounded (ring.ts). */
 const STREAMS_MAX = 32_768;
 /** Enough for a lecture hall behind one address. */
-export const STREAMS_PER_ADDRESS_MAX = 512;
+export const STREAMS_PER_ADDRESS_MAX = forStrangers(512);
 /** A stream without a reader is deleted after this time. A browser that reconnects later starts with snapshots. */
 export const STREAM_IDLE_MS = 45_000;
 /**
