@@ -15,10 +15,10 @@ const test = base.extend({
 });
 
 test("four tabs without UDP, behind a tunnel, finalize transactions before, during and after one validator's pause", async ({
-  context,
+  roundtableContext,
   roundtable,
 }) => {
-  await withoutUdp(context);
+  await withoutUdp(roundtableContext);
   const tabs = await roundtable.open(4);
   const [ada, ben, , dee] = tabs;
   for (const tab of tabs) await expectRelayed(tab, 3);

@@ -6,7 +6,10 @@ import { noteMishaps } from "./mishaps";
 export const SERVER = `http://localhost:${process.env.ROUNDTABLE_E2E_PORT}`;
 
 export const test = base.extend({ roundtableServer: SERVER }).extend({
-  async context({ context }: { context: BrowserContext }, use: (context: BrowserContext) => Promise<void>) {
+  async roundtableContext(
+    { roundtableContext: context }: { roundtableContext: BrowserContext },
+    use: (context: BrowserContext) => Promise<void>,
+  ) {
     const mishaps: string[] = [];
     context.on("page", (page) => noteMishaps(page, (text) => mishaps.push(text)));
     await use(context);

@@ -58,24 +58,12 @@ test("toAgree passes for a single validator once it has a final block", async ({
   await expect(await roundtable.open(1)).toAgree();
 });
 
-for (const when of ["before", "after"])
-  test(`validator tabs keep real time if the app's clock is paused ${when} they open`, async ({ roundtable, page }) => {
-    const pausedMs = Date.UTC(2100, 0);
-    if (when === "before") await page.clock.pauseAt(pausedMs);
-    const [ada, ben] = await roundtable.open(2);
-    if (when === "after") await page.clock.pauseAt(pausedMs);
-    await ben.reload();
-    await expect([ada, ben]).toFinalize((await ada.submit("pay Ben 5")).id);
-    for (const tab of [ada, ben]) expect(await tab.page.evaluate(() => Date.now())).toBeLessThan(pausedMs);
-    expect(await page.evaluate(() => Date.now())).toBe(pausedMs);
-  });
-
 test("validator tabs and non-voting tabs finalize a transaction in a browser without WebRTC", async ({
   roundtable,
-  context,
+  roundtableContext,
 }) => {
   // WebKit has no idle callbacks either.
-  await context.addInitScript(() => {
+  await roundtableContext.addInitScript(() => {
     for (const name of Object.getOwnPropertyNames(window))
       if (/^(webkit)?RTC|IdleCallback$/.test(name)) Reflect.deleteProperty(window, name);
   });

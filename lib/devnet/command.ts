@@ -11,6 +11,8 @@ import { NO_PLUG_AND_PLAY } from "@/lib/base/npmCommands";
 import { OWNED_FOLDER_VARIABLE, OWNED_VARIABLE } from "@/lib/base/owned";
 
 export interface Command {
+  /** The temporary folder, in which a server runs. */
+  readonly folder: string;
   /** Resolves to the first line of the standard output that matches. Rejects with the log if the process ends before. */
   readonly ready: Promise<string>;
   /** The end of all that the process has printed. */
@@ -64,6 +66,7 @@ export function startCommand(
   let run = start();
   let stopped: Promise<void> | undefined;
   return {
+    folder,
     ready: run.ready,
     log,
     isStopped: () => stopped !== undefined,

@@ -1,5 +1,6 @@
 /** `roundtable/playwright`: Playwright's `test` with the fixtures `roundtable` and `devnet`, and its `expect` with two more matchers. */
 import {
+  type BrowserContext,
   test as base,
   type Fixtures,
   type PlaywrightTestArgs,
@@ -7,11 +8,12 @@ import {
   type PlaywrightWorkerArgs,
   type PlaywrightWorkerOptions,
 } from "@playwright/test";
-import { type Command, startCommand } from "@/lib/devnet/command";
 import type { DevnetOptions, EvmDevnet } from "@/lib/devnet/index";
+import { withTabsContext } from "./context";
 import { afterTest, withSharedDevnet } from "./devnets";
 import { allowOwnDevnet, type DevnetNames, type RoundtableTest } from "./ownDevnet";
 import { type Roundtable, withRoundtable } from "./roundtable";
+import { type Server, withServer } from "./server";
 
 export type {
   Devnet,
@@ -45,13 +47,13 @@ export interface RoundtableOptions {
 
 interface TestFixtures {
   readonly roundtable: Roundtable;
+  /** The browser context of the tabs. The app's `context` and its options do not reach it. */
+  readonly roundtableContext: BrowserContext;
 }
 
 interface WorkerFixtures extends Required<RoundtableOptions> {
   /** A devnet that the tests of this worker share. It needs no browser, and is healed after each test. */
   readonly devnet: EvmDevnet;
-  /** Starts the worker's server if necessary, and resolves to its origin. */
-  readonly roundtableUrl: () => Promise<string>;
 }
 
 /** For the report and the cleanup. It is the fixtures' own time, so both also happen after a test's timeout. */
@@ -61,25 +63,23 @@ const DEVNET_MS = 180_000;
 
 const withoutDevnet = base.extend<
   TestFixtures & { readonly _healDevnet: undefined },
-  Omit<WorkerFixtures, DevnetNames>
+  Omit<WorkerFixtures, DevnetNames> & { readonly _tablesServer: Server }
 >({
   // biome-ignore lint/correctness/noEmptyPattern: Playwright reads a fixture's dependencies from this pattern.
   _healDevnet: [({}, use, info) => use(undefined).then(() => afterTest(info)), { auto: true, timeout: TEARDOWN_MS }],
   roundtableServer: [undefined, { scope: "worker", option: true }],
-  roundtableUrl: [
-    async ({ roundtableServer }, use) => {
-      if (roundtableServer !== undefined) return use(async () => originOf(roundtableServer));
-      const started: Command[] = [];
-      await use(async () => {
-        started[0] ??= startCommand("start", [], /^ {2}http:/);
-        return (await started[0].ready).trim();
-      });
-      await started[0]?.stop();
-    },
+  _tablesServer: [
+    ({ roundtableServer }, use) => withServer(roundtableServer, use),
     { scope: "worker", timeout: TEARDOWN_MS },
   ],
+  roundtableContext: [
+    ({ browser, proxy, launchOptions, video }, use, info) =>
+      withTabsContext({ browser, proxy: proxy ?? launchOptions.proxy, video, info }, use),
+    { timeout: TEARDOWN_MS },
+  ],
   roundtable: [
-    ({ context, roundtableUrl }, use, info) => withRoundtable({ context, info, url: roundtableUrl }, use),
+    ({ roundtableContext, _tablesServer }, use, info) =>
+      withRoundtable({ context: roundtableContext, info, server: _tablesServer }, use),
     { timeout: TEARDOWN_MS },
   ],
 });
@@ -95,8 +95,3 @@ export const test = withDevnet as RoundtableTest<
   PlaywrightTestArgs & PlaywrightTestOptions & TestFixtures,
   PlaywrightWorkerArgs & PlaywrightWorkerOptions & WorkerFixtures
 >;
-
-function originOf(server: string): string {
-  if (URL.canParse(server) && /^https?:/.test(server)) return new URL(server).origin;
-  throw new TypeError(`The option roundtableServer is "${server}", but must be a URL such as http://localhost:3000.`);
-}

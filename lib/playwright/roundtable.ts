@@ -1,4 +1,5 @@
 /** The fixture `roundtable`: all that one test has started, and its report if the test fails. */
+
 import type { BrowserContext, TestInfo } from "@playwright/test";
 import { createSerialQueue } from "@/lib/base/serialQueue";
 import { countOf } from "@/lib/base/words";
@@ -8,10 +9,12 @@ import { failRound, type RoundStep } from "@/lib/devnet/failRound";
 import type { DevnetOptions } from "@/lib/devnet/options";
 import type { Round } from "@/lib/devnet/rounds";
 import { isOpen, partition, type Several, type Validator } from "@/lib/devnet/validator";
+import type { Status } from "@/lib/validator/session/api";
 import { healDevnet, readyDevnet, sharedDevnets } from "./devnets";
 import { approversIn, seatLatecomer } from "./join";
 import { tables } from "./matchers";
 import { reportFailure } from "./report";
+import type { Server } from "./server";
 import { DEVNET_TITLES, type Titles, validatorTitles, withSteps } from "./steps";
 import { JOIN_MS, type Tab } from "./tab";
 import { createTable, nameAt, namedTab, type TableOptions, untilRole, untilServed, visit } from "./tabs";
@@ -45,17 +48,19 @@ export interface Roundtable {
 interface Surroundings {
   readonly context: BrowserContext;
   readonly info: TestInfo;
-  readonly url: () => Promise<string>;
+  readonly server: Server;
 }
 
 export async function withRoundtable(
-  { context, info, url }: Surroundings,
+  { context, info, server }: Surroundings,
   use: (roundtable: Roundtable) => Promise<void>,
 ): Promise<void> {
   const validators: Validator[] = [];
   const devnets: Launched[] = [];
   const apart = timeApart(info);
   const opened: Tab[][] = [];
+  /** The tables that the server's gateway follows. */
+  const served: Status[] = [];
   /** Two latecomers cannot get the same new seat. */
   const inTurn = createSerialQueue();
   let tabs = 0;
@@ -71,13 +76,16 @@ export async function withRoundtable(
     return tab;
   }
   async function open(seats: number, options?: TableOptions): Promise<Tab[]> {
-    const origin = await url();
+    const origin = await server.url();
     const code = await createTable(origin, { ...options, seats });
     const table: Tab[] = [];
     opened.push(table);
     while (table.length < seats) await addTab(`${origin}/r/${code}?new`, code, table);
     await untilRole(table, "validating");
-    if (options?.api) await untilServed(origin, code, options);
+    if (options?.api) {
+      served.push(await (table[0] as Tab).status());
+      await untilServed(origin, code, options);
+    }
     return [...table];
   }
   async function watch(at: Parameters<Roundtable["watch"]>[0]): Promise<Tab> {
@@ -120,7 +128,7 @@ export async function withRoundtable(
     join: apart((at) => inTurn(() => join(at))),
     failRound: apart(fail) as Roundtable["failRound"],
     devnet: apart(devnet) as Roundtable["devnet"],
-    url: apart(url),
+    url: apart(server.url),
     partition,
     async heal() {
       const openTabs = validators.filter(isTab).filter(isOpen);
@@ -131,6 +139,7 @@ export async function withRoundtable(
     await use(withSteps(roundtable, TITLES));
     await reportFailure(info, validators, devnets);
   } finally {
+    for (const { room, networkId } of served) if (networkId !== null) server.deleteTable(room, networkId);
     await Promise.all(devnets.map(({ stop }) => stop()));
   }
 }

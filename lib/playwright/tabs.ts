@@ -1,4 +1,5 @@
 /** Creates tables on a server, and opens their tabs. */
+
 import { setTimeout } from "node:timers/promises";
 import type { Page } from "@playwright/test";
 import { createSerialQueue } from "@/lib/base/serialQueue";
@@ -8,6 +9,7 @@ import type { ActiveFault, Fault } from "@/lib/trace/fault";
 import type { View } from "@/lib/trace/view";
 import type { Status } from "@/lib/validator/session/api";
 import { inTime, POLL_MS } from "./inTime";
+import { load } from "./load";
 import { JOIN_MS, type Tab, tabOf, untilLoaded, untilTab } from "./tab";
 import { waitingOf } from "./waiting";
 
@@ -59,7 +61,7 @@ export async function untilServed(origin: string, code: string, { params }: Tabl
 }
 
 export async function visit({ page }: Tab, link: string): Promise<void> {
-  await page.goto(link);
+  await load(page, () => page.goto(link));
   await untilLoaded(page);
 }
 
@@ -120,7 +122,6 @@ async function isBack(tab: Tab, table: readonly Tab[]): Promise<boolean> {
 
 /** The tab has its name at the table too, so that pages, traces and messages agree. */
 async function prepare(page: Page, name: string, code: string): Promise<void> {
-  await page.addInitScript(keepRealTime);
   // Animations would take more CPU time than the validator.
   await page.emulateMedia({ reducedMotion: "reduce" });
   await page.addInitScript(
@@ -134,28 +135,6 @@ async function prepare(page: Page, name: string, code: string): Promise<void> {
       [`roundtable/scripted/${code}`, "true"],
     ] as const,
   );
-}
-
-/** Playwright's own global, in a page whose clock it has replaced. */
-declare const __pwClock: { readonly controller: { uninstall(): void } } | undefined;
-
-/**
- * Runs in the tab. `page.clock` replaces the timers of every page in the context, and has no public way to exempt one.
- * This removes a clock that the test has installed already, and ignores one that it installs later.
- */
-function keepRealTime(): void {
-  if (typeof __pwClock !== "undefined") __pwClock.controller.uninstall();
-  const timers = ["setTimeout", "clearTimeout", "setInterval", "clearInterval"] as const;
-  const frames = [
-    "requestAnimationFrame",
-    "cancelAnimationFrame",
-    "requestIdleCallback",
-    "cancelIdleCallback",
-  ] as const;
-  for (const name of [...timers, ...frames, "Date", "performance", "Intl"] as const) {
-    const real = window[name];
-    Object.defineProperty(window, name, { get: () => real, set: () => undefined });
-  }
 }
 
 /** @throws Error with what the tabs are waiting for, if one of them does not reach any of these roles in time */

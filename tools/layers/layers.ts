@@ -291,7 +291,16 @@ export const LAYERS = {
   "lib/playwright": {
     what: "the fixture for other projects' Playwright tests, and for ours: tabs, devnets and matchers",
     program: "page",
-    folders: ["base", "protocol/chain", "trace", "network/signaling", "validator/session", "page/selectors", "devnet"],
+    folders: [
+      "base",
+      "protocol/chain",
+      "trace",
+      "network/signaling",
+      "validator/session",
+      "page/selectors",
+      "devnet",
+      "gateway",
+    ],
     packages: ["@playwright/test", "node:*"],
   },
   tools: {
