@@ -1,10 +1,30 @@
-/** How the SDK listens to an `AbortSignal`. */
+/** How the SDK listens to an `AbortSignal`, and the error of an aborted call. */
+import { RoundtableError } from "./error";
+
+/** Starts the task unless the signal has aborted. Rejects as soon as the signal aborts, even if the task goes on. */
+export function untilAborted<T>(signal: AbortSignal | undefined, task: () => Promise<T>): Promise<T> {
+  if (signal === undefined) return task();
+  return new Promise((resolve, reject) => {
+    throwIfAborted(signal);
+    const running = task();
+    const unlisten = onAbort(signal, () => reject(aborted(signal)));
+    running.finally(unlisten).then(resolve, reject);
+  });
+}
+
+export function throwIfAborted(signal: AbortSignal | undefined): void {
+  if (signal?.aborted) throw aborted(signal);
+}
+
+export const aborted = ({ reason }: AbortSignal): RoundtableError =>
+  Object.assign(new RoundtableError("aborted", "the call's signal has aborted"), { cause: reason });
 
 /** Node 20 warns of a leak at a signal's eleventh listener, and a program may give one signal to thousands of calls. */
 const listening = new WeakMap<AbortSignal, Set<() => void>>();
 
 function dispatch(this: AbortSignal): void {
   for (const listener of listening.get(this) ?? []) listener();
+  listening.delete(this);
 }
 
 /** Calls `listener` when the signal aborts, or at once if it has. @returns a function that stops listening */
@@ -13,7 +33,7 @@ export function onAbort(signal: AbortSignal | undefined, listener: () => void): 
   if (signal === undefined || signal.aborted) return () => undefined;
   const listeners = listening.get(signal) ?? new Set();
   listening.set(signal, listeners.add(listener));
-  signal.addEventListener("abort", dispatch);
+  signal.addEventListener("abort", dispatch, { once: true });
   return () => {
     listeners.delete(listener);
     if (listeners.size === 0) signal.removeEventListener("abort", dispatch);

@@ -73,6 +73,12 @@ export interface Submission {
   readonly salt?: Uint8Array;
 }
 
+/** The options that every asynchronous method of a client takes. */
+export interface CallOptions {
+  /** When it aborts, the call throws `aborted`. See [Aborting a call](#aborting-a-call). */
+  readonly signal?: AbortSignal | undefined;
+}
+
 /** A range of consecutive heights. */
 export interface RangeOptions {
   /** The first height. Default: 1. */
@@ -114,7 +120,7 @@ export interface Client {
    * console.log(`${name} started with ${validators.length} validators`);
    * @returns A `Table`.
    */
-  getTable(): Promise<Table>;
+  getTable(options?: CallOptions): Promise<Table>;
   /**
    * Fetches the newest final block that the gateway has. The client verifies that the block's log extends the log of
    * the previous verified head, and then saves the new head as its checkpoint.
@@ -125,7 +131,7 @@ export interface Client {
    * @returns A `Head`.
    * @throws `not-final` if the table has no final block yet.
    */
-  getHead(): Promise<Head>;
+  getHead(options?: CallOptions): Promise<Head>;
   /**
    * Asks whether the gateway is connected to a validator and has archived every final block that it knows of. The
    * response cannot be verified.
@@ -137,7 +143,7 @@ export interface Client {
    * if no validator is present, so the gateway will receive no new block until a validator returns. `height`, if present,
    * is the last height in the gateway's archive.
    */
-  getReadiness(): Promise<Readiness>;
+  getReadiness(options?: CallOptions): Promise<Readiness>;
   /**
    * Fetches the headers of consecutive final blocks.
    *
@@ -148,7 +154,7 @@ export interface Client {
    * @param count The maximum number of headers to return, from 1 to 256. Default: 20.
    * @returns An array of `Head`, in height order. The array is empty if `from` is above the newest final block.
    */
-  getHeaders(range?: RangeOptions): Promise<readonly Head[]>;
+  getHeaders(range?: RangeOptions & CallOptions): Promise<readonly Head[]>;
   /**
    * Fetches one final block with all its transactions.
    *
@@ -159,7 +165,7 @@ export interface Client {
    * @returns A `Block`.
    * @throws `not-final` if the gateway has no final block at this height yet. The call does not wait for the block.
    */
-  getBlock(wanted: { readonly height: number }): Promise<Block>;
+  getBlock(wanted: { readonly height: number } & CallOptions): Promise<Block>;
   /**
    * Fetches consecutive final blocks with all their transactions.
    *
@@ -173,7 +179,9 @@ export interface Client {
    * @returns An array of `Block`, in height order. If the blocks are large, the gateway returns fewer than `count`. The
    * array is empty if `from` is above the newest final block.
    */
-  getBlocks(range?: RangeOptions & { readonly opened?: boolean; readonly wait?: boolean }): Promise<readonly Block[]>;
+  getBlocks(
+    range?: RangeOptions & { readonly opened?: boolean; readonly wait?: boolean } & CallOptions,
+  ): Promise<readonly Block[]>;
   /**
    * Fetches consecutive final blocks with the transactions of one namespace. The client verifies that the gateway has
    * omitted no transaction of that namespace. Sealed transactions appear with their opened payloads, and void ones appear
@@ -192,7 +200,7 @@ export interface Client {
    * @throws `timeout` if the block at `from` is not opened within the client's `timeoutMs`.
    */
   getNamespaceBlocks(
-    range: RangeOptions & { readonly namespace: number; readonly wait?: boolean },
+    range: RangeOptions & { readonly namespace: number; readonly wait?: boolean } & CallOptions,
   ): Promise<readonly Block[]>;
   /**
    * Fetches the current state of a transaction, without waiting for finality.
@@ -205,7 +213,7 @@ export interface Client {
    * or `attested` (in a block that validators are voting on), `refused` (with `code` and `detail`), or `final` (with
    * `height` and `index`). Only `final` is verified.
    */
-  getTransaction(wanted: { readonly id: string }): Promise<TransactionState>;
+  getTransaction(wanted: { readonly id: string } & CallOptions): Promise<TransactionState>;
   /**
    * Fetches and verifies the receipt of a transaction that is already final.
    *
@@ -216,7 +224,7 @@ export interface Client {
    * @returns A `Receipt`.
    * @throws `not-final` if the transaction is pending or unknown. Use `waitForReceipt` to wait for it.
    */
-  getReceipt(wanted: { readonly id: string }): Promise<Receipt>;
+  getReceipt(wanted: { readonly id: string } & CallOptions): Promise<Receipt>;
   /**
    * Submits one transaction. The call resolves when the gateway has stored the transaction on its disk, without waiting
    * for finality. Submitting the same payload, namespace and salt again is safe, because it is the same transaction
@@ -241,7 +249,7 @@ export interface Client {
    * @throws `not-submitter` if the table has `submitters` and the gateway has none of those keys.
    * @throws `unauthorized` if the gateway requires an API key and `key` is missing or wrong.
    */
-  submit(payload: Payload, namespace?: number, salt?: Uint8Array): Promise<Submitted>;
+  submit(payload: Payload, namespace?: number, salt?: Uint8Array, options?: CallOptions): Promise<Submitted>;
   /**
    * Encrypts a payload for the current validators and submits the envelope, so that the payload can be read only after
    * its place in the log is final. Like `submit`, the call resolves when the gateway has stored the transaction. Unlike
@@ -263,7 +271,7 @@ export interface Client {
    * `maxDriftMs` in the future. Nothing is sent.
    * @throws `pool-full` or any other error of `submit`.
    */
-  submitSealed(payload: Payload, namespace?: number, salt?: Uint8Array): Promise<Submitted>;
+  submitSealed(payload: Payload, namespace?: number, salt?: Uint8Array, options?: CallOptions): Promise<Submitted>;
   /**
    * Waits until a sealed transaction is final and the validators' answers have opened it, or have made it void. If this
    * client has sealed the payload again for a new validator set, the call waits for the new envelope. The calls of one
@@ -281,7 +289,7 @@ export interface Client {
    * @throws `malformed` if the transaction is not sealed.
    * @throws `not-proven` or any other error of `waitForReceipt`.
    */
-  waitForOpening(wanted: { readonly id: string; readonly timeoutMs?: number }): Promise<Opening>;
+  waitForOpening(wanted: { readonly id: string; readonly timeoutMs?: number } & CallOptions): Promise<Opening>;
   /**
    * Submits any number of transactions, in the order of the list. The client splits a long list into several requests.
    *
@@ -295,7 +303,10 @@ export interface Client {
    * @throws `unreachable` or another request error. Some transactions may have been accepted, and it is safe to submit
    * the whole list again.
    */
-  submitBatch(list: readonly (Payload | Submission)[]): Promise<readonly (Submitted | RoundtableFault)[]>;
+  submitBatch(
+    list: readonly (Payload | Submission)[],
+    options?: CallOptions,
+  ): Promise<readonly (Submitted | RoundtableFault)[]>;
   /**
    * Waits until a transaction is final, then verifies its receipt. The client polls the gateway, at first after 100 ms
    * and later once a second. On failure, the promise rejects with a `RoundtableError` whose `code` is listed below.
@@ -317,7 +328,7 @@ export interface Client {
    * @throws `not-proven`, `wrong-network` or `diverged` if the receipt fails verification.
    * @throws `malformed` if `id` is not 64 hexadecimal digits, or `timeoutMs` is not a number.
    */
-  waitForReceipt(wanted: { readonly id: string; readonly timeoutMs?: number }): Promise<Receipt>;
+  waitForReceipt(wanted: { readonly id: string; readonly timeoutMs?: number } & CallOptions): Promise<Receipt>;
   /**
    * Delivers every final block from a given height, first the existing blocks and then each new one. After a broken
    * connection or a server restart, the watch resumes without skipping or repeating a block. A watch that is far behind
@@ -373,7 +384,7 @@ export interface Client {
    * @throws `stale` if the gateway's head stays below the previous verified head.
    * @throws `diverged` if the gateway's chain does not contain the previous verified head.
    */
-  checkGrowth(): Promise<{ readonly older: Checkpoint | null; readonly newer: Checkpoint }>;
+  checkGrowth(options?: CallOptions): Promise<{ readonly older: Checkpoint | null; readonly newer: Checkpoint }>;
 }
 
 /** The result of `getReadiness`. `deserted` is true if no validator is present, so no new block can arrive. */

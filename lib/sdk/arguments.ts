@@ -3,7 +3,7 @@ import { withoutPassword } from "@/lib/base/address";
 import { hexIn, identityIn, serverIn, tableLinkIn } from "@/lib/base/pasted";
 import { type LinkIdentity, readIdentity } from "@/lib/protocol/chain/checkpoint";
 import { fields, id, integer, Misformed, orNull } from "@/lib/protocol/lightClient/forms";
-import type { ClientOptions, LinkOptions, RangeOptions, WatchOptions } from "./api";
+import type { CallOptions, ClientOptions, LinkOptions, RangeOptions, WatchOptions } from "./api";
 import type { Range } from "./blocks";
 import { malformed } from "./refusals";
 import type { Checkpoint } from "./values";
@@ -137,7 +137,8 @@ export function watchOf<T extends WatchOptions>(options: T): T & { readonly from
 }
 
 /** The signal among a call's options. */
-function signalOf(options: { readonly signal?: AbortSignal | undefined } | undefined): AbortSignal | undefined {
+export function signalOf(options: CallOptions | undefined): AbortSignal | undefined {
+  if (options instanceof AbortSignal) throw malformed("got an AbortSignal as the options, want { signal }");
   const signal = options?.signal ?? undefined;
   if (signal === undefined || typeof signal.aborted === "boolean") return signal;
   throw malformed(`got signal ${shown(signal)}, want an AbortSignal`);

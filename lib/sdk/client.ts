@@ -1,99 +1,115 @@
 /** A client of one table over its server's HTTP interface. It puts the parts of this folder together. */
-import type { Client, ClientOptions, Payload, WatchOptions } from "./api";
+import type { CallOptions, Client, ClientOptions, Payload, WatchOptions } from "./api";
 import { durationOf, heightOf, idOf, namespaceOf, QUOTE_THE_LINK, rangeOf, tableOf, watchOf } from "./arguments";
 import { readBlock, readBlocks, readHeaders, readNamespace } from "./blocks";
-import { connect, TIMEOUT_MS } from "./connection";
+import { type Connection, connect, TIMEOUT_MS } from "./connection";
 import { KEPT_MS } from "./currentSet";
 import { createOutbox } from "./outbox";
 import { malformed } from "./refusals";
 import { once, whileStale } from "./retry";
 import { openBlocks } from "./sealed/opening";
-import { createSender } from "./sealed/sender";
+import { createSender, type Sender } from "./sealed/sender";
 import { createWaitForOpening } from "./sealed/waitForOpening";
 import { watchOpened } from "./sealed/watchOpened";
 import { submissionOf, submitMany, submitOne, transactionOf } from "./submit";
 import { supervise } from "./supervise";
-import { tableView } from "./table";
+import { type OpenTable, tableView } from "./table";
 import { createTransactions } from "./transactions";
+import type { Table } from "./values";
 import { watch } from "./watch";
 
 /** @throws RoundtableError `malformed` if an option is not what it should be */
 export function createClient(options: ClientOptions): Client {
-  const { transport, verifier, timeoutMs, headAgeMaxMs, onRetry, verifyTable } = connect(options);
+  const connection = connect(options);
+  const { calls, transport, timeoutMs } = connection;
   warnOfUnknownNetwork(options);
-  const open = once(async () => {
-    const opened = await verifyTable();
-    const outbox = createOutbox({ ...opened, timeoutMs, onRetry });
-    return { ...opened, outbox, sender: createSender({ ...opened, outbox, timeoutMs, headAgeMaxMs, onRetry }) };
-  });
-  async function reading<T>(task: (table: Awaited<ReturnType<typeof open>>) => Promise<T>): Promise<T> {
-    const opened = await open();
-    return whileStale(timeoutMs, () => task(opened), onRetry);
-  }
+  const { open, reading } = openOnce(connection);
+  const read = <T>(given: CallOptions | undefined, task: Task<T>) =>
+    calls.run(given, (signal) => reading(signal, task));
   const waitMs = ({ wait = true }: { readonly wait?: boolean }) => (wait ? timeoutMs : null);
-  const advance = () => reading(({ heads }) => heads.advance());
-  const transactions = createTransactions({ transport, verifier, timeoutMs, reading });
+  const advance = (given?: CallOptions) => read(given, (table) => table.heads.advance(table.transport));
+  const transactions = createTransactions({ ...connection, reading });
   const waitForOpening = createWaitForOpening({ ...transactions, reading });
   function start(run: typeof watch, given: WatchOptions, namespace?: number): () => void {
     const { from, onBlock, onError } = watchOf(given);
-    return supervise(given, (signal) => run(open, { from, namespace, signal, onBlock, onRetry: onError }));
+    return supervise(given, (signal) =>
+      calls.run({ signal }, () => run(open, { from, namespace, signal, onBlock, onRetry: onError })),
+    );
   }
   let amendedAtMs = 0;
   let amending: Promise<unknown> | null = null;
+  async function getTable(): Promise<Table> {
+    const opened = await open();
+    // Programs of earlier releases may call this for every block. The clock may have been set back.
+    if (Math.abs(Date.now() - amendedAtMs) > KEPT_MS) {
+      amending ??= opened.lineage.amended().finally(() => {
+        amending = null;
+      });
+      await amending;
+      amendedAtMs = Date.now();
+    }
+    return tableView(opened);
+  }
   return {
-    async getTable() {
-      const opened = await open();
-      // Programs of earlier releases may call this for every block. The clock may have been set back.
-      if (Math.abs(Date.now() - amendedAtMs) > KEPT_MS) {
-        amending ??= opened.lineage.amended().finally(() => {
-          amending = null;
-        });
-        await amending;
-        amendedAtMs = Date.now();
-      }
-      return tableView(opened);
-    },
-    getHead: async () => (await advance()).head,
-    getReadiness: transport.readiness,
+    getTable: (given) => calls.run(given, getTable),
+    getHead: async (given) => (await advance(given)).head,
+    getReadiness: (given) => calls.run(given, (signal) => transport.until(signal).readiness()),
     async getHeaders(given) {
       const range = rangeOf(given);
-      return reading((table) => readHeaders(table, range));
+      return read(given, (table) => readHeaders(table, range));
     },
     async getBlock(given) {
       const height = heightOf(given.height);
-      return reading((table) => readBlock(table, height));
+      return read(given, (table) => readBlock(table, height));
     },
     async getBlocks(given) {
       const range = rangeOf(given);
-      if (!given?.opened) return reading((table) => readBlocks(table, range));
-      return reading(async (table) => openBlocks(table, await readBlocks(table, range), waitMs(given)));
+      if (!given?.opened) return read(given, (table) => readBlocks(table, range));
+      return read(given, async (table) => openBlocks(table, await readBlocks(table, range), waitMs(given)));
     },
     async getNamespaceBlocks(given) {
       const [namespace, range] = [namespaceOf(given.namespace), rangeOf(given)];
-      return reading(async (table) => openBlocks(table, await readNamespace(table, namespace, range), waitMs(given)));
+      return read(given, async (table) =>
+        openBlocks(table, await readNamespace(table, namespace, range), waitMs(given)),
+      );
     },
     ...transactions,
-    async submit(payload, namespace = 0, salt) {
+    async submit(payload, namespace = 0, salt, given) {
       const tx = singleOf(payload, namespace, salt);
-      return submitOne(await open(), tx);
+      return calls.run(given, async (signal) => submitOne(await open(), tx, signal));
     },
-    async submitSealed(payload, namespace = 0, salt) {
+    async submitSealed(payload, namespace = 0, salt, given) {
       const plain = singleOf(payload, namespace, salt);
-      return (await open()).sender.submit(plain);
+      return calls.run(given, async (signal) => (await open()).sender.submit(plain, signal));
     },
-    waitForOpening: async ({ id, timeoutMs: waitedMs = TIMEOUT_MS }) =>
-      waitForOpening(idOf(id), Date.now() + durationOf(waitedMs)),
-    async submitBatch(list) {
-      const txs = list.map((given) => transactionOf(submissionOf(given)));
-      return submitMany(await open(), txs);
+    async waitForOpening(given) {
+      const { id, timeoutMs: waitedMs = TIMEOUT_MS } = given;
+      return calls.run(given, (signal) => waitForOpening(idOf(id), Date.now() + durationOf(waitedMs), signal));
+    },
+    async submitBatch(list, given) {
+      const txs = list.map((each) => transactionOf(submissionOf(each)));
+      return calls.run(given, async (signal) => submitMany(await open(), txs, signal));
     },
     watchBlocks: (given) => start(given.opened ? watchOpened : watch, given),
     watchNamespace: (given) => start(watchOpened, given, namespaceOf(given.namespace)),
-    async checkGrowth() {
-      const { older, newer } = await advance();
-      return { older, newer };
-    },
+    checkGrowth: (given) => advance(given).then(({ older, newer }) => ({ older, newer })),
   };
+}
+
+type Task<T> = (table: OpenTable & { readonly sender: Sender }) => Promise<T>;
+
+function openOnce({ calls, transport, timeoutMs, headAgeMaxMs, onRetry, verifyTable }: Connection) {
+  const open = once(async () => {
+    const opened = await verifyTable();
+    const outbox = createOutbox({ ...opened, timeoutMs, onRetry });
+    return { ...opened, outbox, sender: createSender({ ...opened, calls, outbox, timeoutMs, headAgeMaxMs, onRetry }) };
+  });
+  /** The task gets a transport that ends with the signal. */
+  async function reading<T>(signal: AbortSignal | undefined, task: Task<T>): Promise<T> {
+    const table = { ...(await open()), transport: transport.until(signal) };
+    return whileStale(timeoutMs, () => task(table), onRetry, table.transport.pause);
+  }
+  return { open, reading };
 }
 
 let hasWarned = false;

@@ -3,6 +3,7 @@ import { isLoopback } from "@/lib/base/loopback";
 import { createVerifier } from "@/lib/protocol/crypto/verifier";
 import type { ClientOptions } from "./api";
 import { durationOf, QUOTE_THE_LINK, tableOf, WHERE_THE_ID_IS } from "./arguments";
+import { createCalls } from "./calls";
 import { malformed } from "./refusals";
 import { whileStale } from "./retry";
 import { serverOf } from "./server";
@@ -14,7 +15,7 @@ export const TIMEOUT_MS = 60_000;
 export type Connection = ReturnType<typeof connect>;
 
 /** Sends no request. @throws RoundtableError `malformed` if an option is invalid */
-export function connect(options: ClientOptions) {
+export function connect(options: ClientOptions, calls = createCalls()) {
   const { checkpoint: store, onRetry } = options;
   const timeoutMs = durationOf(options.timeoutMs ?? TIMEOUT_MS);
   const headAgeMaxMs = options.headAgeMaxMs === undefined ? null : durationOf(options.headAgeMaxMs, "headAgeMaxMs");
@@ -26,8 +27,9 @@ export function connect(options: ClientOptions) {
       `got no network ID for table ${wanted.table}, so ${hostname} could choose the validators whose signatures count. ` +
         `Pass the table's whole link, or set allowUnknownNetwork: true. ${WHERE_THE_ID_IS} ${QUOTE_THE_LINK}`,
     );
-  const transport = createTransport({ server, table: wanted.table, timeoutMs, onRetry });
+  const transport = createTransport({ server, table: wanted.table, timeoutMs, onRetry, signal: calls.shared });
   const verifier = createVerifier(globalThis.crypto?.subtle);
-  const verifyTable = () => whileStale(timeoutMs, () => openTable({ transport, verifier, store, wanted }), onRetry);
-  return { transport, verifier, timeoutMs, headAgeMaxMs, onRetry, verifyTable };
+  const verifyTable = () =>
+    whileStale(timeoutMs, () => openTable({ transport, verifier, store, wanted }), onRetry, transport.pause);
+  return { calls, transport, verifier, timeoutMs, headAgeMaxMs, onRetry, verifyTable };
 }

@@ -27,7 +27,7 @@ export function createCurrentSet(deps: CurrentSetDeps): (former?: ChainConfig["s
   let known: { readonly set: ChainConfig; readonly atMs: number } | null = null;
   async function refresh(): Promise<ChainConfig> {
     try {
-      const set = await whileStale(deps.timeoutMs, () => readSet(deps), deps.onRetry);
+      const set = await whileStale(deps.timeoutMs, () => readSet(deps), deps.onRetry, deps.transport.pause);
       known = { set, atMs: Date.now() };
       return set;
     } catch (fault) {

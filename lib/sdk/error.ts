@@ -29,6 +29,8 @@ export interface OwnCodes {
   void: false;
   /** `roundtable-sdk/viem`: the transaction was opened, but not executed. It is now public. */
   skipped: false;
+  /** The call's `signal` has aborted. `cause` is the signal's reason. A transaction may have been sent, and may become final. */
+  aborted: false;
   /** An exception, such as one in `onBlock` or in the checkpoint store, ended a watch. `cause` is that exception. */
   "watch-failed": false;
   /** An argument or the stored checkpoint is invalid. */
@@ -55,7 +57,7 @@ export class RoundtableError extends Error {
   readonly heads?: readonly [Checkpoint, Checkpoint];
   /** For `pruned`: the first height in the gateway's archive. */
   first?: number;
-  /** For `watch-failed`: the exception. */
+  /** For `watch-failed`: the exception. For `aborted`: the signal's reason. */
   declare readonly cause?: unknown;
 
   constructor(

@@ -27,8 +27,12 @@ export interface Growth {
 }
 
 export interface Heads {
-  /** Asks for the newest head and keeps it. @throws RoundtableError `stale`, `diverged`, `not-proven` */
-  advance(): Promise<Growth>;
+  /**
+   * Asks for the newest head and keeps it.
+   * @param own the caller's transport, for the request of the head
+   * @throws RoundtableError `stale`, `diverged`, `not-proven`
+   */
+  advance(own?: Transport): Promise<Growth>;
   /**
    * With a store, keeps the last of these proven headers as the head, if that header is newer.
    * @throws RoundtableError as `advance`
@@ -53,10 +57,10 @@ export function createHeads({ transport, prover, lineage, table, linked, known, 
   // Two calls at once must not compare with the same head and keep the older one.
   const queue = createSerialQueue();
 
-  async function advance(): Promise<Growth> {
+  async function advance(own: Transport): Promise<Growth> {
     const older = last;
     const finalHeight = lineage.height();
-    const { header, certificate } = read(headForm, await transport.get("head"));
+    const { header, certificate } = read(headForm, await own.get("head"));
     // P34: the validators that the last head names must be known first, or former ones could sign the new head.
     if (older !== null && header.height >= older.height) await lineage.trust(older);
     await prover.certify([header], certificate);
@@ -112,7 +116,7 @@ export function createHeads({ transport, prover, lineage, table, linked, known, 
   }
 
   return {
-    advance: () => queue(advance),
+    advance: (own = transport) => queue(() => advance(own)),
     async keep(headers, certificate) {
       const newest = headers.at(-1);
       if (store === undefined || newest === undefined || certificate === null) return;

@@ -6,6 +6,7 @@ import { isEnvelope } from "@/lib/protocol/chain/envelopeTags";
 import type { ChainConfig } from "@/lib/protocol/chain/genesis";
 import type { Transaction } from "@/lib/protocol/chain/transaction";
 import { lastSet } from "@/lib/protocol/lightClient/sets";
+import { aborted, onAbort, throwIfAborted } from "./abort";
 import type { RoundtableFault } from "./api";
 import { BATCH_CHARS_MAX, BATCH_TXS_MAX, charsOf, fitting, postBatch } from "./batch";
 import { RoundtableError } from "./error";
@@ -21,9 +22,10 @@ export interface Outbox {
   /**
    * Resolves to an outcome for each transaction, in their order.
    * @param isSingle whether the call is `submit`, which has a route of its own
+   * @param signal after it has aborted, no further request has these transactions
    * @throws RoundtableError if a request has failed, so that the outcomes are not known
    */
-  send(txs: readonly Transaction[], isSingle: boolean): Promise<readonly Outcome[]>;
+  send(txs: readonly Transaction[], isSingle: boolean, signal?: AbortSignal): Promise<readonly Outcome[]>;
 }
 
 export interface OutboxDeps {
@@ -37,6 +39,7 @@ export interface OutboxDeps {
 
 interface Call {
   readonly isSingle: boolean;
+  readonly signal: AbortSignal | undefined;
   startedMs: number;
   readonly outcomes: Outcome[];
   /** Transactions without an outcome. */
@@ -59,6 +62,8 @@ interface State extends OutboxDeps {
   charsMax: number;
   /** When a transaction last got its outcome from the gateway. */
   progressMs: number;
+  /** Ends the current request or pause, when every call in the queue has been aborted. */
+  attempt: AbortController;
 }
 
 /** Lost requests make batches smaller down to this size. Only status 413 makes them smaller still. */
@@ -67,7 +72,14 @@ const LOST_CHARS_MIN = 32 * 1024;
 const ATTEMPT_MS_MIN = 1_000;
 
 export function createOutbox(deps: OutboxDeps): Outbox {
-  const state: State = { ...deps, queue: [], refused: 0, charsMax: BATCH_CHARS_MAX, progressMs: 0 };
+  const state: State = {
+    ...deps,
+    queue: [],
+    refused: 0,
+    charsMax: BATCH_CHARS_MAX,
+    progressMs: 0,
+    attempt: new AbortController(),
+  };
   let isSending = false;
   async function run(): Promise<void> {
     // Calls that are made together share a request.
@@ -77,10 +89,16 @@ export function createOutbox(deps: OutboxDeps): Outbox {
     isSending = false;
   }
   return {
-    send: (txs, isSingle) =>
-      new Promise((done, fail) => {
+    send(txs, isSingle, signal) {
+      let unlisten: (() => void) | undefined;
+      return new Promise<readonly Outcome[]>((done, fail) => {
+        throwIfAborted(signal);
         if (txs.length === 0) return done([]);
-        const call = { isSingle, startedMs: Date.now(), outcomes: [], open: txs.length, done, fail };
+        unlisten = onAbort(signal, () => {
+          fail(aborted(signal as AbortSignal));
+          if (!state.attempt.signal.aborted && state.queue.every(isAborted)) state.attempt.abort();
+        });
+        const call = { isSingle, signal, startedMs: Date.now(), outcomes: [], open: txs.length, done, fail };
         // Sealing the payloads of concurrent calls can take seconds. The calls must still run out of time together, or a
         // later one would overtake those that have failed.
         queueMicrotask(() => {
@@ -90,25 +108,32 @@ export function createOutbox(deps: OutboxDeps): Outbox {
         if (isSending) return;
         isSending = true;
         void run();
-      }),
+      }).finally(() => unlisten?.());
+    },
   };
 }
 
 async function drain(state: State): Promise<void> {
   let [failed, lostCharsMax] = [0, BATCH_CHARS_MAX];
-  while (state.queue[0] !== undefined) {
+  for (dropAborted(state); state.queue[0] !== undefined; dropAborted(state)) {
     const { call } = state.queue[0];
+    const { signal } = state.attempt;
     const first = nextBatch(state);
     const txs = first.slice(0, fitting(first, Math.min(state.charsMax, lostCharsMax)));
     const untilMs = Math.max(deadlineOf(state, call), Date.now() + Math.min(state.timeoutMs, ATTEMPT_MS_MIN));
     const { progressMs } = state;
-    const fault = await postBatch(state, txs, call.isSingle && txs.length === 1, untilMs).then(
+    const fault = await postBatch(
+      { table: state.table, transport: state.transport.until(signal) },
+      txs,
+      call.isSingle && txs.length === 1,
+      untilMs,
+    ).then(
       (results) => settleBatch(state, results),
       (thrown: unknown) => thrown,
     );
     // The pauses grow only while the gateway takes nothing.
     if (fault === null || state.progressMs > progressMs) failed = 0;
-    if (fault === null) continue;
+    if (fault === null || signal.aborted) continue;
     if (!hasCode(fault, "body-too-large")) {
       // Some proxies close the connection on a large body, or time out on it, instead of answering 413.
       if (hasCode(fault, "unreachable")) lostCharsMax = Math.max(LOST_CHARS_MIN, charsOf(txs) / 2);
@@ -116,6 +141,16 @@ async function drain(state: State): Promise<void> {
     } else if (txs.length > 1) state.charsMax = charsOf(txs) / 2;
     else settleBatch(state, [{ code: fault.code, detail: fault.detail, retryable: false, retryAfterMs: null }]);
   }
+}
+
+const isAborted = ({ call }: Entry): boolean => call.signal?.aborted === true;
+
+/** Only between two requests, because results are matched with the queue by position. */
+function dropAborted(state: State): void {
+  if (state.attempt.signal.aborted) state.attempt = new AbortController();
+  if (!state.queue.some(isAborted)) return;
+  state.refused -= state.queue.slice(0, state.refused).filter(isAborted).length;
+  state.queue = state.queue.filter((entry) => !isAborted(entry));
 }
 
 /**
@@ -164,13 +199,13 @@ async function waitOrGiveUp(state: State, sent: number, fault: unknown, failed: 
   const hasTime = Date.now() + waitMs < untilMs;
   if (hasTime) {
     state.onRetry?.(fault as RoundtableError);
-    await pause(waitMs);
+    await pause(waitMs, state.attempt.signal);
     if (Date.now() < untilMs) return;
   }
   const endMs = Math.max(untilMs, Date.now() + (hasTime ? 0 : waitMs)) + ATTEMPT_MS_MIN;
   giveUp(state, (call) => deadlineOf(state, call) <= endMs, fault);
   // The calls that have time for the wait go on after it.
-  if (!hasTime && state.queue.length > 0) await pause(waitMs);
+  if (!hasTime && state.queue.length > 0) await pause(waitMs, state.attempt.signal);
 }
 
 /** Ends whole calls: their later transactions must not be sent without the earlier ones. */

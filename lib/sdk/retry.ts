@@ -1,15 +1,20 @@
 /** When a failed request is sent again. */
 import { doubled } from "@/lib/base/doubled";
+import { onAbort, throwIfAborted } from "./abort";
 import { RoundtableError } from "./error";
+
+type Wait = (ms: number) => Promise<void>;
 
 /**
  * Tries again while the error says that this may help and there is time. `not-final` goes to the caller at once, because
  * it is the response to a question about a future height.
+ * @param wait ends the retries if it throws
  */
 export async function persist<T>(
   timeoutMs: number,
   attempt: (untilMs: number) => Promise<T>,
   onRetry?: (error: Error) => void,
+  wait: Wait = pause,
   isRetried = (fault: unknown): boolean => !hasCode(fault, "not-final"),
 ): Promise<T> {
   const untilMs = Date.now() + timeoutMs;
@@ -20,7 +25,7 @@ export async function persist<T>(
       const waitMs = waitAfter(fault, failed);
       if (waitMs === null || !isRetried(fault) || Date.now() + waitMs >= untilMs) throw fault;
       onRetry?.(fault as RoundtableError);
-      await pause(waitMs);
+      await wait(waitMs);
       // After a computer has slept no time is left, and the next attempt would only say that.
       if (Date.now() >= untilMs) throw fault;
     }
@@ -32,7 +37,8 @@ export const whileStale = <T>(
   timeoutMs: number,
   task: () => Promise<T>,
   onRetry?: (error: Error) => void,
-): Promise<T> => persist(timeoutMs, task, onRetry, (fault) => hasCode(fault, "stale"));
+  wait?: Wait,
+): Promise<T> => persist(timeoutMs, task, onRetry, wait, (fault) => hasCode(fault, "stale"));
 
 export const hasCode = (fault: unknown, code: string): fault is RoundtableError =>
   fault instanceof RoundtableError && fault.code === code;
@@ -57,14 +63,22 @@ export function withWait(error: RoundtableError, waitMs: number | null): Roundta
 /** Resolves after `ms`, or as soon as the signal is aborted. */
 export function pause(ms: number, signal?: AbortSignal): Promise<void> {
   return new Promise((done) => {
+    let unlisten: (() => void) | undefined;
     const end = (): void => {
       clearTimeout(timer);
-      signal?.removeEventListener("abort", end);
+      unlisten?.();
       done();
     };
     const timer = setTimeout(end, signal?.aborted ? 0 : ms);
-    signal?.addEventListener("abort", end);
+    if (!signal?.aborted) unlisten = onAbort(signal, end);
   });
+}
+
+/** Resolves after `ms`. @throws RoundtableError `aborted` as soon as the signal is aborted */
+export async function pauseOrAbort(ms: number, signal: AbortSignal | undefined): Promise<void> {
+  throwIfAborted(signal);
+  await pause(ms, signal);
+  throwIfAborted(signal);
 }
 
 /** Does it once for all callers; after a failure the next caller begins anew. */

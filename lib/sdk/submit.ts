@@ -44,19 +44,23 @@ function faultOf(tx: Transaction, { lineage }: SubmitDeps): Rejection | undefine
   return submissionFault(tx, widest) && submissionFault(tx, params);
 }
 
-export async function submitOne(deps: SubmitDeps, tx: Transaction): Promise<Submitted> {
+export async function submitOne(deps: SubmitDeps, tx: Transaction, signal?: AbortSignal): Promise<Submitted> {
   const fault = faultOf(tx, deps);
   if (fault !== undefined) throw new RoundtableError(fault.code, fault.detail);
-  const [outcome] = (await deps.outbox.send([tx], true)) as readonly [Outcome];
+  const [outcome] = (await deps.outbox.send([tx], true, signal)) as readonly [Outcome];
   if ("id" in outcome) return outcome;
   throw new RoundtableError(outcome.code, outcome.detail, outcome.retryable);
 }
 
 /** Resolves to the outcomes in the order of the list. */
-export async function submitMany(deps: SubmitDeps, txs: readonly Transaction[]): Promise<readonly Outcome[]> {
+export async function submitMany(
+  deps: SubmitDeps,
+  txs: readonly Transaction[],
+  signal?: AbortSignal,
+): Promise<readonly Outcome[]> {
   const faults = txs.map((tx) => faultOf(tx, deps));
   const fit = txs.filter((_, i) => faults[i] === undefined);
-  const outcomes = await deps.outbox.send(fit, false);
+  const outcomes = await deps.outbox.send(fit, false, signal);
   let at = 0;
   return faults.map((fault) => (fault ? { code: fault.code, detail: fault.detail } : (outcomes[at++] as Outcome)));
 }

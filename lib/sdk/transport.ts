@@ -1,10 +1,11 @@
 /** Requests to the routes of one table, each with a time limit. Nothing here trusts or checks a response. */
 import { boundedJson, JSON_LIMITS } from "@/lib/base/json";
 import { readEvents } from "@/lib/base/sse";
+import { onAbort, throwIfAborted } from "./abort";
 import type { Readiness } from "./api";
 import { RoundtableError } from "./error";
 import { chunksOf, exchange, foreign, jsonOf, problems, RESPONSE_CHARS_MAX, unreachable } from "./http";
-import { hasCode, persist } from "./retry";
+import { hasCode, pauseOrAbort, persist } from "./retry";
 import type { Server } from "./server";
 
 export interface Transport {
@@ -15,6 +16,10 @@ export interface Transport {
   /** The data of each event of one connection, until it ends. @param onBytes called for pings too */
   events(path: string, query: Query, signal: AbortSignal, onBytes?: () => void): AsyncGenerator<unknown>;
   readiness(): Promise<Readiness>;
+  /** Waits between two requests. */
+  pause(ms: number): Promise<void>;
+  /** The same transport, whose requests and pauses throw `aborted` when this signal aborts. */
+  until(signal: AbortSignal | undefined): Transport;
   /** The same transport, whose `get` makes one attempt and ends with the signal, or at `untilMs` at the latest. */
   once(signal: AbortSignal, untilMs?: number): Transport;
 }
@@ -28,6 +33,8 @@ export interface TransportOptions {
   readonly timeoutMs: number;
   /** Called before a request is sent again. */
   readonly onRetry: ((error: Error) => void) | undefined;
+  /** Returns the signal that ends a request or a pause that starts now. */
+  readonly signal?: () => AbortSignal | undefined;
 }
 
 /** A response that takes longer counts as lost. A batch over a slow line takes half a minute. */
@@ -35,7 +42,8 @@ const RESPONSE_MS = 60_000;
 /** The gateway sends a ping every 15 s. A stream that has missed two is stalled. */
 const SILENT_MS = 35_000;
 
-export function createTransport({ server, table, timeoutMs, onRetry }: TransportOptions): Transport {
+export function createTransport(options: TransportOptions): Transport {
+  const { server, table, timeoutMs, onRetry, signal: current } = options;
   const { url, credentials } = server;
   const addressOf = (path: string, query: Query): string => {
     const given = Object.entries(query).flatMap(([name, value]) => (value === undefined ? [] : [[name, `${value}`]]));
@@ -43,7 +51,8 @@ export function createTransport({ server, table, timeoutMs, onRetry }: Transport
     return `${url}/api/v1/tables/${encodeURIComponent(table)}${path && `/${path}`}${search && `?${search}`}`;
   };
 
-  async function send(address: string, untilMs: number, body?: string, stopped?: AbortSignal): Promise<unknown> {
+  async function send(address: string, untilMs: number, body?: string, stopped = current?.()): Promise<unknown> {
+    throwIfAborted(stopped);
     const connection = openConnection(address, stopped);
     connection.expectWithin(Math.min(RESPONSE_MS, Math.max(1, untilMs - Date.now())));
     const request = { address, credentials, accept: "application/json", body, signal: connection.signal };
@@ -54,41 +63,8 @@ export function createTransport({ server, table, timeoutMs, onRetry }: Transport
       return reply;
     } catch (fault) {
       connection.close();
+      throwIfAborted(stopped);
       throw fault;
-    }
-  }
-
-  async function* events(
-    path: string,
-    query: Query,
-    stopped: AbortSignal,
-    onBytes?: () => void,
-  ): AsyncGenerator<unknown> {
-    const address = addressOf(path, query);
-    const connection = openConnection(address, stopped);
-    // Only the time in which the reader waits for bytes counts as silence.
-    async function* heard(response: Response): AsyncGenerator<Uint8Array> {
-      for await (const chunk of chunksOf(response, address)) {
-        connection.expectWithin(null);
-        onBytes?.();
-        yield chunk;
-        connection.expectWithin(SILENT_MS);
-      }
-    }
-    try {
-      connection.expectWithin(SILENT_MS);
-      const request = { address, credentials, accept: "text/event-stream", signal: connection.signal };
-      const response = await Promise.race([exchange(request), connection.lost]);
-      if (/html/i.test(response.headers.get("content-type") ?? "")) throw foreign("events", response, address);
-      for await (const { data } of readEvents(heard(response), new TextDecoder(), { charsMax: RESPONSE_CHARS_MAX }))
-        yield boundedJson(data, JSON_LIMITS.document);
-    } catch (fault) {
-      if (!(fault instanceof RoundtableError)) throw unreachable(address, fault);
-      // A proxy may bar streams alone. If it bars ordinary requests too, the next of those ends the watch.
-      const isBarred = fault.code === "unauthorized" || fault.code === "unknown-endpoint";
-      throw isBarred ? new RoundtableError("unreachable", fault.detail, true) : fault;
-    } finally {
-      connection.close();
     }
   }
 
@@ -105,12 +81,15 @@ export function createTransport({ server, table, timeoutMs, onRetry }: Transport
       },
     );
 
+  const pause = (ms: number) => pauseOrAbort(ms, current?.());
   const transport: Transport = {
     get: (path, query = {}, triedMs = timeoutMs) =>
-      persist(triedMs, (untilMs) => send(addressOf(path, query), untilMs), onRetry),
+      persist(triedMs, (untilMs) => send(addressOf(path, query), untilMs), onRetry, pause),
     post: (path, body, untilMs) => send(addressOf(path, {}), untilMs, JSON.stringify(body)),
-    events,
-    readiness: () => persist(timeoutMs, askReady, onRetry),
+    events: (path, query, signal, onBytes) => events(addressOf(path, query), credentials, signal, onBytes),
+    readiness: () => persist(timeoutMs, askReady, onRetry, pause),
+    pause,
+    until: (signal) => createTransport({ ...options, signal: () => signal }),
     once: (signal, untilMs = Number.POSITIVE_INFINITY) => ({
       ...transport,
       get: (path, query = {}) => send(addressOf(path, query), untilMs, undefined, signal),
@@ -119,11 +98,45 @@ export function createTransport({ server, table, timeoutMs, onRetry }: Transport
   return transport;
 }
 
+async function* events(
+  address: string,
+  credentials: Server["credentials"],
+  stopped: AbortSignal,
+  onBytes?: () => void,
+): AsyncGenerator<unknown> {
+  const connection = openConnection(address, stopped);
+  // Only the time in which the reader waits for bytes counts as silence.
+  async function* heard(response: Response): AsyncGenerator<Uint8Array> {
+    for await (const chunk of chunksOf(response, address)) {
+      connection.expectWithin(null);
+      onBytes?.();
+      yield chunk;
+      connection.expectWithin(SILENT_MS);
+    }
+  }
+  try {
+    connection.expectWithin(SILENT_MS);
+    const request = { address, credentials, accept: "text/event-stream", signal: connection.signal };
+    const response = await Promise.race([exchange(request), connection.lost]);
+    if (/html/i.test(response.headers.get("content-type") ?? "")) throw foreign("events", response, address);
+    for await (const { data } of readEvents(heard(response), new TextDecoder(), { charsMax: RESPONSE_CHARS_MAX }))
+      yield boundedJson(data, JSON_LIMITS.document);
+  } catch (fault) {
+    if (!(fault instanceof RoundtableError)) throw unreachable(address, fault);
+    // A proxy may bar streams alone. If it bars ordinary requests too, the next of those ends the watch.
+    const isBarred = fault.code === "unauthorized" || fault.code === "unknown-endpoint";
+    throw isBarred ? new RoundtableError("unreachable", fault.detail, true) : fault;
+  } finally {
+    connection.close();
+  }
+}
+
 /** The lifetime of one request: it ends when the caller stops it, or when expected bytes do not come. */
 function openConnection(address: string, stopped: AbortSignal | undefined) {
   const controller = new AbortController();
   const { signal } = controller;
   let timer: ReturnType<typeof setTimeout> | undefined;
+  let unlisten: (() => void) | undefined;
   // An aborted request need not settle by itself (lib/network/signaling/signalingCalls.ts).
   const lost = new Promise<never>((_, fail) => {
     signal.addEventListener("abort", () => fail(unreachable(address, signal.reason)));
@@ -132,14 +145,13 @@ function openConnection(address: string, stopped: AbortSignal | undefined) {
   /** For a response that has been read to its end. Aborting it would only build two errors with their stack traces. */
   const release = (): void => {
     clearTimeout(timer);
-    stopped?.removeEventListener("abort", close);
+    unlisten?.();
   };
   const close = (): void => {
     release();
     controller.abort();
   };
-  stopped?.addEventListener("abort", close);
-  if (stopped?.aborted) close();
+  unlisten = onAbort(stopped, close);
   /** @param ms null while nothing is expected */
   const expectWithin = (ms: number | null): void => {
     clearTimeout(timer);

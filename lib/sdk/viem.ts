@@ -9,7 +9,7 @@ import {
 } from "viem";
 import { durationOf, optionsOf } from "./arguments";
 import { RoundtableError } from "./error";
-import { type ClientOptions, createClient, type LinkOptions } from "./index";
+import { type CallOptions, type ClientOptions, createClient, type LinkOptions } from "./index";
 import { malformed, stale } from "./refusals";
 import { settlementOf } from "./viemBridge";
 import { endpointOf, evmOf } from "./viemEndpoint";
@@ -21,18 +21,20 @@ export { escapeBalance, freezePortal, type PortalParameters, refundDeposits } fr
 
 const MULTICALL3 = "0xcA11bde05977b3631167028862bE2a173976CA11";
 
+export interface ChainOptions extends ClientOptions, CallOptions {}
+
 /**
  * Reads the viem definition of a table's Ethereum chain. With it, viem polls every 500 ms instead of every 4 seconds.
  * If the chain settles on a Layer 1, the definition is that of `getSettledChain`, but lacks the portal until that is deployed.
  *
- * @param link With `options`, as for `createClient`. The definition's RPC URL has neither `key` nor a password.
+ * @param link With `options`, as for `createClient`, and an optional `signal`. The definition's RPC URL has neither `key` nor a password.
  * @throws RoundtableError `no-ethereum` if the table has no Ethereum chain, and otherwise as `getTable`.
  */
-export function getChain(link: string, options?: LinkOptions): Promise<Chain>;
-export function getChain(options: ClientOptions): Promise<Chain>;
-export async function getChain(given: string | ClientOptions, more?: LinkOptions): Promise<Chain> {
+export function getChain(link: string, options?: LinkOptions<ChainOptions>): Promise<Chain>;
+export function getChain(options: ChainOptions): Promise<Chain>;
+export async function getChain(given: string | ChainOptions, more?: LinkOptions<ChainOptions>): Promise<Chain> {
   const options = optionsOf(given, more);
-  const table = await createClient(options).getTable();
+  const table = await createClient(options).getTable(options);
   const { rules, chainId, l1 } = evmOf(table);
   // Unlike the table's code, the network ID never names another chain later.
   const { url } = endpointOf(options, table.networkId);
@@ -62,9 +64,12 @@ export type SettledChain = Chain & {
  *
  * @throws RoundtableError `no-ethereum` if the table has no such chain, and `stale` until the validators have seen the portal on the L1.
  */
-export function getSettledChain(link: string, options?: LinkOptions): Promise<SettledChain>;
-export function getSettledChain(options: ClientOptions): Promise<SettledChain>;
-export async function getSettledChain(given: string | ClientOptions, more?: LinkOptions): Promise<SettledChain> {
+export function getSettledChain(link: string, options?: LinkOptions<ChainOptions>): Promise<SettledChain>;
+export function getSettledChain(options: ChainOptions): Promise<SettledChain>;
+export async function getSettledChain(
+  given: string | ChainOptions,
+  more?: LinkOptions<ChainOptions>,
+): Promise<SettledChain> {
   const options = optionsOf(given, more);
   const chain = await getChain(options);
   if (chain.sourceId === undefined)
@@ -159,16 +164,20 @@ export function sealedTransport(given: string | SealedOptions, more?: LinkOption
   const rpc = endpointOf(options).transport({}).request;
   const sender = createSender(createClient(options), rpc, options.timeoutMs);
 
-  async function request({ method, params }: { method: string; params?: unknown }): Promise<unknown> {
+  async function request(
+    { method, params }: { method: string; params?: unknown },
+    given?: CallOptions,
+  ): Promise<unknown> {
+    const signal = given?.signal;
     const [first, second] = Array.isArray(params) ? params : [];
-    if (method === "eth_sendRawTransaction") return (await sender.send(first)).transactionHash;
-    if (method === "eth_sendRawTransactionSync") return sender.send(first, second);
-    if (method === "eth_getTransactionCount" && second === "pending") return sender.pendingNonce(first);
+    if (method === "eth_sendRawTransaction") return (await sender.send(first, undefined, signal)).transactionHash;
+    if (method === "eth_sendRawTransactionSync") return sender.send(first, second, signal);
+    if (method === "eth_getTransactionCount" && second === "pending") return sender.pendingNonce(first, signal);
     if (SIGNING.includes(method)) throw withheld(method, "use a local account, such as privateKeyToAccount");
     if (OTHER_SENDING.test(method)) throw withheld(method, "use eth_sendRawTransaction");
     if (ESTIMATING.includes(method) && options.revealToEstimate !== true)
       throw withheld(method, "pass `gas` with the transaction, or set `revealToEstimate`");
-    return rpc<{ Method: string; Parameters: unknown; ReturnType: unknown }>({ method, params });
+    return rpc<{ Method: string; Parameters: unknown; ReturnType: unknown }>({ method, params }, { signal });
   }
 
   // `rpc` and the SDK's client do their own retries.

@@ -1,11 +1,11 @@
 /** What viem's `op-stack` actions need in the definition of a chain that settles on a Layer 1. */
 import { defineTransactionRequest, getAddress } from "viem";
 import { type L2Request, whyUnpayable } from "@/lib/bridge/format/unpayable";
-import type { ClientOptions } from "./api";
+import type { CallOptions, ClientOptions } from "./api";
 import { malformed } from "./refusals";
 
 /** The definition names no portal until the validators have seen it on the L1. @throws RoundtableError as `provePortal` */
-export async function settlementOf(options: ClientOptions, sourceId: number) {
+export async function settlementOf(options: ClientOptions & CallOptions, sourceId: number) {
   const [{ provePortal }, { chainConfig }] = await Promise.all([
     import("@/lib/sdk/verifying/portal"),
     import("viem/op-stack"),

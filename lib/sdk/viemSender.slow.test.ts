@@ -21,3 +21,24 @@ test("if the node has pruned a sealed payment's block, the sender reports 'prune
   const sender = createSender(Object(table), custom(provider)({}).request);
   await expect(sender.send(toHex(raw) as `0x02${string}`)).rejects.toMatchObject({ code: "pruned" });
 });
+
+test("if a sealed payment is aborted after it was sent, the payment with the next nonce is still executed", async () => {
+  const { chain, order, provider } = await serverWithContracts(secondRules({ idleSeconds: 1 }));
+  const stopping = new AbortController();
+  const table = {
+    getTable: async () => ({ evm: { namespace: 1, rules: 2 } }),
+    async submitSealed(raw: Uint8Array) {
+      order([raw]);
+      stopping.abort();
+      return { id: "" };
+    },
+    waitForOpening: async () => ({ type: "opened", receipt: { height: chain.tableHeight() } }),
+  };
+  const sender = createSender(Object(table), custom(provider)({}).request);
+  const payment = async (nonce: number) =>
+    toHex(await sign(ACCOUNTS[1], { chainId: chain.chainId, nonce, to: ACCOUNTS[2].address })) as `0x02${string}`;
+  const [first, second] = [await payment(0), await payment(1)];
+  expect(await Promise.allSettled([sender.send(first, undefined, stopping.signal), sender.send(second)])).toMatchObject(
+    [{ reason: { code: "aborted" } }, { value: { status: "0x1" } }],
+  );
+});

@@ -18,9 +18,10 @@ import {
 } from "viem";
 import { doubled } from "@/lib/base/doubled";
 import { CHAIN_ENDED } from "@/lib/protocol/chain/chainEnded";
+import { untilAborted } from "./abort";
 import type { Client } from "./api";
 import { RoundtableError } from "./error";
-import { hasCode, pause } from "./retry";
+import { hasCode, pauseOrAbort } from "./retry";
 import { evmOf } from "./viemEndpoint";
 
 type Rpc = EIP1193RequestFn<
@@ -40,6 +41,7 @@ interface Sending {
   readonly from: Hex;
   readonly nonce: number;
   readonly waitMs: number;
+  readonly signal: AbortSignal | undefined;
 }
 
 const WAIT_MS = 60_000;
@@ -50,23 +52,25 @@ const keyOf = (from: Hex, nonce: number): string => `${from.toLowerCase()} ${non
 
 export function createSender(client: Client, rpc: Rpc, timeoutMs = WAIT_MS) {
   const flights: Sending["flights"] = new Map();
+  const rpcUntil = (signal?: AbortSignal) => ((request: Parameters<Rpc>[0]) => rpc(request, { signal })) as Rpc;
   return {
     /** Resolves when the transaction is in a block. */
-    async send(raw: TransactionSerialized, waitMs?: number): Promise<RpcTransactionReceipt> {
+    async send(raw: TransactionSerialized, waitMs?: number, signal?: AbortSignal): Promise<RpcTransactionReceipt> {
       const { nonce = 0 } = parseTransaction(raw);
       const from = await recoverTransactionAddress({ serializedTransaction: raw });
       const key = keyOf(from, nonce);
       if (flights.has(key))
         throw notSent(`another sealed transaction uses nonce ${nonce}; for concurrent sends, use viem's nonceManager`);
-      const flight = execute({ client, rpc, flights, raw, from, nonce, waitMs: Number(waitMs) || timeoutMs });
+      const sending = { client, rpc: rpcUntil(signal), flights, raw, from, nonce, signal };
+      const flight = untilAborted(signal, () => execute({ ...sending, waitMs: Number(waitMs) || timeoutMs }));
       flights.set(key, flight);
       return flight.finally(() => flights.delete(key));
     },
     /** The gateway's pending nonce, raised past the sealed transactions that are under way. */
-    async pendingNonce(from: Hex): Promise<Hex> {
+    async pendingNonce(from: Hex, signal?: AbortSignal): Promise<Hex> {
       // A transaction may be executed while the gateway's response is on its way.
       const before = new Set(flights.keys());
-      let nonce = Number(await rpc({ method: "eth_getTransactionCount", params: [from, "pending"] }));
+      let nonce = Number(await rpc({ method: "eth_getTransactionCount", params: [from, "pending"] }, { signal }));
       while (before.has(keyOf(from, nonce)) || flights.has(keyOf(from, nonce))) nonce++;
       return numberToHex(nonce);
     },
@@ -74,7 +78,7 @@ export function createSender(client: Client, rpc: Rpc, timeoutMs = WAIT_MS) {
 }
 
 async function execute(sending: Sending): Promise<RpcTransactionReceipt> {
-  const evm = evmOf(await sending.client.getTable());
+  const evm = evmOf(await sending.client.getTable({ signal: sending.signal }));
   if (evm.l1 === undefined) return sealAndWait(sending, evm);
   const isFrozen = async () => (await sending.rpc({ method: "roundtable_getBridge" }))?.isFrozen === true;
   if (await isFrozen()) throw new RoundtableError(CHAIN_ENDED.code, CHAIN_ENDED.detail);
@@ -92,16 +96,16 @@ async function sealAndWait(
   sending: Sending,
   { namespace, rules }: ReturnType<typeof evmOf>,
 ): Promise<RpcTransactionReceipt> {
-  const { client, rpc, raw, waitMs } = sending;
+  const { client, rpc, raw, waitMs, signal } = sending;
   await awaitTurn(sending);
   await checkExecutable(sending);
   const hash = keccak256(raw);
-  const { id } = await client.submitSealed(hexToBytes(raw), namespace);
-  const opening = await client.waitForOpening({ id, timeoutMs: waitMs });
+  const { id } = await client.submitSealed(hexToBytes(raw), namespace, undefined, { signal });
+  const opening = await client.waitForOpening({ id, timeoutMs: waitMs, signal });
   if (opening.type === "void")
     throw new RoundtableError("void", `the envelope of ${hash} is void (${opening.reason}), so nothing was executed`);
   const { height } = opening.receipt;
-  if (!(await poll(waitMs, async () => Number(await rpc({ method: "roundtable_settledHeight" })) >= height)))
+  if (!(await poll(sending, async () => Number(await rpc({ method: "roundtable_settledHeight" })) >= height)))
     throw new RoundtableError(
       "timeout",
       `the gateway has not executed ${hash} after ${waitMs} ms, but may still`,
@@ -124,14 +128,17 @@ async function sealAndWait(
 }
 
 /** Resolves when the transaction's nonce is the sender's next one. */
-async function awaitTurn({ rpc, flights, from, nonce, waitMs }: Sending): Promise<void> {
+async function awaitTurn(sending: Sending): Promise<void> {
+  const { rpc, flights, from, nonce, waitMs } = sending;
   const earlier = () =>
-    flights.get(keyOf(from, nonce - 1))?.catch(() => {
+    flights.get(keyOf(from, nonce - 1))?.catch((fault: unknown) => {
+      // An aborted transaction may have been sent, and the nonce will show that.
+      if (hasCode(fault, "aborted")) return;
       throw notSent(`the transaction with nonce ${nonce - 1} has failed`);
     });
   // The time limit begins afterwards, so that it does not bound the length of a series.
   await earlier();
-  const isTurn = await poll(waitMs, async () => {
+  const isTurn = await poll(sending, async () => {
     await earlier();
     const next = Number(await rpc({ method: "eth_getTransactionCount", params: [from, "latest"] }));
     if (next > nonce) throw notSent(`nonce too low: next nonce ${next}, tx nonce ${nonce}`);
@@ -154,11 +161,11 @@ async function checkExecutable({ rpc, raw, from }: Sending): Promise<void> {
 }
 
 /** False if the condition is not met in time. */
-async function poll(waitMs: number, isMet: () => Promise<boolean>): Promise<boolean> {
+async function poll({ waitMs, signal }: Sending, isMet: () => Promise<boolean>): Promise<boolean> {
   const untilMs = Date.now() + waitMs;
   for (let pauseMs: number = LOOK_MS[0]; !(await isMet()); pauseMs = doubled(pauseMs, LOOK_MS[1])) {
     if (Date.now() >= untilMs) return false;
-    await pause(pauseMs);
+    await pauseOrAbort(pauseMs, signal);
   }
   return true;
 }

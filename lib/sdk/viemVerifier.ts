@@ -12,8 +12,9 @@ import {
   type Transport,
 } from "viem";
 import type { ClientOptions } from "./api";
+import { createCalls } from "./calls";
 import { notProven, unverifiable } from "./refusals";
-import { once } from "./retry";
+import { hasCode, once } from "./retry";
 import { FILTER_NOT_FOUND, OWN_FILTER } from "./verifying/filterIds";
 import type { Reader } from "./verifying/reader";
 import { endpointOf } from "./viemEndpoint";
@@ -66,9 +67,10 @@ export function createRequests(options: ClientOptions, stateAgeMaxMs: number | n
   let receipt = { blockNumber: 0, atMs: 0 };
   const written = (): number =>
     Date.now() - receipt.atMs < Math.max(RECEIPT_MS, stateAgeMaxMs ?? 0) ? receipt.blockNumber : 0;
+  const calls = createCalls();
   const open = once(async () => {
     const { openReader } = await import("@/lib/sdk/verifying/reader");
-    return openReader(options, { stateAgeMaxMs, written });
+    return openReader(options, { calls, stateAgeMaxMs, written });
   });
   const isNamed = (method: string): boolean => named?.includes(method) ?? false;
   const refusal = (what: string, request: Request): Error =>
@@ -93,14 +95,12 @@ export function createRequests(options: ClientOptions, stateAgeMaxMs: number | n
       const { method } = body;
       const params = Array.isArray(body.params) ? body.params : [];
       const prove = (name: keyof Reader, args: readonly unknown[]) =>
-        untilAborted(
-          requestOptions?.signal,
-          open()
-            .then<unknown>((reader) => reader[name](args))
-            .catch((fault: Error) => {
-              throw errorOf(fault, body, url);
-            }),
-        );
+        calls
+          .run(requestOptions, () => open().then<unknown>((reader) => reader[name](args)))
+          .catch((fault: Error) => {
+            // viem expects the signal's reason, as from its own transports.
+            throw hasCode(fault, "aborted") ? fault.cause : errorOf(fault, body, url);
+          });
       if (isVerified(method, params)) return prove(method as keyof Reader, params);
       // No gateway has this method. With a false answer, viem would take another transaction for a replacement.
       if (method === "eth_getTransactionBySenderAndNonce" && !isNamed(method))
@@ -128,15 +128,6 @@ export function createRequests(options: ClientOptions, stateAgeMaxMs: number | n
     return { request, subscribe };
   };
 }
-
-/** Other reads share the requests for a certificate, so these go on. */
-const untilAborted = <T>(signal: AbortSignal | undefined, read: Promise<T>): Promise<T> =>
-  new Promise((resolve, reject) => {
-    const abort = () => reject(signal?.reason);
-    if (signal?.aborted) abort();
-    signal?.addEventListener("abort", abort);
-    void read.then(resolve, reject).finally(() => signal?.removeEventListener("abort", abort));
-  });
 
 const REVERTED = 3;
 

@@ -5,7 +5,7 @@ import type { OpenerBlock, Opening } from "@/lib/protocol/envelope/opener";
 import { setAt } from "@/lib/protocol/lightClient/sets";
 import { type BlocksDeps, readNamespace } from "@/lib/sdk/blocks";
 import { RoundtableError } from "@/lib/sdk/error";
-import { pause } from "@/lib/sdk/retry";
+import type { Transport } from "@/lib/sdk/transport";
 import type { Block, Transaction, VoidEntry } from "@/lib/sdk/values";
 import { loadEnvelopes } from "./load";
 
@@ -76,7 +76,7 @@ class StillSealed extends RoundtableError {}
  * @param read the kept blocks by height; the caller deletes those that it no longer needs
  */
 function pagedAnswers(deps: BlocksDeps, untilMs: () => number, read = new Map<number, Block>()): AnswersAt {
-  return pollAnswers(untilMs, async (height) => {
+  return pollAnswers(deps.transport, untilMs, async (height) => {
     if (!read.has(height)) for (const [at, block] of await readAnswers(deps, height)) read.set(at, block);
     return read.get(height);
   });
@@ -89,7 +89,11 @@ export async function readAnswers(deps: BlocksDeps, from: number): Promise<Reado
 }
 
 /** @param look resolves to undefined while the block is not final */
-export function pollAnswers(untilMs: () => number, look: (height: number) => Promise<Block | undefined>): AnswersAt {
+export function pollAnswers(
+  { pause }: Transport,
+  untilMs: () => number,
+  look: (height: number) => Promise<Block | undefined>,
+): AnswersAt {
   return async (height) => {
     for (let waitMs: number = LOOK_MS[0]; ; waitMs = doubled(waitMs, LOOK_MS[1])) {
       const block = await look(height);

@@ -10,7 +10,9 @@ import type { ChainConfig } from "@/lib/protocol/chain/genesis";
 import type { Header } from "@/lib/protocol/chain/header";
 import { type Transaction, txIdOf } from "@/lib/protocol/chain/transaction";
 import { lastSet } from "@/lib/protocol/lightClient/sets";
+import { throwIfAborted } from "@/lib/sdk/abort";
 import { readNamespace } from "@/lib/sdk/blocks";
+import type { Calls } from "@/lib/sdk/calls";
 import { type CurrentSetDeps, createCurrentSet } from "@/lib/sdk/currentSet";
 import { RoundtableError } from "@/lib/sdk/error";
 import { malformed } from "@/lib/sdk/refusals";
@@ -22,7 +24,7 @@ import type { Submitted } from "@/lib/sdk/values";
 import { loadEnvelopes } from "./load";
 
 export interface Sender {
-  submit(plain: Transaction): Promise<Submitted>;
+  submit(plain: Transaction, signal?: AbortSignal): Promise<Submitted>;
   /**
    * For an envelope that is final and void: the ID of the envelope that replaces it, or null if this sender has none.
    * @throws RoundtableError if the replacement cannot be submitted
@@ -32,7 +34,7 @@ export interface Sender {
   noteFinal(id: string, header: Header): void;
 }
 
-export type SenderDeps = CurrentSetDeps & Pick<SubmitDeps, "outbox">;
+export type SenderDeps = CurrentSetDeps & Pick<SubmitDeps, "outbox"> & { readonly calls: Calls };
 
 interface Sealed {
   readonly id: string;
@@ -80,8 +82,8 @@ export function createSender(deps: SenderDeps): Sender {
     polling: null,
   };
   return {
-    submit: (plain) =>
-      submit(state, plain, null).catch(async (fault: unknown) => {
+    submit: (plain, signal) =>
+      submit(state, plain, null, signal).catch(async (fault: unknown) => {
         if (!hasCode(fault, "stale") || !(await hasChainEnded(deps, plain))) throw fault;
         throw new RoundtableError(CHAIN_ENDED.code, CHAIN_ENDED.detail);
       }),
@@ -119,7 +121,12 @@ async function hasChainEnded({ table, transport }: SenderDeps, { namespace }: Tr
 }
 
 /** @param former the void envelope that the new one replaces */
-async function submit(state: State, plain: Transaction, former: Sealed | null): Promise<Submitted> {
+async function submit(
+  state: State,
+  plain: Transaction,
+  former: Sealed | null,
+  signal?: AbortSignal,
+): Promise<Submitted> {
   const { deps, sending, pending, unsure } = state;
   const { table } = deps;
   if (plain.namespace >= ANSWERS_NAMESPACE)
@@ -128,6 +135,8 @@ async function submit(state: State, plain: Transaction, former: Sealed | null): 
     loadEnvelopes(),
     former === null ? setForNewPayloads(state) : state.currentSet(former.setHash),
   ]);
+  // An aborted call must not take the envelope that a retry needs.
+  throwIfAborted(signal);
   const bytesMax = sealedPayloadMax(lastSet(deps.lineage.sets()).params, set.n, plain.salt.length);
   if (plain.payload.length > bytesMax)
     throw new RoundtableError(
@@ -153,11 +162,12 @@ async function submit(state: State, plain: Transaction, former: Sealed | null): 
       sealed = sealAnew();
     }
     sending.add(sealed);
-    const submitted = await submitOne(deps, sealed.envelope);
+    const submitted = await submitOne(deps, sealed.envelope, signal);
     sealed.untilMs = Date.now() + deps.timeoutMs;
     pending.set(sealed.id, sealed);
     dropExpired(pending);
-    void poll(state);
+    // Polling counts as a call, because a replacement needs the shared work.
+    void deps.calls.run(undefined, () => poll(state));
     return submitted;
   } catch (fault) {
     remember(unsure, key, [...(unsure.get(key) ?? []), sealed], KEPT_MAX);
@@ -177,7 +187,7 @@ function setForNewPayloads(state: State): Promise<ChainConfig> {
     // P40: an amendment can turn sealing on, but never off.
     if (!lastSet(lineage.sets()).params.sealedMax && !(await lineage.amended()).params.sealedMax)
       throw new RoundtableError("sealing-off", "the table has no sealedMax, so it takes no sealed transactions");
-    for (; ; await pause(POLL_MS)) {
+    for (; ; await state.deps.transport.pause(POLL_MS)) {
       const set = await state.currentSet();
       if ([...state.sending, ...followed(state)].every(({ setHash }) => setHash === set.setHash)) return set;
     }

@@ -2,6 +2,7 @@
  * Lets the calls of one client share verified reads: a call joins a read that is under way, or takes a recent result. A
  * failure is never shared. Callers must neither change a value nor pass it to the application.
  */
+import { onAbort } from "@/lib/sdk/abort";
 import { pause } from "@/lib/sdk/retry";
 
 export interface SharedReads<K, V> {
@@ -9,8 +10,9 @@ export interface SharedReads<K, V> {
    * Resolves to undefined if the read has not found the key.
    * @param untilMs until when the caller waits for another caller's read, before it reads for itself
    * @param read may find further keys too
+   * @param signal ends the wait for another caller's read
    */
-  get(key: K, untilMs: number, read: () => Promise<ReadonlyMap<K, V>>): Promise<V | undefined>;
+  get(key: K, untilMs: number, read: () => Promise<ReadonlyMap<K, V>>, signal?: AbortSignal): Promise<V | undefined>;
   /** Forgets the kept values. */
   clear(): void;
 }
@@ -39,10 +41,10 @@ export function createSharedReads<K, V>(bytesOf: (value: V) => number, bytesMax:
   }
 
   return {
-    async get(key, untilMs, read) {
+    async get(key, untilMs, read, signal) {
       if (kept.has(key)) return kept.get(key);
       const other = running.get(key);
-      const joined = other && (await resultUntil(other, untilMs));
+      const joined = other && (await resultUntil(other, untilMs, signal));
       if (joined) return joined.get(key);
       const own = read();
       running.set(key, own);
@@ -62,8 +64,12 @@ export function createSharedReads<K, V>(bytesOf: (value: V) => number, bytesMax:
 }
 
 /** Null if the read fails or is late. */
-function resultUntil<T>(read: Promise<T>, untilMs: number): Promise<T | null> {
+function resultUntil<T>(read: Promise<T>, untilMs: number, signal?: AbortSignal): Promise<T | null> {
   const over = new AbortController();
+  const unlisten = onAbort(signal, () => over.abort());
   const late = pause(Math.min(Math.max(0, untilMs - Date.now()), TIMER_MS_MAX), over.signal).then(() => null);
-  return Promise.race([read.catch(() => null), late]).finally(() => over.abort());
+  return Promise.race([read.catch(() => null), late]).finally(() => {
+    unlisten();
+    over.abort();
+  });
 }

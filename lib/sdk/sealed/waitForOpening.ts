@@ -15,7 +15,10 @@ import type { Sender } from "./sender";
 import { createSharedReads } from "./sharedReads";
 
 export interface WaitDeps extends Pick<Client, "waitForReceipt"> {
-  readonly reading: <T>(task: (table: BlocksDeps & { readonly sender: Sender }) => Promise<T>) => Promise<T>;
+  readonly reading: <T>(
+    signal: AbortSignal | undefined,
+    task: (table: BlocksDeps & { readonly sender: Sender }) => Promise<T>,
+  ) => Promise<T>;
 }
 
 /** For blocks and for receipts each. A faulty proposer can fill the answers' namespace, so a count would bound too little. */
@@ -26,10 +29,12 @@ const ENTRY_BYTES = 1_024;
 const RESPONSE_MS_MIN = 1_000;
 
 /** The envelopes of one block have the same answers, so the calls of one client share them. */
-export function createWaitForOpening(deps: WaitDeps): (id: string, untilMs: number) => Promise<Opening> {
+export function createWaitForOpening(
+  deps: WaitDeps,
+): (id: string, untilMs: number, signal?: AbortSignal) => Promise<Opening> {
   const shared = createSharedAnswers();
-  return (id, untilMs) =>
-    waitForOpening({ ...deps, ...shared }, id, untilMs).catch((fault: unknown) => {
+  return (id, untilMs, signal) =>
+    waitForOpening({ ...deps, ...shared, signal }, id, untilMs).catch((fault: unknown) => {
       // A block or a receipt can be valid by itself, and yet not fit the envelope.
       if (hasCode(fault, "not-proven") || hasCode(fault, "diverged"))
         for (const each of Object.values(shared)) each.clear();
@@ -48,10 +53,12 @@ const createSharedAnswers = () => ({
   ),
 });
 
-type Deps = WaitDeps & ReturnType<typeof createSharedAnswers>;
+type Deps = WaitDeps & ReturnType<typeof createSharedAnswers> & { readonly signal: AbortSignal | undefined };
 
 async function waitForOpening(deps: Deps, id: string, untilMs: number): Promise<Opening> {
-  const receiptOf = (of: string) => deps.waitForReceipt({ id: of, timeoutMs: Math.max(0, untilMs - Date.now()) });
+  const { signal } = deps;
+  const receiptOf = (of: string) =>
+    deps.waitForReceipt({ id: of, signal, timeoutMs: Math.max(0, untilMs - Date.now()) });
   const receipt = await receiptOf(id).catch((fault: unknown) => {
     if (!hasCode(fault, "timeout")) throw fault;
     // `waitForReceipt` advises submitting an unknown transaction again, but the gateway may be holding the envelope back.
@@ -61,28 +68,30 @@ async function waitForOpening(deps: Deps, id: string, untilMs: number): Promise<
   const proof = proofOf(receipt);
   const header = proof.headers.at(-1) as Header;
   const block = { header, blockId: blockIdOf(header), txIds: [id], body: [proof.tx] };
-  const [opening] = await deps.reading(async (table) => {
+  const [opening] = await deps.reading(signal, async (table) => {
     if (!hasEnvelope(table, block)) return [];
     const get: typeof table.transport.get = (path, query) =>
       table.transport.get(path, query, Math.max(RESPONSE_MS_MIN, untilMs - Date.now()));
     const read = (height: number) => readAnswers({ ...table, transport: { ...table.transport, get } }, height);
-    const look = (height: number) => deps.blocks.get(height, untilMs, () => read(height));
+    const look = (height: number) => deps.blocks.get(height, untilMs, () => read(height), signal);
     return openingsOf(
       table,
       block,
-      pollAnswers(() => untilMs, look),
+      pollAnswers(table.transport, () => untilMs, look),
     );
   });
   if (!opening) throw malformed(`got id ${id}, want the ID of a sealed transaction`);
   if (opening.state === "void") {
     const { reason } = opening;
-    const successor = reason === "former-set" ? await deps.reading(({ sender }) => sender.successorOf(id)) : null;
+    const successor =
+      reason === "former-set" ? await deps.reading(signal, ({ sender }) => sender.successorOf(id)) : null;
     return successor === null ? { type: "void", id, reason, receipt } : waitForOpening(deps, successor, untilMs);
   }
   const { payload } = opening;
   async function answerOf(of: string): Promise<Proof> {
     const read = (found: Receipt) => new Map([[of, { proof: proofOf(found), bytes: found.text.length }]]);
-    return present(await deps.proofs.get(of, untilMs, () => receiptOf(of).then(read)), "the answer's receipt").proof;
+    return present(await deps.proofs.get(of, untilMs, () => receiptOf(of).then(read), signal), "the answer's receipt")
+      .proof;
   }
   const answers = await Promise.all(opening.answers.map(answerOf));
   const opened = { ...proof, opening: { payload, answers } };

@@ -16,7 +16,6 @@ import { fields, orNull } from "@/lib/protocol/lightClient/forms";
 import { type CurrentSetDeps, createCurrentSet, defaultAgeMs } from "@/lib/sdk/currentSet";
 import type { RoundtableError } from "@/lib/sdk/error";
 import { notProven, stale } from "@/lib/sdk/refusals";
-import { pause } from "@/lib/sdk/retry";
 import { type Ask, dataForm, quantityForm } from "./gateway";
 import { type ProvenBlock, proveHeader } from "./proofs";
 
@@ -77,7 +76,7 @@ export function createCertified(deps: CertifiedDeps): Certified {
       if (isLate && number > least && (await ask(isEmpty, "eth_getBlockByNumber", quantity(number), false))) number--;
       // All waiting reads wake together, so that they share one request.
       const lookMs = isLate ? LOOK_MS.later : LOOK_MS.first;
-      await pause(lookMs - (Date.now() % lookMs));
+      await deps.transport.pause(lookMs - (Date.now() % lookMs));
     }
   }
 

@@ -16,7 +16,7 @@ export function createAsk({ transport, timeoutMs, onRetry }: Connection): Ask {
     async function attempt(untilMs: number) {
       return resultOf(form, method, await transport.post("rpc", { jsonrpc: "2.0", id: 1, method, params }, untilMs));
     }
-    return persist(timeoutMs, attempt, onRetry);
+    return persist(timeoutMs, attempt, onRetry, transport.pause);
   };
 }
 
@@ -33,7 +33,7 @@ export function createAskEach({ transport, timeoutMs, onRetry }: Connection): As
       const byId = new Map(responses.map((each) => [Object(each).id, each]));
       return batch.map(({ id }) => resultOf(form, method, byId.get(id)));
     }
-    return persist(timeoutMs, attempt, onRetry);
+    return persist(timeoutMs, attempt, onRetry, transport.pause);
   };
 }
 

@@ -8,10 +8,9 @@ import { isPieceOf, keyOf, PIECE } from "@/lib/evm/snapshot/pieces";
 import { REMAINDER, slicesOf } from "@/lib/evm/snapshot/remainder";
 import { HASH_BYTES } from "@/lib/protocol/crypto/hash";
 import { list } from "@/lib/protocol/lightClient/forms";
-import type { ClientOptions } from "@/lib/sdk/api";
-import { connect } from "@/lib/sdk/connection";
+import type { CallOptions, ClientOptions } from "@/lib/sdk/api";
+import { type Connection, connect } from "@/lib/sdk/connection";
 import { noEthereum, notProven } from "@/lib/sdk/refusals";
-import { pause } from "@/lib/sdk/retry";
 import { followCertificates } from "./certified";
 import { type Ask, createAsk, dataForm } from "./gateway";
 
@@ -30,8 +29,12 @@ export interface PortalNames {
  * A certificate of any age will do: the address never changes, and users need it most when the table has stopped.
  * @throws RoundtableError `not-proven` for a false answer
  */
-export async function provePortal(options: ClientOptions): Promise<PortalNames> {
+export async function provePortal(options: ClientOptions & CallOptions): Promise<PortalNames> {
   const connection = connect(options);
+  return connection.calls.run(options, () => awaitPortal(connection));
+}
+
+async function awaitPortal(connection: Connection): Promise<PortalNames> {
   const opened = await connection.verifyTable();
   const { networkId, params } = opened.table;
   if (params.evm === undefined) throw noEthereum();
@@ -44,7 +47,7 @@ export async function provePortal(options: ClientOptions): Promise<PortalNames> 
     ask,
     chainId: chainIdOf(networkId, params.evm),
   });
-  for (const startMs = Date.now(); ; await pause(LOOK_MS)) {
+  for (const startMs = Date.now(); ; await connection.transport.pause(LOOK_MS)) {
     const { portal, l1OutputNumber, isFrozen } = await ask(Object, "roundtable_getBridge");
     const claimed = typeof portal === "string" && /^0x[\da-f]{40}$/i.test(portal) ? portal : null;
     const isSeen = l1OutputNumber > 0 || isFrozen === true;

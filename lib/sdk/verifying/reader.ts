@@ -3,6 +3,7 @@ import type { Hex } from "ox/Hex";
 import { chainIdOf } from "@/lib/evm/chain/chainId";
 import { isAbsent, parseAddress, parseSlot, quantity } from "@/lib/evm/rpc/params";
 import type { ClientOptions } from "@/lib/sdk/api";
+import type { Calls } from "@/lib/sdk/calls";
 import { connect } from "@/lib/sdk/connection";
 import { createCurrentSet } from "@/lib/sdk/currentSet";
 import { RoundtableError } from "@/lib/sdk/error";
@@ -20,14 +21,15 @@ const ANY_AGE = Number.POSITIVE_INFINITY;
 export type Reader = Awaited<ReturnType<typeof openReader>>;
 
 interface ReaderDeps {
+  readonly calls: Calls;
   readonly stateAgeMaxMs: number | null;
   /** Returns the newest block in which the caller has seen a receipt. */
   readonly written: () => number;
 }
 
 /** @throws RoundtableError `no-ethereum`, `no-certificates`, and otherwise as `getTable` */
-export async function openReader(options: ClientOptions, { stateAgeMaxMs, written }: ReaderDeps) {
-  const connection = connect(options);
+export async function openReader(options: ClientOptions, { calls, stateAgeMaxMs, written }: ReaderDeps) {
+  const connection = connect(options, calls);
   const opened = await connection.verifyTable();
   const { evm } = opened.table.params;
   if (evm === undefined) throw noEthereum();
