@@ -16,6 +16,7 @@ x-service: &service
     timeout: 10s
     start_period: 30s
 
+# Each peer sets no_proxy, because Docker passes on its proxy settings, and an office's proxy cannot reach this network.
 x-peer: &peer
   <<: *service
   depends_on:
@@ -49,6 +50,7 @@ services:
         "-c",
         "exec roundtable validator --room $$(cat /table/code) --server http://server:3000 --name ada --listen 0.0.0.0:7100 --peer ben:7100,cleo:7100,dan:7100",
       ]
+    environment: { "no_proxy": "server" }
     volumes: ["ada:/data", "table:/table:ro"]
 
   ben:
@@ -59,6 +61,7 @@ services:
         "-c",
         "exec roundtable validator --room $$(cat /table/code) --server http://server:3000 --name ben --listen 0.0.0.0:7100 --peer ada:7100,cleo:7100,dan:7100",
       ]
+    environment: { "no_proxy": "server" }
     volumes: ["ben:/data", "table:/table:ro"]
 
   cleo:
@@ -69,6 +72,7 @@ services:
         "-c",
         "exec roundtable validator --room $$(cat /table/code) --server http://server:3000 --name cleo --listen 0.0.0.0:7100 --peer ada:7100,ben:7100,dan:7100",
       ]
+    environment: { "no_proxy": "server" }
     volumes: ["cleo:/data", "table:/table:ro"]
 
   dan:
@@ -79,6 +83,7 @@ services:
         "-c",
         "exec roundtable validator --room $$(cat /table/code) --server http://server:3000 --name dan --listen 0.0.0.0:7100 --peer ada:7100,ben:7100,cleo:7100",
       ]
+    environment: { "no_proxy": "server" }
     volumes: ["dan:/data", "table:/table:ro"]
 
   # The network ID exists only after the founding, so this gateway trusts the server for it, and logs a warning.
@@ -91,7 +96,7 @@ services:
         "-c",
         "exec roundtable gateway --room $$(cat /table/code) --server http://server:3000 --allow-unknown-network --peer ada:7100,ben:7100,cleo:7100,dan:7100",
       ]
-    environment: { "GATEWAY_HOST": "0.0.0.0" }
+    environment: { "GATEWAY_HOST": "0.0.0.0", "no_proxy": "server" }
     ports: ["127.0.0.1:3001:3001"]
     volumes: ["gateway:/data", "table:/table:ro"]
 

@@ -10,6 +10,7 @@ import type { Result } from "@/lib/base/result";
 import { argumentWarnings, type OptionSpec, type Options, parseOptions, usage } from "./arguments";
 import { obeySignalsAsInit } from "./children";
 import type { CommandTitle, HelpRow } from "./help";
+import { followProxy } from "./proxy";
 
 export interface Command<T> {
   readonly usage: string;
@@ -48,6 +49,8 @@ async function runOnce<T>({ usage, read, run }: Command<T>, args: readonly strin
   }
   // A supervisor has already warned of the arguments of its child.
   if (process.send === undefined) for (const warning of argumentWarnings(args)) console.warn(`warning: ${warning}`);
+  const proxy = await followProxy();
+  if (!proxy.ok) return giveUp(proxy.error, EXIT_USAGE);
   const wanted = read(args);
   if (wanted.ok) return run(wanted.value);
   console.error(`${withoutPassword(wanted.error)}\n\n${usage}`);

@@ -14,9 +14,10 @@ const ROOT = truePath(AS_LOADED);
 const KEPT = join(ROOT, ".cache");
 /** Files that invalidate every bundle: this program, the compiler settings, and the list of installed packages. */
 const ALWAYS = ["lib/cli/run.mjs", "tsconfig.json", "node_modules/.package-lock.json"];
-/** Packages that look for files beside their own, one that may be missing, and one that is rarely loaded. */
+/** Packages that look for files beside their own, one that may be missing, and those that are rarely loaded. */
 const EXTERNAL = [
   "tar",
+  "undici",
   "next",
   "esbuild",
   "tsx",

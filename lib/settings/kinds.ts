@@ -100,3 +100,14 @@ export function origins(list: string): Result<readonly string[] | "*", string> {
   if (wrong !== undefined) return err(`got ${wrong} in API_ORIGINS, want an origin such as https://app.example.org`);
   return ok(parts.map((part) => (part === LOOPBACK_ORIGINS ? part : new URL(part).origin)));
 }
+
+/** As in curl, a value without a scheme is an HTTP proxy. The proxy always resolves the names, so socks5h is socks5. */
+export function proxyUrl(text: string): Result<URL, string> {
+  const whole = text.includes("://") ? text.replace(/^socks5h:/i, "socks5:") : `http://${text}`;
+  const url = URL.canParse(whole) ? new URL(whole) : null;
+  return url?.hostname && /^(https?|socks5):$/.test(url.protocol) && /^\/?$/.test(url.pathname + url.search + url.hash)
+    ? ok(url)
+    : err(
+        "want a proxy's URL without a path, such as http://proxy.example.org:3128, with any password percent-encoded",
+      );
+}

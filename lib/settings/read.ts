@@ -20,7 +20,7 @@ export function readVariables<V extends Variables>(
   fileOf: Environment = {},
 ): Result<Values<V>, string> {
   const values: Record<string, unknown> = {};
-  for (const [name, { schema, tolerated }] of Object.entries(variables)) {
+  for (const [name, { schema, tolerated, isSecret }] of Object.entries(variables)) {
     const parsed = schema.safeParse(env[name] ?? "");
     values[name] = parsed.success ? parsed.data : schema.parse("");
     if (parsed.success) continue;
@@ -29,7 +29,8 @@ export function readVariables<V extends Variables>(
       continue;
     }
     const [file, message = ""] = [fileOf[name], parsed.error.issues[0]?.message];
-    const fault = `${file ? `${file}: ` : ""}${message.startsWith("want") ? `got ${name} ${env[name]}, ` : ""}${message}`;
+    const got = isSecret ? `an invalid ${name}` : `${name} ${env[name]}`;
+    const fault = `${file ? `${file}: ` : ""}${message.startsWith("want") ? `got ${got}, ` : ""}${message}`;
     if (tolerated === undefined || (tolerated === "in files" && !file)) return err(fault);
     warn?.(`${fault}. The default applies.`, name);
   }

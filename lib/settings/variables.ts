@@ -17,6 +17,7 @@ import {
   origins,
   PORT_DEFAULT,
   PORT_MAX,
+  proxyUrl,
   secondsOrForever,
   unquoted,
 } from "./kinds";
@@ -27,6 +28,8 @@ export interface Variable {
   readonly schema: z.ZodMiniType<unknown, string>;
   /** Where earlier releases ran with an invalid value. Such a value gives a warning and the default, not an error. */
   readonly tolerated?: "always" | "in files";
+  /** An error does not repeat the value. */
+  readonly isSecret?: boolean;
 }
 
 /**
@@ -183,6 +186,24 @@ export const VOLUME = {
   ROUNDTABLE_REQUIRE_VOLUME: {
     what: "1 refuses to store keys outside a mounted volume (default 0; in the image 1)",
     schema: kind(onOrOff, false),
+  },
+} satisfies Variables;
+
+/** Every command reads these, also in lower case (lib/cli/proxy.ts). */
+export const PROXY = {
+  HTTP_PROXY: {
+    what: "proxy for http URLs, such as `http://user:password@proxy.example.org:3128` (default: none)",
+    schema: kind(proxyUrl, undefined),
+    isSecret: true,
+  },
+  HTTPS_PROXY: {
+    what: "proxy for https URLs (default: `HTTP_PROXY`)",
+    schema: kind(proxyUrl, undefined),
+    isSecret: true,
+  },
+  NO_PROXY: {
+    what: "hosts to reach directly, comma-separated, such as `gateway,.example.org,10.0.0.7:3001`, or `*` for all",
+    schema: kind((text) => ok(text), ""),
   },
 } satisfies Variables;
 

@@ -4,6 +4,7 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { programArgs, ROOT } from "@/lib/cli/tools";
+import { PROXY } from "@/lib/settings/variables";
 import { COMPOSE_FILE, readServices } from "./composeFile";
 
 const services = readServices();
@@ -21,6 +22,8 @@ test("the Compose file runs a server, four validators and a gateway, and uses on
   for (const name of new Set(used.map((each) => each.name))) {
     const help = execFileSync(process.execPath, [...programArgs(`lib/cli/commands/${name}.ts`), "--help"]);
     const known = Array.from(String(help).matchAll(/^ +(\S+)/gm), ([, word]) => word);
+    // Every command reads these, so no help lists them.
+    known.push(...Object.keys(PROXY).map((variable) => variable.toLowerCase()));
     expect(known).toEqual(expect.arrayContaining(used.flatMap((each) => (each.name === name ? each.words : []))));
   }
 });

@@ -14,6 +14,8 @@ import { codesWith, problemOf as gatewayProblem, isApiCode } from "@/lib/gateway
 import { noCounts, relayMetrics } from "@/lib/network/server/relay/metrics";
 import { problemSchema, problemOf as serverProblem } from "@/lib/network/signaling/problem";
 import { CHANGE_BYTES_MIN, PARAM_RANGES, PRESETS } from "@/lib/protocol/chain/params";
+import { variableRows } from "@/lib/settings/read";
+import { PROXY } from "@/lib/settings/variables";
 import { readHelp } from "@/tools/testing/help";
 import { callEntry, typeEntry } from "./calls";
 import { commandEntry, variableTable } from "./commands";
@@ -82,6 +84,11 @@ async function kindsOf(): Promise<Readonly<Record<string, (...args: readonly str
         [...helps].flatMap(([name, help]) => (names.includes(name) ? [] : [`### ${name}`, commandEntry(help)])),
       ),
     variables: (...names) => variableTable(names.map(helpOf)),
+    "proxy-variables": () =>
+      table(
+        ["Variable", "Description"],
+        variableRows(PROXY).map(([name, what]) => [code(name), what]),
+      ),
     parameters: parameterTable,
     endpoint: (id) => endpointEntry(gateway, id),
     fields: (name) => fieldTable(gateway, name),

@@ -161,6 +161,6 @@ export const VALIDATOR_LAYERS = {
       "validator/worker",
       "validator/session",
     ],
-    packages: ["zod", "@roamhq/wrtc", "libsql", "ws", "node:*"],
+    packages: ["zod", "@roamhq/wrtc", "libsql", "ws", "undici", "node:*"],
   },
 } as const satisfies Readonly<Record<string, Layer>>;

@@ -13,6 +13,7 @@ const config: KnipConfig = {
     "e2e/**/*.{page,program}.ts",
     "{lib/cli,tools}/commands/*.ts",
     "lib/cli/{start,build/entry}.ts",
+    "lib/cli/testing/proxied.program.ts",
     "lib/cli/devnet/testing/{withoutPages,metamaskWallet}.ts",
     "tools/checks/lockHolder.ts",
     "lib/gateway/{evm/worker,testing/busyReaders}.ts",

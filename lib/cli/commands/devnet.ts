@@ -6,6 +6,8 @@ import { runCommand } from "@/lib/cli/command";
 import { PLAN_VARIABLE } from "@/lib/cli/devnet/messages";
 import { readWanted, USAGE, type Wanted } from "@/lib/cli/devnet/options";
 import { withLog } from "@/lib/cli/log";
+import { followProxy } from "@/lib/cli/proxy";
+import { exemptFromProxy } from "@/lib/validator/headless/proxy";
 
 const plan = process.env[PLAN_VARIABLE];
 
@@ -22,5 +24,9 @@ async function lead(wanted: Wanted): Promise<number> {
 
 async function validate(json: string): Promise<number> {
   const { runValidators } = await import("@/lib/cli/devnet/validators");
-  return withLog("validator", runValidators)(JSON.parse(json));
+  const given: Parameters<typeof runValidators>[0] = JSON.parse(json);
+  // The devnet's first process has checked the variables.
+  await followProxy();
+  exemptFromProxy(given.origin);
+  return withLog("validator", runValidators)(given);
 }

@@ -49,6 +49,7 @@ import { GATEWAY, LOG, SERVER, SUPERVISE, WEBRTC } from "@/lib/settings/variable
 import type { PeerAddresses } from "@/lib/validator/headless/addresses";
 import { type HeadlessEvent, REFUSED } from "@/lib/validator/headless/events";
 import { codeOf } from "@/lib/validator/headless/processes";
+import { exemptFromProxy } from "@/lib/validator/headless/proxy";
 import { createServerFetch } from "@/lib/validator/headless/serverFetch";
 
 const OPTIONS = {
@@ -174,6 +175,7 @@ async function serve({ table, authorization, keyFile, ...options }: Wanted, log:
   const directory = server && parentDirectory(server);
   // A proxy's refusal is not fatal after a restart, because the URL is then known to be correct.
   const onRefused = IS_OF_SERVER || EARLIER_RUNS ? undefined : (detail: string) => end(giveUp(`failed: ${detail}`));
+  if (IS_OF_SERVER) exemptFromProxy(options.origin);
   const fetch = createServerFetch({ origin: options.origin, authorization, onRefused });
   // The web server may have been killed while this process was loading.
   if (IS_OF_SERVER && !process.connected) return 0;

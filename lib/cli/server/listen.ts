@@ -9,6 +9,7 @@ import { withVariable } from "@/lib/cli/shellHints";
 import { typed } from "@/lib/cli/tools";
 import { isEveryInterface, originOfAddress } from "@/lib/network/http/reach";
 import { FRONT_OPTIONS } from "@/lib/network/http/serverOptions";
+import { exemptFromProxy } from "@/lib/validator/headless/proxy";
 import { isTakenLocally } from "./localPort";
 
 export interface Listening {
@@ -45,6 +46,7 @@ export async function listen(
   // With another name for loopback, such as the host name on Debian, a client would not count as local (lib/network/http/local.ts).
   const name = isLoopback(address) && !isLoopback(hostname) ? address : hostname;
   const origin = originOfAddress(isEveryInterface(name) ? "127.0.0.1" : name, port);
+  exemptFromProxy(origin);
   return ok({ server, hostname, port, origin });
 }
 

@@ -24,8 +24,8 @@ export const USAGE = helpText(
 );
 
 const VARIABLES = { ...LOG, ...SERVER, ...GATEWAY, ...WEBRTC };
-/** The variables of Postgres, of Next.js and of the gateway's key file, which a .env file may set too. */
-const READ_ELSEWHERE = /^(PG|NEXT_|NODE_ENV$|ROUNDTABLE_PASSPHRASE(_FILE)?$)/;
+/** The variables of Postgres, of Next.js, of a proxy and of the gateway's key file, which a .env file may set too. */
+const READ_ELSEWHERE = /^(PG|NEXT_|NODE_ENV$|(HTTPS?|NO)_PROXY$|(https?|no)_proxy$|ROUNDTABLE_PASSPHRASE(_FILE)?$)/;
 const PATHS = ["GATEWAY_DATA", "GATEWAY_KEY_FILE", "ROUNDTABLE_PASSPHRASE_FILE", "PGPASSFILE"];
 
 export interface ServerSettings {

@@ -1,25 +1,32 @@
 /**
  * One request to the signaling server, with Node's HTTP client. The global `fetch` parses responses in WebAssembly, whose
- * compilation takes each process a third of a CPU second. Redirects are left to the caller.
+ * compilation takes each process a third of a CPU second. Only `fetch` follows the proxy variables, so it is used where
+ * they may apply. Redirects are left to the caller.
  */
 import { type IncomingMessage, request as overHttp } from "node:http";
 import { request as overHttps } from "node:https";
 import { assert } from "@/lib/base/assert";
+import { mayNeedProxy } from "./proxy";
 
 const DEFAULT_HEADERS = { accept: "*/*", "accept-encoding": "identity", "user-agent": "node" };
 /** `Response` refuses a body with these statuses. */
 const WITHOUT_BODY: readonly number[] = [204, 205, 304];
 
 /** Rejects as `fetch` does: with the signal's reason, or with a TypeError, which here names its cause. */
-export function httpRequest(url: URL, headers: Headers, { method, body, signal }: RequestInit = {}): Promise<Response> {
+export function httpRequest(
+  url: URL,
+  headers: Headers,
+  { method = "GET", body, signal = null }: RequestInit = {},
+): Promise<Response> {
   assert(body === undefined || typeof body === "string", "a signaling request has a text body or none");
+  const options = { method, headers: { ...DEFAULT_HEADERS, ...Object.fromEntries(headers) } };
+  if (mayNeedProxy(url))
+    return fetch(url, { ...options, body: body ?? null, signal, redirect: "manual" }).catch((fault: Error) => {
+      throw signal?.aborted || !(fault.cause instanceof Error) ? fault : failure(fault.cause);
+    });
   return new Promise((resolve, reject) => {
     signal?.throwIfAborted();
-    const options = { method, headers: { ...DEFAULT_HEADERS, ...Object.fromEntries(headers) } };
-    function fail(cause: NodeJS.ErrnoException): void {
-      // When every address of a host refuses the connection, the error has a code and no message.
-      reject(new TypeError(`fetch failed: ${cause.message || cause.code}`, { cause }));
-    }
+    const fail = (cause: Error): void => reject(failure(cause));
     const request = (url.protocol === "https:" ? overHttps : overHttp)(url, options, (response) => {
       const { statusCode: status = 0, headersDistinct } = response;
       const received = Object.entries(headersDistinct).map(([name, all = []]): [string, string] => [
@@ -46,6 +53,10 @@ export function httpRequest(url: URL, headers: Headers, { method, body, signal }
     request.on("error", fail).end(body);
   });
 }
+
+/** When every address of a host refuses the connection, the error has a code and no message. */
+const failure = (cause: NodeJS.ErrnoException): TypeError =>
+  new TypeError(`fetch failed: ${cause.message || cause.code}`, { cause });
 
 function streamOf(response: IncomingMessage, signal: RequestInit["signal"]): ReadableStream<Uint8Array> {
   const chunks = response[Symbol.asyncIterator]();

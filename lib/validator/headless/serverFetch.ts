@@ -7,6 +7,7 @@ import { WebSocket } from "ws";
 import type { RelaySocket } from "@/lib/network/links/ports";
 import { problemOf, refuse } from "@/lib/network/signaling/problem";
 import { httpRequest } from "./httpRequest";
+import { proxiedSocket } from "./proxy";
 
 export interface ServerFetchOptions {
   /** The server's origin, without a slash at the end. */
@@ -81,6 +82,8 @@ export function createServerFetch(
   function socket(path: string): RelaySocket {
     const url = new URL(`${home}${path}`);
     const headers = authorization !== undefined && isTrusted(url) ? { authorization } : {};
+    const proxied = proxiedSocket(url, headers, REDIRECTS_MAX);
+    if (proxied !== null) return proxied;
     // `ws` drops the password when a redirect leads to another host, or from https to http.
     return new WebSocket(url, {
       headers,
