@@ -19,6 +19,8 @@ const SCRIPTS: Record<DevnetThread, BuildOptions> = {
 };
 /** Next.js is copied beside the bundle. WebRTC and SQLite are native code. pg-native is an optional dependency of pg. */
 const EXTERNAL = ["next", "@roamhq/wrtc", "libsql", "pg-native"];
+/** Only a devnet behind a proxy loads undici, which would add 0.8 MB to three of the scripts. */
+const UNDICI = "./undici.cjs";
 const FOR_NODE = {
   absWorkingDir: ROOT,
   bundle: true,
@@ -43,6 +45,13 @@ export async function bundleCommand(dist: string): Promise<readonly string[]> {
     banner: { js: 'import { createRequire } from "node:module"; const require = createRequire(import.meta.url);' },
   });
   for (const [name, options] of Object.entries(SCRIPTS)) await bundleScript(join(dist, `devnet-${name}.js`), options);
+  await build({
+    ...FOR_NODE,
+    format: "cjs",
+    entryPoints: ["undici"],
+    outfile: join(dist, UNDICI),
+    minifyWhitespace: true,
+  });
   return bundledIn(metafile);
 }
 
@@ -80,6 +89,8 @@ const ONLY_ENGLISH: Plugin = {
 const BY_REQUIRE: Plugin = {
   name: "by-require",
   setup({ onResolve, onLoad }) {
+    onResolve({ filter: /^undici$/ }, () => ({ path: UNDICI, namespace: "required" }));
+    onResolve({ filter: /^\.\/undici\.cjs$/ }, ({ path }) => ({ path, external: true }));
     onResolve({ filter: /^(\w|@\w)/ }, ({ path, kind }) => {
       if (!isBuiltin(path) && !EXTERNAL.some((name) => `${path}/`.startsWith(`${name}/`))) return undefined;
       return kind === "require-call" ? { path, external: true } : { path, namespace: "required" };
