@@ -57,8 +57,6 @@ export class RoundtableError extends Error {
   readonly heads?: readonly [Checkpoint, Checkpoint];
   /** For `pruned`: the first height in the gateway's archive. */
   first?: number;
-  /** For `watch-failed`: the exception. For `aborted`: the signal's reason. */
-  declare readonly cause?: unknown;
 
   constructor(
     code: OwnCode | (string & {}),
