@@ -135,12 +135,12 @@ test("a stopped watch ends the client's attempts to reach the gateway", async ()
 });
 
 test.each([
-  ["verifyingTransport", verifyingTransport],
-  ["sealedTransport", sealedTransport],
+  ["verifyingTransport", () => verifyingTransport(TABLE)],
+  ["sealedTransport", () => sealedTransport(TABLE)],
 ])("a request of %s ends with the signal's reason, as in viem", async (_, transport) => {
   const { net, signal, abort, expectNothingLeft } = setUp();
   net.front = (_url, init) => new Promise((_done, fail) => init.signal?.addEventListener("abort", () => fail(reason)));
-  const result = transport(TABLE)({}).request({ method: "eth_blockNumber" }, { signal });
+  const result = transport()({}).request({ method: "eth_blockNumber" }, { signal });
   await until(() => net.taken.length > 0);
   abort();
   await expect(result).rejects.toBe(reason);

@@ -27,7 +27,7 @@ test("if a sealed payment is aborted after it was sent, the payment with the nex
   const stopping = new AbortController();
   const table = {
     getTable: async () => ({ evm: { namespace: 1, rules: 2 } }),
-    async submitSealed(raw: Uint8Array) {
+    async submitSealed(raw: Uint8Array<ArrayBuffer>) {
       order([raw]);
       stopping.abort();
       return { id: "" };
