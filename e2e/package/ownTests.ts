@@ -100,7 +100,7 @@ export async function expectOwnTests(shell: Shell, page: Page): Promise<void> {
   mkdirSync(temporary);
   // An app's own variables must not reach Roundtable.
   const { said } = await shell.run(`TMPDIR="${temporary}" PORT=1 DATABASE_URL=none NO_COLOR=1 npx playwright test`);
-  expect(said).toMatch(/1 failed\n.*one of two cannot go on.*\n {2}26 passed/);
+  expect(said).toMatch(/1 failed\n.*one of two cannot go on.*\n {2}29 passed/);
   expect(said).toMatch(
     /not final at Ada\.\s+Ada: seat \d.*The transaction is \w+ here\.\s+Ben: seat \d.* It is paused\./,
   );
@@ -122,19 +122,20 @@ export async function expectOldestPlaywright(shell: Shell): Promise<void> {
   await writeTests(shell);
   const range: string = JSON.parse(read("package.json")).peerDependencies["@playwright/test"];
   await must(shell, `npm install --save-dev @playwright/test@${range.replace(">=", "")}.0`);
-  await must(shell, "npx playwright test tabs.spec.ts shop.spec.ts edgeCases.spec.ts shared.spec.ts names.spec.ts");
+  await must(shell, "npx playwright test tabs.spec.ts shop.spec.ts shared.spec.ts names.spec.ts");
 }
 
 async function writeTests(shell: Shell): Promise<void> {
   const write = (name: string, text = ""): void => writeFileSync(join(shell.folder, name), text);
-  const [tabs, shop, edgeCases, devnet, ...unknown] = blocksIn(read("docs/guides/playwright.md"), "js");
+  const [tabs, race, edgeCases, devnet, ...unknown] = blocksIn(read("docs/guides/playwright.md"), "js");
   expect([blocksIn(read("README.md"), "js"), read("examples/playwright/tabs.spec.ts"), unknown]).toEqual([
     [tabs],
     tabs,
     [],
   ]);
-  expect(["shop", "edgeCases"].map((name) => read(`examples/playwright/${name}.spec.ts`))).toEqual([shop, edgeCases]);
+  expect(read("examples/playwright/shop.spec.ts")).toContain(`${race}\n${edgeCases}`);
   for (const name of ["playwright", "dapp"]) copyTree(join(ROOT, "examples", name), join(shell.folder, name));
+  await must(shell, "cd playwright && npm install");
   write("devnet.spec.ts", devnet);
   write("shared.spec.ts", SHARED);
   write("own.spec.ts", OWN);
