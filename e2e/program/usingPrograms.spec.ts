@@ -45,6 +45,7 @@ test("the code examples in docs/reference/window-roundtable.md work as documente
   expect(await run("view", "newest.id")).toMatch(/^[0-9a-f]{64}$/);
   expect(await run("transaction", "type")).toBe("final");
   expect(await run("block", "[header.height > 0, Array.isArray(txIds)]")).toEqual([true, true]);
+  expect(await run("recentTransactions", "[waiting, final.map((it) => it.id)]")).toEqual([[], [id]]);
   expectVerified(await run("receipt", "file"));
   expectVerified(await run("proof", "text"));
   expect(await run("trace", "blocks.flatMap(({ block }) => block.txIds)")).toEqual([id]);

@@ -71,6 +71,7 @@ function validatorOf(ask: Ask, seat: number, name: string): Validator {
       return { id, duplicate };
     },
     transaction: async (id) => present((await ask({ type: "transaction", seat, id })).transaction, "the state"),
+    recentTransactions: async () => present((await ask({ type: "recent", seat })).recent, "the transactions"),
     blockId: async (height) => (await ask({ type: "block", seat, height })).blockId ?? null,
     exitIdle: async () => void (await ask({ type: "rouse", seat })),
     round: (height) => finalRound({ name, view, stored }, height),

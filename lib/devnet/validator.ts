@@ -1,6 +1,7 @@
 /** What a test can do with a validator, whether it runs in a tab or in a devnet. */
 import { toHex } from "@/lib/base/bytes";
 import type { ActiveFault, Fault } from "@/lib/trace/fault";
+import type { RecentTransactions } from "@/lib/trace/recent";
 import type { TxStatus } from "@/lib/trace/trace";
 import type { View } from "@/lib/trace/view";
 import { parseNamespace, parsePayload, parseSalt } from "@/lib/validator/session/arguments";
@@ -35,6 +36,8 @@ export interface Validator {
   rounds(): Promise<Round[]>;
   /** The state of a transaction at this validator, such as `pooled` or `final`. */
   transaction(id: string): Promise<TxStatus>;
+  /** The transactions that wait at this validator, and its newest final ones, as [`window.roundtable`](window-roundtable.md#recenttransactions) lists them. */
+  recentTransactions(): Promise<RecentTransactions>;
   /** The ID of the final block at that height; null if this validator has none. */
   blockId(height: number): Promise<string | null>;
   /** All that this validator knows of its table: rounds, recent blocks, peers and faults. */

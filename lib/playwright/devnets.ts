@@ -1,7 +1,7 @@
 /** Devnets in Playwright. The fixture `devnet` is one that the tests of a worker share. */
 import type { TestInfo } from "@playwright/test";
 import { type Devnet, type EvmDevnet, type Launched, launchDevnet } from "@/lib/devnet/devnet";
-import type { DevnetOptions } from "@/lib/devnet/options";
+import { type DevnetOptions, devnetArgs } from "@/lib/devnet/options";
 import { tables } from "./matchers";
 import { reportFailure } from "./report";
 import { DEVNET_TITLES, validatorTitles, withSteps } from "./steps";
@@ -13,6 +13,8 @@ export async function withSharedDevnet(
   options: DevnetOptions,
   use: (devnet: EvmDevnet) => Promise<void>,
 ): Promise<void> {
+  // Spreading would hide a value that is no object.
+  devnetArgs(options);
   const launched = launchDevnet({ ...options, evm: options.evm ?? true });
   try {
     const net = await readyDevnet(launched);

@@ -3,6 +3,7 @@ import { setTimeout } from "node:timers/promises";
 import { expect as base, type Expect, type ExpectMatcherState, type MatcherReturnType } from "@playwright/test";
 import type { Validator } from "@/lib/devnet/validator";
 import type { TxStatus } from "@/lib/trace/trace";
+import { checkArguments, isValidator, MATCHER_CALLS } from "./arguments";
 import { inTime, POLL_MS } from "./inTime";
 import { namesOf, withoutSteps } from "./steps";
 import { failureWords, firstLineOf, waitingOf } from "./waiting";
@@ -36,9 +37,10 @@ const MATCHERS = {
   toFinalize(
     this: ExpectMatcherState,
     received: Validator | readonly Validator[],
-    id: string,
-    options: MatcherOptions = {},
+    ...args: [id: string, options?: MatcherOptions]
   ) {
+    checkArguments("toFinalize", MATCHER_CALLS.toFinalize, args);
+    const [id, options] = args;
     const validators = validatorsIn(received);
     if (typeof id !== "string" || !/^[0-9a-f]{64}$/i.test(id))
       throw new TypeError(
@@ -62,7 +64,9 @@ const MATCHERS = {
   },
 
   /** Waits until all have the newest final block that one of them has now. A block's ID covers all blocks before it. */
-  toAgree(this: ExpectMatcherState, received: readonly Validator[], options: MatcherOptions = {}) {
+  toAgree(this: ExpectMatcherState, received: readonly Validator[], ...args: [options?: MatcherOptions]) {
+    checkArguments("toAgree", MATCHER_CALLS.toAgree, args);
+    const [options] = args;
     const validators = validatorsIn(received);
     let height: number | undefined;
     async function look(): Promise<Finding> {
@@ -170,7 +174,7 @@ function askEach<T>(validators: readonly Validator[], ask: (validator: Validator
 class Unanswered extends Error {}
 
 const areValidators = (all: readonly unknown[]): all is readonly Validator[] =>
-  all.length > 0 && all.every((it) => typeof (it as Partial<Validator> | null)?.blockId === "function");
+  all.length > 0 && all.every(isValidator);
 
 function validatorsIn(received: unknown): readonly Validator[] {
   const all = [received].flat();

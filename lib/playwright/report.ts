@@ -1,13 +1,16 @@
 /** The attachments of a test that has failed. */
 import { writeFile } from "node:fs/promises";
 import type { TestInfo } from "@playwright/test";
+import { fromHex } from "@/lib/base/bytes";
 import type { Launched } from "@/lib/devnet/devnet";
 import type { Round } from "@/lib/devnet/rounds";
 import { isOpen, type Validator } from "@/lib/devnet/validator";
+import { payloadLine } from "@/lib/page/selectors/payload";
+import type { ListedTransaction } from "@/lib/trace/recent";
 import { inTime } from "./inTime";
 import { withoutSteps } from "./steps";
 import { traceFileOf } from "./tab";
-import { isTab, waitingOf } from "./waiting";
+import { failureWords, isTab, waitingOf } from "./waiting";
 
 /** Exporting a long trace takes a busy tab some seconds. */
 const EXPORT_MS = 10_000;
@@ -29,6 +32,8 @@ export async function reportFailure(
     await attach("validators.txt", await withoutSteps(() => waitingOf(validators)), "text/plain");
     const rounds = await withoutSteps(() => Promise.all(validators.filter(isOpen).map(roundsText)));
     await attach("rounds.txt", rounds.join("\n"), "text/plain");
+    const transactions = await withoutSteps(() => Promise.all(validators.filter(isOpen).map(transactionsText)));
+    await attach("transactions.txt", transactions.join("\n"), "text/plain");
   }
   for (const [at, { log }] of devnets.entries()) await attach(`devnet-${at + 1}.log`, log(), "text/plain");
   const traces = validators.filter(isTab).map(async (tab) => {
@@ -39,7 +44,9 @@ export async function reportFailure(
   await Promise.all(traces);
 }
 
-const COLUMNS: Readonly<Record<string, (round: Round) => unknown>> = {
+type Columns<Row> = Readonly<Record<string, (row: Row) => unknown>>;
+
+const ROUND_COLUMNS: Columns<Round> = {
   block: ({ height }) => height,
   round: ({ round }) => round,
   outcome: ({ outcome }) => outcome,
@@ -56,11 +63,39 @@ const COLUMNS: Readonly<Record<string, (round: Round) => unknown>> = {
 async function roundsText(validator: Validator): Promise<string> {
   const rounds = await inTime(validator.rounds()).catch(() => null);
   if (rounds === null) return `${validator.name} does not respond.\n`;
-  const columns = Object.entries(COLUMNS).map(([title, cellOf]) => {
-    const cells = [title, ...rounds.map((round) => String(cellOf(round) ?? "") || "-")];
+  return `The recent rounds at ${validator.name}:\n${tableOf(ROUND_COLUMNS, rounds)}`;
+}
+
+const PAYLOAD_CHARS_MAX = 120;
+
+const TRANSACTION_COLUMNS: Columns<ListedTransaction> = {
+  block: ({ height }) => height,
+  namespace: ({ namespace }) => namespace,
+  id: ({ id }) => id.slice(0, 8),
+  payload({ payload }) {
+    const { kind, text } = payloadLine(fromHex(payload), PAYLOAD_CHARS_MAX);
+    return kind === "bytes" ? `${payload.length / 2} B: 0x${text}` : `"${text}"`;
+  },
+};
+
+/** The two sides of a partition also have different transactions. */
+async function transactionsText(validator: Validator): Promise<string> {
+  const part = (state: string, listed: readonly ListedTransaction[], count: number): string => {
+    const title = `${state} at ${validator.name}: ${listed.length < count ? `${listed.length} of ${count}` : count}\n`;
+    return listed.length === 0 ? title : title + tableOf(TRANSACTION_COLUMNS, listed);
+  };
+  return inTime(validator.recentTransactions()).then(
+    (it) => part("Final", it.final, it.finalCount) + part("Waiting", it.waiting, it.waitingCount),
+    (fault) => `${validator.name} ${failureWords(validator, fault)}\n`,
+  );
+}
+
+function tableOf<Row>(wanted: Columns<Row>, rows: readonly Row[]): string {
+  const columns = Object.entries(wanted).map(([title, cellOf]) => {
+    const cells = [title, ...rows.map((row) => String(cellOf(row) ?? "") || "-")];
     const width = Math.max(...cells.map(({ length }) => length));
     return cells.map((cell) => cell.padEnd(width));
   });
-  const lines = Array.from({ length: rounds.length + 1 }, (_, row) => columns.map((cells) => cells[row]).join("  "));
-  return `The recent rounds at ${validator.name}:\n${lines.map((line) => `${line.trimEnd()}\n`).join("")}`;
+  const lines = Array.from({ length: rows.length + 1 }, (_, row) => columns.map((cells) => cells[row]).join("  "));
+  return lines.map((line) => `${line.trimEnd()}\n`).join("");
 }

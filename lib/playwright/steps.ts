@@ -1,9 +1,10 @@
-/** Shows each call of the fixture as one named step, in the HTML report, the trace viewer and UI mode. */
+/** Checks the arguments of each call of the fixture, and shows the call as one named step in the HTML report, the trace viewer and UI mode. */
 import { AsyncLocalStorage } from "node:async_hooks";
-import { inspect } from "node:util";
 import { test } from "@playwright/test";
+import { present } from "@/lib/base/assert";
 import type { EvmDevnet } from "@/lib/devnet/devnet";
 import type { Validator } from "@/lib/devnet/validator";
+import { callsOf, checkArguments, shown } from "./arguments";
 import type { Tab } from "./tab";
 
 /** A title for every method, so a new method cannot lack one. */
@@ -23,10 +24,13 @@ export function withSteps<T extends object>(
   target: T,
   titles: Readonly<Record<string, (...args: never) => string>>,
 ): T {
+  const { owner, calls } = callsOf(target);
   for (const [name, titleOf] of Object.entries(titles)) {
     const method: unknown = Reflect.get(target, name);
     if (typeof method !== "function") continue;
+    const signature = present(calls[name], `the signature of ${name}`);
     Reflect.set(target, name, async (...args: unknown[]) => {
+      checkArguments(`${owner}.${name}`, signature, args);
       const call = () => withoutSteps(() => method(...args.map(withOwnSteps)));
       // A boxed step points to the line that has called this function. The `await` keeps this frame on the stack.
       return inStep.getStore() || !isInTest()
@@ -49,14 +53,6 @@ function isInTest(): boolean {
   } catch {
     return false;
   }
-}
-
-const TITLE_CHARS_MAX = 80;
-
-/** An argument in a title. It may have any type, because the call itself checks it. */
-function shown(value: unknown): string {
-  const text = inspect(value, { breakLength: Number.POSITIVE_INFINITY, maxStringLength: TITLE_CHARS_MAX });
-  return text.length > TITLE_CHARS_MAX ? `${text.slice(0, TITLE_CHARS_MAX)}…` : text;
 }
 
 export const namesOf = (validators: Validator | readonly Validator[]): string =>
@@ -86,6 +82,7 @@ export const validatorTitles = ({ name }: Validator): Titles<Tab> => ({
   order: (height) => `Read the order of ${name} up to block ${height}`,
   blockId: (height) => `Read the ID of block ${height} at ${name}`,
   transaction: () => `Look a transaction up at ${name}`,
+  recentTransactions: () => `Read the recent transactions of ${name}`,
 });
 
 export const DEVNET_TITLES: Titles<EvmDevnet> = {

@@ -107,6 +107,7 @@ export function tabOf(first: Page, name: string, prepare?: (page: Page) => Promi
     exitIdle: () => page.evaluate(() => roundtable.rouse()),
     submit: async (payload, namespace, salt) => page.evaluate(submitInTab, submissionOf(payload, namespace, salt)),
     transaction: (id) => page.evaluate((txId) => roundtable.transaction(txId), id),
+    recentTransactions: () => page.evaluate(() => roundtable.recentTransactions()),
     blockId: (height) => page.evaluate(async (at) => (await roundtable.block(at))?.blockId ?? null, height),
     pause: () => page.evaluate(() => roundtable.pause()),
     resume: () => heal("pause"),

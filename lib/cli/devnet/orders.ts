@@ -7,6 +7,7 @@ import { parseNamespace, parseSalt, parseTxId } from "@/lib/validator/session/ar
 import { createFaults } from "@/lib/validator/session/faults";
 import { NodeError } from "@/lib/validator/session/node";
 import { createOwnSeats } from "@/lib/validator/session/ownSeats";
+import { recentTransactions } from "@/lib/validator/session/recent";
 import type { Session } from "@/lib/validator/session/session";
 import { createLiars } from "./liars";
 import { lookUp } from "./lookUp";
@@ -112,6 +113,8 @@ function createPerformer(sessions: readonly Session[], earlier: readonly ActiveF
         const { block } = await node.ask({ type: "block", height: order.height });
         return { blockId: block?.blockId ?? null, round: storedRoundOf(block) };
       }
+      case "recent":
+        return { recent: await recentTransactions(own.sessionOf(order.seat).node()) };
       case "inject": {
         const detail = liars.problem(order.fault, order.seat, active);
         if (detail !== undefined) return { refused: { code: "too-many", detail } };

@@ -5,6 +5,7 @@
 import * as z from "zod/mini";
 import type { BlockDetail } from "@/lib/protocol/chain/proof";
 import { LIES, WITHHELD } from "@/lib/trace/fault";
+import type { RecentTransactions } from "@/lib/trace/recent";
 import type { TxStatus } from "@/lib/trace/trace";
 import type { View } from "@/lib/trace/view";
 import { countField, seatField } from "./fields";
@@ -16,7 +17,7 @@ export const CONTROL_BYTES_MAX = 640 * 1024;
 const hexField = z.string().check(z.regex(/^(?:[0-9a-f]{2})*$/));
 
 /** The validator checks the ranges. The devnet limits the number of liars. */
-const faultSchema = z.discriminatedUnion("type", [
+export const faultSchema = z.discriminatedUnion("type", [
   z.object({ type: z.literal("pause") }),
   z.object({
     type: z.literal("withhold"),
@@ -49,10 +50,11 @@ const orderSchema = z.discriminatedUnion("type", [
     salt: z.optional(hexField),
   }),
   z.strictObject({ type: z.literal("restart"), seat: seatField }),
-  /** These three are for `roundtable/devnet`. */
+  /** These four are for `roundtable/devnet`. */
   z.strictObject({ type: z.literal("rouse"), seat: seatField }),
   z.strictObject({ type: z.literal("transaction"), seat: seatField, id: z.string() }),
   z.strictObject({ type: z.literal("block"), seat: seatField, height: countField }),
+  z.strictObject({ type: z.literal("recent"), seat: seatField }),
 ]);
 export type Order = z.output<typeof orderSchema>;
 
@@ -111,6 +113,8 @@ export const outcomeSchema = z.object({
   blockId: z.optional(z.nullable(z.string())),
   /** The round of that block. */
   round: z.optional(z.custom<StoredRound | null>()),
+  /** The transactions of the validator that the order names. */
+  recent: z.optional(z.custom<RecentTransactions>()),
   /** The validators' views by seat, if the order asks for them. They come from the same program as the page. */
   views: z.optional(z.array(z.tuple([seatField, z.custom<View>()]))),
   /** Why a validator has refused the order. */

@@ -11,6 +11,7 @@ import { CHAIN_ENDED } from "@/lib/protocol/chain/chainEnded";
 import type { BlockId, Height, NetworkId, Seat, TxId } from "@/lib/protocol/chain/ids";
 import type { BlockDetail } from "@/lib/protocol/chain/proof";
 import { currentRound, type Phase, phaseOf } from "@/lib/trace/phase";
+import type { RecentTransactions } from "@/lib/trace/recent";
 import type { Mode, ObserverReason, TraceEvent, TxStatus } from "@/lib/trace/trace";
 import type { View } from "@/lib/trace/view";
 import {
@@ -27,6 +28,7 @@ import { NodeError } from "./node";
 import { type Outcome, ownEnvelopesOf } from "./ownEnvelopes";
 import { createOwnSeats } from "./ownSeats";
 import { receiptOf } from "./receipts";
+import { recentTransactions } from "./recent";
 import { createSeats, type Seats } from "./seatsApi";
 import type { Session } from "./session";
 import type { TabState, UserError } from "./state";
@@ -120,6 +122,16 @@ export interface RoundtableApi {
    * then be final below that height.
    */
   transaction(id: string): Promise<TxStatus & { readonly first?: Height }>;
+  /**
+   * Lists the transactions that wait in this tab's mempool, and the newest final ones.
+   *
+   * @example
+   * const { waiting, final } = await roundtable.recentTransactions();
+   * @returns `{ waiting, waitingCount, final, finalCount }`. `waiting` has the newest 50, in the order of their arrival. `final` has the
+   * newest 20 of the last 1,024 blocks, in the order of the log. Each entry is `{ id, height, namespace, payload }`, with the payload in
+   * hexadecimal. The `height` of a waiting transaction is the one that this tab is deciding. The counts include unlisted transactions.
+   */
+  recentTransactions(): Promise<RecentTransactions>;
   /**
    * Returns a final block.
    *
@@ -313,6 +325,7 @@ export function createApi(
     },
     opening: async (id) => ownEnvelopesOf(session).outcome(parseTxId(id)),
     transaction: async (id) => (await session.node().ask({ type: "transaction", txId: parseTxId(id) })).status,
+    recentTransactions: async () => recentTransactions(session.node()),
     block: async (height) => (await session.node().ask({ type: "block", height: parseHeight(height) })).block,
     receipt: (id) => receiptTextOf(session, parseTxId(id)),
     async proof(id) {

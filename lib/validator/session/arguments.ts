@@ -93,7 +93,7 @@ function described(got: unknown): string {
 }
 
 /** Every event type; the compiler reports a missing one. */
-const EVENT_TYPES: Readonly<Record<TraceEvent["type"], true>> = {
+export const EVENT_TYPES: Readonly<Record<TraceEvent["type"], true>> = {
   accused: true,
   agenda: true,
   began: true,
