@@ -44,9 +44,12 @@ export const test = base.extend<{ openWebKit: OpenWebKit }>({
 
 /** The part of Playwright's page that an actor uses. */
 function pageOf({ evaluate }: WebKitBrowser): Page {
-  const page = {
+  const page: Page = {
     evaluate,
     isClosed: () => false,
+    // WebKit's inspector is not asked for network events.
+    on: () => page,
+    off: () => page,
     async reload() {
       const before = await evaluate(() => performance.timeOrigin);
       await evaluate(() => void setTimeout(() => location.reload(), 50));

@@ -10,6 +10,7 @@ import type { TraceEvent } from "@/lib/trace/trace";
 import type { View } from "@/lib/trace/view";
 import type { RoundtableApi, Status } from "@/lib/validator/session/api";
 import { inTime, POLL_MS } from "./inTime";
+import { load } from "./load";
 
 /** Rejects a fault that is certain to be a lie. A variable of the type `Fault` is checked when the call runs. */
 type NoLie<Given extends Fault> = Given & ([Given] extends [{ readonly type: "lie" }] ? never : unknown);
@@ -114,7 +115,7 @@ export function tabOf(first: Page, name: string, prepare?: (page: Page) => Promi
     heal,
     async reload() {
       faults = [];
-      await page.reload();
+      await load(page, () => page.reload());
       await untilLoaded(page);
     },
     close: () => page.close(),
@@ -124,7 +125,7 @@ export function tabOf(first: Page, name: string, prepare?: (page: Page) => Promi
       const address = page.url();
       [page, faults] = [await page.context().newPage(), []];
       await prepare?.(page);
-      await page.goto(address);
+      await load(page, () => page.goto(address));
       await untilLoaded(page);
     },
     order: (height, after = 0) =>
