@@ -46,6 +46,7 @@ export const readDeclared = (files: readonly string[]): ReadonlyMap<string, Decl
       source: (symbol.declarations[0]?.resolve()?.getText() ?? "")
         .replace(/\/\*\*.*?\*\/|\breadonly /gs, "")
         .replace(/\s+/g, " ")
+        .replace(/(?<=\() |, (?=\))/g, "")
         .replace(/;( \}|$)/g, "$1"),
       description: checker.getDocumentationCommentOfSymbol(symbol),
       tags: checker.getJsDocTagsOfSymbol(symbol).map(({ name, text = "" }) => ({ name, text })),
