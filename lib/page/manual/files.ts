@@ -2,7 +2,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { anchorOf, HOME, placeOf } from "./addresses";
-import PUBLISHED from "./published.json";
+import PUBLISHED from "./published.json" with { type: "json" };
 
 /** The text of each file, by its path. */
 export type ManualFiles = ReadonlyMap<string, string>;
