@@ -6,6 +6,10 @@ import { nodeBuffer } from "./builtins";
 
 export type Bytes = Uint8Array<ArrayBuffer>;
 
+/** For a program's arguments. `instanceof` refuses the bytes of another frame, and under jsdom those of `TextEncoder` and `Buffer`. */
+export const isBytes = (value: unknown): value is Uint8Array =>
+  Object.prototype.toString.call(value) === "[object Uint8Array]";
+
 /** The character codes of the hexadecimal digits. */
 const DIGITS = Uint8Array.from("0123456789abcdef", (digit) => digit.charCodeAt(0));
 

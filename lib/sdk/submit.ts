@@ -1,4 +1,5 @@
 /** Turns what callers submit into transactions, and refuses those that the table cannot take. outbox.ts sends the rest. */
+import { isBytes } from "@/lib/base/bytes";
 import { HALF_CHARACTER, hasHalfCharacter } from "@/lib/base/text";
 import { isAmendable } from "@/lib/protocol/chain/features";
 import { PARAM_RANGES } from "@/lib/protocol/chain/params";
@@ -19,18 +20,18 @@ const encoder = new TextEncoder();
 
 /** @throws RoundtableError `malformed` */
 export function transactionOf({ payload, namespace = 0, salt = new Uint8Array(0) }: Submission): Transaction {
-  if (typeof payload !== "string" && !(payload instanceof Uint8Array))
+  if (typeof payload !== "string" && !isBytes(payload))
     throw malformed(`got a payload of type ${typeof payload}, want a string or a Uint8Array`);
   if (typeof payload === "string" && hasHalfCharacter(payload)) throw malformed(HALF_CHARACTER);
   namespaceOf(namespace);
-  if (!(salt instanceof Uint8Array) || salt.length > SALT_BYTES_MAX)
+  if (!isBytes(salt) || salt.length > SALT_BYTES_MAX)
     throw malformed(`got an invalid salt, want a Uint8Array of at most ${SALT_BYTES_MAX} bytes`);
   const bytes = typeof payload === "string" ? encoder.encode(payload) : new Uint8Array(payload);
   return { version: TRANSACTION_VERSION, namespace, salt: new Uint8Array(salt), payload: bytes };
 }
 
 export const submissionOf = (given: Payload | Submission): Submission =>
-  typeof given === "string" || given instanceof Uint8Array ? { payload: given } : given;
+  typeof given === "string" || isBytes(given) ? { payload: given } : given;
 
 export interface SubmitDeps {
   readonly outbox: Outbox;

@@ -2,7 +2,7 @@
  * Checks the arguments of `window.roundtable`: a wrong one throws a TypeError that names what is wanted, before
  * anything reaches the validator. Ids and numbers may have the spaces, quotes and prefixes that people copy along.
  */
-import type { Bytes } from "@/lib/base/bytes";
+import { type Bytes, isBytes } from "@/lib/base/bytes";
 import { hashIn, numberIn } from "@/lib/base/pasted";
 import { HALF_CHARACTER, hasHalfCharacter } from "@/lib/base/text";
 import type { Height, PublicKey, Seat, TxId } from "@/lib/protocol/chain/ids";
@@ -18,17 +18,15 @@ export class WrongArgument extends TypeError {
 export function parsePayload(payload: unknown): Bytes {
   if (typeof payload === "string" && hasHalfCharacter(payload)) throw new WrongArgument(HALF_CHARACTER);
   if (typeof payload === "string") return new TextEncoder().encode(payload);
-  // By name and not by instanceof: a Uint8Array of another frame has another constructor.
-  const kind = Object.prototype.toString.call(payload);
   // A copy: it is sent at the end of the task, and the program may use its buffer again before.
-  if (kind === "[object Uint8Array]") return new Uint8Array(payload as Uint8Array);
-  if (kind === "[object ArrayBuffer]") return new Uint8Array((payload as ArrayBuffer).slice(0));
+  if (isBytes(payload)) return new Uint8Array(payload);
+  if (Object.prototype.toString.call(payload) === "[object ArrayBuffer]")
+    return new Uint8Array((payload as ArrayBuffer).slice(0));
   throw wrong(payload, "a payload: a text (string) or bytes (Uint8Array)");
 }
 
 export function parseSalt(salt: unknown = new Uint8Array(0)): Bytes {
-  const isBytes = Object.prototype.toString.call(salt) === "[object Uint8Array]";
-  const bytes = isBytes ? new Uint8Array(salt as Uint8Array) : null;
+  const bytes = isBytes(salt) ? new Uint8Array(salt) : null;
   if (bytes !== null && bytes.length <= SALT_BYTES_MAX) return bytes;
   throw wrong(salt, `a salt: a Uint8Array of at most ${SALT_BYTES_MAX} bytes`);
 }
