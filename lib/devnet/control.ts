@@ -109,9 +109,12 @@ async function send({ url, link }: Announcement, order: Order): Promise<Outcome>
   return outcome;
 }
 
+/** MSW in the test's process intercepts `fetch` and `node:http`. It passes a request with this media type, as for its own `bypass`. */
+export const OWN_HEADERS = { accept: "*/*, msw/passthrough", "content-type": "application/json" };
+
 /** Tests often replace `fetch`. Each request has its own connection, because outages and restarts close idle ones. */
 export async function requestJson<Reply>(url: string, body?: object): Promise<Reply> {
-  const options = { method: body ? "POST" : "GET", agent: false, headers: { "content-type": "application/json" } };
+  const options = { method: body ? "POST" : "GET", agent: false, headers: OWN_HEADERS };
   const response = await new Promise<IncomingMessage>((resolve, reject) => {
     request(url, options, resolve)
       .on("error", (cause) => reject(new Error(`The devnet does not respond: ${cause.message}.`, { cause })))

@@ -3,6 +3,7 @@
 import { setTimeout } from "node:timers/promises";
 import type { Page } from "@playwright/test";
 import { createSerialQueue } from "@/lib/base/serialQueue";
+import { OWN_HEADERS } from "@/lib/devnet/control";
 import { isHealedBy, isOpen } from "@/lib/devnet/validator";
 import type { Params, Preset } from "@/lib/protocol/chain/params";
 import type { ActiveFault, Fault } from "@/lib/trace/fault";
@@ -36,7 +37,7 @@ export const nameAt = (index: number): string => NAMES[index] ?? `Tab ${index + 
 /** Resolves to the table's code. */
 export async function createTable(origin: string, options: TableOptions & { seats?: number } = {}): Promise<string> {
   const wanted = options.preset ? options : { ...options, preset: "fast", params: { ...CALM, ...options.params } };
-  const request = { method: "POST", headers: { "content-type": "application/json" }, body: JSON.stringify(wanted) };
+  const request = { method: "POST", headers: OWN_HEADERS, body: JSON.stringify(wanted) };
   const response = await fetch(`${origin}/api/rooms`, request).catch((cause: unknown) => {
     throw new Error(`The Roundtable server at ${origin} does not respond.`, { cause });
   });
@@ -49,7 +50,10 @@ export async function createTable(origin: string, options: TableOptions & { seat
 export async function untilServed(origin: string, code: string, { params }: TableOptions): Promise<void> {
   const endMs = performance.now() + JOIN_MS;
   for (;;) {
-    const response = await fetch(`${origin}/api/v1/ready?table=${code}`, { signal: AbortSignal.timeout(JOIN_MS) });
+    const response = await fetch(`${origin}/api/v1/ready?table=${code}`, {
+      headers: OWN_HEADERS,
+      signal: AbortSignal.timeout(JOIN_MS),
+    });
     const text = await response.text();
     // A gateway that has archived every block refuses only for reasons that a test has chosen, such as `submitters`.
     if (response.ok || (params?.evm === undefined && text.includes('"archived":true'))) return;
