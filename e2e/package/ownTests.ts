@@ -69,7 +69,7 @@ test("leaves faults behind", async () => {
 test("finds the same devnet healed", async ({ devnet }) => {
   expect(devnet).toMatchObject({ networkId: first.networkId, chainId: 7 });
   expect((await fetch(devnet.api)).status).toBe(200);
-  await expect(devnet.validators).toFinalize((await devnet.validators[0]!.submit("hello")).id);
+  await expect(devnet.validators).toFinalize((await devnet.validators[0].submit("hello")).id);
 });`;
 
 const OWN = `import { type Devnet, expect, test as ours } from "roundtable/playwright";
@@ -100,7 +100,7 @@ export async function expectOwnTests(shell: Shell, page: Page): Promise<void> {
   mkdirSync(temporary);
   // An app's own variables must not reach Roundtable.
   const { said } = await shell.run(`TMPDIR="${temporary}" PORT=1 DATABASE_URL=none NO_COLOR=1 npx playwright test`);
-  expect(said).toMatch(/1 failed\n.*one of two cannot go on.*\n {2}29 passed/);
+  expect(said).toMatch(/1 failed\n.*one of two cannot go on.*\n {2}31 passed/);
   expect(said).toMatch(
     /not final at Ada\.\s+Ada: seat \d.*The transaction is \w+ here\.\s+Ben: seat \d.* It is paused\./,
   );

@@ -2,13 +2,12 @@
 import { spawn } from "node:child_process";
 import { randomInt } from "node:crypto";
 import { once } from "node:events";
-import { test as base, type Devnet } from "roundtable/playwright";
+import { test as base } from "roundtable/playwright";
 
 type Backend = ReturnType<typeof spawnBackend>;
 type RunningShop = Backend & { readonly url: string; readonly file: string };
 
 interface Fixtures {
-  validators: Devnet<4>["validators"];
   /** The tests share a chain. Each test has a namespace of its own, so its shop starts empty. */
   namespace: number;
   /** Starts a backend. To restart a killed backend, pass it: the new process gets its file and its port. */
@@ -18,7 +17,6 @@ interface Fixtures {
 
 export const test = base.extend<Fixtures>({
   devnetOptions: { seats: 4, evm: false },
-  validators: ({ devnet }, use) => use(devnet.validators as Fixtures["validators"]),
   // biome-ignore lint/correctness/noEmptyPattern: Playwright reads a fixture's dependencies from this pattern.
   namespace: ({}, use) => use(randomInt(1, 2 ** 31)),
   async startShop({ devnet, namespace }, use, info) {
@@ -59,5 +57,5 @@ function spawnBackend(args: string[]) {
     child.kill("SIGKILL");
     await exitCode;
   }
-  return { listening, exitCode, kill, log: () => log };
+  return { pid: child.pid, listening, exitCode, kill, log: () => log };
 }

@@ -30,6 +30,8 @@ export async function startReplica(link: string, namespace: number, file: string
     },
   });
   const applied = new EventEmitter().setMaxListeners(0);
+  /** True from a failure of the watch until the state has caught up with the chain again. */
+  let mayBeStale = true;
 
   function onBlock({ header: { height }, body }: Block): void {
     const next = { ...body.reduce<Shop>((shop, { payload }) => apply(shop, payload), state), height };
@@ -43,6 +45,18 @@ export async function startReplica(link: string, namespace: number, file: string
     return state;
   }
 
+  async function currentState(signal?: AbortSignal): Promise<State> {
+    if (!mayBeStale) return state;
+    try {
+      await stateAt((await client.getHead({ signal })).header.height, signal);
+    } catch (error) {
+      // A new table has no final block yet.
+      if (!(error instanceof RoundtableError && error.code === "not-final")) throw error;
+    }
+    mayBeStale = false;
+    return state;
+  }
+
   client.watchNamespace({
     namespace,
     from: state.height + 1,
@@ -50,19 +64,16 @@ export async function startReplica(link: string, namespace: number, file: string
     onError(error) {
       // The watch has ended, so the state would stay stale. This ends the process, which a supervisor can restart.
       if (!error.retryable) throw error;
+      mayBeStale = true;
       console.warn(`Retrying after ${error.message}`);
     },
   });
 
-  try {
-    await stateAt((await client.getHead()).header.height);
-  } catch (error) {
-    // A new table has no final block yet.
-    if (!(error instanceof RoundtableError && error.code === "not-final")) throw error;
-  }
+  await currentState();
 
   return {
-    state: () => state,
+    /** While the watch is failing, this waits, and rejects when the signal aborts. */
+    currentState,
     /** Resolves to the transaction's ID. The state changes only when the transaction arrives in a final block. */
     submit: async (payload: Uint8Array, salt: Uint8Array, signal: AbortSignal) =>
       (await client.submit(payload, namespace, salt, { signal })).id,
@@ -81,6 +92,8 @@ function load(file: string, namespace: number): Saved {
 
 /** The rename is atomic, so a kill leaves either the old state with its height, or the new state with its height. */
 function save(file: string, saved: Saved): void {
-  writeFileSync(`${file}.new`, JSON.stringify(saved), { flush: true });
-  renameSync(`${file}.new`, file);
+  // Another backend may use the same file. All backends derive the same states, so a save of either one is valid.
+  const temporary = `${file}.${process.pid}.new`;
+  writeFileSync(temporary, JSON.stringify(saved), { flush: true });
+  renameSync(temporary, file);
 }

@@ -1,7 +1,7 @@
 /** The shop's backend: its command line, its page and its HTTP API. */
 import { createHash } from "node:crypto";
 import { once } from "node:events";
-import { readFileSync } from "node:fs";
+import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { createServer, type IncomingMessage } from "node:http";
 import type { AddressInfo } from "node:net";
 import { buffer } from "node:stream/consumers";
@@ -14,19 +14,22 @@ import { parseCommand } from "./shop.js";
 const BODY_BYTES_MAX = 1024;
 /** Below the timeouts of common proxies. A request that has waited this long gets 503, and the client retries. */
 const WAIT_MS = 20_000;
+/** A read waits this long for a lost gateway, and then gets 503 instead of stale state. */
+const READ_WAIT_MS = 2_000;
 
 const { values } = parseArgs({
   options: {
     link: { type: "string" },
     namespace: { type: "string", default: "42" },
-    file: { type: "string", default: "shop.json" },
+    file: { type: "string" },
     port: { type: "string", default: "8080" },
   },
 });
 if (values.link === undefined) throw new Error("Pass the table's link as --link.");
 
 const page = readFileSync(new URL("shop.html", import.meta.url));
-const replica = await startReplica(values.link, Number(values.namespace), values.file);
+const namespace = Number(values.namespace);
+const replica = await startReplica(values.link, namespace, values.file ?? defaultFile(values.link, namespace));
 
 const server = createServer((request, response) => {
   const [path = "", query] = (request.url ?? "").split("?");
@@ -47,7 +50,8 @@ async function answer(request: IncomingMessage, path: string, query: URLSearchPa
   switch (`${request.method} ${path}`) {
     case "GET /state": {
       const id = query.get("after");
-      return [200, id === null ? replica.state() : await replica.stateAfter(id, signal)];
+      if (id !== null) return [200, await replica.stateAfter(id, signal)];
+      return [200, await replica.currentState(AbortSignal.timeout(READ_WAIT_MS))];
     }
     case "POST /commands":
       return runCommand(request, signal);
@@ -70,6 +74,14 @@ async function runCommand(request: IncomingMessage, signal: AbortSignal): Promis
 
 function failure(error: unknown): Answer {
   if (error instanceof RoundtableError && error.code === "malformed") return [400, { error: error.detail }];
-  console.error(error);
-  return [503, { error: "The outcome is not known yet. Send the same request again." }];
+  console.error(String(error));
+  return [503, { error: "The result is not known yet. Send the same request again." }];
+}
+
+/** Each chain gets its own file, because a restarted devnet has a new chain. Git ignores the folder. */
+function defaultFile(link: string, namespace: number): string {
+  mkdirSync("shop-data", { recursive: true });
+  writeFileSync("shop-data/.gitignore", "*\n");
+  const networkId = /#(\w+)/.exec(link)?.[1];
+  return `shop-data/${networkId}-${namespace}.json`;
 }

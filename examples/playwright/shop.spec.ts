@@ -10,12 +10,11 @@ const FINAL = { timeout: 20_000 };
 
 test("of two buyers across a partition, exactly one has the seat, in every backend", async ({
   devnet,
-  validators,
   namespace,
   startShop,
 }) => {
   const shops = await Promise.all([startShop(), startShop()]);
-  const [alfa, bravo, charlie, delta] = validators;
+  const [alfa, bravo, charlie, delta] = devnet.validators;
 
   await devnet.partition([alfa, bravo], [charlie, delta]);
   const first = await alfa.submit(buy("seat 7", "Uma"), namespace);
@@ -42,13 +41,12 @@ for (const [step, reason] of [
 
 test("a backend that is killed midway loses nothing and repeats nothing", async ({
   devnet,
-  validators,
   namespace,
   shop,
   startShop,
   page,
 }) => {
-  const [alfa, bravo, charlie, delta] = validators;
+  const [alfa, bravo, charlie, delta] = devnet.validators;
   await alfa.submit(buy("seat 1", "Ann"), namespace);
   await stateAfter(shop, await alfa.submit(cancel("seat 1", "Ann"), namespace));
 
@@ -72,14 +70,43 @@ test("a backend that is killed midway loses nothing and repeats nothing", async 
   expect(await stateAfter(restarted, cancelled)).toMatchObject({ seats: EMPTY_SHOP.seats, sales: 2 });
 });
 
+test("after a double click and a reload, the page waits for its one purchase", async ({ devnet, shop, page }) => {
+  const [alfa, bravo, charlie, delta] = devnet.validators;
+  await page.goto(shop.url);
+  await expect(page.getByText("seat 1: free")).toBeVisible();
+  await devnet.partition([alfa, bravo], [charlie, delta]);
+  await page.getByLabel("Name").fill("Uma");
+  await page.getByRole("button", { name: "Buy" }).dblclick();
+  await expect.poll(async () => (await alfa.view()).pool.shown, FINAL).toHaveLength(1);
+
+  await page.reload();
+  await expect(page.getByRole("button", { name: "Buy" })).toBeDisabled();
+  await devnet.heal();
+  await expect(page.getByRole("status")).toHaveText("Uma has seat 1.", FINAL);
+});
+
+test("while the gateway is away, the shop is offline instead of showing a sold seat as free", async ({
+  devnet,
+  namespace,
+  shop,
+  page,
+}) => {
+  await page.goto(shop.url);
+  await devnet.outage("refuse");
+  await devnet.validators[0].submit(buy("seat 7", "Uma"), namespace);
+  await expect(page.getByText("The shop is offline.")).toBeVisible(FINAL);
+  await devnet.heal();
+  await expect(page.getByText("seat 7: Uma")).toBeVisible(FINAL);
+});
+
 test("garbage changes nothing, a repeated command counts, and a name stays text", async ({
-  validators,
+  devnet,
   namespace,
   shop,
   page,
 }) => {
   const garbage = [Uint8Array.of(0xff), "{", "null", buy("__proto__", "Eve"), buy("seat 7", "e".repeat(41))];
-  const submitted = await Promise.all(garbage.map((payload) => validators[0].submit(payload, namespace)));
+  const submitted = await Promise.all(garbage.map((payload) => devnet.validators[0].submit(payload, namespace)));
   expect(await stateAfter(shop, ...submitted)).toMatchObject(EMPTY_SHOP);
 
   await page.goto(shop.url);
@@ -89,15 +116,11 @@ test("garbage changes nothing, a repeated command counts, and a name stays text"
   }
 });
 
-test("a backend whose watch has ended exits instead of serving stale state", async ({
-  validators,
-  namespace,
-  shop,
-}) => {
-  mkdirSync(`${shop.file}.new`); // The next save fails.
-  await validators[0].submit(buy("seat 7", "Uma"), namespace);
+test("a backend whose watch has ended exits instead of serving stale state", async ({ devnet, namespace, shop }) => {
+  mkdirSync(`${shop.file}.${shop.pid}.new`); // The next save fails.
+  await devnet.validators[0].submit(buy("seat 7", "Uma"), namespace);
   expect(await shop.exitCode).toBe(1);
-  expect(shop.log()).toContain(".json.new");
+  expect(shop.log()).toContain(`.json.${shop.pid}.new`);
 });
 
 async function order(page: Page, button: string, seat: string, name: string): Promise<void> {

@@ -2,16 +2,22 @@
 import type { TestInfo } from "@playwright/test";
 import { type Devnet, type EvmDevnet, type Launched, launchDevnet } from "@/lib/devnet/devnet";
 import { type DevnetOptions, devnetArgs } from "@/lib/devnet/options";
+import type { Several, Validator } from "@/lib/devnet/validator";
 import { tables } from "./matchers";
 import { reportFailure } from "./report";
 import { DEVNET_TITLES, validatorTitles, withSteps } from "./steps";
+
+/** An option cannot change a fixture's type, so this type describes the defaults: four validators and an Ethereum chain. */
+export interface SharedDevnet extends EvmDevnet {
+  readonly validators: [...Several<Validator, 4>, ...Validator[]];
+}
 
 /** The fixture that heals cannot depend on `devnet`, because every test would then start one. */
 const shared = new Set<Launched>();
 
 export async function withSharedDevnet(
   options: DevnetOptions,
-  use: (devnet: EvmDevnet) => Promise<void>,
+  use: (devnet: SharedDevnet) => Promise<void>,
 ): Promise<void> {
   // Spreading would hide a value that is no object.
   devnetArgs(options);
@@ -19,7 +25,7 @@ export async function withSharedDevnet(
   try {
     const net = await readyDevnet(launched);
     shared.add(launched);
-    await use(net as EvmDevnet);
+    await use(net as SharedDevnet);
   } finally {
     shared.delete(launched);
     await launched.stop();

@@ -8,9 +8,9 @@ import {
   type PlaywrightWorkerArgs,
   type PlaywrightWorkerOptions,
 } from "@playwright/test";
-import type { DevnetOptions, EvmDevnet } from "@/lib/devnet/index";
+import type { DevnetOptions } from "@/lib/devnet/index";
 import { withTabsContext } from "./context";
-import { afterTest, withSharedDevnet } from "./devnets";
+import { afterTest, type SharedDevnet, withSharedDevnet } from "./devnets";
 import { allowOwnDevnet, type DevnetNames, type RoundtableTest } from "./ownDevnet";
 import { type Roundtable, withRoundtable } from "./roundtable";
 import { type Server, withServer } from "./server";
@@ -53,7 +53,7 @@ interface TestFixtures {
 
 interface WorkerFixtures extends Required<RoundtableOptions> {
   /** A devnet that the tests of this worker share. It needs no browser, and is healed after each test. */
-  readonly devnet: EvmDevnet;
+  readonly devnet: SharedDevnet;
 }
 
 /** For the report and the cleanup. It is the fixtures' own time, so both also happen after a test's timeout. */
