@@ -6,3 +6,6 @@ export const OWNED_VARIABLE = "ROUNDTABLE_OWNED";
  * To keep a devnet's folder for a restart, the program writes to the standard input before it closes it.
  */
 export const OWNED_FOLDER_VARIABLE = "ROUNDTABLE_OWNED_FOLDER";
+
+/** With the value 1, such a server or devnet has no limits against strangers. The program sets it if only its machine can connect. */
+export const OWNED_PRIVATE_VARIABLE = "ROUNDTABLE_OWNED_PRIVATE";

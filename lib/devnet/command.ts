@@ -8,7 +8,7 @@ import { join, resolve } from "node:path";
 import { createInterface } from "node:readline";
 import { LOOPBACK_ORIGINS } from "@/lib/base/loopback";
 import { NO_PLUG_AND_PLAY } from "@/lib/base/npmCommands";
-import { OWNED_FOLDER_VARIABLE, OWNED_VARIABLE } from "@/lib/base/owned";
+import { OWNED_FOLDER_VARIABLE, OWNED_PRIVATE_VARIABLE, OWNED_VARIABLE } from "@/lib/base/owned";
 
 export interface Command {
   /** The temporary folder, in which a server runs. */
@@ -58,6 +58,7 @@ export function startCommand(
       API_ORIGINS: LOOPBACK_ORIGINS,
       ...more,
       ...owned,
+      [OWNED_PRIVATE_VARIABLE]: isPrivate(args, more) ? "1" : "0",
       ROUNDTABLE_ENV_FILES: "0",
     };
     const child = spawn(process.execPath, [...programOf(name), ...args, ...moreArgs], { cwd, env, ...OUTLIVING });
@@ -82,6 +83,10 @@ export function startCommand(
     },
   };
 }
+
+/** False if the options name an address to listen on or a proxy, through which strangers may connect. */
+export const isPrivate = (args: readonly string[], env: Readonly<Record<string, string>>): boolean =>
+  !args.some((arg) => /^--host(=|$)/.test(arg)) && env.HOSTNAME === undefined && env.TRUST_PROXY === undefined;
 
 interface Run {
   readonly ready: Promise<string>;

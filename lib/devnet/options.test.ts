@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
 import { readWanted } from "@/lib/cli/devnet/options";
+import { isPrivate } from "./command";
 import { startDevnet } from "./index";
 import { devnetArgs } from "./options";
 
@@ -7,6 +8,16 @@ test("the options of startDevnet become arguments that the devnet command parses
   const args = devnetArgs({ evm: true, chainId: 7, data: "-my chain=1", args: ["--no-sealing"] });
   const value = { seats: 4, preset: "fast", evm: true, chainId: 7, folder: "-my chain=1", sealing: false };
   expect(readWanted(args)).toMatchObject({ value });
+});
+
+test.each([
+  [{ args: ["--l1"], env: { LOG_LEVEL: "debug" } }, true],
+  [{ args: ["--host", "0.0.0.0"], env: {} }, false],
+  [{ args: ["--host=::"], env: {} }, false],
+  [{ args: [], env: { HOSTNAME: "0.0.0.0" } }, false],
+  [{ args: [], env: { TRUST_PROXY: "1" } }, false],
+])("whether a devnet with %j may lift its limits against strangers is %s", (options, want) => {
+  expect(isPrivate(devnetArgs(options), options.env)).toBe(want);
 });
 
 test.each([

@@ -1,5 +1,5 @@
 /** A devnet without pages, as a child process on a free loopback port. */
-import { OWNED_VARIABLE } from "@/lib/base/owned";
+import { OWNED_PRIVATE_VARIABLE, OWNED_VARIABLE } from "@/lib/base/owned";
 import type { Announcement } from "@/lib/cli/devnet/announcement";
 import { programArgs } from "@/lib/cli/tools";
 import { type Launch, startProcess } from "./process";
@@ -20,7 +20,7 @@ export function startEvmDevnet(
   stderr: Launch["stderr"] = "inherit",
 ): EvmDevnet {
   const program = [...programArgs("lib/cli/devnet/testing/withoutPages.ts"), "--json", ...args];
-  const own = { PORT: "0", HOSTNAME: "127.0.0.1", [OWNED_VARIABLE]: "1" };
+  const own = { PORT: "0", HOSTNAME: "127.0.0.1", [OWNED_VARIABLE]: "1", [OWNED_PRIVATE_VARIABLE]: "1" };
   const devnet = startProcess(process.execPath, program, { env: { ...env, ...own }, stderr });
   return {
     ready: devnet.until("the devnet's announcement", () => devnet.out[0], Infinity).then((line) => JSON.parse(line)),
