@@ -1,4 +1,5 @@
 /** `roundtable/devnet`: a sequencer that fails on command, for any test runner. */
+import { withChecks } from "./arguments";
 import { type Devnet, type EvmDevnet, launchDevnet } from "./devnet";
 import type { DevnetOptions } from "./options";
 
@@ -14,5 +15,5 @@ export function startDevnet<Seats extends number = 4, HasEvm extends boolean = f
   options?: DevnetOptions<Seats, HasEvm>,
 ): Promise<HasEvm extends true ? EvmDevnet<Seats> : Devnet<Seats>>;
 export async function startDevnet(options?: DevnetOptions): Promise<Devnet> {
-  return launchDevnet(options).ready;
+  return withChecks(await launchDevnet(options).ready);
 }

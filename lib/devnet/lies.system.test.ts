@@ -101,6 +101,15 @@ test("the gateway stays linked after every validator has forged a commitment", a
   await expectProgress(net.validators);
 });
 
+test("a call refuses an argument that it would ignore", async () => {
+  // @ts-expect-error The call would heal every validator.
+  await expect(net.heal(at(0))).rejects.toThrow("got Alfa");
+  // @ts-expect-error The stall would not end by itself.
+  await expect(net.stall(500)).rejects.toThrow("got 500 as argument 1");
+  // @ts-expect-error The pause would stay in force.
+  await expect(at(0).heal("paused")).rejects.toThrow("got 'paused'");
+});
+
 test("only one of four validators may lie, also if two ask at once, while all may censor", async () => {
   const asked = await Promise.allSettled([lie(0, "equivocate attestation"), lie(1, "forged VRF")]);
   expect(asked.map(({ status }) => status).toSorted()).toEqual(["fulfilled", "rejected"]);

@@ -2,9 +2,10 @@
 import { AsyncLocalStorage } from "node:async_hooks";
 import { test } from "@playwright/test";
 import { present } from "@/lib/base/assert";
+import { checkArguments, shown } from "@/lib/devnet/arguments";
 import type { EvmDevnet } from "@/lib/devnet/devnet";
 import type { Validator } from "@/lib/devnet/validator";
-import { callsOf, checkArguments, shown } from "./arguments";
+import { callsOf } from "./arguments";
 import type { Tab } from "./tab";
 
 /** A title for every method, so a new method cannot lack one. */
