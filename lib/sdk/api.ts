@@ -93,8 +93,8 @@ export interface WatchOptions {
   readonly from?: number;
   /**
    * Called once for each block, in height order. If it returns a promise, the watch waits for that promise before it
-   * delivers the next block. An exception ends the watch, with the code `watch-failed` unless it is a `RoundtableError`.
-   * After a retryable `RoundtableError`, the watch delivers the same block again.
+   * delivers the next block. An exception ends the watch, with the code `watch-failed` unless it is
+   * a `RoundtableError` that is not retryable.
    */
   readonly onBlock: (block: Block) => void | Promise<void>;
   /**

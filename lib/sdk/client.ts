@@ -12,7 +12,7 @@ import { createSender, type Sender } from "./sealed/sender";
 import { createWaitForOpening } from "./sealed/waitForOpening";
 import { watchOpened } from "./sealed/watchOpened";
 import { submissionOf, submitMany, submitOne, transactionOf } from "./submit";
-import { supervise } from "./supervise";
+import { supervise, withoutRetry } from "./supervise";
 import { type OpenTable, tableView } from "./table";
 import { createTransactions } from "./transactions";
 import type { Table } from "./values";
@@ -33,7 +33,9 @@ export function createClient(options: ClientOptions): Client {
   function start(run: typeof watch, given: WatchOptions, namespace?: number): () => void {
     const { from, onBlock, onError } = watchOf(given);
     return supervise(given, (signal) =>
-      calls.run({ signal }, () => run(open, { from, namespace, signal, onBlock, onRetry: onError })),
+      calls.run({ signal }, () =>
+        run(open, { from, namespace, signal, onBlock: withoutRetry(onBlock), onRetry: onError }),
+      ),
     );
   }
   let amendedAtMs = 0;

@@ -43,6 +43,15 @@ describe.each<readonly [string, (client: Client, options: WatchOptions) => () =>
     expect([onError.mock.calls, onBlock.mock.calls.length]).toEqual([[[error]], 1]);
   });
 
+  test("does not deliver a block twice after a call in onBlock has failed with a retryable error", async () => {
+    const { client, firstUnhandled } = setUp();
+    const cause = new RoundtableError("unreachable", "the program's own call", true);
+    const onBlock = vi.fn(() => Promise.reject(cause));
+    start(client, { onBlock });
+    expect(await firstUnhandled()).toMatchObject({ code: "watch-failed", retryable: false, cause });
+    expect(onBlock).toHaveBeenCalledOnce();
+  });
+
   test.each(["pruned", "halted"])("ends loudly after %s", async (code) => {
     const { client, firstUnhandled } = setUp({}, () => refusal(code));
     start(client, { onBlock() {}, onError() {} });

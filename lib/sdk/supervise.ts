@@ -32,6 +32,17 @@ export function supervise(
   return stop;
 }
 
+/** The program may have applied a part of the block before the exception, so the watch must not deliver that block again. */
+export const withoutRetry =
+  (onBlock: WatchOptions["onBlock"]): WatchOptions["onBlock"] =>
+  async (block) => {
+    try {
+      await onBlock(block);
+    } catch (fault) {
+      throw endingError(fault);
+    }
+  };
+
 /** `retryable` tells a program that the watch goes on, so this error never has it. */
 function endingError(fault: unknown): RoundtableError {
   if (fault instanceof RoundtableError && !fault.retryable) return fault;

@@ -15,6 +15,7 @@ import type { Client, ClientOptions } from "@/lib/sdk/api";
 import { tableOf } from "@/lib/sdk/arguments";
 import { createClient } from "@/lib/sdk/client";
 import { RoundtableError } from "@/lib/sdk/error";
+import { persist } from "@/lib/sdk/retry";
 import type { Block } from "@/lib/sdk/values";
 
 /** sysexits.h EX_DATAERR and EX_NOINPUT. */
@@ -209,7 +210,8 @@ async function printAlways(client: Client, wanted: Wanted): Promise<never> {
       from,
       async onBlock(block: Block): Promise<void> {
         patience.goOn();
-        await printBlock(client, block, wanted);
+        // A request for this block can fail only before its lines are printed.
+        await persist(Number.POSITIVE_INFINITY, () => printBlock(client, block, wanted), patience.wait);
         progress.show(null, `block ${block.header.height}`);
       },
       onError(error: RoundtableError): void {
