@@ -87,7 +87,12 @@ test("every client passes the proxy with its password, and only a WebSocket need
 
 test("loopback and the hosts in NO_PROXY are reached directly, and their errors name no proxy", async () => {
   const origins = ["127.0.0.1", "localhost", "lan.test", "gone.lan.test"].map((host) => `http://${host}:${port}`);
-  const got = await outcomes({ HTTP_PROXY: PROXY, NO_PROXY: "other.test, .lan.test" }, ...origins);
+  // With this, newer versions of Node send even loopback requests to the proxy.
+  const builtIn = { NODE_USE_ENV_PROXY: "1", NODE_NO_WARNINGS: "1" };
+  const got = await outcomes(
+    { HTTP_PROXY: `http://${address}`, NO_PROXY: "other.test, .lan.test", ...builtIn },
+    ...origins,
+  );
   expect(got).toEqual([REACHED, REACHED, REACHED, failing(/^(?!.*proxy).*ENOTFOUND/i)]);
   expect(asked).toEqual([]);
 });

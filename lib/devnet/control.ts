@@ -112,13 +112,15 @@ async function send({ url, link }: Announcement, order: Order): Promise<Outcome>
 /** MSW in the test's process intercepts `fetch` and `node:http`. It passes a request with this media type, as for its own `bypass`. */
 export const OWN_HEADERS = { accept: "*/*, msw/passthrough", "content-type": "application/json" };
 
-/** Tests often replace `fetch`. Each request has its own connection, because outages and restarts close idle ones. */
+/** Tests often replace `fetch`, or give it a proxy. Each request has its own connection, because outages and restarts close idle ones. */
+export function requestDirectly(url: string, body?: object, signal?: AbortSignal): Promise<IncomingMessage> {
+  const options = { method: body ? "POST" : "GET", agent: false, headers: OWN_HEADERS, signal };
+  return new Promise((resolve, reject) => request(url, options, resolve).on("error", reject).end(JSON.stringify(body)));
+}
+
 export async function requestJson<Reply>(url: string, body?: object): Promise<Reply> {
-  const options = { method: body ? "POST" : "GET", agent: false, headers: OWN_HEADERS };
-  const response = await new Promise<IncomingMessage>((resolve, reject) => {
-    request(url, options, resolve)
-      .on("error", (cause) => reject(new Error(`The devnet does not respond: ${cause.message}.`, { cause })))
-      .end(JSON.stringify(body));
+  const response = await requestDirectly(url, body).catch((cause: Error) => {
+    throw new Error(`The devnet does not respond: ${cause.message}.`, { cause });
   });
   const reply = await text(response);
   if (response.statusCode === 200) return JSON.parse(reply);

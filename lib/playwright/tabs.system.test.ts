@@ -1,11 +1,13 @@
 import { once } from "node:events";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { requestJson } from "@/lib/devnet/control";
 import { createTable, untilServed } from "./tabs";
 
-test("the requests of the fixture and of a devnet ask MSW to pass them", async () => {
+test("the requests of the fixture and of a devnet avoid the test's fetch, and ask MSW to pass them", async () => {
+  vi.stubGlobal("fetch", () => Promise.reject(new Error("the proxy cannot reach loopback")));
+  onTestFinished(() => void vi.unstubAllGlobals());
   const accepted: unknown[] = [];
   const server = createServer(({ url, headers }, response) => {
     accepted.push(headers.accept);

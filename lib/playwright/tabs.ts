@@ -1,9 +1,11 @@
 /** Creates tables on a server, and opens their tabs. */
 
+import { text as textOf } from "node:stream/consumers";
 import { setTimeout } from "node:timers/promises";
 import type { Page } from "@playwright/test";
+import { isLoopback } from "@/lib/base/loopback";
 import { createSerialQueue } from "@/lib/base/serialQueue";
-import { OWN_HEADERS } from "@/lib/devnet/control";
+import { OWN_HEADERS, requestDirectly } from "@/lib/devnet/control";
 import { isHealedBy, isOpen } from "@/lib/devnet/validator";
 import type { Params, Preset } from "@/lib/protocol/chain/params";
 import type { ActiveFault, Fault } from "@/lib/trace/fault";
@@ -34,15 +36,24 @@ const NAMES = "Ada Ben Cai Dee Eve Fay Gus Hal Ida Joe Kim Leo Mia Ned Oda Pia".
 /** The name of a test's tab, by the number of tabs before it. */
 export const nameAt = (index: number): string => NAMES[index] ?? `Tab ${index + 1}`;
 
+/** A server on another machine may need the proxy that the test's `fetch` follows. That proxy cannot reach this machine's loopback. */
+async function ask(url: string, body?: object, signal?: AbortSignal) {
+  if (url.startsWith("http:") && isLoopback(new URL(url).hostname)) {
+    const response = await requestDirectly(url, body, signal);
+    return { status: response.statusCode, text: await textOf(response) };
+  }
+  const sent = body && { method: "POST", body: JSON.stringify(body) };
+  const response = await fetch(url, { headers: OWN_HEADERS, signal: signal ?? null, ...sent });
+  return { status: response.status, text: await response.text() };
+}
+
 /** Resolves to the table's code. */
 export async function createTable(origin: string, options: TableOptions & { seats?: number } = {}): Promise<string> {
   const wanted = options.preset ? options : { ...options, preset: "fast", params: { ...CALM, ...options.params } };
-  const request = { method: "POST", headers: OWN_HEADERS, body: JSON.stringify(wanted) };
-  const response = await fetch(`${origin}/api/rooms`, request).catch((cause: unknown) => {
+  const { status, text } = await ask(`${origin}/api/rooms`, wanted).catch((cause: unknown) => {
     throw new Error(`The Roundtable server at ${origin} does not respond.`, { cause });
   });
-  const text = await response.text();
-  if (response.status !== 201) throw new Error(`The server did not create the table: ${response.status} ${text}`);
+  if (status !== 201) throw new Error(`The server did not create the table: ${status} ${text}`);
   return JSON.parse(text).code;
 }
 
@@ -50,15 +61,11 @@ export async function createTable(origin: string, options: TableOptions & { seat
 export async function untilServed(origin: string, code: string, { params }: TableOptions): Promise<void> {
   const endMs = performance.now() + JOIN_MS;
   for (;;) {
-    const response = await fetch(`${origin}/api/v1/ready?table=${code}`, {
-      headers: OWN_HEADERS,
-      signal: AbortSignal.timeout(JOIN_MS),
-    });
-    const text = await response.text();
+    const { status, text } = await ask(`${origin}/api/v1/ready?table=${code}`, undefined, AbortSignal.timeout(JOIN_MS));
     // A gateway that has archived every block refuses only for reasons that a test has chosen, such as `submitters`.
-    if (response.ok || (params?.evm === undefined && text.includes('"archived":true'))) return;
+    if (status === 200 || (params?.evm === undefined && text.includes('"archived":true'))) return;
     if (performance.now() > endMs)
-      throw new Error(`The table's HTTP API is not ready after ${JOIN_MS} ms: ${response.status} ${text}`);
+      throw new Error(`The table's HTTP API is not ready after ${JOIN_MS} ms: ${status} ${text}`);
     // Each request counts against the rate limit that the test's app needs.
     await setTimeout(5 * POLL_MS);
   }

@@ -271,7 +271,7 @@ async function refusalOf(gateway: GatewayKeeper, code: string, signal: AbortSign
 /** Resolves to the body; null unless the status is 200. Compiling the HTTP parser of `fetch` would delay the start. */
 async function probe(url: string, signal: AbortSignal, call?: object): Promise<string | null> {
   const response = await new Promise<IncomingMessage>((resolve, reject) => {
-    const options = { method: call ? "POST" : "GET", signal };
+    const options = { method: call ? "POST" : "GET", signal, agent: false };
     httpRequest(url + SPARED_QUERY, options, resolve)
       .on("error", reject)
       .end(call && JSON.stringify(call));

@@ -3,14 +3,18 @@
  * compilation takes each process a third of a CPU second. Only `fetch` follows the proxy variables, so it is used where
  * they may apply. Redirects are left to the caller.
  */
-import { type IncomingMessage, request as overHttp } from "node:http";
-import { request as overHttps } from "node:https";
+import { Agent as HttpAgent, type IncomingMessage, request as overHttp } from "node:http";
+import { Agent as HttpsAgent, request as overHttps } from "node:https";
 import { assert } from "@/lib/base/assert";
 import { mayNeedProxy } from "./proxy";
 
 const DEFAULT_HEADERS = { accept: "*/*", "accept-encoding": "identity", "user-agent": "node" };
 /** `Response` refuses a body with these statuses. */
 const WITHOUT_BODY: readonly number[] = [204, 205, 304];
+/** The options of Node's global agents. Under NODE_USE_ENV_PROXY, those would send even loopback requests to the proxy. */
+const KEEP_ALIVE = { keepAlive: true, timeout: 5_000 };
+const PLAIN = { send: overHttp, agent: new HttpAgent(KEEP_ALIVE) };
+const SECURE = { send: overHttps, agent: new HttpsAgent(KEEP_ALIVE) };
 
 /** Rejects as `fetch` does: with the signal's reason, or with a TypeError, which here names its cause. */
 export function httpRequest(
@@ -27,7 +31,8 @@ export function httpRequest(
   return new Promise((resolve, reject) => {
     signal?.throwIfAborted();
     const fail = (cause: Error): void => reject(failure(cause));
-    const request = (url.protocol === "https:" ? overHttps : overHttp)(url, options, (response) => {
+    const { send, agent } = url.protocol === "https:" ? SECURE : PLAIN;
+    const request = send(url, { ...options, agent }, (response) => {
       const { statusCode: status = 0, headersDistinct } = response;
       const received = Object.entries(headersDistinct).map(([name, all = []]): [string, string] => [
         name,
