@@ -19,8 +19,19 @@ type Kept = Readonly<Record<string, string>>;
 export const declarations = (entries: readonly string[], kept: Kept): ReadonlyMap<string, string> =>
   emitDeclarations(entries, (read) => {
     const modules = entries.map((entry) => entry.replace(/\.ts$/, ""));
-    return new Map(modules.map((module) => [posix.basename(module), joined(module, read, kept)]));
+    return new Map(modules.map((module) => [posix.basename(module), importedOnce(joined(module, read, kept))]));
   });
+
+/** Two joined files may import the same name from a package, which TypeScript refuses as a duplicate. */
+function importedOnce(text: string): string {
+  const seen = new Set<string>();
+  return text.replace(/^(import (?:type )?)\{ ([^}]+) \} from ("[^"]+");/gm, (_, start, list: string, from) => {
+    const key = (name: string): string => `${from} ${name.replace(/^type /, "")}`;
+    const names = list.split(", ").filter((name) => !seen.has(key(name)));
+    for (const name of names) seen.add(key(name));
+    return `${start}{ ${names.join(", ")} } from ${from};`;
+  });
+}
 
 /** Returns what TypeScript declares for a module, such as `lib/sdk/index`. */
 export type ReadDeclarations = (module: string) => string;

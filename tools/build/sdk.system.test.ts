@@ -261,3 +261,13 @@ test.each([
     );
   },
 );
+
+test("the types of roundtable/sdk/viem compile without skipLibCheck", async () => {
+  writeFileSync(join(home, "chain.mts"), `export { getChain } from "roundtable/sdk/viem";`);
+  const flags = ["--ignoreConfig", "--strict", "--noEmit", "--types", "", "--module", "nodenext"];
+  const findings = await run(process.execPath, [toolEntry("typescript"), ...flags, "chain.mts"], { cwd: home }).then(
+    () => null,
+    ({ stdout }: { readonly stdout: string }) => stdout,
+  );
+  expect(findings).toBeNull();
+});
