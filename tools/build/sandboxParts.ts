@@ -41,6 +41,8 @@ export function bundleOptions(newWorker: string) {
     absWorkingDir: ROOT,
     bundle: true,
     minify: true,
+    // Both forms have the whole license of every bundled package.
+    legalComments: "none",
     target: "es2022",
     define: { "process.env.NODE_ENV": '"production"' },
     plugins: [WITHOUT_NEXT, workers],
