@@ -17,7 +17,16 @@ import { reportFailure } from "./report";
 import type { Server } from "./server";
 import { DEVNET_TITLES, type Titles, validatorTitles, withSteps } from "./steps";
 import { JOIN_MS, type Tab } from "./tab";
-import { createTable, nameAt, namedTab, type TableOptions, untilRole, untilServed, visit } from "./tabs";
+import {
+  createTable,
+  nameAt,
+  namedTab,
+  type TableOptions,
+  untilRole,
+  untilServed,
+  visit,
+  withDefaultSealing,
+} from "./tabs";
 import { isTab } from "./waiting";
 
 type AtTable = Validator | Pick<Devnet, "validators">;
@@ -77,7 +86,7 @@ export async function withRoundtable(
   }
   async function open(seats: number, options?: TableOptions): Promise<Tab[]> {
     const origin = await server.url();
-    const code = await createTable(origin, { ...options, seats });
+    const code = await createTable(origin, { ...withDefaultSealing(seats, options), seats });
     const table: Tab[] = [];
     opened.push(table);
     while (table.length < seats) await addTab(`${origin}/r/${code}?new`, code, table);

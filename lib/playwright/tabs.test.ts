@@ -1,7 +1,7 @@
 import type { Page } from "@playwright/test";
 import { afterEach, expect, test, vi } from "vitest";
 import type { Fault } from "@/lib/trace/fault";
-import { namedTab } from "./tabs";
+import { namedTab, withDefaultSealing } from "./tabs";
 
 afterEach(() => void vi.unstubAllGlobals());
 
@@ -28,6 +28,15 @@ function slowTab() {
   const page = { evaluate, addInitScript: vi.fn(), emulateMedia: vi.fn(), isClosed: () => false };
   return namedTab(page as unknown as Page, "Ada", "code", []);
 }
+
+test.each([
+  [4, {}, 256],
+  [3, {}, undefined],
+  [4, { sealedMax: 0 }, 0],
+  [4, { maxTxBytes: 2_048 }, undefined],
+])("a table of %i tabs with the parameters %j has the sealedMax %s", (seats, params, sealedMax) => {
+  expect(withDefaultSealing(seats, { api: true, params })).toEqual({ api: true, params: { ...params, sealedMax } });
+});
 
 test("a heal does not overtake an earlier pause", async () => {
   const ada = await slowTab();

@@ -7,7 +7,7 @@ import { isLoopback } from "@/lib/base/loopback";
 import { createSerialQueue } from "@/lib/base/serialQueue";
 import { OWN_HEADERS, requestDirectly } from "@/lib/devnet/control";
 import { isHealedBy, isOpen } from "@/lib/devnet/validator";
-import type { Params, Preset } from "@/lib/protocol/chain/params";
+import { type Params, PRESETS, type Preset, withSealing } from "@/lib/protocol/chain/params";
 import type { ActiveFault, Fault } from "@/lib/trace/fault";
 import type { View } from "@/lib/trace/view";
 import type { Status } from "@/lib/validator/session/api";
@@ -20,7 +20,7 @@ import { waitingOf } from "./waiting";
 export interface TableOptions {
   /** Default: `fast`, with fewer empty blocks. */
   readonly preset?: Preset;
-  /** Overrides parameters of the preset, such as `roundMs`. */
+  /** Overrides parameters of the preset, such as `roundMs`. With 4 to 16 seats, `sealedMax` is 256, and 0 turns sealing off. */
   readonly params?: { readonly [Name in keyof Params]?: unknown };
   /** The genesis version. Every new table has version 3. */
   readonly version?: 3;
@@ -45,6 +45,12 @@ async function ask(url: string, body?: object, signal?: AbortSignal) {
   const sent = body && { method: "POST", body: JSON.stringify(body) };
   const response = await fetch(url, { headers: OWN_HEADERS, signal: signal ?? null, ...sent });
   return { status: response.status, text: await response.text() };
+}
+
+/** The server adds no `sealedMax`, so the fixture does, as the web UI and a devnet do. The server checks the parameters. */
+export function withDefaultSealing(seats: number, options: TableOptions = {}): TableOptions {
+  const { sealedMax } = withSealing({ ...PRESETS.fast, ...options.params } as Params, seats);
+  return { ...options, params: { ...options.params, sealedMax } };
 }
 
 /** Resolves to the table's code. */

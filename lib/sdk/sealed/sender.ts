@@ -186,7 +186,10 @@ function setForNewPayloads(state: State): Promise<ChainConfig> {
     const { lineage } = state.deps;
     // P40: an amendment can turn sealing on, but never off.
     if (!lastSet(lineage.sets()).params.sealedMax && !(await lineage.amended()).params.sealedMax)
-      throw new RoundtableError("sealing-off", "the table has no sealedMax, so it takes no sealed transactions");
+      throw new RoundtableError(
+        "sealing-off",
+        "the table takes no sealed transactions; set its parameter sealedMax, which needs at least 4 seats, in an amendment or in a new table",
+      );
     for (; ; await state.deps.transport.pause(POLL_MS)) {
       const set = await state.currentSet();
       if ([...state.sending, ...followed(state)].every(({ setHash }) => setHash === set.setHash)) return set;
