@@ -48,8 +48,8 @@ const MATCHERS = {
         `toFinalize got ${JSON.stringify(id)}, want the id that submit() has returned. ${ETHEREUM_HINT}`,
       );
     const { isNot } = this;
-    async function look(): Promise<Finding> {
-      const states = await askEach(validators, (validator) => validator.transaction(id.toLowerCase()));
+    async function look(askEach: AskEach): Promise<Finding> {
+      const states = await askEach((validator) => validator.transaction(id.toLowerCase()));
       const having = validators.filter((_, at) => states[at]?.type === "final");
       const lacking = validators.filter((validator) => !having.includes(validator));
       if (isNot ? having.length > 0 : lacking.length === 0)
@@ -70,11 +70,11 @@ const MATCHERS = {
     const [options] = args;
     const validators = validatorsIn(received);
     let height: number | undefined;
-    async function look(): Promise<Finding> {
-      if (new Set(validators).size === 1 && ((await validators[0]?.view())?.table?.n ?? 1) > 1)
+    async function look(askEach: AskEach): Promise<Finding> {
+      if (new Set(validators).size === 1 && ((await askEach((validator) => validator.view()))[0]?.table?.n ?? 1) > 1)
         return { pass: null, isFinal: true, words: "Pass two or more of the table's validators to compare." };
-      height ??= Math.max(1, ...(await askEach(validators, newestHeightOf)));
-      const ids = await askEach(validators, (validator) => validator.blockId(height ?? 1));
+      height ??= Math.max(1, ...(await askEach(newestHeightOf)));
+      const ids = await askEach((validator) => validator.blockId(height ?? 1));
       const lacking = validators.filter((_, at) => ids[at] === null);
       if (lacking.length === validators.length) return { pass: null, words: "None has a final block to compare." };
       if (lacking.length > 0) return { pass: false, words: `Block ${height} is not final at ${namesOf(lacking)}.` };
@@ -106,11 +106,14 @@ function titled(received: Validator | readonly Validator[], isNot: boolean): obj
   });
 }
 
+/** @throws Error that names a validator that has failed, or has not responded in time */
+type AskEach = <T>(ask: (validator: Validator) => Promise<T>) => Promise<T[]>;
+
 interface Wait extends MatcherOptions {
   readonly name: string;
   readonly validators: readonly Validator[];
   readonly id?: string;
-  look(): Promise<Finding>;
+  look(askEach: AskEach): Promise<Finding>;
 }
 
 async function settle(state: ExpectMatcherState, wait: Wait): Promise<MatcherReturnType> {
@@ -121,16 +124,23 @@ async function settle(state: ExpectMatcherState, wait: Wait): Promise<MatcherRet
   const startedMs = performance.now();
   // As in Playwright, 0 means no timeout.
   const leftMs = (): number => (timeout || Number.POSITIVE_INFINITY) - (performance.now() - startedMs);
+  const askEach: AskEach = (ask) => {
+    const asked = validators.map((validator) =>
+      inTime(ask(validator), Math.min(2 ** 30, Math.max(leftMs(), NEGATED_MS))).catch((cause: unknown) => {
+        throw new Error(`${validator.name} ${failureWords(validator, cause)}`, { cause });
+      }),
+    );
+    return Promise.all(asked);
+  };
   let found: Finding;
   for (;;) {
     // With `.not`, only a look that starts after the timeout covers all of it.
     const mayEnd = !isNot || leftMs() <= 0;
     try {
-      found = await inTime(look(), Math.min(2 ** 30, Math.max(leftMs(), NEGATED_MS)));
+      found = await look(askEach);
     } catch (fault) {
       // A tab that is loading again has no validator for a moment.
-      const words = fault instanceof Unanswered ? fault.message : `A validator does not respond: ${firstLineOf(fault)}`;
-      found = { pass: null, words };
+      found = { pass: null, words: firstLineOf(fault) };
     }
     if (found.pass || found.isFinal || (mayEnd && leftMs() <= 0)) break;
     await setTimeout(POLL_MS);
@@ -161,18 +171,6 @@ async function newestHeightOf(validator: Validator): Promise<number> {
   }
   return final;
 }
-
-/** @throws Error whose first line names a validator that has failed */
-function askEach<T>(validators: readonly Validator[], ask: (validator: Validator) => Promise<T>): Promise<T[]> {
-  const asked = validators.map((validator) =>
-    ask(validator).catch((cause: unknown) => {
-      throw new Unanswered(`${validator.name} ${failureWords(validator, cause)}`, { cause });
-    }),
-  );
-  return Promise.all(asked);
-}
-
-class Unanswered extends Error {}
 
 const areValidators = (all: readonly unknown[]): all is readonly Validator[] =>
   all.length > 0 && all.every(isValidator);
