@@ -40,9 +40,11 @@ export const announcementOf = (url: string, { code, networkId, secret, evm, chai
   }),
 });
 
+const publicLinkOf = (url: string, { code, networkId }: KeptTable): string => `${url}/r/${code}#${networkId}`;
+
 /** @param folder null if the table is not kept */
 export const announcementText = (
-  { link, api, ...ethereum }: Announcement,
+  { url, link, api, ...ethereum }: Announcement,
   table: KeptTable,
   folder: string | null,
 ): string =>
@@ -57,9 +59,9 @@ export const announcementText = (
     "",
     postJson(`${api}/transactions?wait=final`, { text: "hello" }),
     "",
-    "In a .env file, the link needs quotes, because # starts a comment:",
+    "Give your app the link without the secret that controls the validators. In a .env file, it needs the quotes:",
     "",
-    `  TABLE_URL="${link}"`,
+    `  TABLE_URL="${publicLinkOf(url, table)}"`,
     "",
     `Ctrl+C stops the devnet. ${folder === null ? "The table is then deleted; --data keeps it." : `The table is kept in ${folder}.`}`,
   ].join("\n");

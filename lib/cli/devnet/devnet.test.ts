@@ -9,7 +9,7 @@ import { readTable } from "@/lib/cli/tableOptions";
 import { suiteFolder } from "@/lib/files/testing/folders";
 import { destinationOf } from "@/lib/page/state/joining/roomCode";
 import { tableOf } from "@/lib/sdk/arguments";
-import { announcementOf, exposureWarning } from "./announcement";
+import { announcementOf, announcementText, exposureWarning } from "./announcement";
 import { openDevnetFolder, validatorFolder } from "./folder";
 import { keptText, readKept } from "./keptTable";
 import { readEnvironment, readWanted } from "./options";
@@ -127,6 +127,13 @@ test.each([
     expect(exposureWarning(listening, { docker0: [bridge] })).toContain(`${url} The keys of its accounts are public`);
   },
 );
+
+test("the link that a devnet prints for a .env file has no control secret", () => {
+  const about = announcementOf("http://127.0.0.1:3000", table);
+  const text = announcementText(about, table, null);
+  expect(text).toContain(`Table  ${about.link}\n`);
+  expect(text).toContain(`TABLE_URL="${about.url}/r/${about.code}#${about.networkId}"`);
+});
 
 test("commands, the SDK and the page's join field all accept a devnet's URL that includes the control secret", () => {
   const { link, url, code, networkId } = announcementOf("http://127.0.0.1:3000", table);
