@@ -72,9 +72,11 @@ const TRANSACTION_COLUMNS: Columns<ListedTransaction> = {
   block: ({ height }) => height,
   namespace: ({ namespace }) => namespace,
   id: ({ id }) => id.slice(0, 8),
-  payload({ payload }) {
+  payload({ payload, sealed }) {
+    if (sealed !== undefined && sealed !== "opened") return `sealed, ${sealed}`;
     const { kind, text } = payloadLine(fromHex(payload), PAYLOAD_CHARS_MAX);
-    return kind === "bytes" ? `${payload.length / 2} B: 0x${text}` : `"${text}"`;
+    const line = kind === "bytes" ? `${payload.length / 2} B: 0x${text}` : `"${text}"`;
+    return sealed ? `sealed, opened: ${line}` : line;
   },
 };
 

@@ -1,5 +1,6 @@
 /** The transactions that wait at a validator, and its newest final ones, as plain data. */
 
+/** The lists leave out the validators' answers to sealed transactions. The counts include them. */
 export interface RecentTransactions {
   /** The newest 50 in the mempool, in the order of their arrival. */
   readonly waiting: readonly ListedTransaction[];
@@ -14,6 +15,8 @@ export interface ListedTransaction {
   /** The height of its block. While the transaction waits, the height that the validator is deciding. */
   readonly height: number;
   readonly namespace: number;
-  /** Hexadecimal digits. */
+  /** Hexadecimal digits. Of a sealed transaction, the envelope until it is opened. */
   readonly payload: string;
+  /** Present only for a sealed transaction. */
+  readonly sealed?: "unopened" | "opened" | "void";
 }

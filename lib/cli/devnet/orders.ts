@@ -114,7 +114,7 @@ function createPerformer(sessions: readonly Session[], earlier: readonly ActiveF
         return { blockId: block?.blockId ?? null, round: storedRoundOf(block) };
       }
       case "recent":
-        return { recent: await recentTransactions(own.sessionOf(order.seat).node()) };
+        return { recent: await recentTransactions(own.sessionOf(order.seat)) };
       case "inject": {
         const detail = liars.problem(order.fault, order.seat, active);
         if (detail !== undefined) return { refused: { code: "too-many", detail } };

@@ -130,6 +130,7 @@ export interface RoundtableApi {
    * @returns `{ waiting, waitingCount, final, finalCount }`. `waiting` has the newest 50, in the order of their arrival. `final` has the
    * newest 20 of the last 1,024 blocks, in the order of the log. Each entry is `{ id, height, namespace, payload }`, with the payload in
    * hexadecimal. The `height` of a waiting transaction is the one that this tab is deciding. The counts include unlisted transactions.
+   * A sealed transaction also has `sealed`: `"unopened"`, `"void"`, or `"opened"` with the opened payload. The validators' answers are not listed.
    */
   recentTransactions(): Promise<RecentTransactions>;
   /**
@@ -325,7 +326,7 @@ export function createApi(
     },
     opening: async (id) => ownEnvelopesOf(session).outcome(parseTxId(id)),
     transaction: async (id) => (await session.node().ask({ type: "transaction", txId: parseTxId(id) })).status,
-    recentTransactions: async () => recentTransactions(session.node()),
+    recentTransactions: async () => recentTransactions(session),
     block: async (height) => (await session.node().ask({ type: "block", height: parseHeight(height) })).block,
     receipt: (id) => receiptTextOf(session, parseTxId(id)),
     async proof(id) {

@@ -1,12 +1,20 @@
 /** Lists the transactions that wait at a validator, and its newest final ones. */
 import { toHex } from "@/lib/base/bytes";
+import { isAnswer, isEnvelope } from "@/lib/protocol/chain/envelopeTags";
 import type { Height, TxId } from "@/lib/protocol/chain/ids";
 import type { Transaction } from "@/lib/protocol/chain/transaction";
-import type { RecentTransactions } from "@/lib/trace/recent";
+import type { ListedTransaction, RecentTransactions } from "@/lib/trace/recent";
 import type { View } from "@/lib/trace/view";
-import type { NodeClient } from "./node";
+import { envelopeStatusOf, type SealingSession } from "./envelopes";
+import { type NodeClient, NodeError } from "./node";
 
 type Node = Pick<NodeClient, "ask">;
+
+interface Found {
+  readonly id: TxId;
+  readonly height: Height;
+  readonly tx: Transaction;
+}
 
 /** About a screen each. */
 const LISTED_MAX = { waiting: 50, final: 20 };
@@ -15,47 +23,76 @@ const SEARCHED_BLOCKS_MAX = 1_024;
 /** On a busy machine, each round trip to the validator is slow. */
 const BLOCKS_AT_ONCE = 16;
 
-export async function recentTransactions(node: Node): Promise<RecentTransactions> {
+export async function recentTransactions(session: SealingSession): Promise<RecentTransactions> {
+  const node = session.node();
   const { view } = await node.ask({ type: "view" });
-  const [waiting, final] = await Promise.all([waitingAt(node, view), finalAt(node, view)]);
+  const [pooled, logged] = await Promise.all([waitingAt(node, view), finalAt(node, view)]);
+  const waiting = pooled.map((found) => entryOf(found, view));
   const pool = await node.ask({ type: "pool" });
+  const final = await Promise.all(logged.map((found) => withOpening(session, found, entryOf(found, view))));
   return { waiting, waitingCount: Math.max(pool.transactions, waiting.length), final, finalCount: view.final };
 }
 
-async function waitingAt(node: Node, { pool }: View): Promise<RecentTransactions["waiting"]> {
-  const found = pool.shown.slice(-LISTED_MAX.waiting).map(async ({ id }) => {
+async function waitingAt(node: Node, view: View): Promise<readonly Found[]> {
+  const found = view.pool.shown.map(async ({ id }) => {
     const [{ content }, { status }] = await Promise.all([
       node.ask({ type: "content", txId: id }),
       node.ask({ type: "transaction", txId: id }),
     ]);
     // The view may still list a transaction that has left the mempool.
-    return content === null || status.type === "final" ? [] : [entryOf(id, content.height, content.tx)];
+    return content === null || status.type === "final" ? [] : [{ id, ...content }];
   });
-  return (await Promise.all(found)).flat();
+  return newestOf((await Promise.all(found)).flat(), view, LISTED_MAX.waiting);
 }
 
-async function finalAt(node: Node, { tip, final, firstKept = 1 }: View): Promise<RecentTransactions["final"]> {
-  const wanted = Math.min(final, LISTED_MAX.final);
-  const lowest = Math.max(firstKept, tip.height - SEARCHED_BLOCKS_MAX + 1);
-  let found: RecentTransactions["final"] = [];
-  for (let top = tip.height; top >= lowest && found.length < wanted; top -= BLOCKS_AT_ONCE) {
+async function finalAt(node: Node, view: View): Promise<readonly Found[]> {
+  const lowest = Math.max(view.firstKept ?? 1, view.tip.height - SEARCHED_BLOCKS_MAX + 1);
+  let found: readonly Found[] = [];
+  let unseen = view.final;
+  for (
+    let top = view.tip.height;
+    top >= lowest && unseen > 0 && found.length < LISTED_MAX.final;
+    top -= BLOCKS_AT_ONCE
+  ) {
     const from = Math.max(lowest, top - BLOCKS_AT_ONCE + 1);
-    const blocks = Array.from({ length: top - from + 1 }, (_, more) => lastIn(node, from + more));
-    found = [...(await Promise.all(blocks)).flat(), ...found];
+    const blocks = Array.from({ length: top - from + 1 }, (_, more) => allIn(node, from + more));
+    const older = (await Promise.all(blocks)).flat();
+    unseen -= older.length;
+    found = newestOf([...older, ...found], view, LISTED_MAX.final);
   }
-  return found.slice(-LISTED_MAX.final);
+  return found;
 }
 
 /** Empty for a block that the validator has skipped. */
-async function lastIn(node: Node, height: Height): Promise<RecentTransactions["final"]> {
+async function allIn(node: Node, height: Height): Promise<readonly Found[]> {
   const { block } = await node.ask({ type: "block", height });
-  const ids = block?.txIds.slice(-LISTED_MAX.final) ?? [];
-  return (block?.body?.slice(-LISTED_MAX.final) ?? []).map((tx, at) => entryOf(ids[at] as TxId, height, tx));
+  return block?.body?.map((tx, at) => ({ id: block.txIds[at] as TxId, height, tx })) ?? [];
 }
 
-const entryOf = (id: TxId, height: Height, { namespace, payload }: Transaction) => ({
+/** Every validator answers each block that has an envelope, so the answers would crowd out an app's transactions. */
+const newestOf = (found: readonly Found[], { table }: View, count: number): readonly Found[] =>
+  found.filter(({ tx }) => !isAnswer(table?.params ?? {}, tx)).slice(-count);
+
+const entryOf = ({ id, height, tx }: Found, { table }: View): ListedTransaction => ({
   id,
   height,
-  namespace,
-  payload: toHex(payload),
+  namespace: tx.namespace,
+  payload: toHex(tx.payload),
+  ...(isEnvelope(table?.params ?? {}, tx) && { sealed: "unopened" }),
 });
+
+async function withOpening(
+  session: SealingSession,
+  { id, height }: Found,
+  entry: ListedTransaction,
+): Promise<ListedTransaction> {
+  if (entry.sealed === undefined) return entry;
+  const status = await envelopeStatusOf(session, id, height).catch((fault: unknown) => {
+    // One envelope that the validator cannot open must not cost the whole list.
+    if (fault instanceof NodeError) return null;
+    throw fault;
+  });
+  if (status?.type !== "resolved") return entry;
+  const { opening } = status;
+  return { ...entry, sealed: opening.state, ...(opening.state === "opened" && { payload: toHex(opening.payload) }) };
+}
