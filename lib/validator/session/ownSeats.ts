@@ -15,7 +15,7 @@ export interface Controlled {
   readonly seats: Pick<SeatCommands, "vouch" | "handOver">;
 }
 
-export interface OwnSeats {
+export interface OwnSeats<Own extends Controlled = Controlled> {
   /** Those that have a seat: the page's own first. */
   seated(): readonly { readonly seat: Seat; readonly session: Controlled }[];
   /** The same, and those that have not learned yet that they have lost their seat. */
@@ -23,10 +23,10 @@ export interface OwnSeats {
   /** Seats whose keys may sign twice. */
   practice(): readonly Seat[];
   /** @throws NodeError `not-yours` */
-  sessionOf(seat: Seat): Controlled;
+  sessionOf(seat: Seat): Own;
 }
 
-export function createOwnSeats(host: Controlled, others: () => readonly Controlled[]): OwnSeats {
+export function createOwnSeats<Own extends Controlled>(host: Own, others: () => readonly Own[]): OwnSeats<Own> {
   const running = () =>
     [host, ...others()].filter(({ store }) => store.getState().view.seat !== null && !store.getState().left);
   const seated = () =>
