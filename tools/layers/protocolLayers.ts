@@ -21,7 +21,7 @@ export const PROTOCOL_LAYERS = {
     what: "assertions, results, bytes, what people paste, the collections that everything uses",
     program: "core",
     folders: [],
-    packages: [],
+    packages: ["@exodus/bytes", "@scure/base", "eventsource-parser"],
   },
   "lib/protocol/crypto": {
     what: "domain-separated hash, Ed25519 with one validity rule for all engines, ECVRF of RFC 9381, AES-GCM, HPKE, Shamir",
