@@ -38,10 +38,6 @@ export const AMENDMENT_MUTANTS: readonly Mutant[] = [
     ),
   ),
   bug(
-    "amendment: signed beside a validator of an older release",
-    inMachine("requests/motions", "older.length > 0", "older.length > 64"),
-  ),
-  bug(
     "old request: outlasts a later one of its operator",
     inMachine("requests/requests", "  endReplaced(node, request);"),
   ),
@@ -61,7 +57,6 @@ export const AMENDMENT_MUTANTS: readonly Mutant[] = [
     "request: ended by the amendment that it corrects",
     inMachine("requests/requests", "corrects, open: motions", "corrects: [], open: motions"),
   ),
-  bug("amendment: one liar's level is a veto", inMachine("requests/motions", " && !ignoresOlder")),
   bug(
     "request: signed before a quorum has asked",
     inMachine("requests/motions", ".length >= node.table.q;", ".length >= node.table.q - 1;"),
@@ -77,16 +72,6 @@ export const AMENDMENT_MUTANTS: readonly Mutant[] = [
       "if (isReader(effect.to)) return [effect];",
       'if (effect.type === "serveRange" || isReader(effect.to)) return [effect];',
     ),
-  ),
-  bug(
-    "amendment: an older release is shut out of a table that was never amended",
-    inMachine("state/readers", "needsUpgrade(node) && peer.level <", "peer.level <"),
-    inMachine("state/readers", "table.isAmended === true ||", "table.isAmended !== false ||"),
-  ),
-  bug(
-    "amendment: each rise of a peer's level is answered with a broadcast",
-    inMachine("peers", " || level <= peer.level"),
-    inMachine("peers", '{ type: "tellHeight", peer: from }', '{ type: "tellHeight" }'),
   ),
   bug("readers: any proven key may read", inMachine("state/readers", "listed === provenKey", "provenKey !== null")),
   bug(

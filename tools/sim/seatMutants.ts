@@ -89,7 +89,7 @@ export const SEAT_MUTANTS: readonly Mutant[] = [
     name: "evidence checked by a guessed set",
     edits: [
       edit("validator/machine/state/sets", "return isKnown ?", "return isKnown || height > 0 ?"),
-      // The tolerance for release 1.4.0, which has this bug, would hide the blame.
+      // The tolerance for messages that their sender checked by a former set would hide the blame.
       edit("validator/machine/admit", "node.sets[1]?.from ?? Infinity", "Infinity"),
     ],
     hunt: "changes",

@@ -9,7 +9,7 @@ import { quorumOf } from "@/lib/lab/simulator/oracle/ownCodec";
 import { anchorWait, type Demand } from "@/lib/lab/simulator/oracle/progress";
 import { latestSet } from "@/lib/lab/simulator/oracle/setBooks";
 import { streamOf } from "@/lib/lab/simulator/world/streams";
-import { type Host, isCorrect, isOlder, mark, type World } from "@/lib/lab/simulator/world/world";
+import { type Host, isCorrect, mark, type World } from "@/lib/lab/simulator/world/world";
 import { motionIdOf } from "@/lib/protocol/chain/standing";
 import { requestersOf } from "@/lib/validator/machine/requests/motions";
 
@@ -76,7 +76,7 @@ function staleMotions({ operators }: World, validators: readonly Host[]): string
 
 /** A former validator must learn of its removal, unless its peers have pruned the blocks before it. */
 function owedHeight(world: World, host: Host, height: number): number {
-  if (!isCorrect(host) || (isOlder(world, host.index) && latestSet(world.oracle).isAmended)) return 0;
+  if (!isCorrect(host)) return 0;
   if (follows(world, host)) return height;
   const isPruned = world.hosts.some(({ disk }) => disk.kept.height > host.disk.blocks.length + 1);
   return isPruned ? 0 : Math.min(height, seatedUntil(world, host) - 1);

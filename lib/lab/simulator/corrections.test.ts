@@ -46,7 +46,7 @@ function startTable() {
     runUntil,
     ask,
     restart,
-    proposed: () => runUntil(() => nodes().some(({ amendingAt }) => amendingAt > 0)),
+    proposed: () => runUntil(() => nodes().some(({ changes }) => [...changes.values()].includes("valid"))),
     reach: (value: number) => runUntil(() => nodes().every(({ table }) => table.params.maxBlockTxs === value)),
     held: () => nodes().flatMap(({ seating }) => [...seating.requests.motions.values()].map(({ motion }) => motion)),
   };

@@ -73,8 +73,8 @@ test("P22: a node backfills missing blocks whose finality can be proven only thr
 });
 
 /**
- * Two validators restarted after failed writes while their link stayed open. Each took the other for version 1.0.0 until
- * a new greeting arrived, so transactions were forwarded without predecessors and overtook earlier ones.
+ * Two validators restarted after failed writes while their link stayed open. Until a new greeting arrived, they
+ * forwarded transactions without predecessors, which overtook earlier ones.
  */
 const bothRestarted: Dials = {
   ...calmDials(2, { ...params, maxBlockTxs: 5 }),

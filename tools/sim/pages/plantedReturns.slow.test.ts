@@ -1,4 +1,4 @@
-/** The page oracle finds the false claims about a returning validator that release 1.6.0 made, and a state that never ends. */
+/** The page oracle finds false claims about a returning validator, and a state that never ends. */
 import { afterEach, expect, test, vi } from "vitest";
 import { gridRows } from "@/lib/page/selectors/gridRows";
 import { PRESETS } from "@/lib/protocol/chain/params";

@@ -59,20 +59,10 @@ const ENVELOPES = {
   isFloodProbed: false,
 };
 
-/** Amendments among changes of the set, sometimes with a peer of an older release, or a liar that pretends to be one. */
+/** Amendments among changes of the set. */
 function amending(random: Random, plain: Dials, amendments: AmendmentDials): Dials {
   const dials = chance(random, 0.4) ? withPeople(random, plain, 0) : plain;
-  const { seats, seating, chaosMs, weak } = dials;
-  const observer = seats + (seating?.newcomers ?? 0);
-  const older = pick(random, [
-    { host: observer, untilMs: null },
-    { host: 0, untilMs: integer(random, 0, chaosMs - 1) },
-  ]);
-  const hasOlder = chance(random, 0.3) && !weak.some(({ seat }) => seat === older.host);
-  const liar = weak.find(({ kind }) => kind === "liar");
-  if (liar !== undefined && chance(random, 0.5))
-    return { ...dials, amendments: { ...amendments, older: { host: liar.seat, untilMs: null } } };
-  return { ...dials, amendments: { ...amendments, ...(hasOlder && { older }) } };
+  return { ...dials, amendments };
 }
 
 /** A liar that keeps every block falsifies each anchor of a table that is often amended. */

@@ -12,7 +12,7 @@ import { put } from "@/lib/lab/simulator/world/heap";
 import { cryptoOf, signerOf } from "@/lib/lab/simulator/world/keys";
 import { chance, pick, type Random } from "@/lib/lab/simulator/world/random";
 import { streamOf } from "@/lib/lab/simulator/world/streams";
-import { count, type Host, isOlder, isTwin, type World } from "@/lib/lab/simulator/world/world";
+import { count, type Host, isTwin, type World } from "@/lib/lab/simulator/world/world";
 import { blockIdOf } from "@/lib/protocol/chain/header";
 import { approvalBytes, changeIdOf, changeIn, changeTransaction, consentBytes } from "@/lib/protocol/chain/seatChange";
 import { type SignedMessage, signedBytes } from "@/lib/protocol/chain/votes";
@@ -64,7 +64,7 @@ export function sendBoundaries(world: World, { index, node, liar, links }: Host,
 }
 
 const isSender = (world: World, host: Host): boolean =>
-  host.liar && host.role !== "forger" && host.overheard.size > 0 && !isTwin(world, host) && !isOlder(world, host.index);
+  host.liar && host.role !== "forger" && host.overheard.size > 0 && !isTwin(world, host);
 
 /** A copy of the message with up to three fields at boundaries of the node's state; null if the copy has no encoding. */
 export function atBoundary(

@@ -39,7 +39,7 @@ export function sendJunk(world: World, number: number): void {
   if (liar !== undefined) lie(world, random, liar, number);
 }
 
-/** A client submits to the host. An observer also gossips the transaction, as one of release 1.1.0 would. */
+/** A client submits to the host. An observer also gossips the transaction, as a faulty one would. */
 function writeAsClient(world: World, random: Random, host: Host, number: number): void {
   if (!injectFault(world, "client in the answers' namespace", `${number}`)) return;
   const tx = { version: 1, namespace: ANSWERS, salt: new Uint8Array(0), payload: noise(random, 8) };

@@ -17,7 +17,7 @@ function withFalseChange(dials: Dials): Dials {
   return {
     ...dials,
     window: { ...window, keep, keepForMs: 0 },
-    forgery: { ...forgery, tactic: "false change", olderPeers: false },
+    forgery: { ...forgery, tactic: "false change" },
   };
 }
 
@@ -52,7 +52,6 @@ function forgeryDials(seed: number, seats?: number): Dials {
       tactic,
       headStartMs: tactic === "late anchor" ? 300 : pick(random, [0, 300, 3_000, 8_000]),
       farBehind: pick(random, [2, 200]),
-      olderPeers: chance(random, 0.25),
     },
   };
 }

@@ -7,10 +7,9 @@ import { put } from "@/lib/lab/simulator/world/heap";
 import { signerOf } from "@/lib/lab/simulator/world/keys";
 import { chance, exponential, integer, pick, type Random } from "@/lib/lab/simulator/world/random";
 import { streamOf } from "@/lib/lab/simulator/world/streams";
-import { type Host, isCorrect, isOlder, isTwin, type World } from "@/lib/lab/simulator/world/world";
+import { type Host, isCorrect, isTwin, type World } from "@/lib/lab/simulator/world/world";
 import { NO_CONSENT } from "@/lib/protocol/chain/seatChange";
 import type { Standing } from "@/lib/protocol/chain/standing";
-import { WIRE_LEVEL } from "@/lib/protocol/wire/limits";
 import type { WireMessage } from "@/lib/protocol/wire/message";
 import type { NodeState } from "@/lib/validator/machine/state/state";
 import { injectFault } from "./draws";
@@ -40,7 +39,7 @@ export function overhear(world: World, host: Host, message: WireMessage): void {
 export function repeatMessages(world: World, number: number): void {
   scheduleRepeat(world, number + 1);
   const random = streamOf(world, "repeat");
-  const repeaters = world.hosts.filter((host) => isRepeater(world, host) && !isOlder(world, host.index));
+  const repeaters = world.hosts.filter((host) => isRepeater(world, host));
   const from = repeaters[integer(random, 0, Math.max(0, repeaters.length - 1))];
   if (!from?.node || from.links.size === 0 || from.overheard.size === 0) return;
   const [to, link] = pick(random, [...from.links]);
@@ -74,7 +73,7 @@ function changesOfMind(world: World, random: Random, from: Host, { table, core }
   const motions = world.operators.plans.slice(-1).map(({ motion }) => motion);
   const vouched = [signerOf(integer(random, 0, world.dials.seats - 1)).publicKey];
   const pairs: WireMessage[][] = [
-    [WIRE_LEVEL.headers, WIRE_LEVEL.own].map((level) => ({ type: "level", level })),
+    [1, 2].map((level) => ({ type: "level", level })),
     [null, world.signedGenesis].map((sealed) => ({ type: "hello", sealed })),
     [{ ...standing, ...pick(random, [{ vouched }, { motions }, { lostUntil: Number.MAX_SAFE_INTEGER }]) }, standing],
   ];

@@ -4,12 +4,10 @@
  * they have begun, and begin nothing new.
  */
 import { injectFault } from "@/lib/lab/simulator/faults/draws";
-import { crashAndReturn } from "@/lib/lab/simulator/faults/failures";
 import { loseWhenCalm } from "@/lib/lab/simulator/faults/lostStores";
 import { drawAmendment } from "@/lib/lab/simulator/faults/motionDraws";
 import { lieInStanding, replayApprovals, submitAtLimit } from "@/lib/lab/simulator/faults/motionLies";
 import { lieInRevival } from "@/lib/lab/simulator/faults/revivalLies";
-import { indexOfPeer } from "@/lib/lab/simulator/network/network";
 import { follows } from "@/lib/lab/simulator/oracle/access";
 import { isDone, isRival } from "@/lib/lab/simulator/oracle/motions";
 import { quorumOf } from "@/lib/lab/simulator/oracle/ownCodec";
@@ -20,9 +18,8 @@ import { put } from "@/lib/lab/simulator/world/heap";
 import { signerOf } from "@/lib/lab/simulator/world/keys";
 import { chance, integer, pick, type Random, shuffled } from "@/lib/lab/simulator/world/random";
 import { streamOf } from "@/lib/lab/simulator/world/streams";
-import { type Host, isOlder, isTwin, mark, type World } from "@/lib/lab/simulator/world/world";
+import { type Host, mark, type World } from "@/lib/lab/simulator/world/world";
 import { type Motion, motionIdOf } from "@/lib/protocol/chain/standing";
-import { WIRE_LEVEL } from "@/lib/protocol/wire/limits";
 import { stuckOf } from "@/lib/validator/machine/requests/reviving";
 import type { NodeState } from "@/lib/validator/machine/state/state";
 import { dispatch } from "./host";
@@ -50,11 +47,10 @@ export function operate(world: World, number: number): void {
     if (host.gone || !follows(world, host)) releasePromises(world, host);
     else releaseVoidChanges(world, host);
   loseWhenCalm(world);
-  upgrade(world, amendments);
   if (!world.healed) agree(world, random, amendments);
   lieInRevival(world);
   if (haveAllAsked(world)) world.operators.askedAtMs ??= world.nowMs;
-  const able = world.hosts.filter(({ node, paused, index }) => node && paused === null && !isOlder(world, index));
+  const able = world.hosts.filter(({ node, paused }) => node && paused === null);
   const host = able[integer(random, 0, Math.max(0, able.length - 1))];
   if (!host?.node) return;
   if (host.liar && amendments.loss === undefined && chance(random, SHARE.lie))
@@ -64,13 +60,6 @@ export function operate(world: World, number: number): void {
   if (host.seat === null) return;
   if (!world.healed && chance(random, SHARE.withdrawal)) return withdraw(world, random, host, host.node);
   for (const click of [revive, askForMotions, letNewcomersRead]) if (host.node !== null) click(world, host, host.node);
-}
-
-function upgrade(world: World, { older }: AmendmentDials): void {
-  const { operators } = world;
-  if (older === undefined || operators.upgradedEpoch !== null || world.nowMs < (older.untilMs ?? Infinity)) return;
-  operators.upgradedEpoch = world.epochs;
-  crashAndReturn(world, world.hosts[older.host] as Host);
 }
 
 /** Adds a motion to the plans, sometimes with one supporter too few. */
@@ -93,19 +82,12 @@ function agree(world: World, random: Random, { topics, motionEveryMs, removal }:
 const isRemoval = ({ motion }: { readonly motion: Motion }): boolean => motion.type === "remove";
 
 function askForMotions(world: World, host: Host, node: NodeState): void {
-  // Operators wait for an upgrade, but not for a validator that only pretends to need one, or withholds its level.
-  const isWithheld = [...node.peers].some(([peer, { level, seat, network }]) => {
-    const other = world.hosts[indexOfPeer(peer)];
-    const seemsOlder = network === "ours" && seat !== null && level < WIRE_LEVEL.amendments;
-    return world.healed && seemsOlder && other?.liar && !isTwin(world, other);
-  });
-  const ignoreOlder = isWithheld || world.hosts.some(({ liar, index }) => liar && isOlder(world, index));
   for (const plan of world.operators.plans) {
     const { motion, supporters } = plan;
     plan.isOver ||= isDone(latestSet(world.oracle), motion);
     const isWanted = !plan.isOver && (supporters === null || supporters.includes(host.index));
     if (isWanted && host.node === node && !node.seating.requests.motions.has(motionIdOf(motion)))
-      dispatch(world, host, { type: "wish", wish: { ...motion, ignoreOlder } });
+      dispatch(world, host, { type: "wish", wish: motion });
   }
 }
 

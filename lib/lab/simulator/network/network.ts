@@ -9,7 +9,7 @@ import { withFalseRanges } from "@/lib/lab/simulator/faults/falseRanges";
 import { type DelayKind, siteOf } from "@/lib/lab/simulator/world/dials";
 import { put } from "@/lib/lab/simulator/world/heap";
 import { exponential, logNormal, pareto, type Random, unit } from "@/lib/lab/simulator/world/random";
-import { count, type Host, isOlder, type Link, type World } from "@/lib/lab/simulator/world/world";
+import { count, type Host, type Link, type World } from "@/lib/lab/simulator/world/world";
 import { priorityOf, type WireMessage } from "@/lib/protocol/wire/message";
 import { enqueue, takesUplink } from "./uplink";
 import { byteSizeOf, throughWire } from "./wire";
@@ -23,7 +23,6 @@ export function send(world: World, from: Host, peer: PeerId, message: WireMessag
   const to = indexOfPeer(peer);
   const link = from.links.get(to);
   if (link?.epoch !== epochOfPeer(peer)) return;
-  if (message.type === "level" && world.dials.forgery?.olderPeers) return;
   count(world, "messages");
   if (world.dials.amendments !== undefined && priorityOf(message) === "control")
     return sendInOrder(world, from, to, link, message);
@@ -48,10 +47,9 @@ function sendInOrder(world: World, from: Host, to: number, link: Link, sent: Wir
   if (sent.type === "standing") {
     const isCut = world.cut.has(`${from.index}>${to}`);
     link.heldStanding = isCut ? sent : undefined;
-    if (isCut || isOlder(world, from.index)) return;
+    if (isCut) return;
   }
-  const own = sent.type === "level" && isOlder(world, from.index) ? { ...sent, level: 1 } : sent;
-  const message = throughWire(world, from, own);
+  const message = throughWire(world, from, sent);
   if (message === null) return;
   // Healing ends a clog, and no later message may overtake this one.
   const cloggedMs = Math.min(link.cloggedUntilMs, world.dials.chaosMs);

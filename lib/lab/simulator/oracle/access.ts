@@ -1,9 +1,9 @@
-/** S32: a correct node sends nothing of the chain to a peer that may not read (P42), or that could not apply it (P40). */
+/** S32: a correct node sends nothing of the chain to a peer that may not read (P42). */
 import type { PeerId } from "@/lib/base/peer";
 import { provenKeyOf } from "@/lib/lab/simulator/hosts/submitters";
 import { indexOfPeer } from "@/lib/lab/simulator/network/network";
 import { signerOf } from "@/lib/lab/simulator/world/keys";
-import { type Host, isOlder, mark, type World } from "@/lib/lab/simulator/world/world";
+import { type Host, mark, type World } from "@/lib/lab/simulator/world/world";
 import type { Height } from "@/lib/protocol/chain/ids";
 import type { WireMessage } from "@/lib/protocol/wire/message";
 import { latestSet, setOf } from "./setBooks";
@@ -18,8 +18,7 @@ function isReader(world: World, { keys, params }: SetBook, host: Host): boolean 
 
 /** Whether the host can expect new blocks, and therefore the finality of its transactions. */
 export function follows(world: World, host: Host): boolean {
-  const set = latestSet(world.oracle);
-  return isReader(world, set, host) && !(set.isAmended && isOlder(world, host.index));
+  return isReader(world, latestSet(world.oracle), host);
 }
 
 export function judgeAccess(world: World, host: Host, to: readonly PeerId[], message: WireMessage): void {
@@ -29,8 +28,6 @@ export function judgeAccess(world: World, host: Host, to: readonly PeerId[], mes
   for (const peer of to) {
     const other = world.hosts[indexOfPeer(peer)] as Host;
     const what = `host ${host.index} sends a ${message.type} to host ${other.index}`;
-    if (isOlder(world, other.index, peer) && (message.type === "standing" || (set.isAmended && height !== null)))
-      fail("S32", `${what}, which has an older release`);
     if (height === null || set.params.readers === undefined) continue;
     if (isReader(world, set, other)) {
       if (other.key === null) mark(world, "a listed reader got blocks");

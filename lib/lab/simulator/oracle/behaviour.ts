@@ -27,12 +27,10 @@ export function lookBefore(world: World, host: Host, input: NodeInput): Before |
   const { from, message } = input;
   const peer = node.peers.get(from);
   if (peer === undefined) return null;
-  // P40, P42: access.ts checks what the other peers get.
-  const set = setOf(world, host);
-  const { readers, submitters = [] } = set.params;
+  // P42: access.ts checks what the other peers get.
+  const { readers, submitters = [] } = setOf(world, host).params;
   const isListed = readers === undefined || [...readers, ...submitters].some((key) => key === peer.provenKey);
-  const isAmending = set.isAmended || node.amendingAt > node.core.tip.height;
-  const isExempt = (peer.seat === null && !isListed) || (isAmending && peer.level < 2);
+  const isExempt = peer.seat === null && !isListed;
   if (message.type === "hello")
     return { greeted: isExempt || message.sealed === null || peer.network === "ours", answers: false };
   if (message.type !== "status") return null;

@@ -5,7 +5,7 @@
  */
 import { indexOfPeer } from "@/lib/lab/simulator/network/network";
 import { keyIndexOf, signerOf } from "@/lib/lab/simulator/world/keys";
-import { type Host, isCorrect, isOlder, mark, type World } from "@/lib/lab/simulator/world/world";
+import { type Host, isCorrect, mark, type World } from "@/lib/lab/simulator/world/world";
 import type { Height } from "@/lib/protocol/chain/ids";
 import { changeIdOf, type TableChange } from "@/lib/protocol/chain/seatChange";
 import { type Motion, motionIdOf, type Standing } from "@/lib/protocol/chain/standing";
@@ -32,7 +32,7 @@ export function noteRequest(world: World, host: Host, input: NodeInput): void {
     world.oracle.requests.told.set(`${host.index}<${key}`, input.message.motions.map(motionIdOf));
   } else if (input.type === "wish" && input.wish.type !== "revive") {
     if (host.node === null || requestFault(host.node, input.wish) !== undefined) return;
-    const { ignoreOlder: ignoresOlder = false, ...motion } = input.wish;
+    const motion = input.wish;
     const set = setOf(world, host);
     withdraw(world, host, (held) => isRival(held, motion));
     const tip = host.node.core.tip.height;
@@ -41,7 +41,7 @@ export function noteRequest(world: World, host: Host, input: NodeInput): void {
       .flatMap(({ id, amendment }) =>
         motion.type === "amend" && isSameSubject(amendment, motion.amendment) ? [id] : [],
       );
-    const request = { motion, from: set.from, isWithdrawn: false, ignoresOlder, corrects, isStored: false };
+    const request = { motion, from: set.from, isWithdrawn: false, corrects, isStored: false };
     if (!isDone(set, motion) || corrects.length > 0) askedAt(world, host).set(motionIdOf(motion), request);
   } else if (input.type === "vouch" && typeof input.seat === "number") {
     const owner = setOf(world, host).keys[input.seat];
@@ -169,10 +169,6 @@ export function judgeMotion(world: World, host: Host, change: TableChange): void
   };
   oracle.requests.signed.set(host.index, [...signedAt(world, host), entry]);
   if (paramsAfter(set.params, set.keys.length, motion.amendment) === null) refuse("the amendment is invalid");
-  if (askedAt(world, host).get(id)?.ignoresOlder) return;
-  for (const [peer, { network, seat }] of host.node?.peers ?? [])
-    if (network === "ours" && seat !== null && isOlder(world, indexOfPeer(peer), peer))
-      refuse(`seat ${seat} has an older release`);
 }
 
 const hasTwin = ({ hosts }: World, key: number): boolean => hosts.filter((host) => host.key === key).length > 1;

@@ -187,7 +187,7 @@ export const observe = {
     judgePromises(world);
     // Evidence is not sent to a host that joins later, as one does in the probe.
     // Nor is it sent to a host while that host may not read.
-    const wasOpen = !world.dials.amendments?.older && world.oracle.sets.every(({ params }) => !params.readers);
+    const wasOpen = world.oracle.sets.every(({ params }) => !params.readers);
     if (world.oracle.candidacy === null && wasOpen) judgeKnowledge(world);
   },
 };

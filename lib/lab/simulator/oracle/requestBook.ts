@@ -46,7 +46,6 @@ export interface AskedMotion {
   readonly from: Height;
   /** By the operator, or by a later request on the same subject. */
   readonly isWithdrawn: boolean;
-  readonly ignoresOlder: boolean;
   /** The IDs of the changes on its subject that the host had signed before. */
   readonly corrects: readonly string[];
   /** Whether the validator has reported the request, or its withdrawal, as stored. */

@@ -56,7 +56,7 @@ export function createWorld(seed: number, dials: Dials, options: RunOptions = {}
     acting: null,
     epochs: 0,
     oracle: createOracle(options.judging ?? true, firstSet(table)),
-    operators: { plans: [], hasFailed: false, losses: 0, revivedAtMs: 0, askedAtMs: null, upgradedEpoch: null },
+    operators: { plans: [], hasFailed: false, losses: 0, revivedAtMs: 0, askedAtMs: null },
     counts: new Map(),
     faults: new Map(),
     marks: new Map(),

@@ -141,8 +141,6 @@ export interface ForgeryDials {
   readonly tactic: "own chain" | "mixed" | "late anchor" | "true outline" | "false change";
   /** As in {@link HistoryDials}. */
   readonly farBehind: number;
-  /** No host announces its wire level, so the joining host reads the headers from ranges, as from release 1.1.0. */
-  readonly olderPeers: boolean;
 }
 
 export interface EnvelopeDials {
@@ -179,8 +177,6 @@ export interface AmendmentDials {
    * the newcomer loses its store that long after its first vote.
    */
   readonly rotation?: { readonly seat: Seat; readonly lateMs: number; readonly fails: "others" | "newcomer" };
-  /** This host announces level 1 until it is upgraded; for ever if `untilMs` is null. */
-  readonly older?: { readonly host: number; readonly untilMs: number | null };
   readonly loss?: LossDials;
   /**
    * The lie that liars tell about every anchor. They falsify the steps' parameters, or they omit the first amendment and offer

@@ -100,8 +100,6 @@ export interface Operators {
   revivedAtMs: number;
   /** When all honest validators that are present first had a request for a revival; null before. */
   askedAtMs: number | null;
-  /** The epoch of the newest link when the host with the older release was upgraded; null before. */
-  upgradedEpoch: number | null;
 }
 
 export interface Host {
@@ -286,12 +284,6 @@ export const mark = (world: World, what: Mark): void => {
  * Whether the host follows the protocol and has lost no stored state. The protocol's guarantees apply to these hosts.
  */
 export const isCorrect = ({ liar, damaged }: Host): boolean => !liar && !damaged;
-
-/** Whether the host has an older release now or, if `peer` is given, had it when that link opened. */
-export function isOlder({ dials, operators: { upgradedEpoch } }: World, host: number, peer?: PeerId): boolean {
-  if (dials.amendments?.older?.host !== host) return false;
-  return upgradedEpoch === null || (peer !== undefined && Number(peer.split("/")[1]) <= upgradedEpoch);
-}
 
 /** A twin counts as a liar, but runs the correct code. */
 export const isTwin = ({ dials }: World, { key }: Host): boolean =>
