@@ -32,7 +32,7 @@ describe("the parser of server-sent events", () => {
       ],
     ],
     ["joins several data lines into one event", "data: x\ndata:\ndata:  y\n\n", [{ id: "", data: "x\n\n y" }]],
-    ["skips an event without data, but keeps its ID", "id: 3\n\ndata: x\n\n", [{ id: "3", data: "x" }]],
+    ["skips an event without data, and its ID", "id: 3\n\ndata: x\n\n", [{ id: "", data: "x" }]],
     ["accepts CR and CRLF as line endings", "data: x\r\ndata: y\rdata: z\r\n\r\n", [{ id: "", data: "x\ny\nz" }]],
     ["ignores comments and unknown fields", ": ping\n\nretry: 5\nwhat: e\ndata: x\n\n", [{ id: "", data: "x" }]],
     ["skips an event with a custom type", "event: ping\ndata:\n\ndata: x\n\n", [{ id: "", data: "x" }]],
