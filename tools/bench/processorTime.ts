@@ -15,8 +15,6 @@ const KINDS = [
 
 type Kind = (typeof KINDS)[number][0];
 
-export const THREAD_KINDS: readonly Kind[] = KINDS.map(([kind]) => kind);
-
 /** CPU time in milliseconds. Threads that have exited are included only in `all`. */
 export type ProcessorTime = { readonly all: number } & Readonly<Partial<Record<Kind, number>>>;
 

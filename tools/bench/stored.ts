@@ -44,7 +44,7 @@ export interface Stored {
 }
 
 /** The files of the benchmarks that only developers need. The manual does not show them, and git ignores them. */
-type Local = "results" | "page" | "joining" | "least" | "long" | "longBrowser" | "pruning" | "seatsReal" | "servers";
+type Local = "results" | "page" | "seatsReal";
 
 const pathOf = (name: keyof Stored | Local): string => resolve(ROOT, "bench", `${name}.json`);
 

@@ -8,7 +8,6 @@ import { type Started, startProcess } from "@/tools/harness/process";
 
 export interface WebServer {
   readonly origin: string;
-  readonly process: Started;
   /** Kills the server, simulating a crash. */
   kill(): Promise<unknown>;
   /** Restarts the server on the same port. */
@@ -49,8 +48,7 @@ async function startServer(databaseUrl: string): Promise<WebServer> {
 
   async function start(): Promise<void> {
     const env = { DATABASE_URL: databaseUrl, PORT: port, NODE_ENV: "production" };
-    const args = ["--expose-gc", ...programArgs("tools/servers/program.ts")];
-    started = startProcess(process.execPath, args, { env, ipc: true });
+    started = startProcess(process.execPath, programArgs("tools/servers/program.ts"), { env, ipc: true });
     [port] = await started.line(/(?<=^port )\d+$/m);
   }
 
@@ -58,9 +56,6 @@ async function startServer(databaseUrl: string): Promise<WebServer> {
   return {
     get origin() {
       return `http://127.0.0.1:${port}`;
-    },
-    get process() {
-      return started;
     },
     restart: start,
     kill: () => started.end("SIGKILL"),

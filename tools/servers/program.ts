@@ -1,7 +1,6 @@
 /**
- * The web server process for `npm run chaos:servers` and `npm run bench:servers`. It runs the code of `npm start`
- * without the pages, STUN and the gateway, so it needs no build. The parent process queries its memory use by IPC and
- * ends it.
+ * The web server process for `npm run chaos:servers`. It runs the code of `npm start` without the pages, STUN and the
+ * gateway, so it needs no build. It ends with its parent process.
  */
 import { once } from "node:events";
 import { createServer } from "node:http";
@@ -25,9 +24,5 @@ server.on("request", (request, response) => void receive(request, response));
 server.listen({ port: Number(port), host: "127.0.0.1", backlog: 4_096 });
 await once(server, "listening");
 
-process.on("message", () => {
-  globalThis.gc?.();
-  process.send?.(process.memoryUsage());
-});
 process.on("disconnect", () => process.exit());
 console.log(`port ${(server.address() as AddressInfo).port}`);

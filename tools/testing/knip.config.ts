@@ -20,7 +20,7 @@ const config: KnipConfig = {
     "lib/sdk/{index,viem}.ts",
     "lib/{devnet,playwright}/index.ts",
     "components/sandbox/staticPage.tsx",
-    "tools/{bench/surfaceFlood,bench/least/least.page,bench/least/least.worker,bench/long/store.page,bench/relay/flood.program,bench/seats/residents,harness/apiServer.program,servers/program,servers/visitors,sim/worker}.ts",
+    "tools/{bench/surfaceFlood,bench/long/store.page,bench/relay/flood.program,bench/seats/residents,harness/apiServer.program,servers/program,sim/worker}.ts",
     "tools/testing/{inProcess,ownGlobals,seed,vitestRemarks}.ts",
     "tools/testing/knip.config.ts",
     "public/stream.js",

@@ -4,8 +4,9 @@
  */
 import { readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
+import { present } from "@/lib/base/assert";
 import { DEVNET_CHAIN_ID } from "@/lib/cli/devnet/ethereum";
-import { fillReserve } from "@/tools/bench/pruning/measure";
+import { openSqliteSeat } from "@/lib/validator/headless/seats/sqliteSeat";
 import { withWorkspace } from "@/tools/harness/workspace";
 import { certifiedHead, createPruningTable, startGateway } from "./nodes";
 import { checkBalances, signSetup } from "./token";
@@ -22,7 +23,7 @@ export const measureDisk = (window: number): Promise<DiskFigures> =>
     const { args, startValidator } = await createPruningTable(workspace, window);
     const { folder, end } = await startValidator();
     await end();
-    await fillReserve({ folder });
+    await fillReserve(folder);
     await startValidator();
     const gateway = await startGateway(workspace, "gateway", args);
     await certifiedHead(gateway);
@@ -37,6 +38,15 @@ export const measureDisk = (window: number): Promise<DiskFigures> =>
     await checkBalances(gateway.client, AGES.old * window);
     return figures;
   });
+
+/** A validator writes its disk reserve during its first minutes, which would count as growth. It must be stopped. */
+async function fillReserve(folder: string): Promise<void> {
+  const file = readdirSync(folder, { recursive: true, encoding: "utf8" }).find((name) => /^(?!evm-).*\.db$/.test(name));
+  const store = await openSqliteSeat(join(folder, present(file, "the validator's database")), { reservePauseMs: 0 });
+  for (let i = 0; i < 2; i++) await store.usage();
+  store.close();
+  await store.closed();
+}
 
 const bytesIn = (folder: string, prefix: string): number =>
   readdirSync(folder)

@@ -1,19 +1,15 @@
 /**
  * Runs in a page. Fills a validator's store with a long chain of a one-validator table, using the product's storage
- * code, and measures how long the store takes to open.
+ * code.
  */
 
 import { CHANGING_SET_VERSION } from "@/lib/protocol/chain/genesis";
-import { historyOf } from "@/lib/validator/recording/describe";
-import { readLog } from "@/lib/validator/runtime/readLog";
-import { createSeat, listSeats, openSeat } from "@/lib/validator/storage/seats";
+import { createSeat } from "@/lib/validator/storage/seats";
 import { createChainWriter, foundWorld } from "@/tools/bench/chain/signedChain";
 
 export interface LongStore {
   /** Resolves to the table's network ID. */
   fill(roomCode: string, blocks: number): Promise<string>;
-  /** Resolves to the milliseconds needed to open the store and read what a validator needs to boot. */
-  open(): Promise<number>;
 }
 
 declare global {
@@ -44,17 +40,5 @@ window.longStore = {
     await store.settled();
     store.close();
     return world.table.networkId;
-  },
-
-  async open() {
-    const [seat] = await listSeats();
-    const beganMs = performance.now();
-    const store = await openSeat(seat?.name ?? "");
-    const { tip } = await store.boot();
-    await readLog(store, tip?.header.logSize ?? 0);
-    await historyOf(store, tip?.header.height ?? 0);
-    const tookMs = performance.now() - beganMs;
-    store.close();
-    return tookMs;
   },
 };

@@ -34,7 +34,7 @@ export type MakeKey = () => Promise<Key>;
 export const createPerson = (name: string): Promise<Person> =>
   createPersonWith(() => generateSigningKey(crypto.subtle), name);
 
-export async function createPersonWith(makeKey: MakeKey, name: string): Promise<Person> {
+async function createPersonWith(makeKey: MakeKey, name: string): Promise<Person> {
   const seat = await makeKey();
   // A VRF key is a point of the same curve; nothing here draws with it.
   const vrf = await makeKey();
