@@ -20,15 +20,12 @@ import { useAsking } from "@/lib/page/state/amending/requests";
 import { PRESET_TEXTS } from "@/lib/page/state/joining/tableForm";
 import { useLiveView, useTab } from "@/lib/page/state/useTab";
 import type { TableView } from "@/lib/trace/trace";
-import { olderValidators } from "@/lib/validator/session/amendmentWarnings";
 import { Changes, Choice, Confirm, Notes, Refusal, toggled } from "./parts";
 
 export function AmendDialog({ table, onClose }: { readonly table: TableView; readonly onClose: () => void }) {
   const { session } = useTab();
   const agenda = useLiveView((view) => view.agenda);
   const past = useLiveView((view) => view.past);
-  const older = olderValidators({ table, agenda });
-  const [ignoresOlder, setIgnoresOlder] = useState(false);
   const [form, setForm] = useState(EMPTY_FORM);
   const { refusal, ask } = useAsking();
   const draft = draftOf(table, form);
@@ -36,7 +33,7 @@ export function AmendDialog({ table, onClose }: { readonly table: TableView; rea
   const motion = draft?.ok ? ({ type: "amend", amendment: draft.value.amendment } as const) : null;
   async function propose(): Promise<void> {
     if (motion === null) return;
-    if (await ask(() => session.seats.request({ type: "motion", motion }, false, ignoresOlder))) onClose();
+    if (await ask(() => session.seats.request({ type: "motion", motion }))) onClose();
   }
   return (
     <Dialog
@@ -64,19 +61,9 @@ export function AmendDialog({ table, onClose }: { readonly table: TableView; rea
               <Notes notes={amendmentNotes({ table, past, agenda }, motion, changes)} />
             </Scroller>
           )}
-          {older !== "" && (
-            <Choice type="checkbox" isChosen={ignoresOlder} onChange={() => setIgnoresOlder(!ignoresOlder)}>
-              {`Amend without ${older}, whose release is too old`}
-            </Choice>
-          )}
           <Refusal title="Not valid" cause={draft?.ok === false ? draft.error : null} />
           <Refusal title="Refused" cause={draft?.ok ? refusal : null} />
-          <Confirm
-            type="submit"
-            variant="primary"
-            disabled={!draft?.ok || (older !== "" && !ignoresOlder)}
-            onCancel={onClose}
-          >
+          <Confirm type="submit" variant="primary" disabled={!draft?.ok} onCancel={onClose}>
             Propose
           </Confirm>
         </div>

@@ -15,7 +15,7 @@ import { useTab } from "@/lib/page/state/useTab";
 import { Changes, Expiry, Notes, Refusal } from "./parts";
 
 export function PendingMotion({ card }: { readonly card: MotionCard }) {
-  const { id, motion, title, changes, notes, older, seats, tally, obstacle, expiresAtMs } = card;
+  const { id, motion, title, changes, notes, seats, tally, obstacle, expiresAtMs } = card;
   const tab = useTab();
   const isOperator = useIsOperator();
   const mayChange = useMayChange();
@@ -23,8 +23,6 @@ export function PendingMotion({ card }: { readonly card: MotionCard }) {
   const practice = practiceBesides(tab, seats);
   const request = { type: "motion", motion } as const;
   const hasApproved = expiresAtMs !== null;
-  // The practice validators follow this operator, whose approval has no obstacle if it ignores older releases.
-  const ignoresOlder = older !== "" && obstacle === null;
   const toggle = () => (hasApproved ? withdraw(tab, id) : tab.session.seats.request(request));
   return (
     <article
@@ -58,21 +56,8 @@ export function PendingMotion({ card }: { readonly card: MotionCard }) {
             >
               {hasApproved ? "Withdraw" : "Approve"}
             </Button>
-            {older !== "" && obstacle !== null && (
-              <Button
-                size="sm"
-                variant="secondary"
-                onClick={() => void ask(() => requestAt([tab.session], request, true))}
-              >
-                {`Approve without ${older}`}
-              </Button>
-            )}
             {hasApproved && practice.length > 0 && (
-              <Button
-                size="sm"
-                variant="primary"
-                onClick={() => void ask(() => requestAt(practice, request, ignoresOlder))}
-              >
+              <Button size="sm" variant="primary" onClick={() => void ask(() => requestAt(practice, request))}>
                 {`Approve as ${countOf(practice.length, "practice validator")}`}
               </Button>
             )}

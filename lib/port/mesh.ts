@@ -28,8 +28,6 @@ export type MeshToNode =
       readonly session: string;
       readonly seatKey: PublicKey | null;
       readonly direct: boolean;
-      /** Several frames may go to it in one message of that channel. */
-      readonly readsBundles?: boolean;
     }
   /** A message to this neighbour and back takes little time. Told once, when it was measured. */
   | { readonly type: "near"; readonly peer: PeerId }

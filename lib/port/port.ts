@@ -229,7 +229,6 @@ export type Question =
       readonly type: "request";
       readonly request: RequestView;
       readonly dryRun?: boolean;
-      readonly ignoreOlder?: boolean;
     }
   /** P41: withdraws the user's request with this ID. */
   | { readonly type: "retract"; readonly id: string }

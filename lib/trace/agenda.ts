@@ -9,9 +9,9 @@ import { blockId, hash, seat, vouchScope } from "./traceParts";
 export interface AgendaView {
   /** This node's seat. Unlike the view's `seat`, it stays when lost memory keeps the validator from voting. */
   readonly seat: Seat | null;
-  /** By seat. Null without a link, and `older` for a release before 1.2.0, which does not name itself. */
+  /** By seat. Null until the validator has named its release on a link. Stored traces have `older` for a release before 1.2.0. */
   readonly releases: readonly (string | null)[];
-  /** The linked peers without a seat that would have to upgrade after an amendment. */
+  /** Always 0, except in stored traces, where it counts the linked observers of a release before 1.2.0. */
   readonly olderObservers: number;
   /** This operator's requests. */
   readonly requests: readonly { readonly id: string; readonly request: RequestView; readonly expiresAtMs: number }[];

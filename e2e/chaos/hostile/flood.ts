@@ -84,7 +84,11 @@ function heavy(n: number): WireMessage {
     case 2:
       return { type: "wantRange", from: 1, count: 0xffff_ffff };
     default:
-      return { type: "transactions", txs: Array.from({ length: 16 }, randomTransaction) };
+      return {
+        type: "transactions",
+        txs: Array.from({ length: 16 }, randomTransaction),
+        after: Array(16).fill("none"),
+      };
   }
 }
 

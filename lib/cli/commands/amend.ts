@@ -23,10 +23,6 @@ const USAGE = helpText(
     ["--revoke-submitter <key>", "a key that may no longer submit; repeatable"],
     ["--add-reader <key>", "a key that may read; repeatable"],
     ["--revoke-reader <key>", "a key that may no longer read; repeatable"],
-    [
-      "--ignore-older",
-      "approve even if a connected validator announces a release before 1.2.0, which then cannot follow",
-    ],
     ["--wait", "wait until the amendment has taken effect"],
     ["--dry-run", "check the amendment and print the old and new values, but do not approve it"],
     ["--yes", "do not ask for confirmation; the command asks only at a terminal"],
@@ -43,7 +39,6 @@ const OPTIONS = {
   "revoke-submitter": LIST,
   "add-reader": LIST,
   "revoke-reader": LIST,
-  "ignore-older": { type: "boolean" },
   wait: { type: "boolean" },
   "dry-run": { type: "boolean" },
   yes: { type: "boolean" },
@@ -61,15 +56,7 @@ process.exitCode = await runCommand({ usage: USAGE, read, run });
 function read(args: readonly string[]): Result<Wanted, string> {
   const parsed = attemptParse(() => parseArgs({ args: [...args], options: OPTIONS }));
   if (!parsed.ok) return parsed;
-  const {
-    data = "",
-    json = false,
-    yes,
-    wait = false,
-    "dry-run": dryRun,
-    "ignore-older": ignoreOlder,
-    ...given
-  } = parsed.value.values;
+  const { data = "", json = false, yes, wait = false, "dry-run": dryRun, ...given } = parsed.value.values;
   if (data === "") return err("missing required option --data");
   const wanted = { folder: data, json, mustAsk: !yes && !json && isAtTerminal(), wait };
   if (Object.keys(given).length === 0)
@@ -84,7 +71,7 @@ function read(args: readonly string[]): Result<Wanted, string> {
     revokeReaders: given["revoke-reader"],
   };
   const amendment = readAmendment(changes);
-  return amendment.ok ? ok({ ...wanted, request: { action: "amend", changes, dryRun, ignoreOlder } }) : amendment;
+  return amendment.ok ? ok({ ...wanted, request: { action: "amend", changes, dryRun } }) : amendment;
 }
 
 async function run(wanted: Wanted): Promise<number> {

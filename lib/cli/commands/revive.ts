@@ -71,9 +71,8 @@ function read(args: readonly string[]): Result<Wanted, string> {
   if (data === "") return err("missing required option --data");
   if (json && !yes && !dryRun) return err("got --json, want --yes or --dry-run with it");
   for (const validator of without.map(readValidator)) if (!validator.ok) return err(`--without: ${validator.error}`);
-  // A validator of release 1.2.0 refuses a request that has this field.
   const acceptLoss = parsed.value.values["accept-loss"];
-  const request = { action: "revive", without, dryRun, ...(acceptLoss && { acceptLoss }) } as const;
+  const request = { action: "revive", without, dryRun, acceptLoss } as const;
   return ok({ folder: data, json, mustAsk: !yes, request, wait: wait || (!yes && isAtTerminal()) });
 }
 
@@ -96,7 +95,7 @@ async function run(wanted: Wanted): Promise<number> {
   return refuse(wanted, { code: "ended", detail });
 }
 
-function isRunning({ isLacking, notReady = [] }: SeatsState): boolean {
+function isRunning({ isLacking, notReady }: SeatsState): boolean {
   return !isLacking && !notReady.some(({ reason }) => ["no-quorum", "behind", "no-blocks"].includes(reason));
 }
 

@@ -63,7 +63,7 @@ export async function move(
   const first = await commit(control, request);
   if ("error" in first || first.motion === undefined) return finish(control, first);
   const { id, isInEffect } = first.motion;
-  const isOver = ({ requests = [] }: SeatsState) => !requests.some((it) => it.id === id);
+  const isOver = ({ requests }: SeatsState) => !requests.some((it) => it.id === id);
   // A request for the present values is held while a signed amendment can still change them.
   if (isInEffect && (!wait || request.dryRun || isOver(first))) return finish(control, first);
   const progress = (state: SeatsState) => approvalLines(state, id);

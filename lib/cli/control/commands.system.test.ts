@@ -37,9 +37,7 @@ test(
       said: expect.stringMatching(/from 250 to/),
     });
     expect(await must("amend --data ben")).toMatch(/ maxBlockTxs=10000\n.*No amendment/s);
-    expect(await must("amend --param maxBlockTxs=1 --ignore-older --data ada")).toMatch(
-      /all but stop.*roll back to release 1\.1\.0/s,
-    );
+    expect(await must("amend --param maxBlockTxs=1 --data ada")).toMatch(/all but stop/);
     expect(await must("amend --param maxBlockTxs=10000 --data ada")).toMatch(
       /already has.*replaces your earlier request/s,
     );

@@ -13,7 +13,7 @@ export const heldUpLines = (state: Pick<SeatsState, "seats" | "missing" | "bridg
 ];
 
 /** P31: with four or more seats, the connected validators that stay must be a quorum of the new set without the newcomer. */
-function missingLines({ seats, missing = [] }: Pick<SeatsState, "seats" | "missing">): readonly string[] {
+function missingLines({ seats, missing }: Pick<SeatsState, "seats" | "missing">): readonly string[] {
   const present = seats.length - missing.length;
   // Below a quorum the table has stopped, and the readiness says so.
   if (seats.length < 4 || present !== quorum(seats.length)) return [];

@@ -9,32 +9,30 @@ import type { SeatsState } from "./seats";
 const names = ({ seats }: SeatsState, some: readonly Seat[]): string => namesOf({ validators: seats }, some);
 
 export function seatsLines(state: SeatsState): readonly string[] {
-  const { from, seats, standIns, vouchersNeeded, self, link, notReady = [], requests } = state;
+  const { from, seats, standIns, vouchersNeeded, self, link, notReady, requests } = state;
   return [
     `Validators from height ${from}:`,
     ...seats.map(({ seat, name, signingKey }) => `  ${seat}  ${signingKey}  ${name}${notesOf(state, seat)}`),
     standIns.length === 0 ? "No newcomers." : `Newcomers (${vouchersNeeded} validators must vouch):`,
     ...standIns.map((standIn) => newcomerLine(state, standIn)),
     ...heldUpLines(state),
-    ...(state.motions?.length ? motionsLines(state) : []),
+    ...(state.motions.length ? motionsLines(state) : []),
     ...revivalLines(state),
-    ...(requests?.length ? ["Requests of this validator:"] : []),
-    ...(requests ?? []).map(
-      ({ id, text, expiresAt }) => `  ${shortId(id)}  ${text}  (expires ${expiresAt.slice(0, 16)}Z)`,
-    ),
-    ...(link === undefined ? [] : [`Link: ${link}`]),
+    ...(requests.length ? ["Requests of this validator:"] : []),
+    ...requests.map(({ id, text, expiresAt }) => `  ${shortId(id)}  ${text}  (expires ${expiresAt.slice(0, 16)}Z)`),
+    `Link: ${link}`,
     `This process: ${self.mode}`,
     ...notReady.map(({ detail }) => `Not ready: ${detail}`),
   ];
 }
 
-function notesOf({ self, away, missing = [], releases = [] }: SeatsState, seat: Seat): string {
+function notesOf({ self, away, missing, releases }: SeatsState, seat: Seat): string {
   const release = releases[seat];
   return [
     ...(seat === self.seat ? ["this process"] : []),
     ...(away.some((it) => it.seat === seat) ? ["absent"] : []),
     ...missing.filter((it) => it.seat === seat).map(({ why }) => why.replace("-", " ")),
-    ...(release ? [`release ${release === "older" ? "before 1.2.0" : release}`] : []),
+    ...(release ? [`release ${release}`] : []),
   ]
     .map((note) => `  (${note})`)
     .join("");
@@ -56,7 +54,7 @@ function newcomerLine(state: SeatsState, standIn: SeatsState["standIns"][number]
   return `     ${signingKey}  ${name}  (${notes.join(", ")})`;
 }
 
-export const paramsLines = ({ params = {}, submitters, readers }: SeatsState): readonly string[] => [
+export const paramsLines = ({ params, submitters, readers }: SeatsState): readonly string[] => [
   "Values in effect:",
   ...Object.entries(params).map(([name, value]) => `  ${name}=${value}`),
   ...(submitters ?? []).map((key) => `  submitter ${key}`),
@@ -64,7 +62,7 @@ export const paramsLines = ({ params = {}, submitters, readers }: SeatsState): r
 ];
 
 export function motionsLines(state: SeatsState): readonly string[] {
-  const { motions = [] } = state;
+  const { motions } = state;
   if (motions.length === 0) return ["No amendment or removal is pending."];
   return motions.flatMap(({ id, type, lines }) => [
     `Pending ${type === "amend" ? "amendment" : "removal"} ${shortId(id)}:`,
@@ -73,7 +71,7 @@ export function motionsLines(state: SeatsState): readonly string[] {
 }
 
 export function approvalLines(state: SeatsState, id: string): readonly string[] {
-  const { approvedBy = [], obstacle } = state.motions?.find((motion) => motion.id === id) ?? {};
+  const { approvedBy = [], obstacle } = state.motions.find((motion) => motion.id === id) ?? {};
   if (approvedBy.length === 0) return [];
   return [
     `Approved by ${names(state, approvedBy)}: ${approvedBy.length} of the ${state.quorum} needed.`,
@@ -82,7 +80,7 @@ export function approvalLines(state: SeatsState, id: string): readonly string[] 
 }
 
 export function revivalLines(state: SeatsState): readonly string[] {
-  const { revivers = [], revivalWaitsFor: waiting, seats, missing = [] } = state;
+  const { revivers, revivalWaitsFor: waiting, seats, missing } = state;
   const asked = revivers.map(({ seat, without }) => {
     const absent = seats.filter(({ signingKey }) => without.includes(signingKey)).map(({ name }) => name);
     return `${names(state, [seat])}${absent.length === 0 ? "" : ` (without ${absent.join(" and ")})`}`;

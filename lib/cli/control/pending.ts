@@ -15,7 +15,7 @@ export interface Pending {
   /** Null if the table has no such list. */
   readonly submitters: readonly PublicKey[] | null;
   readonly readers: readonly PublicKey[] | null;
-  /** By seat. Null without a link, and `older` for a release before 1.2.0. */
+  /** By seat. Null until the validator has named its release on a link. */
   readonly releases: readonly (string | null)[];
   /** This validator's requests. */
   readonly requests: readonly {

@@ -54,7 +54,7 @@ export async function planAmendment(
           "The amendment changes:",
           ...changes.map((it) => `  ${changeWords(it)}`),
           ...idle,
-          ...amendmentWarnings(view, changes),
+          ...amendmentWarnings(changes),
         ];
   const plan = planOf(view, motion, changes.length === 0, lines.join("\n"), { changes });
   if (plan.request !== null) return plan;

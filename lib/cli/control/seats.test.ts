@@ -101,7 +101,7 @@ test.each([
 test("if the bridge delays a validator set change, `seats list` says so exactly once", () => {
   const bridge = { heldUp: "the committee is late" };
   const waits = ["Blocks from height 7 on are kept.", "Changes of the seats wait: the committee is late."];
-  expect(heldUpLines({ seats: [], bridge, waits })).toEqual(waits);
-  expect(heldUpLines({ seats: [], bridge, waits: [] })).toEqual(waits.slice(1));
-  expect(heldUpLines({ seats: [], bridge })).toEqual(waits.slice(1));
+  expect(heldUpLines({ seats: [], missing: [], bridge, waits })).toEqual(waits);
+  expect(heldUpLines({ seats: [], missing: [], bridge, waits: [] })).toEqual(waits.slice(1));
+  expect(heldUpLines({ seats: [], missing: [], bridge })).toEqual(waits.slice(1));
 });

@@ -41,7 +41,6 @@ const requestSchema = z.discriminatedUnion("action", [
       addReaders: texts,
       revokeReaders: texts,
     }),
-    ignoreOlder: z.optional(z.boolean()),
     ...review,
   }),
   z.strictObject({ action: z.literal("remove"), validator: keyField, ...review }),
@@ -55,15 +54,14 @@ const requestSchema = z.discriminatedUnion("action", [
 ]);
 export type SeatsRequest = z.output<typeof requestSchema>;
 
-/** A validator of release 1.1.0 sends none of the optional fields. */
-export interface SeatsState extends SeatList, Partial<Pending> {
+export interface SeatsState extends SeatList, Pending {
   /** The process that responds. */
   readonly self: { readonly seat: Seat | null; readonly signingKey: PublicKey | null; readonly mode: string };
-  readonly missing?: readonly Missing[];
+  readonly missing: readonly Missing[];
   /** The reasons why `/ready` answers 503. */
-  readonly notReady?: readonly Unready[];
+  readonly notReady: readonly Unready[];
   /** The table's link, with a checkpoint once the validator set has changed (P34). */
-  readonly link?: string;
+  readonly link: string;
   /** B2: only on a table with a Layer 1. `heldUp` says why no change of the seats is approved at present. */
   readonly bridge?: { readonly heldUp: string | null };
   /** Sentences that say why the validator does not prune, and why a change of the seats waits. */
@@ -151,7 +149,7 @@ async function pass(
         : planRevival(vitals, asked.without, asked.acceptLoss);
   if (request !== null) {
     checkExpected(asked, effect);
-    await validator.session.seats.request(request, asked.dryRun, asked.action === "amend" && asked.ignoreOlder);
+    await validator.session.seats.request(request, asked.dryRun);
   }
   return { ...stateOf(validator, await presentVitals(validator)), effect, motion };
 }

@@ -43,11 +43,6 @@ const GAUGES: readonly (readonly [
     "Amendments and removals that connected validators ask for",
     ({ agenda }) => agenda.motions.length,
   ],
-  [
-    "older_observers",
-    "Connected observers and gateways of a release before 1.2.0",
-    ({ agenda }) => agenda.olderObservers,
-  ],
   ["mempool_transactions", "Pending transactions in the mempool", ({ pool }) => pool.waiting],
   ["own_pending_transactions", "Transactions that were accepted here and are not final", ({ pool }) => pool.own],
   ["disk_full", "1 while the validator or its executor lacks disk space", (_, vitals) => isDiskFull(vitals)],
@@ -132,7 +127,7 @@ const LABELLED: readonly (readonly [string, string, readonly string[], (vitals: 
   ],
   [
     "seat_release",
-    "Always 1; `release` is the release of the validator with this `seat` and `name`, `older` before 1.2.0, or `unknown`",
+    "Always 1; `release` is the release of the validator with this `seat` and `name`, or `unknown`",
     ["seat", "name", "release"],
     ({ view: { table, agenda } }) =>
       (table?.validators ?? []).map(({ name }, seat) => [

@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { type Bytes, toHex } from "@/lib/base/bytes";
 import { BUNDLE_FRAMES_MAX, createBundler, framesIn } from "./bundles";
 import { FRAME_BYTES_MAX } from "./frames";
-import { saysBundles, saysEncrypted, saysTraffic, withFeatures } from "./sdp";
+import { saysEncrypted, withFeatures } from "./sdp";
 
 async function sent(frames: readonly Bytes[]): Promise<Bytes[]> {
   const messages: Bytes[] = [];
@@ -49,9 +49,8 @@ test.each<[string, number[]]>([
   });
 });
 
-test("support for optional link features, such as frame bundling, is detected in this release's SDP and not in older SDP", () => {
-  const descriptions = [withFeatures("v=0\r\n"), "v=0\r\na=x-roundtable-sealed\r\n", "v=0\r\n"];
-  expect(descriptions.map(saysBundles)).toEqual([true, false, false]);
-  expect(descriptions.map(saysTraffic)).toEqual([true, false, false]);
-  expect(descriptions.map(saysEncrypted)).toEqual([true, true, false]);
+test("an offer names the features that the last release looks for, and encrypted links last", () => {
+  const offer = withFeatures("v=0\r\n");
+  for (const feature of ["bundles", "traffic", "fallback"]) expect(offer).toContain(`a=x-roundtable-${feature}\r\n`);
+  expect([offer, "v=0\r\n"].map(saysEncrypted)).toEqual([true, false]);
 });

@@ -20,7 +20,7 @@ import {
   standingOf,
 } from "./peerSet";
 import { type MeshDialMessage, NO_CONNECTION } from "./ports";
-import { grantsBriefLink, knock, onNotice } from "./readers";
+import { knock, onNotice } from "./readers";
 import { isFirst } from "./replay";
 import type { Member } from "./roster";
 import { isEncryptedBody, saysEncrypted } from "./sdp";
@@ -220,6 +220,6 @@ function purposeOf(set: PeerSet, member: Member): Purpose | undefined {
   if (set.asked.has(member.session) || (isSeat(set) && member.seatKey !== null)) return "wanted";
   const current = connectionsTo(set, member.session)[0];
   if (current !== undefined) return current.purpose;
-  if (isStranger(set, member) && !grantsBriefLink(set, member)) return undefined;
+  if (isStranger(set, member)) return undefined;
   return serves(self, member, servedCount(set, standingOf(set, member)), reachesSeat(set)) ? "served" : undefined;
 }

@@ -203,8 +203,8 @@ function onLive(set: PeerSet, connection: Connection): void {
   set.asked.delete(connection.member.session);
   // The claimed key: who has none of the seats may get one while the link lives.
   const { session, claimedKey: seatKey } = connection.member;
-  const { isDirect: direct, readsBundles } = connection.peerLink;
-  deps.emit({ type: "linkUp", peer: peerOf(connection), session, seatKey, direct, readsBundles: readsBundles() });
+  const { isDirect: direct } = connection.peerLink;
+  deps.emit({ type: "linkUp", peer: peerOf(connection), session, seatKey, direct });
   for (const other of others) if (replaces(connection, other)) drop(set, other, REPLACED);
 }
 

@@ -90,13 +90,10 @@ describe("messages on a WebRTC data channel", () => {
     expect(ada.channel.binaryType).toBe("arraybuffer");
   });
 
-  test.each([
-    ["bundled if the peer supports bundles", true, 1],
-    ["kept separate if the peer does not support bundles", false, 2],
-  ])("sent in one tick are %s", async (_, readsBundles, sends) => {
+  test("sent in one tick are bundled", async () => {
     const { ada, ben } = pair();
     for (const { path, channel } of [ada, ben]) {
-      path.open(readsBundles);
+      path.open();
       channel.open();
     }
     const send = vi.spyOn(ada.channel, "send");
@@ -107,7 +104,7 @@ describe("messages on a WebRTC data channel", () => {
       { lane: "blocks", bytes: bytes(2) },
       { lane: "votes", bytes: bytes(1) },
     ]);
-    expect(send).toHaveBeenCalledTimes(sends);
+    expect(send).toHaveBeenCalledTimes(1);
     expect(ada.path.stats().bytesOut).toBe(ben.path.stats().bytesIn);
   });
 

@@ -21,8 +21,8 @@ export const HELD_BYTES_MAX = 1024 * 1024;
 const HELD_BYTES_MIN = 256;
 
 export interface DataPath {
-  /** The peer is authenticated: held frames are read, and sending begins. @param readsBundles see bundles.ts */
-  open(readsBundles?: boolean): void;
+  /** The peer is authenticated: held frames are read, and sending begins. */
+  open(): void;
   /** Returns false if the queue is full and the message was dropped. `bytes` must not change afterwards. */
   send(lane: Priority, bytes: Uint8Array): boolean;
   consumed(lane: Priority, bytes: number): void;
@@ -75,9 +75,9 @@ export function createDataPath(channel: DataChannel, deps: DataPathDeps, events:
   }
   listen(path, pump);
   return {
-    open(readsBundles = false) {
+    open() {
       if (path.ended) return;
-      if (readsBundles) link.send = createBundler(send);
+      link.send = createBundler(send);
       path.mux = mux;
       for (const message of path.held.splice(0)) onMessage(path, message);
       if (!path.ended) pump();

@@ -9,15 +9,7 @@ import { PULSE_MS } from "@/lib/port/mesh";
 import type { LinkDownCode } from "@/lib/trace/linkFacts";
 import type { Role } from "./handshake";
 import type { Link } from "./ports";
-import {
-  isEncryptedBody,
-  type LinkSignalKind,
-  parseSignal,
-  saysBundles,
-  saysFallback,
-  saysPatient,
-  saysTraffic,
-} from "./sdp";
+import { isEncryptedBody, type LinkSignalKind, parseSignal, saysPatient } from "./sdp";
 
 /**
  * Timeout of an answer that is sure to come, and from there of an open channel; ICE over bad networks takes several
@@ -51,15 +43,11 @@ export interface Negotiation {
   repeat(): void;
   /** To be called until the channel is open. */
   tick(): void;
-  /** Whether the answer came so long ago that there is probably no path, and the peer takes an offer of another way meanwhile. */
+  /** Whether the answer came so long ago that there is probably no path, so that another way should be offered meanwhile. */
   isOverdue(): boolean;
   /** SHA-256 of the certificates, as the descriptions gave them. */
   readonly fingerprints: { readonly self: string | null; readonly remote: string | null };
-  /** The other side has said that it reads bundles (bundles.ts). */
-  readsBundles(): boolean;
-  /** And that it takes what comes on the data channel for a sign of life (heartbeat.ts). */
-  hearsTraffic(): boolean;
-  /** And that it accepts rare pings while ICE reaches this side. */
+  /** The other side has said that it accepts rare pings while ICE reaches this side. */
   isPatient(): boolean;
 }
 
@@ -70,10 +58,7 @@ export function createNegotiation({ role, isMutual, link, nowMs, signal, failed 
   let waitedMs = 0;
   let tickedAtMs = nowMs();
   let candidates = 0;
-  let readsBundles = false;
-  let hearsTraffic = false;
   let isPatient = false;
-  let mayFallBack = false;
 
   function repeat(): void {
     if (said === null || (role === "offerer" && fingerprints.remote !== null)) return;
@@ -103,10 +88,7 @@ export function createNegotiation({ role, isMutual, link, nowMs, signal, failed 
       const isExpected = heard.type === (role === "offerer" ? "answer" : "offer");
       if (!isExpected || fingerprints.remote !== null) return;
       fingerprints.remote = heard.fingerprint;
-      readsBundles = saysBundles(body);
-      hearsTraffic = saysTraffic(body);
       isPatient = saysPatient(body);
-      mayFallBack = role === "offerer" && (isEncryptedBody(body) || saysFallback(body));
       waitedMs = 0;
       link().signal(heard);
     },
@@ -120,10 +102,8 @@ export function createNegotiation({ role, isMutual, link, nowMs, signal, failed 
       if (waitedMs >= limitMs) failed("unreachable", `no ${isAnswered ? "connection" : "answer"} within ${limitMs} ms`);
       else if (!isAnswered && said !== null && nowMs() - said.atMs >= ANSWER_MS) repeat();
     },
-    isOverdue: () => mayFallBack && waitedMs >= PATH_MS,
+    isOverdue: () => role === "offerer" && fingerprints.remote !== null && waitedMs >= PATH_MS,
     fingerprints,
-    readsBundles: () => readsBundles,
-    hearsTraffic: () => hearsTraffic,
     isPatient: () => isPatient,
   };
 }

@@ -84,7 +84,6 @@ export interface PeerLink {
   readonly isOverdue: boolean;
   /** The worker has the data channel: only the lanes of the pages pass through here. */
   readonly isDirect: boolean;
-  readonly readsBundles: Negotiation["readsBundles"];
   readonly health: Health;
   /** A message there and back has taken little time once (P35). */
   readonly isNear: boolean;
@@ -145,7 +144,6 @@ export function createPeerLink(deps: PeerLinkDeps, events: PeerLinkEvents): Peer
     tick: (direct) => tick(core, direct),
     close: () => stop(core),
     isDirect: isDirect(core),
-    readsBundles: core.negotiation.readsBundles,
     get isLive() {
       return core.stage.type === "live";
     },
@@ -225,7 +223,7 @@ function onProven(core: Core): void {
   });
   core.stage = { type: "live", mux, heart: createHeartbeat(world.nowMs()) };
   core.events.live();
-  core.data?.open(core.negotiation.readsBundles());
+  core.data?.open();
 }
 
 function onMessage(core: Core, lane: Lane, bytes: Bytes): void {
@@ -301,7 +299,7 @@ function tick(core: Core, direct?: Traffic): void {
   if (traffic?.hasReceived) heard(stage.heart, core.isCalm ? earliestReportMs(stage.heart, nowMs) : nowMs);
   watchReach(core, stage.heart, nowMs);
   // Until a neighbour is known to be near, each ping may show that it is.
-  const maySavePings = core.negotiation.hearsTraffic() && isNear(core, stage.heart);
+  const maySavePings = isNear(core, stage.heart);
   if (traffic?.hasSent && maySavePings) spoke(stage.heart, nowMs);
   const isSteady = maySavePings && core.isWatched;
   const ping = beat(stage.heart, nowMs, core.deps.slowness(), isSteady);

@@ -64,20 +64,12 @@ test("a peer without read access dials each validator at most every ten seconds,
   expect(await table.whenReady(() => isFullMesh([...seats, eve]), TURNED_AWAY_MS + 2_000)).toBe(true);
 });
 
-test("peers that are not on the reader list and ignore refusals (as 1.1.0 does) are connected only briefly, one at a time", async () => {
+test("a peer that is not on the reader list gets no link by ignoring refusals", async () => {
   const { table, seats } = await startedTable(47);
-  const older = ["eve", "fay", "gus"].map((name) => come(table, name, "observer"));
+  come(table, "eve", "observer");
   Object.assign(table.server, { delayOf: ({ body }: { body: string }) => (body === "not-reader" ? 1e9 : 1) });
-  const linked = new Set<string>();
-  for (let second = 0; second < 120; second++) {
-    await elapse(table, 1_000);
-    for (const { links } of seats) {
-      expect(links.size).toBeLessThanOrEqual(seats.length);
-      for (const session of links.values()) linked.add(session);
-    }
-  }
-  expect(older.filter(({ session }) => !linked.has(session))).toEqual([]);
-  expect(story(seats[0] as Tab).length).toBeGreaterThan(seats.length + 1);
+  await elapse(table, 120_000);
+  for (const seat of seats) expect(story(seat)).toEqual(["up", "up", "up"]);
 });
 
 test("a peer's proof that it owns an allowlisted key is accepted even if it arrives late, but not if another peer copies it", async () => {

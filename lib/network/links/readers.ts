@@ -16,15 +16,12 @@ import { NO_CONNECTION, type SignalPath } from "./ports";
 import { current, type Member } from "./roster";
 import { LINKS_WANTED } from "./topology";
 
-/** A notice is an `answer` that names no connection, which earlier releases ignore. */
+/** A notice is an `answer` that names no connection. A node ignores a notice that it does not know. */
 const NOT_READER = "not-reader";
-const UNDERSTOOD = "understood";
 const KEY_NOTICE = /^key ([0-9a-f]{64}) ([0-9a-f]{128})$/;
 
 /** The proof of a key may arrive after the dial that it was sent before. */
 const KNOCK_MS = 400;
-/** A peer that has not confirmed a refusal after this time has release 1.1.0. */
-const CONFIRM_MS = 3_000;
 /** Refusals in one pulse. Strangers must not use up the 10 messages a second that the server carries for a session. */
 const REFUSALS_AT_ONCE = 2;
 /** A vouch ends when its newcomer gets the seat, and this node may learn of the seat a little later. */
@@ -47,7 +44,6 @@ export function withProof(path: SignalPath, proof: SubmitterProof | undefined): 
 
 export function onNotice(set: PeerSet, member: Member, body: string): void {
   if (body === NOT_READER) return onTurnedAway(set, member);
-  if (body === UNDERSTOOD) member.refusal = UNDERSTOOD;
   const [, key, signature] = KEY_NOTICE.exec(body) ?? [];
   if (key === undefined || signature === undefined || member.provenKey !== null) return;
   const signed = submitterBytes(member.session as string as PublicKey);
@@ -56,18 +52,6 @@ export function onNotice(set: PeerSet, member: Member, body: string): void {
     member.provenKey ??= key as PublicKey;
     admitKnocks(set);
   });
-}
-
-/**
- * Release 1.1.0 ignores notices, so only a link can tell it to upgrade (P40). Strangers can pose as that release, so a node has
- * one such link at a time, and ends it after {@link GRACE_MS}. Returns true if this stranger's dial gets the link.
- */
-export function grantsBriefLink(set: PeerSet, member: Member): boolean {
-  const { refusal } = member;
-  if (typeof refusal !== "number" || set.deps.world.nowMs() - refusal < CONFIRM_MS) return false;
-  if ([...set.connections.values()].some((it) => it.purpose === "served" && isStranger(set, it.member))) return false;
-  member.refusal = null;
-  return true;
 }
 
 /** Keeps a stranger's newest dial until it is refused. @param retry handles the dial again */
@@ -96,7 +80,6 @@ export function turnStrangersAway(set: PeerSet): void {
   const due = [...knocks].filter(([, { sinceMs }]) => nowMs - sinceMs >= KNOCK_MS);
   for (const [member] of due.slice(0, REFUSALS_AT_ONCE)) {
     knocks.delete(member);
-    member.refusal ??= nowMs;
     deps.path.send(member.session, "answer", NO_CONNECTION, NOT_READER);
   }
   const isSure = !mayBeBehind(set);
@@ -126,8 +109,6 @@ function mayBeBehind(set: PeerSet): boolean {
 
 function onTurnedAway(set: PeerSet, member: Member): void {
   const { deps, dials, asked } = set;
-  if (!member.hasConfirmed) deps.path.send(member.session, "answer", NO_CONNECTION, UNDERSTOOD);
-  member.hasConfirmed = true;
   const attempts = connectionsTo(set, member.session).filter(({ peerLink }) => !peerLink.isLive);
   // A validator that many strangers dial may refuse a dial after it has timed out.
   if (!asked.delete(member.session) && attempts.length === 0 && member.seatKey === null) return;

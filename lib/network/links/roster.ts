@@ -19,10 +19,6 @@ export interface Member {
   readonly claimedKey: PublicKey | null;
   /** The key that an observer has proved in a notice (readers.ts). */
   provenKey: PublicKey | null;
-  /** When this node turned the peer away (readers.ts), or `understood` once the peer has confirmed a refusal. */
-  refusal: number | "understood" | null;
-  /** Whether this node has confirmed a refusal by the peer. */
-  hasConfirmed: boolean;
   /** Time of the session's first presence; later presences do not change it. */
   readonly sinceMs: number;
   readonly dialMessages: ReplayWindow;
@@ -58,8 +54,6 @@ export function admit(
         seatKey,
         claimedKey,
         provenKey: null,
-        refusal: null,
-        hasConfirmed: false,
         sinceMs: issuedAtMs,
         dialMessages,
         isPresent: true,

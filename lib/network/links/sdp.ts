@@ -50,9 +50,8 @@ export const candidateBody = ({ candidate, sdpMid, sdpMLineIndex }: Omit<Candida
 export const encryptedBody = (publicKey: string): string => `sealed ${publicKey}`;
 
 /**
- * Says in an offer or answer that this side understands bundles and encrypted links, takes traffic for a sign of life, and keeps
- * a WebRTC attempt when an encrypted link is offered beside it. A peer ignores the lines that it does not know.
- * That of encrypted links is looked for at the end.
+ * Says in an offer or answer that this side understands encrypted links, in a line that must come last. Every peer has the
+ * first three features, but the last release uses them only if it reads their lines. A peer ignores the lines that it does not know.
  * @param isPatient this side accepts rare pings while ICE reaches the peer (heartbeat.ts)
  */
 export const withFeatures = (body: string, isPatient = false): string =>
@@ -60,13 +59,7 @@ export const withFeatures = (body: string, isPatient = false): string =>
     ? body
     : body + BUNDLES_LINE + TRAFFIC_LINE + FALLBACK_LINE + (isPatient ? PATIENT_LINE : "") + ENCRYPTED_LINE;
 
-export const saysBundles = (body: string): boolean => body.includes(BUNDLES_LINE);
-
-export const saysTraffic = (body: string): boolean => body.includes(TRAFFIC_LINE);
-
 export const saysPatient = (body: string): boolean => body.includes(PATIENT_LINE);
-
-export const saysFallback = (body: string): boolean => body.includes(FALLBACK_LINE);
 
 export const saysEncrypted = (body: string): boolean => isEncryptedBody(body) || body.endsWith(ENCRYPTED_LINE);
 

@@ -49,7 +49,7 @@ export function rosterOf(
       where: whereOf(view, summary, local),
       status: statusOf(view, summary),
       role: roleOf(view, summary),
-      release: view.agenda.releases[seat]?.replace(/^older$/, "before 1.2.0") ?? null,
+      release: view.agenda.releases[seat] ?? null,
       head,
       lag: head === null ? null : Math.max(0, view.tip.height - head),
       rttMs,

@@ -229,12 +229,6 @@ export function awaitedBy(early: Early, from: PeerId, id: TxId): TxId | null {
   return held === undefined || held.ready.has(id) ? null : (held.arrivals.get(id)?.after ?? null);
 }
 
-/** The peer's held transactions that wait for this predecessor. */
-export function heldAfter(early: Early, from: PeerId, id: TxId): Transaction[] {
-  const held = early.get(from);
-  return [...(held?.successors.get(id) ?? [])].flatMap((successor) => held?.arrivals.get(successor)?.tx ?? []);
-}
-
 /** A proposed block may need the bytes of a held transaction. */
 export function heldTx(early: Early, id: TxId): Transaction | undefined {
   for (const { arrivals } of early.values()) {

@@ -11,7 +11,6 @@ import type { Checkpoint } from "@/lib/protocol/chain/checkpoint";
 import { blockIdOf, type Header } from "@/lib/protocol/chain/header";
 import type { BlockId, Height, SetHash } from "@/lib/protocol/chain/ids";
 import { type Rejection, reject } from "@/lib/protocol/chain/rejection";
-import { RANGE_BLOCKS_MAX } from "@/lib/protocol/wire/limits";
 
 export interface Ancestry {
   readonly checkpoint: Checkpoint;
@@ -31,8 +30,6 @@ export interface Source {
   askedAtMs: number;
   /** True if the peer's last response did not help, or never came. */
   hasFailed: boolean;
-  /** How many blocks to request from a peer that serves only ranges. A range is cut at its upper end if it is too large. */
-  span: number;
   /** How long the peer's last response with a full page took; 0 before the first one. */
   pageMs: number;
 }
@@ -107,8 +104,7 @@ export function nextSource(
 ): readonly [PeerId, Source] | null {
   for (const peer of sources.keys()) if (!peers.includes(peer)) sources.delete(peer);
   for (const peer of peers)
-    if (!sources.has(peer))
-      sources.set(peer, { request: null, askedAtMs: nowMs, hasFailed: false, span: RANGE_BLOCKS_MAX, pageMs: 0 });
+    if (!sources.has(peer)) sources.set(peer, { request: null, askedAtMs: nowMs, hasFailed: false, pageMs: 0 });
   const isWaiting = ({ request, askedAtMs }: Source): boolean => request !== null && nowMs - askedAtMs < TIMEOUT_MS;
   for (const source of sources.values()) source.hasFailed ||= source.request !== null && !isWaiting(source);
   const waiting = [...sources.values()].filter(

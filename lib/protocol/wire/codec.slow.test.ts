@@ -151,14 +151,15 @@ describe.each(kinds)("P26: a message of kind %s", (kind) => {
   });
 });
 
-test("P26: the message that announces a node's protocol level encodes as an empty block range, which older releases ignore", () => {
+test("P26: the message that announces a node's protocol level encodes as an empty block range", () => {
   const range = { type: "range", from: 0, blocks: [], prunedBelow: 1 } as const;
   expect(wire.encode({ type: "level", level: 1 })).toEqual(wire.encode(range));
 });
 
-test("P40: decoding an `upgrade` message the way release 1.1.0 does gives an error that tells the user to upgrade", () => {
+test("P26: the last release's `upgrade` decodes, although its bytes are the start of an invalid hello", () => {
+  expect(wire.decode(wire.encode({ type: "upgrade" }))).toEqual({ ok: true, value: { type: "upgrade" } });
   expect(wire.decode(Uint8Array.of(...wire.encode({ type: "upgrade" }), 0))).toMatchObject({
-    error: { detail: expect.stringContaining('"amended: upgrade Roundtable": this table needs a later release') },
+    error: { detail: expect.stringContaining('"amended: upgrade Roundtable"') },
   });
 });
 

@@ -106,10 +106,7 @@ export function createWire(n: number): Wire {
   };
 }
 
-/**
- * A `level` has the encoding of an empty range from height 0. Older releases drop a range that they have not requested, but
- * treat an unknown tag as a fault.
- */
+/** A `level` has the encoding of an empty range from height 0, and an `upgrade` has fixed bytes. */
 type Encoded = Exclude<WireMessage, Level | UpgradeNotice>;
 
 const toEncoded = (message: Exclude<WireMessage, UpgradeNotice>): Encoded =>

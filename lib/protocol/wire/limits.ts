@@ -38,7 +38,7 @@ export const PUSHED_TX_BYTES_MAX = KIB;
 export const OWN_PUSHED_TX_BYTES_MAX = 16 * KIB;
 
 /**
- * The level that a peer must have announced before it gets a message that older releases cannot decode. A peer that has
- * announced no level has level 0.
+ * The level that a node announces on every link. No node of this release reads it, but the last release sends its standing
+ * and the blocks of an amended table only to a peer that has announced this level.
  */
-export const WIRE_LEVEL = { headers: 1, amendments: 2, own: 2 } as const;
+export const WIRE_LEVEL = 2;

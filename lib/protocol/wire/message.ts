@@ -35,7 +35,7 @@ export interface ExecutorMessage {
 
 /**
  * The first message on every link: the signed genesis of the sender (P25). A hello without a genesis is a greeting: the
- * sender names and reads predecessors (P19).
+ * sender may have lost its mempool (P19).
  */
 export type LobbyMessage = { readonly type: "hello"; readonly sealed: SignedGenesis | null };
 
@@ -45,7 +45,7 @@ export interface Level {
   readonly level: number;
 }
 
-/** P40: makes release 1.1.0 print that it must be upgraded, and close the link. Later releases ignore it. */
+/** The last release sends this to a peer whose `level` it has not yet heard. The receiver ignores it. */
 export interface UpgradeNotice {
   readonly type: "upgrade";
 }
@@ -60,7 +60,7 @@ export type TransactionMessage =
 export interface TransactionsMessage {
   readonly type: "transactions";
   readonly txs: readonly Transaction[];
-  /** One for each transaction. Sent only to a peer whose greeting has arrived: version 1.0.0 cannot decode it. */
+  /** One for each transaction. The last release omits them until the receiver's greeting has arrived, which means `unknown`. */
   readonly after?: readonly Predecessor[];
   /**
    * The size of the sender's log, at which the transactions were still pending (P19). Sent only on tables of genesis

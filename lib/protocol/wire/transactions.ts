@@ -29,7 +29,7 @@ const TO_ALL = 1;
 const txsPart = listUpTo(TXS_PER_MESSAGE_MAX, transactionPart);
 const afterPart = listUpTo(TXS_PER_MESSAGE_MAX, predecessorPart);
 
-/** A message of version 1.0.0 ends after the transactions. */
+/** A message of the last release ends after the transactions, until its sender has got the receiver's greeting. */
 export const transactionsPart: Part<TransactionsMessage> = refine<TransactionsMessage>(
   {
     write(writer, { txs, after, pendingAt, toAll }) {

@@ -1,7 +1,6 @@
 /**
- * P40: the bytes of the message `upgrade`. Release 1.1.0 has no message that asks for an upgrade. But if a `hello` has a genesis
- * with an unknown parameter, it logs the parameter's name with "this table needs a later release", and closes the link. So these
- * bytes are the start of such a `hello`, and can never change.
+ * The bytes of the message `upgrade`: the start of a `hello` whose genesis has an unknown parameter. The last release sends
+ * them to a peer whose `level` it has not yet heard, so a decoder must not take them for a malformed `hello`.
  */
 import { concatBytes } from "@/lib/base/bytes";
 import { textUpTo } from "@/lib/protocol/chain/codec";

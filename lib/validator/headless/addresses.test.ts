@@ -16,7 +16,7 @@ test.each(["", "ada", ":7100", "ada:", "ada:65536", "fd00::7:7100", "[ada]:7100"
   (text) => expect(parseAddress(text)).toBeNull(),
 );
 
-test("a node announces its addresses in the format of release 1.0.0, and adds a port only to an address whose port differs", () => {
+test("a node announces its addresses after its port, and adds a port only to an address whose port differs", () => {
   const addresses = [
     { host: "10.0.0.7", port: 7100 },
     { host: "fd00::7", port: 7100 },

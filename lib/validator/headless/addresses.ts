@@ -55,7 +55,7 @@ export const isDialable = (address: Address | null, isLocal: boolean): address i
   address !== null && address.port >= PORT_MIN && isPeerHost(address.host) && isLoopback(address.host) === isLocal;
 
 /**
- * The body of a `poke`: a port, then hosts. An address with another port is written in full, and release 1.0.0 skips it.
+ * The body of a `poke`: a port, then hosts. An address with another port is written in full.
  */
 export function announcementOf(addresses: readonly Address[]): string {
   const port = addresses[0]?.port;

@@ -49,7 +49,7 @@ export const WAITS = ignore("future", "got a message of the next height");
  */
 export const MADE_FOR_ANOTHER = ignore("stale", "got a commitment that follows another block than the final one");
 const UNWANTED_APPROVAL = ignore("unwanted", "got an approval of a change that is not known here");
-/** Not a fault of the sender, because release 1.5.0 and earlier forward such a request. */
+/** Not a fault of the sender, which may only have forwarded the request. */
 const NO_SUCH_SEAT = ignore("unwanted", "got a request for a seat that cannot exist");
 const TOO_MANY = ignore("rate-limited", "got more requests for a seat than one neighbour may pass on");
 const NOT_SUBMITTER = ignore("not-submitter", "got a proof for another session");
@@ -171,8 +171,8 @@ export const isMadeAhead = (message: WireMessage): boolean =>
 
 /**
  * P33: true if an honest peer can have sent this message by a former validator set, so that a failed check is no fault. An early
- * commitment may follow a block that kept the set, and did not become final. Release 1.4.0 and earlier forward evidence for a
- * future height if it holds under the present set.
+ * commitment may follow a block that kept the set, and did not become final. A peer may have checked evidence for a
+ * future height with the set that was in effect at that time.
  */
 export function mayBeOfFormerSet(node: NodeState, message: WireMessage): boolean {
   const { from } = node.table;

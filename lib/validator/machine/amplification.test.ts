@@ -6,7 +6,6 @@ import type { PublicKey, SetHash } from "@/lib/protocol/chain/ids";
 import { DEDUP_WINDOW, type Params } from "@/lib/protocol/chain/params";
 import { NO_CONSENT } from "@/lib/protocol/chain/seatChange";
 import { peerOf } from "@/lib/protocol/consensus/testing/testMessages";
-import { WIRE_LEVEL } from "@/lib/protocol/wire/limits";
 import type { WireMessage } from "@/lib/protocol/wire/message";
 import { FORWARD_RATE } from "@/lib/validator/machine/mempool/spreading";
 import type { NodeEffect } from "@/lib/validator/machine/state/effect";
@@ -19,14 +18,10 @@ import { admit } from "./admit";
 const BYSTANDER = 2;
 const GUEST = "9/0" as PeerId;
 const GUEST_KEY = "ab".repeat(32) as PublicKey;
-const LEVEL = { type: "level", level: WIRE_LEVEL.own } as const;
 
 function linkedValidator(params: Partial<Params> = {}): TestNode {
   const validator = createTestNode({ params: { dedupWindow: DEDUP_WINDOW, ...params } });
-  for (const seat of [0, BYSTANDER]) {
-    validator.link(seat);
-    validator.hear(seat, LEVEL);
-  }
+  for (const seat of [0, BYSTANDER]) validator.link(seat);
   return validator;
 }
 
@@ -37,19 +32,18 @@ const connect = (validator: TestNode, key: PublicKey | null = null): NodeEffect[
 
 const typesTo = (effects: readonly NodeEffect[], to: number | PeerId) => sentTo(effects, to).map(({ type }) => type);
 
-test("P23: a non-validator peer that keeps changing its protocol version gets one status message, and other peers get nothing", () => {
+test("P23: a peer's level, even a low one, and its upgrade notice cause no effect", () => {
   const validator = linkedValidator();
-  validator.node.amendingAt = 1;
   connect(validator);
-  const effects = [1, 2, 1, 2, 0, 2].flatMap((level) => validator.hear(GUEST, { type: "level", level }));
-  expect([typesTo(effects, GUEST), typesTo(effects, BYSTANDER)]).toEqual([["standing", "status"], []]);
+  const levels = [0, 1, 2, 3].flatMap((level) => validator.hear(GUEST, { type: "level", level }));
+  expect([...levels, ...validator.hear(GUEST, { type: "upgrade" })]).toEqual([]);
 });
 
 test("P23: when an allowlisted reader proves its key, the validator sends its status to that reader only", () => {
   const validator = linkedValidator({ readers: [GUEST_KEY] });
   connect(validator);
   const effects = validator.hear(GUEST, { type: "submitter", key: GUEST_KEY } as WireMessage);
-  expect([typesTo(effects, GUEST), typesTo(effects, BYSTANDER)]).toEqual([["status"], []]);
+  expect([typesTo(effects, GUEST), typesTo(effects, BYSTANDER)]).toEqual([["standing", "status"], []]);
 });
 
 test("P23: when a validator grants a peer read access by endorsing the peer's key, only that peer is sent a status message", () => {
@@ -58,7 +52,7 @@ test("P23: when a validator grants a peer read access by endorsing the peer's ke
   const standing = { type: "standing", release: "1", lostUntil: 0, motions: [], revival: null, bound: null } as const;
   const seated = validator.table.validators.map(({ signingKey }) => signingKey);
   const effects = [[GUEST_KEY], seated, []].flatMap((vouched) => validator.hear(0, { ...standing, vouched }));
-  expect([typesTo(effects, GUEST), typesTo(effects, BYSTANDER)]).toEqual([["status"], []]);
+  expect([typesTo(effects, GUEST), typesTo(effects, BYSTANDER)]).toEqual([["standing", "status"], []]);
 });
 
 test.each([
@@ -78,7 +72,6 @@ test.each([
 test("P42: when an operator withdraws an endorsement and repeats it at the same height, the peer is sent a status message again", () => {
   const validator = linkedValidator({ readers: [] });
   connect(validator, GUEST_KEY);
-  validator.hear(GUEST, LEVEL);
   const vouch = { type: "vouch", key: GUEST_KEY, seat: 3 } as const;
   validator.dispatch(vouch);
   validator.dispatch({ type: "retract", id: `vouch-${GUEST_KEY}` });
@@ -98,7 +91,7 @@ test.each([
     const effects = keys.flatMap((key) => validator.dispatch({ type: "vouch", key, seat: 3 }));
     expect(standingsIn(effects)).toHaveLength(1 + VOUCH_NEWS_RATE.burst);
     validator.wait(1_000);
-    expect(standingsIn(validator.hear(0, LEVEL))).toMatchObject([{ vouched: keys.slice(-1) }]);
+    expect(standingsIn(validator.hear(0, { type: "level", level: 2 }))).toMatchObject([{ vouched: keys.slice(-1) }]);
   },
 );
 
@@ -156,7 +149,7 @@ test("P23: a peer whose read access is granted and revoked repeatedly at one hei
     [[key], [], [key], []].flatMap((vouched) => validator.hear(0, { ...standing, vouched }));
   const ofStranger = toggle("cd".repeat(32) as PublicKey);
   expect(ofStranger.filter(({ type }) => type === "send")).toEqual([]);
-  expect(typesTo(toggle(GUEST_KEY), GUEST)).toEqual(["status"]);
+  expect(typesTo(toggle(GUEST_KEY), GUEST)).toEqual(["standing", "status"]);
 });
 
 test.each([

@@ -68,7 +68,7 @@ import { onFinal } from "@/lib/validator/machine/sync/finalize";
 import { onHistory, onHistoryTimer } from "@/lib/validator/machine/sync/history";
 import { onSyncMessage } from "@/lib/validator/machine/sync/messages";
 import { keepOnlyWindow } from "@/lib/validator/machine/sync/prune";
-import { heardClaim, heardStatus, onHello, onLevel, onNear, onPeerDown, onPeerUp } from "./peers";
+import { heardClaim, heardStatus, onHello, onNear, onPeerDown, onPeerUp } from "./peers";
 
 export function apply(context: Context, input: NodeInput): void {
   detectSuspension(context.node, context.now.monotonicMs);
@@ -150,9 +150,8 @@ function onMessage(context: Context, from: PeerId, message: WireMessage): void {
       forgetRequest(node.sync, from, context.now.monotonicMs);
       return onHello(context, from);
     case "level":
-      return onLevel(context, from, message.level);
     case "upgrade":
-      return; // The sender has not yet heard this node's level.
+      return; // Every peer has the level that this node needs.
     case "executor":
       return; // The runtime passes it to the executor.
     case "announce":

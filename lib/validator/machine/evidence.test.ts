@@ -101,7 +101,7 @@ describe("P33: a validator", () => {
     expect(released).toEqual([[], [message]]);
   });
 
-  test("still buffers a peer's early vote after a flood of evidence for far-future heights, which release 1.4.0 forwards", () => {
+  test("still buffers a peer's early vote after a flood of evidence for far-future heights", () => {
     const { node } = validator([]);
     for (let i = 0; i < AHEAD_PER_PEER_MAX; i++) admit(node, peerOf(0), evidenceAt(1e9 + i), 0);
     const vote = attestation(0, hashOf<BlockId>("next"), { round: 0, height: 2 });

@@ -9,7 +9,7 @@ import { addToPool, LANE_LIMITS, pooledTx } from "@/lib/protocol/mempool/pool";
 import { wireOf } from "@/lib/protocol/wire/codec";
 import type { NodeEffect } from "@/lib/validator/machine/state/effect";
 import { idIn, txOf } from "@/lib/validator/machine/testing/testChain";
-import { createTestNode, sentTo, type TestNode } from "@/lib/validator/machine/testing/testNode";
+import { createTestNode, sentTo, type TestNode, transactionsOf } from "@/lib/validator/machine/testing/testNode";
 
 const { table } = createTestNode();
 const TX = txOf("pay ada");
@@ -41,7 +41,7 @@ test("an observer (non-validator node) sends its submissions to other observers 
 test("an observer (non-validator node) relays other observers' submissions repeatedly until they are final", () => {
   const node = createTestNode({ seat: null });
   for (const other of [ONE, 2]) node.link(other);
-  all(node, node.hear(ONE, { type: "transactions", txs: [TX] }));
+  all(node, node.hear(ONE, transactionsOf([TX])));
   expect(bringsTo(node.dispatch(FLUSH), 2)).toEqual([TX]);
   expect(remindsOf(node.dispatch(REMIND), 2)).toEqual([ID]);
   expect(remindsOf(node.link(3), 3)).toEqual([ID]);
@@ -55,13 +55,13 @@ test("a non-validator peer that fills its mempool queue does not block other pee
     const tx = txOf(`${i}`, large);
     addToPool(node.node.pool, "guest 0", idIn(table, tx), tx);
   }
-  all(node, node.hear(ONE, { type: "transactions", txs: [TX] }));
+  all(node, node.hear(ONE, transactionsOf([TX])));
   expect(pooledTx(node.node.pool, ID)).toBeUndefined();
-  all(node, node.hear(OTHER, { type: "transactions", txs: [TX] }));
+  all(node, node.hear(OTHER, transactionsOf([TX])));
   expect(pooledTx(node.node.pool, ID)).toBe(TX);
   node.dispatch({ type: "peerDown", peer: peerOf(ONE) });
   node.link(11);
-  all(node, node.hear(11, { type: "transactions", txs: [txOf("one more", large)] }));
+  all(node, node.hear(11, transactionsOf([txOf("one more", large)])));
   expect(pooledTx(node.node.pool, idIn(table, txOf("one more", large)))).toBeUndefined();
 });
 

@@ -15,7 +15,6 @@ import { hear, updateAbsenceWatch } from "@/lib/validator/machine/requests/absen
 import { tellStanding } from "@/lib/validator/machine/requests/requests";
 import { type Context, feed, sendTo } from "@/lib/validator/machine/state/context";
 import type { NodeInput } from "@/lib/validator/machine/state/effect";
-import { isOutdated, needsUpgrade } from "@/lib/validator/machine/state/readers";
 import type { Neighbour, NodeState } from "@/lib/validator/machine/state/state";
 
 export function onPeerUp(context: Context, input: Extract<NodeInput, { type: "peerUp" }>): void {
@@ -43,15 +42,12 @@ function neighbourOf(
     change: null,
     guestLane: freeGuestLane(peers.values()),
     isNear: false,
-    keepsOrder: false,
-    level: 0,
     network: "unknown",
     ahead: [],
     height: 0,
     asks: fullBucket(),
     ownAsks: fullBucket(),
     gapAsks: fullBucket(),
-    discarded: new Map(),
     lookUps: 0,
   };
 }
@@ -82,33 +78,10 @@ export function onNear(context: Context, peer: PeerId): void {
   if (neighbour.network === "ours") feed(context, { type: "near", peer });
 }
 
-/** Tells a peer which newer messages this node supports. */
+/** The last release takes a peer that sends no greeting and no level for too old. */
 function introduce(context: Context, to: PeerId): void {
   greet(context, to);
-  sendTo(context, [to], { type: "level", level: WIRE_LEVEL.own });
-}
-
-/** P40: these peers get no further block if their release cannot apply an amendment, so they must learn why. */
-export function tellOutdated(context: Context, ids: readonly PeerId[]): void {
-  const { node } = context;
-  const outdated = ids.filter((id) => {
-    const peer = node.peers.get(id);
-    return peer !== undefined && isOutdated(node, peer);
-  });
-  sendTo(context, outdated, { type: "upgrade" });
-}
-
-/** P23: a peer's release cannot change while its link stays open, so its level only rises. */
-export function onLevel(context: Context, from: PeerId, level: number): void {
-  const peer = context.node.peers.get(from);
-  if (peer === undefined || level <= peer.level) return;
-  // If this node has restarted while the link stayed open, it has handled the peer's hello as that of an older release.
-  const isLate = peer.network === "ours" && peer.level < WIRE_LEVEL.amendments && level >= WIRE_LEVEL.amendments;
-  peer.level = level;
-  if (!isLate) return;
-  if (peer.seat !== null) context.node.seating.requests.needsReview = true;
-  tellStanding(context, [from]);
-  if (needsUpgrade(context.node)) feed(context, { type: "tellHeight", peer: from });
+  sendTo(context, [to], { type: "level", level: WIRE_LEVEL });
 }
 
 export function heardStatus({ node, now }: Context, from: PeerId, status: Status): void {
@@ -135,11 +108,10 @@ export function heardClaim({ peers, sync }: NodeState, from: PeerId, height: Hei
  */
 export function onHello(context: Context, from: PeerId): void {
   const peer = context.node.peers.get(from);
-  // A peer also sends a `hello` when it restarts while the link stays open, and has then forgotten what this node supports.
-  if (peer?.keepsOrder) introduce(context, from);
+  // A peer also sends a `hello` when it restarts while the link stays open, and has then forgotten this introduction.
+  if (peer !== undefined) introduce(context, from);
   proveSubmitter(context, from);
   tellStanding(context, [from]);
-  tellOutdated(context, [from]);
   if (peer === undefined || peer.network === "ours") return;
   peer.network = "ours";
   if (peer.seat !== null) context.node.seating.requests.needsReview = true;

@@ -15,7 +15,7 @@ import { offerToProposer } from "@/lib/validator/machine/mempool/offers";
 import { FORWARD_DELAY_MS, scheduleFlush, scheduleRemind } from "@/lib/validator/machine/mempool/spreading";
 import { type Context, neighbours, sendTo } from "@/lib/validator/machine/state/context";
 import type { NodeEffect, NodeInput } from "@/lib/validator/machine/state/effect";
-import { needsUpgrade, withheld } from "@/lib/validator/machine/state/readers";
+import { withheld } from "@/lib/validator/machine/state/readers";
 import type { NodeState } from "@/lib/validator/machine/state/state";
 import { openAncestry } from "@/lib/validator/machine/sync/checkpoint";
 import { pumpHistory } from "@/lib/validator/machine/sync/history";
@@ -24,7 +24,6 @@ import { apply } from "./dispatch";
 import { drive } from "./drive";
 import { FEATURES } from "./features";
 import { handleHalted, untilFork } from "./halt";
-import { tellOutdated } from "./peers";
 
 export function handle(node: NodeState, input: NodeInput, now: Instant): NodeEffect[] {
   const fork = forkIn(node.core);
@@ -33,7 +32,6 @@ export function handle(node: NodeState, input: NodeInput, now: Instant): NodeEff
   const queue: Input[] = [];
   const context: Context = { node, now, out, queue, features: FEATURES };
   const handled = { input, height: node.core.tip.height, table: node.table };
-  const neededUpgrade = needsUpgrade(node);
   // First everything that can move the consensus core.
   apply(context, input);
   drive(context);
@@ -53,7 +51,6 @@ export function handle(node: NodeState, input: NodeInput, now: Instant): NodeEff
   scheduleRetry(context);
   scheduleRemind(context);
   if (node.isExpiredChanged && node.writing === null) scheduleFlush(context, FORWARD_DELAY_MS);
-  if (!neededUpgrade && needsUpgrade(node)) tellOutdated(context, neighbours(context));
   assert(queue.length === 0, "the consensus core has handled every queued input");
   return withheld(node, node.core.mode.type === "stopped" ? untilFork(out) : out);
 }

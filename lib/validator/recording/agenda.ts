@@ -2,7 +2,6 @@
 
 import type { Seat } from "@/lib/protocol/chain/ids";
 import { motionIdOf } from "@/lib/protocol/chain/standing";
-import { WIRE_LEVEL } from "@/lib/protocol/wire/limits";
 import type { AgendaView, RequestView } from "@/lib/trace/trace";
 import { FEATURES } from "@/lib/validator/machine/features";
 import { obstacleOf, requestersOf } from "@/lib/validator/machine/requests/motions";
@@ -17,11 +16,8 @@ export function agendaViewOf(node: NodeState): AgendaView {
   const { requests } = seating;
   const own = heldSeat(node);
   const linked = [...node.peers.values()].filter(({ network }) => network === "ours");
-  const seated = linked.flatMap(({ seat, standing, level }) => (seat === null ? [] : [{ seat, standing, level }]));
-  const releaseOf = (seat: Seat): string | null => {
-    const peer = seated.find((each) => each.seat === seat);
-    return peer === undefined ? null : peer.level < WIRE_LEVEL.amendments ? "older" : (peer.standing?.release ?? null);
-  };
+  const seated = linked.flatMap(({ seat, standing }) => (seat === null ? [] : [{ seat, standing }]));
+  const releaseOf = (seat: Seat) => seated.find((each) => each.seat === seat)?.standing?.release ?? null;
   const all = [
     ...[...requests.motions.values()].map(({ motion }) => motion),
     ...seated.flatMap(({ standing }) => standing?.motions ?? []),
@@ -33,7 +29,7 @@ export function agendaViewOf(node: NodeState): AgendaView {
   return {
     seat: own,
     releases: table.validators.map((_, seat) => (seat === own ? requests.release : releaseOf(seat))),
-    olderObservers: linked.filter(({ seat, level }) => seat === null && level < WIRE_LEVEL.amendments).length,
+    olderObservers: 0,
     requests: requestsOf(seating).map((request) => {
       const id = requestIdOf(request);
       return { id, request: requestViewOf(request), expiresAtMs: requests.expiries.get(id) ?? 0 };

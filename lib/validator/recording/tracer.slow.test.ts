@@ -10,7 +10,7 @@ import type { TraceEvent } from "@/lib/trace/trace";
 import { TRACKED_TXS_MAX } from "@/lib/trace/view";
 import type { NodeEffect } from "@/lib/validator/machine/state/effect";
 import { chainOf, idIn, PROPOSER, type TestBlock, txOf } from "@/lib/validator/machine/testing/testChain";
-import { createTestNode, type TestNode } from "@/lib/validator/machine/testing/testNode";
+import { createTestNode, type TestNode, transactionsOf } from "@/lib/validator/machine/testing/testNode";
 import { createTestNetwork, finalHeight } from "@/lib/validator/runtime/testing/testNetwork";
 import { createTracer, TRACE_EVENTS_MAX, type Tracer } from "./tracer";
 
@@ -125,7 +125,7 @@ describe("P19: a locally submitted transaction", () => {
     const [block] = chainOf(node.table, [["a", "mine"]]) as [TestBlock];
     const id = idIn(node.table, txOf("mine"));
     tell(node.dispatch({ type: "submit", request: 1, txs: [txOf("mine")] }));
-    tell(node.hear(PROPOSER, { type: "transactions", txs: [txOf("a")] }));
+    tell(node.hear(PROPOSER, transactionsOf([txOf("a")])));
     tell(node.hear(PROPOSER, carrying(proposal(node.table, PROPOSER, block, { round: 0 })) as WireMessage));
     for (const voter of [0, 1, 3])
       tell(node.hear(voter, carrying(attestation(voter, block.blockId, { round: 0 })) as WireMessage));
@@ -216,7 +216,7 @@ describe("additions to the mempool", () => {
     tracer.onGathered = () => void calls++;
     tell(node.link(3));
     for (let i = 0; i < 5; i++) tell(node.dispatch({ type: "submit", request: i, txs: [txOf(`${i}`)] }));
-    tell(node.hear(3, { type: "transactions", txs: [txOf("x"), txOf("y")] }));
+    tell(node.hear(3, transactionsOf([txOf("x"), txOf("y")])));
     expect([calls > 0, ofType(tracer, "pooled").length]).toEqual([true, 1]);
     tracer.settle();
     expect(ofType(tracer, "pooled").map(({ count, own }) => [count, own])).toEqual([

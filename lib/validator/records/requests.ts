@@ -21,7 +21,7 @@ export interface StoredRequests {
   readonly setFrom: Height;
   /** `expiresAtMs` is on the wall clock. */
   readonly items: readonly { readonly request: Request; readonly expiresAtMs: number }[];
-  /** The IDs of the motions whose operator ignores validators of older releases. Absent if release 1.2.0 wrote the requests. */
+  /** Written empty. Only its presence counts: it is absent if release 1.2.0 wrote the requests, which then need a migration. */
   readonly ignoringOlder?: readonly string[];
   /** Absent if only releases before 1.4.0 have written the requests. */
   readonly corrections?: Corrections;

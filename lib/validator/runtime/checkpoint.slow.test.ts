@@ -118,19 +118,6 @@ describe.concurrent("P34: a node with a trusted checkpoint", TIMEOUT, () => {
     context.expect(outcome()).toEqual({ isReal: true, stops: [] });
   });
 
-  test("joins through a peer of an older release, which serves no headers", async (context) => {
-    const { network, host, joiner, meetHonest, outcome } = await rotated(context, async () => []);
-    const asked = new Set<string>();
-    host(HONEST).alter = (message) => (message.type === "level" ? null : message);
-    joiner.alter = (message) => {
-      asked.add(message.type);
-      return message;
-    };
-    network.restart(JOINER);
-    await meetHonest();
-    context.expect([outcome(), asked.has("wantHeaders")]).toEqual([{ isReal: true, stops: [] }, false]);
-  });
-
   test("stops if its stored chain does not lead to the checkpoint", async (context) => {
     const { network, fill, joiner, meetHonest } = await rotated(context, async () => []);
     const keys = network.hosts.map((each) => each.keys);
@@ -208,9 +195,8 @@ describe.concurrent("P34: a new node with a trusted checkpoint", TIMEOUT, () => 
     context.expect([await named(image.unconfirmed), await named(3)]).toEqual([["kept"], ["kept", "checkpoint"]]);
   });
 
-  test("starts at a recent block (anchor) if its peers run an older release and have pruned old blocks", async (context) => {
+  test("starts at a recent block (anchor) if its peers have pruned old blocks", async (context) => {
     const { network, host } = await aged(context, CHANGING, WINDOW);
-    for (const at of [0, 1]) host(at).alter = (message) => (message.type === "level" ? null : message);
     host(5).options = { checkpoint: checkpointOf(host(0), 30), retention: MAY_SKIP };
     network.restart(5);
     await network.until(() => finalHeight(host(5)) >= TIP);

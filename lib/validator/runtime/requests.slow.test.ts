@@ -76,17 +76,13 @@ test("P41: a final amendment clears only the requests for the same parameter, ev
   expect(agenda(3).requests.map(({ id }) => id)).toEqual([motionIdOf(other)]);
 });
 
-test("P41: with --ignore-older, a quorum amends the table although one validator announces an older protocol version", async () => {
+test("P41: a faulty validator cannot hold up an amendment by announcing a low level", async () => {
   const hosts = await start(4);
   host(3).alter = (message) => (message.type === "level" ? { ...message, level: 1 } : message);
   for (const seat of [0, 1, 2]) network.restart(seat);
   const honest = hosts.slice(0, 3);
   await advance(hosts);
-  expect(host(0).runner.request(SMALLER)).toContain("--ignore-older");
-  expect(host(0).runner.request({ ...SMALLER, ignoreOlder: true })).toBeUndefined();
-  await host(0).runner.requestsStored();
-  network.restart(0);
-  for (const seat of [1, 2]) host(seat).runner.request({ ...SMALLER, ignoreOlder: true });
+  for (const seat of [0, 1, 2]) expect(host(seat).runner.request(SMALLER)).toBeUndefined();
   await network.until(() => honest.every(({ runner }) => runner.node.table.params.maxBlockTxs === 77));
   await advance(honest);
 });

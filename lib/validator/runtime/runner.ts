@@ -43,7 +43,6 @@ export interface Runner {
   /**
    * @param signedGenesis the peer's hello, if it arrived on this link before a restart, because a peer sends it only once
    * @param key the signing key of a peer that has no seat but may get one
-   * @param hasGreeted true if the peer's greeting (P19) arrived on this link before a restart
    * @param session the peer's session key
    */
   linkUp(
@@ -51,7 +50,6 @@ export interface Runner {
     seat: number | null,
     signedGenesis?: SignedGenesis | null,
     key?: PublicKey | null,
-    hasGreeted?: boolean,
     session?: string,
   ): void;
   /** Reports that the link to this peer has low latency (P35). */
@@ -103,9 +101,8 @@ export function createRunner(deps: RunnerDeps): Runner {
       for (const effect of effects) perform(runtime, effect);
       dispatch(runtime, { type: "history", input: { type: "start" } });
     },
-    linkUp(peer, seat, signedGenesis = null, key = null, hasGreeted = false, session: string | null = null) {
+    linkUp(peer, seat, signedGenesis = null, key = null, session: string | null = null) {
       dispatch(runtime, { type: "peerUp", peer, seat, key, session });
-      if (hasGreeted) reconsider(runtime, peer, { type: "hello", sealed: null });
       if (signedGenesis !== null) reconsider(runtime, peer, { type: "hello", sealed: signedGenesis });
     },
     linkNear: (peer) => dispatch(runtime, { type: "near", peer }),

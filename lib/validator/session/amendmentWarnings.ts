@@ -2,23 +2,10 @@
 import { countOf } from "@/lib/base/words";
 import { BLOCK_TXS_LOW, EVM_DRIFT_MS_MAX } from "@/lib/protocol/chain/harm";
 import type { ParamChange } from "@/lib/trace/paramChanges";
-import type { View } from "@/lib/trace/view";
-import { namesOf } from "./requestWords";
-
-export type AmendedView = Pick<View, "table" | "past" | "agenda">;
 
 /** Each warning is one sentence that starts with "Warning:". */
-export const amendmentWarnings = (view: AmendedView, changes: readonly ParamChange[]): readonly string[] =>
-  (changes.length === 0 ? [] : [...changes.flatMap(valueWarnings), ...releaseWarnings(view)]).flatMap((warning) =>
-    warning ? [`Warning: ${warning}.`] : [],
-  );
-
-/** The linked validators that announce a release before 1.2.0, by name; empty if there is none. */
-export const olderValidators = ({ table, agenda }: Pick<View, "table" | "agenda">): string =>
-  table === null ? "" : namesOf(table, seatsWith(agenda, "older"));
-
-const seatsWith = ({ releases }: View["agenda"], wanted: string | null): number[] =>
-  releases.flatMap((release, seat) => (release === wanted ? [seat] : []));
+export const amendmentWarnings = (changes: readonly ParamChange[]): readonly string[] =>
+  changes.flatMap(valueWarnings).flatMap((warning) => (warning ? [`Warning: ${warning}.`] : []));
 
 const STOPS = "which can all but stop the table";
 
@@ -70,23 +57,4 @@ function valueWarnings({ name, before, after }: ParamChange): readonly (string |
     default:
       return [];
   }
-}
-
-function releaseWarnings(view: AmendedView): readonly (string | false)[] {
-  const { table, agenda } = view;
-  const older = olderValidators(view);
-  const unknown = table === null ? "" : namesOf(table, seatsWith(agenda, null));
-  return [
-    !wasAmended(view) && "after its first amendment, no node of this table can roll back to release 1.1.0",
-    agenda.olderObservers > 0 &&
-      `${countOf(agenda.olderObservers, "connected observer or gateway", "connected observers or gateways")} of a release before 1.2.0 will get no further block until upgraded`,
-    older !== "" && `${older} will get no further block, and cannot vote, until upgraded to release 1.2.0 or later`,
-    unknown !== "" && `the release of ${unknown} is unknown; one before 1.2.0 cannot follow`,
-  ];
-}
-
-/** Only an amendment keeps every seat. The view has only the newest sets, so it may miss an old amendment. */
-function wasAmended({ past, table }: AmendedView): boolean {
-  const seated = [...past, table].map((set) => set?.validators.map(({ signingKey }) => signingKey).join());
-  return seated.some((keys, at) => at > 0 && keys === seated[at - 1]);
 }

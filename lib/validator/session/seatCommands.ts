@@ -18,9 +18,8 @@ export interface SeatCommands {
   /**
    * Makes any request, and returns the agenda after it.
    * @param dryRun only check that the validator would take it
-   * @param ignoreOlder amend even if a linked validator announces a release before 1.2.0
    */
-  request(request: RequestView, dryRun?: boolean, ignoreOlder?: boolean): Promise<AgendaView>;
+  request(request: RequestView, dryRun?: boolean): Promise<AgendaView>;
   withdraw(id: string): Promise<AgendaView>;
 }
 
@@ -33,22 +32,15 @@ export function createSeatCommands(node: () => Asked | undefined, standIn: () =>
     if (client === undefined) throw new NodeError("no-seat", "got a tab without a running validator");
     return client;
   }
-  const request: SeatCommands["request"] = async (request, dryRun = false, ignoreOlder = false) =>
-    (await running().ask({ type: "request", request, dryRun, ...(ignoreOlder && { ignoreOlder }) })).agenda;
+  const request: SeatCommands["request"] = async (request, dryRun = false) =>
+    (await running().ask({ type: "request", request, dryRun })).agenda;
   return {
     standIn,
-    vouch: (key, scope) => ignorable(request({ type: "vouch", key, scope })),
-    handOver: (successor) => ignorable(request({ type: "leave", successor })),
+    vouch: (key, scope) => request({ type: "vouch", key, scope }).then(() => undefined),
+    handOver: (successor) => request({ type: "leave", successor }).then(() => undefined),
     request,
     withdraw: async (id) => (await running().ask({ type: "retract", id })).agenda,
   };
-}
-
-/** Programs written for release 1.1.0 do not await these calls, and must not get an unhandled rejection. */
-function ignorable(asked: Promise<unknown>): Promise<void> {
-  const done = asked.then(() => undefined);
-  done.catch(() => undefined);
-  return done;
 }
 
 /** Where nobody sits, as in a replay. */

@@ -73,17 +73,13 @@ export interface Seats {
    * the same parameter or key, even if it asks for the present values. A final amendment ends such requests at every validator.
    *
    * @param changes An `AmendmentInput`. The names and limits are those of `roundtable amend`.
-   * @param options Optional. With `ignoreOlder: true`, this validator approves even if a connected validator announces a
-   * release before 1.2.0. That validator then gets no further block until it is upgraded.
    * @returns The request's `id`, the IDs of the requests that it has `replaced`, and the `warnings` that `roundtable amend`
    * prints, when the request is stored.
-   * @throws `refused` if the amendment is invalid, neither changes nor replaces anything, or if a connected validator cannot
-   * apply it.
+   * @throws `refused` if the amendment is invalid, or neither changes nor replaces anything.
    * @throws `no-seat` if this tab has no seat.
    */
   amend(
     changes: AmendmentInput,
-    options?: { readonly ignoreOlder?: boolean },
   ): Promise<{ readonly id: string; readonly replaced: readonly string[]; readonly warnings: readonly string[] }>;
   /**
    * Asks for the removal of a validator, which needs a quorum of operators, but not that validator's consent.
@@ -135,8 +131,8 @@ export const canChange = (table: TableView | null): boolean => table?.params.awa
 
 export function createSeats({ store, seats }: Session): Seats {
   const view = () => store.getState().view;
-  async function move(motion: Motion, ignoreOlder = false): Promise<{ readonly id: string }> {
-    await seats.request({ type: "motion", motion }, false, ignoreOlder);
+  async function move(motion: Motion): Promise<{ readonly id: string }> {
+    await seats.request({ type: "motion", motion });
     return { id: motionIdOf(motion) };
   }
   return {
@@ -149,17 +145,15 @@ export function createSeats({ store, seats }: Session): Seats {
     },
     vouch: (signingKey, seat) => planVouch(view(), signingKey, seat).perform(seats),
     handOver: (successor) => planHandOver(view(), successor).perform(seats),
-    async amend(changes, options) {
+    async amend(changes) {
       const amendment = readAmendment(changes);
       if (!amendment.ok) throw new WrongArgument(amendment.error);
-      const ignoreOlder = options?.ignoreOlder ?? false;
-      if (typeof ignoreOlder !== "boolean") throw new WrongArgument("got another ignoreOlder, want true or false");
       const motion = { type: "amend", amendment: amendment.value } as const;
       const replaced = replacedIn(view(), { type: "motion", motion }).map(({ id }) => id);
       const checked = changesOf(tableOf(view()), amendment.value, replaced.length > 0);
       if (!checked.ok) throw new NodeError("refused", checked.error);
-      const warnings = amendmentWarnings(view(), checked.value);
-      return { ...(await move(motion, ignoreOlder)), replaced, warnings };
+      const warnings = amendmentWarnings(checked.value);
+      return { ...(await move(motion)), replaced, warnings };
     },
     async remove(validator) {
       const key = readSigningKey(String(validator));

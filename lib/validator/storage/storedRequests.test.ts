@@ -40,7 +40,7 @@ test("operator requests, the consent to revive a table, and amended parameters a
   expect(sets).toEqual([{ from: 7, seats: [expect.objectContaining({ name: "ada" })], params: SAMPLE_PARAMS }]);
 });
 
-test("a request's --ignore-older flag survives a restart, but does not carry over to requests stored after a downgrade", async () => {
+test("the stored notes of requests are loaded, unless they belong to the requests of another validator set", async () => {
   const noted = { ...SAMPLE_REQUESTS, ignoringOlder: ["ab".repeat(32)] };
   expect(toHex(requestNotesRecord.encode(noted))).toBe(`000000000000000700000001${"ab".repeat(32)}`);
   expect((await bootWithMarks("noted", undefined, { requests: noted })).requests).toEqual(noted);

@@ -59,15 +59,19 @@ function open() {
   return { mesh, got, through, up, page: (message: Exclude<MeshToNode, { type: "sendCredit" }>) => page(message) };
 }
 
+/** A data path sends the frames of one tick in a microtask. */
+const bundled = (): Promise<void> => Promise.resolve();
+
 const vote = (chunk: Bytes): Bytes => encodeFrame({ type: "start", lane: "votes", id: 0, total: chunk.length, chunk });
 
-test("the worker sends a message directly to a peer whose data channel it holds, and through the page to another peer", () => {
+test("the worker sends a message directly to a peer whose data channel it holds, and through the page to another peer", async () => {
   const { mesh, through, up, page } = open();
   const { channel, sent } = createChannel();
   page({ type: "channel", peer: ADA, channel });
   up(ADA, true);
   up(BEN, false);
   expect(mesh.send([ADA, BEN], "votes", new Uint8Array([1, 2]))).toBe(true);
+  await bundled();
   expect(sent).toEqual([vote(new Uint8Array([1, 2]))]);
   expect(through).toMatchObject([{ type: "send", to: [BEN], bytes: new Uint8Array([1, 2]) }]);
 });
@@ -109,7 +113,7 @@ test("a link is reported as broken if its data channel closed before the link ca
   expect(channel.isClosed).toBe(true);
 });
 
-test("the worker's heartbeat tells the page which data channels have had traffic since the last heartbeat", () => {
+test("the worker's heartbeat tells the page which data channels have had traffic since the last heartbeat", async () => {
   const { mesh, through, up, page } = open();
   const [ada, ben] = [createChannel(), createChannel()];
   page({ type: "channel", peer: ADA, channel: ada.channel });
@@ -117,6 +121,7 @@ test("the worker's heartbeat tells the page which data channels have had traffic
   up(ADA, true);
   up(BEN, true);
   mesh.send([ADA], "votes", new Uint8Array([1]));
+  await bundled();
   ben.hear(vote(new Uint8Array([9])));
   mesh.pulse();
   mesh.pulse();
@@ -130,12 +135,13 @@ test("the worker's heartbeat tells the page which data channels have had traffic
   ]);
 });
 
-test("the statistics of a link add the worker's traffic to the page's traffic", () => {
+test("the statistics of a link add the worker's traffic to the page's traffic", async () => {
   const { mesh, got, up, page } = open();
   const { channel } = createChannel();
   page({ type: "channel", peer: ADA, channel });
   up(ADA, true);
   mesh.send([ADA], "votes", new Uint8Array([1]));
+  await bundled();
   const link: LinkStats = { peer: ADA, rttMs: 1, bytesIn: 5, bytesOut: 7, queuedBytes: 0, dropped: 0, suspect: false };
   page({ type: "stats", links: [link, { ...link, peer: BEN }] });
   const size = vote(new Uint8Array([1])).length;

@@ -39,12 +39,12 @@ export const direct =
       paths.set(peer, path);
     }
 
-    function begin({ peer, readsBundles }: Extract<MeshToNode, { type: "linkUp" }>): void {
+    function begin({ peer }: Extract<MeshToNode, { type: "linkUp" }>): void {
       const path = paths.get(peer);
       if (path === undefined)
         return port.broken(peer, { code: "closed", detail: "the data channel closed before the handshake completed" });
       opened.add(path);
-      path.open(readsBundles);
+      path.open();
     }
 
     return {

@@ -102,17 +102,14 @@ test("P35: a validator learns which peers have low latency, even if that was mea
   network.stop();
 });
 
-test.each([
-  ["preserves the order of transactions", true],
-  ["runs release 1.0.0", false],
-])("P19: a restarted validator still knows that a peer on an open link %s", async (_, greets) => {
+test("P25: a restarted validator still knows the hello of a peer on an open link", async () => {
   const { links, tell } = open();
   const network = await createTestNetwork(1);
   const runner = () => present(network.hosts[0], "a validator").runner;
   const peer = "ada" as PeerId;
   links.attach(runner());
   tell({ type: "linkUp", peer, session: "s", seatKey: null, direct: false });
-  for (const signedGenesis of greets ? [null, network.signedGenesis] : [network.signedGenesis])
+  for (const signedGenesis of [null, network.signedGenesis])
     tell({
       type: "bytes",
       peer,
@@ -122,6 +119,6 @@ test.each([
   links.detach();
   network.restart(0);
   links.attach(runner());
-  await expect.poll(() => runner().node.peers.get(peer)).toMatchObject({ network: "ours", keepsOrder: greets });
+  await expect.poll(() => runner().node.peers.get(peer)).toMatchObject({ network: "ours" });
   network.stop();
 });

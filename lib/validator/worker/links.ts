@@ -37,8 +37,6 @@ interface LinkedPeer {
   isTold: boolean;
   /** The record in its hello, kept for the runtimes after the one that received it. */
   signedGenesis: SignedGenesis | null;
-  /** True if the peer's greeting (P19) arrived before its hello. It is kept for later runtimes too. */
-  hasGreeted: boolean;
   /** Messages before the table is known; bounded by the mesh, as none is consumed. */
   waiting: Arrived[];
 }
@@ -79,11 +77,11 @@ export function createLinks(
 
   function greet(peer: PeerId, linked: LinkedPeer): void {
     if (attached === null) return;
-    const { session, seatKey, signedGenesis, hasGreeted } = linked;
+    const { session, seatKey, signedGenesis } = linked;
     const seat = seatOf(seatKey);
     tracer.record({ type: "peerUp", peer, seat, session });
     linked.isTold = true;
-    attached.linkUp(peer, seat, signedGenesis, seatKey, hasGreeted, session);
+    attached.linkUp(peer, seat, signedGenesis, seatKey, session);
     if (areAllNear || near.has(peer)) attached.linkNear(peer);
   }
 
@@ -91,7 +89,7 @@ export function createLinks(
     const linked = linkedPeers.get(event.peer);
     if (attached !== null) return handOver(attached, linked, event);
     linked?.waiting.push(event);
-    const signedGenesis = helloIn(event.bytes)?.sealed ?? null;
+    const signedGenesis = genesisIn(event.bytes);
     if (signedGenesis !== null) onGenesis(signedGenesis);
   }
 
@@ -157,7 +155,6 @@ const newcomer = ({ session, seatKey }: Extract<MeshToNode, { type: "linkUp" }>)
   seatKey,
   isTold: false,
   signedGenesis: null,
-  hasGreeted: false,
   waiting: [],
 });
 
@@ -176,16 +173,12 @@ function createTeller(tracer: Tracer, isPulseSlow: () => boolean): (links: reado
 
 function handOver(runner: Runner, linked: LinkedPeer | undefined, { peer, priority, bytes }: Arrived): void {
   // Everything else that a stopped runtime did not read, peers repeat after its Status (P13).
-  if (linked?.signedGenesis === null) {
-    const hello = helloIn(bytes);
-    linked.signedGenesis = hello?.sealed ?? null;
-    linked.hasGreeted ||= hello?.sealed === null;
-  }
+  if (linked?.signedGenesis === null) linked.signedGenesis = genesisIn(bytes);
   runner.packet(peer, priority, bytes);
 }
 
-/** Decodes a hello. Returns null for any other message. */
-function helloIn(bytes: Uint8Array): { readonly sealed: SignedGenesis | null } | null {
+/** The signed genesis of a hello; null for any other message. */
+function genesisIn(bytes: Uint8Array): SignedGenesis | null {
   const opened = LOBBY_WIRE.decode(bytes);
-  return opened.ok && opened.value.type === "hello" ? opened.value : null;
+  return opened.ok && opened.value.type === "hello" ? opened.value.sealed : null;
 }

@@ -39,7 +39,7 @@ function hiddenTab(table: MemoryTable, name: string) {
   return { ...tab, worker, pulse };
 }
 
-/** @param isBenPatient false for a Node process or an older release */
+/** @param isBenPatient false for a Node process */
 async function idlePair(phaseMs = 0, isBenPatient = true) {
   const table = createMemoryTable(4, {}, { ...FAST, latencyMs: [1, 4] });
   const { host } = table.network;

@@ -18,7 +18,7 @@ export async function takeRequest(
     runner.retract(question.id);
   } else {
     if (seat === null) return error("no-seat", "got a tab without a seat, want one of a validator");
-    const fault = pass(runner, question.request, question);
+    const fault = pass(runner, question.request, question.dryRun === true);
     if (fault !== undefined) return error("refused", fault);
   }
   return (await runner.requestsStored())
@@ -27,13 +27,9 @@ export async function takeRequest(
 }
 
 /** Returns why the validator refuses the request, or undefined. The seats API has checked a vouch and a handover. */
-function pass(
-  runner: Runner,
-  request: RequestView,
-  { dryRun: isDryRun = false, ignoreOlder = false },
-): string | undefined {
+function pass(runner: Runner, request: RequestView, isDryRun: boolean): string | undefined {
   if (request.type === "motion" || request.type === "revive") {
-    const asked = request.type === "motion" ? { ...request.motion, ignoreOlder } : request;
+    const asked = request.type === "motion" ? request.motion : request;
     return isDryRun ? requestFault(runner.node, asked) : runner.request(asked);
   }
   if (isDryRun) return undefined;

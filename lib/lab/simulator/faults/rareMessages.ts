@@ -33,7 +33,7 @@ export function rareMessage(random: Random, receiver: NodeState, seat: Seat): Wi
     { type: "wantAnchor", from, logSizeMin: 1 },
     pick<WireMessage>(random, [
       { type: "upgrade" },
-      { type: "level", level: WIRE_LEVEL.own },
+      { type: "level", level: WIRE_LEVEL },
       { type: "wantBlock", blockId: tip.id },
       { type: "submitter", key, session: key, signature },
     ]),

@@ -60,7 +60,6 @@ test("a peer's invalid amendment lists no changes, and bidi controls in its text
 
 test.each([
   ["maxBlockTxs", 1, "all but stop the table"],
-  ["maxBlockBytes", 2 ** 21, "roll back to release 1.1.0"],
   ["roundMs", 600_000, "all but stop the table"],
   ["maxDriftMs", 500, "all but stop the table"],
   ["maxTxBytes", 2 ** 17, "cannot be undone"],
@@ -69,16 +68,14 @@ test.each([
   expect(motionCards(pending(amend(name, value)))[0]?.notes.join()).toContain(warning);
 });
 
-test("a proposed amendment warns that approving it replaces the operator's earlier request, and names outdated validators", () => {
+test("a proposed amendment warns that approving it replaces the operator's earlier request", () => {
   const own = { id: hexId(2), request: { type: "motion", motion: amend("maxBlockTxs", 500) }, expiresAtMs: 1 } as const;
   const view = viewWith({
     ...pending(amend("maxBlockTxs", 600)).agenda,
     requests: [own],
-    releases: ["1", "1", "1", "older"],
   });
   const [card] = motionCards(view);
   expect(card?.notes.join()).toMatch(/replaces your earlier request \w+ \(maxBlockTxs: 10000 -> 500\)/);
-  expect(card?.older).toBe(table.validators[3]?.name);
 });
 
 test("a pending validator removal warns that the fault tolerance f decreases", () => {
@@ -150,6 +147,6 @@ test("a removal is offered only if the parameters allow the smaller table", () =
 
 test("Approve is offered beside an obstacle only if the validator would accept the approval", () => {
   const motions = [{ id: hexId(1), motion: amend("roundMs", 2_000), seats: [1], obstacle: "got x" }];
-  const views = [viewWith({ motions }), viewWith({ motions, releases: [null, "older"] }), pending(amend("roundMs", 1))];
-  expect(views.flatMap(motionCards).map(({ mayApprove }) => mayApprove)).toEqual([true, false, false]);
+  const views = [viewWith({ motions }), pending(amend("roundMs", 1))];
+  expect(views.flatMap(motionCards).map(({ mayApprove }) => mayApprove)).toEqual([true, false]);
 });

@@ -10,7 +10,7 @@ import type { ParamChange } from "@/lib/trace/paramChanges";
 import type { TableView } from "@/lib/trace/trace";
 import type { View } from "@/lib/trace/view";
 import { changesOf } from "@/lib/validator/session/amendments";
-import { type AmendedView, amendmentWarnings, olderValidators } from "@/lib/validator/session/amendmentWarnings";
+import { amendmentWarnings } from "@/lib/validator/session/amendmentWarnings";
 import { endingLines, removalEffect, requestWords } from "@/lib/validator/session/requestWords";
 
 export interface MotionCard {
@@ -20,8 +20,6 @@ export interface MotionCard {
   readonly changes: readonly ParamChange[];
   /** What an operator must know before approving, in sentences. */
   readonly notes: readonly string[];
-  /** The names of the validators whose release cannot apply the amendment; or empty. */
-  readonly older: string;
   readonly seats: readonly Seat[];
   /** "Approved by Ada and Ben: 2 of the 3 needed". */
   readonly tally: string;
@@ -46,7 +44,6 @@ export function motionCards(view: View): readonly MotionCard[] {
       const fault = changes?.ok === false ? changes.error : obstacle;
       const listed = changes?.ok ? changes.value : [];
       const leaver = table.validators.findIndex((it) => motion.type === "remove" && it.signingKey === motion.key);
-      const older = changes?.ok ? olderValidators(view) : "";
       const approvers = listWords(seats.map((seat) => seatName(view, seat)));
       return {
         id,
@@ -54,8 +51,7 @@ export function motionCards(view: View): readonly MotionCard[] {
         title: motion.type === "amend" ? "Amendment" : `Removal of ${leaver < 0 ? "a key" : seatName(view, leaver)}`,
         changes: listed,
         notes: [...(leaver < 0 ? [] : [removalEffect(table, leaver)]), ...amendmentNotes(view, motion, listed)],
-        older,
-        mayApprove: changes?.ok !== false && (older === "" || fault === null),
+        mayApprove: changes?.ok !== false,
         seats,
         tally: `Approved by ${approvers}: ${seats.length} of the ${table.q} needed`,
         obstacle: fault === null ? null : lineOf(fault, OBSTACLE_CHARS_MAX),
@@ -67,10 +63,10 @@ export function motionCards(view: View): readonly MotionCard[] {
 
 /** The consequences that the old and new values do not show. */
 export const amendmentNotes = (
-  view: AmendedView,
+  view: Pick<View, "table" | "past" | "agenda">,
   motion: Motion,
   changes: readonly ParamChange[],
-): readonly string[] => [...amendmentWarnings(view, changes), ...endingLines(view, { type: "motion", motion })];
+): readonly string[] => [...amendmentWarnings(changes), ...endingLines(view, { type: "motion", motion })];
 
 /** This operator's vouches, handover and revival. */
 export const otherRequests = ({ table, agenda }: View) =>

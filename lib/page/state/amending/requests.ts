@@ -51,8 +51,8 @@ export const practiceBesides = ({ session, practice }: Tab, seats: readonly numb
     return other.store !== session.store && seat !== null && !seats.includes(seat);
   });
 
-export const requestAt = (sessions: readonly Session[], request: RequestView, ignoreOlder = false): Promise<unknown> =>
-  Promise.all(sessions.map(({ seats }) => seats.request(request, false, ignoreOlder)));
+export const requestAt = (sessions: readonly Session[], request: RequestView): Promise<unknown> =>
+  Promise.all(sessions.map(({ seats }) => seats.request(request)));
 
 /** Also at the practice validators, which have no operator but this page's user. */
 export async function withdraw(tab: Tab, id: string): Promise<void> {

@@ -26,6 +26,7 @@ import {
   sentTo,
   type TestNode,
   type TestNodeOptions,
+  transactionsOf,
 } from "@/lib/validator/machine/testing/testNode";
 
 const { table } = createTestNode();
@@ -50,7 +51,7 @@ describe("P8: a proposed block", () => {
     const proposed = all(node, propose(node, BLOCK));
     expect(sentTo(proposed, PROPOSER)).toContainEqual({ type: "want", ids: BLOCK.txIds });
     expect(votes(proposed)).toEqual([]);
-    const heard = node.hear(PROPOSER, { type: "transactions", txs: BODY });
+    const heard = node.hear(PROPOSER, transactionsOf(BODY));
     const settled = all(node, heard);
     expect(votes(settled)).toEqual(["attest"]);
     const candidates = effectsOf(settled, "write").flatMap(({ batch }) => batch.candidates ?? []);
@@ -59,7 +60,7 @@ describe("P8: a proposed block", () => {
 
   test("whose transactions are all in the mempool is attested without a download", () => {
     const node = linked();
-    all(node, node.hear(1, { type: "transactions", txs: BODY }));
+    all(node, node.hear(1, transactionsOf(BODY)));
     const proposed = all(node, propose(node, BLOCK));
     expect(sentTo(proposed, PROPOSER).filter(({ type }) => type === "want")).toEqual([]);
     expect(votes(proposed)).toEqual(["attest"]);
@@ -67,7 +68,7 @@ describe("P8: a proposed block", () => {
 
   test("whose transactions are still being checked for duplicates is attested without receiving them again", () => {
     const node = linked();
-    const heard = node.hear(1, { type: "transactions", txs: BODY });
+    const heard = node.hear(1, transactionsOf(BODY));
     all(node, propose(node, BLOCK));
     expect(votes(all(node, heard))).toEqual(["attest"]);
   });
@@ -96,7 +97,7 @@ describe("P8: a proposed block", () => {
     ["a wrong randomness seed", wrong({ seedAfter: hashOf("chosen") }), "wrong-seed"],
   ])("with %s is refused", (_, block, code) => {
     const node = linked();
-    all(node, node.hear(1, { type: "transactions", txs: BODY }));
+    all(node, node.hear(1, transactionsOf(BODY)));
     const proposed = all(node, propose(node, block));
     expect(refusals(proposed)).toMatchObject([{ code }]);
     expect(votes(proposed)).toEqual([]);
@@ -105,7 +106,7 @@ describe("P8: a proposed block", () => {
   test("with more bytes than a block may have is refused", () => {
     const node = linked({ params: { maxBlockBytes: 2048, maxTxBytes: 1024 } });
     const body = ["a", "b", "c"].map((text) => txOf(text, 1000));
-    all(node, node.hear(1, { type: "transactions", txs: body }));
+    all(node, node.hear(1, transactionsOf(body)));
     const block = nextBlock(node.table, { tip: genesisTip(node.table), log: EMPTY_LOG }, body);
     const proposed = all(node, node.hear(PROPOSER, carrying(proposal(node.table, PROPOSER, block, { round: 0 }))));
     expect(refusals(proposed)).toMatchObject([{ code: "block-too-large" }]);
@@ -118,13 +119,13 @@ describe("P8: a proposed block", () => {
     const again = nextBlock(table, { tip: tip.tip, log: tip.grown.log }, BODY);
     const message = carrying(proposal(table, PROPOSER, again, { round: 0, height: 2 }));
     const proposed = all(node, node.hear(PROPOSER, message));
-    const settled = all(node, node.hear(PROPOSER, { type: "transactions", txs: BODY }));
+    const settled = all(node, node.hear(PROPOSER, transactionsOf(BODY)));
     expect(refusals([...proposed, ...settled])).toMatchObject([{ code: "duplicate-transaction" }]);
   });
 
   test("is not rejected as a duplicate when sync finalizes the same block", () => {
     const node = linked();
-    all(node, node.hear(1, { type: "transactions", txs: BODY }));
+    all(node, node.hear(1, transactionsOf(BODY)));
     const proposed = propose(node, BLOCK);
     const purpose = present(
       effectsOf(proposed, "lookUp").find((effect) => effect.purpose.type === "block"),
@@ -152,7 +153,7 @@ describe("P7: a proposal's signature does not cover the transaction IDs", () => 
     ["in another order", BLOCK.txIds.toReversed()],
   ])("so if a relaying peer attaches IDs %s, the validator fetches the right IDs and attests", (_, ids) => {
     const node = linked();
-    all(node, node.hear(1, { type: "transactions", txs: [...BODY, ...others] }));
+    all(node, node.hear(1, transactionsOf([...BODY, ...others])));
     const relayed = all(node, propose(node, BLOCK, 1, ids));
     expect(refusals(relayed)).toEqual([]);
     // The validator requests the correct transaction IDs, and asks the proposer first.
@@ -163,7 +164,7 @@ describe("P7: a proposal's signature does not cover the transaction IDs", () => 
 
   test("so a peer that sends wrong IDs for a certified block cannot stall the validator", () => {
     const node = linked();
-    all(node, node.hear(1, { type: "transactions", txs: BODY }));
+    all(node, node.hear(1, transactionsOf(BODY)));
     node.hear(0, carrying(commitment(table, PROPOSER, { round: 0 })));
     const certified = all(node, node.hear(1, carrying(attested(BLOCK.blockId, [0, 1, 3], { round: 0 }))));
     expect(sentTo(certified, 0)).toContainEqual({ type: "wantBlock", blockId: BLOCK.blockId });
@@ -190,7 +191,7 @@ describe("P20: the VRF proof of a re-proposed block whose round this validator n
   /** Creates a validator in round 1, and sends it a proposal that repeats the block of round 0. */
   function carried(): { readonly node: TestNode; readonly effects: NodeEffect[] } {
     const node = linked();
-    all(node, node.hear(1, { type: "transactions", txs: BODY }));
+    all(node, node.hear(1, transactionsOf(BODY)));
     all(node, node.hear(1, carrying(nullified([0, 1, 3], { round: 0 }))));
     const bundle = proposal(table, 1, BLOCK, { round: 1 }, { carriedFrom: 0, attestation: certificate });
     return { node, effects: all(node, node.hear(1, carrying(bundle))) };
@@ -228,7 +229,7 @@ describe("P20: a new block whose VRF proof differs from the proof in the round's
       node.hear(0, carrying({ ...commitment(table, PROPOSER, { round: 0 }), proof: new Uint8Array(80).fill(77) })),
     );
     const effects = all(node, propose(node, BLOCK));
-    const bodies = all(node, node.hear(PROPOSER, { type: "transactions", txs: BODY }));
+    const bodies = all(node, node.hear(PROPOSER, transactionsOf(BODY)));
     return { node, effects: [...effects, ...bodies] };
   }
 
@@ -256,8 +257,8 @@ describe("P7: a block that this validator builds", () => {
     return { message, effects, ...message.bundle };
   }
   const fill = (node: TestNode): void => {
-    all(node, node.hear(2, { type: "transactions", txs: BODY.slice(0, 2) }));
-    all(node, node.hear(3, { type: "transactions", txs: BODY.slice(2) }));
+    all(node, node.hear(2, transactionsOf(BODY.slice(0, 2))));
+    all(node, node.hear(3, transactionsOf(BODY.slice(2))));
   };
 
   test("takes transactions from each peer's mempool queue in turn, extends the tip, and is attested by a peer", () => {
@@ -268,7 +269,7 @@ describe("P7: a block that this validator builds", () => {
     expect(header).toMatchObject({ height: 1, round: 0, proposer: 0, parentId: table.networkId });
     expect(header.timestampMs).toBe(table.genesis.genesisTimeMs + 1_000); // P15
     const other = linked();
-    all(other, other.hear(1, { type: "transactions", txs: BODY }));
+    all(other, other.hear(1, transactionsOf(BODY)));
     expect(votes(all(other, other.hear(0, message)))).toEqual(["attest"]);
   });
 

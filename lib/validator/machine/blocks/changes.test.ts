@@ -16,7 +16,7 @@ import { vrfKey } from "@/lib/protocol/crypto/ecvrf";
 import { admit } from "@/lib/validator/machine/admit";
 import { ASK_RATE, ASKS_MAX } from "@/lib/validator/machine/state/seatingState";
 import { idIn, PROPOSER, txOf } from "@/lib/validator/machine/testing/testChain";
-import { createTestNode, effectsOf, type TestNode } from "@/lib/validator/machine/testing/testNode";
+import { createTestNode, effectsOf, type TestNode, transactionsOf } from "@/lib/validator/machine/testing/testNode";
 import { CHANGES_PER_BLOCK_MAX } from "./changes";
 
 /** Derives a real public key, because a change is valid only if the newcomer's keys are points on the curve. */
@@ -49,7 +49,7 @@ describe("P29: a proposer that has validator set changes in its mempool", () => 
 
   /** Returns the block that the validator proposes from these transactions, and the number of changes it verified. */
   function propose(node: TestNode, txs: readonly Transaction[]) {
-    node.settle(node.hear(1, { type: "transactions", txs }));
+    node.settle(node.hear(1, transactionsOf(txs)));
     const drawn = node.hear(0, { type: "commitment", commitment: commitment(table, PROPOSER, { round: 0 }) });
     const asked = effectsOf(drawn, "verifyChange");
     const after = asked.flatMap(({ id, checks }) =>

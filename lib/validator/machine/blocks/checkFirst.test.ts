@@ -11,7 +11,14 @@ import { FETCH_RETRY_MS } from "@/lib/protocol/gossip/fetcher";
 import type { NodeEffect } from "@/lib/validator/machine/state/effect";
 import { EMPTY_LOG } from "@/lib/validator/machine/state/log";
 import { chainOf, nextBlock, PROPOSER, type TestBlock, txOf } from "@/lib/validator/machine/testing/testChain";
-import { createTestNode, effectsOf, linked, notesOf, type TestNode } from "@/lib/validator/machine/testing/testNode";
+import {
+  createTestNode,
+  effectsOf,
+  linked,
+  notesOf,
+  type TestNode,
+  transactionsOf,
+} from "@/lib/validator/machine/testing/testNode";
 
 const { table } = createTestNode();
 const AT_GENESIS = { tip: genesisTip(table), log: EMPTY_LOG };
@@ -65,7 +72,7 @@ test("P23: the download of a block stops at the block size limit", () => {
   const node = linked({ params: { maxBlockBytes: 2_048, maxTxBytes: 1_024 } });
   const body = ["a", "b", "c", "d", "e"].map((text) => txOf(text, 1_000));
   propose(node, nextBlock(node.table, { tip: genesisTip(node.table), log: EMPTY_LOG }, body));
-  const heard = all(node, node.hear(PROPOSER, { type: "transactions", txs: body.slice(0, 3) }));
+  const heard = all(node, node.hear(PROPOSER, transactionsOf(body.slice(0, 3))));
   expect(codes(heard)).toEqual(["block-too-large"]);
   expect([node.node.txWants.wants.size, node.node.assembly.missing.size, wanted(later(node, 4_000))]).toEqual([
     0,

@@ -5,7 +5,7 @@ import { commitment, nullified } from "@/lib/protocol/consensus/testing/testMess
 import type { NodeEffect } from "@/lib/validator/machine/state/effect";
 import { gatherMs, latenessAfter } from "@/lib/validator/machine/state/gatherTime";
 import { PROPOSER, txOf } from "@/lib/validator/machine/testing/testChain";
-import { createTestNode, effectsOf, type TestNode } from "@/lib/validator/machine/testing/testNode";
+import { createTestNode, effectsOf, type TestNode, transactionsOf } from "@/lib/validator/machine/testing/testNode";
 
 const table = sampleTable(4, { roundMs: 1_000 });
 const GATHERED = { type: "timer", timer: { type: "gather" }, lateMs: 0 } as const;
@@ -42,8 +42,7 @@ describe("P7: a block that this validator builds", () => {
     };
   }
   const settled = (node: TestNode, effects: NodeEffect[]): NodeEffect[] => [...effects, ...node.settle(effects)];
-  const deliver = (node: TestNode, text: string) =>
-    settled(node, node.hear(1, { type: "transactions", txs: [txOf(text)] }));
+  const deliver = (node: TestNode, text: string) => settled(node, node.hear(1, transactionsOf([txOf(text)])));
   const proposedIds = (effects: readonly NodeEffect[]): (readonly TxId[])[] =>
     effectsOf(effects, "write").flatMap(({ batch }) => (batch.candidates ?? []).map(({ txIds }) => txIds));
 

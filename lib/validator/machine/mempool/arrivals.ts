@@ -16,7 +16,6 @@ import { bodyIn } from "@/lib/protocol/gossip/assembly";
 import { forgetAnnounced, got, noteDelivery, noteStream, want } from "@/lib/protocol/gossip/fetcher";
 import {
   awaitedBy,
-  heldAfter,
   isHeld,
   mayFollow,
   noteGap,
@@ -27,14 +26,12 @@ import {
   takeOrphans,
 } from "@/lib/protocol/mempool/early";
 import { laneOf, roomIn } from "@/lib/protocol/mempool/pool";
-import { IDS_PER_MESSAGE_MAX, WIRE_LEVEL } from "@/lib/protocol/wire/limits";
+import { IDS_PER_MESSAGE_MAX } from "@/lib/protocol/wire/limits";
 import type { TransactionsMessage } from "@/lib/protocol/wire/message";
 import { supplyBody } from "@/lib/validator/machine/blocks/blocks";
 import {
   type Candidate,
   candidateOf,
-  discard,
-  inherited,
   onForgedAnswer,
   takeAnswer,
 } from "@/lib/validator/machine/sealing/rules/peerAnswers";
@@ -55,10 +52,6 @@ import { isStale } from "./window";
  */
 export function onTransactions(context: Context, from: PeerId, message: TransactionsMessage): void {
   const { node, out } = context;
-  // If the message does not name each transaction's predecessor (the transaction that must come before it), check the
-  // peer's version. A Roundtable 1.0.0 peer never names predecessors, so accept its transactions in any order. A newer
-  // peer will resend the transactions with their predecessors, so keep these copies out of the mempool.
-  const unnamed = node.peers.get(from)?.keepsOrder ? "unknown" : "none";
   const { pendingAt = 0, toAll } = message;
   if (toAll && node.core.peers.get(from)?.linkedAt !== node.core.current.height)
     feed(context, { type: "linked", peer: from });
@@ -71,19 +64,18 @@ export function onTransactions(context: Context, from: PeerId, message: Transact
   let previous: TxId | null = null;
   let wasWanted = false;
   const answers: Candidate[] = [];
-  const discarded: TxId[] = [];
   for (let i = 0; i < message.txs.length; i++) {
     const tx = message.txs[i] as Transaction;
     if (transactionFault(tx, node.table.params) !== undefined) {
       const rejection = reject("oversize", "got a transaction larger than the genesis allows");
       // P40: the sender may have applied an amendment that this node has not reached.
-      const mayBeAhead = isAmendable(node.table.params) && (node.peers.get(from)?.level ?? 0) >= WIRE_LEVEL.amendments;
-      if (!mayBeAhead) out.push({ type: "blame", peer: from, rejection });
+      if (!isAmendable(node.table.params)) out.push({ type: "blame", peer: from, rejection });
       return;
     }
     const id = txIdOf(node.table.networkId, tx);
     // With `unknown`, any peer may only be serving a proposed block, whose transactions it has not verified.
-    const predecessor = isAllowed || message.after?.[i] === "unknown" ? (message.after?.[i] ?? unnamed) : "none";
+    const claimed = message.after?.[i] ?? "unknown";
+    const predecessor = isAllowed || claimed === "unknown" ? claimed : "none";
     const isWanted = node.txWants.wants.has(id);
     if (isWanted && node.peers.has(from)) noteDelivery(node.txWants, from, id, context.now.monotonicMs);
     wasWanted ||= isWanted;
@@ -92,26 +84,23 @@ export function onTransactions(context: Context, from: PeerId, message: Transact
     const isNew = !node.pool.laneOf.has(id) && predecessor !== "unknown";
     const named =
       predecessor === "previous" ? previous : predecessor === "none" || predecessor === "unknown" ? null : predecessor;
-    const awaited = inherited(node, from, named);
     const isCopy = !isNew && namesOrder && predecessor !== "unknown";
-    const arrival = { id, tx, after: awaited, isAfterFinal: false };
+    const arrival = { id, tx, after: named, isAfterFinal: false };
     if (isReserved(node.table.params, tx)) {
       const candidate = candidateOf(node, from, id, tx);
       if (candidate !== null && isNew && answers.length < ANSWERS_PER_MESSAGE_MAX) answers.push(candidate);
-      if (isNew && isAllowed && discard(node, from, id, tx, awaited)) discarded.push(id);
     } else if (isCopy && mayFollow(node.pool, from, lane, arrival)) {
       // The transaction is known to be pending, so it needs no lookup.
       offer(node.pool, node.early, from, lane, arrival);
     } else if (isCopy || (isNew && (isAllowed || isNewChange(context, from, id, tx, pendingAt)))) {
       txs.push(tx);
       ids.push(id);
-      after.push(awaited);
+      after.push(named);
     }
     previous = id;
   }
   if (toAll && namesOrder && noteStream(node.txWants, from, wasWanted, context.now.monotonicMs))
     node.wantsChanged = true;
-  deliverSuccessors(context, from, discarded);
   if (node.early.get(from)?.ready.size) {
     releaseEarly(context);
     poolChanged(context);
@@ -124,16 +113,6 @@ export function onTransactions(context: Context, from: PeerId, message: Transact
   const tip = node.core.tip.height;
   const purpose = { type: "deliver", from, lane, txs, after, pendingAt, tip, ...(toAll && { toAll }) } as const;
   out.push({ type: "lookUp", ids: asked, purpose });
-}
-
-/** Delivers the held transactions that wait for these discarded ones again, so that they inherit their predecessors. */
-function deliverSuccessors(context: Context, from: PeerId, discarded: readonly TxId[]): void {
-  const { early, log } = context.node;
-  if (!early.has(from)) return;
-  const held = [...new Set(discarded)].flatMap((id) => heldAfter(early, from, id).map((tx) => ({ tx, id })));
-  if (held.length === 0) return;
-  const [txs, after] = [held.map(({ tx }) => tx), held.map(({ id }) => id)];
-  onTransactions(context, from, { type: "transactions", txs, after, pendingAt: log.range.size });
 }
 
 /** More than a validator signs for one block. The sender repeats the rest. */
@@ -226,10 +205,6 @@ export function onDelivered(
   }
   // The mempool's queue (lane) for this peer is full, so do not request the peer's other announced transactions.
   if (isFull) forgetAnnounced(node.txWants, from);
-  // A predecessor may have been discarded during the lookup.
-  const discarded = node.peers.get(from)?.discarded;
-  const gone = discarded?.size ? after.filter((id): id is TxId => id !== null && discarded.has(id)) : [];
-  deliverSuccessors(context, from, gone);
   // If the peer has disconnected meanwhile, drop those of its transactions that could not enter the mempool yet.
   if (node.peers.has(from)) requestAgain(context, from, orphans);
   else node.early.delete(from);
@@ -293,8 +268,7 @@ function onPooled(context: Context, from: PeerId, ids: readonly TxId[], unspread
 export function onAnnounce(context: Context, from: PeerId, ids: readonly TxId[]): void {
   const { node, out } = context;
   if (!mayDeliver(node, node.peers.get(from)) || !hasWindow(node)) return;
-  const discarded = node.peers.get(from)?.discarded;
-  const announced = new Set(ids.filter((id) => !discarded?.has(id)));
+  const announced = new Set(ids);
   // An earlier request for a gap, or its response, may have been lost.
   for (const id of announced) noteGap(node.pool, node.early, from, id);
   requestGaps(context, from);

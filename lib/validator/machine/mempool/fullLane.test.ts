@@ -4,7 +4,7 @@ import { hashOf, sampleTable } from "@/lib/protocol/chain/testing/samples";
 import { addToPool, createPool, LANE_LIMITS, removeFromPool, roomIn } from "@/lib/protocol/mempool/pool";
 import type { NodeEffect } from "@/lib/validator/machine/state/effect";
 import { idIn, txOf } from "@/lib/validator/machine/testing/testChain";
-import { createTestNode, sentTo, type TestNode } from "@/lib/validator/machine/testing/testNode";
+import { createTestNode, sentTo, type TestNode, transactionsOf } from "@/lib/validator/machine/testing/testNode";
 
 const LANE = `seat ${sampleTable(4).validators[2]?.signingKey}` as const;
 
@@ -62,7 +62,7 @@ describe("P23: a transaction announced by a peer whose mempool queue is full", (
     const large = [ofSeat2(-2, 64_000), ofSeat2(-3, 64_000)];
     const ids = [...large.map((tx) => idIn(table, tx)), hashOf<TxId>("another")];
     expect(wanted(node, ids)).toEqual(ids);
-    all(node, node.hear(2, { type: "transactions", txs: large }));
+    all(node, node.hear(2, transactionsOf(large)));
     expect(node.node.txWants.wants.size).toBe(0);
   });
 });

@@ -202,9 +202,8 @@ export function pooledAmong(pool: Pool, ids: readonly TxId[], isWanted: (tx: Tra
 }
 
 /**
- * Sends each transaction with the ID of its predecessor (the transaction that must be ordered before it). Omits the
- * predecessor IDs for Roundtable 1.0.0 peers, which cannot decode them. On a table with a deduplication window, the
- * message also names this node's log size (window.ts).
+ * Sends each transaction with the ID of its predecessor (the transaction that must be ordered before it). On a table
+ * with a deduplication window, the message also names this node's log size (window.ts).
  * @param toAll tells the validators that they need not forward the transactions
  */
 export function sendBodies(
@@ -214,18 +213,15 @@ export function sendBodies(
   toAll = false,
 ): void {
   if (to.length === 0) return;
-  const { pool, peers, table, log } = context.node;
+  const { pool, table, log } = context.node;
   const hasWindow = forgetsOldIds(table.params);
-  const ordering = to.filter((peer) => hasWindow || peers.get(peer)?.keepsOrder);
-  const others = to.filter((peer) => !ordering.includes(peer));
   const extras = { ...(hasWindow && { pendingAt: log.range.size }), ...(toAll && { toAll }) };
   for (const batch of batchesOf(bodies)) {
     const txs = batch.map(([, tx]) => tx);
     const named = batch.map(([id]) => predecessorToSend(pool, id));
     const after = named.map((id, i) => predecessorOf(id, batch[i - 1]?.[0]));
     for (const peer of to) noteBatch(context, peer, batch, named);
-    sendTo(context, ordering, { type: "transactions", txs, after, ...extras });
-    sendTo(context, others, { type: "transactions", txs });
+    sendTo(context, to, { type: "transactions", txs, after, ...extras });
   }
 }
 
@@ -262,9 +258,8 @@ function* batchesOf(bodies: Iterable<Body>): Generator<readonly Body[]> {
 }
 
 /**
- * P19: tells a peer that this node supports transaction predecessors (which transaction must precede which). The signal
- * is a `hello` with `sealed: null`, which Roundtable 1.0.0 ignores. It is the first message on every connection, so the
- * peer receives it before forwarding any transaction to this node. A node greets again when it has lost its mempool (S16).
+ * P19: the greeting tells a peer to forget what it has sent to this node, and the order of what it has got from this node. It is
+ * the first message on every link, and a node greets again when it has lost its mempool (S16).
  */
 export const greet = (context: Context, to: PeerId): void => sendTo(context, [to], { type: "hello", sealed: null });
 
@@ -272,9 +267,5 @@ export function onGreeting(context: Context, from: PeerId): void {
   const peer = context.node.peers.get(from);
   if (peer === undefined) return;
   peer.sent = undefined;
-  if (peer.keepsOrder) return forgetOrder(context.node.pool, context.node.early, from, laneOf(peer));
-  peer.keepsOrder = true;
-  // Until now, this node did not know that the peer supports predecessor IDs, so it sent transactions without them. The
-  // peer has kept those transactions out of its mempool, so announce them again.
-  if (peer.network === "ours") announceOwn(context, [from]);
+  forgetOrder(context.node.pool, context.node.early, from, laneOf(peer));
 }

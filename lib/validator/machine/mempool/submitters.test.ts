@@ -98,20 +98,19 @@ test("a peer's proof of its submitter key is valid only if that key signed it fo
   expect(verifies({ ...proofOf(LISTED, hashOf("another session")), session: SESSION })).toEqual([false]);
 });
 
-test("a non-validator node accepts submissions only if its key is allowlisted, and then proves the key to its peer in the handshake", () => {
+test("a non-validator node accepts submissions only if its key is allowlisted", () => {
   const node = linked({ seat: null });
-  const hello = () => sentTo(node.hear(0, { type: "hello", sealed: node.signedGenesis }), 0);
   expect(submit(node).responses[0]).toMatchObject(REFUSED);
   node.node.submitter = proofOf(UNLISTED);
-  expect([submit(node).responses[0], hello()]).toMatchObject([REFUSED, []]);
+  expect(submit(node).responses[0]).toMatchObject(REFUSED);
   node.node.submitter = proofOf(LISTED);
-  expect([submit(node).responses[0], hello()]).toMatchObject([{ ok: true }, [proofOf(LISTED)]]);
+  expect(submit(node).responses[0]).toMatchObject({ ok: true });
 });
 
-test("a non-validator node sends no proof of its key on a table without a submitter allowlist", () => {
+test("P40: a non-validator node proves its key in the handshake even if it is not listed, because it may be behind an amendment", () => {
   const node = createTestNode({ seat: null });
   node.node.submitter = proofOf(LISTED);
-  expect(sentTo(node.link(0), 0).map(({ type }) => type)).not.toContain("submitter");
+  expect(sentTo(node.link(0), 0)).toContainEqual(proofOf(LISTED));
 });
 
 test("a node that has lost the right to submit keeps its pending transactions, and reports them as unsendable", () => {

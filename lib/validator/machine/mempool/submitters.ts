@@ -8,11 +8,10 @@ import { type Rejection, reject } from "@/lib/protocol/chain/rejection";
 import { CHANGES_NAMESPACE, changeIdOf, changeIn } from "@/lib/protocol/chain/seatChange";
 import type { Transaction } from "@/lib/protocol/chain/transaction";
 import { ownIds, pooledTx } from "@/lib/protocol/mempool/pool";
-import { WIRE_LEVEL } from "@/lib/protocol/wire/limits";
 import { type Context, sendTo, trace } from "@/lib/validator/machine/state/context";
 import { judgeChange } from "@/lib/validator/machine/state/sets";
 import type { NodeState } from "@/lib/validator/machine/state/state";
-import { hasListedKey, isListed, isUnsendable, maySubmit } from "@/lib/validator/machine/state/submitters";
+import { hasListedKey, isUnsendable, maySubmit } from "@/lib/validator/machine/state/submitters";
 
 const NOT_SUBMITTER = reject(
   "not-submitter",
@@ -46,10 +45,8 @@ export function submitterRefusal(node: NodeState): Rejection | undefined {
 
 /** Sends this node's submitter proof. Call for every hello, because a peer that has restarted has forgotten the proof. */
 export function proveSubmitter(context: Context, to: PeerId): void {
-  const { submitter, peers } = context.node;
-  // P40: this node may be behind the amendment that lists its key.
-  const mayBeListed = (peers.get(to)?.level ?? 0) >= WIRE_LEVEL.amendments;
-  if (submitter !== null && (mayBeListed || isListed(context.node, submitter.key))) sendTo(context, [to], submitter);
+  const { submitter } = context.node;
+  if (submitter !== null) sendTo(context, [to], submitter);
 }
 
 /** Handles a proof that admit.ts has matched to the link, and whose signature the runtime has verified. */

@@ -23,6 +23,7 @@ import {
   sentTo,
   type TestNode,
   type TestNodeOptions,
+  transactionsOf,
 } from "@/lib/validator/machine/testing/testNode";
 import { createTestNetwork } from "@/lib/validator/runtime/testing/testNetwork";
 import { StorageError } from "@/lib/validator/storage/store";
@@ -82,7 +83,7 @@ describe("P19: a submission", () => {
 
   test("that a peer has already delivered is accepted and stored", () => {
     const node = linked();
-    all(node, node.hear(2, { type: "transactions", txs: [TX] }));
+    all(node, node.hear(2, transactionsOf([TX])));
     expect(responses(submit(node))).toEqual([{ ok: true, id: ID, duplicate: false }]);
     expect([...node.tables.pool.keys()]).toEqual([ID]);
   });
@@ -117,7 +118,7 @@ describe("P19: a submission", () => {
     expect(responses(node.dispatch({ type: "withdraw", request: 4 }))).toMatchObject([
       { ok: false, rejection: { code: "pool-full" } },
     ]);
-    all(node, node.hear(2, { type: "transactions", txs: [..."uvwxyz"].map((text) => txOf(text)) }));
+    all(node, node.hear(2, transactionsOf([..."uvwxyz"].map((text) => txOf(text)))));
     expect(responses(submit(node, txOf("d")))).toMatchObject([{ ok: false, rejection: { code: "log-full" } }]);
     expect(responses(submit(node, txOf("b")))).toMatchObject([{ ok: true, duplicate: true }]);
   });
@@ -126,10 +127,10 @@ describe("P19: a submission", () => {
     const params = { maxLogSize: 3 };
     const chain = chainOf(createTestNode({ params }).table, [["first"]]);
     const node = linked({ params, chain });
-    all(node, node.hear(2, { type: "transactions", txs: [txOf("second"), txOf("third")] }));
+    all(node, node.hear(2, transactionsOf([txOf("second"), txOf("third")])));
     expect([poolSize(node.node.pool), node.node.core.poolWaiting]).toEqual([2, 1]);
     const full = linked({ params: { maxLogSize: 1 }, chain });
-    all(full, full.hear(2, { type: "transactions", txs: [txOf("second")] }));
+    all(full, full.hear(2, transactionsOf([txOf("second")])));
     expect([poolSize(full.node.pool), full.node.core.poolWaiting]).toEqual([1, 0]);
     full.tables.pool.set(ID, TX);
     const again = createTestNode({ params: { maxLogSize: 1 }, tables: full.tables, restarted: true });
@@ -175,7 +176,7 @@ describe("P23: store lookups caused by a peer", () => {
   test("hold at most a few megabytes of the peer's transactions", () => {
     const node = linked();
     const large = (i: number) => [..."abc"].map((name) => txOf(`${name}${i}`, 60_000));
-    const asked = Array.from({ length: 99 }, (_, i) => node.hear(2, { type: "transactions", txs: large(i) })).flat();
+    const asked = Array.from({ length: 99 }, (_, i) => node.hear(2, transactionsOf(large(i)))).flat();
     expect(effectsOf(asked, "lookUp")).toHaveLength(Math.ceil(LOOK_UPS_PER_PEER_MAX / 6));
     node.settle(asked);
     expect(node.node.peers.get(peerOf(2))?.lookUps).toBe(0);
@@ -186,7 +187,7 @@ describe("P19: gossip", () => {
   test("sends small transactions to the validators in batches", () => {
     const node = linked();
     const flushed = all(node, node.dispatch({ type: "submit", request: 1, txs: [TX, txOf("pay ben")] }));
-    expect(sentTo(flushed, 0)).toEqual([{ type: "transactions", txs: [TX, txOf("pay ben")] }]);
+    expect(sentTo(flushed, 0)).toEqual([{ type: "transactions", txs: [TX, txOf("pay ben")], after: ["none", "previous"] }]);
     expect(sentTo(flushed, OBSERVER)).toEqual([]);
     expect(node.dispatch(FLUSH)).toEqual([]);
   });
@@ -194,8 +195,8 @@ describe("P19: gossip", () => {
   test("sends locally submitted medium-sized transactions in full, but only the IDs of relayed ones", () => {
     const node = linked();
     const [own, relayed] = [txOf("own", PUSHED_TX_BYTES_MAX + 1), txOf("relayed", PUSHED_TX_BYTES_MAX + 1)];
-    expect(sentTo(submit(node, own), 2)).toEqual([{ type: "transactions", txs: [own] }]);
-    all(node, node.hear(OBSERVER, { type: "transactions", txs: [relayed] }));
+    expect(sentTo(submit(node, own), 2)).toEqual([transactionsOf([own])]);
+    all(node, node.hear(OBSERVER, transactionsOf([relayed])));
     expect(sentTo(node.dispatch(FLUSH), 2)).toEqual([{ type: "announce", ids: [idIn(table, relayed)] }]);
   });
 
@@ -212,13 +213,13 @@ describe("P19: gossip", () => {
     const id = idIn(table, large);
     expect(sentTo(submit(node, large), 2)).toEqual([{ type: "announce", ids: [id] }]);
     expect(sentTo(node.hear(2, { type: "want", ids: [id, hashOf("unknown")] }), 2)).toEqual([
-      { type: "transactions", txs: [large] },
+      transactionsOf([large]),
     ]);
   });
 
   test("requests an announced transaction once if it is missing", () => {
     const node = linked({ chain: chainOf(table, [["final"]]) });
-    all(node, node.hear(3, { type: "transactions", txs: [TX] }));
+    all(node, node.hear(3, transactionsOf([TX])));
     const final = idIn(table, txOf("final"));
     const unknown = hashOf<TxId>("unknown");
     const announced = all(node, node.hear(2, { type: "announce", ids: [ID, final, unknown] }));
@@ -228,7 +229,7 @@ describe("P19: gossip", () => {
 
   test("adds a peer's transaction to the mempool and emits an event, unless the transaction is already final", () => {
     const node = linked({ chain: chainOf(table, [["final"]]) });
-    const heard = all(node, node.hear(2, { type: "transactions", txs: [TX, txOf("final"), TX] }));
+    const heard = all(node, node.hear(2, transactionsOf([TX, txOf("final"), TX])));
     expect(poolSize(node.node.pool)).toBe(1);
     expect(notesOf(heard, "pooled")).toEqual([{ type: "pooled", ids: [ID], own: false }]);
     expect(responses(heard)).toEqual([]);
@@ -236,14 +237,14 @@ describe("P19: gossip", () => {
 
   test("forwards a non-validator's transactions, but not a validator's, because validators broadcast their own", () => {
     const node = linked();
-    all(node, node.hear(2, { type: "transactions", txs: [txOf("from a seat")] }));
-    all(node, node.hear(peerOf(9), { type: "transactions", txs: [TX] }));
+    all(node, node.hear(2, transactionsOf([txOf("from a seat")])));
+    all(node, node.hear(peerOf(9), transactionsOf([TX])));
     expect(bodiesIn(sentTo(node.dispatch(FLUSH), 0))).toEqual([TX]);
   });
 
   test("P23: blames a peer that delivers a transaction larger than the genesis allows", () => {
     const node = linked();
-    const heard = node.hear(2, { type: "transactions", txs: [TX, txOf("x", table.params.maxTxBytes + 1)] });
+    const heard = node.hear(2, transactionsOf([TX, txOf("x", table.params.maxTxBytes + 1)]));
     expect(effectsOf(heard, "blame")).toMatchObject([{ peer: "seat 2", rejection: { code: "oversize" } }]);
   });
 
@@ -251,7 +252,7 @@ describe("P19: gossip", () => {
     const node = linked();
     const effects = submit(node);
     expect(effectsOf(effects, "schedule").filter(({ timer }) => timer.type === "remind")).toHaveLength(1);
-    all(node, node.hear(2, { type: "transactions", txs: [txOf("another's")] }));
+    all(node, node.hear(2, transactionsOf([txOf("another's")])));
     expect(idsIn(sentTo(node.link(0), 0), "announce")).toEqual([ID]);
     const reminded = node.dispatch({ type: "timer", timer: { type: "remind" }, lateMs: 0 });
     expect(idsIn(sentTo(reminded, 2), "announce")).toEqual([ID]);
@@ -271,7 +272,7 @@ describe("P19: a transaction that became final during its store lookup", () => {
 
   test("does not stay in the mempool if a peer delivered it, because it would invalidate proposals", () => {
     const node = linked();
-    answeredLate(node, node.hear(3, { type: "transactions", txs: [TX] }));
+    answeredLate(node, node.hear(3, transactionsOf([TX])));
     expect(poolSize(node.node.pool)).toBe(0);
   });
 
@@ -288,8 +289,7 @@ describe("P23: a request for transactions", () => {
   function filled(count: number): { readonly node: TestNode; readonly ids: readonly TxId[] } {
     const node = linked();
     const txs = Array.from({ length: count }, (_, i) => txOf(`${i}`, table.params.maxTxBytes));
-    for (const [i, tx] of txs.entries())
-      all(node, node.hear([0, 2, 3][i % 3] as number, { type: "transactions", txs: [tx] }));
+    for (const [i, tx] of txs.entries()) all(node, node.hear([0, 2, 3][i % 3] as number, transactionsOf([tx])));
     expect(poolSize(node.node.pool)).toBe(count);
     return { node, ids: txs.map((tx) => idIn(table, tx)) };
   }

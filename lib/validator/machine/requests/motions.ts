@@ -12,10 +12,9 @@ import {
   NO_CONSENT,
   type TableChange,
 } from "@/lib/protocol/chain/seatChange";
-import { type Motion, motionIdOf } from "@/lib/protocol/chain/standing";
+import type { Motion } from "@/lib/protocol/chain/standing";
 import { sharesSubject } from "@/lib/protocol/chain/subjects";
 import { encodedTxBytes } from "@/lib/protocol/chain/transaction";
-import { WIRE_LEVEL } from "@/lib/protocol/wire/limits";
 import { isChangePending } from "@/lib/validator/machine/mempool/admission";
 import { approvalObstacle, type Context, leaveIdleMode } from "@/lib/validator/machine/state/context";
 import { hasApprovedChange } from "@/lib/validator/machine/state/pooledChanges";
@@ -87,7 +86,7 @@ function renewChange({ table, core: { tip } }: NodeState, held: HeldMotion): Mot
 }
 
 /** Why this validator refuses its operator's motion, or undefined. */
-export function motionFault(node: NodeState, motion: Motion, ignoresOlder: boolean): string | undefined {
+export function motionFault(node: NodeState, motion: Motion): string | undefined {
   const { table, core } = node;
   if (!isChanging(table)) return "got a table with a fixed validator set, want genesis version 2 or 3";
   const change = changeOf(table, motion, core.tip.height);
@@ -102,29 +101,18 @@ export function motionFault(node: NodeState, motion: Motion, ignoresOlder: boole
   );
   if (bytes > table.params.maxTxBytes)
     return `got a change of ${bytes} bytes, want at most maxTxBytes ${table.params.maxTxBytes}; split it`;
-  const older = olderSeats(node).map((seat) => table.validators[seat]?.name);
-  return motion.type === "amend" && older.length > 0 && !ignoresOlder
-    ? `got validators of a release that cannot apply an amendment (${older.join(", ")}), want them upgraded first, or a request that ignores them (--ignore-older)`
-    : undefined;
+  return undefined;
 }
-
-/** A level is only the peer's claim, so a faulty validator can appear here at will. */
-const olderSeats = ({ peers }: NodeState): Seat[] =>
-  [...peers.values()].flatMap(({ seat, network, level }) =>
-    seat !== null && network === "ours" && level < WIRE_LEVEL.amendments ? [seat] : [],
-  );
 
 /** Why this validator would not sign the motion now, however many operators have it. */
 export function obstacleOf(context: Pick<Context, "node" | "features">, motion: Motion): string | undefined {
   const { node } = context;
   const { table } = node;
   const leaver = motion.type === "remove" ? seatOf(table, motion.key) : null;
-  const lost = motion.type === "amend" ? olderSeats(node) : [leaver];
-  const staying = votingSeats(node).filter((seat) => !lost.includes(seat)).length;
-  const ignoresOlder = node.seating.requests.motions.get(motionIdOf(motion))?.ignoresOlder === true;
+  const staying = votingSeats(node).filter((seat) => seat !== leaver).length;
   const needed = quorum(table.n - (leaver === null ? 0 : 1));
   return (
-    motionFault(node, motion, ignoresOlder) ??
+    motionFault(node, motion) ??
     (leaver === null ? undefined : approvalObstacle(context, leaver)) ??
     (staying < needed ? `got ${staying} voting validators that stay, want a quorum of ${needed}` : undefined)
   );

@@ -5,7 +5,6 @@ import { changeIdOf, changeTransaction, NO_CONSENT } from "@/lib/protocol/chain/
 import { hashOf } from "@/lib/protocol/chain/testing/samples";
 import { genesisTip } from "@/lib/protocol/chain/validity";
 import { ownSize } from "@/lib/protocol/mempool/pool";
-import { WIRE_LEVEL } from "@/lib/protocol/wire/limits";
 import { EMPTY_LOG } from "@/lib/validator/machine/state/log";
 import { nextBlock, txOf } from "@/lib/validator/machine/testing/testChain";
 import { createTestNode } from "@/lib/validator/machine/testing/testNode";
@@ -39,7 +38,6 @@ test("P41: a validator still submits an approved parameter change after a faulty
   const standing = { release: "", lostUntil: 0, vouched: [], revival: null, bound: null };
   for (const { seat } of approvals) {
     mover.link(seat);
-    mover.hear(seat, { type: "level", level: WIRE_LEVEL.own });
     mover.hear(seat, { type: "standing", ...standing, motions: seat === 0 ? [] : [motion] });
   }
   mover.dispatch({ type: "wish", wish: motion });

@@ -5,7 +5,6 @@ import { takeToken } from "@/lib/base/tokenBucket";
 import { changeIdOf } from "@/lib/protocol/chain/seatChange";
 import { MOTIONS_MAX, type Motion, motionIdOf, type Standing } from "@/lib/protocol/chain/standing";
 import { replaces } from "@/lib/protocol/chain/subjects";
-import { WIRE_LEVEL } from "@/lib/protocol/wire/limits";
 import { type Context, feed, neighbours, sendTo } from "@/lib/validator/machine/state/context";
 import type { OperatorRequest } from "@/lib/validator/machine/state/effect";
 import { mayRead } from "@/lib/validator/machine/state/readers";
@@ -38,7 +37,7 @@ export function requestFault(node: NodeState, request: OperatorRequest): string 
   // An operator who asks for the present values still takes back the requests that would change them.
   if (isPresent && !isReversal && replaced.length > 0) return undefined;
   const { motions } = node.seating.requests;
-  const fault = isReversal ? undefined : motionFault(node, motion, request.ignoreOlder === true);
+  const fault = isReversal ? undefined : motionFault(node, motion);
   const kept = motions.size - replaced.filter(({ type }) => type === "motion").length;
   if (fault !== undefined || kept < MOTIONS_MAX || motions.has(motionIdOf(motion))) return fault;
   return `got more than ${MOTIONS_MAX} amendments and removals at a time, want one withdrawn first`;
@@ -50,18 +49,18 @@ const motionOf = (request: Motion): Motion =>
 export function onRequest(context: Context, request: OperatorRequest): void {
   if (requestFault(context.node, request) !== undefined) return;
   if (request.type === "revive") requestRevival(context, request.without);
-  else addMotion(context.node, motionOf(request), request.ignoreOlder === true);
+  else addMotion(context.node, motionOf(request));
   reviewAsks(context);
 }
 
-function addMotion(node: NodeState, motion: Motion, ignoresOlder: boolean): void {
+function addMotion(node: NodeState, motion: Motion): void {
   const { motions } = node.seating.requests;
   const request = { type: "motion", motion } as const;
   endReplaced(node, request);
   const corrects = correctedBy(node, motion);
   if (isFulfilled(node, motion) && corrects.length === 0) return;
   const id = motionIdOf(motion);
-  motions.set(id, { motion, ignoresOlder, corrects, open: motions.get(id)?.open ?? null });
+  motions.set(id, { motion, corrects, open: motions.get(id)?.open ?? null });
   noteRequests(node.seating, request);
 }
 
@@ -111,12 +110,11 @@ function store({ node, now, out }: Context, promise: WriteBatch | undefined): vo
   for (const { request, expiresAtMs } of items) requests.expiries.set(requestIdOf(request), expiresAtMs);
   requests.isChanged = false;
   requests.writes++;
-  const ignoringOlder = [...requests.motions].flatMap(([id, { ignoresOlder }]) => (ignoresOlder ? [id] : []));
   const corrections = {
     signed: signedAndValid(node).map(({ change }) => change),
     motions: [...requests.motions].map(([id, { corrects }]) => ({ id, corrects })),
   };
-  const batch = { ...promise, requests: { setFrom: node.table.from, items, ignoringOlder, corrections } };
+  const batch = { ...promise, requests: { setFrom: node.table.from, items, ignoringOlder: [], corrections } };
   out.push({ type: "write", batch, vote: null, purpose: { type: "requests" } });
 }
 
@@ -137,9 +135,8 @@ export function restoreRequests(node: NodeState, { setFrom, items, ignoringOlder
       seating.requests.revival = { report: request.report, promised: request.promised };
       extendReach(node);
     } else if (request.type === "motion") {
-      const ignoresOlder = ignoringOlder?.includes(id) === true;
       const corrects = corrections?.motions.find((motion) => motion.id === id)?.corrects ?? [];
-      seating.requests.motions.set(id, { motion: request.motion, ignoresOlder, corrects, open: null });
+      seating.requests.motions.set(id, { motion: request.motion, corrects, open: null });
     } else {
       const scope = scopeAfter(request.scope, before, table);
       if (scope !== null) seating.vouches.set(request.key, scope);
@@ -181,10 +178,8 @@ function standingOf(node: NodeState): Standing {
 const isBlank = ({ lostUntil, vouched, motions, revival, bound }: Standing): boolean =>
   lostUntil === 0 && vouched.length + motions.length === 0 && revival === null && bound === null;
 
-/** An older release treats a message that it does not know as a fault. */
 export function tellStanding(context: Context, peers: readonly PeerId[]): void {
-  const to = peers.filter((peer) => (context.node.peers.get(peer)?.level ?? 0) >= WIRE_LEVEL.amendments);
-  sendTo(context, to, standingOf(context.node));
+  sendTo(context, peers, standingOf(context.node));
 }
 
 /** A peer may have missed the standing, for example while it could not read (P42). */

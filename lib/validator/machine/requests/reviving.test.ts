@@ -7,7 +7,6 @@ import type { RevivalReport, Standing } from "@/lib/protocol/chain/standing";
 import { ROUNDS_MAX } from "@/lib/protocol/chain/status";
 import { hashOf } from "@/lib/protocol/chain/testing/samples";
 import { attested, nullifyVote, status } from "@/lib/protocol/consensus/testing/testMessages";
-import { WIRE_LEVEL } from "@/lib/protocol/wire/limits";
 import { createTestNode, effectsOf, sentTo, type TestNode } from "@/lib/validator/machine/testing/testNode";
 import { revivalFault, stuckOf, weakenedOf } from "./reviving";
 
@@ -24,10 +23,7 @@ const BLANK: Standing = {
 
 function linked(): TestNode {
   const survivor = createTestNode();
-  for (const seat of OTHERS) {
-    survivor.link(seat);
-    survivor.hear(seat, { type: "level", level: WIRE_LEVEL.own });
-  }
+  for (const seat of OTHERS) survivor.link(seat);
   return survivor;
 }
 
@@ -150,10 +146,9 @@ test("validators that lost their data before a revival still count as lost if th
   expect(stuckOf(survivor.node)?.lost).toEqual([0, 1, 2, 3]);
 });
 
-test("P41: a validator sends its release and operator requests to a peer only once it knows the peer's protocol version", () => {
+test("P41: a validator sends its release and operator requests to a peer in response to the peer's hello", () => {
   const validator = createTestNode();
-  expect(sentTo(validator.link(0), 0).map(({ type }) => type)).not.toContain("standing");
-  expect(sentTo(validator.hear(0, { type: "level", level: WIRE_LEVEL.own }), 0)).toMatchObject([{ type: "standing" }]);
+  expect(sentTo(validator.link(0), 0).map(({ type }) => type)).toContain("standing");
 });
 
 const revive = (survivor: TestNode, without: readonly PublicKey[] = []) =>

@@ -15,7 +15,6 @@ import { changeIdOf, NO_CONSENT } from "@/lib/protocol/chain/seatChange";
 import { sampleTable } from "@/lib/protocol/chain/testing/samples";
 import { carrying, nullifyVote, peerOf } from "@/lib/protocol/consensus/testing/testMessages";
 import { vrfKey } from "@/lib/protocol/crypto/ecvrf";
-import { WIRE_LEVEL } from "@/lib/protocol/wire/limits";
 import { handoverObstacle } from "@/lib/validator/machine/execution/handover";
 import { FEATURES } from "@/lib/validator/machine/features";
 import type { NodeEffect, NodeInput } from "@/lib/validator/machine/state/effect";
@@ -201,7 +200,6 @@ test("B2: a validator approves a validator set change only after the bridge comm
   expect(obstacleOf({ node, features: FEATURES }, removal)).toContain("has not caught up");
   expect(approvals(settled(0))).toEqual([]);
   expect(obstacleOf({ node, features: FEATURES }, removal)).toContain("yet to sign its handover");
-  for (const peer of node.peers.values()) peer.level = WIRE_LEVEL.amendments;
   const amendment = { values: [{ name: "maxBlockTxs", value: 777 }], keys: [] };
   expect(obstacleOf({ node, features: FEATURES }, { type: "amend", amendment })).toBeUndefined();
   expect(approvals(settled(1))).toEqual([true]);

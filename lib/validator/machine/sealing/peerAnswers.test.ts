@@ -9,7 +9,6 @@ import type { PublicKey, Seat } from "@/lib/protocol/chain/ids";
 import { isReserved } from "@/lib/protocol/chain/reserved";
 import type { Transaction } from "@/lib/protocol/chain/transaction";
 import { answerTransaction } from "@/lib/protocol/envelope/answer";
-import type { TransactionsMessage } from "@/lib/protocol/wire/message";
 import { FEATURES } from "@/lib/validator/machine/features";
 import { expirePending } from "@/lib/validator/machine/mempool/window";
 import { firstUnresolved, mayOweAnswers } from "@/lib/validator/machine/sealing/rules/answerLanes";
@@ -89,36 +88,6 @@ describe("P38: the namespace reserved for decryption shares", () => {
     expect(votes(propose(owing(), child(FIRST, [JUNK, answerAt(1e9, 0)])))).toEqual(["attest"]);
   });
 
-  test.each(["ajb", "abj", "jab", "jba", "baj", "bja"])(
-    "drops junk from a peer of release 1.1.0, and keeps that peer's transactions a and b in order (arrival order: %s, j is junk)",
-    (order) => {
-      const [a, b] = [txOf("a"), txOf("b")];
-      const sent = (name: string): TransactionsMessage => {
-        const [tx, before] = name === "a" ? [a] : name === "j" ? [JUNK, a] : [b, JUNK];
-        return { type: "transactions", txs: [tx], after: [before === undefined ? "none" : idIn(table, before)] };
-      };
-      const [calm, racing] = [owing(), owing()];
-      for (const name of order) all(calm, calm.hear(0, sent(name)));
-      // All three arrive before the first lookup ends.
-      all(
-        racing,
-        [...order].flatMap((name) => racing.hear(0, sent(name))),
-      );
-      expect([pooled(calm), pooled(racing)]).toEqual([
-        [a, b],
-        [a, b],
-      ]);
-      expect(effectsOf(calm.hear(0, { type: "announce", ids: [idIn(table, JUNK)] }), "lookUp")).toEqual([]);
-    },
-  );
-
-  test("drops a junk transaction that claims to follow itself, without blocking the peer's next transaction", () => {
-    const node = owing();
-    const id = idIn(table, JUNK);
-    all(node, node.hear(0, { type: "transactions", txs: [JUNK, txOf("a")], after: [id, id] }));
-    expect(pooled(node)).toEqual([txOf("a")]);
-  });
-
   test("is cleared at startup of pending junk that release 1.1.0 stored, which is reported as expired", () => {
     const { tables, table: own } = createTestNode({ params });
     writeTo(tables, { pool: [JUNK, txOf("a")].map((tx) => ({ id: idIn(own, tx), tx })) });
@@ -179,7 +148,7 @@ describe("P38: a peer's transaction with decryption shares", () => {
       node.dispatch({ type: "answersVerified", delivery: firstOf(effects, "verifyAnswers").delivery, valid: false });
     expect(effectsOf(refuse(send(answerAt(1, 3))), "blame")).toHaveLength(1);
     const txs = [answerAt(1, 0, 1), answerAt(1, 0, 2)];
-    // A validator of release 1.1.0 forwards the forgeries of observers.
+    // A validator may only have forwarded the forgery.
     expect(effectsOf(refuse(node.hear(0, { type: "transactions", txs, after: ["none", "none"] })), "blame")).toEqual(
       [],
     );

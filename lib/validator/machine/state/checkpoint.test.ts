@@ -18,11 +18,10 @@ const LAST = present(CHAIN.at(-1), "the last block");
 const rangeOf = (chain: readonly TestBlock[]) =>
   ({ type: "range", from: 1, blocks: chain.map(rangeBlock), prunedBelow: 0 }) as const;
 
-/** A node with a checkpoint at height 2, whose peer 2 has three blocks and serves headers. */
+/** A node with a checkpoint at height 2, whose peer 2 has three blocks. */
 function joining(blockId = idAt(2)) {
   const node = createTestNode({ checkpoint: { height: 2, blockId } });
   node.dispatch({ type: "peerUp", peer: peerOf(2), seat: 2 });
-  node.hear(2, { type: "level", level: 1 });
   const asked = sentTo(node.hear(2, { type: "hello", sealed: node.signedGenesis }), 2).at(-1);
   node.hear(2, carrying(status({ height: 4, tipId: LAST.blockId, tipCertificate: LAST.certificate })));
   const headers = CHAIN.slice(0, 2).map(({ header }) => header);

@@ -160,8 +160,7 @@ export interface Delivery {
 
 /** P41, P43: what an operator asks for, besides vouches and handovers. */
 export type OperatorRequest =
-  /** `ignoreOlder`: also if a linked validator announces a release that cannot apply an amendment. */
-  | (Motion & { readonly ignoreOlder?: boolean })
+  | Motion
   | { readonly type: "revive"; readonly tipId: BlockId; readonly without: readonly PublicKey[] };
 
 export type NodeInput =

@@ -47,7 +47,11 @@ test("when a flood fills the chain to `maxLogSize`, a validator reports its pend
   const flood = "99/0" as PeerId;
   stayer.runner.linkUp(flood, null, network.signedGenesis, null);
   const txs = Array.from({ length: 20 }, (_, i) => txOf(`flood ${i}`));
-  stayer.runner.packet(flood, "blocks", wireOf(table).encode({ type: "transactions", txs }));
+  stayer.runner.packet(
+    flood,
+    "blocks",
+    wireOf(table).encode({ type: "transactions", txs, after: txs.map(() => "none") }),
+  );
   await until(() => stayer.tables.ids.length === proposalLimit(table));
   for (const other of [1, 2, 3, 4]) network.link(0, other);
   await until(() => isStranded(leaver.runner.node, id));

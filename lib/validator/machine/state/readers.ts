@@ -1,23 +1,15 @@
-/** P40, P42: which peers may read the chain, and what a node still sends to the others. */
+/** P42: which peers may read the chain, and what a node still sends to the others. */
 import type { PeerId } from "@/lib/base/peer";
 import type { Height, PublicKey } from "@/lib/protocol/chain/ids";
-import { WIRE_LEVEL } from "@/lib/protocol/wire/limits";
 import type { WireMessage } from "@/lib/protocol/wire/message";
 import type { NodeEffect } from "./effect";
 import { vouchedKeys } from "./requestState";
 import { hasKey } from "./sets";
 import type { Neighbour, NodeState } from "./state";
 
-/** Also while the first amendment is being decided, because release 1.1.0 crashes if it sees that block become final. */
-export const needsUpgrade = ({ table, amendingAt, core }: NodeState): boolean =>
-  table.isAmended === true || amendingAt > core.tip.height;
-
-export const isOutdated = (node: NodeState, peer: Neighbour): boolean =>
-  needsUpgrade(node) && peer.level < WIRE_LEVEL.amendments;
-
 export function mayRead(node: NodeState, peer: Neighbour | undefined): boolean {
   const { readers, submitters = [] } = node.table.params;
-  if (peer === undefined || isOutdated(node, peer)) return false;
+  if (peer === undefined) return false;
   if (readers === undefined || peer.seat !== null) return true;
   const { key, provenKey } = peer;
   if ([readers, submitters].some((list) => list.some((listed) => listed === key || listed === provenKey))) return true;
@@ -34,7 +26,6 @@ export const vouchedByAny = ({ seating, peers }: NodeState): PublicKey[] => [
 const FOR_ANY_PEER: readonly WireMessage["type"][] = [
   "hello",
   "level",
-  "upgrade",
   "submitter",
   "want",
   "wantBlock",
@@ -45,7 +36,7 @@ const FOR_ANY_PEER: readonly WireMessage["type"][] = [
 
 /** The effects of one input, without what they would reveal to a peer that may not read. */
 export function withheld(node: NodeState, effects: NodeEffect[]): NodeEffect[] {
-  if (!needsUpgrade(node) && node.table.params.readers === undefined) return effects;
+  if (node.table.params.readers === undefined) return effects;
   const isReader = (peer: PeerId): boolean => mayRead(node, node.peers.get(peer));
   return effects.flatMap((effect): NodeEffect[] => {
     if (effect.type === "send" && !FOR_ANY_PEER.includes(effect.message.type)) {
@@ -65,7 +56,7 @@ export function withheld(node: NodeState, effects: NodeEffect[]): NodeEffect[] {
 
 /** The first height that a former validator has not decided; 0 for any other peer. */
 export function seatedUntil(node: NodeState, peer: Neighbour | undefined): Height {
-  if (peer === undefined || isOutdated(node, peer)) return 0;
+  if (peer === undefined) return 0;
   const last = node.sets.findLastIndex(({ seats }) => hasKey(seats, peer.key));
   return last < 0 ? 0 : (node.sets[last + 1]?.from ?? 0);
 }

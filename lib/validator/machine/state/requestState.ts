@@ -43,8 +43,6 @@ interface SeatingState {
 
 export interface HeldMotion {
   readonly motion: Motion;
-  /** The operator wants the amendment even if a linked validator announces a release that cannot apply it. */
-  readonly ignoresOlder: boolean;
   /** The amendments on the same subject that this validator had signed when its operator asked. They do not end this motion. */
   readonly corrects: readonly ChangeId[];
   /** The change that carries out the motion at present; null while the motion is no valid change. */

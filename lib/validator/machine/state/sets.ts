@@ -70,7 +70,6 @@ export function judgeChange(
   const change = pendingChange(node.table, height, tx);
   if (change === null) return null;
   const known = node.changes.get(id);
-  if (known === "valid" && change.set.params !== undefined) node.amendingAt = height;
   if (known !== undefined) return { change, verdict: known };
   remember(node.changes, id, "checking", CHANGES_MAX);
   out.push({ type: "verifyChange", id, checks: change.checks });

@@ -148,8 +148,6 @@ export interface NodeState {
    * A bounded cache that says whether the signatures of each validator set change are valid, by transaction ID (P29).
    */
   readonly changes: Map<TxId, "checking" | "valid" | "invalid">;
-  /** P40: the last height for which this node has seen an amendment with valid approvals; 0 if there is none. */
-  amendingAt: Height;
   /** P18: by signing key, the heights of the stored evidence, and the last height whose evidence was only counted. */
   readonly accused: Map<PublicKey, { readonly heights: Set<Height>; countedAt: Height }>;
   readonly seating: SeatingState;
@@ -182,12 +180,6 @@ export interface Neighbour {
   /** True if the round trip to this peer is short (P35). */
   isNear: boolean;
   /**
-   * True if the peer has announced that it supports predecessor IDs, which keep transactions in submission order (P19).
-   */
-  keepsOrder: boolean;
-  /** The `WIRE_LEVEL` that the peer has announced. */
-  level: number;
-  /**
    * Whether the peer is on this node's network; `unknown` until its hello arrives. Peers on other networks are ignored.
    */
   network: "unknown" | "ours" | "other";
@@ -203,8 +195,6 @@ export interface Neighbour {
   readonly ownAsks: TokenBucket;
   /** Limits the requests to this peer for transactions that other links have delivered (P19). */
   readonly gapAsks: TokenBucket;
-  /** The peer's newest transactions that no mempool takes because of their namespace, each with its predecessor (P38). */
-  readonly discarded: Map<TxId, TxId | null>;
   /** The transactions that may still be on their way to this peer. Absent before the first, and after the peer has restarted. */
   sent?: SentLog | undefined;
   /** The number of store lookups in progress for this peer. A large lookup counts as several lookups. */
@@ -343,7 +333,6 @@ export function createNodeState(
     latenessMs: 0,
     gathering: null,
     changes: new Map(),
-    amendingAt: 0,
     accused: new Map(),
     seating: createSeatingState(nowMs),
     answering: createAnswering(),

@@ -5,7 +5,7 @@ import { CHANGES_NAMESPACE } from "@/lib/protocol/chain/seatChange";
 import { isOwn, pooledTx } from "@/lib/protocol/mempool/pool";
 import type { Neighbour, NodeState } from "./state";
 
-export const isListed = ({ table }: NodeState, key: PublicKey | null | undefined): boolean =>
+const isListed = ({ table }: NodeState, key: PublicKey | null | undefined): boolean =>
   table.params.submitters?.some((listed) => listed === key) ?? false;
 
 /** True if this node takes transactions and announcements from the peer. Observers apply the same rule as validators. */

@@ -9,6 +9,7 @@ import {
   notesOf,
   sentTo,
   type TestNode,
+  transactionsOf,
 } from "@/lib/validator/machine/testing/testNode";
 import type { NodeEffect, NodeInput } from "./effect";
 import { UNSTORED_MAX } from "./unstored";
@@ -26,7 +27,7 @@ function decide(node: TestNode, block: TestBlock): NodeEffect[] {
       if (response !== null) settle(node.dispatch(response));
     }
   };
-  settle(node.hear(PROPOSER, { type: "transactions", txs: block.body }));
+  settle(node.hear(PROPOSER, transactionsOf(block.body)));
   settle(node.hear(PROPOSER, carrying(proposal(table, PROPOSER, block, { height: block.header.height, round: 0 }))));
   settle(node.hear(PROPOSER, { type: "certificate", certificate: block.certificate }));
   return writes;

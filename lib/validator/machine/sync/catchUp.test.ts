@@ -24,6 +24,7 @@ import {
   notesOf,
   sentTo,
   type TestNode,
+  transactionsOf,
 } from "@/lib/validator/machine/testing/testNode";
 import { pumpSync } from "./catchUp";
 
@@ -174,7 +175,7 @@ describe("P22: a validator that is behind", () => {
 
   test("removes finalized transactions from its mempool", () => {
     const node = behind(2);
-    all(node, node.hear(2, { type: "transactions", txs: [txOf("c"), txOf("waits")] }));
+    all(node, node.hear(2, transactionsOf([txOf("c"), txOf("waits")])));
     all(node, node.hear(2, RANGE));
     expect([...node.node.pool.laneOf]).toHaveLength(1);
   });
@@ -312,7 +313,7 @@ describe("P12: when block sync races with consensus,", () => {
   test("the rest of a downloaded range is used if votes finalize its first block earlier", () => {
     const node = behind(2);
     const first = at(1);
-    all(node, node.hear(2, { type: "transactions", txs: first.body }));
+    all(node, node.hear(2, transactionsOf(first.body)));
     all(node, node.hear(2, carrying(proposal(table, PROPOSER, first, { round: 0 }))));
     const range = node.hear(2, RANGE);
     const decided = node.hear(2, { type: "certificate", certificate: first.certificate });

@@ -29,8 +29,7 @@ export function onSyncMessage(context: Context, peer: PeerId, message: SyncMessa
     case "range":
       if (isPrunable(node.table.params) && message.prunedBelow > 0)
         node.joining.prunedBelow.set(peer, message.prunedBelow);
-      if (message.type === "headers" || isAncestryResponse(node, peer, message))
-        return onAncestryResponse(context, peer, message);
+      if (message.type === "headers") return onAncestryResponse(context, peer, message);
       return (isHistoryResponse(node, peer, message) ? onHistoryResponse : onRange)(context, peer, message);
   }
 }
@@ -38,6 +37,6 @@ export function onSyncMessage(context: Context, peer: PeerId, message: SyncMessa
 /** True if the node waits for this response. */
 export function isRequested(node: NodeState, peer: PeerId, message: Range | Outline | Anchor | Headers): boolean {
   if (message.type === "anchor") return isAnchorResponse(node, peer, message);
-  if (message.type !== "outline" && isAncestryResponse(node, peer, message)) return true;
-  return message.type !== "headers" && (isAwaited(node.sync, peer, message) || isHistoryResponse(node, peer, message));
+  if (message.type === "headers") return isAncestryResponse(node, peer, message);
+  return isAwaited(node.sync, peer, message) || isHistoryResponse(node, peer, message);
 }

@@ -13,10 +13,12 @@ import type { Verified } from "@/lib/protocol/chain/messages";
 import type { Params } from "@/lib/protocol/chain/params";
 import type { SignedGenesis } from "@/lib/protocol/chain/signedGenesis";
 import { sampleTable } from "@/lib/protocol/chain/testing/samples";
+import type { Transaction } from "@/lib/protocol/chain/transaction";
 import type { SlotMessage } from "@/lib/protocol/chain/votes";
 import { betaOf, peerOf, proofOf } from "@/lib/protocol/consensus/testing/testMessages";
 import { tileKey } from "@/lib/protocol/merkle/tiles";
-import type { WireMessage } from "@/lib/protocol/wire/message";
+import { WIRE_LEVEL } from "@/lib/protocol/wire/limits";
+import type { TransactionsMessage, WireMessage } from "@/lib/protocol/wire/message";
 import { bootNode } from "@/lib/validator/machine/boot";
 import { FEATURES } from "@/lib/validator/machine/features";
 import type { Context } from "@/lib/validator/machine/state/context";
@@ -34,7 +36,7 @@ export interface TestNode {
   readonly signedGenesis: SignedGenesis;
   readonly began: readonly NodeEffect[];
   dispatch(input: NodeInput): NodeEffect[];
-  /** Connects the peer in this seat, and delivers that peer's hello. */
+  /** Connects the peer in this seat, and delivers that peer's greeting, level and hello. */
   link(seat: Seat): NodeEffect[];
   /** Delivers a message as if it had passed verification. */
   hear(from: Seat | PeerId, message: WireMessage): NodeEffect[];
@@ -103,6 +105,8 @@ export function createTestNode({
     hear,
     link: (other) => [
       ...dispatch({ type: "peerUp", peer: peerOf(other), seat: other < n ? other : null }),
+      ...hear(other, { type: "hello", sealed: null }),
+      ...hear(other, { type: "level", level: WIRE_LEVEL }),
       ...hear(other, { type: "hello", sealed: signedGenesis }),
     ],
     settle(asked) {
@@ -121,6 +125,13 @@ export function createTestNode({
     },
   };
 }
+
+/** A peer's message with transactions that have no pending predecessors. */
+export const transactionsOf = (txs: readonly Transaction[]): TransactionsMessage => ({
+  type: "transactions",
+  txs,
+  after: txs.map(() => "none"),
+});
 
 /** The context for a test that calls one handler directly. */
 export const contextAt = (node: NodeState, monotonicMs: number): Context => ({

@@ -3,13 +3,11 @@
  * validator, and within the limit of sealing/rules/answerLanes.ts. arrivals.ts looks them up and adds them.
  */
 import type { PeerId } from "@/lib/base/peer";
-import { remember } from "@/lib/base/recent";
 import type { PublicKey, TxId } from "@/lib/protocol/chain/ids";
 import { reject } from "@/lib/protocol/chain/rejection";
 import type { Transaction } from "@/lib/protocol/chain/transaction";
 import type { SignatureCheck } from "@/lib/protocol/chain/votes";
 import { answerCheck, answerIn } from "@/lib/protocol/envelope/answer";
-import { LANE_LIMITS } from "@/lib/protocol/mempool/pool";
 import type { Context } from "@/lib/validator/machine/state/context";
 import { tableAt } from "@/lib/validator/machine/state/sets";
 import type { NodeState } from "@/lib/validator/machine/state/state";
@@ -42,31 +40,7 @@ export function candidateOf(node: NodeState, from: PeerId, id: TxId, tx: Transac
   return { id, tx, signer, check: answerCheck(node.table.networkId, signer, answer) };
 }
 
-/**
- * P19: release 1.1.0 accepts a client's transaction in this namespace, and names it as the predecessor of the next one.
- * That next transaction inherits the discarded one's predecessor, so it neither waits forever nor overtakes.
- * @returns true if the transaction can never be an answer
- */
-export function discard({ peers }: NodeState, from: PeerId, id: TxId, tx: Transaction, after: TxId | null): boolean {
-  const peer = peers.get(from);
-  if (peer === undefined || answerIn(tx) !== null) return false;
-  remember(peer.discarded, id, after, LANE_LIMITS.own.txs);
-  return true;
-}
-
-/** Only a faulty peer makes a longer chain, because each discarded transaction has itself inherited its predecessor. */
-const INHERITED_MAX = 16;
-
-/** The nearest predecessor that was not discarded; null if there is none. */
-export function inherited({ peers }: NodeState, from: PeerId, named: TxId | null): TxId | null {
-  const discarded = peers.get(from)?.discarded;
-  let after = named;
-  for (let steps = 0; after !== null && discarded?.has(after); steps++)
-    after = steps < INHERITED_MAX ? (discarded.get(after) ?? null) : null;
-  return after;
-}
-
-/** A validator is not blamed, because release 1.1.0 forwards the forgeries of observers. */
+/** A validator is not blamed: it may only have forwarded the forgery, and a ban would cost the table its votes. */
 export function onForgedAnswer({ node, out }: Context, from: PeerId): void {
   if (node.peers.get(from)?.seat === null) out.push({ type: "blame", peer: from, rejection: FORGED });
 }
