@@ -13,7 +13,7 @@ import { createMemoryNetwork } from "@/lib/network/links/testing/memoryLinks";
 import { createVirtualTime, type VirtualTime } from "@/lib/network/links/testing/virtualTime";
 import { ENDPOINT_COST } from "@/lib/network/server/costs";
 import { charge, contextOf, createHub, sweep } from "@/lib/network/server/hub";
-import { createRoutes } from "@/lib/network/server/routes";
+import { createRoutes, ROUTES } from "@/lib/network/server/routes";
 import { attach } from "@/lib/network/server/streams/stream";
 import type { SessionId, StreamId } from "@/lib/network/signaling/fields";
 import { readIceServers } from "@/lib/network/signaling/ice";
@@ -85,7 +85,7 @@ function createServer(time: VirtualTime): HallServer {
     async getHeldBack(url, { headers, signal }) {
       await travel();
       const request = new Request(url, { headers: { ...headers, "x-forwarded-for": HALL } });
-      const response = await routes.events.GET(request, { params: Promise.resolve({ code: "" }) });
+      const response = await routes(request);
       if (response.status === 429) refusals++;
       const body = await new Response(
         response.body?.pipeThrough(new TransformStream(), { signal: signal as AbortSignal }),
@@ -107,8 +107,12 @@ function createServer(time: VirtualTime): HallServer {
         "x-forwarded-for": HALL,
         [GENESIS_HEADER]: "3",
       };
-      const request = new Request("http://table.example", { method: "POST", body, headers });
-      const response = await routes[what].POST(request, { params: Promise.resolve({ code }) });
+      const request = new Request(`http://table.example${ROUTES[what].path.replace(":code", code)}`, {
+        method: "POST",
+        body,
+        headers,
+      });
+      const response = await routes(request);
       await travel();
       return response;
     },

@@ -31,8 +31,6 @@ export async function serveSignaling(authorization?: string): Promise<SignalingS
   const server = createServer(async (request, response) => {
     if (request.headers.authorization !== authorization) return void response.writeHead(401).end("<h1>401</h1>");
     const url = new URL(request.url ?? "", "http://table.example");
-    const [, , , code = "", action] = url.pathname.split("/");
-    const endpoint = code === "" ? "events" : action === "join" || action === "signal" ? action : "room";
     const gone = new AbortController();
     response.once("close", () => gone.abort());
     const method = request.method === "POST" ? "POST" : "GET";
@@ -43,7 +41,7 @@ export async function serveSignaling(authorization?: string): Promise<SignalingS
       signal: gone.signal,
       body: method === "POST" ? await text(request).catch(() => "") : null,
     };
-    const reply = await routes[endpoint][method](new Request(url, init), { params: Promise.resolve({ code }) });
+    const reply = await routes(new Request(url, init));
     response.writeHead(reply.status, Object.fromEntries(reply.headers));
     // A client leaves a stream in the middle.
     await pipeline(Readable.fromWeb(reply.body as ReadableStream), response).catch(() => undefined);

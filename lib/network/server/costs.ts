@@ -5,31 +5,13 @@
  */
 
 import type { BucketSize } from "@/lib/network/http/buckets";
-import { isRpcUrl, RPC_COST } from "@/lib/network/http/gatewayDoor";
-import { CONTROL_BYTES_MAX, CONTROL_PATH } from "@/lib/network/signaling/devnet";
-import { BODY_BYTES_MAX, type SignalMessage } from "@/lib/network/signaling/messages";
-import { MOMENT_BYTES_MAX } from "@/lib/network/signaling/moment";
+import type { SignalMessage } from "@/lib/network/signaling/messages";
 import type { Poll } from "@/lib/network/signaling/polls";
 
-export type Endpoint =
-  | "rooms"
-  | "room"
-  | "join"
-  | "signal"
-  | "offers"
-  | "alive"
-  | "events"
-  | "health"
-  | "moments"
-  | "moment"
-  | "remote"
-  | "nowhere";
-
-/** The endpoint for browsers' keep-alives. */
-export const ALIVE_PATH = "/api/alive";
+export type Endpoint = keyof typeof ENDPOINT_COST;
 
 /** The cost of a request to an endpoint, whatever its method. */
-export const ENDPOINT_COST: Readonly<Record<Endpoint, number>> = {
+export const ENDPOINT_COST = {
   rooms: 10,
   room: 2,
   join: 4,
@@ -41,8 +23,12 @@ export const ENDPOINT_COST: Readonly<Record<Endpoint, number>> = {
   moments: 10,
   moment: 4,
   remote: 1,
-  nowhere: 1,
 };
+
+/** The cost of a WebSocket handshake with the relay. */
+export const RELAY_COST = 2;
+/** The cost of any other path under /api. The gateway's paths have further limits of their own. */
+export const OTHER_PATH_COST = 1;
 
 /** A poll that continues a stream allocates nothing, and a busy client sends four of them a second. */
 export const eventsCost = (poll: Poll | null): number => (poll === "next" ? 1 : ENDPOINT_COST.events);
@@ -82,32 +68,3 @@ export const MOMENT_BUCKET: BucketSize = { burst: 65_536, perSecond: 18, keysMax
  * most ten seconds after the last one.
  */
 export const FAULT_BUCKET: BucketSize = { burst: 100, perSecond: 10, keysMax: 10_000 };
-
-/** The maximum body size for a path, in bytes. */
-export function bodyBytesMax(path: string): number {
-  if (path === CONTROL_PATH) return CONTROL_BYTES_MAX;
-  return path.startsWith("/api/") && endpointOf(path) === "moments" ? MOMENT_BYTES_MAX : BODY_BYTES_MAX;
-}
-
-/** The icons that browsers request unprompted. The app has none of them. */
-export const MISSING_ICON = /^\/(favicon\.ico|apple-touch-icon(-\d+x\d+)?(-precomposed)?\.png)$/;
-
-/** The kind of resource at a path without its query, and the cost of a request for it. */
-export function kindOf(path: string): { readonly kind: "api" | "page" | "file"; readonly cost: number } {
-  if (isRpcUrl(path)) return { kind: "api", cost: RPC_COST };
-  if (path.startsWith("/api/")) return { kind: "api", cost: ENDPOINT_COST[endpointOf(path)] };
-  // Next renders the "not found" page for a missing file, except below /_next/static/. Other paths therefore cost a page.
-  const isFile =
-    path.startsWith("/_next/static/") || path === "/stream.js" || path === "/icon.svg" || MISSING_ICON.test(path);
-  return { kind: isFile ? "file" : "page", cost: 1 };
-}
-
-function endpointOf(path: string): Endpoint {
-  const [, , first, second, third] = path.split("/");
-  if (first === "events" || first === "health" || first === "alive") return first;
-  if (first === "remotes" && second !== undefined && second !== "") return "remote";
-  if (first === "moments") return second === undefined || second === "" ? "moments" : "moment";
-  if (first !== "rooms") return "nowhere";
-  if (second === undefined || second === "") return "rooms";
-  return third === "join" || third === "signal" || third === "offers" ? third : "room";
-}

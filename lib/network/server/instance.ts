@@ -15,7 +15,7 @@ import type { SharedDatabase } from "./shared/connect";
 const SWEEP_MS = 1_000;
 const SWEEP_MOMENTS_MS = 3_600_000;
 
-/** The handlers that app/api exports. */
+/** The signaling API, which app/api exports. */
 export const routes = createRoutes(theHub);
 
 declare global {

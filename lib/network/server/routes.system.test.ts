@@ -168,12 +168,31 @@ describe("every endpoint", () => {
     expect(await problemIn(response)).toEqual([405, "method-not-allowed"]);
   });
 
-  test("lists its methods in the response to OPTIONS", async () => {
-    const request = new Request("http://table.example/api/rooms", { method: "OPTIONS" });
-    const response = await createRoutes(() => server.hub).rooms.OPTIONS(request, {
-      params: Promise.resolve(undefined),
-    });
-    expect([response.status, response.headers.get("allow")]).toEqual([204, "POST, OPTIONS"]);
+  const ask = (method: string, path: string) =>
+    createRoutes(() => server.hub)(new Request(`http://table.example${path}`, { method }));
+
+  test.each([
+    ["/api/rooms", "POST, OPTIONS"],
+    ["/api/rooms/ABCD2345", "GET, HEAD, OPTIONS"],
+    ["/api/rooms/ABCD2345/join?x", "POST, OPTIONS"],
+    ["/api/rooms/ABCD2345/offers", "GET, POST, HEAD, OPTIONS"],
+    ["/api/moments/abc", "GET, HEAD, OPTIONS"],
+    ["/api/remotes/abc", "GET, POST, HEAD, OPTIONS"],
+  ])("%s lists its methods in the response to OPTIONS", async (path, allow) => {
+    const response = await ask("OPTIONS", path);
+    expect([response.status, response.headers.get("allow")]).toEqual([204, allow]);
+  });
+
+  test.each([
+    "/api/else",
+    "/api/rooms/",
+    "/api/rooms//join",
+    "/api/rooms/ABCD2345/else",
+    "/api/health/x",
+    "/api/remotes",
+  ])("%s is no endpoint, whatever the method", async (path) => {
+    for (const method of ["GET", "POST", "OPTIONS", "PROPFIND"])
+      expect(await problemIn(await ask(method, path))).toEqual([404, "unknown-endpoint"]);
   });
 
   test("returns 429 to an IP address that has used up its 1,200 rate-limit tokens, until they refill", async () => {
@@ -208,7 +227,7 @@ describe("a request that the HTTP server in front of Next.js has already charged
 });
 
 describe("a room that does not exist", () => {
-  test.each(["ZZZZZZZZ", "", "__proto__", "abcd", "constructor"])(
+  test.each(["ZZZZZZZZ", "__proto__", "abcd", "constructor"])(
     "gives 404 unknown-room for the room code %j",
     async (code) => {
       expect(await problemIn(await server.ask("room", undefined, { code }))).toEqual([404, "unknown-room"]);

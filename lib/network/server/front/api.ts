@@ -1,27 +1,16 @@
 /**
  * Serves `/api` directly on Node's request and response objects. Bypassing Next takes a fraction of the CPU time per
- * request and a fraction of the memory per event stream. The handlers are the same ones that app/api exports for Next's
- * development server.
+ * request and a fraction of the memory per event stream. It calls the function that app/api exports.
  */
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { type ApiRequest, textOf } from "@/lib/network/http/door";
 import { DATA_POLICY, SECURITY_HEADERS } from "@/lib/network/http/policy";
-import type { Endpoint } from "@/lib/network/server/costs";
-import type { Methods } from "@/lib/network/server/routes";
-
-type Routes = Readonly<Record<Endpoint, Methods>>;
+import type { Routes } from "@/lib/network/server/routes";
 
 export const isForApi = (url: string): boolean => url.startsWith("/api/");
 
 export async function answerApi(routes: Routes, request: IncomingMessage, response: ServerResponse): Promise<void> {
-  const { method = "GET", url = "/" } = request;
-  const { pathname } = new URL(url, "http://table.invalid");
-  // Node omits the body from a response to HEAD.
-  const methods = routes[endpointAt(pathname)];
-  // A method that Next does not route gets the handler for PATCH, which every endpoint refuses.
-  const handler = methods[(method === "HEAD" ? "GET" : method) as keyof Methods] ?? methods.PATCH;
-  const code = decodeURIComponent(pathname.split("/")[3] ?? "");
-  const reply = await handler(apiRequest(request), { params: Promise.resolve({ code }) });
+  const reply = await routes(apiRequest(request));
   const text = textOf(reply);
   response.writeHead(reply.status, {
     ...SECURITY_HEADERS,
@@ -31,23 +20,6 @@ export async function answerApi(routes: Routes, request: IncomingMessage, respon
   });
   if (text === undefined) await write(reply, response);
   else response.end(text);
-}
-
-const PATHS: readonly (readonly [RegExp, Endpoint])[] = [
-  [/^\/api\/(rooms|moments|events|health|alive)$/, "nowhere"],
-  [/^\/api\/rooms\/[^/]+$/, "room"],
-  [/^\/api\/rooms\/[^/]+\/(join|signal|offers)$/, "nowhere"],
-  [/^\/api\/moments\/[^/]+$/, "moment"],
-  [/^\/api\/remotes\/[^/]+$/, "remote"],
-];
-
-/** Mirrors the folder structure of app/api. */
-function endpointAt(path: string): Endpoint {
-  for (const [pattern, endpoint] of PATHS) {
-    const match = pattern.exec(path);
-    if (match !== null) return (match[1] as Endpoint | undefined) ?? endpoint;
-  }
-  return "nowhere";
 }
 
 /** The front has already read the body and removed the untrusted headers. */

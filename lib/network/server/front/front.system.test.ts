@@ -14,8 +14,8 @@ import { buffer } from "node:stream/consumers";
 import { pipeline } from "node:stream/promises";
 import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from "vitest";
 import { FRONT_OPTIONS } from "@/lib/network/http/serverOptions";
-import { API_BUCKET, ENDPOINT_COST, type Endpoint, FAULT_BUCKET } from "@/lib/network/server/costs";
-import { createRoutes, type Methods } from "@/lib/network/server/routes";
+import { API_BUCKET, ENDPOINT_COST, FAULT_BUCKET } from "@/lib/network/server/costs";
+import { createRoutes, type Routes } from "@/lib/network/server/routes";
 import { RAW_REQUESTS } from "@/lib/network/server/testing/rawRequests";
 import { startServer } from "@/lib/network/server/testing/serverFixtures";
 import { parse } from "@/lib/network/signaling/fields";
@@ -86,23 +86,13 @@ function* endless(): Generator<Buffer> {
   for (;;) yield Buffer.alloc(64 * 1_024);
 }
 
-/** What Next does: finds the endpoint, makes a Request of it, writes the Response. */
-async function answer(
-  request: IncomingMessage,
-  response: ServerResponse,
-  routes: Readonly<Record<Endpoint, Methods>>,
-): Promise<void> {
+/** What Next does: makes a Request, calls the routes, writes the Response. */
+async function answer(request: IncomingMessage, response: ServerResponse, routes: Routes): Promise<void> {
   const url = new URL(request.url ?? "/", "http://table.example");
-  const [, code, last] = /^\/api\/rooms(?:\/([^/]*))?(?:\/(join|signal))?$/.exec(url.pathname) ?? [];
-  const direct =
-    /^\/api\/(events|health)$/.exec(url.pathname)?.[1] ?? (url.pathname === "/api/rooms" ? "rooms" : "nowhere");
-  const endpoint = (code === undefined ? direct : (last ?? "room")) as Endpoint;
-  const method = request.method as keyof Methods;
+  const { method = "GET" } = request;
   const body = method === "GET" ? null : new Uint8Array(await buffer(request));
   const headers = Object.entries(request.headers).map(([name, value]): [string, string] => [name, String(value)]);
-  const asked = new Request(url, { method, headers, body });
-  const params = Promise.resolve(code === undefined ? undefined : { code: decodeURIComponent(code) });
-  const said = await routes[endpoint][method](asked, { params });
+  const said = await routes(new Request(url, { method, headers, body }));
   response.writeHead(said.status, [...said.headers].flat());
   response.end(await said.text());
 }

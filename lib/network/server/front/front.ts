@@ -33,10 +33,11 @@ import {
 } from "@/lib/network/http/refusals";
 import { originForm, STUCK_MS } from "@/lib/network/http/serverOptions";
 import { watchClients } from "@/lib/network/http/timeouts";
-import { ALIVE_PATH, FAULT_BUCKET, kindOf } from "@/lib/network/server/costs";
+import { FAULT_BUCKET } from "@/lib/network/server/costs";
 import type { Hub } from "@/lib/network/server/hub";
 import { createRelay, type Relay, type RelaySettings } from "@/lib/network/server/relay/relay";
 import { answerAlive } from "@/lib/network/server/rooms/alive";
+import { ROUTES } from "@/lib/network/server/routes";
 import { type Refusal, refuse } from "@/lib/network/signaling/problem";
 import { relayRoomIn } from "@/lib/network/signaling/relayPacket";
 import { isForApi } from "./api";
@@ -47,6 +48,7 @@ import { createGate, type Gate } from "./gate";
 import { createLanes, type Lanes } from "./lanes";
 import { lendWhenBusy } from "./lender";
 import { admitPageRequest } from "./pageRequests";
+import { kindOf } from "./paths";
 import { createResponseDelay, type ResponseDelay } from "./responseDelay";
 import { boundSockets } from "./sockets";
 import { createTransfers, isMomentRead, type Transfers } from "./transfers";
@@ -175,7 +177,7 @@ async function receive(front: Front, handle: Handle, request: IncomingMessage, r
   if (body === null || response.destroyed) return;
   if (isMomentRead(request) && !(await front.transfers.reserveMoment(address, request, response))) return;
   // Keep-alives skip the queue. Otherwise a burst of new arrivals could make idle members time out.
-  if (url === ALIVE_PATH && request.method === "POST")
+  if (url === ROUTES.alive.path && request.method === "POST")
     return void answerAlive(front.hub, address, { request, body }, response).catch(() => response.destroy());
   const whole = body === NOTHING ? request : withBody(request, body);
   const isPage = kindOf(url.split("?", 1)[0] ?? "").kind === "page";

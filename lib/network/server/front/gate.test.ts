@@ -1,7 +1,14 @@
 /** Which addresses pass, what they cost, and from which bucket: what Next would read otherwise does not get through. */
 import { beforeEach, describe, expect, test } from "vitest";
 import { createBuckets } from "@/lib/network/http/buckets";
-import { API_BUCKET, ENDPOINT_COST, FAULT_BUCKET, PAGE_BUCKET } from "@/lib/network/server/costs";
+import {
+  API_BUCKET,
+  ENDPOINT_COST,
+  FAULT_BUCKET,
+  OTHER_PATH_COST,
+  PAGE_BUCKET,
+  RELAY_COST,
+} from "@/lib/network/server/costs";
 import { startServer } from "@/lib/network/server/testing/serverFixtures";
 import { BODY_BYTES_MAX } from "@/lib/network/signaling/messages";
 import { createGate, type Gate } from "./gate";
@@ -81,15 +88,16 @@ describe("a URL is interpreted as Next interprets it:", () => {
     ["/_next/image?url=%2Ficon.svg&w=64&q=75", 0],
     ["/api/rooms", ENDPOINT_COST.rooms],
     ["/api/rooms?x=/../", ENDPOINT_COST.rooms],
-    ["/api/rooms/", ENDPOINT_COST.rooms],
+    ["/api/rooms/", OTHER_PATH_COST],
+    ["/api/rooms/7QK4MZ2X/relay?session=00", RELAY_COST],
     ["/api/rooms/7QK4MZ2X", ENDPOINT_COST.room],
     ["/api/rooms/..%2f..%2fetc%2fpasswd", ENDPOINT_COST.room],
     ["/api/rooms/%00/join", ENDPOINT_COST.join],
     ["/api/rooms/7QK4MZ2X/signal", ENDPOINT_COST.signal],
     ["/api/events?stream=00", ENDPOINT_COST.events],
     ["/api/health", ENDPOINT_COST.health],
-    ["/api//rooms", ENDPOINT_COST.nowhere],
-    ["/api/rooms;x", ENDPOINT_COST.nowhere],
+    ["/api//rooms", OTHER_PATH_COST],
+    ["/api/rooms;x", OTHER_PATH_COST],
   ])("%j costs %i API rate-limit tokens", (url, tokens) => {
     expect(outcome(url)).toBe(tokens);
   });

@@ -6,10 +6,12 @@
 import { err, ok, type Result } from "@/lib/base/result";
 import { tooLarge } from "@/lib/network/http/body";
 import { type Buckets, createBuckets } from "@/lib/network/http/buckets";
-import { bodyBytesMax, eventsCost, FAULT_BUCKET, FILE_BUCKET, kindOf, PAGE_BUCKET } from "@/lib/network/server/costs";
+import { eventsCost, FAULT_BUCKET, FILE_BUCKET, PAGE_BUCKET } from "@/lib/network/server/costs";
 import { charge, type Hub } from "@/lib/network/server/hub";
+import { ROUTES } from "@/lib/network/server/routes";
 import { pollOf } from "@/lib/network/signaling/polls";
 import { type Refusal, refuse } from "@/lib/network/signaling/problem";
+import { bodyBytesMax, kindOf } from "./paths";
 
 export interface Asked {
   readonly url: string;
@@ -29,7 +31,7 @@ export function createGate(hub: Hub, faults: Buckets): Gate {
   function take({ address, url }: Asked, path: string): Result<number, Refusal> {
     const { kind, cost } = kindOf(path);
     if (kind === "api") {
-      const tokens = path === "/api/events" ? eventsCost(pollOf(url)) : cost;
+      const tokens = path === ROUTES.events.path ? eventsCost(pollOf(url)) : cost;
       const refusal = charge(hub, address, tokens);
       return refusal === undefined ? ok(tokens) : err(refusal);
     }

@@ -4,8 +4,8 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { SECURITY_HEADERS } from "@/lib/network/http/policy";
 import { answerRefusal } from "@/lib/network/http/refusals";
-import { MISSING_ICON } from "@/lib/network/server/costs";
 import { refuse } from "@/lib/network/signaling/problem";
+import { MISSING_ICON } from "./paths";
 
 /** Next responds with 500 where these headers call for 412 or 416. Its files are small, so the whole file is sent. */
 const IGNORED = ["range", "if-range", "if-match", "if-unmodified-since"];

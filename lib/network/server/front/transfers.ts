@@ -4,9 +4,10 @@ import { allowBody, readBody } from "@/lib/network/http/body";
 import { createBudget } from "@/lib/network/http/budget";
 import { afterEarlierResponses } from "@/lib/network/http/pipelined";
 import { answerRefusal, answerTooBusy } from "@/lib/network/http/refusals";
-import { bodyBytesMax } from "@/lib/network/server/costs";
+import { endpointAt } from "@/lib/network/server/routes";
 import { BODY_BYTES_MAX } from "@/lib/network/signaling/messages";
 import { MOMENT_BYTES_MAX } from "@/lib/network/signaling/moment";
+import { bodyBytesMax } from "./paths";
 
 export interface Transfers {
   /** The request's body; null if it was refused or the client disconnected. */
@@ -26,7 +27,7 @@ const SENDING = { total: 128 * MIB, perClient: 32 * MIB, waitingPerClient: 512 }
 const SENDING_WAIT_MS = 20_000;
 
 export const isMomentRead = ({ method, url = "" }: IncomingMessage): boolean =>
-  method === "GET" && url.startsWith("/api/moments/");
+  method === "GET" && endpointAt(url.split("?", 1)[0] ?? "") === "moment";
 
 export function createTransfers(): Transfers {
   const receiving = createBudget(RECEIVING);

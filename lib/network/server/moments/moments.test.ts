@@ -51,7 +51,7 @@ test("a cross-site page cannot upload an event log", async () => {
   expect(await codeOf(await server().ask("moments", BYTES, { headers }))).toEqual([403, "foreign-origin"]);
 });
 
-test.each(["", "x", "../../lobbies", "..%2f..%2flobbies", "0123456789abcdef0", "0123456789abcde/"])(
+test.each(["x", "../../lobbies", "..%2f..%2flobbies", "0123456789abcdef0", "0123456789abcde/"])(
   "a request for a shared event log with the invalid ID %j gets 404",
   async (id) => {
     writeFileSync(join(folder, "x"), "secret");

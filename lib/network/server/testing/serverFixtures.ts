@@ -5,7 +5,7 @@ import { createHub, type Hub, sweep } from "@/lib/network/server/hub";
 import { momentFiles } from "@/lib/network/server/moments/momentFiles";
 import { createMoments } from "@/lib/network/server/moments/moments";
 import type { RoomFiles } from "@/lib/network/server/rooms/roomFiles";
-import { createRoutes } from "@/lib/network/server/routes";
+import { createRoutes, ROUTES, type Routes } from "@/lib/network/server/routes";
 import { createSignalChecks } from "@/lib/network/signaling/checks";
 import { type ServerEvent, serverEventSchema } from "@/lib/network/signaling/events";
 import { parse, type RoomCode, recordField, type StreamId } from "@/lib/network/signaling/fields";
@@ -82,9 +82,9 @@ export function startServer(settings: Settings = {}): Server {
   };
 }
 
-export function clientOf(routes: ReturnType<typeof createRoutes>): ApiClient {
+export function clientOf(routes: Routes): ApiClient {
   const server: ApiClient = {
-    ask(endpoint, body, { code, headers = {}, query = "" } = {}) {
+    ask(endpoint, body, { code = "ZZZZZZZZ", headers = {}, query = "" } = {}) {
       const method = body === undefined ? "GET" : "POST";
       const text = typeof body === "string" || body instanceof Uint8Array ? body : JSON.stringify(body);
       const init = {
@@ -92,8 +92,8 @@ export function clientOf(routes: ReturnType<typeof createRoutes>): ApiClient {
         headers: { [GENESIS_HEADER]: "3", ...headers },
         ...(body === undefined ? {} : { body: text as BodyInit }),
       };
-      const params = Promise.resolve(code === undefined ? undefined : { code });
-      return routes[endpoint][method](new Request(`${ORIGIN}/api/${endpoint}${query}`, init), { params });
+      const path = ROUTES[endpoint].path.replace(":code", encodeURIComponent(code));
+      return routes(new Request(`${ORIGIN}${path}${query}`, init));
     },
     async tell(endpoint, body, about) {
       const response = await server.ask(endpoint, body, about);

@@ -1,7 +1,0 @@
-/** `GET /api/health` shows the server's load. Refusals: healthHandler in lib/network/server/routes.ts. */
-import { routes } from "@/lib/network/server/instance";
-
-export const runtime = "nodejs";
-export const dynamic = "force-dynamic";
-
-export const { GET, POST, PUT, PATCH, DELETE, OPTIONS } = routes.health;
