@@ -1,11 +1,12 @@
-/** Programs that meet a table of a later release stop with the reason. */
+/** Programs that meet a server or a table of a later release stop with the reason. */
 
 import { join } from "node:path";
 import { afterEach, expect, onTestFinished, test, vi } from "vitest";
 import { toHex } from "@/lib/base/bytes";
+import { OLDEST_PEER, VERSION } from "@/lib/base/version";
 import { startSite } from "@/lib/gateway/testing/testSite";
 import { streamId } from "@/lib/network/server/testing/serverFixtures";
-import { GENESIS_HEADER } from "@/lib/network/signaling/presence";
+import { GENESIS_HEADER, RELEASE_HEADER } from "@/lib/network/signaling/presence";
 import { createPerson } from "@/lib/network/signaling/testing/fixtures";
 import { createClient } from "@/lib/sdk/client";
 import { report } from "@/lib/validator/headless/events";
@@ -25,16 +26,21 @@ const laterFetch: typeof fetch = async (...request) => {
 };
 afterEach(() => void vi.unstubAllGlobals());
 
-test("a client that does not name genesis version 3 cannot join a new table", async () => {
+test("a join is refused, with the advice to upgrade, if it names no genesis version or a release that is too old", async () => {
   const site = await startSite();
   onTestFinished(site.close);
-  const joinOf = async (known: string) => {
+  const joinOf = async (headers: Record<string, string>) => {
     const code = await site.room({ api: false });
     const body = { stream: streamId(1), presence: await (await createPerson("ada")).presence(code) };
-    return (await site.server.ask("join", body, { code, headers: { [GENESIS_HEADER]: known } })).json();
+    return (await site.server.ask("join", body, { code, headers })).json();
   };
-  expect(await joinOf("3")).toHaveProperty("room");
-  expect(await joinOf("")).toMatchObject({ code: "wrong-version" });
+  // The last release names no release.
+  expect(await joinOf({})).toHaveProperty("room");
+  for (const release of [OLDEST_PEER, VERSION, "10.0.0"])
+    expect(await joinOf({ [RELEASE_HEADER]: release })).toHaveProperty("room");
+  const refused = { code: "wrong-version", detail: expect.stringContaining("upgrade Roundtable") };
+  expect(await joinOf({ [GENESIS_HEADER]: "" })).toMatchObject(refused);
+  expect(await joinOf({ [RELEASE_HEADER]: "0.10.0" })).toMatchObject(refused);
 });
 
 test("at a table of a later release, the SDK and a headless node fail with an error that names the unknown parameter", async () => {

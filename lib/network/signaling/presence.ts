@@ -30,8 +30,10 @@ import {
 import { type Refusal, refuse } from "./problem";
 
 export const SIGNAL_VERSION = 1;
-/** Header of a join: the newest genesis version that the client can read. Releases up to 1.0.0 neither send nor read it. */
+/** Header of a join: the newest genesis version that the client can read. A server refuses a join without it. */
 export const GENESIS_HEADER = "x-roundtable-genesis";
+/** Header of a join: the client's release. The last release neither sends nor reads it. */
+export const RELEASE_HEADER = "x-roundtable-release";
 
 /** `standin`: it has keys and no seat at a table that has begun, or got one later than the genesis (P31). */
 const ROLES = ["seat", "observer", "standin"] as const;

@@ -5,6 +5,7 @@
 
 import { messageOf } from "@/lib/base/messageOf";
 import { err, ok, type Result } from "@/lib/base/result";
+import { VERSION } from "@/lib/base/version";
 import { UNBOUNDED_LOG_VERSION } from "@/lib/protocol/chain/genesis";
 import { parse, type RoomCode } from "./fields";
 import { REPORTS_LINKS_HEADER } from "./links";
@@ -19,7 +20,7 @@ import {
   signalSchema,
   toJson,
 } from "./messages";
-import { GENESIS_HEADER } from "./presence";
+import { GENESIS_HEADER, RELEASE_HEADER } from "./presence";
 import { type Problem, problemOf, problemSchema, type Refusal, refuse } from "./problem";
 import { responseJson } from "./responseJson";
 
@@ -68,6 +69,7 @@ export function createCalls(origin: string, fetch: typeof globalThis.fetch): Sig
     async join(room, body, reportsLinks) {
       const headers = {
         [GENESIS_HEADER]: String(UNBOUNDED_LOG_VERSION),
+        [RELEASE_HEADER]: VERSION,
         ...(reportsLinks && { [REPORTS_LINKS_HEADER]: "1" }),
       };
       const response = await call(room, "join", toJson(joinSchema, body), headers);
