@@ -1,9 +1,11 @@
 /** The log names the validators that an event concerns. */
 import { expect, test } from "vitest";
+import { OLDEST_PEER, VERSION } from "@/lib/base/version";
 import type { BlockId, PublicKey } from "@/lib/protocol/chain/ids";
 import { hexId } from "@/lib/protocol/chain/testing/samples";
 import { drawn, entered, peerUp, proposed, tableOf, viewOf } from "@/lib/trace/testing/samples";
 import type { TraceFact } from "@/lib/trace/trace";
+import { EMPTY_AGENDA } from "@/lib/trace/view";
 import { report } from "@/lib/validator/headless/events";
 import type { Session } from "@/lib/validator/session/session";
 import { lineOf } from "./lines";
@@ -36,6 +38,18 @@ test("a validator set change is logged with the names of the leaving and joining
       /^the validators from height 9 are Ada, Ben, Cleo, Eve: Dan \(key 44\w+\) leaves seat 3, Eve \(key 45\w+\) takes seat 3$/,
     ),
     "warning: evidence: Eve (seat 3) signed twice at height 9",
+  ]);
+});
+
+test("the log warns once about each validator that names a release that is too old", () => {
+  const named = (...releases: (string | null)[]): TraceFact => ({
+    type: "agenda",
+    agenda: { ...EMPTY_AGENDA, releases },
+  });
+  expect(linesOf(named(VERSION, OLDEST_PEER, null, "unknown"))).toEqual([]);
+  expect(linesOf(named(VERSION, "0.9.0"), named(VERSION, null), named(VERSION, "0.8.0", "0.10.0", "10.0.0"))).toEqual([
+    `warning: old-release: Ben (seat 1) runs release 0.9.0, want ${OLDEST_PEER} or later; upgrade Roundtable there`,
+    expect.stringContaining("Cleo (seat 2) runs release 0.10.0"),
   ]);
 });
 

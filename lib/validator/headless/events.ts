@@ -12,6 +12,7 @@ import type { Self, TabState, UserError } from "@/lib/validator/session/state";
 import { type Missing, seatWords } from "./attendance";
 import { failedRound, type Known, learn, type Member, membersOf, nothingKnown, type RoundFailed } from "./failedRounds";
 import { createMilestones, type Milestone } from "./milestones";
+import { createReleaseWarnings } from "./oldReleases";
 
 export type HeadlessEvent =
   /** In the room; `seatKey` is null for an observer. */
@@ -128,6 +129,7 @@ export function report(session: Session, tell: (event: HeadlessEvent) => void): 
     for (const event of changes(state, before)) tell(event);
   });
   const milestoneOf = createMilestones();
+  const releaseWarnings = createReleaseWarnings();
   const known = nothingKnown();
   let lastMode = "";
   for (const type of REPORTED)
@@ -142,6 +144,9 @@ export function report(session: Session, tell: (event: HeadlessEvent) => void): 
       if (known.validators.length === 0 && table !== null)
         [known.validators, known.from] = [table.validators, seatedFrom];
       const told = [eventOf(event, known), milestoneOf(event, table?.params)];
+      if (event.type === "agenda")
+        for (const detail of releaseWarnings(event.agenda, known.validators))
+          told.push({ event: "warning", code: "old-release", detail });
       learn(known, event);
       for (const each of told) if (each !== null) tell(each);
     });
