@@ -5,6 +5,7 @@ import { serveControl } from "./socket";
 
 const stateOf = (isInEffect: boolean, isHeld: boolean) => ({
   motion: { id: "a", isInEffect },
+  motions: [],
   requests: isHeld ? [{ id: "a" }] : [],
 });
 
