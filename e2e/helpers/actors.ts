@@ -135,7 +135,7 @@ export const expectSameTip = (...actors: readonly Actor[]): Promise<void> =>
 
 /** The chain has come at least that much further. A table at rest makes a block a minute, and more for who asks (P14). */
 export async function expectBlocks(actor: Actor, more: number, timeoutMs = JOIN_MS): Promise<void> {
-  await actor.page.evaluate(() => window.roundtable?.rouse());
+  await actor.page.evaluate(() => window.roundtable?.exitIdle());
   const from = (await actor.status()).tip.height;
   await expect
     .poll(async () => (await actor.status()).tip.height, {

@@ -105,7 +105,7 @@ export function tabOf(first: Page, name: string, prepare?: (page: Page) => Promi
     view,
     round: (height) => finalRound({ name, view, stored }, height),
     rounds: () => view().then(roundsIn),
-    exitIdle: () => page.evaluate(() => roundtable.rouse()),
+    exitIdle: () => page.evaluate(() => roundtable.exitIdle()),
     submit: async (payload, namespace, salt) => page.evaluate(submitInTab, submissionOf(payload, namespace, salt)),
     transaction: (id) => page.evaluate((txId) => roundtable.transaction(txId), id),
     recentTransactions: () => page.evaluate(() => roundtable.recentTransactions()),

@@ -62,7 +62,7 @@ function keepAwake(): void {
     const height = window.roundtable?.status().tip.height ?? 0;
     if (height < roused + 30) return;
     roused = height;
-    window.roundtable?.rouse();
+    window.roundtable?.exitIdle();
   }, 100);
 }
 

@@ -1,6 +1,6 @@
 /** The lock of a data folder, against real processes and threads. */
 import { once } from "node:events";
-import { chmodSync, existsSync, mkdirSync, readFileSync, utimesSync, writeFileSync } from "node:fs";
+import { chmodSync, existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { cp } from "node:fs/promises";
 import { join } from "node:path";
 import { Worker } from "node:worker_threads";
@@ -57,41 +57,6 @@ test("a second opener in the same process or in a thread is refused, and its att
   expect([String(said), (await startHolder()).said]).toEqual(Array(2).fill(expect.stringContaining(refusal)));
   await lock.release();
   expect((await startHolder()).said).toBe("taken");
-});
-
-test("the note of release 1.7.0 protects its folder while its process runs, and the refusal names the note", async () => {
-  const earlier = workspace.start(process.execPath, ["-e", "process.stdin.resume()"]);
-  writeFileSync(path, `${earlier.pid} ${"ab".repeat(16)}`);
-  await expect(openAndClose()).rejects.toMatchObject({ code: "blocked", message: expect.stringContaining(path) });
-  await earlier.end("SIGKILL");
-  await openAndClose();
-});
-
-test("the note of release 1.7.0 does not count after a reboot, or if this process has its id", async () => {
-  writeFileSync(path, `${process.ppid} word`);
-  utimesSync(path, 0, 0);
-  await openAndClose();
-  writeFileSync(path, `${process.pid} word`);
-  await openAndClose();
-  expect(existsSync(path)).toBe(false);
-});
-
-test.runIf(process.platform === "linux")(
-  "on Linux, the boot ID in a note of release 1.7.0 decides, because the clock may have been set since",
-  async () => {
-    const boot = readFileSync("/proc/sys/kernel/random/boot_id", "utf8").trim();
-    writeFileSync(path, `${process.ppid} word ${boot}/4711`);
-    utimesSync(path, 0, 0);
-    await expect(openAndClose()).rejects.toMatchObject({ code: "blocked" });
-    writeFileSync(path, `${process.ppid} word ${crypto.randomUUID()}/4711`);
-    await openAndClose();
-    expect(existsSync(path)).toBe(false);
-  },
-);
-
-test("a note has the owner's process id and no third word, which release 1.7.0 would compare with the start of that process", async () => {
-  const { pid } = await startHolder();
-  expect(readFileSync(path, "utf8").split(" ")).toEqual([`${pid}`, expect.any(String)]);
 });
 
 test("a lock in a missing folder fails with the system's error, not as blocked", async () => {

@@ -229,7 +229,7 @@ async function underLoad(browser: Browser, table: BenchTable, { rate, seconds, v
 async function idleShares(browser: Browser, { front }: BenchTable, { validators, seconds }: BenchOptions) {
   const over = (atLeastMs: number) => tabShares(browser, front, validators, Math.max(seconds * SECOND_MS, atLeastMs));
   const resting = await over(IDLE_MS);
-  await front.evaluate(() => window.roundtable?.rouse());
+  await front.evaluate(() => window.roundtable?.exitIdle());
   return { resting, awake: await over(AWAKE_MS) };
 }
 

@@ -13,11 +13,7 @@ const FORMATS = [
     "An unknown version is rejected.",
   ],
   ["Genesis with a bounded log", "protocol/chain/genesis.ts CHANGING_SET_VERSION", "Still supported."],
-  [
-    "Genesis with a fixed validator set",
-    "protocol/chain/genesis.ts FIXED_SET_VERSION",
-    "Still supported. Release 0.1.0 created these tables.",
-  ],
+  ["Genesis with a fixed validator set", "protocol/chain/genesis.ts FIXED_SET_VERSION", "Still supported."],
   ["Transaction", "protocol/chain/transaction.ts TRANSACTION_VERSION", "The transaction is rejected."],
   ["Message between validators", "protocol/wire/codec.ts WIRE_VERSION", "The message is rejected."],
   ["Link frame", "network/links/frames.ts LINK_VERSION", "The two peers do not connect."],
@@ -54,7 +50,7 @@ const FORMATS = [
   [
     "`devnet.json` in the folder of a devnet",
     "cli/devnet/keptTable.ts DEVNET_VERSION",
-    "A devnet whose log cannot set balances keeps version 1. At a later version, the devnet exits with code 1 and leaves the file unchanged.",
+    "Version 1 is read too. At a later version, the devnet exits with code 1 and leaves the file unchanged.",
   ],
   [
     "Storage of an Ethereum chain",

@@ -65,19 +65,17 @@ describe("a devnet's folder", () => {
   });
 
   test.each([
-    ["keeps format version 1 if the table has no Ethereum chain", KEPT, [], KEPT],
-    ["keeps format version 1 if the table uses an external L1", WITH_L1, L1_URL, WITH_L1],
-    [
-      "is upgraded to format version 2 if the chain allows setting balances",
-      VERSION_2.replace('"version": 2', '"version": 1'),
-      [],
-      VERSION_2,
-    ],
-    ["opens unchanged if it has format version 2", VERSION_2, [], VERSION_2],
-  ])("%s", async (_what, text, args, want) => {
+    [1, KEPT],
+    [2, VERSION_2],
+  ])("opens unchanged if it has format version %i", async (_version, text) => {
     const path = folderWith(text);
-    await taken(await openDevnetFolder(taken(readWanted(["--data", path, ...args])))).close();
-    expect(readFileSync(join(path, "devnet.json"), "utf8")).toBe(want);
+    await taken(await openDevnetFolder(taken(readWanted(["--data", path])))).close();
+    expect(readFileSync(join(path, "devnet.json"), "utf8")).toBe(text);
+  });
+
+  test("is written in format version 2", () => {
+    expect(keptText(taken(readKept(Buffer.from(VERSION_2))))).toBe(VERSION_2);
+    expect(JSON.parse(keptText(table))).toEqual({ ...JSON.parse(KEPT), version: 2 });
   });
 
   test.each<[string, string, number, string[], RegExp]>([

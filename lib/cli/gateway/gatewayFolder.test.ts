@@ -2,7 +2,6 @@ import { mkdirSync, readdirSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { expect, test } from "vitest";
 import { testFolder } from "@/lib/files/testing/folders";
-import { acquireLock } from "@/lib/validator/headless/fileLock";
 import { isServerFolder, takeGatewayFolder } from "./gatewayFolder";
 
 const TABLE = "7QK4MZ2X";
@@ -77,13 +76,6 @@ test("a server reports that its port has changed only if no other server shares 
   await running.release();
   await run(5000);
   expect(moves).toEqual(["3000 to 8080", "8080 to 3000"]);
-});
-
-test("a server does not take over a gateway folder that a running server of an earlier release has locked", async () => {
-  const { root, run } = rootWith("3000");
-  const observer = await acquireLock(join(root, "3000", TABLE, "lock"));
-  expect(await run(4000)).toBe("server");
-  await observer.release();
 });
 
 test("choosing a gateway folder does not throw if the server.port file is damaged or the folder cannot be created", async () => {

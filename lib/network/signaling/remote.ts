@@ -29,7 +29,7 @@ export const screenSchema = z.strictObject({
   state: z.enum(["waiting", "running", "reading", "over", "ended"]),
   /** The title of the scenario that follows; null after the last. */
   next: z.nullable(textField(200)),
-  /** Taps that have reached the page, so that it answers each with a new word. Version 1.0 does not send it. */
+  /** Taps that have reached the page, so that it answers each with a new word. Absent once it has `ended`. */
   taps: z.optional(countField),
 });
 export type Screen = z.output<typeof screenSchema>;

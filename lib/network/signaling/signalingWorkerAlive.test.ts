@@ -23,18 +23,6 @@ test("sessions are kept alive every 15 s, with one request for all", async () =>
   expect(realm.posts).toEqual([{ url: "/api/alive", body: { stream: realm.sources[0]?.url.slice(-32), rooms } }]);
 });
 
-test("sessions are kept alive with one request per room if the server lacks /api/alive", async () => {
-  const tabs = enterThree();
-  realm.server.answer = async (url) =>
-    url === "/api/alive" ? new Response("{}", { status: 404 }) : Response.json({ refused: [], unknown: ["ben"] });
-  await realm.pass(15_000);
-  expect(realm.posts.slice(1).map(({ url, body }) => [url, body.messages])).toEqual([
-    ["/api/rooms/ROOM0001/signal", [{ type: "alive", sessions: ["ada", "ben"] }]],
-    ["/api/rooms/ROOM0002/signal", [{ type: "alive", sessions: ["cai"] }]],
-  ]);
-  expect(tabs.map(({ heard }) => heard.some(({ type }) => type === "unknown"))).toEqual([false, true, false]);
-});
-
 test.each([
   [
     "has lost one session, the worker notifies only that session's tab",
@@ -43,7 +31,7 @@ test.each([
   ],
   [
     "has lost the room, the worker notifies all tabs in the room",
-    () => Response.json({ code: "unknown-room" }, { status: 404 }),
+    () => Response.json({ unknown: ["ada", "ben"] }),
     [true, true],
   ],
   ["knows all sessions, the worker notifies no tab", () => Response.json({ refused: [], unknown: [] }), [false, false]],

@@ -35,7 +35,7 @@ export function answerTo(known: Known, path: string, query: URLSearchParams): Te
   const ending = { ...provenBy(known, listed.at(-1)?.header.height), next: from + listed.length };
   switch (what) {
     case "":
-      return { sealed: toHex(signedGenesisCodec.encode(known.chain.signedGenesis)), newField: 1 };
+      return { signedGenesis: toHex(signedGenesisCodec.encode(known.chain.signedGenesis)), first: 1, newField: 1 };
     case "ready":
       return { ready: true };
     case "head":

@@ -47,7 +47,7 @@ test("a data folder cannot be opened while it is locked, but opens if the proces
   await folder.release();
   writeFileSync(join(path, "lock"), `${NO_PROCESS} word`);
   folder = await openFolder(path);
-  expect(readFileSync(join(path, "lock"), "utf8")).toContain(`${process.pid} `);
+  expect(readFileSync(join(path, "lock"), "utf8")).toBe(`${process.pid}`);
 });
 
 test.skipIf(!existsSync("/proc/self"))(

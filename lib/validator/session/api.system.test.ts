@@ -93,9 +93,9 @@ test("status() reports a non-voting tab as 'joining' until the tab is in a lobby
   expect(roleOf({ record: started.record })).toBe("observing");
 });
 
-test.each(["exitIdle", "rouse"] as const)("the page API's %s() wakes the node from idle mode", (name) => {
+test("the page API's exitIdle() wakes the node from idle mode", () => {
   let exits = 0;
-  createApi({ ...joined({ type: "proof", proof: null }), rouse: () => void exits++ })[name]();
+  createApi({ ...joined({ type: "proof", proof: null }), rouse: () => void exits++ }).exitIdle();
   expect(exits).toBe(1);
 });
 

@@ -182,8 +182,6 @@ export interface RoundtableApi {
    * this tab.
    */
   exitIdle(): void;
-  /** An older name for `exitIdle`. */
-  rouse(): void;
   /**
    * Disconnects this tab from its peers and the server. The tab keeps its seat. The call does not wait for pending
    * transactions: they stay in this browser's storage, `view().pool.own` counts them, and `rejoin` sends them again.
@@ -340,7 +338,6 @@ export function createApi(
     pause: session.pause,
     resume: session.resume,
     exitIdle: session.rouse,
-    rouse: session.rouse,
     leave: session.leave,
     rejoin: session.rejoin,
     ethereum,

@@ -1,13 +1,7 @@
 /**
- * The version of a store. The version follows the content, not the release that wrote it, so a rollback works for as long as
- * the older release can read every record.
- *
- * Version 0 is what release 1.2.0 reads. A new kind of record that older releases may safely ignore needs no new version.
- * A record that an older release would misread, call damaged or wrongly ignore is written in one transaction with
- * {@link needsFormat}, and {@link STORE_FORMAT} rises with it.
- *
- * Releases 1.1.0 and 1.2.0 look only at SQLite's `user_version`, to which sqliteEngine.ts copies the version. Both accept only
- * 0, so no version can keep 1.1.0 from an amended store without also keeping 1.2.0 from it.
+ * The version of a store, which keeps a release from opening records that it would misread or wrongly ignore. Such a record is
+ * written in one transaction with {@link needsFormat}, and {@link STORE_FORMAT} rises with it. Opening a store therefore writes
+ * no version, and works on a full disk. sqliteEngine.ts copies the version to SQLite's `user_version`.
  */
 import type { Change, Put, Reader } from "./engine";
 import { numberKey, numberOf, within } from "./keys";

@@ -2,12 +2,8 @@
 
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { expect, test, vi } from "vitest";
-import { present } from "@/lib/base/assert";
+import { expect, test } from "vitest";
 import { testFolder } from "@/lib/files/testing/folders";
-import { heldRoomOf, stateRowOf } from "@/lib/network/server/shared/heldRoom";
-import type { RoomLog } from "@/lib/network/server/shared/roomLog";
-import { createWriter, type WriterDeps } from "@/lib/network/server/shared/writer";
 import roomWithOffer from "@/lib/network/server/testing/roomWithOffer.json";
 import { START_MS, startServer, streamId } from "@/lib/network/server/testing/serverFixtures";
 import { createSignalChecks } from "@/lib/network/signaling/checks";
@@ -93,17 +89,6 @@ test("if 64 candidate validators each offer to move to a new table, the server l
     await server.signal(code, streamId(1), { type: "leave", session: pupil.session });
     server.pass(STEP_MS);
   }
-});
-
-test("an offer to move to a new table is saved in a full room snapshot, for compatibility with servers of release 1.2.0", async () => {
-  const { server, offer } = await startedTable();
-  const entry = present(await server.hub.rooms.find(code), "the room");
-  const held = present(heldRoomOf(stateRowOf({ entry, seq: 1, atMs: 0 }), 0), "the held room");
-  const log = { write: async () => true, save: vi.fn<RoomLog["save"]>(async () => undefined) };
-  const deps = { log, clock: { fresh: async () => 0 }, onChange: () => undefined } as unknown as WriterDeps;
-  await createWriter(deps)(held, { type: "offer", offer });
-  expect(log.save.mock.calls).toHaveLength(1);
-  expect(log.save.mock.lastCall?.[0]).toMatchObject({ seq: 2, state: { revision: entry.room.revision + 1 } });
 });
 
 test("an offer to move to a new table loads from a stored file, and its signature still verifies", async () => {

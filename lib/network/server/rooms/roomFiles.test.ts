@@ -1,8 +1,9 @@
 /** Tables over restarts of a server that is alone: the files are real, the people sign. */
-import { readdirSync, readFileSync, utimesSync, writeFileSync } from "node:fs";
+import { readdirSync, utimesSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { beforeEach, describe, expect, test } from "vitest";
+import { beforeEach, expect, test } from "vitest";
 import { testFolder } from "@/lib/files/testing/folders";
+import hostedLobby from "@/lib/network/server/testing/hostedLobby.json";
 import { type Server, startServer, streamId } from "@/lib/network/server/testing/serverFixtures";
 import type { Created, Draft, RoomSnapshot, SignalMessage, SignalResponse } from "@/lib/network/signaling/messages";
 import { createPerson, type Person } from "@/lib/network/signaling/testing/fixtures";
@@ -92,40 +93,27 @@ test("a started table is restored after a restart, even without members", async 
   expect(again.records).toEqual((await look(server, room.code)).records);
 });
 
-describe("for compatibility with older servers, which store only unstarted tables", () => {
-  const FIELDS = ["version", "code", "asked", "starter", "attempt", "drafted"];
+test("a lobby file without a state, as release 0.1.0 wrote it, loads without members and continues its attempts", async () => {
+  const { state: _none, ...lobby } = { ...hostedLobby, attempt: 1 };
+  const { code, starter } = lobby;
+  writeFileSync(join(folder, `3000-${code}.json`), JSON.stringify(lobby));
+  const server = start();
+  expect(await look(server, code)).toMatchObject({ name: "A table", seatsMax: 4, phase: "open", members: [] });
+  for (const person of await Promise.all(["Ada", "Ben", "Cai", "Dee"].map(createPerson)))
+    expect((await server.join(code, STREAM, await person.presence(code))).status).toBe(200);
+  const events = await server.listen(STREAM);
+  expect(await say(server, code, { type: "start", starter } as SignalMessage)).toEqual([]);
+  // A member that has acknowledged attempt 0 refuses another one of that number (P25).
+  expect((await events.nextOf("draft")).draft.attempt).toBe(1);
+});
 
-  test("a room file starts with the old format's fields, and a file in the old format still loads", async () => {
-    const { room, people, draft } = await openLobby(start());
-    const path = join(folder, `3000-${room.code}.json`);
-    const stored = JSON.parse(readFileSync(path, "utf8"));
-    expect(Object.keys(stored)).toEqual([...FIELDS, "state"]);
-    delete stored.state;
-    writeFileSync(path, JSON.stringify(stored));
-    const server = start();
-    expect(await look(server, room.code)).toMatchObject({ name: "Tea", seatsMax: 3, phase: "open", members: [] });
-    for (const person of people)
-      expect((await server.join(room.code, STREAM, await person.presence(room.code, { seq: 1 }))).status).toBe(200);
-    const events = await server.listen(STREAM);
-    expect(await say(server, room.code, { type: "start", starter: room.starter })).toEqual([]);
-    // Who has acknowledged attempt 0 refuses another one of that number (P25).
-    expect((await events.nextOf("draft")).draft.attempt).toBe(draft.attempt + 1);
-  });
-
-  test("a started table's old-format file is kept until a member has the signed genesis", async () => {
-    const server = start();
-    const { room, people, draft } = await openLobby(server);
-    const signatures = await acknowledgementsOf(people, draft);
-    for (const acknowledgement of signatures) await say(server, room.code, { type: "acknowledge", acknowledgement });
-    expect(names()).toEqual([`3000-${room.code}.json`, `3000-${room.code}.sealed.json`]);
-    const [ada] = people as [Person];
-    const [{ networkId }] = signatures as [(typeof signatures)[number]];
-    await say(server, room.code, {
-      type: "presence",
-      presence: await ada.presence(room.code, { seq: 1, networkId }),
-    });
-    expect(names()).toEqual([`3000-${room.code}.sealed.json`]);
-  });
+test("the file of a started table replaces its lobby's file", async () => {
+  const server = start();
+  const { room, people, draft } = await openLobby(server);
+  expect(names()).toEqual([`3000-${room.code}.json`]);
+  for (const acknowledgement of await acknowledgementsOf(people, draft))
+    await say(server, room.code, { type: "acknowledge", acknowledgement });
+  expect(names()).toEqual([`3000-${room.code}.sealed.json`]);
 });
 
 test("a server on another port has tables of its own", async () => {

@@ -7,10 +7,10 @@ const answering = (status: number, body: unknown) =>
 
 describe("creating a table", () => {
   test("defaults to the steady preset, unless the table has the HTTP API enabled", () => {
-    const steady = { roundMs: 6_000, clearingMs: 1_500, idleMs: 3_000 };
-    expect(requestOf(emptyForm)).toMatchObject({ preset: "live", params: steady });
-    expect(requestOf({ ...emptyForm, api: true }).params).toEqual({ sealedMax: 256 });
-    expect(requestOf({ ...emptyForm, api: true, preset: "steady" }).params).toMatchObject(steady);
+    expect(requestOf(emptyForm).preset).toBe("steady");
+    expect(requestOf(emptyForm).params).toEqual({ sealedMax: 256 });
+    expect(requestOf({ ...emptyForm, api: true }).preset).toBe("live");
+    expect(requestOf({ ...emptyForm, api: true, preset: "steady" }).preset).toBe("steady");
   });
 
   test("sends only the parameters that differ from the preset", () => {

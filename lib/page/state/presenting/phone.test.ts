@@ -79,14 +79,3 @@ test("the phone stops pinging once the presentation has ended", async () => {
   expect(state()).toEqual({ screen: ENDED, isReached: true, isUnheard: false });
   expect(taps).toEqual(["here"]);
 });
-
-test("a version 1.0 page, which ignores pings, is reported lost only after an unanswered tap", async () => {
-  const { say, pass, state, phone } = openPairing();
-  const { taps: _none, ...old } = RUNNING;
-  await say(old);
-  await pass(60_000);
-  expect(state()?.isUnheard).toBe(false);
-  phone.moveOn();
-  await pass(6_000);
-  expect(state()?.isUnheard).toBe(true);
-});

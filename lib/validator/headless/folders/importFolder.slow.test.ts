@@ -55,8 +55,6 @@ async function restore(files: Readonly<Record<string, string>>): Promise<void> {
     await fs.mkdir(dirname(join(seat, name)), { recursive: true });
     await fs.writeFile(join(seat, name), Buffer.from(content, "base64"));
   }
-  // One of the locks names process 1, of an earlier boot.
-  if ("lock" in files) await fs.utimes(join(seat, "lock"), 0, 0);
 }
 
 const open = (path = seat): Promise<SqliteStore> => openSqliteSeat(`${path}.db`, { shape: SHAPE });

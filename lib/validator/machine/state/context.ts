@@ -69,7 +69,7 @@ export const feed = (context: Context, input: Input): void => {
   context.queue.push(input);
 };
 
-/** P14: an idle table makes only one block a minute. The input has the name of `window.roundtable.rouse`. */
+/** P14: an idle table makes only one block a minute. The input `rouse` ends idle mode. */
 export const leaveIdleMode = (context: Context): void => feed(context, { type: "rouse" });
 
 export const trace = ({ out }: Context, note: NodeNote): void => {
