@@ -45,7 +45,7 @@ const config: NextConfig = {
   ],
 };
 
-/** `npm start` uses the configuration that the build has stored, so only Next's own servers reach the server phases. */
+/** `npm start` uses the configuration that the build has stored, so only `npm run dev` and Next's own servers reach the server phases. */
 export default function configOf(phase: string): NextConfig {
   const refusal = phase === PHASE_PRODUCTION_BUILD ? serverlessRefusal(process.env) : null;
   if (refusal !== null) throw new Error(refusal);
@@ -56,12 +56,12 @@ export default function configOf(phase: string): NextConfig {
   return { ...config, allowedDevOrigins: own };
 }
 
-/** Next loads this file several times, also in child processes, which inherit the variable. */
+/** For `next dev` and `next start`. Next loads this file several times, also in child processes, which inherit the variable. */
 function sayWhatIsMissing(): void {
-  if (process.env.ROUNDTABLE_TOLD_OF_START) return;
-  process.env.ROUNDTABLE_TOLD_OF_START = "1";
+  if (process.env.ROUNDTABLE_NO_NOTICE) return;
+  process.env.ROUNDTABLE_NO_NOTICE = "1";
   // biome-ignore lint/suspicious/noConsole: Next's servers have no other log.
   console.warn(
-    "This server has no relay, no STUN and no API for programs, so people on other networks may not connect. `npm start` has all three.",
+    "This server has no relay, no STUN and no API for programs, so people on other networks may not connect. `npm start` and `npm run dev` have all three.",
   );
 }

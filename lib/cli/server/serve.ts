@@ -1,4 +1,4 @@
-/** Answers the web server's requests for `start` and `devnet`: static files, packages, the API and the pages. */
+/** Answers the web server's requests for `start`, `dev` and `devnet`: static files, packages, the API and the pages. */
 
 import { readFileSync } from "node:fs";
 import { resolve } from "node:path";
@@ -7,7 +7,7 @@ import { openOffers, publishedManual } from "@/lib/cli/build/offers";
 import { IS_PACKAGE, NO_ENV_FILES, ROOT } from "@/lib/cli/tools";
 import { trackResponses, waitUpTo } from "@/lib/network/http/openResponses";
 import { answerApi, isForApi } from "@/lib/network/server/front/api";
-import { createFiles } from "@/lib/network/server/front/files";
+import { type AnswerFile, createFiles } from "@/lib/network/server/front/files";
 import { createFront, type FrontDeps, type Handle } from "@/lib/network/server/front/front";
 import { offerPackages } from "@/lib/network/server/front/packages";
 import { routes } from "@/lib/network/server/instance";
@@ -17,7 +17,10 @@ import { answerNotYet, type Listening } from "./listen";
 import { hidingAddedFiles } from "./publicFiles";
 
 export interface Served
-  extends Pick<FrontDeps, "hub" | "trustsProxy" | "hsts" | "rpcTable" | "relaying" | "isPatient" | "isPrivate"> {
+  extends Pick<
+    FrontDeps,
+    "hub" | "trustsProxy" | "hsts" | "rpcTable" | "relaying" | "isPatient" | "isPrivate" | "hotReload"
+  > {
   readonly pages: Handle;
   /** Handlers for further paths under /api, which only this command offers. */
   readonly endpoints?: ReadonlyMap<string, Handle>;
@@ -28,28 +31,21 @@ const FINISH_MS = 2_000;
 
 /** Returns a function that stops the server. Stop the gateway first, because its observers need the server. */
 export function serve({ server, hostname }: Listening, { pages, endpoints, ...deps }: Served): () => Promise<void> {
-  const readFiles = () => createFiles(resolve(ROOT, ".next", "static"));
-  // Most installed devnets never serve a page. Other servers read the files now, before a build or an upgrade replaces them.
-  let files = IS_PACKAGE && deps.rpcTable !== undefined ? null : readFiles();
   const stopping = new AbortController();
-  const packages = offerPackages(openOffers(stopping.signal), (line) => console.error(line));
-  const front = createFront(server, {
-    ...deps,
-    hostname,
-    answerFile(request, response) {
-      if (!isForApi(request.url ?? "")) files ??= readFiles();
-      return files?.(request, response) || packages(request, response);
-    },
-  });
   const api: Handle = (request, response) => answerApi(routes, request, response);
   const handlerOf = (url = ""): Handle => (isForApi(url) ? (endpoints?.get(url) ?? api) : pages);
-  const receive = front((request, response) => handlerOf(request.url)(request, response));
+  // In development, Next.js serves the files and the API too, so that edits apply. It may compile for a long time.
+  const isBuilt = deps.hotReload === undefined;
+  const own = isBuilt ? { answerFile: builtFiles(deps.rpcTable !== undefined, stopping.signal) } : { isPatient: true };
+  const front = createFront(server, { ...deps, ...own, hostname });
+  const receive = front(isBuilt ? (request, response) => handlerOf(request.url)(request, response) : pages);
   const responses = trackResponses(server);
   server.off("request", answerNotYet);
   server.on("request", (request, response) => {
     // Next skips proxy.ts if this header contains the build's key, and the key of a published package is not secret.
     delete request.headers["x-prerender-revalidate"];
-    void receive(request, response);
+    // Next's error overlay sends POST requests, which the front refuses outside the API.
+    void (!isBuilt && request.url?.startsWith("/__nextjs") ? pages : receive)(request, response);
   });
   return async () => {
     const { hub } = deps;
@@ -67,7 +63,19 @@ export function serve({ server, hostname }: Listening, { pages, endpoints, ...de
   };
 }
 
-export interface Pages {
+/** Serves the build's static files and its packages. */
+function builtFiles(isDevnet: boolean, stopping: AbortSignal): AnswerFile {
+  const readFiles = () => createFiles(resolve(ROOT, ".next", "static"));
+  // Most installed devnets never serve a page. Other servers read the files now, before a build or an upgrade replaces them.
+  let files = IS_PACKAGE && isDevnet ? null : readFiles();
+  const packages = offerPackages(openOffers(stopping), (line) => console.error(line));
+  return (request, response) => {
+    if (!isForApi(request.url ?? "")) files ??= readFiles();
+    return files?.(request, response) || packages(request, response);
+  };
+}
+
+export interface Pages extends Pick<FrontDeps, "hotReload"> {
   readonly handle: Handle;
   close(): Promise<void>;
 }

@@ -61,6 +61,8 @@ export interface FrontDeps {
   readonly hsts?: string | null;
   /** Serves static files. If absent, Next serves them. */
   readonly answerFile?: AnswerFile;
+  /** Takes the WebSockets of Next's hot reloading. Only the development server has it. */
+  readonly hotReload?: ((request: IncomingMessage, socket: Duplex, head: Buffer) => void) | undefined;
   /** The table whose JSON-RPC endpoint is also served at `/rpc`. */
   readonly rpcTable?: string | undefined;
   /** Default: on, with the usual limits. */
@@ -289,7 +291,7 @@ function onHead(response: ServerResponse, run: () => void): void {
   }) as typeof response.writeHead;
 }
 
-/** The only upgrades are WebSockets: to the relay, and to a table's JSON-RPC endpoint. */
+/** The only upgrades are WebSockets: to the relay, to a table's JSON-RPC endpoint, and for hot reloading. */
 async function upgrade(front: Front, handshake: Handshake): Promise<void> {
   const { request, socket } = handshake;
   const { gateway } = front.hub;
@@ -298,6 +300,7 @@ async function upgrade(front: Front, handshake: Handshake): Promise<void> {
   if (badHost !== undefined) return refuseHandshake(socket, badHost);
   const address = identifyClient(front, request);
   request.url = withoutRpcAlias(request, originForm(request), front.rpcTable);
+  if (front.hotReload && request.url.startsWith("/_next/")) return front.hotReload(request, socket, handshake.head);
   const isForRelay = relayRoomIn(request.url) !== null;
   if (!isForRelay && !isForGateway(request.url))
     return refuseHandshake(socket, refuse("unknown-endpoint", "only a devnet serves /rpc"));
@@ -308,7 +311,7 @@ async function upgrade(front: Front, handshake: Handshake): Promise<void> {
   forwardSocket(gateway?.place ?? null, address, handshake);
 }
 
-/** Next adds an `upgrade` listener on its first request. This removes it, because no page needs an upgrade. */
+/** Next adds an `upgrade` listener on its first request. This removes it, because the front routes every upgrade. */
 function keepUpgrades({ server, onUpgrade }: Front): void {
   if (server.listenerCount("upgrade") === 1) return;
   server.removeAllListeners("upgrade");
