@@ -1,12 +1,13 @@
 /** Traces of a tab, of a sandbox and of a failing run open in Replay. */
 import { readFileSync } from "node:fs";
 import { resolve } from "node:path";
+import { brotliDecompressSync } from "node:zlib";
 import { describe, expect, test } from "vitest";
 import { ROOT } from "@/lib/cli/tools";
 import { advance, createSandbox, perform, type Seen } from "@/lib/lab/sandbox/table";
 import { forkOf } from "@/lib/lab/simulator/campaigns/twins";
 import { run } from "@/lib/lab/simulator/run";
-import { traceOfFailure } from "@/lib/lab/simulator/traces/traceFile";
+import { parseHeader, traceOfFailure } from "@/lib/lab/simulator/traces/traceFile";
 import { SETTINGS } from "@/lib/port/sandbox";
 import { type Fault, LIES, WITHHELD } from "@/lib/trace/fault";
 import { BEFORE_ALL } from "@/lib/trace/reduce";
@@ -83,6 +84,14 @@ describe("the viewer of traces (files of recorded consensus events) opens", () =
     expect(file.perspectives[0]?.events).toEqual(events);
     for (const type of ["fault", "healed", "pooled", "tx", "peerDown", "certified"])
       expect(typesOf(file)).toContain(type);
+  });
+
+  test("the trace of a failed simulator run of release 1.8.0", async () => {
+    const text = brotliDecompressSync(readFileSync(resolve(ROOT, "lib/trace/testing/fork.ndjson.br"))).toString();
+    expect(parseHeader(text)).toMatchObject({ ok: true, value: { seed: 3, rules: 37 } });
+    const file = await opened(text);
+    expect(file.of).toMatchObject({ type: "run", seed: 3, violation: expect.any(String) });
+    expect(typesOf(file)).toContain("final");
   });
 
   test("the trace of a failed simulator run", async () => {

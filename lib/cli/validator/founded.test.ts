@@ -114,3 +114,10 @@ test("P36: a validator warns once when it signs a 40-day-old genesis, but not wh
   expect(refusal).toBeNull();
   expect(told).toMatchObject([{ code: "old-genesis", detail: expect.stringContaining("40 days") }]);
 });
+
+test("P36: a stored marker counts by its name alone", () => {
+  const { start, home, pinned } = createSite();
+  const marker = join(home, "keys", `${networkIdOf(pinned.genesis)}.founded`);
+  writeFileSync(marker, "");
+  expect(start().refusal).toContain(marker);
+});

@@ -64,3 +64,15 @@ test("if localStorage is full, a new contract is kept in memory, and corrupt sto
   book.add(ADDRESS, { name: "Mine", abi });
   expect(book.contracts()).toMatchObject([{ name: "Mine", isKept: false }]);
 });
+
+test("a contract that release 1.8.0 stored is read", () => {
+  const id = `0x${"02".repeat(20)}`;
+  const local = memoryStorage();
+  local.setItem(
+    `roundtable/contracts/ab/${id}`,
+    '{"name":"Guestbook","abi":[{"type":"function","name":"sign","inputs":[],"outputs":[],"stateMutability":"nonpayable"}],"addedAtMs":1798900000000}',
+  );
+  expect(openBook(local, "ab", Date.now).contracts()).toMatchObject([
+    { id, name: "Guestbook", abi: { functions: [{ name: "sign" }] }, addedAtMs: 1_798_900_000_000 },
+  ]);
+});

@@ -1,9 +1,14 @@
-/** Items of local and session storage, exactly as a release wrote them. Add a row for a new format, and never edit one. */
+/** Items of local and session storage, and a shared moment, exactly as a release wrote them. Add a row for a new format, and never edit one. */
+import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { memoryStorage } from "@/lib/base/testing/memoryStorage";
+import { openKeyring } from "@/lib/page/state/ethereum/wallet/keyring";
 import { createSamples } from "@/lib/page/state/four/samples";
+import { openMoment } from "@/lib/page/state/history/momentLink";
 import { recentTables } from "@/lib/page/state/joining/recentTables";
+import { createPracticeMemory } from "@/lib/page/state/lab/practiceMemory";
 import { type Placed, placeFeatures } from "@/lib/page/state/neighbours/windowPlaces";
+import { readTraceFile } from "@/lib/trace/traceFile";
 
 const stored = (key: string, text: string) => memoryStorage(new Map([[key, text]]));
 
@@ -35,4 +40,25 @@ test.each([
   const clock = { dateMs: () => 1_798_900_000_000, after: () => () => undefined };
   const { store } = createSamples("7QK4MZ2X", stored("roundtable/payments/7QK4MZ2X", text), clock);
   expect(store.getState()).toBe(isPaying);
+});
+
+test("an Ethereum account of 1.8.0 is read whole, with its transactions, tokens and withdrawals", async () => {
+  const address = "0x7E5F4552091A69125d5DfCb7b8C2659029395Bdf";
+  const text = `{"privateKey":"0x${"0".repeat(63)}1","name":"Ada","sent":[{"hash":"0x01","title":"Pay Ben","envelope":"cd","after":4}],"balance":"7","tokens":["0x02"],"withdrawals":[{"blockNumber":"0x7","topics":[],"data":"0x03"}]}`;
+  const local = stored(`roundtable/ethereum/ab/${address}`, text);
+  const { own } = await openKeyring({ local, session: null, locks: undefined }, "ab", "Ada", address);
+  expect(own).toEqual({ ...JSON.parse(text), address });
+});
+
+test("a practice validator of 1.8.0 is read", () => {
+  const key = "ab".repeat(32);
+  const local = stored(`roundtable/practice/7QK4MZ2X/${key}`, '{"name":"Ben","host":"observer"}');
+  expect(createPracticeMemory(local, undefined, "7QK4MZ2X").list()).toEqual([{ key, name: "Ben", host: "observer" }]);
+});
+
+test("a moment that a page of 1.8.0 has compressed and encrypted opens with the key of its link", async () => {
+  const fetch = async () => new Response(readFileSync(new URL("testing/lies.moment", import.meta.url)));
+  const text = await openMoment({ fetch, subtle: crypto.subtle }, "id", "#06e9b989c51f28eb3f247b98e30cca6f");
+  const trace = text.ok ? await readTraceFile(text.value) : text;
+  expect(trace).toMatchObject({ ok: true, value: { perspectives: [{ events: [{ type: "accused", seat: 3 }] }] } });
 });

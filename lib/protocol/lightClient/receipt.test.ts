@@ -9,6 +9,7 @@ import { entryOf, proofFromText, verifyProof } from "./proofFile";
 import { receiptFromText, receiptToText, verifyReceipt } from "./receipt";
 import type { CheckStep } from "./steps";
 import { growingChain, leavesOf } from "./testing/growingChain";
+import proofVersion1 from "./testing/proofVersion1.json";
 import { realChain, txOf } from "./testing/realChain";
 import { receiptOf } from "./testing/receipts";
 
@@ -136,4 +137,11 @@ describe("a receipt's file", () => {
       ),
     ).toBe(true);
   });
+});
+
+test("a proof file of version 1 that release 1.8.0 wrote is verified, and written again unchanged", async () => {
+  const read = proofFromText(JSON.stringify(proofVersion1));
+  if (!read.ok) throw new Error(read.error);
+  expect(await verifyProof(read.value, verifier, Date.now, () => undefined)).toBe(true);
+  expect(JSON.parse(bundleToText(entryOf(read.value)))).toEqual({ ...proofVersion1, format: "roundtable-proof/1" });
 });
