@@ -18,7 +18,7 @@ export interface LaneLimits {
   readonly messageBytesMax: number;
   /** The window is the largest message plus this; credit is returned in quarters of this. */
   readonly aheadBytes: number;
-  /** Interleaved messages that a receiver accepts, so that a small one need not wait for the end of a large one. */
+  /** Messages that may be interleaved, so that a small one need not wait for the end of a large one. */
   readonly startedMax: number;
   readonly queueBytesMax: number;
   readonly queueMessagesMax: number;
@@ -62,7 +62,8 @@ export const LANES = {
     code: 3,
     messageBytesMax: 4 * MIB,
     aheadBytes: MIB,
-    startedMax: 2,
+    // Transactions must arrive in order, because their receiver takes an overtaken one for lost (P19).
+    startedMax: 1,
     queueBytesMax: 8 * MIB,
     queueMessagesMax: 1_024,
     whenFull: "drop",
@@ -90,12 +91,6 @@ export const LANES = {
 } as const satisfies Record<Lane, LaneLimits>;
 
 export const LANE_NAMES = Object.keys(LANES) as readonly Lane[];
-
-/**
- * How many messages this sender interleaves. Transactions must arrive in order, because their receiver takes an overtaken one
- * for lost (P19). Earlier releases interleave `blocks` too, so a receiver accepts that.
- */
-export const interleavedMax = (lane: Lane): number => (lane === "blocks" ? 1 : LANES[lane].startedMax);
 
 export const windowBytes = ({ messageBytesMax, aheadBytes }: LaneLimits): number => messageBytesMax + aheadBytes;
 

@@ -6,7 +6,7 @@
  */
 import { assert, present } from "@/lib/base/assert";
 import { type Frame, NEXT_CHUNK_BYTES, START_CHUNK_BYTES } from "./frames";
-import { creditBytes, interleavedMax, LANE_NAMES, LANES, type Lane, perLane, windowBytes } from "./lanes";
+import { creditBytes, LANE_NAMES, LANES, type Lane, perLane, windowBytes } from "./lanes";
 
 export interface Outbox {
   readonly lanes: Readonly<Record<Lane, OutLane>>;
@@ -109,7 +109,7 @@ function chunkOf(outbox: Outbox, out: OutLane, nowMs: number): Frame | undefined
 }
 
 function startNext(outbox: Outbox, lane: Lane, out: OutLane): void {
-  if (out.queue.length === 0 || out.started.length >= interleavedMax(lane) || isBlocked(lane, out)) return;
+  if (out.queue.length === 0 || out.started.length >= LANES[lane].startedMax || isBlocked(lane, out)) return;
   const bytes = present(out.queue.shift(), "the oldest message");
   out.unackedBytes += bytes.length;
   // In front, so that a small message does not wait for another chunk of a large one.
