@@ -42,7 +42,7 @@ export function createClient(options: ClientOptions): Client {
   let amending: Promise<unknown> | null = null;
   async function getTable(): Promise<Table> {
     const opened = await open();
-    // Programs of earlier releases may call this for every block. The clock may have been set back.
+    // A program may call this for every block. The clock may have been set back.
     if (Math.abs(Date.now() - amendedAtMs) > KEPT_MS) {
       amending ??= opened.lineage.amended().finally(() => {
         amending = null;

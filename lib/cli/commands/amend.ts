@@ -78,6 +78,5 @@ async function run(wanted: Wanted): Promise<number> {
   if (wanted.request !== null) return move(wanted, wanted.request, wanted.wait);
   const state = await send(wanted, { action: "list" });
   if ("error" in state) return refuse(wanted, state.error);
-  if (state.params === undefined) return refuse(wanted, { code: "malformed", detail: "" });
   return finish(wanted, state, ...paramsLines(state), ...motionsLines(state));
 }

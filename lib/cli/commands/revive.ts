@@ -101,7 +101,7 @@ function isRunning({ isLacking, notReady }: SeatsState): boolean {
 
 /** B4: only a loaded Ethereum chain can be compared with the portal. */
 function isSettled(state: SeatsState): boolean {
-  const awaitsPortal = state.notReady?.some(({ reason }) => ["executor-loading", "l1-unreadable"].includes(reason));
+  const awaitsPortal = state.notReady.some(({ reason }) => ["executor-loading", "l1-unreadable"].includes(reason));
   return state.stuck === null ? isRunning(state) : !(state.bridge && awaitsPortal);
 }
 

@@ -129,7 +129,7 @@ export async function follow(
   for (let shown = ""; ; await sleep(POLL_MS)) {
     const state = await send(control, { action: "list" });
     // A validator that is starting has no agenda yet, and so no releases.
-    if (!("error" in state) && state.releases?.length !== 0 && (await isDone(state))) return state;
+    if (!("error" in state) && state.releases.length !== 0 && (await isDone(state))) return state;
     if (performance.now() >= untilMs) return state;
     const text = "error" in state ? `Still waiting: ${state.error.detail}.` : progress(state).join("\n");
     if (text !== shown) say(control, text);

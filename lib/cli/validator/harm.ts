@@ -1,4 +1,4 @@
-/** P40: a table can have a harmful value from an earlier release, or from the server's API. */
+/** P40: a table can have a harmful value from its history, or from the server's API. */
 import { harmIn } from "@/lib/protocol/chain/harm";
 import type { Params } from "@/lib/protocol/chain/params";
 import type { HeadlessEvent } from "@/lib/validator/headless/events";

@@ -91,7 +91,7 @@ export interface StorageOptions {
   readonly access?: Access;
 }
 
-/** The highest `user_version` that this release reads. Releases up to 1.2.0 ignore it. */
+/** The highest `user_version` that this release reads. */
 const ARCHIVE_FORMAT = 0;
 
 /** SQLite waits for a lock synchronously, so the whole gateway stands still for this long. */

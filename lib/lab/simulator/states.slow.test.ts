@@ -2,7 +2,7 @@
 import { expect, test } from "vitest";
 import { runPart } from "@/lib/lab/simulator/campaigns/campaign";
 
-test("L14: the invariant checker does not require validators in Node processes to execute a chain that has the legacy EVM rules", async () => {
+test("L14: the invariant checker does not require validators in Node processes to execute a chain that has the first EVM rules", async () => {
   expect((await runPart({ kind: "state", from: 308, count: 1, seats: null })).failures).toEqual([]);
 });
 

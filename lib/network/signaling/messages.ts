@@ -112,7 +112,7 @@ export const snapshotSchema = z.strictObject({
   name: nameField,
   params: z.strictObject(paramsShape),
   seatsMax: z.int().check(z.minimum(1), z.maximum(ROOM_SEATS_MAX)),
-  /** Absent unless true, because clients of version 1.0 refuse unknown fields. */
+  /** Absent unless true. */
   byInvitation: z.optional(z.literal(true)),
   phase: z.enum(["open", "sealing", "sealed"]),
   /** Signing keys in seat order; of the first record once the table has started. */
@@ -185,10 +185,7 @@ export const signalResponseSchema = z.strictObject({
 });
 export type SignalResponse = z.output<typeof signalResponseSchema>;
 
-/**
- * `POST /api/alive`: the sessions of one browser that are there, at all their rooms. Servers of version 0.1.0 know only
- * the message `alive`, which is for one room.
- */
+/** `POST /api/alive`: the sessions of one browser that are there, at all their rooms. The message `alive` is for one room. */
 export const aliveSchema = z.strictObject({
   stream: streamField,
   rooms: z

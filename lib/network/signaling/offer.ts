@@ -1,7 +1,7 @@
 /**
  * A validator's offer of a new table to the members of its room. The seat's key signs the presence, and the presence's session
  * key signs the offer, so the server can keep or withhold an offer, but cannot forge one. The room keeps offers for later
- * visitors, outside its snapshot, because clients of older releases refuse unknown fields.
+ * visitors, outside its snapshot.
  */
 import * as z from "zod/mini";
 import { type Bytes, concatBytes, fromHex, toHex } from "@/lib/base/bytes";
@@ -13,7 +13,7 @@ import { bytesOf, ROOM_SEATS_MAX, type RoomCode, roomField, type SignatureHex, s
 import { type Presence, presenceSchema, verifyPresence } from "./presence";
 import { type Refusal, refuse } from "./problem";
 
-/** Enough for every validator of a full table. An offer has about 1 KB. Pages of release 1.3.0 refuse a longer list. */
+/** Enough for every validator of a full table. An offer has about 1 KB. A page refuses a longer list. */
 export const OFFERS_MAX = ROOM_SEATS_MAX + 8;
 
 /** The body of `POST /api/rooms/:code/offers`. `next` is the room code of the new table. The presence gives the time. */

@@ -1,7 +1,7 @@
 /**
  * Long polling of `GET /api/events`, for tunnels that pass a response on only when it has ended. A client whose stream
  * stays silent adds `poll` to the query. The server then ends the response after its first events, and the client asks for
- * the events after the last ID. An older server ignores `poll`, and streams.
+ * the events after the last ID.
  *
  * The server or the client may only have been slow. After the first poll that ends with a ping, when a delay matters least,
  * the client therefore tries the stream once more. public/stream.js repeats the constants.

@@ -258,7 +258,7 @@ export const l1Part: Part<L1Params> = struct<Omit<L1Params, "portal">>({ chainId
 
 export const portalVersionPart: Part<2> = choiceOf("evm.l1.portal", [2] as const);
 
-/** `rules`, `carriedFrom` and `l1` are named parameters of their own, at which an earlier release stops and asks for an upgrade. */
+/** `rules`, `carriedFrom` and `l1` are named parameters of their own. */
 export const evmPart: Part<EvmParams> = struct<Omit<EvmParams, "rules" | "carriedFrom" | "l1">>({
   namespace: u32,
   fork: choiceOf("evm.fork", ["osaka"]),

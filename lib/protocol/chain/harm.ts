@@ -1,6 +1,6 @@
 /**
  * P40: values that are valid in a block, but that no validator asks for or signs, because they can do lasting harm. They stay
- * valid because release 1.2.0 applies them, and existing chains may contain them. A table that has such a value may keep it, or
+ * valid because existing chains may contain them. A table that has such a value may keep it, or
  * move toward the limit.
  */
 import type { Params } from "./params";

@@ -29,7 +29,7 @@ export const stepOf = (
 export const namesSet = (networkId: NetworkId, header: Header, set: ValidatorSet): boolean =>
   header.seatsAfter === setHashOf(networkId, set) && provesParams(header.seedAfter, set.params);
 
-/** The parameters follow exactly if the header is stamped, so a step of an unamended table has the bytes of release 1.1.0. */
+/** The parameters follow exactly if the header is stamped, so a step of an unamended table has none. */
 export function seatStepPart(certificate: Part<FinalityCertificate>): Part<SeatStep> {
   const plain = struct<Omit<SeatStep, "params">>({
     header: headerPart,

@@ -50,7 +50,7 @@ describe("the proof of a validator set change", () => {
   const { finality } = certificateParts(4);
   const part = seatStepPart(finality);
 
-  test("is encoded as in release 1.1.0, followed by the amended parameters if its header commits to any", () => {
+  test("is encoded as a plain step, followed by the amended parameters if its header commits to any", () => {
     const rest = toHex(pack(finality, certificate)) + toHex(pack(validatorSetPart, plainSet).slice(8));
     expect(toHex(pack(unboundedParamsPart, params))).toBe(PARAMS_BYTES);
     for (const [step, end] of [

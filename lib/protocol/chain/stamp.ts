@@ -1,6 +1,6 @@
 /**
- * P40: on an amended table, the seed of a block that changes the set commits to the parameters after that block. No other field
- * of a header can do that without breaking the clients of earlier releases.
+ * P40: on an amended table, the seed of a block that changes the set commits to the parameters after that block. A header has no
+ * field for them, and its version is fixed by the genesis.
  */
 import { fromHex } from "@/lib/base/bytes";
 import { idOf, type Seed } from "./ids";

@@ -14,5 +14,5 @@ export interface StateBinding {
 export const bindingBytes = (networkId: string, address: string): Bytes =>
   concatBytes(ascii("rt/state-key/v1"), fromHex(networkId), fromHex(address.slice(2)));
 
-/** Whether the seats execute the chain and sign its states. A chain of the first rules may have seats of release 1.1.0. */
+/** Whether the seats execute the chain and sign its states. Under the first rules, a seat need not execute. */
 export const hasStateCertificates = (evm: EvmParams | undefined): boolean => evm?.rules !== undefined;

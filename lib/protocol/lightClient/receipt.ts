@@ -29,7 +29,7 @@ import { afterStep, checkDescent, decidingSet, firstSet, lastSet } from "./sets"
 import { type CheckStep, type Finding, fails, holds, runChecks } from "./steps";
 
 export const RECEIPT_FORMAT = "roundtable-receipt/2";
-/** For genesis version 3. The fields are the same; the name tells an older release why it cannot read the receipt. */
+/** For genesis version 3. The fields are the same, and a position can exceed 32 bits. */
 export const WIDE_RECEIPT_FORMAT = "roundtable-receipt/3";
 export const receiptFormatOf = ({ genesis }: SignedGenesis) =>
   hasUnboundedLog(genesis.params) ? WIDE_RECEIPT_FORMAT : RECEIPT_FORMAT;
@@ -115,7 +115,7 @@ function checkPlace({ height, index, position }: Receipt, own: Header): Finding 
   return holds(`transaction ${position} of ${own.txCount} in block ${height}`);
 }
 
-/** Earlier releases refuse a receipt with an unknown field, so a step has its parameters only if the receipt needs them. */
+/** A step has its parameters only if the receipt needs them. */
 export function receiptStepsJson(receipt: Placed) {
   const needed = sealingStep(receipt);
   const without = ({ params: _, ...step }: SeatStep): SeatStep => step;

@@ -27,7 +27,7 @@ export interface StoredRequests {
   readonly corrections?: Corrections;
 }
 
-/** A record of its own, which release 1.3.0 ignores. It stays true after a rollback, because a change names its set. */
+/** A record of its own. It cannot become outdated, because a change names its set. */
 interface Corrections {
   /** The amendments that this validator has signed, and that could still become final. */
   readonly signed: readonly TableChange[];
@@ -37,7 +37,7 @@ interface Corrections {
 /** A validator remembers this many of the amendments that it has signed under one set. */
 export const SIGNED_MAX = 64;
 
-/** A record of its own, which release 1.2.0 ignores. After a rollback it may be older than the requests. */
+/** A record of its own, which release 1.2.0 did not write. In a store that 1.2.0 has used last, it is older than the requests. */
 type RequestNotes = Required<Pick<StoredRequests, "setFrom" | "ignoringOlder">>;
 
 const [HANDOVER, ANY] = [254, 255];

@@ -76,7 +76,7 @@ export const flagRecord: Codec<boolean> = codec("flag", flag);
 export const signedGenesisRecord = signedGenesisCodec;
 export const slotRecord = codec("slot", slotMessagePart);
 export const certificateRecord = certificateCodec(SEATS_MAX);
-/** The parameters of an amended table follow the set, so that release 1.1.0 refuses such a store. */
+/** The parameters of an amended table follow the set. */
 export const setRecord = codec<ValidatorSet>("validator set", {
   write(writer, set) {
     validatorSetPart.write(writer, set);

@@ -17,7 +17,7 @@ const PAUSE_MS = 4_000;
 /** Of a small quota, less. */
 const QUOTA_FRACTION = 0.05;
 const KEY = "reserve";
-/** Earlier releases write one record in place of the pieces. */
+/** Earlier releases wrote one record in place of the pieces. */
 const WHOLE = /^reserve\/[ab](\/0)?$/;
 /** All keys that begin with that word. */
 export const RESERVE_KEYS = { from: KEY, until: `${KEY}~` };

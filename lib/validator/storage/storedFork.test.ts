@@ -39,7 +39,7 @@ test("a stored fork is read back with both certificates", async () => {
   expect((await boot(await seatWith("whole", MARKS))).fork).toEqual(FORK);
 });
 
-test("a store writes a fork together with the format version that keeps earlier releases out", async () => {
+test("a store writes a fork together with the format version that it needs", async () => {
   const seat = await seatWith("written", {});
   const store = await openSeat(seat);
   await store.write({ fork: FORK }).finally(store.close);

@@ -120,7 +120,7 @@ function tablesOf(writes: OpenWriteSet, reads: ReadSet, tip: TipMark | null): Ta
     },
     lowerFloor: setFloor,
     markRevival: (revival) => changes.push(put("marks", "revival", revivalRecord, revival)),
-    // An earlier release would ignore the record, and vote.
+    // A program that ignored the record would vote.
     markFork: (fork) => changes.push(put("marks", "fork", forkRecord, fork), needsFormat(FORK_FORMAT)),
     markRequests({ setFrom, items, ignoringOlder, corrections }) {
       changes.push(put("marks", "requests", requestsRecord, { setFrom, items }));

@@ -112,7 +112,7 @@ test("none of 30 sealed swaps is sandwiched if the attacker exhausts the chain's
   expect(Math.min(counts.skippedForWork, counts.replayed)).toBeGreaterThan(0);
 });
 
-test("under the legacy EVM rules, a proposer sandwiches over a quarter of 50 sealed swaps by resubmitting them decrypted", async ({
+test("under the first EVM rules, a proposer sandwiches over a quarter of 50 sealed swaps by resubmitting them decrypted", async ({
   annotate,
 }) => {
   const counts = await measure({ ...defaultEvm(), rules: undefined }, true, 50);

@@ -34,7 +34,7 @@ test.each([1, 2])("the Ethereum sandwich scenario passes with seed %i", async (s
   expect(play.shown).toHaveLength(3);
 });
 
-test("under the legacy EVM rules, an attacker's decrypted copy of a sealed swap executes, and the lab scenario reports a failure", async () => {
+test("under the first EVM rules, an attacker's decrypted copy of a sealed swap executes, and the lab scenario reports a failure", async () => {
   const { play, sandbox } = playScenario(
     ethereumSandwich,
     1,

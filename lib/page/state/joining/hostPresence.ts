@@ -44,7 +44,7 @@ export function watchHost(
   return repeat(after, CHECK_MS, async () => {
     if (!sessions.some(isMember)) {
       const listed = (await fetch(`/api/rooms/${roomCode}`)).headers.get(HOST_SESSIONS_HEADER);
-      // A refusal, or a server of an older release, says nothing about the host.
+      // A refusal says nothing about the host.
       if (listed === null) return true;
       sessions = JSON.parse(listed);
     }

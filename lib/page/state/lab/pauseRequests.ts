@@ -1,6 +1,6 @@
 /**
  * Asks the people whom a scenario needs to pause, and receives such requests from other pages. A request is only
- * displayed: the person decides. Requests are sent as `look` messages, which older releases ignore.
+ * displayed: the person decides. Requests are sent as `look` messages.
  */
 import { createStore, type StoreApi } from "zustand/vanilla";
 import { askedToPause } from "@/lib/lab/scenarios/play";

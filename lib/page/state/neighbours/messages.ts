@@ -15,7 +15,7 @@ export interface Announced {
   readonly purpose: Self["purpose"];
   /** The whole view only while a tab plays a scenario. Otherwise the seat with its set, the mode and the faults. */
   readonly view: Pick<View, "seat" | "mode" | "faults"> & Partial<View>;
-  /** Asks the other pages to add `tip` to their views. Release 1.6.0 and older neither ask nor answer. */
+  /** Asks the other pages to add `tip` to their views. */
   readonly wantsTips?: boolean;
 }
 

@@ -63,7 +63,7 @@ test("a watching tab that was closed without a word is no longer served", () => 
   expect(deliver()).toBe(0);
 });
 
-test("a tab of release 1.6.0, which announces no block, is still a neighbour", () => {
+test("a tab that has not announced a block yet is a neighbour", () => {
   const { ada, ben, deliver, post } = openTabs();
   const told: number[] = [];
   ben.seats.close();
@@ -71,7 +71,7 @@ test("a tab of release 1.6.0, which announces no block, is still a neighbour", (
   ada.seats.watchTip((height) => told.push(height));
   const { seat, mode, faults, table, seatedFrom } = ben.view;
   const seats = [{ session: "session 1", purpose: "seat", view: { seat, mode, faults, table, seatedFrom } }] as const;
-  post({ type: "seats", from: "old page", seats, wantsViews: false, isNew: true });
+  post({ type: "seats", from: "other page", seats, wantsViews: false, isNew: true });
   deliver();
   expect(ada.seats.isNeighbour(1)).toBe(true);
   expect(told).toEqual([4]);

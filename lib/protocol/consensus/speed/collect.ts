@@ -29,7 +29,7 @@ const HEARD_MS = 20_000;
 
 /**
  * If a proposer fails to collect the votes this many times in a row, this validator assumes that the proposer never
- * collects votes. The proposer may have measured no low-latency links, or may run an earlier release.
+ * collects votes. The proposer may have measured no low-latency links.
  */
 const UNCOLLECTED_MAX = 3;
 /**
@@ -90,7 +90,7 @@ export function judgeCollector(context: StepContext): void {
 
 /**
  * Broadcasts a certificate that this validator has built from votes, if it is the round's proposer and may have been the only
- * one to get some of them. One near validator is enough for that, because it may see a near quorum or run an earlier release.
+ * one to get some of them. One near validator is enough for that, because it may see a near quorum.
  */
 export function sendCertificate(context: StepContext, certificate: Certificate): void {
   const { state, table } = context;

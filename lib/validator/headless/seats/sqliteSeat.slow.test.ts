@@ -231,7 +231,7 @@ describe("a store in a SQLite file", () => {
     engine.close();
     await engine.closed();
     await expect(openSqliteSeat(path, OPTIONS)).rejects.toThrow(`got storage format ${later + 1} from a newer release`);
-    // Releases 1.1.0 and 1.2.0 look only here.
+    // A program that reads only the file's header finds the version too.
     const file = new Sqlite(path);
     expect(file.prepare("pragma user_version").all()).toEqual([{ user_version: later + 1 }]);
     file.close();

@@ -13,7 +13,7 @@ import { revivalFault, stuckOf, weakenedOf } from "./reviving";
 const OTHERS = [0, 2, 3];
 const BLANK: Standing = {
   type: "standing",
-  release: "1.2.0",
+  release: "2.0.0",
   lostUntil: 0,
   vouched: [],
   motions: [],

@@ -26,7 +26,7 @@ const second = sampleBlock(first, ["b"]);
 
 let openFiles: (seat: string) => Promise<JournalFiles>;
 const open = (): Promise<DurableStore> => openSeat(name, { openFiles });
-/** As an older release does, and a browser that has no such files. */
+/** As a browser does that has no such files. */
 const openWithout = (): Promise<DurableStore> => openSeat(name, { openFiles: async () => null });
 
 beforeEach(async () => {

@@ -175,7 +175,7 @@ async function move(state: State): Promise<void> {
   }
 }
 
-/** Changes that are too large for the journal, or that an older release must see. */
+/** Changes that are too large for the journal, or marks that an opener without the journal must see. */
 async function writeThrough(state: State, changes: readonly Change[]): Promise<void> {
   if (state.fresh.meets(changes) || state.moving?.meets(changes)) await settle(state);
   await state.inTurn(() => give(state, changes, {}));

@@ -1,6 +1,6 @@
 /**
- * What the database says of the journal beside it. Whoever opens the database without its journal, as an older release
- * does, may lack the newest votes. The mark `forgot` tells them so (P17): they vote again once that is safe, and clear it. So
+ * What the database says of the journal beside it. Whoever opens the database without its journal, as a browser without
+ * file access does, may lack the newest votes. The mark `forgot` tells them so (P17): they vote again once that is safe, and clear it. So
  * it is set as long as the journal may be ahead of the database, and what this seat has really forgotten is said here.
  */
 import { codec, flag, struct, u32, u64 } from "@/lib/protocol/chain/codec";

@@ -106,7 +106,7 @@ export const votingChecks = [
     await store.write({ promisedAttempt: 3, promisedNetwork: two });
     const reopened = await crash();
     same((await reopened.boot()).promisedNetwork, one, "the first");
-    // As an older version of this program does.
+    // As in a store of an earlier release.
     await reopened.write({ promisedAttempt: 5 });
     same((await reopened.boot()).promisedNetwork, null, "an attempt of which nobody knows more");
     await reopened.write({ promisedAttempt: 6, promisedNetwork: two });
