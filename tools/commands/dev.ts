@@ -1,6 +1,6 @@
 /** `npm run dev`: the web server of `npm start`, with Next.js in development mode in the place of the build. */
 import { ok } from "@/lib/base/result";
-import { runCommand } from "@/lib/cli/command";
+import { exitSoon, runCommand } from "@/lib/cli/command";
 import type { Listening } from "@/lib/cli/server/listen";
 import type { Pages } from "@/lib/cli/server/serve";
 import { runWebServer } from "@/lib/cli/server/webServer";
@@ -9,7 +9,8 @@ import { helpText } from "@/tools/help";
 
 const USAGE = helpText("dev", "[options]", [], "Takes the options and the variables of `npm start`.");
 
-process.exitCode = await runCommand({ usage: USAGE, read: ok, run: (args) => runWebServer(args, openSources) });
+// Next's file watchers would keep the process running after the server has stopped.
+process.exitCode = exitSoon(await runCommand({ usage: USAGE, read: ok, run: (args) => runWebServer(args, openSources) }));
 
 async function openSources({ hostname, port }: Listening): Promise<Pages> {
   // app/origins.ts reads HOSTNAME, and next.config.ts reads ROUNDTABLE_NO_NOTICE.

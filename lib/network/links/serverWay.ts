@@ -54,7 +54,7 @@ const IDLE_TICKS = 60;
 /** The close codes of lasting refusals: the relay is off, the address has used its budget, the server is full. */
 const REFUSALS: readonly number[] = [4_000, 4_001, 4_002];
 const NO_SOCKET = "No WebSocket reaches the server's relay. A proxy on the way may block WebSockets.";
-const NO_RELAY = 'This development server has no relay, but "npm start" has one.';
+const NO_RELAY = 'This server has no relay, because Next.js runs alone. Start it with "npm start".';
 
 interface State {
   readonly open: OpenRelay;

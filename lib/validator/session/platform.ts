@@ -17,7 +17,7 @@ export interface TabPlatform {
   readonly openStream: OpenStream;
   /** Opens a WebSocket to a path of the server. */
   openSocket(path: string): RelaySocket;
-  /** True if the page says so, as under `npm run dev` (app/layout.tsx). */
+  /** True if the page says so, as under `next start` (app/layout.tsx). */
   readonly serverLacksRelay?: boolean;
   /** Null where the browser has none or it is switched off. */
   readonly rtc: WebRtc | null;
