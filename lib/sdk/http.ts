@@ -2,7 +2,9 @@
  * One HTTP exchange with a gateway, through whatever stands before it (RFC 9110). A reverse proxy or CDN may redirect,
  * ask for a password, limit bodies and rates, and answer with pages of its own. Retries are left to transport.ts.
  */
+import { BodyOverLimit, boundedText } from "@/lib/base/boundedBody";
 import { boundedJson, JSON_LIMITS, JsonOverLimit } from "@/lib/base/json";
+import { retryAfterOf } from "@/lib/base/retryAfter";
 import { RoundtableError } from "./error";
 import { notProven } from "./refusals";
 import { withWait } from "./retry";
@@ -69,7 +71,7 @@ async function errorOf(response: Response, address: string): Promise<RoundtableE
   const problem = await jsonOf(response, address).catch(() => null);
   const fields = (problem ?? {}) as Readonly<Record<string, unknown>>;
   const { code, detail, retryable, retryAfterMs, first } = fields;
-  const waitMs = typeof retryAfterMs === "number" ? retryAfterMs : retryAfterOf(headers);
+  const waitMs = typeof retryAfterMs === "number" ? retryAfterMs : retryAfterOf(headers, Date.now());
   const target = headers.get("location") ?? (url === "" || url === address ? null : url);
   const moved = target === null ? "" : `; the server redirects to ${target.slice(0, 200)}`;
   if (typeof code === "string" && typeof retryable === "boolean") {
@@ -95,26 +97,16 @@ function meaningOf(status: number): readonly [code: string, want: string] {
   return [isTemporary(status) ? "unreachable" : "unknown-endpoint", "a response from a Roundtable gateway"];
 }
 
-/** RFC 9110 §10.2.3: seconds, or a date. The date counts from the response's own, since the two clocks may differ. */
-function retryAfterOf(headers: Headers): number | null {
-  const given = headers.get("retry-after") ?? "";
-  if (/^\d+$/.test(given)) return 1_000 * Number(given);
-  const waitMs = Date.parse(given) - (Date.parse(headers.get("date") ?? "") || Date.now());
-  return waitMs > 0 ? waitMs : null;
-}
-
 /** Decompressed. A block of the largest kind has 4 MiB of transactions, in hexadecimal, and their ids. */
-export const RESPONSE_CHARS_MAX = 32 * 1024 * 1024;
+export const RESPONSE_BYTES_MAX = 32 * 1024 * 1024;
 
 /** The body as JSON. @throws RoundtableError */
 export async function jsonOf(response: Response, address: string): Promise<unknown> {
-  const decoder = new TextDecoder();
-  let text = "";
-  for await (const chunk of chunksOf(response, address)) {
-    text += decoder.decode(chunk, { stream: true });
-    if (text.length > RESPONSE_CHARS_MAX)
-      throw notProven(`the response from ${address} exceeds the limit of ${RESPONSE_CHARS_MAX} characters`);
-  }
+  const text = await boundedText(response.body, RESPONSE_BYTES_MAX).catch((fault: unknown) => {
+    throw fault instanceof BodyOverLimit
+      ? notProven(`the response from ${address} exceeds the limit of ${RESPONSE_BYTES_MAX} bytes`)
+      : unreachable(address, fault);
+  });
   try {
     return boundedJson(text, JSON_LIMITS.document);
   } catch (fault) {

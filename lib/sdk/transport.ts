@@ -4,7 +4,7 @@ import { readEvents } from "@/lib/base/sse";
 import { onAbort, throwIfAborted } from "./abort";
 import type { Readiness } from "./api";
 import { RoundtableError } from "./error";
-import { chunksOf, exchange, foreign, jsonOf, problems, RESPONSE_CHARS_MAX, unreachable } from "./http";
+import { chunksOf, exchange, foreign, jsonOf, problems, RESPONSE_BYTES_MAX, unreachable } from "./http";
 import { hasCode, pauseOrAbort, persist } from "./retry";
 import type { Server } from "./server";
 
@@ -119,7 +119,7 @@ async function* events(
     const request = { address, credentials, accept: "text/event-stream", signal: connection.signal };
     const response = await Promise.race([exchange(request), connection.lost]);
     if (/html/i.test(response.headers.get("content-type") ?? "")) throw foreign("events", response, address);
-    for await (const { data } of readEvents(heard(response), new TextDecoder(), { charsMax: RESPONSE_CHARS_MAX }))
+    for await (const { data } of readEvents(heard(response), new TextDecoder(), { charsMax: RESPONSE_BYTES_MAX }))
       yield boundedJson(data, JSON_LIMITS.document);
   } catch (fault) {
     if (!(fault instanceof RoundtableError)) throw unreachable(address, fault);

@@ -1,10 +1,10 @@
 /** JSON-RPC calls to an L1 over HTTP. A provider's URL often holds a key, so errors name only its host. */
 
 import { isUrl, loginOf, secretsIn } from "@/lib/base/address";
+import { boundedText } from "@/lib/base/boundedBody";
 import { fromHex } from "@/lib/base/bytes";
 import { boundedJson, JSON_LIMITS, JsonOverLimit } from "@/lib/base/json";
 import { decoded } from "@/lib/base/pasted";
-import { responseText } from "@/lib/base/responseText";
 
 export type Call = (method: string, params?: readonly unknown[]) => Promise<unknown>;
 
@@ -129,7 +129,7 @@ function withReason(message: string, data: unknown): string {
 
 /** Null if the body is no JSON. */
 async function answerOf(response: Response): Promise<Answer | null> {
-  const text = await responseText(response, ANSWER_BYTES_MAX);
+  const text = await boundedText(response.body, ANSWER_BYTES_MAX);
   try {
     return boundedJson(text, JSON_LIMITS.document) as Answer | null;
   } catch (fault) {

@@ -5,6 +5,7 @@
  */
 
 import type { IncomingHttpHeaders } from "node:http";
+import { BodyOverLimit, boundedBytes } from "@/lib/base/boundedBody";
 import { err, ok, type Result } from "@/lib/base/result";
 import { BODY_BYTES_MAX } from "@/lib/network/signaling/messages";
 import { problemOf, type Refusal, refuse } from "@/lib/network/signaling/problem";
@@ -32,22 +33,9 @@ export async function readJson(request: ApiRequest): Promise<Result<unknown, Ref
 export async function readBytes(request: ApiRequest, limit: number): Promise<Result<Uint8Array, Refusal>> {
   if (Number(request.headers.get("content-length") ?? 0) > limit) return err(tooLarge(limit));
   if (request.body instanceof Uint8Array) return request.body.length > limit ? err(tooLarge(limit)) : ok(request.body);
-  const chunks: Uint8Array[] = [];
-  let size = 0;
-  const reader = request.body?.getReader();
-  try {
-    for (let next = await reader?.read(); next !== undefined && !next.done; next = await reader?.read()) {
-      size += next.value.length;
-      if (size > limit) {
-        await reader?.cancel();
-        return err(tooLarge(limit));
-      }
-      chunks.push(next.value);
-    }
-  } catch {
-    return err(BROKEN_OFF);
-  }
-  return ok(Buffer.concat(chunks, size));
+  return boundedBytes(request.body, limit).then(ok, (fault: unknown) =>
+    err(fault instanceof BodyOverLimit ? tooLarge(limit) : BROKEN_OFF),
+  );
 }
 
 /**

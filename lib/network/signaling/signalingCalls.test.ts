@@ -29,6 +29,6 @@ test("a response is dropped at its limit in bytes", async () => {
   const body = new ReadableStream({ pull: (to) => (left-- > 0 ? to.enqueue(spaces) : to.close()), cancel });
   const calls = createCalls("http://table.example", async () => new Response(body));
   const response = await calls.signal("7QK4MZ2X" as RoomCode, { ...SIGNAL, messages: [...SIGNAL.messages] });
-  expect(response).toMatchObject({ error: { code: "unreachable", detail: "the answer exceeds 16777216 bytes" } });
+  expect(response).toMatchObject({ error: { code: "unreachable", detail: "the body exceeds 16777216 bytes" } });
   expect(cancel).toHaveBeenCalled();
 });

@@ -3,7 +3,9 @@
  * proxy's password, follows a redirect without turning a POST into a GET, and observes Retry-After. An error page of the
  * proxy becomes a problem document, which the signaling client retries.
  */
+
 import { WebSocket } from "ws";
+import { retryAfterOf } from "@/lib/base/retryAfter";
 import type { RelaySocket } from "@/lib/network/links/ports";
 import { problemOf, refuse } from "@/lib/network/signaling/problem";
 import { httpRequest } from "./httpRequest";
@@ -73,7 +75,7 @@ export function createServerFetch(
     }
     if (status === 401) return refused(`${got}; put the proxy's credentials in the URL: https://user:password@host`);
     if (status === 403 || status === 407) return refused(`${got}; the proxy denies access to this client`);
-    const waitMs = retryAfterOf(response.headers);
+    const waitMs = Math.min(retryAfterOf(response.headers, Date.now()) ?? 0, WAIT_MS_MAX);
     const detail = waitMs > 0 ? `${got} with a Retry-After header` : got;
     if (waitMs > 0) held = { status, detail, untilMs: nowMs() + waitMs };
     return problemResponse(status, detail, waitMs);
@@ -114,14 +116,6 @@ function targetOf({ headers }: Response, from: URL): URL | null {
 /** A redirect to another path leads to a login page or the like. One from https to http is never followed. */
 const isSameRequest = (from: URL, to: URL): boolean =>
   to.pathname === from.pathname && (to.protocol === "https:" || to.protocol === from.protocol);
-
-/** RFC 9110 §10.2.3: seconds, or a date, which counts from the response's own. 0 without the header. */
-function retryAfterOf(headers: Headers): number {
-  const given = headers.get("retry-after") ?? "";
-  const sentMs = Date.parse(headers.get("date") ?? "") || Date.now();
-  const waitMs = /^\d+$/.test(given) ? 1_000 * Number(given) : Date.parse(given) - sentMs;
-  return waitMs > 0 ? Math.min(waitMs, WAIT_MS_MAX) : 0;
-}
 
 function problemResponse(status: number, detail: string, retryAfterMs = 0): Response {
   const problem = problemOf(refuse(status === 429 ? "rate-limited" : "unreachable", detail, { retryAfterMs }));

@@ -2,7 +2,8 @@
  * Links to a shared moment. The page compresses and encrypts the moment, and the server stores only the ciphertext. The
  * key is in the URL fragment, which browsers do not send to the server.
  */
-import { type Bytes, concatBytes, fromHex, toHex } from "@/lib/base/bytes";
+import { boundedBytes, boundedText } from "@/lib/base/boundedBody";
+import { type Bytes, fromHex, toHex } from "@/lib/base/bytes";
 import { messageOf } from "@/lib/base/messageOf";
 import { momentKeyIn } from "@/lib/base/pasted";
 import { err, ok, type Result } from "@/lib/base/result";
@@ -142,25 +143,7 @@ const FORMAT = "gzip";
 const TEXT_BYTES_MAX = 64 * 1024 * 1024;
 
 const compress = (text: string): Promise<Bytes> =>
-  bytesOf(new Blob([text]).stream().pipeThrough(new CompressionStream(FORMAT)), Number.POSITIVE_INFINITY);
+  boundedBytes(new Blob([text]).stream().pipeThrough(new CompressionStream(FORMAT)), Number.POSITIVE_INFINITY);
 
-const decompress = async (packed: Bytes): Promise<string> =>
-  new TextDecoder().decode(
-    await bytesOf(new Blob([packed]).stream().pipeThrough(new DecompressionStream(FORMAT)), TEXT_BYTES_MAX),
-  );
-
-/** @throws RangeError beyond `limit` bytes */
-async function bytesOf(stream: ReadableStream<Uint8Array>, limit: number): Promise<Bytes> {
-  const parts: Uint8Array[] = [];
-  let size = 0;
-  const reader = stream.getReader();
-  for (let next = await reader.read(); !next.done; next = await reader.read()) {
-    size += next.value.length;
-    if (size > limit) {
-      await reader.cancel();
-      throw new RangeError(`got a moment of more than ${limit} bytes`);
-    }
-    parts.push(next.value);
-  }
-  return concatBytes(...parts);
-}
+const decompress = (packed: Bytes): Promise<string> =>
+  boundedText(new Blob([packed]).stream().pipeThrough(new DecompressionStream(FORMAT)), TEXT_BYTES_MAX);
