@@ -39,7 +39,7 @@ export const VALIDATOR_LAYERS = {
     what: "the durable store: one interface, in IndexedDB, in memory and on any key-value engine",
     program: "worker",
     folders: ["base", "protocol/crypto", "protocol/merkle", "protocol/chain", "protocol/wire", "validator/records"],
-    packages: ["idb"],
+    packages: ["crc-32", "idb"],
   },
   "lib/validator/machine": part("the validator as a pure state machine: an input goes in, effects come out"),
   "lib/validator/machine/state": part("the machine's state, inputs and effects"),

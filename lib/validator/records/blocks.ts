@@ -1,6 +1,7 @@
 import type { FinalityCertificate } from "@/lib/protocol/chain/certificate";
 import type { Header } from "@/lib/protocol/chain/header";
 import type { BlockId, Height, TxId } from "@/lib/protocol/chain/ids";
+import type { SeatStep } from "@/lib/protocol/chain/proof";
 import type { Transaction } from "@/lib/protocol/chain/transaction";
 
 /** A block with its transactions: final at `header.height`, or a candidate that a vote rests on. */
@@ -46,3 +47,13 @@ export interface Kept {
 
 /** The start of a store that has dropped nothing. */
 export const ALL_KEPT: Kept = { height: 1, logIndex: 0 };
+
+/** The block of a validator set change that an anchor skipped, as `Store.block` returns it. */
+export const stepBlock = ({ header, certificate }: SeatStep): FinalBlock => ({
+  blockId: certificate.blockId,
+  header,
+  certificate,
+  certified: true,
+  txIds: [],
+  body: null,
+});

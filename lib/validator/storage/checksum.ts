@@ -3,6 +3,7 @@
  * (P17). It guards against accidents, not against forgery: whoever can write to the disk has the key anyway. The sum
  * covers the record's key too, so that a record under a wrong key does not pass.
  */
+import CRC32 from "crc-32";
 import { nodeZlib } from "@/lib/base/builtins";
 import type { Bytes } from "@/lib/base/bytes";
 import { readU32, writeU32 } from "@/lib/protocol/chain/packing";
@@ -41,7 +42,7 @@ export function unflip(place: string, guarded: Bytes): Bytes | undefined {
   if (isInSum) return bytes;
   for (let bit = 8 * length - 1, effect = POLYNOMIAL | 0; bit >= 0; bit--, effect = shifted(effect)) {
     if (effect !== difference) continue;
-    bytes[bit >>> 3] = byteAt(bytes, bit >>> 3) ^ (1 << (bit & 7));
+    bytes[bit >>> 3] = (bytes[bit >>> 3] as number) ^ (1 << (bit & 7));
     return bytes;
   }
   return undefined;
@@ -50,38 +51,14 @@ export function unflip(place: string, guarded: Bytes): Bytes | undefined {
 /** The register after one more zero bit. */
 const shifted = (crc: number): number => (crc & 1 ? (crc >>> 1) ^ POLYNOMIAL : crc >>> 1);
 
-/** A call of zlib costs as much as this many bytes. zlib also returns 0, whatever came before, for an empty array. */
-const NATIVE_BYTES_MIN = 128;
+/** Below this length, a call of zlib costs more than it saves. zlib also returns 0, whatever came before, for an empty array. */
+const NATIVE_BYTES_MIN = 256;
 
 /** @param place ASCII */
 function sum(place: string, bytes: Uint8Array): number {
-  let crc = ~0;
-  for (let i = 0; i < place.length; i++) crc = (crc >>> 8) ^ (TABLE[(crc ^ place.charCodeAt(i)) & 0xff] as number);
   const fastest = bytes.length < NATIVE_BYTES_MIN ? crc32 : (nodeZlib?.crc32 ?? crc32);
-  return fastest(bytes, ~crc >>> 0);
+  return fastest(bytes, CRC32.bstr(place) >>> 0);
 }
 
-/** The CRC-32 of `bytes`; `before` continues the sum of what came before them. Four bytes at a time, and then the rest. */
-export function crc32(bytes: Uint8Array, before = 0): number {
-  let crc = ~before;
-  let i = 0;
-  for (; i + 4 <= bytes.length; i += 4) {
-    crc ^= byteAt(bytes, i) | (byteAt(bytes, i + 1) << 8) | (byteAt(bytes, i + 2) << 16) | (byteAt(bytes, i + 3) << 24);
-    crc = after(3, crc) ^ after(2, crc >>> 8) ^ after(1, crc >>> 16) ^ after(0, crc >>> 24);
-  }
-  for (; i < bytes.length; i++) crc = (crc >>> 8) ^ after(0, crc ^ byteAt(bytes, i));
-  return ~crc >>> 0;
-}
-
-const byteAt = (bytes: Uint8Array, i: number): number => bytes[i] as number;
-
-/** What the lowest byte of `crc` becomes once it and that many zero bytes have gone through the sum. */
-const after = (zeros: number, crc: number): number => TABLE[256 * zeros + (crc & 0xff)] as number;
-
-/** The reversed polynomial 0x04C11DB7: 256 entries for one byte, then 256 for one with a zero byte behind it, and so on. */
-const TABLE = new Int32Array(4 * 256);
-for (let i = 0; i < TABLE.length; i++) {
-  let crc = i < 256 ? i : (TABLE[i - 256] as number);
-  for (let bit = 0; bit < 8; bit++) crc = shifted(crc);
-  TABLE[i] = crc;
-}
+/** The CRC-32 of `bytes`; `before` continues the sum of what came before them. */
+export const crc32 = (bytes: Uint8Array, before = 0): number => CRC32.buf(bytes, before) >>> 0;

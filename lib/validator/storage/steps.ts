@@ -5,20 +5,10 @@
 import type { Height } from "@/lib/protocol/chain/ids";
 import type { SeatStep } from "@/lib/protocol/chain/proof";
 import { setOfStep } from "@/lib/protocol/chain/seatStep";
-import type { FinalBlock } from "@/lib/validator/records/blocks";
+import { type FinalBlock, stepBlock } from "@/lib/validator/records/blocks";
 import type { Change, Engine } from "./engine";
 import { numberKey, setKey } from "./keys";
 import { blockRecord, openWhole, put, setRecord } from "./records";
-
-/** The block of a skipped change, as `Store.block` returns it. */
-export const stepBlock = ({ header, certificate }: SeatStep): FinalBlock => ({
-  blockId: certificate.blockId,
-  header,
-  certificate,
-  certified: true,
-  txIds: [],
-  body: null,
-});
 
 export const stepKey = (height: Height): string => `step/${numberKey(height)}`;
 

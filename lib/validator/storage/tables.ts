@@ -23,6 +23,7 @@ import {
   type FinalBlock,
   type Kept,
   type Span,
+  stepBlock,
   type TxPlace,
 } from "@/lib/validator/records/blocks";
 import type { StoredRequests } from "@/lib/validator/records/requests";
@@ -31,7 +32,6 @@ import { applyBatch, type Tables, type TipMark } from "./apply";
 import { firstKeptColumn, isInWindow, keptFrom, missingFrom } from "./kept";
 import { blockKey, certificateRecordKey, evidenceKey, numberKey, numberOf, slotKey, tileRecordKey } from "./keys";
 import { withoutWhole, withSkipped } from "./missing";
-import { stepBlock } from "./steps";
 import type { BootImage, Identity } from "./store";
 
 export interface MemoryTables {
