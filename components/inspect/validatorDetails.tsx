@@ -8,6 +8,7 @@ import { Badge } from "@/components/ui/badge";
 import { Button } from "@/components/ui/button";
 import { cn } from "@/components/ui/cn";
 import { CopyButton } from "@/components/ui/copyButton";
+import { bytesWords } from "@/lib/base/words";
 import { seatSummaries, THROUGH_SERVER_WORDS } from "@/lib/page/selectors/seatSummary";
 /** The details of a validator: its key, this tab's link to it, and its record. */
 import { useLinkWords } from "@/lib/page/state/display/useLinkWords";
@@ -62,7 +63,9 @@ export function ValidatorDetails({ seat }: { readonly seat: number }) {
           </Row>
           {summary.isThroughServer && <Row name="Link">{THROUGH_SERVER_WORDS}</Row>}
           <Row name="Round trip">{summary.rttMs === null ? "–" : `${summary.rttMs.toFixed(1)} ms`}</Row>
-          {peer !== undefined && <Row name="In, out">{`${kilobytes(peer.bytesIn)}, ${kilobytes(peer.bytesOut)}`}</Row>}
+          {peer !== undefined && (
+            <Row name="In, out">{`${bytesWords(peer.bytesIn)}, ${bytesWords(peer.bytesOut)}`}</Row>
+          )}
           {counted.blamed !== null && <Row name="Protocol violation">{counted.blamed.detail}</Row>}
         </Rows>
       </Section>
@@ -117,8 +120,6 @@ function LookButton({ seat }: { readonly seat: number }) {
     </Button>
   );
 }
-
-const kilobytes = (bytes: number): string => (bytes < 1_024 ? `${bytes} B` : `${(bytes / 1_024).toFixed(1)} KiB`);
 
 const MARKS = {
   signed: ["●", "text-attest"],

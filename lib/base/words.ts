@@ -9,6 +9,15 @@ export function withSeat(name: string, seat: number): string {
   return name === words || name.endsWith(`(${words})`) ? name : `${name} (${words})`;
 }
 
+/** "3 B", "60 kB", "4.2 MB". */
+export function bytesWords(bytes: number): string {
+  if (bytes < 1e6) return bytes < 1e3 ? `${bytes} B` : `${Math.round(bytes / 1e3)} kB`;
+  return bytes < 1e9 ? `${(bytes / 1e6).toFixed(1)} MB` : `${(bytes / 1e9).toFixed(1)} GB`;
+}
+
+/** "0.5 MiB", for amounts whose limit is set in that unit. */
+export const mibWords = (bytes: number): string => `${Number((bytes / 2 ** 20).toFixed(1))} MiB`;
+
 const ORDINALS = new Intl.PluralRules("en", { type: "ordinal" });
 const ENDINGS: Readonly<Record<string, string>> = { one: "st", two: "nd", few: "rd" };
 

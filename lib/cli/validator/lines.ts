@@ -1,6 +1,6 @@
 /** Formats a headless validator's events as human-readable lines. */
 import { unreachable } from "@/lib/base/assert";
-import { countOf } from "@/lib/base/words";
+import { countOf, mibWords } from "@/lib/base/words";
 import { missingWords, seatWords } from "@/lib/validator/headless/attendance";
 import type { HeadlessEvent } from "@/lib/validator/headless/events";
 import type { Member } from "@/lib/validator/headless/failedRounds";
@@ -67,7 +67,7 @@ export function lineOf(event: HeadlessEvent): string {
     case "history":
       return `the stored history starts at block ${event.first}`;
     case "snapshot":
-      return `loading the snapshot of Ethereum block ${event.blockNumber}: ${countOf(event.pieces, "piece")} (${(event.bytes / 2 ** 20).toFixed(1)} MiB) received, at least ${event.missing} left`;
+      return `loading the snapshot of Ethereum block ${event.blockNumber}: ${countOf(event.pieces, "piece")} (${mibWords(event.bytes)}) received, at least ${event.missing} left`;
     case "snapshot-loaded":
       return `loaded the snapshot of Ethereum block ${event.blockNumber}`;
     case "certificates-resumed":

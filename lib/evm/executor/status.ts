@@ -1,6 +1,6 @@
 /** What an executor reports to its host, for the validator, the page, the log and the metrics. */
 import { unreachable } from "@/lib/base/assert";
-import { countOf } from "@/lib/base/words";
+import { countOf, mibWords } from "@/lib/base/words";
 import { certificateOf } from "./certifier";
 import { wholeStates } from "./ownStates";
 import type { Node } from "./phases";
@@ -49,13 +49,11 @@ function waitingOf({ phase, deps, facts }: Node): string | null {
         return "the Ethereum chain needs the state that the genesis names, which a validator with --from SNAPSHOT gives to its peers";
       if (download === null)
         return `the Ethereum chain needs a snapshot of table block ${Math.max(from, facts.first - 1)} or later, and no peer has offered one yet`;
-      return `the Ethereum chain is loading the snapshot of block ${download.certificate.state.blockNumber} (${mib(download.walk.progress.bytes)} so far)`;
+      return `the Ethereum chain is loading the snapshot of block ${download.certificate.state.blockNumber} (${mibWords(download.walk.progress.bytes)} so far)`;
     }
     case "too-large":
-      return `the state of the Ethereum chain is larger than this node's limit of ${mib(deps.policy.snapshotBytesMax ?? 0)}`;
+      return `the state of the Ethereum chain is larger than this node's limit of ${mibWords(deps.policy.snapshotBytesMax ?? 0)}`;
     default:
       return unreachable(phase);
   }
 }
-
-const mib = (bytes: number): string => `${Number((bytes / 2 ** 20).toFixed(1))} MiB`;

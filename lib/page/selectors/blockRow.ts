@@ -2,6 +2,7 @@
  * The row of blocks. It follows the table's height instead of the validator's own, so that a height has the same place in all
  * windows of one size, and the blocks that a validator lacks are gaps.
  */
+import { bytesWords } from "@/lib/base/words";
 import type { TxId } from "@/lib/protocol/chain/ids";
 import type { Params } from "@/lib/protocol/chain/params";
 import { changeIn } from "@/lib/protocol/chain/seatChange";
@@ -103,7 +104,7 @@ export function txLine(params: LineParams, tx: Transaction): TxLine {
   if (sealing !== null) return label(sealing === "sealed transaction" ? "sealed" : "key shares");
   if (changeIn(tx) !== null) return label("table change");
   const { length } = tx.payload;
-  const size = length < 1_000 ? `${length} B` : `${Math.round(length / 1_000)} kB`;
+  const size = bytesWords(length);
   const text = payloadText(tx.payload);
   if (text === null) return label(tx.namespace === params.evm?.namespace ? "Ethereum" : `binary, ${size}`);
   if (length > QUOTED_BYTES_MAX) return label(`text, ${size}`);

@@ -1,5 +1,5 @@
 /** What the Ethereum view says about state certificates (E17), snapshots (E18) and seats whose state differs (E19). */
-import { countOf, withSeat } from "@/lib/base/words";
+import { countOf, mibWords, withSeat } from "@/lib/base/words";
 import { countWords, wholeWords } from "./etherWords";
 import type { RootSummary } from "./rootWords";
 import { listWords } from "./rounds";
@@ -37,4 +37,4 @@ export function differingWords({ n, q, validators }: Signers, keys: readonly str
 
 /** The total is unknown until the end, because each piece names further pieces. */
 export const snapshotWords = (it: Readonly<Record<"blockNumber" | "pieces" | "bytes" | "missing", number>>): string =>
-  `Loading the certified state of block ${it.blockNumber} from peers: ${countWords(it.pieces, "piece")} checked (${(it.bytes / 2 ** 20).toFixed(1)} MiB), at least ${wholeWords(it.missing)} to go.`;
+  `Loading the certified state of block ${it.blockNumber} from peers: ${countWords(it.pieces, "piece")} checked (${mibWords(it.bytes)}), at least ${wholeWords(it.missing)} to go.`;

@@ -18,11 +18,10 @@ export const PHASE_WORDS: Readonly<Record<Phase, string>> = {
 
 export const seatName = ({ table }: View, seat: number): string => calledIn(table?.validators, seat);
 
-/** "Ada", "Ada and Ben", "Ada, Ben and Cai"; with "or" in its place. */
-export function listWords(words: readonly string[], link: "and" | "or" = "and"): string {
-  if (words.length < 2) return words[0] ?? "nobody";
-  return `${words.slice(0, -1).join(", ")} ${link} ${words.at(-1)}`;
-}
+const LIST = new Intl.ListFormat("en-GB");
+
+/** "Ada", "Ada and Ben", "Ada, Ben and Cai". */
+export const listWords = (words: readonly string[]): string => (words.length === 0 ? "nobody" : LIST.format(words));
 
 export interface Tally {
   /** The votes for the block that has the most. */

@@ -1,5 +1,7 @@
 /** How much a table stores in this browser. */
+
 import { createSerialQueue } from "@/lib/base/serialQueue";
+import { bytesWords } from "@/lib/base/words";
 import { localMemory } from "@/lib/page/state/browser/storages";
 import { measureSeat } from "@/lib/validator/storage/survey";
 import { bytesOfEvents } from "./events";
@@ -27,8 +29,3 @@ export const sizeOf = (
       return bytes === 0 ? "size unknown" : `over ${bytesWords(bytes)}`;
     return bytes === 0 ? "no data" : bytesWords(bytes);
   });
-
-function bytesWords(bytes: number): string {
-  if (bytes < 1e6) return `${Math.ceil(bytes / 1e3)} kB`;
-  return bytes < 1e9 ? `${(bytes / 1e6).toFixed(1)} MB` : `${(bytes / 1e9).toFixed(1)} GB`;
-}
