@@ -2,7 +2,7 @@
  * A virtual clock and a seeded random generator for tests. The clock jumps from event to event. Promises settle between
  * events, so asynchronous code runs unchanged as long as it waits for promises only.
  */
-import { assert, present } from "@/lib/base/assert";
+import { assert } from "@/lib/base/assert";
 import type { World } from "@/lib/network/links/ports";
 
 export interface VirtualTime extends World {
@@ -20,20 +20,19 @@ export interface VirtualTime extends World {
 
 interface Event {
   readonly atMs: number;
-  /** Events of one moment run in the order in which they were made. */
-  readonly order: number;
   readonly run: () => void;
 }
 
 export function createVirtualTime(seed: number): VirtualTime {
-  const heap: Event[] = [];
+  /** The next event is the last. Events of one moment run in the order in which they were made. */
+  const queue: Event[] = [];
   const random = mulberry32(seed);
   let nowMs = 0;
-  let order = 0;
 
   const after = (delayMs: number, run: () => void): void => {
     assert(delayMs >= 0, "nothing happens in the past");
-    pushEvent(heap, { atMs: nowMs + delayMs, order: order++, run });
+    const atMs = nowMs + delayMs;
+    queue.splice(queue.findLastIndex((event) => event.atMs > atMs) + 1, 0, { atMs, run });
   };
   const every = (periodMs: number, run: () => void): void =>
     after(periodMs, () => {
@@ -43,12 +42,12 @@ export function createVirtualTime(seed: number): VirtualTime {
   async function runUntilDone(isDone: () => boolean, untilMs: number): Promise<boolean> {
     await settled();
     while (!isDone()) {
-      const next = heap[0];
+      const next = queue.at(-1);
       if (next === undefined || next.atMs > untilMs) {
         nowMs = Math.max(nowMs, untilMs);
         return isDone();
       }
-      popEvent(heap);
+      queue.pop();
       nowMs = next.atMs;
       next.run();
       await settled();
@@ -73,37 +72,6 @@ export function createVirtualTime(seed: number): VirtualTime {
 
 /** Resolves when all pending promise callbacks have run: a macrotask runs after all microtasks. */
 const settled = (): Promise<void> => new Promise((done) => setImmediate(done));
-
-const isSooner = (a: Event, b: Event): boolean => (a.atMs === b.atMs ? a.order < b.order : a.atMs < b.atMs);
-
-function pushEvent(heap: Event[], event: Event): void {
-  let at = heap.length;
-  heap.push(event);
-  while (at > 0) {
-    const parent = (at - 1) >> 1;
-    const above = present(heap[parent], "the event above");
-    if (!isSooner(event, above)) break;
-    heap[at] = above;
-    heap[parent] = event;
-    at = parent;
-  }
-}
-
-function popEvent(heap: Event[]): void {
-  const last = present(heap.pop(), "an event");
-  if (heap.length === 0) return;
-  heap[0] = last;
-  for (let at = 0; ; ) {
-    let least = at;
-    for (const child of [2 * at + 1, 2 * at + 2]) {
-      const candidate = heap[child];
-      if (candidate !== undefined && isSooner(candidate, present(heap[least], "an event"))) least = child;
-    }
-    if (least === at) return;
-    [heap[at], heap[least]] = [present(heap[least], "an event"), present(heap[at], "an event")];
-    at = least;
-  }
-}
 
 /** Tommy Ettinger's mulberry32: 32 bits of state, good enough to pick delays. */
 function mulberry32(seed: number): () => number {

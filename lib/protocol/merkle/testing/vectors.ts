@@ -2,7 +2,7 @@
  * Test support: the inclusion vectors of transparency-dev/merkle as verdicts, so that Node and a browser can run the
  * very same checks. Reading the files is left to the caller.
  */
-import type { Bytes } from "@/lib/base/bytes";
+import { fromBase64 } from "@/lib/base/base64";
 import { verifyInclusion } from "@/lib/protocol/merkle/verify";
 
 /** The parts used of one vector. Sizes are quoted before parsing, since they may be any uint64. */
@@ -27,17 +27,4 @@ export function inclusionVerdict(name: string, json: string) {
     fromBase64(vector.root),
   );
   return { name, got: verified.ok ? "accepted" : "refused", want: vector.wantErr ? "refused" : "accepted" };
-}
-
-const ALPHABET = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
-
-function fromBase64(text: string): Bytes {
-  const digits = text.replace(/=+$/, "");
-  const bytes = new Uint8Array(Math.floor((digits.length * 3) / 4));
-  let bits = 0;
-  for (let i = 0; i < digits.length; i++) {
-    bits = ((bits << 6) | ALPHABET.indexOf(digits.charAt(i))) & 0xfff;
-    if (i % 4 > 0) bytes[Math.floor((i * 3) / 4)] = bits >> (6 - 2 * (i % 4));
-  }
-  return bytes;
 }
