@@ -20,7 +20,18 @@ export const FENCES_FILE = "tools/layers/layers.biome.json";
 
 const FOLDERS: readonly (readonly [string, Layer])[] = Object.entries(LAYERS);
 const ANY_TEST = "**/*.test.{ts,tsx}";
-const TEST_PACKAGES = ["vitest", "fast-check", "fake-indexeddb", "culori", "viem", "ethers", "libsql", "ws", "node:*"];
+const TEST_PACKAGES = [
+  "vitest",
+  "fast-check",
+  "@noble/curves",
+  "fake-indexeddb",
+  "culori",
+  "viem",
+  "ethers",
+  "libsql",
+  "ws",
+  "node:*",
+];
 const SOLIDITY = "@/tools/testing/solidity";
 
 export const fencesText = (): string => JSON.stringify({ overrides: fences() }, null, 2);

@@ -25,7 +25,13 @@ export const WASM_MODULES = {
     // SIMD speeds up the constant-time table lookups. A runtime without SIMD refuses the module, and uses noble.
     rustFlags: ["-Ctarget-feature=+simd128"],
   },
-  evm: { folder: resolve(ROOT, "lib/evm/engine/wasm"), file: "roundtable_evm.wasm", isGzipped: true },
+  evm: {
+    folder: resolve(ROOT, "lib/evm/engine/wasm"),
+    file: "roundtable_evm.wasm",
+    isGzipped: true,
+    // By default, k256 uses 64-bit limbs here. WebAssembly has no 128-bit product, so those are much slower.
+    rustFlags: ['--cfg=cpubits="32"'],
+  },
 } as const satisfies Record<string, WasmModule>;
 
 export const WASM_TARGET = "wasm32-unknown-unknown";

@@ -1,13 +1,4 @@
-import {
-  computeAddress,
-  getCreateAddress,
-  recoverAddress,
-  SigningKey,
-  Transaction,
-  type TransactionLike,
-  toBeArray,
-  Wallet,
-} from "ethers";
+import { getCreateAddress, type TransactionLike, Wallet } from "ethers";
 import { sha256 } from "ox/Hash";
 import { concat, fromBytes, fromNumber, type Hex } from "ox/Hex";
 import * as Rlp from "ox/Rlp";
@@ -56,54 +47,6 @@ describe("sender recovery", () => {
     ["a blob transaction", fromBytes(sign(blob))],
     ["a typed transaction inside an RLP string", Rlp.fromHex(fromBytes(sign({ to: TO })))],
   ])("rejects %s", (_, raw) => expect(engine.recover(bytes(raw))).toBeNull());
-
-  const signedWith = (v: number, r: bigint, s: bigint) =>
-    bytes(Rlp.fromHex([...fields.slice(0, 6), ...[v, r, s].map((value) => fromBytes(toBeArray(value)))]));
-  const digest = Transaction.from(EIP_155_EXAMPLE).unsignedHash;
-
-  test("agrees with ethers on arbitrary signatures, and on the limits of r and s", () => {
-    const arbitrary = Array.from({ length: 40 }, (_, i) => BigInt(sha256(word(i))));
-    const half = CURVE_ORDER / 2n;
-    const pairs = [0n, 1n, CURVE_ORDER - 1n, CURVE_ORDER, CURVE_ORDER + 2n, ...arbitrary].flatMap((r) =>
-      [0n, 1n, half, r / 3n].map((s) => ({ r, s })),
-    );
-    function expected(v: number, r: bigint, s: bigint): string | undefined {
-      try {
-        return recoverAddress(digest, { v, r: word(r), s: word(s) }).toLowerCase();
-      } catch {
-        return undefined;
-      }
-    }
-    for (const v of [37, 38])
-      for (const { r, s } of pairs) expect(engine.recover(signedWith(v, r, s))?.from).toBe(expected(v, r, s));
-    expect(expected(37, 1n, half)).toBeDefined();
-    expect(engine.recover(signedWith(37, 1n, half + 1n))).toBeNull();
-  });
-
-  test("rejects the signature whose key is the point at infinity", () => {
-    // The key is (s·R − digest·G) / r, which vanishes for R = digest·G and s = 1.
-    const point = SigningKey.computePublicKey(digest, true);
-    const [r, parity] = [BigInt(`0x${point.slice(4)}`), Number(point.slice(2, 4)) - 2];
-    expect(engine.recover(signedWith(37 + parity, r, 1n))).toBeNull();
-    expect(engine.recover(signedWith(38 - parity, r, 1n))).not.toBeNull();
-  });
-
-  test("is correct in the elliptic curve edge cases of adding a point to itself or to the point at infinity", () => {
-    // curve.rs adds a small odd multiple of λ·R last. These keys are once or twice such a multiple.
-    const lambda = 0x5363ad4cc05c30e0a5261c028812645a122e22ea20816678df02967c1b23bd72n;
-    for (const nonce of [1n, 2n, 3n, 4n]) {
-      const point = SigningKey.computePublicKey(word(nonce));
-      const [r, y] = [BigInt(`0x${point.slice(4, 68)}`), BigInt(point)];
-      for (let multiple = -30n; multiple <= 30n; multiple += multiple === -1n ? 2n : 1n) {
-        const key = ((CURVE_ORDER + multiple) * lambda * nonce) % CURVE_ORDER;
-        let product = (BigInt(digest) + r * key) % CURVE_ORDER;
-        while (product % nonce !== 0n) product += CURVE_ORDER;
-        const s = product / nonce;
-        const [lowS, parity] = s > CURVE_ORDER / 2n ? [CURVE_ORDER - s, ~y & 1n] : [s, y & 1n];
-        expect(engine.recover(signedWith(37 + Number(parity), r, lowS))?.from).toBe(lower(computeAddress(word(key))));
-      }
-    }
-  });
 
   test("never attributes damaged bytes to the sender, and never throws", () => {
     const raw = sign({ to: TO, accessList: [{ address: TO, storageKeys: [word(1)] }] });

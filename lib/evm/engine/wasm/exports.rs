@@ -1,6 +1,5 @@
 //! Exports the methods of `Engine` (types.ts) to engine.ts. revm executes under the rules of Osaka.
 mod calls;
-mod curve;
 mod deposit;
 mod host;
 mod machine;
@@ -40,7 +39,7 @@ extern "C" fn genesis() -> *const u8 {
     })
 }
 
-/// The result is empty for an invalid transaction. `recover_signer` rejects a high `s` (EIP-2).
+/// The result is empty for an invalid transaction.
 #[unsafe(no_mangle)]
 extern "C" fn recover() -> *const u8 {
     serve(|input, output| {

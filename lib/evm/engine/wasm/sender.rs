@@ -1,20 +1,18 @@
-//! Recovers a transaction's sender (SEC 1, version 2, section 4.1.6). The function of k256 also verifies the signature
-//! against the recovered key, which doubles the time and cannot fail for a low `s`.
-use crate::curve::{ORDER, Point, combine};
+//! Recovers a transaction's sender. alloy's `recover_signer` uses an older k256, which multiplies in constant time and then
+//! verifies the signature against the recovered key, and so takes several times as long.
 use alloy_consensus::TxEnvelope;
-use revm::primitives::{Address, U256};
+use k256::ecdsa::{RecoveryId, Signature, VerifyingKey};
+use k256::elliptic_curve::scalar::IsHigh;
+use revm::primitives::Address;
 
-/// Rejects a high `s` (EIP-2).
+/// Rejects a high `s` (EIP-2). k256 rejects an `r` or `s` that is zero or not below the order, and the point at infinity.
 pub fn recover(transaction: &TxEnvelope) -> Option<Address> {
-    let signature = transaction.signature();
-    let (r, s) = (signature.r(), signature.s());
-    if r.is_zero() || r >= ORDER || s.is_zero() || s > ORDER >> 1 {
+    let signed = transaction.signature();
+    let signature = Signature::from_scalars(signed.r().to_be_bytes::<32>(), signed.s().to_be_bytes::<32>()).ok()?;
+    if signature.s().is_high().into() {
         return None;
     }
-    let point = Point::with_x(r, signature.v())?;
-    let digest = U256::from_be_bytes(transaction.signature_hash().0).reduce_mod(ORDER);
-    let inverse = r.inv_mod(ORDER).expect("r is zero");
-    // The point at infinity is no key.
-    let key = combine(inverse.mul_mod(ORDER - digest, ORDER), inverse.mul_mod(s, ORDER), point)?;
-    Some(Address::from_raw_public_key(&key.to_bytes()))
+    let (digest, id) = (transaction.signature_hash(), RecoveryId::new(signed.v(), false));
+    let key = VerifyingKey::recover_from_prehash(digest.as_slice(), &signature, id).ok()?;
+    Some(Address::from_raw_public_key(&key.to_sec1_point(false).as_bytes()[1..]))
 }
