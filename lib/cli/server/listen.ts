@@ -1,4 +1,4 @@
-/** Opens the web server's port for `start` and `devnet`. Until serve.ts takes over, browsers are told to retry. */
+/** Opens the web server's port for `start`, `dev` and `devnet`. Until serve.ts takes over, browsers are told to retry. */
 import { once } from "node:events";
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
@@ -8,7 +8,7 @@ import { err, ok, type Result } from "@/lib/base/result";
 import { withVariable } from "@/lib/cli/shellHints";
 import { typed } from "@/lib/cli/tools";
 import { isEveryInterface, originOfAddress } from "@/lib/network/http/reach";
-import { FRONT_OPTIONS } from "@/lib/network/http/serverOptions";
+import { DEVELOPMENT_OPTIONS, FRONT_OPTIONS } from "@/lib/network/http/serverOptions";
 import { exemptFromProxy } from "@/lib/validator/headless/proxy";
 import { isTakenLocally } from "./localPort";
 
@@ -22,7 +22,7 @@ export interface Listening {
 }
 
 /**
- * @param command is named in the error message
+ * @param command is named in the error message, and `dev` also accepts the WebSocket of hot reloading
  * @param isOption whether the port comes from `--port`, and not from PORT
  */
 export async function listen(
@@ -35,7 +35,7 @@ export async function listen(
   const hint: Hint = (port) =>
     isOption ? ` ${typed(command, `--port ${port}`)}` : withVariable("PORT", port, typed(command));
   if (await isTakenLocally(hostname, wanted)) return err(portInUse(wanted, hint));
-  const server = createServer(FRONT_OPTIONS, answerNotYet);
+  const server = createServer(command === "dev" ? DEVELOPMENT_OPTIONS : FRONT_OPTIONS, answerNotYet);
   try {
     server.listen(wanted, hostname);
     await once(server, "listening");

@@ -10,11 +10,13 @@ import { noteArrival } from "./timeouts";
  */
 class UpgradingOnlySockets extends IncomingMessage {
   get upgrade(): boolean {
-    if (!opensWebSocket(this)) return this.method === "CONNECT";
-    const url = originForm(this);
-    return isRpcSocketUrl(url) || relayRoomIn(url) !== null;
+    return opensWebSocket(this) ? this.isSocketUrl(originForm(this)) : this.method === "CONNECT";
   }
   set upgrade(_offered: boolean) {}
+
+  protected isSocketUrl(url: string): boolean {
+    return isRpcSocketUrl(url) || relayRoomIn(url) !== null;
+  }
 
   /** The parser pushes null after the request's last byte, also if nothing reads the body. */
   override push(chunk: unknown, encoding?: BufferEncoding): boolean {
@@ -44,6 +46,18 @@ export const FRONT_OPTIONS: ServerOptions = {
   maxHeaderSize: 16 * 1024,
   /** Disabled because Node's own refusal gives no reason. `hostFault` performs the check instead. */
   requireHostHeader: false,
+};
+
+export const isHotReloadUrl = (url: string): boolean => url.startsWith("/_next/hmr");
+
+/** For `npm run dev`, whose pages open one more WebSocket. */
+export const DEVELOPMENT_OPTIONS: ServerOptions = {
+  ...FRONT_OPTIONS,
+  IncomingMessage: class extends UpgradingOnlySockets {
+    protected override isSocketUrl(url: string): boolean {
+      return super.isSocketUrl(url) || isHotReloadUrl(url);
+    }
+  },
 };
 
 /** A client that reads nothing for this long is disconnected; it reconnects by itself. */

@@ -31,7 +31,7 @@ import {
   answerTooBusy,
   hostFault,
 } from "@/lib/network/http/refusals";
-import { originForm, STUCK_MS } from "@/lib/network/http/serverOptions";
+import { isHotReloadUrl, originForm, STUCK_MS } from "@/lib/network/http/serverOptions";
 import { watchClients } from "@/lib/network/http/timeouts";
 import { FAULT_BUCKET } from "@/lib/network/server/costs";
 import type { Hub } from "@/lib/network/server/hub";
@@ -300,7 +300,7 @@ async function upgrade(front: Front, handshake: Handshake): Promise<void> {
   if (badHost !== undefined) return refuseHandshake(socket, badHost);
   const address = identifyClient(front, request);
   request.url = withoutRpcAlias(request, originForm(request), front.rpcTable);
-  if (front.hotReload && request.url.startsWith("/_next/")) return front.hotReload(request, socket, handshake.head);
+  if (front.hotReload && isHotReloadUrl(request.url)) return front.hotReload(request, socket, handshake.head);
   const isForRelay = relayRoomIn(request.url) !== null;
   if (!isForRelay && !isForGateway(request.url))
     return refuseHandshake(socket, refuse("unknown-endpoint", "only a devnet serves /rpc"));
