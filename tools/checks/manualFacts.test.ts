@@ -104,13 +104,14 @@ describe("the reference of the table parameters", () => {
 });
 
 // .ci/releases would skip a row of another form, and takes the last row for the last release.
-test("the list of releases has a commit for each version, oldest first, and every release that Upgrading starts from", () => {
-  const rows = (read("docs/operating/releases.md").match(/^\|.*/gm) ?? []).slice(2);
+test("the list of releases has a commit for each version, oldest first, and every earlier release that the changelog describes", () => {
+  const rows = (read("CHANGELOG.md").split("\n## Releases\n")[1]?.match(/^\|.*/gm) ?? []).slice(2);
   expect(rows.filter((row) => !/^\| \d+\.\d+\.\d+ +\| `[\da-f]{7,40}` +\|$/.test(row))).toEqual([]);
   const versions = rows.map((row) => row.split(" ")[1] ?? "");
   expect(versions).toEqual([...new Set(versions)].sort((a, b) => a.localeCompare(b, "en", { numeric: true })));
-  const upgraded = read("docs/operating/upgrading.md").match(/(?<=^#+ Upgrade from )[\d.]+/gm) ?? ["no section"];
-  expect(versions).toEqual(expect.arrayContaining(upgraded));
+  const [, ...earlier] = read("CHANGELOG.md").match(/(?<=^## )[\d.]+$/gm) ?? [];
+  expect(versions).toEqual(expect.arrayContaining(earlier));
+  expect(earlier).not.toEqual([]);
 });
 
 describe("the IDs of specification rules", () => {
