@@ -11,7 +11,7 @@ import { textOfFile } from "@/lib/base/savedText";
 import { PROOF_FILE_BYTES_MAX, type ProofFile, readProof } from "@/lib/page/state/chain/checking";
 import { ProofCheck } from "./proofCheck";
 
-const textOf = (content: ArrayBuffer): Result<string, string> => textOfFile(new Uint8Array(content));
+const textOf = (content: ArrayBuffer): string => textOfFile(new Uint8Array(content));
 
 export function FileCheck({ dropped }: { readonly dropped: File | null }) {
   const [text, setText] = useState("");
@@ -27,9 +27,8 @@ export function FileCheck({ dropped }: { readonly dropped: File | null }) {
     const isFit = file.size > 0 && file.size <= PROOF_FILE_BYTES_MAX;
     // The file may be deleted or unreadable.
     const content = isFit ? await file.arrayBuffer().then(textOf, () => null) : null;
-    if (content?.ok) return take(content.value);
+    if (content !== null) return take(content);
     setText("");
-    if (content !== null) return setRead(content);
     const unfit = file.size === 0 ? "an empty or deleted file" : `a file of ${file.size} bytes`;
     const found = isFit ? "an unreadable file" : unfit;
     setRead({ ok: false, error: `want a file of 1 to ${PROOF_FILE_BYTES_MAX} bytes, got ${found}` });

@@ -7,7 +7,7 @@ import { Button } from "@/components/ui/button";
 import { cn } from "@/components/ui/cn";
 import { useDroppedFile } from "@/components/ui/useDroppedFile";
 import { messageOf } from "@/lib/base/messageOf";
-import { err } from "@/lib/base/result";
+import { err, ok } from "@/lib/base/result";
 /** The field where a trace file is dropped or chosen. */
 import { textOfFile } from "@/lib/base/savedText";
 import { FILE_BYTES_MAX } from "@/lib/trace/traceFile";
@@ -50,7 +50,7 @@ export function DropZone({ fault, reading, dropped = null, onText }: DropZonePro
     setRefused(null);
     // The file may be deleted, unreadable, or a folder.
     const text = await file.arrayBuffer().then(
-      (content) => textOfFile(new Uint8Array(content)),
+      (content) => ok(textOfFile(new Uint8Array(content))),
       (reason: unknown) => err(messageOf(reason)),
     );
     if (text.ok) await onText(name, text.value);

@@ -10,7 +10,7 @@ import { useDroppedFile } from "@/components/ui/useDroppedFile";
  * Handles files that are dropped anywhere else on the page: a proof is verified, a trace is opened on its page, and a
  * contract's artifact in the Ethereum view.
  */
-import { uncheckedTextOf } from "@/lib/base/savedText";
+import { textOfFile } from "@/lib/base/savedText";
 import { beginsLikeArtifact, offerArtifact } from "@/lib/page/state/ethereum/artifactFile";
 import { useHasEthereum } from "@/lib/page/state/ethereum/useEthereum";
 import { useViewId } from "./address";
@@ -64,7 +64,7 @@ async function kindOf(file: File): Promise<"trace" | "artifact" | "proof"> {
   const start = await file
     .slice(0, 1_000)
     .arrayBuffer()
-    .then((content) => uncheckedTextOf(new Uint8Array(content)))
+    .then((content) => textOfFile(new Uint8Array(content)))
     .catch(() => "");
   // Before traces, because a contract can have a function "run".
   if (beginsLikeArtifact(start)) return "artifact";

@@ -1,9 +1,7 @@
-/** Every reader of a file that a person edits accepts UTF-16, and names the cause if the file mixes encodings. */
+/** Every reader of a file that a person edits accepts a byte order mark, and never returns only a part of the file. */
 import { readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { describe, expect, test } from "vitest";
-import { ok } from "@/lib/base/result";
-import { MIXED_ENCODINGS, textOfFile, uncheckedTextOf } from "@/lib/base/savedText";
 import { readKept } from "@/lib/cli/devnet/keptTable";
 import { readAllocFile } from "@/lib/cli/keys/allocFile";
 import { readKey } from "@/lib/cli/relay/key";
@@ -11,21 +9,13 @@ import { readEnvFiles } from "@/lib/cli/server/envFiles";
 import { testFolder } from "@/lib/files/testing/folders";
 import { passwordFromFile } from "@/lib/network/postgres/passwordFile";
 import { readJsonFile } from "@/lib/validator/headless/keys/document";
-import { MISREAD } from "@/lib/validator/headless/keys/keyFile";
 import { openPeersFile } from "@/lib/validator/headless/peersFile";
-import { APPENDED, markedUtf16 } from "./testing/appended";
+
+const utf16 = (text: string): Buffer => Buffer.from(text, "utf16le");
 
 function portOrWarning(path: string): unknown {
   const warnings: string[] = [];
   return openPeersFile(dirname(path), (_, detail) => void warnings.push(detail)).port() ?? warnings;
-}
-
-function passwordOrError(path: string): string {
-  try {
-    return passwordFromFile(path)();
-  } catch (fault) {
-    return String(fault);
-  }
 }
 
 /** The file's name, its text, its reader, and a part of what the reader returns for that text. */
@@ -41,7 +31,8 @@ const FILES: readonly [string, string, (path: string) => unknown, string][] = [
     "true",
   ],
   ["relayer.hex", "12".repeat(32), readKey, `0x${"12".repeat(32)}`],
-  ["pgpass", "*:*:*:*:sécret", passwordOrError, '"sécret"'],
+  ["keystore.json", '{"version":3,"crypto":{"cipher":"aes-128-ctr"}}', readKey, '"keystore":'],
+  ["pgpass", "*:*:*:*:sécret", (path) => passwordFromFile(path)(), '"sécret"'],
 ];
 
 describe.each(FILES)("%s", (name, text, read, expected) => {
@@ -51,43 +42,32 @@ describe.each(FILES)("%s", (name, text, read, expected) => {
     return JSON.stringify(read(path));
   }
 
-  test("is read in UTF-16", () => {
-    expect(resultOf(markedUtf16(`${text}\r\n`))).toContain(expected);
+  test.each([
+    ["UTF-8", Buffer.from(`\uFEFF${text}\r\n`)],
+    ["UTF-16LE", utf16(`\uFEFF${text}\r\n`)],
+    ["UTF-16BE", utf16(`\uFEFF${text}\r\n`).swap16()],
+  ])("is read in %s with a byte order mark", (_, content) => {
+    expect(resultOf(content)).toContain(expected);
   });
 
-  test("is refused with the cause after a line was appended in another encoding", () => {
-    for (const [how, append] of APPENDED)
-      expect(resultOf(append(`${text}\r\n`, "A=1")), how).toContain(MIXED_ENCODINGS);
+  test.each(["\n", "\r\n", "\r"])("is read with blank lines that end in %j", (end) => {
+    expect(resultOf(Buffer.from(end + text + end + end))).toContain(expected);
   });
+
+  // As in libpq, only the first matching line of a password file counts.
+  if (name !== "pgpass")
+    test("is refused after a shell has appended a line in another encoding", () => {
+      const line = `${text}\r\n`;
+      // The lengths are odd and even, which UTF-16 reads very differently.
+      for (const added of ["A=1\n", "A=1\r\n", "A=12\n", "A=12\r\n"]) {
+        expect(resultOf(Buffer.concat([Buffer.from(line), utf16(added)]))).not.toContain(expected);
+        expect(resultOf(Buffer.concat([utf16(`\uFEFF${line}`), Buffer.from(added)]))).not.toContain(expected);
+      }
+    });
 });
 
-test.each(APPENDED)("a passphrase line counts as misread in a file of %s", (_, append) => {
-  const [line = ""] = uncheckedTextOf(append("secret", "more")).split(/\r?\n/);
-  expect(line).toMatch(MISREAD);
-});
-
-test.each(["晚上一起", "こんにちは", "ਪੰਜਾਬੀ", "•ગુજરાતી", "₹੫ •ਓ …આ", "മലയാളം", "пароль", "😀ਸ ❤️ਸ"])(
-  "%s in UTF-16 is not taken for a mixed file",
-  (words) => {
-    for (const text of [words, `${words}\n${words}\r\n`]) {
-      expect(textOfFile(markedUtf16(text))).toEqual(ok(text));
-      expect(textOfFile(markedUtf16(text).swap16())).toEqual(ok(text));
-    }
-  },
-);
-
-test("UTF-16 without a byte order mark is refused, and is not called mixed", () => {
-  expect(textOfFile(Buffer.from("PORT=1\r\n", "utf16le"))).toMatchObject({
-    error: expect.stringMatching(/^got text in UTF-16/),
-  });
-});
-
-test("UTF-32 is refused, although its byte order mark begins like that of UTF-16", () => {
-  const bytes = Buffer.from(`\uFEFF\0${[..."PORT=1\r\n"].join("\0")}\0`, "utf16le");
-  expect(textOfFile(bytes)).toMatchObject({ error: expect.stringMatching(/^got text in UTF-32/) });
-});
-
-test.each(["B=2\r\n", "B=22\r\n"])("big-endian UTF-16 is refused after %j was appended in UTF-8", (line) => {
-  const bytes = Buffer.concat([markedUtf16("A=1\r\n").swap16(), Buffer.from(line)]);
-  expect(textOfFile(bytes)).toMatchObject({ error: MIXED_ENCODINGS });
+test("a keystore that is invalid JSON is refused with that cause", () => {
+  const path = join(testFolder(), "keystore.json");
+  writeFileSync(path, '{"version":3,}');
+  expect(readKey(path)).toMatchObject({ error: expect.stringContaining("got invalid JSON") });
 });

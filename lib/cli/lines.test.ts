@@ -3,7 +3,6 @@ import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { concatBytes } from "@/lib/base/bytes";
 import { linesOf } from "./lines";
-import { APPENDED } from "./testing/appended";
 
 const encoder = new TextEncoder();
 const decoder = new TextDecoder("utf-8", { ignoreBOM: true });
@@ -57,10 +56,20 @@ describe("the line reader", () => {
     expect(await read(bytes, Array.from(bytes.keys()))).toEqual(["pay é 5", "∑"]);
   });
 
-  test.each(APPENDED)("refuses %s at the first appended line", async (_, append) => {
-    const bytes = append("pay 1\r\npay 2\r\n", "pay 3");
-    for (const cuts of [[], Array.from(bytes.keys())])
-      await expect(read(bytes, cuts)).rejects.toThrow("line 3: got UTF-8 mixed with UTF-16");
+  test("returns no line for an empty file in UTF-16", async () => {
+    expect(await read(utf16("\uFEFF", true))).toEqual([]);
+  });
+
+  test("fails if UTF-16 ends inside a character", async () => {
+    await expect(read(utf16("\uFEFFpay 1\r\npay 2", true).subarray(0, -1))).rejects.toThrow("utf-16le");
+  });
+
+  test("returns a short first line before more input arrives", async () => {
+    async function* typed() {
+      yield encoder.encode("a\n");
+      expect.unreachable();
+    }
+    expect((await linesOf(typed(), BYTES_MAX).next()).value).toEqual({ bytes: encoder.encode("a"), length: 1 });
   });
 
   test("returns exactly the bytes between newlines, wherever the stream is split into chunks", async () => {

@@ -119,7 +119,6 @@ describe("a trace file (a node's exported events)", () => {
     ["with line ends of an old Mac", textOf(LINES).replaceAll("\n", "\r")],
     ["with blank lines at its end", `${textOf(LINES)}\n\n`],
     ["without a final newline", textOf(LINES).trimEnd()],
-    ["with a byte order mark", `\uFEFF${textOf(LINES)}`],
   ])("that was re-saved %s parses to the same content", async (_what, text) => {
     const [was, is] = [await readTraceFile(textOf(LINES)), await readTraceFile(text)];
     if (!(was.ok && is.ok)) return expect(is).toEqual(was);
@@ -130,14 +129,6 @@ describe("a trace file (a node's exported events)", () => {
     });
     // What reads them looks for these at their beginning.
     expect(recording[0]).toMatch(/^\{"type":"state","seq":1,/);
-  });
-
-  test("in UTF-16 is rejected with an error that names the encoding", async () => {
-    const inUtf16 = Array.from(LINES[0] ?? "", (character) => `${character}\0`).join("");
-    expect(await readTraceFile(inUtf16)).toMatchObject({
-      ok: false,
-      error: { detail: expect.stringMatching("UTF-16") },
-    });
   });
 
   test("that names no version of the consensus rules is read as using the first version", async () => {

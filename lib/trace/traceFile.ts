@@ -7,7 +7,6 @@
 import { boundedJson, JSON_LIMITS } from "@/lib/base/json";
 import { fromText, toText } from "@/lib/base/plainText";
 import { err, ok, type Result } from "@/lib/base/result";
-import { savedText } from "@/lib/base/savedText";
 import { countOf } from "@/lib/base/words";
 import type { Genesis } from "@/lib/protocol/chain/genesis";
 import { nextTask } from "./nextTask";
@@ -115,12 +114,9 @@ export const eventLine = (event: TraceEvent): string => toText({ type: "event", 
 export const endLine = (events: number, recorded: number): string => toText({ type: "end", events, recorded });
 
 /** Reads a trace file, also if an editor or another program has saved it since. */
-export async function readTraceFile(file: string): Promise<Result<TraceFile, LineFault>> {
-  if (file.length > FILE_BYTES_MAX)
-    return err({ line: 1, detail: `got a file of ${file.length} characters, want at most ${FILE_BYTES_MAX}` });
-  const saved = savedText(file);
-  if (!saved.ok) return err({ line: 1, detail: saved.error });
-  const text = saved.value;
+export async function readTraceFile(text: string): Promise<Result<TraceFile, LineFault>> {
+  if (text.length > FILE_BYTES_MAX)
+    return err({ line: 1, detail: `got a file of ${text.length} characters, want at most ${FILE_BYTES_MAX}` });
   const lines = text.trimEnd().split(/\r\n?|\n/, FILE_LINES_MAX + 1);
   if (lines.length > FILE_LINES_MAX)
     return err({ line: FILE_LINES_MAX, detail: `got too many lines, want at most ${FILE_LINES_MAX}` });

@@ -32,12 +32,12 @@ export function writeTrace({ kind, seed, seats, invariant }: Failure): WrittenTr
 
 /** Replays a trace file. Returns an error if the file cannot be read or is not a trace. */
 export function replayFile(path: string): Result<Replayed, string> {
-  let text: Result<string, string>;
+  let text: string;
   try {
     text = textOfFile(readFileSync(path));
   } catch (fault) {
     return err(messageOf(fault));
   }
-  const replayed = text.ok ? replay(text.value) : text;
+  const replayed = replay(text);
   return replayed.ok ? replayed : err(`${path}, ${replayed.error}`);
 }

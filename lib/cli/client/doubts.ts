@@ -23,5 +23,8 @@ export async function* withDoubts(lines: AsyncIterable<Line>, say: (doubt: strin
 function doubtOf({ bytes, length }: Line): string | null {
   if (length > bytes.length) return null; // Too long: it will be refused, and may be cut mid-character.
   if (bytes.includes(CR)) return "contains carriage returns, which do not end a line: it is sent as one transaction";
-  return isUtf8(bytes) ? null : "is not valid UTF-8: its bytes are sent unchanged";
+  if (!isUtf8(bytes)) return "is not valid UTF-8: its bytes are sent unchanged";
+  return bytes.includes(0)
+    ? "contains a zero byte, which is unusual in UTF-8 text: its bytes are sent unchanged"
+    : null;
 }

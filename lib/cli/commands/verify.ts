@@ -19,6 +19,7 @@ import { KEY_VARIABLE } from "@/lib/cli/client/options";
 import { onUnread, runCommand } from "@/lib/cli/command";
 import { helpText } from "@/lib/cli/help";
 import { ALLOW_UNKNOWN, readNetwork } from "@/lib/cli/tableOptions";
+import { safeLine } from "@/lib/page/explorer/decode";
 import { decodePayload } from "@/lib/page/selectors/payload";
 import type { LinkIdentity } from "@/lib/protocol/chain/checkpoint";
 import { networkIdOf } from "@/lib/protocol/chain/genesis";
@@ -59,6 +60,8 @@ interface Wanted {
 /** A network's id: 32 bytes. */
 const ID_DIGITS = 64;
 const PAYLOAD_CHARS_MAX = 200;
+/** An error can quote the file. */
+const ERROR_CHARS_MAX = 400;
 /** Read by descriptor, because accessing `process.stdin` makes Node switch it to non-blocking mode. */
 const STDIN = 0;
 
@@ -79,10 +82,8 @@ function readWanted(args: readonly string[]): Result<Wanted, string> {
     if (file === "-" && isatty(STDIN)) console.error("Paste the proof. Ctrl+D ends the input.");
     const bytes = readFile(file);
     if (!bytes.ok) return bytes;
-    const text = textOfFile(bytes.value);
-    if (!text.ok) return text;
     return ok({
-      text: text.value,
+      text: textOfFile(bytes.value),
       network: network.value,
       server: values.server ?? serverIn(values.network ?? ""),
     });
@@ -137,7 +138,7 @@ async function verify({ text, network, server }: Wanted): Promise<number> {
   onUnread(() => undefined);
   const read = proofFromText(text);
   if (!read.ok) {
-    console.error(`Not a proof: ${savedRefusal(text) ?? read.error}`);
+    console.error(`Not a proof: ${savedRefusal(text) ?? safeLine(read.error, ERROR_CHARS_MAX)}`);
     return 1;
   }
   const proof = read.value;

@@ -15,7 +15,7 @@ export function createControl(secret: string, validators: Pick<Validators, "ask"
   async function obey(request: IncomingMessage): Promise<Result<Outcome, Refusal>> {
     if (request.method !== "POST") return err(refuse("method-not-allowed", `got ${request.method}, want POST`));
     // The front has already read the body.
-    const asked = parse(controlSchema, jsonIn(Buffer.from(request.read() ?? "").toString()));
+    const asked = parse(controlSchema, jsonIn(new TextDecoder().decode(Buffer.from(request.read() ?? ""))));
     if (!asked.ok) return asked;
     if (!timingSafeEqual(digestOf(asked.value.secret), digestOf(secret)))
       return err(refuse("not-starter", "got a wrong secret, want the one in the link that this devnet has printed"));

@@ -44,8 +44,7 @@ export function readAllocFile(path: string): Result<Allocated, string> {
 /** Takes the state out of gzip, hexadecimal digits, lines of JSON or a JSON-RPC response. */
 function jsonIn(bytes: Uint8Array): Result<unknown, string> {
   if (bytes[0] === 0x1f && bytes[1] === 0x8b) return unzipped(bytes);
-  const text = textOfFile(bytes);
-  const json = text.ok ? jsonOfText(text.value) : text;
+  const json = jsonOfText(textOfFile(bytes));
   if (!json.ok || !("jsonrpc" in Object(json.value))) return json;
   const { result } = Object(json.value);
   if (result === undefined || result === null) return err(`got a JSON-RPC response without a result, want ${KIND}`);
@@ -59,8 +58,7 @@ function jsonOfText(text: string): Result<unknown, string> {
 
 function unzipped(bytes: Uint8Array): Result<unknown, string> {
   try {
-    const text = textOfFile(gunzipSync(bytes, { maxOutputLength: FILE_BYTES_MAX }));
-    return text.ok ? jsonOrLines(text.value) : text;
+    return jsonOrLines(textOfFile(gunzipSync(bytes, { maxOutputLength: FILE_BYTES_MAX })));
   } catch {
     return err(`got gzip data that is cut short or damaged, or that unpacks to more than ${FILE_BYTES_MAX} bytes`);
   }

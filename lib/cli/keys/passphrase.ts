@@ -8,7 +8,7 @@ import { createInterface } from "node:readline";
 import { Writable } from "node:stream";
 import { fileFault } from "@/lib/base/fileFault";
 import { err, ok, type Result } from "@/lib/base/result";
-import { uncheckedTextOf } from "@/lib/base/savedText";
+import { textOfFile } from "@/lib/base/savedText";
 import { type KeyPair, readKeyFile } from "@/lib/validator/headless/keys/keyFile";
 
 export const PASSPHRASE_VARIABLES = [
@@ -51,7 +51,7 @@ async function readPassphrase(variable: Variable, prompts: readonly string[]): P
 async function firstLineOf(file: string): Promise<Result<string, string>> {
   try {
     // A key may have been encrypted with a misread line, so the line is checked only where it is used (MISREAD).
-    const [line = ""] = uncheckedTextOf(await readFile(file)).split(/\r?\n/);
+    const [line = ""] = textOfFile(await readFile(file)).split(/\r?\n/);
     return line === "" ? err(`the first line of the passphrase file ${file} is empty`) : ok(line);
   } catch (fault) {
     return err(`the passphrase file ${file} cannot be read: ${fileFault(fault)}`);

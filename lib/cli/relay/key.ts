@@ -7,6 +7,7 @@ import { err, ok, type Result } from "@/lib/base/result";
 import { textOfFile } from "@/lib/base/savedText";
 import { addressOf } from "@/lib/bridge/user/sender";
 import { readPassphraseOf } from "@/lib/cli/keys/passphrase";
+import { parseJson } from "@/lib/validator/headless/keys/document";
 import { MISREAD, NOT_UTF8, withoutLineEnd } from "@/lib/validator/headless/keys/keyFile";
 
 export type RelayerKey = Hex | { readonly file: string; readonly keystore: Keystore };
@@ -30,21 +31,20 @@ export function readKey(file: string, variable = ""): Result<RelayerKey, string>
 
 function readText(file: string): Result<string, string> {
   try {
-    return textOfFile(readFileSync(file));
+    return ok(textOfFile(readFileSync(file)));
   } catch (fault) {
     return err(fileFault(fault));
   }
 }
 
 function keystoreIn(file: string, text: string): Result<RelayerKey, string> {
-  const refusal = err(`${file} is no keystore of version 3 with aes-128-ctr, as geth and cast write it`);
-  try {
-    // ethers writes the name with a capital.
-    const { version, id, Crypto, crypto = Crypto } = JSON.parse(text);
-    return version === 3 && crypto.cipher === "aes-128-ctr" ? ok({ file, keystore: { version, id, crypto } }) : refusal;
-  } catch {
-    return refusal;
-  }
+  const json = parseJson(text, "a keystore");
+  if (!json.ok) return err(`cannot read --key-file ${file}: ${json.error}`);
+  // ethers writes the name with a capital.
+  const { version, id, Crypto, crypto = Crypto } = Object(json.value);
+  return version === 3 && crypto?.cipher === "aes-128-ctr"
+    ? ok({ file, keystore: { version, id, crypto } })
+    : err(`${file} is no keystore of version 3 with aes-128-ctr, as geth and cast write it`);
 }
 
 /** Asks for the passphrase of a keystore. */

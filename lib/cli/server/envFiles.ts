@@ -46,9 +46,10 @@ export function readEnvFiles(
     try {
       // A folder named .env is usually a virtual environment of Python.
       if (statSync(join(folder, file), { throwIfNoEntry: false })?.isDirectory() !== false) continue;
-      const read = textOfFile(readFileSync(join(folder, file)));
-      if (!read.ok) return err(`${file} cannot be read: ${read.error}`);
-      const text = read.value;
+      const text = textOfFile(readFileSync(join(folder, file)));
+      // The parser would skip the line, which may be meant to restrict the server. The line may also hold a secret.
+      const stray = entriesOf(text).find(({ name }) => name === undefined);
+      if (stray) return err(`${file}, ${stray.line}: want NAME=value or a # comment, in a file saved as UTF-8`);
       // A file that chooses no address can still refer to the machine's name.
       const known = !given.HOSTNAME || SETS_HOSTNAME.test(text) ? env : { HOSTNAME: given.HOSTNAME, ...env };
       const values = parse(text, known);
@@ -89,13 +90,16 @@ function parse(contents: string, env: Environment): Readonly<Record<string, stri
 
 /** An assignment, whose quoted value may span lines, or any other line that is not a comment. */
 const ENTRY =
-  /^[^\S\r\n]*(?:(?:export\s+)?([\w.-]+)(?:\s*=|:(?=\s))[^\S\r\n]*(?:(["'`])((?:\\.|(?!\2)[^\\])*)\2|(.*))|[^\s#].*)/gm;
+  /^[^\S\r\n]*(?:(?:export\s+)?([\w.-]+)(?:\s*=|:(?=\s))[^\S\r\n]*(?:(["'`])((?:\\.|(?!\2)[^\\])*)\2(?=\s*(?:#|$))|(.*))|[^\s#].*)/gm;
 
-/** Warns of what the parser drops without a word. No warning quotes a value, which may be a secret. */
+const entriesOf = (text: string) =>
+  Array.from(text.matchAll(ENTRY), ({ 1: name, 2: quote, 3: quoted, 4: bare = "", index }) => {
+    return { line: `line ${text.slice(0, index).split(/\r\n?|\n/).length}`, name, quote, quoted, bare };
+  });
+
+/** Warns of what the parser drops from a value without a word. No warning quotes a value, which may be a secret. */
 function lostText(text: string, env: Environment): readonly string[] {
-  return Array.from(text.matchAll(ENTRY)).flatMap(({ 1: name, 2: quote, 3: quoted, 4: bare = "", index }) => {
-    const line = `line ${text.slice(0, index).split(/\r\n?|\n/).length}`;
-    if (name === undefined) return `${line} is ignored, because it does not have the form NAME=value.`;
+  return entriesOf(text).flatMap(({ line, name, quote, quoted, bare }) => {
     const value = quoted ?? bare.replace(/#.*/, "");
     if (value.includes("\ufffd"))
       return `${line}: ${name} has a character that cannot be read. Save the file as UTF-8.`;

@@ -160,9 +160,7 @@ function readFile(files: Tls["files"], keyword: keyof Tls["files"], usual: strin
   const path = files[keyword] ?? join(homedir(), ".postgresql", usual);
   if (files[keyword] === undefined && !existsSync(path)) return undefined;
   try {
-    const text = textOfFile(readFileSync(path));
-    if (!text.ok) throw new Error(text.error);
-    return text.value;
+    return textOfFile(readFileSync(path));
   } catch (error) {
     const reason = codeIn(error) || messageIn(error);
     // As in libpq, a backslash in keyword=value escapes the next character.

@@ -14,9 +14,7 @@ const ENTRY = new RegExp(`^${Array(4).fill(FIELD).join(":")}:(.+)`);
 export function passwordFromFile(path: string): () => string {
   return ({ host, port, database, user }: ClientConfig = {}) => {
     const wanted = [host, String(port), database, user];
-    const text = textOfFile(readFileSync(path));
-    if (!text.ok) throw new Error(`the password file ${path} cannot be read: ${text.error}`);
-    for (const line of text.value.split(/\r?\n/)) {
+    for (const line of textOfFile(readFileSync(path)).split(/\r\n?|\n/)) {
       const [, ...fields] = ENTRY.exec(line) ?? [];
       const values = fields.map((field) => field.replace(/\\([:\\])/g, "$1"));
       if (values[4] && wanted.every((value, at) => fields[at] === "*" || values[at] === value)) return values[4];

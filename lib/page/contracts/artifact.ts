@@ -28,9 +28,7 @@ export async function readArtifact(file: File): Promise<Result<Artifact, string>
   if (/\.(sol|vy)$/i.test(file.name)) return refuse(`is source code, which the page does not compile. ${ADVICE}`);
   const bytes = await file.arrayBuffer().catch(() => null);
   if (bytes === null) return refuse("cannot be read. It may be a folder, or it has changed since you chose it.");
-  const read = textOfFile(new Uint8Array(bytes));
-  if (!read.ok) return refuse(`cannot be read: ${read.error}.`);
-  const text = read.value;
+  const text = textOfFile(new Uint8Array(bytes));
   if (text.trim() === "") return refuse("is empty.");
   const excess = jsonExcess(text, JSON_LIMITS.document);
   if (excess !== undefined) return refuse(`is too large to read (${excess}). ${ADVICE}`);

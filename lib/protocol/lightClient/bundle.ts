@@ -4,7 +4,6 @@ import { fromHex, toHex } from "@/lib/base/bytes";
 import { boundedJson, JSON_LIMITS, JsonOverLimit } from "@/lib/base/json";
 import { messageOf } from "@/lib/base/messageOf";
 import { err, ok, type Result } from "@/lib/base/result";
-import { savedText } from "@/lib/base/savedText";
 import { countOf } from "@/lib/base/words";
 import { certificateParts } from "@/lib/protocol/chain/certificate";
 import { codec, fixedBytes, listUpTo, type Part, struct, u32, u64 } from "@/lib/protocol/chain/codec";
@@ -89,12 +88,9 @@ const QUOTES = 10;
  * Reads what {@link bundleToText} wrote; whitespace may differ. Additional or repeated fields are refused too, since a
  * reader of the file might take them for part of the proof.
  */
-export function bundleFromText(file: string): Result<InclusionBundle, string> {
-  if (file.length > 2 * BUNDLE_BYTES_MAX)
-    return err(`got ${file.length} characters, want at most ${2 * BUNDLE_BYTES_MAX}`);
-  const saved = savedText(file);
-  if (!saved.ok) return saved;
-  const text = saved.value;
+export function bundleFromText(text: string): Result<InclusionBundle, string> {
+  if (text.length > 2 * BUNDLE_BYTES_MAX)
+    return err(`got ${text.length} characters, want at most ${2 * BUNDLE_BYTES_MAX}`);
   let json: unknown;
   try {
     json = boundedJson(text, JSON_LIMITS.message);

@@ -114,16 +114,10 @@ describe("P21: a self-contained inclusion proof", () => {
     ["spaces", file.replaceAll(":", ": ").replaceAll(",", ", ")],
     ["indentation, as on Windows", `${JSON.stringify(fields, null, "\t").replaceAll("\n", "\r\n")}\r\n`],
     ["its fields in another order", JSON.stringify(Object.fromEntries(Object.entries(fields).toReversed()))],
-    ["a byte order mark", `\uFEFF${file}`],
     ["slashes that are escaped", file.replace("/", "\\/")],
     ["the validator count written as 4.0", file.replace('"seats":4', '"seats":4.0')],
   ])("is still parsed if its file is saved with %s", (_what, text) => {
     expect(bundleFromText(text)).toEqual({ ok: true, value: third });
-  });
-
-  test("saved as UTF-16 is refused with an error that names the encoding", () => {
-    const inUtf16 = [...file].map((character) => `${character}\0`).join("");
-    expect(bundleFromText(inUtf16)).toMatchObject({ ok: false, error: expect.stringContaining("UTF-16") });
   });
 
   test.each<readonly [string, string]>([

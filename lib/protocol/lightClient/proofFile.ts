@@ -38,7 +38,7 @@ export function proofFromText(file: string): Result<ProofFile, string> {
 /** None if the file is no JSON object; the reader of the older format then says what it is instead. */
 function fieldsOf(file: string): Result<Readonly<Record<string, unknown>>, string> {
   try {
-    return ok(Object(boundedJson(file.replace(/^\uFEFF/, ""), JSON_LIMITS.message)));
+    return ok(Object(boundedJson(file, JSON_LIMITS.message)));
   } catch (fault) {
     return fault instanceof JsonOverLimit ? err(fault.message) : ok({});
   }

@@ -93,11 +93,14 @@ describe("a receipt's file", () => {
     ["as it was written", file],
     ["with indentation, as on Windows", `${JSON.stringify(fields, null, "\t").replaceAll("\n", "\r\n")}\r\n`],
     ["with its fields in another order", JSON.stringify(Object.fromEntries(Object.entries(fields).toReversed()))],
-    ["with a byte order mark", `\uFEFF${file}`],
     ["with escapes", file.replace("/", "\\/").replace('"tx"', '"\\u0074x"')],
     ["with the height 3 written as 3.0", file.replace('"height":3', '"height":3.0')],
   ])("is parsed %s", (_what, text) => {
     expect(proofFromText(text)).toEqual({ ok: true, value: receipt });
+  });
+
+  test("is parsed with the byte order mark that a user of the SDK has left in its text", () => {
+    expect(receiptFromText(`\uFEFF${file}`)).toEqual({ ok: true, value: receipt });
   });
 
   test.each<readonly [string, string, string]>([
@@ -114,7 +117,6 @@ describe("a receipt's file", () => {
     ["no headers", JSON.stringify({ ...fields, headers: [] }), "got no headers"],
     ["too many values", `[${"0,".repeat(250_000)}0]`, "too many JSON values, want at most 250000"],
     ["more than a MiB", file + " ".repeat(2 ** 20), "want at most 1048576"],
-    ["UTF-16", [...file].map((character) => `${character}\0`).join(""), "UTF-16"],
     ["nothing", " ", "got nothing"],
     ["a JSON array", "[1]", "got [1], want an object"],
     ["invalid JSON", "{", "invalid JSON"],

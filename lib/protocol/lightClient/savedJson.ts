@@ -5,7 +5,6 @@
 import { boundedJson, JSON_LIMITS, type JsonLimits, JsonOverLimit } from "@/lib/base/json";
 import { messageOf } from "@/lib/base/messageOf";
 import { err, ok, type Result } from "@/lib/base/result";
-import { savedText } from "@/lib/base/savedText";
 
 /** @param what the file should be, e.g. "a receipt" */
 export function parseSaved(
@@ -16,9 +15,8 @@ export function parseSaved(
 ): Result<unknown, string> {
   // Hexadecimal and punctuation take a byte a character; only names of people take more.
   if (file.length > bytesMax) return err(`got ${file.length} characters, want at most ${bytesMax}`);
-  const saved = savedText(file);
-  if (!saved.ok) return saved;
-  const text = saved.value;
+  // A user of the SDK reads the file, and `readFile(path, "utf8")` keeps a byte order mark.
+  const text = file.replace(/^\uFEFF/, "");
   if (text.trim() === "") return err(`got nothing, want ${what}`);
   try {
     const json = boundedJson(text, limits);

@@ -85,11 +85,10 @@ const emptyContent = (): Content => ({ port: null, validators: new Map() });
 function readContent(path: string): Result<Content, string> {
   try {
     if (statSync(path).size > FILE_BYTES_MAX) return err(`the file is larger than ${FILE_BYTES_MAX} bytes`);
-    const text = textOfFile(readFileSync(path));
-    return text.ok ? contentOf(JSON.parse(text.value)) : text;
+    return contentOf(JSON.parse(textOfFile(readFileSync(path))));
   } catch (fault) {
     if (codeOf(fault) === "ENOENT") return ok(emptyContent());
-    return err(fault instanceof SyntaxError ? "the file is not JSON" : fileFault(fault));
+    return err(fault instanceof SyntaxError ? "the file is not JSON in UTF-8" : fileFault(fault));
   }
 }
 

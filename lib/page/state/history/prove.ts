@@ -3,7 +3,6 @@
  * simulator.
  */
 
-import { savedText } from "@/lib/base/savedText";
 import { countOf } from "@/lib/base/words";
 import { watched } from "@/lib/page/state/browser/outdated";
 import type { Proof } from "@/lib/trace/proof";
@@ -41,13 +40,7 @@ export function prove(file: TraceFile, text: string, tell: (proof: Proof) => voi
   const report = (proof: Proof): void => tell(underRules(proof, file.of.rules));
   if (file.of.type === "run") {
     const { digest } = file.of;
-    const saved = savedText(text);
-    return askOnce<Rerun>(
-      spawnRun(),
-      saved.ok ? saved.value : text,
-      (rerun) => report(proofOfRun(rerun, digest)),
-      report,
-    );
+    return askOnce<Rerun>(spawnRun(), text, (rerun) => report(proofOfRun(rerun, digest)), report);
   }
   if (file.recording.length === 0) {
     report({ type: "none" });

@@ -38,8 +38,7 @@ export interface Document {
 export function readJsonFile(path: string, kind: string): Result<Document, string> {
   const read = readBounded(path);
   if (!read.ok) return read;
-  const text = textOfFile(read.value.bytes);
-  const parsed = text.ok ? parseJson(text.value, kind) : text;
+  const parsed = parseJson(textOfFile(read.value.bytes), kind);
   return parsed.ok ? ok({ json: parsed.value, stats: read.value.stats }) : parsed;
 }
 
@@ -62,7 +61,7 @@ export function readDocument(path: string, format: Format): Result<Document, str
 }
 
 const damaged = (_message: string, place: string): string =>
-  `the file is damaged or of another kind: got invalid JSON${place === "" ? "" : ` at ${place}`}`;
+  `the file is damaged or of another kind: got invalid JSON${place === "" ? "" : ` at ${place}`}, want JSON saved as UTF-8`;
 
 export function readBounded(path: string): Result<{ bytes: Uint8Array; stats: Stats }, string> {
   try {

@@ -8,7 +8,6 @@ import type { Stats } from "node:fs";
 import * as z from "zod/mini";
 import { type Bytes, concatBytes, fromHex, isHex, toHex } from "@/lib/base/bytes";
 import { err, ok, type Result } from "@/lib/base/result";
-import { UTF8_AS_UTF16 } from "@/lib/base/savedText";
 import { parse } from "@/lib/network/signaling/fields";
 import { identityLine, type PublicIdentity, parseIdentity } from "@/lib/protocol/chain/identityLine";
 import type { PublicKey } from "@/lib/protocol/chain/ids";
@@ -37,8 +36,8 @@ const COSTS = [2 ** 14, 2 ** 15, 2 ** 16, 2 ** 17, 2 ** 18, 2 ** 19, 2 ** 20] as
  * Decoders replace every byte that is not UTF-8 with U+FFFD, so different passphrases in a Windows code page become the
  * same text. UTF-16 without a byte order mark leaves control characters.
  */
-export const MISREAD = new RegExp(String.raw`\uFFFD|[^\P{Cc}\t\r\n]|${UTF8_AS_UTF16.source}`, "u");
-export const NOT_UTF8 = "is not UTF-8 text (or its file mixes UTF-8 and UTF-16)";
+export const MISREAD = /\uFFFD|[^\P{Cc}\t\r\n]/u;
+export const NOT_UTF8 = "is not UTF-8 text";
 
 /** The error does not quote the value, which may be a secret. */
 const hex = (bytes: number) =>
