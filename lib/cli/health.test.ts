@@ -7,12 +7,8 @@ vi.mock("node:http", () => ({
   },
 }));
 
-test("an invalid PORT is an error in the environment, and means the default in a .env file, as for the server", async () => {
-  const env = { PORT: "http" };
-  expect(await checkHealth(env)).toMatchObject({ error: expect.stringContaining("got PORT http") });
-  expect(await checkHealth(env, { PORT: ".env" })).toMatchObject({
-    error: expect.stringContaining("Nothing listens at http://127.0.0.1:3000/api/health"),
-  });
+test("an invalid PORT is an error, as for the server", async () => {
+  expect(await checkHealth({ PORT: "http" })).toMatchObject({ error: expect.stringContaining("got PORT http") });
 });
 
 test("the addresses of Kubernetes Services are not taken for ports", async () => {

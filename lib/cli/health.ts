@@ -19,8 +19,8 @@ const RESPONSE_MS = 4_000;
 const RESPONSE_CHARS_MAX = 300;
 
 /** The first process that accepts a connection decides. Both outcomes are a sentence. */
-export async function checkHealth(env: Environment, fileOf: Environment = {}): Promise<Result<string, string>> {
-  const urls = healthUrls(env, fileOf);
+export async function checkHealth(env: Environment): Promise<Result<string, string>> {
+  const urls = healthUrls(env);
   if (!urls.ok) return urls;
   for (const url of urls.value) {
     try {
@@ -37,14 +37,13 @@ export async function checkHealth(env: Environment, fileOf: Environment = {}): P
   return err(`Nothing listens at ${urls.value.join(" or ")}. A validator listens only if METRICS_PORT is set.`);
 }
 
-function healthUrls(env: Environment, fileOf: Environment): Result<readonly string[], string> {
+function healthUrls(env: Environment): Result<readonly string[], string> {
   const ports: Record<string, number> = {};
   for (const name of ["PORT", "GATEWAY_PORT", "METRICS_PORT"].filter((each) => unquoted(env[each]))) {
     if (isServiceLink(name, env[name])) continue;
     const port = integer(0, PORT_MAX)(unquoted(env[name]));
-    if (port.ok) ports[name] = port.value;
-    // A server runs on its default port if a .env file has an invalid one.
-    else if (!fileOf[name]) return err(`got ${name} ${env[name]}, ${port.error}`);
+    if (!port.ok) return err(`got ${name} ${env[name]}, ${port.error}`);
+    ports[name] = port.value;
   }
   const { PORT = PORT_DEFAULT, GATEWAY_PORT = PORT < PORT_MAX ? PORT + 1 : 0, METRICS_PORT } = ports;
   return ok([

@@ -3,6 +3,7 @@
  * user started is the supervisor: it keeps its process ID, takes the signals, and exits with the child's exit code.
  */
 import { spawn } from "node:child_process";
+import { ok, type Result } from "@/lib/base/result";
 import { readVariables } from "@/lib/settings/read";
 import { SUPERVISE } from "@/lib/settings/variables";
 import { EXIT_USAGE } from "./command";
@@ -16,10 +17,9 @@ export const EARLIER_RUNS: number | null =
 /**
  * False in the child, and if the command must run in one process, as under a debugger, profiler or other supervisor.
  */
-export function isSupervisor(): boolean {
-  if (EARLIER_RUNS !== null) return false;
-  const values = readVariables(SUPERVISE, process.env, (sentence) => console.warn(sentence));
-  return values.ok && values.value.ROUNDTABLE_SUPERVISE;
+export function isSupervisor(): Result<boolean, string> {
+  const values = readVariables(SUPERVISE, process.env);
+  return values.ok ? ok(EARLIER_RUNS === null && values.value.ROUNDTABLE_SUPERVISE) : values;
 }
 
 export interface SupervisorOptions<Up> {

@@ -10,7 +10,7 @@ export type Warn = (sentence: string, name: string) => void;
 
 /**
  * Returns the values, or a sentence about the first invalid one.
- * @param warn is told of each invalid value that is replaced by its default
+ * @param warn is told of each port that Kubernetes has set, which counts as unset
  * @param fileOf names the file from which a variable comes
  */
 export function readVariables<V extends Variables>(
@@ -20,7 +20,7 @@ export function readVariables<V extends Variables>(
   fileOf: Environment = {},
 ): Result<Values<V>, string> {
   const values: Record<string, unknown> = {};
-  for (const [name, { schema, tolerated, isSecret }] of Object.entries(variables)) {
+  for (const [name, { schema, isSecret }] of Object.entries(variables)) {
     const parsed = schema.safeParse(env[name] ?? "");
     values[name] = parsed.success ? parsed.data : schema.parse("");
     if (parsed.success) continue;
@@ -30,9 +30,7 @@ export function readVariables<V extends Variables>(
     }
     const [file, message = ""] = [fileOf[name], parsed.error.issues[0]?.message];
     const got = isSecret ? `an invalid ${name}` : `${name} ${env[name]}`;
-    const fault = `${file ? `${file}: ` : ""}${message.startsWith("want") ? `got ${got}, ` : ""}${message}`;
-    if (tolerated === undefined || (tolerated === "in files" && !file)) return err(fault);
-    warn?.(`${fault}. The default applies.`, name);
+    return err(`${file ? `${file}: ` : ""}${message.startsWith("want") ? `got ${got}, ` : ""}${message}`);
   }
   return ok(values as Values<V>);
 }

@@ -26,8 +26,6 @@ export interface Variable {
   readonly what: string;
   /** Parses the variable's text, which is empty if the variable is unset. */
   readonly schema: z.ZodMiniType<unknown, string>;
-  /** Where earlier releases ran with an invalid value. Such a value gives a warning and the default, not an error. */
-  readonly tolerated?: "always" | "in files";
   /** An error does not repeat the value. */
   readonly isSecret?: boolean;
 }
@@ -59,12 +57,10 @@ export const LOG = {
   LOG_LEVEL: {
     what: `least severe level that is logged (${LEVELS.join(", ")}; default info)`,
     schema: kind(oneOf(LEVELS, { warning: "warn" }), "info"),
-    tolerated: "in files",
   },
   LOG_FORMAT: {
     what: "text (default), or json for one JSON object per line on standard output",
     schema: kind(oneOf(["text", "json"]), "text"),
-    tolerated: "in files",
   },
 } satisfies Variables;
 
@@ -73,7 +69,6 @@ const SHARED = {
   TRUST_PROXY: {
     what: "set to 1 behind a proxy that sets X-Forwarded-For to the client's address",
     schema: kind(onOrOff, false),
-    tolerated: "always",
   },
   L1_URL: {
     what: "JSON-RPC endpoint from which tabs read the Layer 1 (default: a practice L1)",
@@ -89,14 +84,12 @@ export const SERVER = {
   PORT: {
     what: `TCP port to listen on (0 to ${PORT_MAX}; default ${PORT_DEFAULT})`,
     schema: kind(port, PORT_DEFAULT),
-    tolerated: "in files",
   },
   HOSTNAME: { what: "address to listen on (default: all interfaces)", schema: kind(host, undefined) },
   ...SHARED,
   HSTS: {
     what: "value of the Strict-Transport-Security header (default: not sent)",
     schema: kind((text) => readHsts(text.replace(/\s+/g, " ")), null),
-    tolerated: "in files",
   },
   ICE_SERVERS: {
     what: 'STUN and TURN servers as JSON: [{"urls":"turn:…","username":"…","credential":"…"}]',
@@ -108,12 +101,10 @@ export const SERVER = {
   STUN_PORT: {
     what: "UDP port of the built-in STUN server, which runs unless ICE_SERVERS is set (default 3478)",
     schema: kind(port, undefined),
-    tolerated: "in files",
   },
   RELAY: {
     what: "set to 0 to stop relaying for peers that have no other path to each other",
     schema: kind(onOrOff, true),
-    tolerated: "in files",
   },
   GATEWAY_DATA: { what: "data folder of the built-in gateway (default .data/gateway/server)", schema: path },
 } satisfies Variables;
@@ -171,7 +162,6 @@ export const SUPERVISE = {
   ROUNDTABLE_SUPERVISE: {
     what: "set to 0 to run in a single process, without restart after a crash",
     schema: kind(onOrOff, true),
-    tolerated: "always",
   },
 } satisfies Variables;
 

@@ -1,8 +1,8 @@
 /** `npm run dev`: the web server of `npm start`, with Next.js in development mode in the place of the build. */
-import { ok } from "@/lib/base/result";
 import { exitSoon, runCommand } from "@/lib/cli/command";
 import type { Listening } from "@/lib/cli/server/listen";
 import type { Pages } from "@/lib/cli/server/serve";
+import { readFlags } from "@/lib/cli/server/settings";
 import { runWebServer } from "@/lib/cli/server/webServer";
 import { ROOT } from "@/lib/cli/tools";
 import { helpText } from "@/tools/help";
@@ -10,7 +10,9 @@ import { helpText } from "@/tools/help";
 const USAGE = helpText("dev", "[options]", [], "Takes the options and the variables of `npm start`.");
 
 // Next's file watchers would keep the process running after the server has stopped.
-process.exitCode = exitSoon(await runCommand({ usage: USAGE, read: ok, run: (args) => runWebServer(args, openSources) }));
+process.exitCode = exitSoon(
+  await runCommand({ usage: USAGE, read: readFlags, run: (flags) => runWebServer(flags, openSources) }),
+);
 
 async function openSources({ hostname, port }: Listening): Promise<Pages> {
   // app/origins.ts reads HOSTNAME, and next.config.ts reads ROUNDTABLE_NO_NOTICE.

@@ -150,11 +150,13 @@ function readWanted(args: readonly string[]): Result<Wanted, string> {
   });
 }
 
-function start(wanted: Wanted, log: Log): Promise<number> {
+async function start(wanted: Wanted, log: Log): Promise<number> {
   // A parent process has already warned of the same settings.
   if (IS_OF_SERVER || EARLIER_RUNS !== null) return serve(wanted, log);
   for (const warning of wanted.warnings) console.warn(warning);
-  return (isSupervisor() ? superviseGateway : serve)(wanted, log);
+  const supervises = isSupervisor();
+  if (!supervises.ok) return giveUp(supervises.error);
+  return (supervises.value ? superviseGateway : serve)(wanted, log);
 }
 
 /** Resolves to the exit code. */

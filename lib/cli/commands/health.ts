@@ -16,7 +16,7 @@ process.exitCode = await runWith("health", {}, health, ENVIRONMENT);
 
 async function health(): Promise<number> {
   const files = readEnvFiles(process.env);
-  const checked = files.ok ? await checkHealth(files.value.env, files.value.fileOf) : files;
+  const checked = files.ok ? await checkHealth(files.value.env) : files;
   console.log(checked.ok ? checked.value : checked.error);
   return checked.ok ? 0 : 1;
 }

@@ -26,6 +26,12 @@ test("if its port is in use, the server exits with 1 and suggests another port",
   holder.close();
 });
 
+test("if an option is unknown, the server exits with 64 and names the option", async () => {
+  const { code, complaint } = await start({ PORT: "0", HOSTNAME: "127.0.0.1" }, ["--hostnme", "127.0.0.1"]);
+  expect(code).toBe(64);
+  expect(complaint).toContain("Unknown option '--hostnme'");
+});
+
 test("if PORT is out of range, the server exits with 1 and quotes the value", async () => {
   const { code, complaint } = await start({ PORT: "70000" });
   expect(code).toBe(1);

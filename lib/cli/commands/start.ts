@@ -2,9 +2,8 @@
  * `npm start`: builds the app if the build is missing or older than the sources, then serves it on PORT (3000) and
  * HOSTNAME (all interfaces) until it is stopped.
  */
-import { ok } from "@/lib/base/result";
 import { runCommand } from "@/lib/cli/command";
-import { USAGE } from "@/lib/cli/server/settings";
+import { readFlags, USAGE } from "@/lib/cli/server/settings";
 import { runWebServer } from "@/lib/cli/server/webServer";
 
-process.exitCode = await runCommand({ usage: USAGE, read: ok, run: runWebServer });
+process.exitCode = await runCommand({ usage: USAGE, read: readFlags, run: runWebServer });

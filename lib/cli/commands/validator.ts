@@ -7,6 +7,7 @@
 import { setTimeout } from "node:timers/promises";
 import { messageOf } from "@/lib/base/messageOf";
 import { countOf } from "@/lib/base/words";
+import { withDoubts } from "@/lib/cli/client/doubts";
 import { giveUp, onUnread, runCommand } from "@/lib/cli/command";
 import { linesOf } from "@/lib/cli/lines";
 import { type Log, withLog } from "@/lib/cli/log";
@@ -44,6 +45,8 @@ process.exit(
 async function validate(wanted: Wanted, log: Log): Promise<number> {
   const refusal = wanted.watch ? null : volumeRefusal(wanted.folder);
   if (refusal !== null) return giveUp(refusal);
+  const supervises = isSupervisor();
+  if (!supervises.ok) return giveUp(supervises.error);
   let logSize: number | undefined;
   const warnOfUnknownNetwork = () =>
     wanted.json ? void process.stderr.write(`Warning: ${NO_NETWORK_ID}\n`) : log("warn", NO_NETWORK_ID);
@@ -64,7 +67,7 @@ async function validate(wanted: Wanted, log: Log): Promise<number> {
   }
   const identity = read.value;
   if (!wanted.json && identity !== undefined) await showGenesis(wanted, log);
-  const seat = isSupervisor()
+  const seat = supervises.value
     ? superviseSeat(write, identity)
     : (await loadSeat()).runSeat({ ...wanted, identity }, null, write);
   onStopSignal(seat.stop);
@@ -103,8 +106,9 @@ function readLines(
   let [read, answered] = [0, fromLine - 1];
   let inputFault: string | null = null;
   async function* counted(): AsyncGenerator<SaltedLine> {
+    const warn = (detail: string): void => write({ event: "warning", code: "input", detail });
     // Skipped lines are salted too, so that each later line has the same salt as in the interrupted run.
-    for await (const line of withSalts(linesOf(process.stdin, LINE_BYTES_MAX), salt))
+    for await (const line of withSalts(withDoubts(linesOf(process.stdin, LINE_BYTES_MAX), warn), salt))
       if (++read >= fromLine) yield line;
   }
   const tell = (response: HeadlessEvent): void => {

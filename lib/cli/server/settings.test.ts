@@ -5,7 +5,7 @@ import { expect, test } from "vitest";
 import { testFolder } from "@/lib/files/testing/folders";
 import type { Environment } from "@/lib/settings/read";
 import { readEnvFiles } from "./envFiles";
-import { readServerSettings } from "./settings";
+import { readFlags, readServerSettings } from "./settings";
 
 /** @param files null stands for a folder */
 function read(env: Environment, files: Record<string, string | Buffer | null> = {}, args = "") {
@@ -15,7 +15,9 @@ function read(env: Environment, files: Record<string, string | Buffer | null> = 
     else writeFileSync(join(folder, name), content);
   const found = readEnvFiles(env, "production", folder);
   if (!found.ok) return found.error;
-  const settings = readServerSettings(args.split(" ").filter(Boolean), found.value);
+  const flags = readFlags(args.split(" ").filter(Boolean), env);
+  if (!flags.ok) return flags.error;
+  const settings = readServerSettings(flags.value, found.value);
   return settings.ok ? { ...found.value, ...settings.value, ...settings.value.values } : settings.error;
 }
 
@@ -81,7 +83,6 @@ test.each([
 });
 
 test.each([
-  ["\nset HOSTNAME=secret", ".env, line 2 is ignored"],
   ["TRUSTPROXY=1", ".env: TRUSTPROXY is not a setting"],
   ["PGPASSWORD=my#secret", "PGPASSWORD ends at the #"],
   ["PGPASSWORD='my$secret'", "PGPASSWORD refers to a variable that is not set"],
@@ -89,7 +90,6 @@ test.each([
   ['GATEWAY_DATA="C:\\roundtable"', "Put a path in single quotes"],
   ['GATEWAY_DATA="C:\\new\\"', "Put a path in single quotes"],
   ["GATEWAY_DATA=C:\\$data", "loses the backslash"],
-  ["RELAY=never", ".env: got RELAY never, want 0 (off) or 1 (on). The default applies."],
   ["ICE_SERVERS=[]\nSTUN_PORT=3479", "STUN_PORT has no effect"],
 ])("the .env file %j gives a warning that reveals no secret", (content, warning) => {
   const settings = read({}, { ".env": content });
@@ -97,18 +97,42 @@ test.each([
   expect(settings).toMatchObject({ warnings: [expect.not.stringContaining("secret")] });
 });
 
-test("an invalid API_WRITE in a file is an error, because its default would let all clients submit", () => {
-  expect(read({}, { ".env": "API_WRITE=key" })).toBe(".env: got API_WRITE key, want one of all, keys");
+test.each([
+  ["a command of cmd.exe", "PORT=1\r\nset HOSTNAME=secret"],
+  ["a command of PowerShell", 'PORT=1\n$env:HOSTNAME="secret"'],
+  ["the rest of a wrapped value", "API_KEYS=app=0123456789\nsecret"],
+  ["a line between two unclosed quotes", 'A="1\nsecret\nB="2'],
+  ["UTF-16 without a byte order mark", Buffer.from("# Settings\r\nAPI_WRITE=keys\r\n", "utf16le")],
+])("%s in a file is an error that names the line and does not quote it", (_, content) => {
+  expect(read({}, { ".env.local": content })).toBe(
+    ".env.local, line 2: want NAME=value or a # comment, in a file saved as UTF-8",
+  );
 });
 
-test.each(["-H 127.0.0.1 -p 4000", "--hostname 127.0.0.1 --port=4000", "-- --host=127.0.0.1 -p4000"])(
+test.each(["API_WRITE", "PORT", "STUN_PORT", "HSTS", "RELAY", "TRUST_PROXY", "LOG_LEVEL", "LOG_FORMAT"])(
+  "an invalid %s is an error, in a file and in the environment",
+  (name) => {
+    expect(read({}, { ".env": `${name}=never` })).toMatch(new RegExp(`^\\.env: .*${name}`));
+    expect(read({ [name]: "never" })).toContain(name);
+  },
+);
+
+test.each(["-H 127.0.0.1 -p 4000", "--hostname 127.0.0.1 --port=4000", "--host=127.0.0.1 -p4000"])(
   "the flags `%s` choose the address and the port",
   (args) => expect(read({ TRUST_PROXY: "1", PORT: "http" }, {}, args)).toMatchObject(MEANT),
 );
 
-test.each(["--turbo", "4000", "-p http", "-p"])("`%s` gives a warning, and the next flag applies", (args) => {
-  const warnings = [expect.stringContaining("Ignoring")];
-  expect(read({}, {}, `${args} -H 127.0.0.1`)).toMatchObject({ PORT: 3000, HOSTNAME: "127.0.0.1", warnings });
+test.each([
+  ["--hostnme 127.0.0.1", "Unknown option '--hostnme'"],
+  ["4000", "Unexpected argument '4000'"],
+  ["-p http", "got -p http, want an integer from 0 to 65535"],
+  ["-p -H 127.0.0.1", "'-p'"],
+  ["-H", "argument missing"],
+  ["--hostname=", "got an empty --hostname"],
+])("the arguments `%s` are an error", (args, error) => expect(read({}, {}, args)).toContain(error));
+
+test("a flag that npm has taken for itself is an error", () => {
+  expect(read({ npm_config_hostname: "127.0.0.1" })).toContain("Put -- before the options");
 });
 
 test.each([
@@ -128,7 +152,6 @@ test.each([
     { TRUST_PROXY: "True", RELAY: "off", LOG_LEVEL: "WARNING" },
     { TRUST_PROXY: true, RELAY: false, LOG_LEVEL: "warn" },
   ],
-  [{ TRUST_PROXY: "2" }, { TRUST_PROXY: false, warnings: [expect.stringContaining("got TRUST_PROXY 2")] }],
   [{ ICE_SERVERS: "[]", STUN_PORT: "3479" }, { stunPort: null }],
   [{ HSTS: "max-age=1;\u00a0preload" }, { HSTS: "max-age=1; preload" }],
   [{ API_ORIGINS: "loopback, https://app.example" }, { API_ORIGINS: ["loopback", "https://app.example"] }],

@@ -1,13 +1,13 @@
 /** The settings of `roundtable start`. Flags take precedence over the environment, and the environment over .env files. */
 import { parseArgs } from "node:util";
-import { withoutSecrets } from "@/lib/base/address";
-import { ok, type Result } from "@/lib/base/result";
+import { err, ok, type Result } from "@/lib/base/result";
+import { attemptParse } from "@/lib/cli/arguments";
 import { helpText } from "@/lib/cli/help";
 import { withVariable } from "@/lib/cli/shellHints";
 import { typed } from "@/lib/cli/tools";
 import { type Settings, settingsOf } from "@/lib/gateway/settings";
 import { STUN_PORT_DEFAULT } from "@/lib/network/server/stun/stunSocket";
-import { pathWarnings } from "@/lib/settings/kinds";
+import { pathWarnings, unquoted } from "@/lib/settings/kinds";
 import { type Environment, readVariables, type Values, variableRows } from "@/lib/settings/read";
 import { FILES, GATEWAY, LOG, SERVER, WEBRTC } from "@/lib/settings/variables";
 import type { EnvFiles } from "./envFiles";
@@ -34,14 +34,14 @@ export interface ServerSettings {
   /** Null if the built-in STUN server is off. */
   readonly stunPort: number | null;
   readonly hasPortFlag: boolean;
-  /** All sources merged, without the invalid values. */
+  /** All sources merged, without the ports that Kubernetes has set. */
   readonly env: Environment;
   readonly warnings: readonly string[];
 }
 
-export function readServerSettings(args: readonly string[], files: EnvFiles): Result<ServerSettings, string> {
+/** @param flags from {@link readFlags} */
+export function readServerSettings(flags: Environment, files: EnvFiles): Result<ServerSettings, string> {
   const warnings = [...files.warnings];
-  const flags = readFlags(args, files.env, (sentence) => warnings.push(sentence));
   const env = { ...files.env, ...flags };
   function drop(sentence: string, name: string): void {
     warnings.push(sentence);
@@ -67,24 +67,22 @@ const FLAGS = {
   port: { type: "string", short: "p" },
 } as const;
 
-/** Returns the variables that the flags replace. Earlier releases started with any arguments, so none is an error. */
-function readFlags(args: readonly string[], env: Environment, warn: (sentence: string) => void): Environment {
+/** Returns the variables that the flags replace. */
+export function readFlags(args: readonly string[], env: Environment = process.env): Result<Environment, string> {
+  const taken = Object.keys(FLAGS).find((flag) => env[`npm_config_${flag}`]);
+  if (taken) return err(`npm has taken --${taken} for itself (npm_config_${taken}). Put -- before the options.`);
+  const parsed = attemptParse(() => parseArgs({ args: [...args], options: FLAGS, strict: true, tokens: true }));
+  if (!parsed.ok) return parsed;
   const flags: Record<string, string> = {};
-  const ignore = (what: string) => warn(`Ignoring ${withoutSecrets(what)}. See \`${typed("start", "--help")}\`.`);
-  // In `-p $PORT -H 127.0.0.1` with an unset PORT, the second flag must not become the value of the first.
-  const padded = args.flatMap((arg, at) =>
-    /^-([Hp]|-port|-host(name)?)$/.test(arg) && args[at + 1]?.startsWith("-") ? [arg, ""] : arg === "--" ? [] : [arg],
-  );
-  for (const token of parseArgs({ args: padded, options: FLAGS, strict: false, tokens: true }).tokens) {
-    if (token.kind === "positional") ignore(`the argument ${token.value}`);
+  for (const token of parsed.value.tokens) {
     if (token.kind !== "option") continue;
     const name = token.name === "port" ? "PORT" : "HOSTNAME";
-    const value = token.value?.replace(/^=/, "").trim();
-    if (!Object.hasOwn(FLAGS, token.name)) ignore(`the unknown option ${token.rawName}`);
-    else if (value && SERVER[name].schema.safeParse(value).success) flags[name] = value;
-    else ignore(`${token.rawName}, whose value is ${value ? "invalid" : "missing"}`);
+    const value = unquoted(token.value);
+    // An empty value, as from an unset variable of the shell, would mean the default: for an address, all interfaces.
+    if (value === "") return err(`got an empty ${token.rawName}, want a value`);
+    const fault = SERVER[name].schema.safeParse(value).error?.issues[0]?.message;
+    if (fault !== undefined) return err(`got ${token.rawName} ${value}, ${fault}`);
+    flags[name] = value;
   }
-  for (const flag of Object.keys(FLAGS))
-    if (env[`npm_config_${flag}`]) warn(`npm has taken --${flag} for itself. Put options after \`npm start --\`.`);
-  return flags;
+  return ok(flags);
 }

@@ -21,6 +21,7 @@ import { listTables } from "@/lib/network/server/rooms/listing";
 import { moveRoomFiles } from "@/lib/network/server/rooms/roomFiles";
 import { connectDatabase, type SharedDatabase } from "@/lib/network/server/shared/connect";
 import { listenStun } from "@/lib/network/server/stun/stunSocket";
+import type { Environment } from "@/lib/settings/read";
 import { formatAddress } from "@/lib/validator/headless/addresses";
 import { readEnvFiles } from "./envFiles";
 import { type Listening, listen } from "./listen";
@@ -31,10 +32,10 @@ import { shellEnded } from "./shell";
 type OpenPages = (listening: Listening) => Promise<Pages>;
 
 /** Resolves to the exit code. @param openSources the development server's replacement for the build */
-export async function runWebServer(args: readonly string[], openSources?: OpenPages): Promise<number> {
+export async function runWebServer(flags: Environment, openSources?: OpenPages): Promise<number> {
   const files = readEnvFiles(process.env, openSources ? "development" : "production");
   if (!files.ok) return giveUp(files.error);
-  const settings = readServerSettings(args, files.value);
+  const settings = readServerSettings(flags, files.value);
   if (!settings.ok) return giveUp(settings.error);
   // For the gateway's process, and for the readers of passphrases and of the variables of Postgres.
   Object.assign(process.env, settings.value.env);
