@@ -12,7 +12,7 @@ const services = readServices();
 const hasCompose = String(spawnSync("docker-compose", ["config", "--help"]).stdout).includes("--format");
 
 test("the Compose file runs a server, four validators and a gateway, and uses only options that their commands have", () => {
-  const used = Object.values(services).flatMap(({ command, environment }) => {
+  const used = Object.values(services).flatMap(({ command, environment = {} }) => {
     const [, name, args = ""] = /roundtable (\w+)(.*)/.exec(command.join(" ")) ?? [];
     return name === undefined
       ? []
@@ -31,7 +31,7 @@ test("the Compose file runs a server, four validators and a gateway, and uses on
 test.skipIf(!hasCompose)("docker-compose accepts the Compose file (skipped without docker-compose version 2)", () => {
   const config = JSON.parse(String(execFileSync("docker-compose", ["-f", COMPOSE_FILE, "config", "--format", "json"])));
   expect(Object.keys(config.services).toSorted()).toEqual(Object.keys(services).toSorted());
-  for (const [name, { command, environment }] of Object.entries(services)) {
+  for (const [name, { command, environment = {} }] of Object.entries(services)) {
     const service = config.services[name];
     expect([service.command, service.environment ?? {}]).toEqual([command, environment]);
     expect(join(service.build.context, service.build.dockerfile)).toBe(join(ROOT, "Dockerfile"));

@@ -14,7 +14,7 @@ PORT=1 npm start \\
 `;
 
 test("linksIn returns a page's links to files and headings, and omits external URLs", () => {
-  expect(linksIn(PAGE)).toEqual(["docs/rules.md#p1", "#again-1", "public/a.webp"]);
+  expect(linksIn(PAGE)).toEqual(["docs/rules.md#p1", "public/a.webp", "#again-1"]);
 });
 
 test("headings have the anchors that GitHub gives them", () => {
@@ -22,7 +22,7 @@ test("headings have the anchors that GitHub gives them", () => {
 });
 
 test("codeIn returns each line of a code block and each inline code span", () => {
-  expect(codeIn(PAGE)).toEqual(["# no heading", "PORT=1 npm start    --x", "", "npm test", "one span"]);
+  expect(codeIn(PAGE)).toEqual(["npm test", "one span", "# no heading", "PORT=1 npm start    --x"]);
 });
 
 test.each([

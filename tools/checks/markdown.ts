@@ -1,40 +1,41 @@
 /** What a page in Markdown names: its links, its headings as anchors, and what stands in code. */
+import { lexer, type MarkedToken, walkTokens } from "marked";
+import { pageOf } from "@/lib/page/manual/manual";
 
-const BLOCK = /^```.*\n([\s\S]*?)^```/gm;
+/** Every token of a page in order, nested tokens too. */
+function tokensIn(page: string): readonly MarkedToken[] {
+  const tokens: MarkedToken[] = [];
+  void walkTokens(lexer(page), (token) => void tokens.push(token as MarkedToken));
+  return tokens;
+}
 
 /** Each span of code, and each line of each block. */
-export const codeIn = (page: string): readonly string[] => [
-  ...Array.from(page.matchAll(BLOCK), ([, block = ""]) => block.replaceAll("\\\n", " ").split("\n")).flat(),
-  ...Array.from(page.replace(BLOCK, "").matchAll(/(`+)(.+?)\1/gs), ([, , span = ""]) =>
-    span.replace(/\s+/g, " ").trim(),
-  ),
-];
+export const codeIn = (page: string): readonly string[] =>
+  tokensIn(page).flatMap((token) => {
+    if (token.type === "code") return token.text.replaceAll("\\\n", " ").split("\n");
+    return token.type === "codespan" ? [token.text.replace(/\s+/g, " ").trim()] : [];
+  });
 
-/** The text of each block of code in one of these languages, indented blocks too. */
+/** The text of each block of code in one of these languages, with its last line break. */
 export const blocksIn = (page: string, ...languages: readonly string[]): readonly string[] =>
-  Array.from(page.matchAll(/^ *```(\w*).*\n([\s\S]*?)^ *```/gm)).flatMap(([, language = "", code = ""]) =>
-    languages.includes(language.toLowerCase()) ? [code] : [],
+  tokensIn(page).flatMap((token) =>
+    token.type === "code" && languages.includes(token.lang?.split(" ")[0]?.toLowerCase() ?? "")
+      ? [`${token.text}\n`]
+      : [],
   );
 
 /** Targets within the project, as written. */
-export function linksIn(page: string): readonly string[] {
-  const text = page.replace(BLOCK, "");
-  const targets = [...text.matchAll(/\]\(([^)\s]+)[^)]*\)/g), ...text.matchAll(/\b(?:src|srcset|href)="([^"\s]+)/g)];
-  return targets.map(([, target = ""]) => target).filter((target) => !/^[a-z]+:/.test(target));
-}
+export const linksIn = (page: string): readonly string[] =>
+  tokensIn(page)
+    .flatMap((token) => {
+      if (token.type === "html") return token.text.match(/(?<=\b(?:src|srcset|href)=")[^"\s]+/g) ?? [];
+      return token.type === "link" || token.type === "image" ? [token.href] : [];
+    })
+    .filter((target) => !/^[a-z]+:/.test(target));
 
-/** The anchors that GitHub gives to headings: small letters, no punctuation, a number behind what comes again. */
-export function headingsIn(page: string): ReadonlySet<string> {
-  const anchors = new Set<string>();
-  for (const [, heading = ""] of page.replace(BLOCK, "").matchAll(/^#+ +(.+?) *$/gm)) {
-    const words = heading.replace(/\]\([^)]*\)/g, "").toLowerCase();
-    const anchor = words.replace(/[^\p{L}\p{N}\p{M}_ -]/gu, "").replaceAll(" ", "-");
-    let unique = anchor;
-    for (let i = 1; anchors.has(unique); i++) unique = `${anchor}-${i}`;
-    anchors.add(unique);
-  }
-  return anchors;
-}
+/** The anchors that the manual and GitHub give to headings. */
+export const headingsIn = (page: string): ReadonlySet<string> =>
+  new Set(Array.from(pageOf("", "", lexer(page)).headings.values(), ({ anchor }) => anchor));
 
 /** The text below a heading of the second level, up to the next one. Empty if the page lacks the heading. */
 export const sectionOf = (page: string, heading: string): string =>

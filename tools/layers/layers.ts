@@ -335,6 +335,8 @@ export const LAYERS = {
       "fast-check",
       "viem",
       "@noble/curves",
+      "marked",
+      "yaml",
     ],
   },
   components: {

@@ -68,7 +68,7 @@ const childrenOf = (token: MarkedToken): readonly MarkedToken[] =>
 const textOf = (token: MarkedToken): string =>
   childrenOf(token).map(textOf).join("") || ("text" in token && token.type !== "html" ? token.text : "");
 
-function pageOf(href: string, path: string, tokens: readonly Token[]): Page {
+export function pageOf(href: string, path: string, tokens: readonly Token[]): Page {
   const headings = new Map<Token, Heading>();
   const taken = new Set<string>();
   let heading: Heading | undefined;
