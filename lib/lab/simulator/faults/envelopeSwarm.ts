@@ -5,6 +5,7 @@
 import type { Dials, Weakness } from "@/lib/lab/simulator/world/dials";
 import { chance, integer, pick, type Random, randomStream, shuffled } from "@/lib/lab/simulator/world/random";
 import { SEALED_MAX_DEFAULT } from "@/lib/protocol/chain/params";
+import { sometimesClearing } from "./clearing";
 import { dialsOf } from "./swarm";
 import { version3 } from "./windowSwarm";
 
@@ -18,13 +19,15 @@ export function envelopeDials(seed: number, seats?: number): Dials {
   const random = randomStream(seed, "envelopes");
   const size = chance(random, LARGE.share) ? LARGE.seats : pick(random, SIZES);
   const sealedMax = pick(random, SEALED_MAXES);
-  const dials = dialsOf(seed, seats ?? size, (drawn) => version3({ ...drawn, ...PACE, sealedMax }));
+  const table = sometimesClearing(seed, seats, { seats: size, pace: PACE });
+  const dials = dialsOf(seed, table.seats, (drawn) => version3({ ...drawn, ...table.pace, sealedMax }));
   const { network, node } = dials;
   // The faults come more often than in other runs, because these runs are shorter.
   return {
     ...dials,
     tier: chance(random, 0.2) ? dials.tier : "symbolic",
-    chaosMs: PACE.roundMs * integer(random, 2, 4),
+    // Two validators are rarely absent together in the time of a short run.
+    chaosMs: PACE.roundMs * integer(random, 2, 4) * (table.pace.clearingMs > 0 ? 3 : 1),
     network: {
       ...network,
       healedDelayMs: PACE.roundMs / 40,

@@ -4,6 +4,7 @@
  */
 import type { Dials, Weakness } from "@/lib/lab/simulator/world/dials";
 import { chance, integer, pick, randomStream } from "@/lib/lab/simulator/world/random";
+import { sometimesClearing } from "./clearing";
 import { dialsOf } from "./swarm";
 
 /** About one block a second, so that the fetcher's timeouts of 10 to 30 seconds cost few blocks. */
@@ -15,7 +16,8 @@ const FAR_BEHIND = [2, 4, 8, 200, 200] as const;
 export function historyDials(seed: number, seats?: number): Dials {
   const random = randomStream(seed, "history");
   const size = pick(random, SIZES);
-  const dials = dialsOf(seed, seats ?? size, (drawn) => ({ ...drawn, ...PACE }));
+  const table = sometimesClearing(seed, seats, { seats: size, pace: PACE });
+  const dials = dialsOf(seed, table.seats, (drawn) => ({ ...drawn, ...table.pace }));
   const { network, node } = dials;
   const liar: Weakness = { seat: pick(random, [0, 0, 0, 1]), kind: "liar", behaviours: [] };
   return {

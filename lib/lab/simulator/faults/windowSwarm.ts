@@ -8,6 +8,7 @@ import type { Dials, Weakness } from "@/lib/lab/simulator/world/dials";
 import { signerOf } from "@/lib/lab/simulator/world/keys";
 import { chance, integer, pick, type Random, randomStream } from "@/lib/lab/simulator/world/random";
 import { CHANGE_BYTES_MIN, type Params, unboundedParams } from "@/lib/protocol/chain/params";
+import { sometimesClearing } from "./clearing";
 import { dialsOf } from "./swarm";
 
 const VERSION_3_SHARE = 0.25;
@@ -26,7 +27,10 @@ export function windowDials(seed: number, seats?: number): Dials {
   const random = randomStream(seed, "window");
   const [size, dedupWindow] = [pick(random, SIZES), pick(random, WINDOWS)];
   const submitters = chance(random, 0.25) ? { submitters: [signerOf(SUBMITTER_KEY).publicKey] } : {};
-  const dials = dialsOf(seed, seats ?? size, (drawn) => version3({ ...drawn, ...PACE, dedupWindow, ...submitters }));
+  const table = sometimesClearing(seed, seats, { seats: size, pace: PACE });
+  const dials = dialsOf(seed, table.seats, (drawn) =>
+    version3({ ...drawn, ...table.pace, dedupWindow, ...submitters }),
+  );
   const { network, node, params } = dials;
   const chaosMs = 1_000 * integer(random, 12, 20);
   // With fewer of the other faults, the log grows while a host is away.
