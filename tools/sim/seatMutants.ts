@@ -29,7 +29,7 @@ export const SEAT_MUTANTS: readonly Mutant[] = [
     name: "vote from ahead judged by the old set",
     edits: [
       edit(
-        "validator/machine/admit",
+        "validator/machine/verdict",
         "return spoken !== null && spoken > height ?",
         "return spoken !== null && spoken < 0 * height ?",
       ),
@@ -90,7 +90,7 @@ export const SEAT_MUTANTS: readonly Mutant[] = [
     edits: [
       edit("validator/machine/state/sets", "return isKnown ?", "return isKnown || height > 0 ?"),
       // The tolerance for messages that their sender checked by a former set would hide the blame.
-      edit("validator/machine/admit", "node.sets[1]?.from ?? Infinity", "Infinity"),
+      edit("validator/machine/verdict", "node.sets[1]?.from ?? Infinity", "Infinity"),
     ],
     hunt: "changes",
   },

@@ -8,9 +8,8 @@ import { takeToken } from "@/lib/base/tokenBucket";
 import type { Certificate, FinalityCertificate } from "@/lib/protocol/chain/certificate";
 import type { CheckContext } from "@/lib/protocol/chain/checks";
 import { isPrunable } from "@/lib/protocol/chain/features";
-import { type ChainConfig, isChanging, networkIdOf } from "@/lib/protocol/chain/genesis";
+import { type ChainConfig, networkIdOf } from "@/lib/protocol/chain/genesis";
 import { blockIdOf } from "@/lib/protocol/chain/header";
-import type { Height } from "@/lib/protocol/chain/ids";
 import type { ConsensusMessage } from "@/lib/protocol/chain/messages";
 import { ignore, type Rejection } from "@/lib/protocol/chain/rejection";
 import { changeIdOf, type SeatChange } from "@/lib/protocol/chain/seatChange";
@@ -43,11 +42,6 @@ const EARLY = ignore("future", "got a message that is too early to be judged");
 const UNWANTED = ignore("unwanted", "got blocks that were not asked for");
 /** The message is for the next height, and was buffered in `Neighbour.ahead`. */
 export const WAITS = ignore("future", "got a message of the next height");
-/**
- * P5: the rejection for a VRF commitment that is based on the wrong parent block. The commitment for round 0 is sent
- * early, before the parent block is final, so even an honest sender can pick the wrong parent.
- */
-export const MADE_FOR_ANOTHER = ignore("stale", "got a commitment that follows another block than the final one");
 const UNWANTED_APPROVAL = ignore("unwanted", "got an approval of a change that is not known here");
 /** Not a fault of the sender, which may only have forwarded the request. */
 const NO_SUCH_SEAT = ignore("unwanted", "got a request for a seat that cannot exist");
@@ -161,25 +155,6 @@ function admitSigned(node: NodeState, peer: Neighbour, message: ConsensusMessage
   return isKnown(node, message) ? KNOWN : "verify";
 }
 
-/**
- * P5: returns true if the message is a VRF commitment for round 0. The sender computes a round-0 proof in advance, from
- * a parent block that is not yet final. An honest sender can therefore use the wrong parent, so an invalid round-0
- * proof is not misbehaviour.
- */
-export const isMadeAhead = (message: WireMessage): boolean =>
-  message.type === "commitment" && message.commitment.round === 0;
-
-/**
- * P33: true if an honest peer can have sent this message by a former validator set, so that a failed check is no fault. An early
- * commitment may follow a block that kept the set, and did not become final. A peer may have checked evidence for a
- * future height with the set that was in effect at that time.
- */
-export function mayBeOfFormerSet(node: NodeState, message: WireMessage): boolean {
-  const { from } = node.table;
-  if (message.type === "commitment") return isMadeAhead(message) && from > 1 && message.commitment.height === from;
-  return message.type === "evidence" && message.evidence.first.height >= (node.sets[1]?.from ?? Infinity);
-}
-
 /** Buffers a message for the next height, in arrival order. The buffer of each peer is bounded (P23). */
 function holdAhead(node: NodeState, peer: Neighbour, height: number, message: WireMessage): Admission {
   // Buffer VRF commitments up to two heights ahead, and other messages only one height ahead. A peer may be one height
@@ -238,33 +213,6 @@ export function pastCertificate({ core, recentIds }: NodeState, message: WireMes
         : null;
   if (carried?.type !== "finality" || carried.height >= core.tip.height) return null;
   return recentIds.get(carried.height) === carried.blockId ? null : carried;
-}
-
-/**
- * P33: returns the height that the sender claims to have finalized, or null if the sender is not ahead of this node.
- * The claim is unverified, because the message may be signed by a newer validator set that this node does not know yet.
- */
-export function claimedHeight({ table, core }: NodeState, message: WireMessage): Height | null {
-  if (!isChanging(table)) return null;
-  const { height } = core.current;
-  const spoken = heightOf(message);
-  return spoken !== null && spoken > height ? spoken - 1 : null;
-}
-
-/** The height that the sender is deciding, according to this message; null if the message names no height. */
-function heightOf(message: WireMessage): Height | null {
-  switch (message.type) {
-    case "status":
-      return message.status.height;
-    case "certificate":
-      return message.certificate.height + (message.certificate.type === "finality" ? 1 : 0);
-    case "vote":
-      return message.vote.height;
-    case "proposal":
-      return message.bundle.proposal.height;
-    default:
-      return null;
-  }
 }
 
 /**

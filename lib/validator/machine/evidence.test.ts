@@ -10,8 +10,9 @@ import { enterSet } from "@/lib/validator/machine/state/sets";
 import { AHEAD_PER_PEER_MAX } from "@/lib/validator/machine/state/state";
 import { chainOf, rangeBlock } from "@/lib/validator/machine/testing/testChain";
 import { createTestNode, effectsOf, notesOf, sentTo, type TestNode } from "@/lib/validator/machine/testing/testNode";
-import { admit, checkContextOf, mayBeOfFormerSet, WAITS } from "./admit";
+import { admit, checkContextOf, WAITS } from "./admit";
 import { withSigners } from "./evidence";
+import { mayBeOfFormerSet } from "./verdict";
 
 const params = { awayMs: 0 };
 const LIAR = 2;

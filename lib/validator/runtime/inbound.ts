@@ -1,37 +1,21 @@
 /**
  * The path of received messages from the link to the state machine. Each message is decoded, admitted (admit.ts),
  * verified (messageVerifier.ts) and dispatched (perform.ts). A message that fails a step is ignored, or its sender is
- * blamed. Each peer has its own queue, which is processed one message at a time (P23), so a peer that sends junk delays
+ * blamed (verdict.ts). Each peer has its own queue, which is processed one message at a time (P23), so a peer that sends junk delays
  * only itself.
  */
 import type { PeerId } from "@/lib/base/peer";
 import { ok } from "@/lib/base/result";
 import type { Priority } from "@/lib/port/mesh";
-import { checksOf, mintVerified, UNKNOWN_SET } from "@/lib/protocol/chain/checks";
-import type { Height } from "@/lib/protocol/chain/ids";
+import { checksOf, mintVerified } from "@/lib/protocol/chain/checks";
 import type { Verified } from "@/lib/protocol/chain/messages";
-import { ignore, type Rejection, reject } from "@/lib/protocol/chain/rejection";
 import { isForExecutor } from "@/lib/protocol/wire/codec";
 import { isIntroduction, type WireMessage } from "@/lib/protocol/wire/message";
-import {
-  admit,
-  checkContextOf,
-  claimedHeight,
-  isMadeAhead,
-  MADE_FOR_ANOTHER,
-  mayBeOfFormerSet,
-  pastCertificate,
-  WAITS,
-} from "@/lib/validator/machine/admit";
+import { admit, checkContextOf, pastCertificate, WAITS } from "@/lib/validator/machine/admit";
+import { isMadeAhead, unadmitted, type Verdict, verdictsOn } from "@/lib/validator/machine/verdict";
 import { isUrgentLane } from "./allowance";
 import { blame, compare, dispatch } from "./perform";
 import { halt, type Received, type ValidatorRuntime } from "./validatorRuntime";
-
-const BAD_SIGNATURE = reject("bad-signature", "got a message whose signature or proof does not verify");
-
-const FORMER_SET = ignore("stale", "got a message that its sender may have checked by a former validator set");
-
-const isFault = ({ action }: Rejection): boolean => action === "reject";
 
 export function receive(runtime: ValidatorRuntime, peer: PeerId, priority: Priority, bytes: Uint8Array): void {
   // Messages between executors would be outdated after the pause, and would fill the link's window until then.
@@ -109,7 +93,7 @@ function judge(runtime: ValidatorRuntime, peer: PeerId, received: Received): Pro
   if (typeof admission === "object") {
     // `admit` has changed the state for these two kinds of message, so a replay needs them too.
     if (admission === WAITS || message.type === "hello") recorder?.unadmitted(peer, message, clock.now());
-    return refuse(runtime, peer, message, size, admission, admission.code === "duplicate" ? true : null);
+    return refuse(runtime, peer, message, size, unadmitted(admission));
   }
   // The message is unsigned, and its handler validates it.
   if (admission === "deliver") return accept(runtime, peer, message as Verified<WireMessage>, size, null);
@@ -126,39 +110,25 @@ async function verify(
 ): Promise<void> {
   const { allowances, deps } = runtime;
   const context = checkContextOf(deps.node);
-  // P33: an unknown later validator set may have signed the message. A failed check is then no fault, only a reason to
-  // sync.
-  const claimed = claimedHeight(deps.node, message);
+  const verdictOn = verdictsOn(deps.node, message);
   const checks = checksOf(message, context);
-  // A malformed message is a fault under any validator set.
-  if (!checks.ok && claimed !== null && checks.error.code !== "malformed")
-    return doubt(runtime, peer, message, size, claimed);
-  const isExcused = mayBeOfFormerSet(deps.node, message);
-  if (!checks.ok && isExcused) return refuse(runtime, peer, message, size, FORMER_SET, null);
-  if (!checks.ok) return refuse(runtime, peer, message, size, checks.error, isFault(checks.error) ? false : null);
+  if (!checks.ok) return refuse(runtime, peer, message, size, verdictOn(checks.error));
   const checked = await deps.messageVerifier.check(checks.value);
   // Other peers were served during the check, so this peer's time slice starts again.
   allowances.served(peer);
   if (!runtime.alive) return;
   // The set has changed during the check, so the message's seats may have other keys.
   if (deps.node.table !== context.table) return reconsider(runtime, peer, message);
-  if (checked === null && claimed !== null) return doubt(runtime, peer, message, size, claimed);
-  if (checked === null && isExcused) return refuse(runtime, peer, message, size, FORMER_SET, null);
   if (checked === null) {
+    // Only for this kind of message does the verdict depend on which check has failed.
     const isSigned = isMadeAhead(message) && (await deps.messageVerifier.verifyAll(checks.value.signatures));
-    return refuse(runtime, peer, message, size, isSigned ? MADE_FOR_ANOTHER : BAD_SIGNATURE, false);
+    return refuse(runtime, peer, message, size, verdictOn(isSigned ? "proof" : "signature"));
   }
   const past = pastCertificate(deps.node, message);
   if (past !== null) compare(runtime, past); // P24
   if (admission === "compare") return;
   const verified = mintVerified(message, checks.value, checked.beta) as Verified<WireMessage>;
   accept(runtime, peer, verified, size, true);
-}
-
-/** Ignores a message that cannot be verified yet, and tells the machine that the sender may have more blocks. */
-function doubt(runtime: ValidatorRuntime, peer: PeerId, message: WireMessage, size: number, height: Height): void {
-  refuse(runtime, peer, message, size, UNKNOWN_SET, null);
-  dispatch(runtime, { type: "ahead", peer, height });
 }
 
 /** @param verified null if there was nothing to verify */
@@ -184,13 +154,13 @@ function refuse(
   peer: PeerId,
   message: WireMessage,
   bytes: number,
-  why: Rejection,
-  verified: boolean | null,
+  { rejection, verified, ahead }: Verdict,
 ): void {
   const { watch } = runtime.deps;
   watch.message({ direction: "in", peer, message, bytes, verified, waitedMs: waitedMs(runtime, peer) });
-  if (isFault(why)) blame(runtime, peer, why);
+  if (rejection.action === "reject") blame(runtime, peer, rejection);
   watch.handled();
+  if (ahead !== undefined) dispatch(runtime, { type: "ahead", peer, height: ahead });
 }
 
 /** The message that is being processed stays at the front of its queue. */

@@ -11,17 +11,14 @@ import { priorityOf, type WireMessage } from "@/lib/protocol/wire/message";
 import type { AnsweringEffect } from "@/lib/validator/machine/state/answeringState";
 import type { NodeEffect, NodeInput, WritePurpose } from "@/lib/validator/machine/state/effect";
 import type { HistoryIo } from "@/lib/validator/machine/state/historyState";
-import { isByFormerOwners } from "@/lib/validator/machine/state/sets";
 import { handle } from "@/lib/validator/machine/validator";
-import type { FinalBlock } from "@/lib/validator/records/blocks";
 import { runAsync } from "@/lib/validator/storage/procedure";
-import { isUnreadable } from "@/lib/validator/storage/readable";
 import { StorageError, type Store } from "@/lib/validator/storage/store";
 import { runAnswering } from "./answerer";
 import { performHistoryIo } from "./historyIo";
 import { proveAndSign } from "./messageVerifier";
+import { type CertificateSource, certificateToServe, conflictWith } from "./pastCertificates";
 import { responseTo } from "./respond";
-import { isProven } from "./serve";
 import { answer, halt, type ServeRange, type ValidatorRuntime } from "./validatorRuntime";
 import { wholeStore } from "./wholeStore";
 
@@ -105,13 +102,9 @@ function carryOut(runtime: ValidatorRuntime, effect: NodeEffect): void {
     case "serveRange":
       return serveRange(runtime, effect);
     case "serveCertificate":
-      return ask(runtime, readBlock(runtime, effect.height), (block) => {
-        if (block?.certificate && block.certified)
-          perform(runtime, {
-            type: "send",
-            to: [effect.to],
-            message: { type: "certificate", certificate: block.certificate },
-          });
+      return ask(runtime, runAsync(certificateToServe(certificateSource(runtime), effect.height)), (certificate) => {
+        if (certificate !== null)
+          perform(runtime, { type: "send", to: [effect.to], message: { type: "certificate", certificate } });
       });
     case "historyIo":
       return historyIo(runtime, effect.io);
@@ -210,42 +203,18 @@ function prove(runtime: ValidatorRuntime, { height, round, alpha }: Extract<Node
 
 /** P24: compares a verified finality certificate of an earlier height with the stored block of that height. */
 export function compare(runtime: ValidatorRuntime, certificate: FinalityCertificate): void {
-  ask(runtime, contradicted(runtime, certificate), (ours) => {
-    if (ours === null) return;
-    const { node, watch } = runtime.deps;
-    const { height, blockId } = certificate;
-    if (isByFormerOwners(node, certificate))
-      watch.note({ type: "disputed", height, blockIds: [ours.blockId, blockId] });
-    else dispatch(runtime, { type: "forked", certificates: [ours, certificate] });
+  const { node, watch } = runtime.deps;
+  ask(runtime, runAsync(conflictWith(certificateSource(runtime), node, certificate)), (conflict) => {
+    if (conflict?.type === "disputed") watch.note(conflict);
+    else if (conflict !== null) dispatch(runtime, conflict);
   });
 }
 
-/**
- * Returns the stored certificate of this height if it is for a different block. An unverified stored certificate is
- * verified first, because it becomes evidence against its signers.
- */
-async function contradicted(
-  runtime: ValidatorRuntime,
-  { height, blockId }: FinalityCertificate,
-): Promise<FinalityCertificate | null> {
-  const { deps } = runtime;
-  const block = await readBlock(runtime, height);
-  if (block === null || block.blockId === blockId) return null;
-  return (await isProven(block, deps.messageVerifier, deps.node)) ? block.certificate : null;
-}
-
-/**
- * Reads a final block that a peer's message refers to. If the record is damaged, starts the repair and returns null.
- */
-async function readBlock(runtime: ValidatorRuntime, height: Height): Promise<FinalBlock | null> {
-  try {
-    return await runtime.store.block(height);
-  } catch (fault) {
-    if (!isUnreadable(fault)) throw fault;
-    reportDamage(runtime, height);
-    return null;
-  }
-}
+const certificateSource = (runtime: ValidatorRuntime): CertificateSource => ({
+  store: runtime.store,
+  verifier: runtime.deps.messageVerifier,
+  onDamaged: (height) => reportDamage(runtime, height),
+});
 
 export function blame({ deps }: ValidatorRuntime, peer: PeerId, rejection: Rejection): void {
   deps.watch.blamed(peer, rejection);

@@ -14,6 +14,7 @@ import type { HistoryInput, HistoryIo, HistoryResult } from "@/lib/validator/mac
 import { proofSpan } from "@/lib/validator/machine/sync/proof";
 import type { FinalBlock } from "@/lib/validator/records/blocks";
 import { findProof, performHistoryIo } from "@/lib/validator/runtime/historyIo";
+import type { CertificateSource } from "@/lib/validator/runtime/pastCertificates";
 import { responseTo } from "@/lib/validator/runtime/respond";
 import type { SignatureVerifier } from "@/lib/validator/runtime/serve";
 import type { ServeRange } from "@/lib/validator/runtime/validatorRuntime";
@@ -76,6 +77,12 @@ export function readAsClient(world: World, host: Host, height: Height): void {
   const { proven } = runSync(findProof(storeOf(world, host), verifierOf(world), node, proofSpan(node, height)));
   if (proven === null) tell(world, host, { type: "certify", reader: host.nextRequest++, height });
 }
+
+export const certificateSource = (world: World, host: Host): CertificateSource => ({
+  store: storeOf(world, host),
+  verifier: verifierOf(world),
+  onDamaged: (height) => tell(world, host, { type: "damaged", height }),
+});
 
 const tell = (world: World, { index, incarnation }: Host, input: HistoryInput): void =>
   put(world.heap, world.nowMs, { type: "input", host: index, incarnation, input: { type: "history", input } });

@@ -47,11 +47,12 @@ import { hasRecoverableSeat } from "@/lib/validator/machine/state/sets";
 import type { NodeState } from "@/lib/validator/machine/state/state";
 import { handle } from "@/lib/validator/machine/validator";
 import { haltedFact } from "@/lib/validator/recording/describe";
+import { certificateToServe } from "@/lib/validator/runtime/pastCertificates";
+import { runSync } from "@/lib/validator/storage/procedure";
 import { bootImageOf, tileIn } from "@/lib/validator/storage/tables";
 import { answerEnvelopes, answeringMs, keepSealing } from "./answering";
 import { placesOf } from "./disk";
-import { finalIn } from "./finals";
-import { answerHistoryIo, readAsClient, serve } from "./history";
+import { answerHistoryIo, certificateSource, serve } from "./history";
 import { proven, signedAs } from "./messageVerifier";
 import { submitterProofOf } from "./submitters";
 
@@ -348,11 +349,9 @@ function ask(
     case "serveRange":
       return respond(world, host, effect);
     case "serveCertificate": {
-      if (host.unreadable.has(effect.height)) return readAsClient(world, host, effect.height);
-      const block = finalIn(host, effect.height);
-      if (!block?.certificate || !block.certified) return;
-      const message = { type: "certificate", certificate: block.certificate } as const;
-      return act(world, host, { type: "send", to: [effect.to], message });
+      const certificate = runSync(certificateToServe(certificateSource(world, host), effect.height));
+      if (certificate === null) return;
+      return act(world, host, { type: "send", to: [effect.to], message: { type: "certificate", certificate } });
     }
   }
 }

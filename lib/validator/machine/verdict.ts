@@ -1,0 +1,99 @@
+/**
+ * Decides what follows when a received message is not delivered: whether its sender is blamed, and whether the node should
+ * sync (P23, P33). The runtime and the simulator both act on these verdicts.
+ */
+import { UNKNOWN_SET } from "@/lib/protocol/chain/checks";
+import { isChanging } from "@/lib/protocol/chain/genesis";
+import type { Height } from "@/lib/protocol/chain/ids";
+import { ignore, type Rejection, reject } from "@/lib/protocol/chain/rejection";
+import type { WireMessage } from "@/lib/protocol/wire/message";
+import type { NodeState } from "@/lib/validator/machine/state/state";
+
+export interface Verdict {
+  /** The sender is blamed if the action is `reject`. */
+  readonly rejection: Rejection;
+  /** For the trace: whether the message is valid; null if that is unknown. */
+  readonly verified: boolean | null;
+  /** The height that the sender claims to have finalized, if the claim is a reason to sync. */
+  readonly ahead?: Height;
+}
+
+/** Why a message failed: `checksOf` refused it, a signature is invalid, or only its VRF proof is invalid. */
+export type FailedCheck = Rejection | "signature" | "proof";
+
+/**
+ * P5: the rejection for a VRF commitment that is based on the wrong parent block. The commitment for round 0 is sent
+ * early, before the parent block is final, so even an honest sender can pick the wrong parent.
+ */
+export const MADE_FOR_ANOTHER = ignore("stale", "got a commitment that follows another block than the final one");
+const BAD_SIGNATURE = reject("bad-signature", "got a message whose signature or proof does not verify");
+const FORMER_SET = ignore("stale", "got a message that its sender may have checked by a former validator set");
+
+/** Call before the message's checks begin, because the node may advance while they run. */
+export function verdictsOn(node: NodeState, message: WireMessage): (failed: FailedCheck) => Verdict {
+  const ahead = claimedHeight(node, message);
+  const isExcused = mayBeOfFormerSet(node, message);
+  return (failed) => {
+    // P33: an unknown later validator set may have signed the message, but no set makes a malformed message valid.
+    const isMalformed = typeof failed === "object" && failed.code === "malformed";
+    if (ahead !== null && !isMalformed) return { rejection: UNKNOWN_SET, verified: null, ahead };
+    if (isExcused) return { rejection: FORMER_SET, verified: null };
+    if (typeof failed === "object") return { rejection: failed, verified: failed.action === "reject" ? false : null };
+    return {
+      rejection: failed === "proof" && isMadeAhead(message) ? MADE_FOR_ANOTHER : BAD_SIGNATURE,
+      verified: false,
+    };
+  };
+}
+
+/** The verdict on a message that `admit` has turned away. A duplicate repeats a message that was verified. */
+export const unadmitted = (rejection: Rejection): Verdict => ({
+  rejection,
+  verified: rejection.code === "duplicate" ? true : null,
+});
+
+/**
+ * P33: returns the height that the sender claims to have finalized, or null if the sender is not ahead of this node.
+ * The claim is unverified, because the message may be signed by a newer validator set that this node does not know yet.
+ */
+function claimedHeight({ table, core }: NodeState, message: WireMessage): Height | null {
+  if (!isChanging(table)) return null;
+  const { height } = core.current;
+  const spoken = heightOf(message);
+  return spoken !== null && spoken > height ? spoken - 1 : null;
+}
+
+/** The height that the sender is deciding, according to this message; null if the message names no height. */
+function heightOf(message: WireMessage): Height | null {
+  switch (message.type) {
+    case "status":
+      return message.status.height;
+    case "certificate":
+      return message.certificate.height + (message.certificate.type === "finality" ? 1 : 0);
+    case "vote":
+      return message.vote.height;
+    case "proposal":
+      return message.bundle.proposal.height;
+    default:
+      return null;
+  }
+}
+
+/**
+ * P5: returns true if the message is a VRF commitment for round 0. The sender computes a round-0 proof in advance, from
+ * a parent block that is not yet final. An honest sender can therefore use the wrong parent, so an invalid round-0
+ * proof is not misbehaviour.
+ */
+export const isMadeAhead = (message: WireMessage): boolean =>
+  message.type === "commitment" && message.commitment.round === 0;
+
+/**
+ * P33: true if an honest peer can have sent this message by a former validator set, so that a failed check is no fault. An early
+ * commitment may follow a block that kept the set, and did not become final. A peer may have checked evidence for a
+ * future height with the set that was in effect at that time.
+ */
+export function mayBeOfFormerSet(node: NodeState, message: WireMessage): boolean {
+  const { from } = node.table;
+  if (message.type === "commitment") return isMadeAhead(message) && from > 1 && message.commitment.height === from;
+  return message.type === "evidence" && message.evidence.first.height >= (node.sets[1]?.from ?? Infinity);
+}
