@@ -91,7 +91,7 @@ describe("the viewer of traces (files of recorded consensus events) opens", () =
     expect(parseHeader(text)).toMatchObject({ ok: true, value: { seed: 3, rules: 37 } });
     const file = await opened(text);
     expect(file.of).toMatchObject({ type: "run", seed: 3, violation: expect.any(String) });
-    expect(typesOf(file)).toContain("final");
+    expect(file.perspectives.flatMap(({ events }) => events)).toHaveLength(text.split('{"type":"host",').length - 1);
   });
 
   test("the trace of a failed simulator run", async () => {
