@@ -1,7 +1,13 @@
-/** The web server is upgraded from the last release, under tabs that run and with tables that the browser has stored. */
-import { test as base, expect } from "@playwright/test";
+/**
+ * A table of the last release is upgraded one part at a time, under load. Two validators are tabs, which link over WebRTC. Two are
+ * processes without WebRTC, which link with each other over TCP, and with the tabs through the server's relay.
+ */
+import { existsSync } from "node:fs";
+import { join } from "node:path";
+import { expect as expectSoon } from "@playwright/test";
 import {
   type Actor,
+  test as base,
   createNetwork,
   expectFinal,
   expectGuest,
@@ -11,46 +17,74 @@ import {
   type Network,
 } from "@/e2e/helpers/actors";
 import { EVM, headOf, rpcOf } from "@/e2e/helpers/ethereumNodes";
+import { actorOf, expectSequenced, expectValidating, type HeadlessActor } from "@/e2e/helpers/processes";
 import { press } from "@/e2e/helpers/visitor";
 import { expectOneVotePerSlot, type Vote } from "@/e2e/helpers/votes";
-import { type Served, serveBundle } from "@/tools/browser/served";
+import { OLDEST_PEER, VERSION } from "@/lib/base/version";
+import { programArgs } from "@/lib/cli/tools";
+import { serveBundle } from "@/tools/browser/served";
+import { startPeer } from "@/tools/harness/peers";
+import type { Workspace } from "@/tools/harness/workspace";
 import { keepVotes } from "./lives";
-import { beginLoad, endLoad, expectAllFinal } from "./load";
-import { LAST_RELEASE, NO_RELEASE } from "./olderRelease";
+import { beginBursts, endLoad, expectAllFinal } from "./load";
+import { LAST_RELEASE, NO_RELEASE, RUN_MS, startOlder } from "./olderRelease";
 
 interface Table {
   readonly network: Network;
-  readonly actors: readonly Actor[];
+  readonly workspace: Workspace;
+  readonly link: string;
+  readonly actors: readonly [Actor, Actor];
+  /** By name, the present run of each process. */
+  readonly processes: Record<ProcessName, HeadlessActor>;
   /** Of lives of tabs that have ended. */
   readonly votes: readonly Vote[];
-  /** Ids of all that was submitted by tabs that no longer do so. */
+  /** Ids of all that was submitted by processes, and by tabs that no longer do so. */
   readonly sent: string[];
   /** The server gives way to that of this release, on the same port. */
-  upgradeServer(): Promise<void>;
+  upgradeServer(whileDown: () => Promise<void>): Promise<void>;
 }
 
+type ProcessName = "cai" | "dee";
+
+const expect = expectSoon.configure({ timeout: RUN_MS });
+
+const argsOf = (link: string, name: ProcessName) => [
+  "--room",
+  link,
+  "--name",
+  name,
+  "--no-webrtc",
+  "--stdin",
+  "--json",
+];
+
 /** A table under load, opened at the server of the last release. */
-const test = base.extend<{ openTable: () => Promise<Table> }>({
-  async openTable({ context }, use) {
+const test = base.extend<{ table: Table }>({
+  async table({ context, workspace }, use) {
     const votes: Vote[] = [];
     await keepVotes(context, (seen) => void votes.push(...seen));
-    let served: Served | null = null;
-    await use(async () => {
-      let current = await serveBundle(undefined, {}, LAST_RELEASE);
-      served = current;
-      const port = Number(new URL(current.url).port);
-      const network = createNetwork(context, current.url);
-      const actors = await network.open(4);
-      await Promise.all(actors.map(beginLoad));
-      const upgradeServer = async (): Promise<void> => {
-        await current.stop();
+    let served = await serveBundle(undefined, {}, LAST_RELEASE);
+    try {
+      const network = createNetwork(context, served.url);
+      const room = await network.room({ seats: 4, version: 3 });
+      const link = `${served.url}/r/${room}`;
+      const start = (name: ProcessName) => actorOf(startOlder(workspace, "validator", name, argsOf(link, name)));
+      const processes = { cai: start("cai"), dee: start("dee") };
+      const actors = [await network.tab(room, "?new"), await network.tab(room, "?new")] as const;
+      for (const actor of actors) await expectRole(actor, "validating");
+      for (const each of Object.values(processes)) await expectValidating(each);
+      await Promise.all(actors.map(beginBursts));
+      const upgradeServer: Table["upgradeServer"] = async (whileDown) => {
+        await served.stop();
         await expectOnline(actors, false);
-        current = await serveBundle(port);
-        served = current;
+        await whileDown();
+        served = await serveBundle(Number(new URL(served.url).port));
+        await expectOnline(actors, true);
       };
-      return { network, actors, votes, sent: [], upgradeServer };
-    });
-    await (served as Served | null)?.stop();
+      await use({ network, workspace, link, actors, processes, votes, sent: [], upgradeServer });
+    } finally {
+      await served.stop();
+    }
   },
 });
 
@@ -59,22 +93,39 @@ test.skip(LAST_RELEASE === "", NO_RELEASE);
 // A busy machine takes a minute for each tab that reloads.
 test.setTimeout(1_200_000);
 
-test("a table of the last release keeps running through a server upgrade", async ({ openTable }) => {
-  const table = await openTable();
-  const { actors, network } = table;
-  const [ada] = actors as [Actor];
+test("a table of the last release is upgraded one validator at a time, over WebRTC, TCP and the relay", async ({
+  table,
+}) => {
+  const { actors, network, processes } = table;
+  const [ada, ben] = actors;
   const startPage = await network.context.newPage();
-  await startPage.goto(new URL("/", ada.page.url()).href);
-  await table.upgradeServer();
-  await expectOnline(actors, true);
-  await expectProgress(actors);
+  await startPage.goto(network.origin);
+  await expectProgress(table);
+  // This release joins at a server of the last release.
+  await restart(table, "cai");
+
+  // Only the direct links outlast the server. The processes have no WebRTC, so theirs is TCP.
+  await table.upgradeServer(async () => {
+    for (const actor of actors) await expect.poll(async () => (await actor.status()).peers.length).toBe(1);
+    for (const { of } of Object.values(processes))
+      await expect.poll(() => of("peer-up").length - of("peer-down").length).toBe(1);
+  });
+  await expectProgress(table);
   await startPage.getByLabel(/^Join (a table|with a code)$/).fill((await ada.status()).room);
   await startPage.getByRole("button", { name: "Join", exact: true }).click();
   await expectGuest(network.adopt(startPage));
   await startPage.close();
+
+  // From here on, every quorum has both releases, and each kind of link connects the two.
   await reload(table, ada);
+  const mixed = [OLDEST_PEER, OLDEST_PEER, VERSION, VERSION];
+  for (const actor of actors)
+    await expect.poll(async () => (await actor.view()).agenda.releases.toSorted()).toEqual(mixed);
+  await amend(table);
   await expectGuestFromElsewhere(table);
-  for (const actor of actors.slice(1)) await reload(table, actor);
+
+  await reload(table, ben);
+  await restart(table, "dee");
   await expectNothingLost(table);
 });
 
@@ -111,26 +162,65 @@ test("a table that the last release has stored and dropped from its list is list
   }
 });
 
-/** What is submitted from here on becomes final everywhere. */
-async function expectProgress(actors: readonly Actor[]): Promise<void> {
-  const ids = await Promise.all(actors.map(async (actor) => (await actor.submit(`${actor.name} ${Date.now()}`)).id));
-  for (const actor of actors) for (const id of ids) await expectFinal(actor, id);
+/** All four validators are linked, and what each of them accepts from here on becomes final everywhere. */
+async function expectProgress({ actors, processes, sent }: Table): Promise<void> {
+  for (const actor of actors) {
+    const ways = async () =>
+      (await actor.status()).peers.flatMap((peer) => (peer.seat === null ? [] : peer.isThroughServer));
+    await expect
+      .poll(async () => (await ways()).toSorted(), `${actor.name}'s relayed links`)
+      .toEqual([false, true, true]);
+  }
+  const running = Object.values(processes);
+  const ids = await Promise.all([
+    ...actors.map(async (actor) => (await actor.submit(`${actor.name} ${Date.now()}`)).id),
+    ...running.map((each) => each.submit(`${each.name} ${Date.now()}`)),
+  ]);
+  for (const actor of actors) await expectAllFinal(actor, ids);
+  for (const each of running) await expectSequenced(each, ids);
+  sent.push(...ids);
+}
+
+/** A process becomes one of this release, with the folder that it had. */
+async function restart(table: Table, name: ProcessName): Promise<void> {
+  const { workspace, link, processes } = table;
+  const before = processes[name];
+  expect(await before.end("SIGTERM")).toBe(0);
+  expect(blamesOf(before)).toEqual([]);
+  processes[name] = actorOf(startPeer(workspace, "validator", name, argsOf(link, name)));
+  await expectValidating(processes[name]);
+  expect(processes[name].of("table")[0]?.seat).toBe(before.of("table")[0]?.seat);
+  await expectProgress(table);
+}
+
+const blamesOf = (peer: HeadlessActor) =>
+  peer.of("warning").filter(({ code }) => /^blamed|^evidence|^old-release/.test(code));
+
+/** The quorum is both tabs, and the process of the last release, which this release's command asks. */
+async function amend(table: Table): Promise<void> {
+  const { workspace, actors, processes } = table;
+  for (const { page } of actors)
+    await page.evaluate(() => window.roundtable?.seats.amend({ params: { maxBlockTxs: 777 } }));
+  const args = ["--param", "maxBlockTxs=777", "--data", processes.dee.folder];
+  expect(await workspace.start(process.execPath, [...programArgs("lib/cli/commands/amend.ts"), ...args]).ended).toBe(0);
+  for (const each of Object.values(processes)) await expect.poll(() => each.of("amended")).toHaveLength(1);
+  await expectProgress(table);
 }
 
 /** A tab becomes one of the release that is served, with the seat and the chain that it had. */
-async function reload({ actors, sent }: Table, actor: Actor): Promise<void> {
+async function reload(table: Table, actor: Actor): Promise<void> {
   const { seat, networkId, tip } = await actor.status();
-  sent.push(...(await endLoad(actor)));
+  table.sent.push(...(await endLoad(actor)));
   await actor.reload();
   await expectRole(actor, "validating");
   expect(await actor.status()).toMatchObject({ seat, networkId });
   expect(await actor.blockId(tip.height), `${actor.name} has its chain`).toBe(tip.id);
-  await beginLoad(actor);
-  await expectProgress(actors);
+  await beginBursts(actor);
+  await expectProgress(table);
 }
 
 async function expectGuestFromElsewhere({ actors, network }: Table): Promise<void> {
-  const { room } = await (actors[0] as Actor).status();
+  const { room } = await actors[0].status();
   const elsewhere = await network.context.browser()?.newContext({ reducedMotion: "reduce" });
   const guest = await network.tab(room, "", elsewhere);
   await expectGuest(guest);
@@ -139,7 +229,7 @@ async function expectGuestFromElsewhere({ actors, network }: Table): Promise<voi
 }
 
 /** All that tabs have accepted is final once, in one order, and no seat has voted twice in a slot. */
-async function expectNothingLost({ network, actors, votes, sent }: Table): Promise<void> {
+async function expectNothingLost({ network, actors, processes, votes, sent }: Table): Promise<void> {
   for (const actor of actors) sent.push(...(await endLoad(actor)));
   // The status of a hidden tab may be a second old, so it does not say how far the chain is.
   const height = Math.max(...(await Promise.all(actors.map((actor) => expectAllFinal(actor, sent)))));
@@ -153,5 +243,13 @@ async function expectNothingLost({ network, actors, votes, sent }: Table): Promi
     "everything is there",
   ).toEqual([]);
   await expectOneVotePerSlot(actors, votes);
-  expect(network.mishaps).toEqual([]);
+  expect(Object.values(processes).flatMap(blamesOf)).toEqual([]);
+  expect(network.mishaps.filter((text) => !isOfServerUpgrade(text))).toEqual([]);
+}
+
+/** A running tab may send on the relay's socket while the server closes it, and may request a script of the former build. */
+function isOfServerUpgrade(mishap: string): boolean {
+  const script = /Refused to execute script from '[^']*\/_next\/([^']+)'/.exec(mishap)?.[1];
+  if (script !== undefined) return existsSync(join(LAST_RELEASE, ".next", script));
+  return mishap.endsWith("WebSocket is already in CLOSING or CLOSED state.");
 }

@@ -14,7 +14,12 @@ export const READY_MS = 60_000;
 
 export function startHeadless(workspace: Workspace, origin: string, room: string, name: string): HeadlessActor {
   const args = ["--room", room, "--server", origin, "--name", name, "--stdin", "--json"];
-  const peer = startPeer(workspace, "validator", name, args, { stderr: "keep" });
+  return actorOf(startPeer(workspace, "validator", name, args, { stderr: "keep" }));
+}
+
+/** @param peer a validator with `--stdin` and `--json` */
+export function actorOf(peer: Peer): HeadlessActor {
+  const { name } = peer;
   return {
     ...peer,
     async submit(text) {
