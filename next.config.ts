@@ -21,7 +21,7 @@ const config: NextConfig = {
   poweredByHeader: false,
   // No page needs the image optimiser, and requests to it would cost processor time.
   images: { unoptimized: true },
-  // `npm run types` checks them; whoever only wants to run the page need not wait for that.
+  // `npm run lint` checks them; whoever only wants to run the page need not wait for that.
   typescript: { ignoreBuildErrors: true },
   // A link to a route that does not exist does not compile.
   typedRoutes: true,

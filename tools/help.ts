@@ -1,56 +1,88 @@
-/** The one-line summaries of the developer commands, and the functions of lib/cli that print them for `--help`. */
-import type { OptionSpec, Options } from "@/lib/cli/arguments";
-import { runWith as runWithTitle } from "@/lib/cli/command";
-import { type HelpRow, helpText as helpTextWithTitle, SUMMARIES } from "@/lib/cli/help";
+/**
+ * The developer commands: their names, summaries and programs, and their `--help` texts. A name such as `bench api` is a
+ * script of package.json followed by its first argument.
+ */
+import { assert } from "@/lib/base/assert";
+import { type OptionSpec, type Options, optionRows, parseOptions } from "@/lib/cli/arguments";
+import { runCommand } from "@/lib/cli/command";
+import { alignedRows, type HelpRow, helpText as helpTextWithTitle } from "@/lib/cli/help";
 
-/** The summaries of the product commands and the developer commands, by the name that follows `npm run`. */
-export const ALL_SUMMARIES = {
-  ...SUMMARIES,
-  help: "Lists every script by purpose.",
+export const TOOL_SUMMARIES = {
   dev: "Starts the Next.js development server.",
   build: "Creates the production build.",
   test: "Runs the tests.",
-  demo: "Submits transactions to real browser tabs and prints throughput and latency.",
-  scenarios: "Runs the lab's scenarios on four real browser tabs.",
-  campaign: "Runs every kind of long test, resumes after an interruption, and stores the results. Requires Linux.",
-  chaos: "Runs the long browser tests, which kill, freeze and disconnect tabs and wipe their storage.",
-  "chaos:hour": "Injects random faults into real browser tabs while transactions are submitted.",
-  "chaos:soak": "Runs a table for hours while members join and leave, and fails if a process leaks resources.",
-  "chaos:servers": "Kills web servers and their Postgres database, and checks that no acknowledged data is lost.",
-  shots: "Takes screenshots of the web UI from real browser tabs.",
-  bench: "Runs the microbenchmarks, or maintains the stored results in bench/.",
-  "bench:all": "Reruns every benchmark of the manual and stores the results. Requires Linux and Go.",
-  "bench:ui": "Measures the web UI's script size, CPU use, frame rate and memory in a real browser.",
-  "bench:surface": "Measures an honest client's response times while the server is flooded with requests.",
-  "bench:sealed": "Measures sealed transactions on devnets of 4, 7 and 16 seats.",
-  "bench:evm": "Measures the Ethereum chain of a devnet beside anvil.",
-  "bench:timing": "Simulates the situations that people meet, and fails if a wait has become too long.",
-  "bench:seats": "Measures how latency and traffic scale with the number of validators.",
-  "bench:relay": "Measures the latency, CPU use and fairness of the server's relay. Requires Linux.",
-  "bench:bridge": "Measures deposits and withdrawals on a devnet with a Layer 1.",
-  "bench:beside": "Compares tabs and the HTTP API with four CometBFT nodes, also across distant sites. Requires Go.",
-  "bench:api": "Measures the HTTP API and the SDK: latency, large transactions, many readers, catch-up and overload.",
-  fuzz: "Feeds mutated messages, proofs, JSON and HTTP requests to every decoder and verifier.",
-  sim: "Runs validators in a deterministic simulation with network faults, crashes and Byzantine validators.",
-  "sim:mutants": "Plants known bugs in a copy of the sources and checks that the simulator finds each bug.",
-  "sim:model": "Checks every reachable state of small models of the voting rules, set changes and the revival.",
+  format: "Formats the sources and the Markdown files, and applies the linter's safe fixes.",
+  docs: "Regenerates the marked blocks of docs/reference from the code.",
   sdk: "Builds the roundtable-sdk package.",
   wasm: "Compiles the WebAssembly modules for VRF proofs, signatures and the EVM. Requires Rust.",
-  layers: "Generates the import rules in tools/layers/layers.biome.json from tools/layers/layers.ts.",
-  docs: "Regenerates the marked blocks of docs/reference from the code.",
+  shots: "Takes screenshots of the web UI from real browser tabs.",
+  demo: "Submits transactions to real browser tabs and prints throughput and latency.",
+  campaign: "Runs every kind of long test, resumes after an interruption, and stores the results. Requires Linux.",
+  fuzz: "Feeds mutated messages, proofs, JSON and HTTP requests to every decoder and verifier.",
+  sim: "Runs validators in a deterministic simulation with network faults, crashes and Byzantine validators.",
+  "sim mutants": "Plants known bugs in a copy of the sources and checks that the simulator finds each bug.",
+  "sim model": "Checks every reachable state of small models of the voting rules, set changes and the revival.",
+  chaos: "Runs the long browser tests, which kill, freeze and disconnect tabs and wipe their storage.",
+  "chaos scenarios": "Runs the lab's scenarios on four real browser tabs.",
+  "chaos hour": "Injects random faults into real browser tabs while transactions are submitted.",
+  "chaos soak": "Runs a table for hours while members join and leave, and fails if a process leaks resources.",
+  "chaos servers": "Kills web servers and their Postgres database, and checks that no acknowledged data is lost.",
+  bench: "Maintains the stored results in bench/.",
+  "bench all": "Reruns every benchmark of the manual and stores the results. Requires Linux and Go.",
+  "bench beside": "Compares tabs and the HTTP API with four CometBFT nodes, also across distant sites. Requires Go.",
+  "bench ui": "Measures the CPU use and the loading time of real browser tabs.",
+  "bench api": "Measures the HTTP API and the SDK: latency, large transactions, many readers, catch-up and overload.",
+  "bench evm": "Measures the Ethereum chain of a devnet beside anvil.",
+  "bench sealed": "Measures sealed transactions on devnets of 4, 7 and 16 seats.",
+  "bench seats": "Measures how latency and traffic scale with the number of validators.",
+  "bench timing": "Simulates the situations that people meet, and fails if a wait has become too long.",
+  "bench relay": "Measures the latency, CPU use and fairness of the server's relay. Requires Linux.",
+  "bench bridge": "Measures deposits and withdrawals on a devnet with a Layer 1.",
+  "bench surface": "Measures an honest client's response times while the server is flooded with requests.",
 } as const;
 
-export type CommandName = keyof typeof ALL_SUMMARIES;
+export type ToolName = keyof typeof TOOL_SUMMARIES;
 
-const titleOf = (name: CommandName) => ({ name, summary: ALL_SUMMARIES[name] });
+export const isToolName = (name: string): name is ToolName => Object.hasOwn(TOOL_SUMMARIES, name);
+
+/** The program of `bench api` is tools/commands/benchApi.ts. */
+export const programOf = (name: ToolName): string =>
+  `tools/commands/${name.replace(/ (.)/, (_, letter: string) => letter.toUpperCase())}.ts`;
+
+/** Splits a developer script and its arguments, such as `bench api --json`, into a command and the command's arguments. */
+export function splitCommand([script = "", ...args]: readonly string[]): { name: ToolName; args: readonly string[] } {
+  assert(isToolName(script), `${script} is a developer script`);
+  const name = `${script} ${args[0]}`;
+  return isToolName(name) ? { name, args: args.slice(1) } : { name: script, args };
+}
+
+/** Lists the names that the script takes as its first argument. Empty if it takes none. */
+export function namesText(script: string): string {
+  const rows = Object.entries(TOOL_SUMMARIES).flatMap(([name, summary]): HelpRow[] =>
+    name.startsWith(`${script} `) ? [[name.slice(script.length + 1), summary]] : [],
+  );
+  if (rows.length === 0) return "";
+  return [
+    `npm run ${script} -- NAME [options] runs one of these, each with its own --help:`,
+    ...alignedRows(rows),
+  ].join("\n");
+}
 
 /** @param takes the arguments that follow the command's name, e.g. `FILE [options]` */
-export const helpText = (name: CommandName, takes: string, rows: readonly HelpRow[], note?: string): string =>
-  helpTextWithTitle(titleOf(name), takes, rows, note);
+export function helpText(name: ToolName, takes: string, rows: readonly HelpRow[], note?: string): string {
+  const [script = name, ...words] = name.split(" ");
+  const title = { name: script, summary: TOOL_SUMMARIES[name] };
+  const own = helpTextWithTitle(title, [...words, takes].join(" ").trimEnd(), rows, note);
+  return `${own}\n\n${namesText(name)}`.trimEnd();
+}
 
 /** Parses the options in `spec` and runs the command. Resolves to the exit code. */
-export const runWith = <S extends Record<string, OptionSpec>>(
-  name: CommandName,
+export function runWith<S extends Record<string, OptionSpec>>(
+  name: ToolName,
   spec: S,
   run: (options: Options<S>) => number | Promise<number>,
-): Promise<number> => runWithTitle(titleOf(name), spec, run);
+): Promise<number> {
+  const rows = optionRows(spec);
+  const usage = helpText(name, rows.length === 0 ? "" : "[options]", rows);
+  return runCommand({ usage, read: (args) => parseOptions(spec, args), run });
+}

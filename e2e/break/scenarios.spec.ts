@@ -1,7 +1,7 @@
 /**
  * The Lab's plays on real tabs: the same files that the simulator runs. Every tab is a person's, so each carries out what
  * its own seat is told; where somebody has to lie, that seat is a practice seat of the first page. One here;
- * `npm run scenarios -- --times 20` plays all of them as often as it is told.
+ * `npm run chaos -- scenarios --times 20` plays all of them as often as it is told.
  */
 import { expect } from "@playwright/test";
 import { test } from "@/e2e/helpers/actors";

@@ -46,11 +46,7 @@ test("an empty project runs its own Playwright tests, and embeds the sandbox", a
   await must(shell, `npm init --yes && npm install --save-dev ../roundtable-${VERSION}.tgz`);
   expect(bytesIn(join(shell.folder, "node_modules"))).toBeLessThan(INSTALLED_BYTES_MAX);
   await must(shell, `npm install --save-dev ${own}`);
-  // The package had no `exports` in release 1.2.0.
-  await must(
-    shell,
-    `node -e 'for (const path of ["package", "package.json", "dist/cli.mjs"]) require.resolve("roundtable/" + path)'`,
-  );
+  await must(shell, `node -e 'require("roundtable/package.json")'`);
   await expectOwnTests(shell, page);
   await expectEmbeddedSandbox(shell, context);
 });

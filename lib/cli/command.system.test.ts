@@ -7,30 +7,23 @@ import { text } from "node:stream/consumers";
 import { promisify } from "node:util";
 import { expect, test } from "vitest";
 import { ok } from "@/lib/base/result";
-import { ALL_SUMMARIES } from "@/tools/help";
-import { SCRIPTS } from "@/tools/testing/help";
+import { PROGRAMS, SCRIPTS } from "@/tools/testing/help";
 import { EXIT_USAGE, runCommand } from "./command";
 import { programArgs, ROOT, toolEntry } from "./tools";
 
-/** Without those that are run by another name, or by npm itself. */
-const OWN = Object.entries(SCRIPTS).filter(
-  ([name, script]) =>
-    script.startsWith("node lib/cli/run.mjs ") && !["check", "format", "lint", "prepare", "types"].includes(name),
-);
-
-test.each(OWN)("`npm run %s` uses the shared command runner, which handles --help and errors", (_name, script) => {
-  const source = readFileSync(resolve(ROOT, script.split(" ")[2] ?? ""), "utf8");
-  expect(source).toMatch(/await run(Command|With)\(/);
+test.each([...PROGRAMS])("`%s` uses the shared command runner, which handles --help and errors", (_name, program) => {
+  expect(readFileSync(resolve(ROOT, program), "utf8")).toMatch(/await run(Command|With)\(/);
 });
 
-test("every npm command has a summary for the help text", () => {
-  expect(Object.keys(ALL_SUMMARIES).toSorted()).toEqual(OWN.map(([name]) => name).toSorted());
+test("every npm script has a summary, unless it is a shortcut or a hook, and every command has a script", () => {
+  const scripts = new Set([...PROGRAMS.keys()].map((name) => name.split(" ")[0]));
+  expect([...scripts, "check", "lint", "prepare"].sort()).toEqual(Object.keys(SCRIPTS).sort());
 });
 
-test("--help writes the options to the standard output, and is no error", async () => {
-  const args = [...programArgs("tools/commands/layers.ts"), "--help"];
+test("--help writes the usage to the standard output, and is no error", async () => {
+  const args = [...programArgs("tools/commands/format.ts"), "--help"];
   const { stdout, stderr } = await promisify(execFile)(process.execPath, args, { cwd: ROOT });
-  expect([stdout, stderr]).toEqual([expect.stringMatching(/^Usage: npm run layers .*\n.*\n\n {2}--check /), ""]);
+  expect([stdout, stderr]).toEqual([expect.stringMatching(/^Usage: npm run format .*\n.*\n\n {2}PATH /), ""]);
 });
 
 test("a command does not run after an invalid argument (exit code 64) or after -h (exit code 0)", async () => {
@@ -54,7 +47,7 @@ test("a file error prints one line and exits with 1, whereas a bug prints its st
 });
 
 test("a command whose stdout is closed early exits with 0 and prints no error", async () => {
-  const child = spawn(process.execPath, [...programArgs("tools/commands/layers.ts"), "-h"], { cwd: ROOT });
+  const child = spawn(process.execPath, [...programArgs("tools/commands/format.ts"), "-h"], { cwd: ROOT });
   child.stdout.destroy();
   const [complaint, [code]] = await Promise.all([text(child.stderr), once(child, "exit")]);
   expect([complaint, code]).toEqual(["", 0]);

@@ -45,7 +45,7 @@ export const runTool = (packageName: string, args: readonly string[]): Promise<n
   run(process.execPath, [toolEntry(packageName), ...args]);
 
 /**
- * The arguments that make Node run one of our own programs in TypeScript, such as `tools/commands/layers.ts`.
+ * The arguments that make Node run one of our own programs in TypeScript, such as `tools/commands/sim.ts`.
  * @param root the sources it runs, ours or a copy
  */
 export const programArgs = (path: string, root = ROOT): readonly [launcher: string, program: string] => [

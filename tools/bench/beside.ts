@@ -1,4 +1,4 @@
-/** The results of `npm run bench:beside`, and their table: Roundtable's figures next to those of CometBFT. */
+/** The results of `npm run bench -- beside`, and their table: Roundtable's figures next to those of CometBFT. */
 
 import { median } from "@/lib/base/statistics";
 import type { Figures } from "@/tools/demo/figures";

@@ -1,4 +1,4 @@
-/** The results of `npm run bench:bridge`, and their table. */
+/** The results of `npm run bench -- bridge`, and their table. */
 import type { Origin } from "./origin";
 import { markdownTable } from "./table";
 

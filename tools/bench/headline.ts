@@ -16,7 +16,7 @@ const LATENCIES = [
 
 const listOf = (items: readonly string[]): string => new Intl.ListFormat("en").format(items);
 
-/** The pace, the latency at the lowest load, and the throughput under the overload of `npm run bench:api`. */
+/** The pace, the latency at the lowest load, and the throughput under the overload of `npm run bench -- api`. */
 export function openingSentence(beside: readonly BesideRun[], api: readonly ApiRun[]): string {
   const [lightest] = loadsOf(runsOf(beside, "api"));
   const overload = api.find((run) => run.part === "overload");

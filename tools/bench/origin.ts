@@ -3,6 +3,7 @@ import { availableParallelism, cpus, totalmem } from "node:os";
 import { VERSION } from "@/lib/base/version";
 import { RULES_VERSION } from "@/lib/trace/rules";
 import { commitNow } from "@/tools/build/commit";
+import { typedCommand } from "./suite";
 
 /** The code that was measured. */
 export interface Source {
@@ -40,5 +41,5 @@ export function comparableRuns<R extends Source>(stored: Machine & { readonly ru
 export function commandNow(name: string): string {
   const typed = process.argv.slice(2);
   const args = typed.filter((arg, i) => !["--json", "--save", "--keep"].includes(arg) && typed[i - 1] !== "--keep");
-  return `npm run ${name}${args.length === 0 ? "" : ` -- ${args.join(" ")}`}`;
+  return typedCommand([name, ...args].join(" "));
 }

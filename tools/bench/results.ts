@@ -1,16 +1,8 @@
-/** The results of `bench`, `demo` and the test campaign, and their tables. */
+/** The results of `demo` and the test campaign, and their tables. */
 import { VERSION } from "@/lib/base/version";
 import { RULES_VERSION } from "@/lib/trace/rules";
-import { isMoreBetter, type Measured, reaches } from "./measure";
-import type { Machine, Origin, Source } from "./origin";
+import type { Machine, Source } from "./origin";
 import { figure, markdownTable } from "./table";
-
-/** The results of `npm run bench`. */
-export interface PartResults extends Origin {
-  readonly command: string;
-  readonly measuredAt: string;
-  readonly benches: readonly Measured[];
-}
 
 /** The results of `npm run demo`: the latest run of each command line. */
 export interface DemoResults extends Machine {
@@ -39,21 +31,6 @@ export interface CampaignRun extends Source {
   readonly passed: boolean;
   readonly result: string;
   readonly machine: string;
-}
-
-/** The microbenchmarks that missed their required value. */
-export const missed = ({ benches }: PartResults): readonly Measured[] =>
-  benches.filter((measured) => !reaches(measured, measured.target));
-
-export function partsTable({ benches, command }: PartResults): string {
-  const rows = benches.map(({ name, unit, target, aim, ...measured }) => [
-    name,
-    `${figure(measured.median)} ${unit}`,
-    `${figure(measured.min)} … ${figure(measured.max)}`,
-    target === null ? "" : `${isMoreBetter(unit) ? "≥" : "≤"} ${figure(target)}`,
-    aim === null ? "" : figure(aim),
-  ]);
-  return `\`${command}\`:\n\n${markdownTable([["benchmark", "median", "range", "required", "goal"], ...rows])}`;
 }
 
 export function demoTable({ runs }: DemoResults): string {

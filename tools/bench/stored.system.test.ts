@@ -4,7 +4,7 @@ import { expect, test } from "vitest";
 import { VERSION } from "@/lib/base/version";
 import { programArgs, ROOT } from "@/lib/cli/tools";
 import { RULES_VERSION } from "@/lib/trace/rules";
-import type { CommandName } from "@/tools/help";
+import { splitCommand } from "@/tools/help";
 import { flagsIn, readHelp } from "@/tools/testing/help";
 import { comparableRuns, machineNow, originNow } from "./origin";
 import { isOutdated, releaseLabel } from "./results";
@@ -42,7 +42,7 @@ test("the full benchmark suite saves every result and is planned for at most 70 
 test("every command of the benchmark suite lists the flags that the suite passes in its --help", async () => {
   const help = await readHelp();
   for (const command of [false, true].flatMap((smoke) => commandsOf(BENCHMARKS, { smoke }))) {
-    const taken = flagsIn(help.get(command.split(" ")[0] as CommandName) ?? "");
+    const taken = flagsIn(help.get(splitCommand(command.split(" ")).name) ?? "");
     expect(taken, command).toEqual(expect.arrayContaining([...flagsIn(command)]));
   }
 });

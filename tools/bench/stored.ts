@@ -28,7 +28,7 @@ export interface Stored {
   readonly beside: BesideResults;
   readonly distance: BesideResults;
   readonly thin: ThinResults;
-  /** Measured with the newest Node LTS, so `bench:all` leaves it out. */
+  /** Measured with the newest Node LTS, so `bench all` leaves it out. */
   readonly headless: BesideResults;
   readonly demo: DemoResults;
   readonly tabs: TabCosts;
@@ -37,14 +37,14 @@ export interface Stored {
   readonly sealed: SealedResults;
   readonly seats: SeatsResults;
   readonly timing: TimingResults;
-  /** The release tier compares the code with these figures, so `bench:all` must not replace them. */
+  /** The release tier compares the code with these figures, so `bench all` must not replace them. */
   readonly timingDrawn: DrawnResults;
   readonly relay: RelayResults;
   readonly bridge: BridgeResults;
 }
 
-/** The files of the benchmarks that only developers need. The manual does not show them, and git ignores them. */
-type Local = "results" | "page" | "seatsReal";
+/** The manual does not show this file, and git ignores it. */
+type Local = "seatsReal";
 
 const pathOf = (name: keyof Stored | Local): string => resolve(ROOT, "bench", `${name}.json`);
 
@@ -82,7 +82,7 @@ export function staleResults(): readonly StaleResult[] {
     if (old === undefined) return [];
     const { commit, release, rulesVersion } = old;
     return [
-      { file: `bench/${name}.json`, command: `npm run bench:all -- --only ${name}`, commit, release, rulesVersion },
+      { file: `bench/${name}.json`, command: `npm run bench -- all --only ${name}`, commit, release, rulesVersion },
     ];
   });
   return [...campaign, ...benchmarks];

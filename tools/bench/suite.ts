@@ -1,4 +1,4 @@
-/** The benchmarks that the manual shows, and the commands with which `npm run bench:all` measures them. */
+/** The benchmarks that the manual shows, and the commands with which `npm run bench -- all` measures them. */
 
 /**
  * In the order of their importance. Each name is also the name of a file in bench/, and of a table in
@@ -36,18 +36,18 @@ const EVM_PARTS = "--parts transfers,latency";
 export const SUITE: Readonly<Record<Benchmark, Plan>> = {
   beside: {
     minutes: 24,
-    commands: ["bench:beside --rates 50,500,4000 --seconds 8 --times 3"],
-    smoke: "bench:beside --rates 50 --seconds 1 --times 1",
+    commands: ["bench beside --rates 50,500,4000 --seconds 8 --times 3"],
+    smoke: "bench beside --rates 50 --seconds 1 --times 1",
   },
   distance: {
     minutes: 3,
-    commands: ["bench:beside --ways far --rates 800 --seconds 15 --times 3"],
-    smoke: "bench:beside --ways far --rates 50 --seconds 1 --times 1",
+    commands: ["bench beside --ways far --rates 800 --seconds 15 --times 3"],
+    smoke: "bench beside --ways far --rates 50 --seconds 1 --times 1",
   },
   thin: {
     minutes: 8,
-    commands: ["bench:beside --ways thin --seconds 6 --times 3"],
-    smoke: "bench:beside --ways thin --loads 8x32000 --seconds 1 --times 1",
+    commands: ["bench beside --ways thin --seconds 6 --times 3"],
+    smoke: "bench beside --ways thin --loads 8x32000 --seconds 1 --times 1",
   },
   demo: {
     minutes: 2,
@@ -59,22 +59,22 @@ export const SUITE: Readonly<Record<Benchmark, Plan>> = {
     ],
     smoke: "demo --seconds 1 --rate 50",
   },
-  tabs: { minutes: 9, commands: ["bench:ui --costs"], smoke: "bench:ui --costs --rows blocks --repeats 1 --seconds 2" },
+  tabs: { minutes: 9, commands: ["bench ui"], smoke: "bench ui --rows blocks --repeats 1 --seconds 2" },
   api: {
     minutes: 8,
-    commands: [`bench:api ${API_PARTS} --rates 500 --overload-seconds 120`],
-    smoke: `bench:api ${API_PARTS} --rates 50 --seconds 1 --times 1 --readers 20 --overload-seconds 3`,
+    commands: [`bench api ${API_PARTS} --rates 500 --overload-seconds 120`],
+    smoke: `bench api ${API_PARTS} --rates 50 --seconds 1 --times 1 --readers 20 --overload-seconds 3`,
   },
   evm: {
     minutes: 3,
-    commands: [`bench:evm ${EVM_PARTS}`],
-    smoke: `bench:evm ${EVM_PARTS} --times 1 --transfers 100 --seconds 1`,
+    commands: [`bench evm ${EVM_PARTS}`],
+    smoke: `bench evm ${EVM_PARTS} --times 1 --transfers 100 --seconds 1`,
   },
-  sealed: { minutes: 2, commands: ["bench:sealed --seconds 3"], smoke: "bench:sealed --seats 4 --seconds 1" },
-  seats: { minutes: 1, commands: ["bench:seats --seconds 20"], smoke: "bench:seats --seats 4 --seconds 1" },
-  timing: { minutes: 2, commands: ["bench:timing"], smoke: "bench:timing --only healthy" },
-  relay: { minutes: 4, commands: ["bench:relay"], smoke: "bench:relay --seconds 1" },
-  bridge: { minutes: 2, commands: ["bench:bridge --times 20"], smoke: "bench:bridge --times 1" },
+  sealed: { minutes: 2, commands: ["bench sealed --seconds 3"], smoke: "bench sealed --seats 4 --seconds 1" },
+  seats: { minutes: 1, commands: ["bench seats --seconds 20"], smoke: "bench seats --seats 4 --seconds 1" },
+  timing: { minutes: 2, commands: ["bench timing"], smoke: "bench timing --only healthy" },
+  relay: { minutes: 4, commands: ["bench relay"], smoke: "bench relay --seconds 1" },
+  bridge: { minutes: 2, commands: ["bench bridge --times 20"], smoke: "bench bridge --times 1" },
 };
 
 /** The commands of these benchmarks. A full run stores its results, and a smoke test stores nothing. */

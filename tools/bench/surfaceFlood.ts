@@ -1,5 +1,5 @@
 /**
- * The flooding client of `npm run bench:surface`. It sends malformed and excessive requests as fast as possible, over
+ * The flooding client of `npm run bench -- surface`. It sends malformed and excessive requests as fast as possible, over
  * many connections from one address. It runs at low priority, so that it takes no CPU time from the measured server on
  * a small machine.
  */

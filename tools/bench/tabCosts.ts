@@ -1,4 +1,4 @@
-/** The results of `npm run bench:ui -- --costs`, and their table. */
+/** The results of `npm run bench -- ui`, and their table. */
 import type { Origin } from "./origin";
 import { figure, markdownTable } from "./table";
 

@@ -1,4 +1,4 @@
-/** The loads and results of `npm run bench:beside -- --ways thin`, and their table. */
+/** The loads and results of `npm run bench -- beside --ways thin`, and their table. */
 import { err, ok, type Result } from "@/lib/base/result";
 import { median } from "@/lib/base/statistics";
 import type { LoadFigures } from "./cometbftLoad";

@@ -1,10 +1,6 @@
-/**
- * Measures what tabs cost: CPU time, main-thread tasks, frame rate and memory. Each function measures once, for a given
- * duration.
- */
+/** Measures the CPU use of tabs. Each function measures once, for a given duration. */
 import { setTimeout as pause } from "node:timers/promises";
 import type { Browser, Page } from "playwright";
-import { percentile } from "./statistics";
 
 const SECOND_MS = 1_000;
 const round = (value: number): number => Math.round(value * 100) / 100;
@@ -70,91 +66,4 @@ export async function cpuShares(browser: Browser, tabs: number, durationMs: numb
   };
   await session.detach();
   return shares;
-}
-
-interface TraceEntry {
-  readonly ph: string;
-  readonly name: string;
-  readonly pid: number;
-  readonly tid: number;
-  /** The elapsed time (`dur`) and the CPU time (`tdur`), in microseconds. */
-  readonly dur?: number;
-  readonly tdur?: number;
-  readonly args: { readonly name?: string };
-}
-
-/**
- * The durations of main-thread tasks in milliseconds, taken from the browser's trace. Reports both elapsed time, which
- * is what a user waits for, and CPU time, which excludes waiting for other tabs.
- */
-export async function mainThreadTasks(browser: Browser, page: Page, durationMs: number) {
-  await browser.startTracing(page, {
-    categories: ["devtools.timeline", "disabled-by-default-devtools.timeline", "__metadata"],
-  });
-  await pause(durationMs);
-  const { traceEvents } = JSON.parse((await browser.stopTracing()).toString()) as { traceEvents: TraceEntry[] };
-  const threadOf = ({ pid, tid }: TraceEntry) => `${pid} ${tid}`;
-  const mains = new Set(
-    traceEvents
-      .filter(({ name, args }) => name === "thread_name" && args.name === "CrRendererMain")
-      .map((entry) => threadOf(entry)),
-  );
-  const tasks = traceEvents.filter(
-    (entry) => entry.ph === "X" && entry.name === "RunTask" && mains.has(threadOf(entry)),
-  );
-  return {
-    count: tasks.length,
-    ...ofTasks(tasks.map(({ dur = 0 }) => dur / MICROS)),
-    processor: ofTasks(tasks.map(({ dur = 0, tdur = dur }) => tdur / MICROS)),
-  };
-}
-
-/** Microseconds per millisecond. */
-const MICROS = 1_000;
-
-const ofTasks = (tasks: readonly number[]) => ({
-  p99Ms: percentile(tasks, 99),
-  longestMs: percentile(tasks, 100),
-  above50Ms: tasks.filter((ms) => ms > 50).length,
-});
-
-/** The page's frame rate, counted with `requestAnimationFrame`. */
-export const framesPerSecond = (page: Page, durationMs: number): Promise<number> =>
-  page.evaluate(
-    (forMs) =>
-      new Promise<number>((done) => {
-        const startMs = performance.now();
-        let frames = 0;
-        const count = () => {
-          frames++;
-          const tookMs = performance.now() - startMs;
-          if (tookMs < forMs) requestAnimationFrame(count);
-          else done(Math.round((10_000 * frames) / tookMs) / 10);
-        };
-        requestAnimationFrame(count);
-      }),
-    durationMs,
-  );
-
-/** The rate of events in the validator's trace. */
-export async function eventsPerSecond(page: Page, durationMs: number): Promise<number> {
-  const newest = () => page.evaluate(async () => (await window.roundtable?.trace())?.at(-1)?.seq ?? 0);
-  const from = await newest();
-  const startMs = performance.now();
-  await pause(durationMs);
-  return round(((await newest()) - from) / ((performance.now() - startMs) / SECOND_MS));
-}
-
-/** The growth of the page's heap, measured after garbage collection. The validator's worker is not included. */
-export async function heapGrowthMb(page: Page, durationMs: number): Promise<number> {
-  const session = await page.context().newCDPSession(page);
-  const used = async () => {
-    await session.send("HeapProfiler.collectGarbage");
-    return (await session.send("Runtime.getHeapUsage")).usedSize / 1e6;
-  };
-  const before = await used();
-  await pause(durationMs);
-  const growth = round((await used()) - before);
-  await session.detach();
-  return growth;
 }

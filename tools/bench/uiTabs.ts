@@ -9,8 +9,6 @@ import { seatTabs } from "@/tools/harness/tables";
 export interface BenchTable {
   /** The visible tab. */
   readonly front: Page;
-  /** Milliseconds from opening the first tab until all tabs are validating. */
-  readonly joinMs: number;
   /** Starts submitting this many transactions per second, and never stops. */
   load(rate: number): Promise<void>;
   height(): Promise<number>;
@@ -36,16 +34,13 @@ export async function openBenchTable(
 ): Promise<BenchTable> {
   // tsx wraps functions in a `__name` helper, which does not exist in the page.
   await context.addInitScript("globalThis.__name = (named) => named");
-  const startMs = performance.now();
   const pages = await seatTabs(url, { ...wanted, name: "bench" }, () => context.newPage());
-  const joinMs = Math.round(performance.now() - startMs);
   const [front] = pages;
   if (front === undefined) throw new Error("No tab is open.");
   await front.bringToFront();
   await pause(settleMs);
   return {
     front,
-    joinMs,
     load: (rate) => front.evaluate(submitForEver, [rate, BYTES, BUNCH_MS] as const),
     height: () => front.evaluate(() => window.roundtable?.status().tip.height ?? 0),
   };

@@ -43,7 +43,7 @@ export function emitDeclarations<T>(entries: readonly string[], use: (read: Read
     const config = join(folder, "tsconfig.json");
     const compilerOptions = {
       noEmit: false,
-      // `npm run types` checks them. Every build makes these declarations, and a type error must not fail a build.
+      // `npm run lint` checks them. Every build makes these declarations, and a type error must not fail a build.
       noCheck: true,
       declaration: true,
       emitDeclarationOnly: true,

@@ -16,7 +16,7 @@ interface Override {
 }
 
 /** Generated, and ignored by Git. */
-export const FENCES_FILE = "tools/layers/layers.biome.json";
+const FENCES_FILE = "tools/layers/layers.biome.json";
 
 const FOLDERS: readonly (readonly [string, Layer])[] = Object.entries(LAYERS);
 const ANY_TEST = "**/*.test.{ts,tsx}";
@@ -34,7 +34,7 @@ const TEST_PACKAGES = [
 ];
 const SOLIDITY = "@/tools/testing/solidity";
 
-export const fencesText = (): string => JSON.stringify({ overrides: fences() }, null, 2);
+const fencesText = (): string => JSON.stringify({ overrides: fences() }, null, 2);
 
 export const writeFences = (root: string): void => writeFileSync(join(root, FENCES_FILE), fencesText());
 

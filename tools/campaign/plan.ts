@@ -13,7 +13,7 @@ export interface Kind {
   readonly lane: Lane;
   /** An estimate for all steps together, on two idle and fast CPUs. */
   readonly minutes: number;
-  /** One for each step: a script of package.json or `playwright`, followed by its arguments. Each prints JSON. */
+  /** One for each step: a developer script of package.json or `playwright`, followed by its arguments. Each prints JSON. */
   readonly commands: readonly string[];
   readonly needsBuild?: true;
   /** Describes the JSON outputs of the steps. There is at least one output. */
@@ -66,7 +66,7 @@ export const KINDS: readonly Kind[] = [
     what: "Model checking",
     lane: "background",
     minutes: 3,
-    commands: ["sim:model --json"],
+    commands: ["sim model --json"],
     lineOf: lines.modelLine,
   },
   {
@@ -95,7 +95,7 @@ export const KINDS: readonly Kind[] = [
     what: "Planted bugs",
     lane: "background",
     minutes: 8,
-    commands: slices(16, (k) => `sim:mutants --slice ${k}/16 --json`),
+    commands: slices(16, (k) => `sim mutants --slice ${k}/16 --json`),
     lineOf: lines.mutantsLine,
   },
   { name: "fuzz", what: "Fuzzing", lane: "alone", minutes: 2, commands: ["fuzz --json"], lineOf: lines.fuzzLine },
@@ -104,7 +104,7 @@ export const KINDS: readonly Kind[] = [
     what: "Flooded server",
     lane: "alone",
     minutes: 2,
-    commands: ["bench:surface --json"],
+    commands: ["bench surface --json"],
     needsBuild: true,
     lineOf: lines.floodLine,
   },
@@ -113,7 +113,7 @@ export const KINDS: readonly Kind[] = [
     what: "Lab scenarios",
     lane: "alone",
     minutes: 3,
-    commands: ["scenarios --json"],
+    commands: ["chaos scenarios --json"],
     needsBuild: true,
     lineOf: lines.scenariosLine,
   },
@@ -144,7 +144,7 @@ export const KINDS: readonly Kind[] = [
     what: "Random faults in tabs",
     lane: "foreground",
     minutes: 7,
-    commands: ["chaos:hour --minutes 6 --seats 4 --preset live --seed 11"],
+    commands: ["chaos hour --minutes 6 --seats 4 --preset live --seed 11"],
     needsBuild: true,
     lineOf: lines.hourLine,
   },
@@ -153,7 +153,7 @@ export const KINDS: readonly Kind[] = [
     what: "Killed servers and Postgres",
     lane: "foreground",
     minutes: 4,
-    commands: ["chaos:servers --outage 1 --rounds 30", "chaos:servers --outage 30 --rounds 5"],
+    commands: ["chaos servers --outage 1 --rounds 30", "chaos servers --outage 30 --rounds 5"],
     lineOf: lines.serversLine,
   },
   {
@@ -161,7 +161,7 @@ export const KINDS: readonly Kind[] = [
     what: "Soak test",
     lane: "foreground",
     minutes: 12,
-    commands: ["chaos:soak --short --minutes 12 --sample-seconds 15 --json"],
+    commands: ["chaos soak --short --minutes 12 --sample-seconds 15 --json"],
     needsBuild: true,
     lineOf: lines.soakLine,
   },

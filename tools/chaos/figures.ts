@@ -1,4 +1,4 @@
-/** Computes the results of `npm run chaos:hour`, and decides whether the run passed. */
+/** Computes the results of `npm run chaos -- hour`, and decides whether the run passed. */
 import type { Blow } from "./plan";
 import type { Verdict } from "./record";
 import type { Tally } from "./table";

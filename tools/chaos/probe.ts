@@ -1,5 +1,5 @@
 /**
- * Reports a process's resource use from inside. `npm run chaos:soak` preloads this file into each of its processes. The
+ * Reports a process's resource use from inside. `npm run chaos -- soak` preloads this file into each of its processes. The
  * probe writes to a file named after the process ID, which the command reads.
  */
 import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";

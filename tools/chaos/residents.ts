@@ -1,5 +1,5 @@
 /**
- * Measures the long-lived processes of `npm run chaos:soak`. The command's own process is one of them: it acts as a
+ * Measures the long-lived processes of `npm run chaos -- soak`. The command's own process is one of them: it acts as a
  * client that submits transactions and follows the chain.
  */
 import { readdirSync, readFileSync } from "node:fs";

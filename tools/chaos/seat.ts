@@ -1,5 +1,5 @@
 /**
- * One validator of `npm run chaos:hour`: a separate browser with one tab, and the faults that can be injected into
+ * One validator of `npm run chaos -- hour`: a separate browser with one tab, and the faults that can be injected into
  * both. The tab's observations are polled often, so that few are lost when the tab is killed.
  */
 import { setTimeout as pause } from "node:timers/promises";

@@ -1,4 +1,4 @@
-/** Formats the resource samples of `npm run chaos:soak`, and checks them for growth. */
+/** Formats the resource samples of `npm run chaos -- soak`, and checks them for growth. */
 import { hasSteppedUp, SAMPLES_MIN, type Trend, trendOf } from "./trend";
 
 export interface Sample {

@@ -1,4 +1,4 @@
-/** The table of `npm run chaos:hour`: opens its seats, injects the planned faults and submits transactions. */
+/** The table of `npm run chaos -- hour`: opens its seats, injects the planned faults and submits transactions. */
 
 import { setTimeout as pause } from "node:timers/promises";
 import { pick, type Random, randomStream } from "@/lib/lab/simulator/world/random";

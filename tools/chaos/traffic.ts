@@ -1,5 +1,5 @@
 /**
- * The load of `npm run chaos:soak`: submits transactions through the SDK, and checks that each is finalized exactly
+ * The load of `npm run chaos -- soak`: submits transactions through the SDK, and checks that each is finalized exactly
  * once. A few are sealed, and count as final only when they are opened.
  */
 import { setTimeout as pause } from "node:timers/promises";

@@ -1,4 +1,4 @@
-/** Headless validators as processes, for `npm run chaos:soak`. */
+/** Headless validators as processes, for `npm run chaos -- soak`. */
 import type { HeadlessEvent } from "@/lib/validator/headless/events";
 import { startPeer, UNSUPERVISED } from "@/tools/harness/peers";
 import type { Started } from "@/tools/harness/process";

@@ -1,4 +1,4 @@
-/** The churn of `npm run chaos:soak`: one validator, observers and API clients repeatedly join and leave. */
+/** The churn of `npm run chaos -- soak`: one validator, observers and API clients repeatedly join and leave. */
 import { setTimeout as pause } from "node:timers/promises";
 import { createClient } from "@/lib/sdk/client";
 import { startValidator, type ValidatorProcess, type ValidatorWanted } from "./validatorProcess";

@@ -7,7 +7,6 @@ import { dirname, posix, resolve } from "node:path";
 import { beforeAll, describe, expect, test } from "vitest";
 import { SUMMARIES } from "@/lib/cli/help";
 import { ROOT } from "@/lib/cli/tools";
-import type { CommandName } from "@/tools/help";
 import { flagsIn, readHelp, SCRIPTS } from "@/tools/testing/help";
 import { environmentIn, readSources } from "@/tools/testing/sources";
 import { PAGES, read } from "./docPages";
@@ -53,10 +52,13 @@ describe.each(PAGES)("%s", (path) => {
       return commands.flatMap(({ program, name, args }) => {
         const isKnown = program === "npm" ? name in SCRIPTS : PACKAGED.includes(name) || name === "";
         if (!isKnown) return [`${program} ${name}`];
-        const taken = new Set(["help", "version", ...flagsIn(help.get(name as CommandName) ?? "")]);
-        // What dev, chaos, check, types and format take is their tools' business.
-        const isOurs = help.has(name as CommandName) && name !== "dev" && name !== "chaos";
-        return isOurs ? flagsIn(args).flatMap((flag) => (taken.has(flag) ? [] : [`${name} --${flag}`])) : [];
+        const word = /^ -- ([a-z]+)/.exec(args)?.[1];
+        const command = help.has(`${name} ${word}`) ? `${name} ${word}` : name;
+        if (word !== undefined && ["bench", "sim"].includes(command)) return [`${name} ${word}`];
+        const taken = new Set(["help", "version", ...flagsIn(help.get(command) ?? "")]);
+        // These commands pass their options to another tool.
+        const isOurs = help.has(command) && !["dev", "chaos", "format"].includes(command);
+        return isOurs ? flagsIn(args).flatMap((flag) => (taken.has(flag) ? [] : [`${command} --${flag}`])) : [];
       });
     });
     expect(wrong).toEqual([]);

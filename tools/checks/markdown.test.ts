@@ -27,7 +27,7 @@ test("codeIn returns each line of a code block and each inline code span", () =>
 
 test.each([
   ["the npm script", "npm ci && npm test -- unit", [["npm", "test", " -- unit"]]],
-  ["the npm script", "npm run sim:model -- --json", [["npm", "sim:model", " -- --json"]]],
+  ["the npm script", "npm run sim -- model --json", [["npm", "sim", " -- model --json"]]],
   ["the npm script", `ICE_SERVERS='[{"urls":"a b"}]' npm start`, [["npm", "start", ""]]],
   ["the roundtable command", "npx roundtable verify proof.json", [["roundtable", "verify", " proof.json"]]],
   ["the roundtable command", "roundtable --version", [["roundtable", "", "--version"]]],

@@ -1,5 +1,5 @@
 /**
- * `npm run bench:all`: runs the benchmarks of the manual one after another, each with `--save`. A command that fails
+ * `npm run bench -- all`: runs the benchmarks of the manual one after another, each with `--save`. A command that fails
  * does not stop the others, because the whole run is long.
  */
 import type { OptionSpec, Options } from "@/lib/cli/arguments";
@@ -16,7 +16,7 @@ const OPTIONS = {
   list: { type: "flag", what: "print the commands, without measuring" },
 } as const satisfies Record<string, OptionSpec>;
 
-process.exitCode = await runWith("bench:all", OPTIONS, benchAll);
+process.exitCode = await runWith("bench all", OPTIONS, benchAll);
 
 async function benchAll({ only, smoke, list }: Options<typeof OPTIONS>): Promise<number> {
   const names = parseNames("only", only, BENCHMARKS);

@@ -1,4 +1,4 @@
-/** `npm run bench:api`: measures the HTTP API and the SDK on a table of four headless validators and a gateway. */
+/** `npm run bench -- api`: measures the HTTP API and the SDK on a table of four headless validators and a gateway. */
 import type { OptionSpec, Options } from "@/lib/cli/arguments";
 import { EXIT_USAGE, giveUp } from "@/lib/cli/command";
 import { STREAMS_MAX } from "@/lib/gateway/server/limits";
@@ -39,7 +39,7 @@ const OPTIONS = {
 
 type Wanted = Options<typeof OPTIONS>;
 
-process.exitCode = await runWith("bench:api", OPTIONS, benchApi);
+process.exitCode = await runWith("bench api", OPTIONS, benchApi);
 
 async function benchApi(options: Wanted): Promise<number> {
   const [parts, rates] = [parseNames("parts", options.parts, PARTS), parseRates(options.rates)];
@@ -49,7 +49,7 @@ async function benchApi(options: Wanted): Promise<number> {
     return giveUp("--save stores results of the current sources, so it cannot be used with --package.", EXIT_USAGE);
   const folder = await findPackage(options.package).catch((fault: Error) => fault);
   if (folder instanceof Error) return giveUp(folder.message, EXIT_UNAVAILABLE);
-  const origin = { ...sourceNow(), command: commandNow("bench:api") };
+  const origin = { ...sourceNow(), command: commandNow("bench api") };
   const runs: ApiRun[] = [];
   for (const part of parts.value)
     for await (const measurement of measure(part, folder, rates.value, options))

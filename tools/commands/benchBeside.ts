@@ -1,5 +1,5 @@
 /**
- * `npm run bench:beside`: alternates between four CometBFT nodes, four tabs, and four headless validators behind a
+ * `npm run bench -- beside`: alternates between four CometBFT nodes, four tabs, and four headless validators behind a
  * gateway, on the same machine and under the same load, with and without a delay or thin links between the nodes. Prints
  * Roundtable's results next to those of CometBFT.
  */
@@ -72,7 +72,7 @@ const OPTIONS = {
   },
 } as const satisfies Record<string, OptionSpec>;
 
-process.exitCode = await runWith("bench:beside", OPTIONS, benchBeside);
+process.exitCode = await runWith("bench beside", OPTIONS, benchBeside);
 
 async function benchBeside(options: Options<typeof OPTIONS>): Promise<number> {
   const [ways, rates] = [parseNames("ways", options.ways, [...WAYS, "thin"] as const), parseRates(options.rates)];

@@ -1,4 +1,4 @@
-/** `npm run bench:bridge`: measures deposits and withdrawals with viem, on a devnet with the practice L1. */
+/** `npm run bench -- bridge`: measures deposits and withdrawals with viem, on a devnet with the practice L1. */
 import { setTimeout as pause } from "node:timers/promises";
 import { parseEther } from "viem";
 import type { OptionSpec, Options } from "@/lib/cli/arguments";
@@ -17,7 +17,7 @@ const OPTIONS = {
   save: { type: "flag", what: "store the results in bench/, and update the docs" },
 } as const satisfies Record<string, OptionSpec>;
 
-process.exit(await runWith("bench:bridge", OPTIONS, benchBridge));
+process.exit(await runWith("bench bridge", OPTIONS, benchBridge));
 
 async function benchBridge({ times, json, save }: Options<typeof OPTIONS>): Promise<number> {
   const [deposits, withdrawals]: [number[], number[]] = [[], []];
@@ -34,7 +34,7 @@ async function benchBridge({ times, json, save }: Options<typeof OPTIONS>): Prom
     }
   });
   const figures = { depositMs: summaryOf(deposits), withdrawalMs: summaryOf(withdrawals) };
-  const results = { ...originNow(), command: commandNow("bench:bridge"), ...figures };
+  const results = { ...originNow(), command: commandNow("bench bridge"), ...figures };
   console.log(json ? JSON.stringify(results, null, 1) : bridgeTable(results));
   if (save) keepFigures("bridge", results);
   // One turn is a smoke test, and has no meaningful median.

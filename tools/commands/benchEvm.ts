@@ -1,4 +1,4 @@
-/** `npm run bench:evm`: measures the Ethereum chain of a devnet with four validators, beside anvil; snapshots; and pruning. */
+/** `npm run bench -- evm`: measures the Ethereum chain of a devnet with four validators, beside anvil; snapshots; and pruning. */
 import type { OptionSpec, Options } from "@/lib/cli/arguments";
 import { EXIT_USAGE } from "@/lib/cli/command";
 import { parseNames } from "@/tools/bench/api/options";
@@ -46,12 +46,12 @@ const OPTIONS = {
 
 type Wanted = Options<typeof OPTIONS>;
 
-process.exitCode = await runWith("bench:evm", OPTIONS, benchEvm);
+process.exitCode = await runWith("bench evm", OPTIONS, benchEvm);
 
 async function benchEvm(options: Wanted): Promise<number> {
   const parts = parseNames("parts", options.parts, PARTS);
   if (!parts.ok) return refuse(parts.error);
-  const origin = { ...originNow(), command: commandNow("bench:evm"), anvil: ANVIL_VERSION };
+  const origin = { ...originNow(), command: commandNow("bench evm"), anvil: ANVIL_VERSION };
   if (parts.value.some((part) => part === "transfers" || part === "latency")) await installAnvil();
   const measurements: Measurement[] = [];
   for (const part of parts.value) measurements.push(await measure(part, options));

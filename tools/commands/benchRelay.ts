@@ -1,4 +1,4 @@
-/** `npm run bench:relay`: measures the server's relay, and fails if a figure misses its target. Requires Linux. */
+/** `npm run bench -- relay`: measures the server's relay, and fails if a figure misses its target. Requires Linux. */
 import type { OptionSpec, Options } from "@/lib/cli/arguments";
 import { EXIT_USAGE } from "@/lib/cli/command";
 import { parseNames } from "@/tools/bench/api/options";
@@ -26,7 +26,7 @@ const OPTIONS = {
   save: { type: "flag", what: "replace the results in bench/relay.json, and update the docs" },
 } as const satisfies Record<string, OptionSpec>;
 
-process.exit(await runWith("bench:relay", OPTIONS, benchRelay));
+process.exit(await runWith("bench relay", OPTIONS, benchRelay));
 
 async function benchRelay({ seconds, ...options }: Options<typeof OPTIONS>): Promise<number> {
   const parts = parseNames("parts", options.parts, PARTS);
@@ -40,7 +40,7 @@ async function benchRelay({ seconds, ...options }: Options<typeof OPTIONS>): Pro
     hall: (server: RelayServer) => measureHall(server, 2 * seconds),
     neighbour: (server: RelayServer) => measureNeighbour(server, seconds),
   };
-  let results: RelayResults = { ...originNow(), command: commandNow("bench:relay") };
+  let results: RelayResults = { ...originNow(), command: commandNow("bench relay") };
   for (const part of parts.value) {
     console.error(`Measuring the part "${part}".`);
     const figures = await withServer<object>(folder, measures[part]);

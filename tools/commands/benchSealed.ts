@@ -1,4 +1,4 @@
-/** `npm run bench:sealed`: measures sealed transactions on devnets, and what sealing costs unsealed traffic. */
+/** `npm run bench -- sealed`: measures sealed transactions on devnets, and what sealing costs unsealed traffic. */
 import type { OptionSpec, Options } from "@/lib/cli/arguments";
 import { EXIT_USAGE, exitSoon } from "@/lib/cli/command";
 import { parseNames } from "@/tools/bench/api/options";
@@ -23,7 +23,7 @@ const OPTIONS = {
   save: { type: "flag", what: "store the results in bench/sealed.json and update the docs" },
 } as const satisfies Record<string, OptionSpec>;
 
-process.exitCode = await runWith("bench:sealed", OPTIONS, benchSealed);
+process.exitCode = await runWith("bench sealed", OPTIONS, benchSealed);
 
 async function benchSealed(options: Options<typeof OPTIONS>): Promise<number> {
   const sizes = parseNames("seats", options.seats, SEATS);
@@ -31,7 +31,7 @@ async function benchSealed(options: Options<typeof OPTIONS>): Promise<number> {
     console.error(sizes.error);
     return EXIT_USAGE;
   }
-  const origin = { ...originNow(), command: commandNow("bench:sealed") };
+  const origin = { ...originNow(), command: commandNow("bench sealed") };
   const tables: SealedFigures[] = [];
   for (const seats of sizes.value) {
     console.error(`Measuring ${seats} seats.`);

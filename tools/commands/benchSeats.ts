@@ -1,5 +1,5 @@
 /**
- * `npm run bench:seats`: measures simulated tables of increasing size with internet-like delays, and tables that are not
+ * `npm run bench -- seats`: measures simulated tables of increasing size with internet-like delays, and tables that are not
  * ideal. With `--real`, it measures real headless validators on this machine instead.
  */
 import type { OptionSpec, Options } from "@/lib/cli/arguments";
@@ -30,7 +30,7 @@ type SavedRun = RealSeatsResults["runs"][number];
 type Wanted = Options<typeof OPTIONS>;
 
 // Exits explicitly, because pipes to the validators' processes may still be open after those processes have ended.
-process.exit(await runWith("bench:seats", OPTIONS, benchSeats));
+process.exit(await runWith("bench seats", OPTIONS, benchSeats));
 
 function benchSeats(wanted: Wanted): number | Promise<number> {
   const [name, list] = wanted.real === "" ? ["--seats", wanted.seats] : ["--real", wanted.real];
@@ -48,7 +48,7 @@ function simulate(sizes: readonly number[], { seconds, json, save }: Wanted): nu
     runs.push(simulateSeats(size, seconds));
   }
   const degraded = SITUATIONS.filter(({ seats }) => seats <= Math.max(...sizes)).map(simulateDegraded);
-  const results = { ...sourceNow(), command: commandNow("bench:seats"), runs, degraded };
+  const results = { ...sourceNow(), command: commandNow("bench seats"), runs, degraded };
   console.log(json ? JSON.stringify(results, null, 1) : `${seatsTable(results)}\n\n${degradedTable(results)}`);
   if (save) keepFigures("seats", results);
   return 0;

@@ -1,5 +1,5 @@
 /**
- * `npm run bench:surface`: the response times of an honest client while others hold all event streams that the server
+ * `npm run bench -- surface`: the response times of an honest client while others hold all event streams that the server
  * allows and flood it with requests. All parties run on this machine, each at a loopback address of its own. The
  * client's 99th percentile must stay below twice that of the quiet server.
  */
@@ -52,7 +52,7 @@ export interface Figures {
   readonly memoryMiB: { readonly quiet: number; readonly idleStreams: number; readonly hostileRequests: number };
 }
 
-process.exitCode = await runWith("bench:surface", OPTIONS, benchSurface);
+process.exitCode = await runWith("bench surface", OPTIONS, benchSurface);
 
 async function benchSurface(options: Options<typeof OPTIONS>): Promise<number> {
   return onServer(async ({ url, process: server }) => {

@@ -1,4 +1,4 @@
-/** `npm run bench:timing`: plays the situations that people meet in virtual time, and fails if a row has become too slow. */
+/** `npm run bench -- timing`: plays the situations that people meet in virtual time, and fails if a row has become too slow. */
 import type { OptionSpec, Options } from "@/lib/cli/arguments";
 import { EXIT_USAGE } from "@/lib/cli/command";
 import { PRESETS } from "@/lib/protocol/chain/params";
@@ -22,7 +22,7 @@ const OPTIONS = {
   save: { type: "flag", what: "store the results in bench/ and update the docs, unless a row breaks a limit" },
 } as const satisfies Record<string, OptionSpec>;
 
-process.exitCode = await runWith("bench:timing", OPTIONS, (options) =>
+process.exitCode = await runWith("bench timing", OPTIONS, (options) =>
   options.drawn ? benchDrawn(options) : benchTiming(options),
 );
 
@@ -44,7 +44,7 @@ function benchTiming({ only, seeds, from, json, save }: Options<typeof OPTIONS>)
     const worse = save ? [] : regressions(figures, stored.get(name), PRESETS[setup.pace ?? "fast"]);
     faults.push(...[...brokenLimits(figures, limits), ...worse].map((fault) => `${name}: ${fault}.`));
   }
-  const results = { ...sourceNow(), command: commandNow("bench:timing"), rows };
+  const results = { ...sourceNow(), command: commandNow("bench timing"), rows };
   console.log(json ? JSON.stringify(results, null, 1) : timingTable(results));
   for (const fault of faults) console.error(fault);
   if (faults.length > 0) return 1;
@@ -58,7 +58,7 @@ function benchDrawn({ only, from, json, save }: Options<typeof OPTIONS>): number
     return EXIT_USAGE;
   }
   const situations = drawSituations(STORED_DRAW);
-  const results = { ...sourceNow(), command: commandNow("bench:timing"), rows: measureDrawn(situations, from) };
+  const results = { ...sourceNow(), command: commandNow("bench timing"), rows: measureDrawn(situations, from) };
   if (save) writeFigures("timingDrawn", results);
   if (json) console.log(JSON.stringify(results, null, 1));
   if (save) return 0;

@@ -4,10 +4,9 @@
  * run, 64 invalid arguments.
  */
 import { join, resolve } from "node:path";
-import { present } from "@/lib/base/assert";
 import type { OptionSpec, Options } from "@/lib/cli/arguments";
 import { EXIT_USAGE } from "@/lib/cli/command";
-import { ROOT, toolEntry } from "@/lib/cli/tools";
+import { programArgs, ROOT, toolEntry } from "@/lib/cli/tools";
 import { parseNames } from "@/tools/bench/api/options";
 import { originNow } from "@/tools/bench/origin";
 import { keepFigures } from "@/tools/bench/pages";
@@ -17,8 +16,7 @@ import { runCampaign } from "@/tools/campaign/campaign";
 import { KINDS, minutesOf, type Step, stepsOf, typed } from "@/tools/campaign/plan";
 import { codeFingerprint, openProgress } from "@/tools/campaign/progress";
 import { runStep } from "@/tools/campaign/runStep";
-import { runWith } from "@/tools/help";
-import { SCRIPTS } from "@/tools/testing/help";
+import { programOf, runWith, splitCommand } from "@/tools/help";
 
 const NAMES = KINDS.map(({ name }) => name);
 const OPTIONS = {
@@ -74,12 +72,12 @@ async function campaign({ only, fresh, list }: Options<typeof OPTIONS>): Promise
 
 /** The arguments for Node. They leave out npm, which would pass each signal on a second time. */
 function argsOf({ id, command }: Step): readonly string[] {
-  const [script = "", ...args] = command.split(" ");
+  const words = command.split(" ");
   // Playwright empties its output folder at each start, so each step needs its own to keep what a failed test left.
   const output = `--output=${join(FOLDER, id)}`;
-  if (script === "playwright") return [toolEntry("@playwright/test"), ...args, output];
-  const program = present(SCRIPTS[script], `the script ${script}`).split(" ").slice(1);
-  return [...program, ...args, ...(script === "chaos" ? [output] : [])];
+  if (words[0] === "playwright") return [toolEntry("@playwright/test"), ...words.slice(1), output];
+  const { name, args } = splitCommand(words);
+  return [...programArgs(programOf(name)), ...args, ...(name === "chaos" ? [output] : [])];
 }
 
 /** Replaces the stored run of the same kind, and keeps the others. */

@@ -11,7 +11,7 @@ const USAGE = helpText(
   "chaos",
   "[FILE ...] [options]",
   [["FILE", "run only the files in e2e/chaos whose name contains this text (default: all)"]],
-  "Options are passed to Playwright. See `npx playwright test --help`.",
+  "Options are passed to Playwright. See `npx playwright test --help`. To run servers.spec.ts, write servers.spec.",
 );
 
 process.exitCode = await runCommand({

@@ -1,5 +1,5 @@
 /**
- * `npm run chaos:hour`: kills, freezes, reloads, pauses and closes real tabs according to a seeded plan, while
+ * `npm run chaos -- hour`: kills, freezes, reloads, pauses and closes real tabs according to a seeded plan, while
  * transactions are submitted. Each tab has its own browser. Fails if the chain halts despite a quorum, a validator
  * casts conflicting votes, or an accepted transaction is lost, duplicated or, if it is sealed, not opened.
  */
@@ -28,7 +28,7 @@ const OPTIONS = {
 /** The timeout for finalizing the remaining transactions. Once all tabs are back, this normally takes seconds. */
 const SETTLE_MS = 120_000;
 
-process.exitCode = await runWith("chaos:hour", OPTIONS, chaosHour);
+process.exitCode = await runWith("chaos hour", OPTIONS, chaosHour);
 
 async function chaosHour(options: Options<typeof OPTIONS>): Promise<number> {
   const startMs = Date.now();

@@ -1,5 +1,5 @@
 /**
- * `npm run chaos:servers`: repeatedly kills web servers and their shared Postgres database, while clients create, join
+ * `npm run chaos -- servers`: repeatedly kills web servers and their shared Postgres database, while clients create, join
  * and leave tables and send signaling messages. Fails if anything that a server acknowledged is lost.
  */
 import type { OptionSpec, Options } from "@/lib/cli/arguments";
@@ -31,7 +31,7 @@ export interface ServersJson extends Tally {
   readonly lost: readonly string[];
 }
 
-process.exitCode = await runWith("chaos:servers", OPTIONS, chaosServers);
+process.exitCode = await runWith("chaos servers", OPTIONS, chaosServers);
 
 async function chaosServers({ rounds, outage }: Options<typeof OPTIONS>): Promise<number> {
   if (POSTGRES_FOLDER === undefined) {

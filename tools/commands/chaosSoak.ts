@@ -1,5 +1,5 @@
 /**
- * `npm run chaos:soak`: runs a gateway and headless validators under light load for hours, while other members join and
+ * `npm run chaos -- soak`: runs a gateway and headless validators under light load for hours, while other members join and
  * leave. Prints each long-lived process's resource use every minute. Fails if memory, threads or open files keep growing,
  * if a process exits, or if an accepted transaction is not finalized exactly once.
  */
@@ -79,7 +79,7 @@ const SETTLE_MS = 60_000;
  */
 const SHORT_RUN_PAYLOAD_BYTES = 1_024;
 
-process.exitCode = await runWith("chaos:soak", OPTIONS, (options) =>
+process.exitCode = await runWith("chaos soak", OPTIONS, (options) =>
   withWorkspace("soak", (workspace) => chaosSoak(options, workspace)),
 );
 

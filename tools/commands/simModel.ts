@@ -1,5 +1,5 @@
 /**
- * `npm run sim:model`: visits every state of the model of the voting rules (lib/lab/simulator/model/model.ts), of the
+ * `npm run sim -- model`: visits every state of the model of the voting rules (lib/lab/simulator/model/model.ts), of the
  * model of validator set changes (seatModel.ts) and of the revival (revivalModel.ts), and of variants with a broken rule. Exit codes: 0 success, 2 an
  * invariant is violated, 4 a broken variant was not detected, 64 invalid arguments.
  */
@@ -37,7 +37,7 @@ const REVIVAL_MODELS: readonly RevivalModel[] = [
   ...REVIVAL_BUGS.map((bug) => ({ rounds: 2, revivals: 2, bug })),
 ];
 
-process.exitCode = await runWith("sim:model", OPTIONS, simModel);
+process.exitCode = await runWith("sim model", OPTIONS, simModel);
 
 function simModel({ json }: Options<typeof OPTIONS>): number {
   const holds = Array.from({ length: ROUNDS_MAX }, (_, i) => timed({ rounds: i + 1, bug: null }, json));

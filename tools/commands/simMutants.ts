@@ -1,5 +1,5 @@
 /**
- * `npm run sim:mutants`: plants each known bug in a copy of the sources, and counts the seeds until the simulator finds
+ * `npm run sim -- mutants`: plants each known bug in a copy of the sources, and counts the seeds until the simulator finds
  * it. Arguments select bugs by part of their name. Exit codes: 0 all bugs found, 1 a bug was not found or a seed fails without one, 64 invalid
  * arguments.
  */
@@ -24,7 +24,7 @@ export interface Found {
   readonly seconds: number;
 }
 
-const USAGE = helpText("sim:mutants", "[WORD ...] [options]", [
+const USAGE = helpText("sim mutants", "[WORD ...] [options]", [
   ["WORD", "plant only the bugs whose name contains this text (default: all)"],
   ["--slice <k>/<n>", "plant only every n-th of these bugs, starting with the k-th"],
   ["--json", "print the results as JSON"],

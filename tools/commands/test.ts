@@ -94,7 +94,6 @@ const BUILD: Step = {
 /** The static checks of `npm run lint`. */
 const CHECKS: readonly Step[] = [
   { name: "style", run: biome() },
-  { name: "layers", run: script("tools/commands/layers.ts") },
   { name: "types", run: (log) => checkTypes(log, PROJECTS) },
   { name: "dead", run: tool("knip", "--config", "tools/testing/knip.config.ts", "--no-config-hints") },
 ];

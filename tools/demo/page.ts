@@ -15,7 +15,7 @@ export interface PageReport {
   /** When each block became final in this tab, in milliseconds since the page's time origin. */
   readonly blockTimesMs: readonly number[];
   readonly roundsNullified: number;
-  /** The longest main-thread task since the load started. `bench:ui` measures the page's startup. */
+  /** The longest main-thread task since the load started. `bench ui` measures the page's startup. */
   readonly longestTaskMs: number;
   readonly navigatedAtMs: number;
   readonly validatingAtMs: number;

@@ -63,7 +63,7 @@ export async function readPages(): Promise<readonly Page[]> {
 }
 
 async function kindsOf(): Promise<Readonly<Record<string, (...args: readonly string[]) => string>>> {
-  const helps: ReadonlyMap<string, string> = await readHelp();
+  const helps = await readHelp();
   const gateway = await readGateway();
   const metrics: Readonly<Record<string, string>> = {
     validator: await createValidatorMetrics(() => NO_VITALS, 0).read(),
@@ -79,10 +79,6 @@ async function kindsOf(): Promise<Readonly<Record<string, (...args: readonly str
     methods: (name, prefix) => paragraphs(methodsOf(name).map((method) => callEntry(method, prefix))),
     types: (...names) => paragraphs(names.map((name) => typeEntry(named(name)))),
     command: (name) => commandEntry(helpOf(name).replace(/npm (?:run )?([\w-]+)(?: --(?= ))?/, "roundtable $1")),
-    "commands-except": (...names) =>
-      paragraphs(
-        [...helps].flatMap(([name, help]) => (names.includes(name) ? [] : [`### ${name}`, commandEntry(help)])),
-      ),
     variables: (...names) => variableTable(names.map(helpOf)),
     "proxy-variables": () =>
       table(

@@ -1,6 +1,6 @@
 /**
  * Who may import whom. The sources have parts under lib, each with folders of its own, and one direction: a folder
- * may import only what is listed here, and every row names rows above it. `npm run layers` turns the table into the
+ * may import only what is listed here, and every row names rows above it. tools/build/fences.ts turns the table into the
  * import rules in layers.biome.json.
  */
 

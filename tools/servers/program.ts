@@ -1,5 +1,5 @@
 /**
- * The web server process for `npm run chaos:servers`. It runs the code of `npm start` without the pages, STUN and the
+ * The web server process for `npm run chaos -- servers`. It runs the code of `npm start` without the pages, STUN and the
  * gateway, so it needs no build. It ends with its parent process.
  */
 import { once } from "node:events";

@@ -1,5 +1,5 @@
 /**
- * Runs a few rounds of `npm run chaos:servers`: real servers and a real Postgres are killed while clients send
+ * Runs a few rounds of `npm run chaos -- servers`: real servers and a real Postgres are killed while clients send
  * messages.
  */
 import { expect, test } from "vitest";

@@ -1,5 +1,5 @@
 /**
- * The rounds of `npm run chaos:servers`. In each round, members join new tables and send dial messages while a server or
+ * The rounds of `npm run chaos -- servers`. In each round, members join new tables and send dial messages while a server or
  * the database is killed. After the restart, every server must have everything that any server acknowledged.
  */
 import { setTimeout as pause } from "node:timers/promises";

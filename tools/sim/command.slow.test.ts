@@ -60,7 +60,7 @@ test("the error for an out-of-range --effect states the given value and the allo
   expect(planOf("--effect", String(effects - 1))).toMatchObject({ effect: effects - 1, seeds: 0 });
 });
 
-test("sim:mutants selects planted bugs by part of their name, and lists the names if a word matches no bug", () => {
+test("sim mutants selects planted bugs by part of their name, and lists the names if a word matches no bug", () => {
   const names = (...args: string[]) => {
     const hunt = parseMutantArgs(args);
     return hunt.ok ? hunt.value.chosen.map(({ name }) => name) : hunt.error;
@@ -70,7 +70,7 @@ test("sim:mutants selects planted bugs by part of their name, and lists the name
   for (const word of ["quroum", "--bogus", ""]) expect(names("quorum", word)).toContain("  quorum q − 1\n");
 });
 
-test("sim:mutants --slice puts each planted bug in exactly one slice, and refuses an invalid slice", () => {
+test("sim mutants --slice puts each planted bug in exactly one slice, and refuses an invalid slice", () => {
   const sliced = ["1/3", "2/3", "3/3"].flatMap((slice) => {
     const hunt = parseMutantArgs(["--slice", slice, "--json"]);
     return hunt.ok ? hunt.value.chosen.map(({ name }) => name) : [];

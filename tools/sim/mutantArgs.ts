@@ -1,4 +1,4 @@
-/** Parses the arguments of `npm run sim:mutants`. */
+/** Parses the arguments of `npm run sim -- mutants`. */
 import { err, ok, type Result } from "@/lib/base/result";
 import type { Mutant } from "./mutant";
 import { MUTANTS } from "./mutantList";

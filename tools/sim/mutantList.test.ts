@@ -1,4 +1,4 @@
-/** Every planted bug still fits the sources. `npm run sim:mutants` takes an hour, too long to find that out there. */
+/** Every planted bug still fits the sources. `npm run sim -- mutants` takes an hour, too long to find that out there. */
 import { readFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { expect, test } from "vitest";

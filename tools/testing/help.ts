@@ -2,8 +2,9 @@
 import { readFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { pathToFileURL } from "node:url";
+import { SUMMARIES } from "@/lib/cli/help";
 import { ROOT } from "@/lib/cli/tools";
-import { ALL_SUMMARIES, type CommandName } from "@/tools/help";
+import { isToolName, programOf, TOOL_SUMMARIES } from "@/tools/help";
 
 const { scripts } = JSON.parse(readFileSync(resolve(ROOT, "package.json"), "utf8")) as {
   readonly scripts: Readonly<Record<string, string>>;
@@ -11,16 +12,24 @@ const { scripts } = JSON.parse(readFileSync(resolve(ROOT, "package.json"), "utf8
 /** The scripts in package.json, by name, without the hooks that only a package manager runs. */
 export const SCRIPTS = Object.fromEntries(Object.entries(scripts).filter(([name]) => !/^(pnpm:|postpack$)/.test(name)));
 
-let help: Promise<ReadonlyMap<CommandName, string>> | undefined;
+/** The program of each product command and each developer command, by the command's name. */
+export const PROGRAMS: ReadonlyMap<string, string> = new Map(
+  Object.keys({ ...SUMMARIES, ...TOOL_SUMMARIES }).map((name) => [
+    name,
+    isToolName(name) ? programOf(name) : (SCRIPTS[name]?.split(" ")[2] ?? ""),
+  ]),
+);
+
+let help: Promise<ReadonlyMap<string, string>> | undefined;
 
 /** Loads every command in this process and captures its help. The result is cached, because a module runs only once. */
-export function readHelp(): Promise<ReadonlyMap<CommandName, string>> {
+export function readHelp(): Promise<ReadonlyMap<string, string>> {
   help ??= loadAll();
   return help;
 }
 
-async function loadAll(): Promise<ReadonlyMap<CommandName, string>> {
-  const told = new Map<CommandName, string>();
+async function loadAll(): Promise<ReadonlyMap<string, string>> {
+  const told = new Map<string, string>();
   const { argv, exit, exitCode } = process;
   const { log } = console;
   let printed: string[] = [];
@@ -30,9 +39,9 @@ async function loadAll(): Promise<ReadonlyMap<CommandName, string>> {
   // Under `node -e`, argv names no script. Without a stand-in, each command would miss the flag, and run.
   process.argv = [process.execPath, argv[1] ?? "help", "--help"];
   try {
-    for (const name of Object.keys(ALL_SUMMARIES) as CommandName[]) {
+    for (const [name, program] of PROGRAMS) {
       printed = [];
-      await import(/* @vite-ignore */ pathToFileURL(resolve(ROOT, SCRIPTS[name]?.split(" ")[2] ?? "")).href);
+      await import(/* @vite-ignore */ pathToFileURL(resolve(ROOT, program)).href);
       told.set(name, printed.join("\n"));
     }
     // The fuzz command calls process.exit in a later turn of the event loop.

@@ -29,8 +29,8 @@ const config: KnipConfig = {
   // The tests that run these programs are skipped where the program is missing.
   ignoreBinaries: ["systemd-analyze", "go", "python3", "promtool", "openssl", "docker-compose", "Xvfb"],
   // The first two are loaded with `createRequire`, so that bundlers leave them alone.
-  // Only Solidity files import OpenZeppelin. The fonts are read by their paths.
-  ignoreDependencies: ["sodium-native", "solc", "@openzeppelin/contracts", "geist"],
+  // Only Solidity files import OpenZeppelin. The fonts are read by their paths, and Biome is started by its path.
+  ignoreDependencies: ["sodium-native", "solc", "@openzeppelin/contracts", "geist", "@biomejs/biome"],
   ignoreExportsUsedInFile: { interface: true, type: true },
 };
 

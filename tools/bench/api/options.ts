@@ -1,4 +1,4 @@
-/** Parses the list options that `bench:beside` and `bench:api` share. */
+/** Parses the list options that `bench beside` and `bench api` share. */
 import { err, ok, type Result } from "@/lib/base/result";
 
 export function parseRates(text: string): Result<readonly number[], string> {

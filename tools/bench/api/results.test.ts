@@ -18,7 +18,7 @@ const run = (measurement: Measurement): ApiRun => ({
   commit: "1234567",
   release: "1.0.0",
   rulesVersion: 2,
-  command: "npm run bench:api",
+  command: "npm run bench -- api",
 });
 const readers = (change: Partial<ReadersFigures>): ApiRun =>
   run({ part: "readers", rate: 50, readers: 1_000, turns: [{ one: figures(10), many: figures(30, change) }] });

@@ -1,4 +1,4 @@
-/** The results of `npm run bench:api`, and their table. */
+/** The results of `npm run bench -- api`, and their table. */
 import { unreachable } from "@/lib/base/assert";
 import { median } from "@/lib/base/statistics";
 import type { Machine, Source } from "@/tools/bench/origin";

@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { evmTable, type Measurement } from "./results";
 
 const rowsOf = (measurement: Measurement): string[] =>
-  evmTable({ command: "npm run bench:evm", anvil: "1.0.0", measurements: [measurement] })
+  evmTable({ command: "npm run bench -- evm", anvil: "1.0.0", measurements: [measurement] })
     .split("\n")
     .slice(4)
     .map((line) => line.replace(/ +/g, " "));

@@ -1,4 +1,4 @@
-/** The results of `npm run bench:evm`, and their table. */
+/** The results of `npm run bench -- evm`, and their table. */
 import { unreachable } from "@/lib/base/assert";
 import { median } from "@/lib/base/statistics";
 import type { Origin } from "@/tools/bench/origin";

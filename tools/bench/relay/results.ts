@@ -1,4 +1,4 @@
-/** The results of `npm run bench:relay`, their targets, and their tables. */
+/** The results of `npm run bench -- relay`, their targets, and their tables. */
 import type { Origin } from "@/tools/bench/origin";
 import { figure, markdownTable } from "@/tools/bench/table";
 

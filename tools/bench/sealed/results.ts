@@ -1,4 +1,4 @@
-/** The results of `npm run bench:sealed`, and their table. */
+/** The results of `npm run bench -- sealed`, and their table. */
 import type { Origin } from "@/tools/bench/origin";
 import { figure, markdownTable } from "@/tools/bench/table";
 

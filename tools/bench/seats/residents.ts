@@ -1,5 +1,5 @@
 /**
- * Runs several headless validators in one process, for `npm run bench:seats -- --real`. Each runs the same code as `npm
+ * Runs several headless validators in one process, for `npm run bench -- seats --real`. Each runs the same code as `npm
  * run validator`, with its own folder, keys and links. The parent process sends requests by IPC and ends this process.
  */
 import { setTimeout as pause } from "node:timers/promises";

@@ -1,4 +1,4 @@
-/** The results of `npm run bench:seats`, and their tables. */
+/** The results of `npm run bench -- seats`, and their tables. */
 import type { Machine, Source } from "@/tools/bench/origin";
 import { figure, markdownTable } from "@/tools/bench/table";
 import type { DegradedRun } from "./degraded";

@@ -1,4 +1,4 @@
-/** The results of `npm run bench:timing`, and their table. */
+/** The results of `npm run bench -- timing`, and their table. */
 import type { Source } from "@/tools/bench/origin";
 import { figure, markdownTable } from "@/tools/bench/table";
 import type { Figures } from "./measure";

@@ -1,4 +1,4 @@
-/** The model with two rounds, which takes seconds; `npm run sim:model` searches three. */
+/** The model with two rounds, which takes seconds; `npm run sim -- model` searches three. */
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { brokenPromise, FIRST_STATE, MODEL_BUGS, type Model, stepsFrom, type TableState } from "./model";

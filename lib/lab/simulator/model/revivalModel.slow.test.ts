@@ -1,4 +1,4 @@
-/** P43: the model of the revival at its smallest sizes. `npm run sim:model` searches larger ones. */
+/** P43: the model of the revival at its smallest sizes. `npm run sim -- model` searches larger ones. */
 import { expect, test } from "vitest";
 import { exploreRevivals, type RevivalBug } from "./revivalModel";
 

@@ -1,4 +1,4 @@
-/** The model of validator set changes with two heights. `npm run sim:model` searches three. */
+/** The model of validator set changes with two heights. `npm run sim -- model` searches three. */
 import { expect, test } from "vitest";
 import { exploreSeats, type SeatBug } from "./seatModel";
 

@@ -1,5 +1,5 @@
 /**
- * `npm run scenarios`: runs the lab's scenarios, or only the named ones, on four real tabs. Exit codes: 0 all passed, 1
+ * `npm run chaos -- scenarios`: runs the lab's scenarios, or only the named ones, on four real tabs. Exit codes: 0 all passed, 1
  * at least one failed, 64 invalid arguments.
  */
 import type { StdioOptions } from "node:child_process";
@@ -17,7 +17,7 @@ import { helpText } from "@/tools/help";
 const REPORT = "test-results/scenarios.json";
 /** An upper limit that catches typing mistakes. */
 const TIMES_MAX = 1_000;
-const USAGE = helpText("scenarios", "[SCENARIO ...] [options]", [
+const USAGE = helpText("chaos scenarios", "[SCENARIO ...] [options]", [
   ["SCENARIO", `${LIVE_SCENARIOS.map(({ id }) => id).join(", ")} (default: all)`],
   ["--times <n>", `runs per scenario (1 to ${TIMES_MAX}; default: 1)`],
   ["--json", "print the results as JSON"],
