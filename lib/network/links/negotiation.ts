@@ -9,7 +9,7 @@ import { PULSE_MS } from "@/lib/port/mesh";
 import type { LinkDownCode } from "@/lib/trace/linkFacts";
 import type { Role } from "./handshake";
 import type { Link } from "./ports";
-import { isEncryptedBody, type LinkSignalKind, parseSignal, saysPatient } from "./sdp";
+import { type LinkSignalKind, parseSignal, saysPatient } from "./sdp";
 
 /**
  * Timeout of an answer that is sure to come, and from there of an open channel; ICE over bad networks takes several

@@ -187,7 +187,9 @@ describe("P19: gossip", () => {
   test("sends small transactions to the validators in batches", () => {
     const node = linked();
     const flushed = all(node, node.dispatch({ type: "submit", request: 1, txs: [TX, txOf("pay ben")] }));
-    expect(sentTo(flushed, 0)).toEqual([{ type: "transactions", txs: [TX, txOf("pay ben")], after: ["none", "previous"] }]);
+    expect(sentTo(flushed, 0)).toEqual([
+      { type: "transactions", txs: [TX, txOf("pay ben")], after: ["none", "previous"] },
+    ]);
     expect(sentTo(flushed, OBSERVER)).toEqual([]);
     expect(node.dispatch(FLUSH)).toEqual([]);
   });
@@ -212,9 +214,7 @@ describe("P19: gossip", () => {
     const large = txOf("large", OWN_PUSHED_TX_BYTES_MAX + 1);
     const id = idIn(table, large);
     expect(sentTo(submit(node, large), 2)).toEqual([{ type: "announce", ids: [id] }]);
-    expect(sentTo(node.hear(2, { type: "want", ids: [id, hashOf("unknown")] }), 2)).toEqual([
-      transactionsOf([large]),
-    ]);
+    expect(sentTo(node.hear(2, { type: "want", ids: [id, hashOf("unknown")] }), 2)).toEqual([transactionsOf([large])]);
   });
 
   test("requests an announced transaction once if it is missing", () => {
