@@ -88,9 +88,9 @@ function parse(contents: string, env: Environment): Readonly<Record<string, stri
   }
 }
 
-/** An assignment, whose quoted value may span lines, or any other line that is not a comment. */
+/** An assignment, or any other line that is not a comment. A quoted value begins and ends where Next's parser has it. */
 const ENTRY =
-  /^[^\S\r\n]*(?:(?:export\s+)?([\w.-]+)(?:\s*=|:(?=\s))[^\S\r\n]*(?:(["'`])((?:\\.|(?!\2)[^\\])*)\2(?=\s*(?:#|$))|(.*))|[^\s#].*)/gm;
+  /^[^\S\r\n]*(?:(?:export\s+)?([\w.-]+)(?:\s*=|:[^\S\r\n])(?:\s*(["'`])((?:\\\2|(?!\2)[\s\S])*)\2(?=\s*(?:#|$))|[^\S\r\n]*(.*))|[^\s#].*)/gm;
 
 const entriesOf = (text: string) =>
   Array.from(text.matchAll(ENTRY), ({ 1: name, 2: quote, 3: quoted, 4: bare = "", index }) => {

@@ -78,6 +78,8 @@ test.each([
   ["export", CLEAN.replace(/.+/g, "export $&")],
   ["comments", `# PORT=1\n\n${CLEAN.replaceAll("\n", " # it's $x\n")}`],
   ["a value of several lines", `ICE_SERVERS='[\n{"urls":"stun:a.example"}\n]'\n${CLEAN}`],
+  ["a quoted value that begins on the next line", `ICE_SERVERS=\n'[{"urls":"stun:a.example"}]'\n${CLEAN}`],
+  ["a backslash at the end of a line in quotes", `PGOPTIONS="-c a=1 \\\n  -c b=2"\n${CLEAN}`],
 ])("a .env file with %s gives the same settings as a clean one", (_, content) => {
   expect(read({}, { ".env": content })).toMatchObject(MEANT);
 });
@@ -102,6 +104,7 @@ test.each([
   ["a command of PowerShell", 'PORT=1\n$env:HOSTNAME="secret"'],
   ["the rest of a wrapped value", "API_KEYS=app=0123456789\nsecret"],
   ["a line between two unclosed quotes", 'A="1\nsecret\nB="2'],
+  ["a heading, whose value the parser would take from the next line,", "PORT=1\nAccess:\nAPI_WRITE=keys"],
   ["UTF-16 without a byte order mark", Buffer.from("# Settings\r\nAPI_WRITE=keys\r\n", "utf16le")],
 ])("%s in a file is an error that names the line and does not quote it", (_, content) => {
   expect(read({}, { ".env.local": content })).toBe(
@@ -133,6 +136,13 @@ test.each([
 
 test("a flag that npm has taken for itself is an error", () => {
   expect(read({ npm_config_hostname: "127.0.0.1" })).toContain("Put -- before the options");
+  expect(read({ npm_config_port: "true" }, {}, "4000")).toContain("Put -- before the options");
+  expect(read({ npm_config_host: "127.0.0.1" }, {}, "-p 4000")).toContain("npm has taken --host");
+});
+
+test("a script may pass on a flag that npm has taken, as in `roundtable start --port $npm_config_port`", () => {
+  const env = { npm_config_port: "4000", npm_config_host: "127.0.0.1", TRUST_PROXY: "1" };
+  expect(read(env, {}, "--port 4000 -H 127.0.0.1")).toMatchObject(MEANT);
 });
 
 test.each([

@@ -69,14 +69,22 @@ const FLAGS = {
 
 /** Returns the variables that the flags replace. */
 export function readFlags(args: readonly string[], env: Environment = process.env): Result<Environment, string> {
-  const taken = Object.keys(FLAGS).find((flag) => env[`npm_config_${flag}`]);
-  if (taken) return err(`npm has taken --${taken} for itself (npm_config_${taken}). Put -- before the options.`);
+  const flags = parseFlags(args);
+  // A script may have passed the value on.
+  const isLost = (flag: string) => env[`npm_config_${flag}`] && !(flags.ok && variableOf(flag) in flags.value);
+  const taken = Object.keys(FLAGS).find(isLost);
+  return taken ? err(`npm has taken --${taken} for itself (npm_config_${taken}). Put -- before the options.`) : flags;
+}
+
+const variableOf = (flag: string) => (flag === "port" ? "PORT" : "HOSTNAME");
+
+function parseFlags(args: readonly string[]): Result<Environment, string> {
   const parsed = attemptParse(() => parseArgs({ args: [...args], options: FLAGS, strict: true, tokens: true }));
   if (!parsed.ok) return parsed;
   const flags: Record<string, string> = {};
   for (const token of parsed.value.tokens) {
     if (token.kind !== "option") continue;
-    const name = token.name === "port" ? "PORT" : "HOSTNAME";
+    const name = variableOf(token.name);
     const value = unquoted(token.value);
     // An empty value, as from an unset variable of the shell, would mean the default: for an address, all interfaces.
     if (value === "") return err(`got an empty ${token.rawName}, want a value`);
