@@ -60,8 +60,21 @@ describe("the line reader", () => {
     expect(await read(utf16("\uFEFF", true))).toEqual([]);
   });
 
-  test("fails if UTF-16 ends inside a character", async () => {
-    await expect(read(utf16("\uFEFFpay 1\r\npay 2", true).subarray(0, -1))).rejects.toThrow("utf-16le");
+  test.each([
+    ["its last line has no line break", utf16("pay 2", true)],
+    ["it is cut inside a character", utf16("pay 2\r\n", true).subarray(0, -1)],
+    ...["pay 2\n", "pay 2\r\n", "pay 2\npay 3\n", "pay 22", "\n"].map(
+      (text) => [`${JSON.stringify(text)} is appended in UTF-8`, encoder.encode(text)] as const,
+    ),
+  ])("returns only the whole lines of UTF-16, and then fails, if %s", async (_, end) => {
+    for (const isLittle of [true, false]) {
+      async function* file() {
+        yield concatBytes(utf16("\uFEFFpay 1\r\n", isLittle), end);
+      }
+      const lines = linesOf(file(), BYTES_MAX);
+      expect((await lines.next()).value).toEqual({ bytes: encoder.encode("pay 1"), length: 5 });
+      await expect(lines.next()).rejects.toThrow("got UTF-16 that does not end with a line break");
+    }
   });
 
   test("returns a short first line before more input arrives", async () => {

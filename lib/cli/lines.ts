@@ -18,7 +18,7 @@ const CR = 0x0d;
 
 /**
  * @param bytesMax the maximum number of bytes kept per line
- * @throws TypeError if input that begins as UTF-16 is not valid UTF-16
+ * @throws Error if input that begins as UTF-16 is not valid UTF-16, or does not end with a line break
  */
 export async function* linesOf(chunks: AsyncIterable<Uint8Array>, bytesMax: number): AsyncGenerator<Line> {
   let parts: Uint8Array[] = [];
@@ -56,8 +56,10 @@ const MARK_BYTES = 3;
 async function* asUtf8(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
   let begun: Uint8Array | null = new Uint8Array(0);
   let decoder: TextDecoder | null = null;
+  let [size, isLineOpen] = [0, false];
   const encoder = new TextEncoder();
   for await (let chunk of chunks) {
+    size += chunk.length;
     if (begun !== null) {
       begun = concatBytes(begun, chunk);
       // A short line that was typed does not wait for the next one.
@@ -66,9 +68,12 @@ async function* asUtf8(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8A
       if (encoding?.startsWith("utf-16")) decoder = new TextDecoder(encoding, { fatal: true });
       [chunk, begun] = [begun.subarray(encoding === "utf-8" ? MARK_BYTES : 0), null];
     }
-    yield decoder === null ? chunk : encoder.encode(decoder.decode(chunk, { stream: true }));
+    if (decoder !== null) chunk = encoder.encode(decoder.decode(chunk, { stream: true }));
+    if (chunk.length > 0) isLineOpen = chunk.at(-1) !== LF;
+    yield chunk;
   }
   if (begun !== null && getBOMEncoding(begun) === null) yield begun;
-  // Throws if the input ends inside a character.
-  decoder?.decode();
+  // Text that a shell has appended in UTF-8 decodes to one line without an end, and a transaction cannot be undone.
+  if (decoder !== null && (isLineOpen || size % 2 === 1))
+    throw new Error("got UTF-16 that does not end with a line break: check the last line in an editor, and end it");
 }
