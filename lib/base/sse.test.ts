@@ -63,6 +63,13 @@ describe("the parser of server-sent events", () => {
     };
     await expect(all()).rejects.toThrow(RangeError);
   });
+
+  test.each(["x\n", "retry: x\n", "x\ndata:\n\n"])(
+    "throws on a flood of %j, which is costly to ignore",
+    async (junk) => {
+      await expect(read(junk.repeat(1_000))).rejects.toThrow("lines that are no field of an event");
+    },
+  );
 });
 
 test("the parser of server-sent events notifies its caller of every message, including pings and comments", async () => {
