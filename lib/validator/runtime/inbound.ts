@@ -1,8 +1,8 @@
 /**
  * The path of received messages from the link to the state machine. Each message is decoded, admitted (admit.ts),
  * verified (messageVerifier.ts) and dispatched (perform.ts). A message that fails a step is ignored, or its sender is
- * blamed (verdict.ts). Each peer has its own queue, which is processed one message at a time (P23), so a peer that sends junk delays
- * only itself.
+ * blamed (verdict.ts). Each peer has its own queue, which is processed one message at a time (P23), so a peer that
+ * sends junk delays only itself.
  */
 import type { PeerId } from "@/lib/base/peer";
 import { ok } from "@/lib/base/result";

@@ -29,8 +29,12 @@ import { reviewAsks, tellStandIns } from "./seating";
 export function requestFault(node: NodeState, request: OperatorRequest): string | undefined {
   if (node.core.mode.type === "stopped") return "this validator has halted at a fork for good: create a new table";
   if (heldSeat(node) === null) return "got a node without a seat, want a validator";
-  if (request.type === "revive") return revivalFault(node, request.tipId, request.without);
-  const motion = motionOf(request);
+  return request.type === "revive"
+    ? revivalFault(node, request.tipId, request.without)
+    : motionRequestFault(node, request);
+}
+
+function motionRequestFault(node: NodeState, motion: Motion): string | undefined {
   const replaced = replacedBy(node, { type: "motion", motion });
   const isPresent = isFulfilled(node, motion);
   const isReversal = isPresent && correctedBy(node, motion).length > 0;
@@ -43,13 +47,10 @@ export function requestFault(node: NodeState, request: OperatorRequest): string 
   return `got more than ${MOTIONS_MAX} amendments and removals at a time, want one withdrawn first`;
 }
 
-const motionOf = (request: Motion): Motion =>
-  request.type === "amend" ? { type: "amend", amendment: request.amendment } : { type: "remove", key: request.key };
-
 export function onRequest(context: Context, request: OperatorRequest): void {
   if (requestFault(context.node, request) !== undefined) return;
   if (request.type === "revive") requestRevival(context, request.without);
-  else addMotion(context.node, motionOf(request));
+  else addMotion(context.node, request);
   reviewAsks(context);
 }
 

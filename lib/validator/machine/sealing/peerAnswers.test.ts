@@ -88,6 +88,18 @@ describe("P38: the namespace reserved for decryption shares", () => {
     expect(votes(propose(owing(), child(FIRST, [JUNK, answerAt(1e9, 0)])))).toEqual(["attest"]);
   });
 
+  test("delays the later transactions of a peer that has not reached the amendment for sealing, until its reminder", () => {
+    const [a, b] = [txOf("a"), txOf("b")];
+    const node = owing();
+    all(node, node.hear(0, { type: "transactions", txs: [a, JUNK, b], after: ["none", "previous", "previous"] }));
+    expect(pooled(node)).toEqual([a]);
+    // The peer has applied the amendment and dropped the junk.
+    const asked = all(node, node.hear(0, { type: "announce", ids: [idIn(table, a), idIn(table, b)] }));
+    expect(effectsOf(asked, "send").map(({ message }) => message)).toEqual([{ type: "want", ids: [idIn(table, b)] }]);
+    all(node, node.hear(0, { type: "transactions", txs: [b], after: [idIn(table, a)] }));
+    expect([pooled(node), node.node.early.size]).toEqual([[a, b], 0]);
+  });
+
   test("is cleared at startup of pending junk that release 1.1.0 stored, which is reported as expired", () => {
     const { tables, table: own } = createTestNode({ params });
     writeTo(tables, { pool: [JUNK, txOf("a")].map((tx) => ({ id: idIn(own, tx), tx })) });
@@ -148,7 +160,7 @@ describe("P38: a peer's transaction with decryption shares", () => {
       node.dispatch({ type: "answersVerified", delivery: firstOf(effects, "verifyAnswers").delivery, valid: false });
     expect(effectsOf(refuse(send(answerAt(1, 3))), "blame")).toHaveLength(1);
     const txs = [answerAt(1, 0, 1), answerAt(1, 0, 2)];
-    // A validator may only have forwarded the forgery.
+    // A ban would cost the table the validator's votes.
     expect(effectsOf(refuse(node.hear(0, { type: "transactions", txs, after: ["none", "none"] })), "blame")).toEqual(
       [],
     );

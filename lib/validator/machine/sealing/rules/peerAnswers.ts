@@ -40,7 +40,7 @@ export function candidateOf(node: NodeState, from: PeerId, id: TxId, tx: Transac
   return { id, tx, signer, check: answerCheck(node.table.networkId, signer, answer) };
 }
 
-/** A validator is not blamed: it may only have forwarded the forgery, and a ban would cost the table its votes. */
+/** A validator is not blamed, because a ban would cost the table its votes. Its limit on lookups bounds the work. */
 export function onForgedAnswer({ node, out }: Context, from: PeerId): void {
   if (node.peers.get(from)?.seat === null) out.push({ type: "blame", peer: from, rejection: FORGED });
 }
