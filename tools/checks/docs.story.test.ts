@@ -18,6 +18,8 @@ const environment = environmentIn(sources);
 const FOREIGN = /^(NODE_|npm_|DEBIAN_|FOUNDRY_|LC_ALL$|OPTIONS$|RPC_URL$|TABLE_URL$|PRIVATE_KEY$)/;
 /** Commands of the package (lib/cli/commands/roundtable.ts). */
 const PACKAGED = Object.keys(SUMMARIES);
+/** The changelog tells users to stop passing these. */
+const REMOVED_FLAGS = ["ignore-older"];
 
 let help: Awaited<ReturnType<typeof readHelp>>;
 beforeAll(async () => {
@@ -44,7 +46,7 @@ describe.each(PAGES)("%s", (path) => {
   });
 
   test("mentions only commands and flags that exist", () => {
-    const all = new Set([...help.values()].flatMap(flagsIn));
+    const all = new Set([...[...help.values()].flatMap(flagsIn), ...(path === "CHANGELOG.md" ? REMOVED_FLAGS : [])]);
     const wrong = code.flatMap((text) => {
       const commands = commandsIn(text);
       // An option that stands alone belongs to some command; one behind another program's name is that program's.

@@ -84,7 +84,7 @@ async function verify({ type, table, request, response }: Case): Promise<unknown
   }
   const { signedGenesis, steps } = { ...tables[table], ...response };
   const get: Transport["get"] = async (path) => {
-    if (path === "") return { signedGenesis };
+    if (path === "") return { signedGenesis, first: 1 };
     return path === "seats" ? { steps: unsent.splice(0) } : response;
   };
   const unsent = [...steps];
