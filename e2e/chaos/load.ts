@@ -3,13 +3,8 @@ import { expect } from "@playwright/test";
 import { type Actor, JOIN_MS } from "@/e2e/helpers/actors";
 import type { RoundtableApi } from "@/lib/validator/session/api";
 
-/** Submits ten transactions a second from this tab. */
-export const beginLoad = (actor: Actor): Promise<void> => submitEvery(actor, 100, 1);
-
-/** The same rate in one burst a second, which all tabs send together. That needs far fewer blocks, and so less CPU. */
-export const beginBursts = (actor: Actor): Promise<void> => submitEvery(actor, 1_000, 10);
-
-const submitEvery = ({ page, name }: Actor, everyMs: number, count: number): Promise<void> =>
+/** Submits ten transactions in one burst a second, which all tabs send together. That needs few blocks, and so little CPU. */
+export const beginBursts = ({ page, name }: Actor): Promise<void> =>
   page.evaluate(
     ([who, periodMs, burst]) => {
       const sent: Promise<{ readonly id: string }>[] = [];
@@ -26,7 +21,7 @@ const submitEvery = ({ page, name }: Actor, everyMs: number, count: number): Pro
         return (await Promise.all(sent)).map(({ id }) => id);
       };
     },
-    [name, everyMs, count] as const,
+    [name, 1_000, 10] as const,
   );
 
 /** Resolves to the ids of all that this tab has submitted. */
