@@ -8,7 +8,8 @@ import { test as base, expect, type Tab, type TableOptions } from "@/lib/playwri
 import { tables } from "@/lib/playwright/matchers";
 import { JOIN_MS, tabOf } from "@/lib/playwright/tab";
 import { createTable, nameAt, untilRole, visit } from "@/lib/playwright/tabs";
-import type { RoundtableApi, Status } from "@/lib/validator/session/api";
+import type { RoundtableApi } from "@/lib/validator/session/api";
+import type { Status } from "@/lib/validator/session/status";
 import { type Workspace, withWorkspace } from "@/tools/harness/workspace";
 import { keepBehind } from "./behind";
 import { noteMishaps } from "./mishaps";

@@ -30,7 +30,8 @@ export type { Validator } from "@/lib/devnet/validator";
 export type { ActiveFault, Fault } from "@/lib/trace/fault";
 export type { TraceEvent, TxStatus } from "@/lib/trace/trace";
 export type { View } from "@/lib/trace/view";
-export type { RoundtableApi, Status } from "@/lib/validator/session/api";
+export type { RoundtableApi } from "@/lib/validator/session/api";
+export type { Status } from "@/lib/validator/session/status";
 // biome-ignore lint/performance/noBarrelFile: This is the entry point of a published module.
 export { expect, type MatcherOptions } from "./matchers";
 export type { RoundtableTest } from "./ownDevnet";

@@ -9,7 +9,7 @@ import { failRound, type RoundStep } from "@/lib/devnet/failRound";
 import type { DevnetOptions } from "@/lib/devnet/options";
 import type { Round } from "@/lib/devnet/rounds";
 import { isOpen, partition, type Several, type Validator } from "@/lib/devnet/validator";
-import type { Status } from "@/lib/validator/session/api";
+import type { Status } from "@/lib/validator/session/status";
 import { healDevnet, readyDevnet, sharedDevnets } from "./devnets";
 import { approversIn, seatLatecomer } from "./join";
 import { tables } from "./matchers";

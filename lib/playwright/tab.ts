@@ -8,7 +8,8 @@ import { storedRoundOf } from "@/lib/network/signaling/devnet";
 import type { ActiveFault, Fault } from "@/lib/trace/fault";
 import type { TraceEvent } from "@/lib/trace/trace";
 import type { View } from "@/lib/trace/view";
-import type { RoundtableApi, Status } from "@/lib/validator/session/api";
+import type { RoundtableApi } from "@/lib/validator/session/api";
+import type { Status } from "@/lib/validator/session/status";
 import { inTime, POLL_MS } from "./inTime";
 import { load } from "./load";
 

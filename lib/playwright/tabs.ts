@@ -10,7 +10,7 @@ import { isHealedBy, isOpen } from "@/lib/devnet/validator";
 import { type Params, PRESETS, type Preset, withSealing } from "@/lib/protocol/chain/params";
 import type { ActiveFault, Fault } from "@/lib/trace/fault";
 import type { View } from "@/lib/trace/view";
-import type { Status } from "@/lib/validator/session/api";
+import type { Status } from "@/lib/validator/session/status";
 import { inTime, POLL_MS } from "./inTime";
 import { load } from "./load";
 import { JOIN_MS, type Tab, tabOf, untilLoaded, untilTab } from "./tab";

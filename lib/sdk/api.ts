@@ -3,7 +3,18 @@
  * declarations are self-contained. `npm run docs` copies the docstrings into docs/reference/sdk.md.
  */
 import type { RoundtableError } from "./error";
-import type { Block, Checkpoint, Head, Opening, Receipt, Submitted, Table, TransactionState } from "./values";
+import type {
+  Block,
+  Checkpoint,
+  Head,
+  Opening,
+  Readiness,
+  Receipt,
+  RoundtableFault,
+  Submitted,
+  Table,
+  TransactionState,
+} from "./values";
 
 /** The options of `createClient`. After a link, leave out `url` and `table`. */
 export interface ClientOptions {
@@ -385,22 +396,4 @@ export interface Client {
    * @throws `diverged` if the gateway's chain does not contain the previous verified head.
    */
   checkGrowth(options?: CallOptions): Promise<{ readonly older: Checkpoint | null; readonly newer: Checkpoint }>;
-}
-
-/** The result of `getReadiness`. `deserted` is true if no validator is present, so no new block can arrive. */
-export type Readiness =
-  | { readonly ready: true }
-  | { readonly ready: false; readonly detail: string; readonly deserted: boolean; readonly height?: number };
-
-/** The result for a transaction that was rejected in `submitBatch`. */
-export interface RoundtableFault {
-  /** The error code, such as `oversize` or `pool-full`. */
-  readonly code: string;
-  /** A description of the error for humans. */
-  readonly detail: string;
-  /**
-   * Present if the gateway had no room within the client's `timeoutMs`. To preserve the order, the client did not send
-   * the rest of the list, and those results have `retryable: true` as well.
-   */
-  readonly retryable?: true;
 }

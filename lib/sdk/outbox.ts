@@ -7,14 +7,13 @@ import type { ChainConfig } from "@/lib/protocol/chain/genesis";
 import type { Transaction } from "@/lib/protocol/chain/transaction";
 import { lastSet } from "@/lib/protocol/lightClient/sets";
 import { aborted, onAbort, throwIfAborted } from "./abort";
-import type { RoundtableFault } from "./api";
 import { BATCH_CHARS_MAX, BATCH_TXS_MAX, charsOf, fitting, postBatch } from "./batch";
 import { RoundtableError } from "./error";
 import type { Lineage } from "./lineage";
 import type { BatchResult } from "./responses";
 import { hasCode, pause, waitAfter, withWait } from "./retry";
 import type { Transport } from "./transport";
-import type { Submitted } from "./values";
+import type { RoundtableFault, Submitted } from "./values";
 
 export type Outcome = Submitted | RoundtableFault;
 

@@ -2,11 +2,11 @@
 import { boundedJson, JSON_LIMITS } from "@/lib/base/json";
 import { readEvents } from "@/lib/base/sse";
 import { onAbort, throwIfAborted } from "./abort";
-import type { Readiness } from "./api";
 import { RoundtableError } from "./error";
 import { chunksOf, exchange, foreign, jsonOf, problems, RESPONSE_BYTES_MAX, unreachable } from "./http";
 import { hasCode, pauseOrAbort, persist } from "./retry";
 import type { Server } from "./server";
+import type { Readiness } from "./values";
 
 export interface Transport {
   /** Retries while that may help. @param timeoutMs how long it is tried, if not as long as every call */

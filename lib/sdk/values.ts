@@ -195,3 +195,21 @@ export interface Submitted {
    */
   readonly duplicate: boolean;
 }
+
+/** The result of `getReadiness`. `deserted` is true if no validator is present, so no new block can arrive. */
+export type Readiness =
+  | { readonly ready: true }
+  | { readonly ready: false; readonly detail: string; readonly deserted: boolean; readonly height?: number };
+
+/** The result for a transaction that was rejected in `submitBatch`. */
+export interface RoundtableFault {
+  /** The error code, such as `oversize` or `pool-full`. */
+  readonly code: string;
+  /** A description of the error for humans. */
+  readonly detail: string;
+  /**
+   * Present if the gateway had no room within the client's `timeoutMs`. To preserve the order, the client did not send
+   * the rest of the list, and those results have `retryable: true` as well.
+   */
+  readonly retryable?: true;
+}

@@ -2,7 +2,9 @@
  * Collects observations inside a tab. Playwright sends the source text of `installWatch` to the page, so that function
  * may use only the page's globals and `window.roundtable`.
  */
-import type { RoundtableApi, Status } from "@/lib/validator/session/api";
+
+import type { RoundtableApi } from "@/lib/validator/session/api";
+import type { Status } from "@/lib/validator/session/status";
 import type { SeenVote, Sighting } from "./record";
 
 export interface ChaosPage {

@@ -4,7 +4,7 @@
  */
 import { setTimeout as pause } from "node:timers/promises";
 import type { Page } from "playwright";
-import type { Status } from "@/lib/validator/session/api";
+import type { Status } from "@/lib/validator/session/status";
 import { type OwnBrowser, startOwnBrowser } from "@/tools/browser/ownBrowser";
 import { installWatch, readLog, readOpenings } from "./page";
 import type { Blow, Strike } from "./plan";

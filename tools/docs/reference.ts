@@ -33,6 +33,7 @@ const TYPED_FILES = [
   "lib/validator/session/api.ts",
   "lib/validator/session/faults.ts",
   "lib/validator/session/seatsApi.ts",
+  "lib/validator/session/status.ts",
   "lib/playwright/roundtable.ts",
   "lib/playwright/tab.ts",
   "lib/playwright/tabs.ts",

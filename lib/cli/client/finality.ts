@@ -2,9 +2,9 @@
  * Finds the positions at which accepted transactions became final, for `submit`. One block stream serves all
  * transactions. A single transaction is queried only if it may have been final before the stream started, or is slow.
  */
-import type { Client, RoundtableFault } from "@/lib/sdk/api";
+import type { Client } from "@/lib/sdk/api";
 import { RoundtableError } from "@/lib/sdk/error";
-import type { Block, Submitted } from "@/lib/sdk/values";
+import type { Block, RoundtableFault, Submitted } from "@/lib/sdk/values";
 import { newestHeight } from "./options";
 
 export interface Place {

@@ -1,8 +1,8 @@
 /** What `submit --sealed` does differently: it seals each line, and waits for the opening. */
-import type { Client, RoundtableFault } from "@/lib/sdk/api";
+import type { Client } from "@/lib/sdk/api";
 import { RoundtableError } from "@/lib/sdk/error";
 import { submissionOf } from "@/lib/sdk/submit";
-import type { Submitted } from "@/lib/sdk/values";
+import type { RoundtableFault, Submitted } from "@/lib/sdk/values";
 import { type Place, WAIT_MS } from "./finality";
 
 /**

@@ -1,8 +1,8 @@
 /** Submits lines as transactions, in batches if they arrive quickly, and yields the results in input order. */
 import type { SaltedLine } from "@/lib/cli/salts";
-import type { Client, RoundtableFault } from "@/lib/sdk/api";
+import type { Client } from "@/lib/sdk/api";
 import { RoundtableError } from "@/lib/sdk/error";
-import type { Submitted } from "@/lib/sdk/values";
+import type { RoundtableFault, Submitted } from "@/lib/sdk/values";
 
 export interface LineResult {
   /** The line number, starting at 1. */

@@ -8,11 +8,10 @@
 import type { EthereumProvider } from "@/lib/port/ethereum";
 import { EVENTS_PER_RESPONSE_MAX } from "@/lib/port/port";
 import { CHAIN_ENDED } from "@/lib/protocol/chain/chainEnded";
-import type { BlockId, Height, NetworkId, Seat, TxId } from "@/lib/protocol/chain/ids";
+import type { Height, TxId } from "@/lib/protocol/chain/ids";
 import type { BlockDetail } from "@/lib/protocol/chain/proof";
-import { currentRound, type Phase, phaseOf } from "@/lib/trace/phase";
 import type { RecentTransactions } from "@/lib/trace/recent";
-import type { Mode, ObserverReason, TraceEvent, TxStatus } from "@/lib/trace/trace";
+import type { TraceEvent, TxStatus } from "@/lib/trace/trace";
 import type { View } from "@/lib/trace/view";
 import {
   checkHandler,
@@ -31,7 +30,7 @@ import { receiptOf } from "./receipts";
 import { recentTransactions } from "./recent";
 import { createSeats, type Seats } from "./seatsApi";
 import type { Session } from "./session";
-import type { TabState, UserError } from "./state";
+import { type Status, statusOf } from "./status";
 
 export interface RoundtableApi {
   /**
@@ -247,47 +246,6 @@ declare global {
   }
 }
 
-/** The result of `status()`. */
-export interface Status {
-  /** The table's network ID. Null in the lobby, unless the link included the ID. */
-  readonly networkId: NetworkId | null;
-  /** The table's 8-character code. */
-  readonly room: string;
-  /** This tab's seat, or null for an observer. */
-  readonly seat: Seat | null;
-  /** What this tab is doing, such as `validating` or `observing`. */
-  readonly role: Mode["type"] | "joining" | "left";
-  /** The reason why this tab is an observer, or null if `role` is not `observing`. */
-  readonly why: ObserverReason | null;
-  /** The height that the validators are currently deciding. */
-  readonly height: Height;
-  /** The current round at that height. */
-  readonly round: number;
-  /** The step that the current round has reached. */
-  readonly phase: Phase;
-  /** The newest final block. */
-  readonly tip: { readonly height: Height; readonly id: BlockId };
-  /** The number of older blocks that this tab still has to backfill. Voting does not wait for them. */
-  readonly missing: number;
-  /** The number of final transactions in the log. */
-  readonly final: number;
-  /** The number of transactions in this tab's mempool. */
-  readonly pool: number;
-  /** The connections to other validators and observers. `rttMs` is the round-trip time in milliseconds. */
-  readonly peers: readonly {
-    readonly seat: Seat | null;
-    readonly name: string;
-    readonly state: string;
-    readonly rttMs: number | null;
-    /** True if there is no direct path, and the server relays the link's encrypted packets. */
-    readonly isThroughServer: boolean;
-  }[];
-  /** True if the signaling server is reachable. */
-  readonly online: boolean;
-  /** The most recent error as `{ code, detail, title, text, action }`, or null if there is none. */
-  readonly trouble: UserError | null;
-}
-
 /** All that needs no page. */
 export type SessionApi = Omit<RoundtableApi, "exportTrace">;
 
@@ -368,42 +326,3 @@ async function receiptTextOf(session: Session, txId: TxId): Promise<string | nul
 /** Loaded on demand, because most pages never write a proof. A table's page preloads these modules after a delay. */
 export const loadProofWriters = () =>
   Promise.all([import("@/lib/protocol/lightClient/bundle"), import("@/lib/protocol/lightClient/receipt")]);
-
-/** An observer counts as joining until it follows the chain and can answer requests. A lobby has no chain to follow. */
-function isJoining({ self, room, record, trouble, view }: TabState): boolean {
-  if (self === null) return true;
-  const hasBegun = room === null || room.networks.length > 0;
-  return view.mode.type === "observing" && record === null && hasBegun && trouble === null;
-}
-
-function statusOf(state: TabState): Status {
-  const { roomCode, view, online, left, networkId, members, trouble } = state;
-  const nameOf = (seat: Seat | null, session: string) =>
-    (seat === null ? members.find((member) => member.session === session)?.name : view.table?.validators[seat]?.name) ??
-    "";
-  return {
-    networkId,
-    room: roomCode,
-    seat: view.seat,
-    role: left ? "left" : isJoining(state) ? "joining" : view.mode.type,
-    why: view.mode.type === "observing" ? view.mode.why : null,
-    height: view.height,
-    round: currentRound(view)?.round ?? 0,
-    phase: phaseOf(view, Date.now()),
-    tip: view.tip,
-    missing: view.missing,
-    final: view.final,
-    pool: view.pool.waiting,
-    peers: view.peers.map(({ seat, session, state: link, rttMs }) => ({
-      seat,
-      name: nameOf(seat, session),
-      state: link,
-      rttMs,
-      isThroughServer: state.serverWay.sessions.some((each) => each === session),
-    })),
-    online: online === true,
-    trouble,
-  };
-}
-
-/** A message to the worker copies a shared array only once. */
