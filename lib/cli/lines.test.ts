@@ -60,7 +60,7 @@ describe("the line reader", () => {
     expect(await read(utf16("\uFEFF", true))).toEqual([]);
   });
 
-  test.each([
+  test.each<readonly [string, Uint8Array]>([
     ["its last line has no line break", utf16("pay 2", true)],
     ["it is cut inside a character", utf16("pay 2\r\n", true).subarray(0, -1)],
     ...["pay 2\n", "pay 2\r\n", "pay 2\npay 3\n", "pay 22", "\n"].map(
