@@ -39,12 +39,19 @@ export const createSentLog = (): SentLog => ({
 });
 
 export function noteSent(log: SentLog, id: TxId | BlockId, after: Copy["after"], bytes: number, nowMs: number): void {
-  if (nowMs >= log.keptUntilMs && log.copies.size > 0) log.copies.clear();
+  if (nowMs >= log.keptUntilMs) {
+    log.copies.clear();
+    log.keptUntilMs = nowMs + QUEUED_MAX_MS;
+  }
   const queuedMs = Math.min(QUEUED_MAX_MS, Math.max(0, log.drainedAtMs - nowMs) + bytes / SLOW_BYTES_PER_MS);
   log.drainedAtMs = nowMs + queuedMs;
-  if (queuedMs < QUEUED_MIN_MS) return;
-  log.keptUntilMs = log.drainedAtMs + QUEUED_MAX_MS;
   const isRepeated = log.copies.has(id);
+  // Such a copy holds back no request. It still counts, because other links can have filled the shared uplink.
+  if (queuedMs < QUEUED_MIN_MS) {
+    remember(log.copies, id, { after, untilMs: nowMs, isRepeated }, COPIES_MAX);
+    return;
+  }
+  log.keptUntilMs = log.drainedAtMs + QUEUED_MAX_MS;
   // The need for a second copy suggests a link that is slower than assumed.
   const untilMs = nowMs + (isRepeated ? Math.min(QUEUED_MAX_MS, 2 * queuedMs) : queuedMs);
   remember(log.copies, id, { after, untilMs, isRepeated }, COPIES_MAX);
@@ -63,10 +70,10 @@ export function takeRequest(
   isUrgent = false,
 ): boolean {
   const copy = log.copies.get(id);
-  if (copy === undefined || nowMs >= copy.untilMs || isNews(copy.after)) return true;
+  if (copy === undefined || nowMs >= copy.untilMs) return true;
   // A link that has delivered neither of two copies is slow, and a third would only slow it further.
   if (copy.isRepeated) return false;
-  if (isUrgent) return true;
+  if (isUrgent || isNews(copy.after)) return true;
   copy.untilMs = Math.min(copy.untilMs, nowMs + LOST_AFTER_MS);
   return false;
 }
