@@ -105,7 +105,8 @@ describe("a gateway", () => {
     expect(await gateway.ask(`/tables/${bad}/stream/blocks`)).toMatchObject({ http: 503, code: "halted" });
     await copy.close();
     for (const text of ["before a restart", "after it"]) {
-      expect(gateway.log).toContain(`${bad} halted`);
+      // The observer reports the halt with its next view, and the gateway refuses requests sooner.
+      await eventually(async () => expect(gateway.log).toContain(`${bad} halted`));
       expect(await gateway.metrics()).toContain(`roundtable_table_fault{table="${bad}",fault="halted"} 1`);
       expect(await gateway.ask(`/tables/${bad}/transactions`, { text })).toMatchObject({ code: "halted" });
       expect(await gateway.ask(final)).toMatchObject({ type: "final" });
