@@ -142,7 +142,7 @@ describe("the list of allowed imports (LAYERS)", () => {
   });
 
   /** The packages that several folders may import: the schema library, three for SQL, IndexedDB, two for Ethereum, WebSockets, and Vitest for test support. */
-  const SHARED = ["zod", "kysely", "pg", "libsql", "idb", "ox", "viem", "ws", "vitest"];
+  const SHARED = ["@scure/base", "zod", "kysely", "pg", "libsql", "idb", "ox", "viem", "ws", "vitest"];
 
   test("allows each npm package in only one folder of lib, apart from the listed exceptions", () => {
     const homes = layers
