@@ -1,4 +1,5 @@
 import { expect, onTestFinished, test } from "vitest";
+import { VERSION } from "@/lib/base/version";
 import { testFolder } from "@/lib/files/testing/folders";
 import { move } from "./client";
 import { serveControl } from "./socket";
@@ -6,6 +7,7 @@ import { serveControl } from "./socket";
 const stateOf = (isInEffect: boolean, isHeld: boolean) => ({
   motion: { id: "a", isInEffect },
   motions: [],
+  releases: [VERSION],
   requests: isHeld ? [{ id: "a" }] : [],
 });
 
