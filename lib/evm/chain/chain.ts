@@ -8,6 +8,7 @@ import type { Engine, SignedTransaction } from "@/lib/evm/engine/types";
 import { sha256 } from "@/lib/protocol/crypto/hash";
 import { type Origin, PLAIN_ORIGIN } from "./alloc";
 import { createBatch } from "./batch";
+import { createBloomSpans } from "./bloomSpans";
 import { UNSTEERED } from "./controls";
 import { contextAfter, type Derivation, type Draft, deriveGenesis, type Tip } from "./derive";
 import { refusalOf } from "./faucet";
@@ -61,7 +62,7 @@ export function openChain(
   const mayHaveOpened = storage.entries("hashes", ...OPENED_KEYS, 1).length > 0;
   const retention = { ...DEFAULT_RETENTION, stateSeconds };
   const derivation: Derivation = { engine, ...senders, mayHaveOpened, retention, settlement };
-  const recent = new Map<number, EvmBlock>();
+  const { onBlock, ...reads } = readsOf(storage, () => tip);
   let tip = isEmpty(storage) ? start(engine, storage, genesis, origin) : readTip(storage, genesis);
   let storedHeight = tip.tableHeight;
   let tableTimeMs = 0;
@@ -88,7 +89,7 @@ export function openChain(
     }
     tip = next;
     tableTimeMs = sources.at(-1)?.timestampMs ?? tableTimeMs;
-    for (const added of blocks) remember(recent, added.number, added, CACHED_BLOCKS_MAX);
+    blocks.forEach(onBlock);
     return { blocks, skipped, faucetRefusals, controls, reverts };
   }
 
@@ -124,7 +125,7 @@ export function openChain(
       return contextAfter({ head: tip.head, params: params() }, { seed: placeholder, blockId: placeholder }, timestamp);
     },
     faucetRefusal: (address, nowMs) => refusalOf(tip.faucet, address, clockAt(nowMs)),
-    ...readsOf(storage, recent, () => tip),
+    ...reads,
   };
 }
 
@@ -146,18 +147,25 @@ function finish<T>(steps: Generator<void, T>): T {
   }
 }
 
-function readsOf(
-  storage: Storage,
-  recent: Map<number, EvmBlock>,
-  tip: () => Tip,
-): Pick<EvmChain, "firstBlock" | "header" | "block" | "locate" | "stateAt"> {
+interface Reads extends Pick<EvmChain, "firstBlock" | "header" | "block" | "bloomSpan" | "locate" | "stateAt"> {
+  /** Takes each derived block, once it is stored. */
+  onBlock(block: EvmBlock): void;
+}
+
+function readsOf(storage: Storage, tip: () => Tip): Reads {
+  const recent = new Map<number, EvmBlock>();
+  const spans = createBloomSpans();
+
   function header(which: number | Hex): EvmHeader | null {
     if (typeof which === "string") {
       const number = storage.get("hashes", blockHashKey(which));
       return number === undefined ? null : header(NUMBER.decode(number));
     }
     if (!Number.isInteger(which) || (which !== 0 && which < tip().firstBlock) || which > tip().head.number) return null;
-    return which === tip().head.number ? tip().head : HEADER.decode(storage.get("headers", NUMBER.encode(which)));
+    const { head } = tip();
+    const found = which === head.number ? head : HEADER.decode(storage.get("headers", NUMBER.encode(which)));
+    spans.add(found);
+    return found;
   }
 
   function block(which: number | Hex): EvmBlock | null {
@@ -171,9 +179,14 @@ function readsOf(
   }
 
   return {
+    onBlock(added) {
+      remember(recent, added.number, added, CACHED_BLOCKS_MAX);
+      spans.add(added);
+    },
     firstBlock: () => tip().firstBlock,
     header,
     block,
+    bloomSpan: spans.spanAt,
     locate(hash) {
       const location = storage.get("hashes", transactionHashKey(hash));
       return location === undefined ? null : LOCATION.decode(location);

@@ -202,7 +202,16 @@ export interface EvmChain {
   /** By number or by hash. Null also for a pruned block. */
   header(block: number | Hex): EvmHeader | null;
   block(block: number | Hex): EvmBlock | null;
+  /** A span that includes this block, if one is in memory. Reads nothing. */
+  bloomSpan(number: number): BloomSpan | null;
   locate(transactionHash: Hex): { readonly number: number; readonly index: number } | null;
   /** The state after this block; null if the block does not exist or its state has been pruned. */
   stateAt(number: number): State | null;
+}
+
+/** Consecutive blocks up to but not including `until`. */
+export interface BloomSpan {
+  readonly until: number;
+  /** Has every bit of their bloom filters. */
+  readonly bloom: Hex;
 }

@@ -78,10 +78,16 @@ export function scanLogs(chain: EvmChain, query: LogQuery, from: number, to: num
   const mayMatch = bloomTest(query);
   const logs: ReturnType<typeof formatLog>[] = [];
   let next = from;
-  for (; next <= to && logs.length <= LOGS_MAX && (next === from || performance.now() < deadline); next++) {
-    const bloom = chain.header(next)?.logsBloom;
+  while (next <= to && logs.length <= LOGS_MAX && (next === from || performance.now() < deadline)) {
+    const span = chain.bloomSpan(next);
+    if (span !== null && !mayMatch(span.bloom)) {
+      next = Math.min(span.until, to + 1);
+      continue;
+    }
+    const number = next++;
+    const bloom = chain.header(number)?.logsBloom;
     if (bloom === undefined || !mayMatch(bloom)) continue;
-    const block = chain.block(next);
+    const block = chain.block(number);
     for (const log of block ? logsIn(block, query) : []) logs.push(log);
   }
   return { logs, next };
