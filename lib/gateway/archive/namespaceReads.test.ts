@@ -23,8 +23,8 @@ beforeAll(async () => {
 });
 afterAll(() => archive.close());
 
-const wanted = (namespace: number) =>
-  chain.blocks.map(({ header, blockId, certificate, txIds, body }) => ({
+const wanted = (namespace: number, { blocks } = chain) =>
+  blocks.map(({ header, blockId, certificate, txIds, body }) => ({
     header,
     blockId,
     certificate,
@@ -47,4 +47,14 @@ test("the size limit of a namespace read counts only that namespace's transactio
   const { length } = chain.blocks;
   expect((await table.blocks(1, 256, true)).length).toBeLessThan(length);
   expect((await table.namespaceBlocks(2, 1, 256)).length).toBe(length);
+});
+
+test("the first read of a range proves each block, also between empty blocks, large blocks and blocks that were read before", async () => {
+  const mixed = await growingChain();
+  for (const [height, length] of [2, 0, 3, 1, 2, 1_000, 1_000, 1_000, 0, 1].entries())
+    await mixed.add(Array.from({ length }, (_, at) => txOf(`${height} ${at}`, 1 + (at % 3))));
+  const other = await archive.open(mixed.signedGenesis);
+  for (const block of mixed.blocks) await other.append(block);
+  expect(await other.namespaceBlocks(2, 4, 1)).toEqual(wanted(2, mixed).slice(3, 4));
+  for (let time = 0; time < 2; time++) expect(await other.namespaceBlocks(2, 1, 256)).toEqual(wanted(2, mixed));
 });

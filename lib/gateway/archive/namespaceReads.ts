@@ -11,6 +11,7 @@ import { type NamespaceEntry, namespaceEntries } from "@/lib/protocol/chain/name
 import { PARAM_RANGES } from "@/lib/protocol/chain/params";
 import { type Transaction, transactionCodec } from "@/lib/protocol/chain/transaction";
 import { bytesOf, type Database, intact, type Stored } from "./database";
+import { inserter } from "./writes";
 
 export interface NamespacePart {
   /** Of the namespace, in the block's order. */
@@ -95,21 +96,32 @@ async function entriesOf(
     .where("height", "<=", heads.at(-1)?.header.height ?? 0)
     .execute();
   const known = new Map(kept.map(({ height, entries }) => [height, intact(entriesCodec.decode(bytesOf(entries)))]));
-  const all: (readonly NamespaceEntry[])[] = [];
-  for (const head of heads) {
-    const entries = known.get(head.header.height) ?? (await computeEntries(database, network_id, head));
-    if (entries === null) return null;
-    all.push(entries);
+  for (const run of runsOf(heads, ({ height, txCount }) => txCount > 0 && !known.has(height))) {
+    const computed = await computeEntries(database, network_id, run);
+    if (computed === null) return null;
+    for (const [height, entries] of computed) known.set(height, entries);
   }
-  return all;
+  return heads.map(({ header }) => known.get(header.height) ?? []);
 }
 
-async function computeEntries(
-  database: Database,
-  network_id: Bytes,
-  head: Head,
-): Promise<readonly NamespaceEntry[] | null> {
-  const { from, until } = placesOf([head]);
+/** A run ends at this many transactions, which bounds the memory of a query and the time for which it blocks the gateway. */
+const RUN_TRANSACTIONS_MAX = 2_048;
+
+/** Groups the wanted blocks, so that the transactions of each group are consecutive in the log. */
+function runsOf(heads: readonly Head[], isWanted: (header: Header) => boolean): readonly (readonly Head[])[] {
+  const runs: Head[][] = [];
+  for (const head of heads.filter(({ header }) => isWanted(header))) {
+    const last = runs.at(-1) ?? [];
+    const [run, own] = [placesOf(last), placesOf([head])];
+    if (last.length > 0 && run.until === own.from && own.until - run.from <= RUN_TRANSACTIONS_MAX) last.push(head);
+    else runs.push([head]);
+  }
+  return runs;
+}
+
+/** One read and one write for all blocks of a run. */
+async function computeEntries(database: Database, network_id: Bytes, run: readonly Head[]) {
+  const { from, until } = placesOf(run);
   const rows = await database
     .selectFrom("transactions")
     .select(["tx_id", "namespace"])
@@ -119,16 +131,15 @@ async function computeEntries(
     .orderBy("log_index")
     .execute();
   if (rows.length !== until - from) return null;
-  const entries = namespaceEntries(
-    rows.map(({ tx_id }) => idOf(tx_id)),
-    rows,
-  );
+  const computed = run.map(({ header: { height, logSize, txCount } }) => {
+    const own = rows.slice(logSize - txCount - from, logSize - from);
+    const ids = own.map(({ tx_id }) => idOf(tx_id));
+    return [height, namespaceEntries(ids, own)] as const;
+  });
+  const values = computed.flatMap(([height, entries]) => [height, entriesCodec.encode(entries)]);
   // This is only a cache: a database that is read-only or full still answers the read.
-  await database
-    .insertInto("namespaces")
-    .values({ network_id, height: head.header.height, entries: entriesCodec.encode(entries) })
-    .onConflict((conflict) => conflict.columns(["network_id", "height"]).doNothing())
-    .execute()
-    .catch(() => undefined);
-  return entries;
+  await insertEntries(database, network_id, values).catch(() => undefined);
+  return computed;
 }
+
+const insertEntries = inserter("namespaces", ["height", "entries"]);

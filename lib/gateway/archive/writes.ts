@@ -125,7 +125,7 @@ const ROWS_AT_ONCE = 256;
  * of all rows in one list. The number of rows in a statement is a power of two, so that SQLite prepares few statements.
  * @param columns those after `network_id`; the first one completes the primary key
  */
-function inserter(table: string, columns: readonly string[]) {
+export function inserter(table: string, columns: readonly string[]) {
   const texts = new Map<number, string>();
   function textOf(count: number): string {
     const row = (at: number) => `($1, ${columns.map((_, column) => `$${2 + at * columns.length + column}`)})`;
