@@ -21,11 +21,10 @@ export async function receiptOf(archive: TableArchive, id: TxId): Promise<Result
   const proven = await provenHeads(archive, place.height);
   if (!proven.ok) return proven;
   const { header, descent, certificate } = proven.value;
-  const [block] = await archive.blocks(place.height, 1, true);
   const position = place.index - (header.logSize - header.txCount);
-  const tx = block?.body?.[position];
+  const tx = await archive.transactionAt(place);
   const path = await prove(archive, planInclusion(place.index, header.logSize));
-  if (tx === undefined || !path.ok) throw new Error(`the archive is damaged at height ${place.height}`);
+  if (!path.ok) throw new Error(`the archive is damaged at height ${place.height}`);
   const steps = archive.sets.steps.filter((step) => step.header.height <= certificate.height);
   return ok({
     format: receiptFormatOf(archive.signedGenesis),

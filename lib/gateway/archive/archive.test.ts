@@ -76,6 +76,14 @@ test("every archived transaction is found by its ID, with a Merkle proof that ve
   expect(await table.find("00".repeat(32) as TxId)).toBe(null);
 });
 
+test("every archived transaction is read alone at its place", async () => {
+  const table = await filled();
+  for (const { header, body } of blocks) {
+    const places = body.map((_, at) => ({ height: header.height, index: header.logSize - header.txCount + at }));
+    expect(await Promise.all(places.map(table.transactionAt))).toEqual(body);
+  }
+});
+
 test("a lookup works with more transaction IDs than one SQL statement can have parameters", async () => {
   const archived = blocks.flatMap(({ txIds }) => txIds);
   const absent = Array.from({ length: 33_000 }, (_, i) => i.toString(16).padStart(64, "0") as TxId);

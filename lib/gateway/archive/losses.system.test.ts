@@ -122,6 +122,7 @@ describe.each(["SQLite", "Postgres"] as const)("an archive in %s", (kind) => {
       (archive) => archive.heads(5, 2),
       (archive) => archive.blocks(1, 20, true),
       (archive) => archive.namespaceBlocks(1, 6, 3),
+      (archive) => archive.transactionAt({ height: LAST, index: blockAt(LAST).header.logSize - 1 }),
       (archive) => archive.find(present(blockAt(LAST).txIds[0], "a transaction")),
     ];
     const opened = await Promise.all(reads.map(() => openTable(storage, chain.signedGenesis)));
@@ -210,6 +211,7 @@ describe("the archive's write buffer of blocks", () => {
       [LAST, (archive) => archive.heads(3, 1)],
       [LAST, (archive) => archive.blocks(1, LAST, true)],
       [LAST, (archive) => archive.namespaceBlocks(1, LAST, 1)],
+      [LAST, (archive) => archive.transactionAt({ height: LAST, index: blockAt(LAST).header.logSize - 1 })],
       [LAST, (archive) => archive.tile(0, 1)],
     ];
     for (const [written, read] of reads) {

@@ -37,6 +37,8 @@ export interface Reads extends TileSource {
   namespaceBlocks(namespace: number, from: Height, count: number): Promise<readonly NamespaceBlock[]>;
   /** The first entry with this ID, so that the response stays the same if the ID is ordered again. */
   find(id: TxId): Promise<TxPlace | null>;
+  /** The transaction at a place that {@link find} has returned. The rest of its block is not read. */
+  transactionAt(place: TxPlace): Promise<Transaction>;
   /** Those of the IDs that the archive has. */
   among(ids: readonly TxId[]): Promise<ReadonlySet<string>>;
 }
@@ -111,6 +113,11 @@ export function createReads(database: Database, config: ChainConfig, extent: Ext
       return parts.map((part, at) => ({ ...present(heads[at], "the head of each part"), ...part }));
     },
     find: (id) => findIn(database, network_id, id),
+    async transactionAt({ height, index }) {
+      const [entry] = await entries(index, index + 1, true);
+      if (!entry?.tx) throw await extent.lost(height);
+      return entry.tx;
+    },
     among: (ids) => idsAmong(database, network_id, ids),
     tile: (tier, column) => tileIn(database, network_id, tier, column),
   };

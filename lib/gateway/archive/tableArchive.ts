@@ -183,6 +183,7 @@ function readsOf(state: State): Reads & Certificates {
     blocks: (from, count, withBodies) => after(from + count, () => reads.blocks(from, count, withBodies)),
     namespaceBlocks: (namespace, from, count) =>
       after(from + count, () => reads.namespaceBlocks(namespace, from, count)),
+    transactionAt: (place) => after(place.height + 1, () => reads.transactionAt(place)),
     tile: (tier, column) => after(Number.POSITIVE_INFINITY, () => reads.tile(tier, column)),
     firstUnproven: (span) => after(Number.POSITIVE_INFINITY, () => certificates.firstUnproven(span)),
     certify: (certificate) => after(certificate.height + 1, () => certificates.certify(certificate)),
