@@ -1,6 +1,5 @@
 /** What a client and a verifying transport share: their checked options, their requests, and the opening of the table. */
 import { isLoopback } from "@/lib/base/loopback";
-import { createVerifier } from "@/lib/protocol/crypto/verifier";
 import type { ClientOptions } from "./api";
 import { durationOf, QUOTE_THE_LINK, tableOf, WHERE_THE_ID_IS } from "./arguments";
 import { createCalls } from "./calls";
@@ -9,6 +8,7 @@ import { whileStale } from "./retry";
 import { serverOf } from "./server";
 import { openTable } from "./table";
 import { createTransport } from "./transport";
+import { createCachingVerifier } from "./verifier";
 
 export const TIMEOUT_MS = 60_000;
 
@@ -28,7 +28,7 @@ export function connect(options: ClientOptions, calls = createCalls()) {
         `Pass the table's whole link, or set allowUnknownNetwork: true. ${WHERE_THE_ID_IS} ${QUOTE_THE_LINK}`,
     );
   const transport = createTransport({ server, table: wanted.table, timeoutMs, onRetry, signal: calls.shared });
-  const verifier = createVerifier(globalThis.crypto?.subtle);
+  const verifier = createCachingVerifier();
   const verifyTable = () =>
     whileStale(timeoutMs, () => openTable({ transport, verifier, store, wanted }), onRetry, transport.pause);
   return { calls, transport, verifier, timeoutMs, headAgeMaxMs, onRetry, verifyTable };

@@ -1,7 +1,7 @@
 /** Receipts, verified: from a table's gateway or from a file. */
 import type { Header } from "@/lib/protocol/chain/header";
 import type { Receipt as Proof } from "@/lib/protocol/chain/proof";
-import { createVerifier, type Verifier } from "@/lib/protocol/crypto/verifier";
+import type { Verifier } from "@/lib/protocol/crypto/verifier";
 import { standingOf } from "@/lib/protocol/lightClient/checkpoint";
 import {
   anyReceiptFromText,
@@ -9,13 +9,17 @@ import {
   openedReceiptToText,
   verifyAnyReceipt,
 } from "@/lib/protocol/lightClient/openedReceipt";
-import { receiptFromJson, receiptToText } from "@/lib/protocol/lightClient/receipt";
+import { type KnownGenesis, receiptFromJson, receiptToText } from "@/lib/protocol/lightClient/receipt";
 import { identityOf } from "./arguments";
 import type { BlocksDeps } from "./blocks";
 import { RoundtableError } from "./error";
 import { malformed, notProven } from "./refusals";
 import type { Sender } from "./sealed/sender";
 import type { Receipt } from "./values";
+import { createCachingVerifier } from "./verifier";
+
+/** Shared by all calls of `verifyReceipt`. */
+let offline: Verifier | undefined;
 
 /** Verifies the text of a receipt without any server. */
 export async function verifyReceipt(text: string, wanted: { readonly networkId: string }): Promise<Receipt> {
@@ -23,7 +27,8 @@ export async function verifyReceipt(text: string, wanted: { readonly networkId: 
   const { networkId, checkpoint } = identityOf(wanted?.networkId);
   const read = anyReceiptFromText(text);
   if (!read.ok) throw notProven(read.error);
-  const receipt = await proven(read.value, networkId, createVerifier(globalThis.crypto?.subtle));
+  offline ??= createCachingVerifier();
+  const receipt = await proven(read.value, networkId, offline);
   if (checkpoint === null) return receipt;
   const standing = standingOf(read.value, checkpoint);
   if (standing === "connected") return receipt;
@@ -34,18 +39,18 @@ export async function verifyReceipt(text: string, wanted: { readonly networkId: 
   );
 }
 
-export type ReceiptDeps = BlocksDeps & { readonly sender: Pick<Sender, "noteFinal"> };
+export type ReceiptDeps = BlocksDeps & { readonly genesis: KnownGenesis; readonly sender: Pick<Sender, "noteFinal"> };
 
 /** Verifies a gateway's receipt: it must be that of transaction `id`, in the chain that the client trusts. */
 export async function openReceipt(
   response: unknown,
   id: string,
-  { table, lineage, sender }: ReceiptDeps,
+  { table, genesis, lineage, sender }: ReceiptDeps,
   verifier: Verifier,
 ): Promise<Receipt> {
-  const read = receiptFromJson(response);
+  const read = receiptFromJson(response, genesis);
   if (!read.ok) throw notProven(read.error);
-  const receipt = await proven(read.value, table.networkId, verifier);
+  const receipt = await proven(read.value, table.networkId, verifier, genesis);
   if (receipt.txId !== id)
     throw notProven(`requested the receipt of transaction ${id}, but got the receipt of ${receipt.txId}`);
   await lineage.prove(read.value.headers.toReversed(), read.value.certificate);
@@ -53,16 +58,16 @@ export async function openReceipt(
   return receipt;
 }
 
-async function proven(proof: Proof, networkId: string, verifier: Verifier): Promise<Receipt> {
+async function proven(proof: Proof, networkId: string, verifier: Verifier, known?: KnownGenesis): Promise<Receipt> {
   if (proof.networkId !== networkId)
     throw new RoundtableError("wrong-network", `the receipt belongs to network ${proof.networkId}, want ${networkId}`);
   let found = "";
   const tell = (step: { readonly name: string; readonly found: string }): void => {
     found = `${step.name}: ${step.found}`;
   };
-  if (!(await verifyAnyReceipt(proof, verifier, () => 0, tell))) throw notProven(found);
+  if (!(await verifyAnyReceipt(proof, verifier, () => 0, tell, known))) throw notProven(found);
   const { txId, height, index, position, tx } = proof;
   const place = { networkId, txId, height, index, position, tx };
   if (isOpened(proof)) return { text: openedReceiptToText(proof), ...place, opened: proof.opening.payload };
-  return { text: receiptToText(proof), ...place };
+  return { text: receiptToText(proof, known), ...place };
 }

@@ -4,6 +4,7 @@ import type { ChainConfig } from "@/lib/protocol/chain/genesis";
 import { blockIdOf } from "@/lib/protocol/chain/header";
 import type { Verifier } from "@/lib/protocol/crypto/verifier";
 import { openRecord } from "@/lib/protocol/lightClient/certificate";
+import { genesisHexOf, type KnownGenesis } from "@/lib/protocol/lightClient/receipt";
 import { lastSet } from "@/lib/protocol/lightClient/sets";
 import type { CheckpointStore } from "./api";
 import { checkpointOf, type WantedTable } from "./arguments";
@@ -19,6 +20,7 @@ import type { Checkpoint, Table } from "./values";
 
 export interface OpenTable extends BlocksDeps {
   readonly heads: Heads;
+  readonly genesis: KnownGenesis;
   /** The first height in the gateway's archive, as the gateway reported it. */
   readonly first: number;
 }
@@ -68,7 +70,8 @@ export async function openTable({ transport, verifier, store, wanted }: OpenDeps
     await heads.keep(headers, certificate);
     return ids;
   };
-  return { transport, lineage: { ...lineage, prove }, table, heads, first };
+  const genesis = { sealed: signedGenesis, hex: genesisHexOf(signedGenesis), table };
+  return { transport, lineage: { ...lineage, prove }, table, genesis, heads, first };
 }
 
 /**

@@ -15,7 +15,14 @@ import { setOfStep } from "@/lib/protocol/chain/seatStep";
 import { SEATS_MAX } from "@/lib/protocol/chain/validatorSet";
 import type { Verifier } from "@/lib/protocol/crypto/verifier";
 import { bytesUpTo, type Form, fields, list, Misformed } from "./forms";
-import { receiptFromJson, receiptFromText, receiptToText, verifyReceipt, WIDE_RECEIPT_FORMAT } from "./receipt";
+import {
+  type KnownGenesis,
+  receiptFromJson,
+  receiptFromText,
+  receiptToText,
+  verifyReceipt,
+  WIDE_RECEIPT_FORMAT,
+} from "./receipt";
 import { parseSaved } from "./savedJson";
 import { sealingOf } from "./sealing";
 import { type CheckStep, type Finding, fails, holds, runChecks } from "./steps";
@@ -36,8 +43,9 @@ export async function verifyAnyReceipt(
   verifier: Verifier,
   nowMs: () => number,
   tell: (step: CheckStep) => void,
+  known?: KnownGenesis,
 ): Promise<boolean> {
-  if (!(await verifyReceipt(receipt, verifier, nowMs, tell))) return false;
+  if (!(await verifyReceipt(receipt, verifier, nowMs, tell, known))) return false;
   if (!isOpened(receipt)) return true;
   return runChecks(
     [

@@ -37,15 +37,28 @@ export const RECEIPT_BYTES_MAX = 1024 * 1024;
 /** The certified block and up to 15 before it. */
 const HEADERS_MAX = 16;
 
+/**
+ * A signed genesis that `openRecord` has accepted. Every receipt of a table repeats it, and the functions that are given it
+ * skip their work on it if a receipt has exactly the same bytes.
+ */
+export interface KnownGenesis {
+  readonly sealed: SignedGenesis;
+  readonly hex: string;
+  readonly table: ChainConfig;
+}
+
+export const genesisHexOf = (signedGenesis: SignedGenesis): string => toHex(signedGenesisCodec.encode(signedGenesis));
+
 /** True if everything that the receipt says holds. Calls `tell` after each step. */
 export async function verifyReceipt(
   receipt: Receipt,
   verifier: Verifier,
   nowMs: () => number,
   tell: (step: CheckStep) => void,
+  known?: KnownGenesis,
 ): Promise<boolean> {
   const { sealed: signedGenesis, tx, txId, index, path, headers, certificate, networkId, steps } = receipt;
-  const opened = await openRecord(signedGenesis, verifier);
+  const opened = signedGenesis === known?.sealed ? ok(known.table) : await openRecord(signedGenesis, verifier);
   if (!opened.ok) return runChecks([["acknowledgements", () => fails(opened.error)]], nowMs, tell);
   const table = opened.value;
   const [certified] = headers as readonly [Header];
@@ -123,7 +136,7 @@ export function receiptStepsJson(receipt: Placed) {
 }
 
 /** One line of JSON. */
-export const receiptToText = (receipt: Receipt): string => {
+export const receiptToText = (receipt: Receipt, known?: KnownGenesis): string => {
   const { networkId, txId, height, index, position, sealed: signedGenesis, tx, path, headers, certificate } = receipt;
   return JSON.stringify({
     format: receiptFormatOf(signedGenesis),
@@ -132,7 +145,7 @@ export const receiptToText = (receipt: Receipt): string => {
     height,
     index,
     position,
-    sealed: toHex(signedGenesisCodec.encode(signedGenesis)),
+    sealed: signedGenesis === known?.sealed ? known.hex : genesisHexOf(signedGenesis),
     steps: receiptStepsJson(receipt),
     tx: toJson(tx),
     path: toJson(path),
@@ -156,9 +169,9 @@ export function receiptFromText(file: string): Result<Receipt, string> {
   return saved.ok ? receiptFromJson(saved.value) : saved;
 }
 
-export function receiptFromJson(json: unknown): Result<Receipt, string> {
+export function receiptFromJson(json: unknown, known?: KnownGenesis): Result<Receipt, string> {
   try {
-    const { format, ...receipt } = receiptForm(json, "", "refused");
+    const { format, ...receipt } = receiptForm(known)(json, "", "refused");
     const want = receiptFormatOf(receipt.sealed);
     if (format !== want) return err(`got format ${format}, want ${want} for this table's genesis version`);
     return receipt.headers.length === 0 ? err("got no headers, want 1 to 16") : ok(receipt);
@@ -206,17 +219,18 @@ const stepForm: Form<SeatStep> = (value, at, unknownFields) => {
 };
 export const stepsForm = list(STEPS_MAX, stepForm);
 
-const receiptForm: Form<Receipt & { readonly format: string }> = fields<Receipt & { readonly format: string }>({
-  format: word(RECEIPT_FORMAT, WIDE_RECEIPT_FORMAT),
-  networkId: id<NetworkId>(),
-  txId: id<TxId>(),
-  height,
-  index: integer(0, Number.MAX_SAFE_INTEGER),
-  position: integer(0, 2 ** 32 - 1),
-  sealed: signedGenesisForm,
-  steps: stepsForm,
-  tx: transactionForm,
-  path: pathForm,
-  headers: list(HEADERS_MAX, headerForm),
-  certificate: certificateForm,
-});
+const receiptForm = (known: KnownGenesis | undefined) =>
+  fields<Receipt & { readonly format: string }>({
+    format: word(RECEIPT_FORMAT, WIDE_RECEIPT_FORMAT),
+    networkId: id<NetworkId>(),
+    txId: id<TxId>(),
+    height,
+    index: integer(0, Number.MAX_SAFE_INTEGER),
+    position: integer(0, 2 ** 32 - 1),
+    sealed: (value, ...rest) => (known && value === known.hex ? known.sealed : signedGenesisForm(value, ...rest)),
+    steps: stepsForm,
+    tx: transactionForm,
+    path: pathForm,
+    headers: list(HEADERS_MAX, headerForm),
+    certificate: certificateForm,
+  });
