@@ -13,8 +13,8 @@ import type { GatewayTable } from "./table";
 import { observerRefusal, refusalOf } from "./tableRefusals";
 
 type Final = Extract<TransactionStateJson, { readonly type: "final" }>;
-/** Without the receipt of a final transaction, which takes its whole block to make. */
-type State = Result<Json<Exclude<TransactionStateJson, Final> | Omit<Final, "receipt">>, ApiRefusal>;
+/** Without the receipt of a final transaction, which takes several more reads to make. */
+export type State = Result<Json<Exclude<TransactionStateJson, Final> | Omit<Final, "receipt">>, ApiRefusal>;
 
 export async function stateOf(table: GatewayTable, archive: TableArchive, id: TxId): Promise<State> {
   const final = await finalState(table, archive, id);

@@ -1,5 +1,5 @@
 /** A gateway that stops answers what it has taken, and names the transactions that are not final. */
-import { expect, onTestFinished, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import type { HeadlessEvent } from "@/lib/validator/headless/events";
 import { listen } from "./server/server";
 import { stopServing } from "./stopping";
@@ -15,6 +15,7 @@ async function setUp() {
   const url = `${server.url}/tables/${table.room}`;
   return {
     network: gateway.network,
+    table,
     told,
     url,
     submit: (text: string) =>
@@ -50,4 +51,14 @@ test("a transaction that does not become final is answered as pending and named,
   const { id, type } = await (await open).json();
   expect(type).toBe("pending");
   expect(told).toEqual([{ event: "warning", code: "pending", detail: expect.stringContaining(id) }]);
+});
+
+test("a request that waits for a transaction is answered with the transaction's state", async () => {
+  const { table, url, stop } = await setUp();
+  const id = "0".repeat(64);
+  const add = vi.spyOn(table.waiters, "add");
+  const held = fetch(`${url}/transactions/${id}?wait=final`);
+  await vi.waitUntil(() => add.mock.calls.length > 0, 10_000);
+  await stop();
+  expect(await (await held).json()).toEqual({ id, type: "unknown" });
 });

@@ -29,6 +29,7 @@ import { createPace, type Pace } from "./pace";
 import type { GivenTransaction } from "./submissions";
 import { createKeyWarnings } from "./submitterKey";
 import { createSubmit, type Outcome, type Submission } from "./tableSubmit";
+import { createWaiters, type Waiters } from "./waiters";
 
 export interface GatewayTable {
   /** Its room code; its network id if another network is served under that code. */
@@ -63,6 +64,8 @@ export interface GatewayTable {
   submit(txs: readonly GivenTransaction[], untilMs: number, client: string): Submission;
   /** The transactions that `submit` has accepted since this process started, and that are still pending, oldest first. */
   readonly pendingIds: ReadonlySet<TxId>;
+  /** The requests that wait for news of a transaction. */
+  readonly waiters: Waiters;
   /** Whether another gateway on the same database has accepted a transaction. */
   isPendingElsewhere(id: TxId): Promise<boolean>;
   /**
@@ -110,6 +113,7 @@ export function createTable(deps: TableDeps): GatewayTable {
     observer,
     submissions,
     pendingIds: trackPending({ observer, submissions, grown: archiving.grown }, accepted?.forget),
+    waiters: createWaiters(observer, archiving, closing.signal),
     submitter: deps.submitter,
     newest: trackNewest(deps),
     newestHeight,

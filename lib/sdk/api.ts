@@ -319,8 +319,9 @@ export interface Client {
     options?: CallOptions,
   ): Promise<readonly (Submitted | RoundtableFault)[]>;
   /**
-   * Waits until a transaction is final, then verifies its receipt. The client polls the gateway, at first after 100 ms
-   * and later once a second. On failure, the promise rejects with a `RoundtableError` whose `code` is listed below.
+   * Waits until a transaction is final, then verifies its receipt. The gateway holds the request until then. If it
+   * cannot, the client polls, at first after 100 ms and later once a second. In a browser, which has few connections, one
+   * call at a time is held and the others poll. On failure, the promise rejects with a `RoundtableError` whose `code` is listed below.
    *
    * @example
    * const receipt = await client.waitForReceipt({ id, timeoutMs: 30_000 });

@@ -9,7 +9,8 @@ import { RoundtableError } from "./error";
 import { openReceipt, type ReceiptDeps } from "./receipt";
 import { notProven } from "./refusals";
 import { read, stateForm } from "./responses";
-import { pauseOrAbort } from "./retry";
+import { hasCode, pauseOrAbort } from "./retry";
+import type { Query } from "./transport";
 import type { Receipt, TransactionState } from "./values";
 
 export interface TransactionsDeps {
@@ -24,6 +25,15 @@ export interface TransactionsDeps {
 const WAIT_MS = 60_000;
 /** Between two looks at a transaction that waits: first, and at most. */
 const LOOK_MS = [100, 1_000] as const;
+/** How long the gateway is asked to hold a request: well below the 30 s after which many proxies give up. */
+const HOLD_MS = 10_000;
+/**
+ * How many more requests the clients of this program may have held. A browser opens only six HTTP/1.1 connections to a host
+ * for all of its tabs, and held requests must not block the others. Only pages and workers have a global `origin`.
+ */
+let holdsLeft = "origin" in globalThis ? 1 : Number.POSITIVE_INFINITY;
+
+type Found = Receipt | TransactionState;
 
 export function createTransactions({
   calls,
@@ -36,8 +46,8 @@ export function createTransactions({
     reading(signal, (table) => openReceipt(receipt, id, table, verifier));
 
   /** Resolves to the receipt if the transaction is final, and otherwise to its state. */
-  async function look(id: string, triedMs: number, signal?: AbortSignal): Promise<Receipt | TransactionState> {
-    const response = read(stateForm, await transport.until(signal).get(`transactions/${id}`, {}, triedMs));
+  async function look(id: string, triedMs: number, signal?: AbortSignal, query?: () => Query): Promise<Found> {
+    const response = read(stateForm, await transport.until(signal).get(`transactions/${id}`, query, triedMs));
     const { type, code, detail } = response;
     if (response.id !== id)
       throw notProven(`requested the state of transaction ${id}, but got the state of ${response.id}`);
@@ -45,6 +55,26 @@ export function createTransactions({
     if (type === "refused") return { type, id, code: String(code), detail: String(detail) };
     // A newer server may know more ways to wait.
     return { type: type === "unknown" || type === "proposed" || type === "attested" ? type : "pooled", id };
+  }
+
+  let canHold = true;
+
+  /** As `look`, but asks the gateway to respond only when the transaction is final. Null if the gateway cannot wait. */
+  async function lookHeld(id: string, untilMs: number, signal?: AbortSignal): Promise<Found | null> {
+    holdsLeft--;
+    try {
+      return await look(id, untilMs - Date.now(), signal, () => {
+        const waitMs = Math.floor(Math.min(HOLD_MS, untilMs - Date.now() - LOOK_MS[1]));
+        return waitMs > 0 ? { wait: "final", waitMs } : {};
+      });
+    } catch (fault) {
+      // A gateway that cannot hold requests refuses the parameters.
+      if (!hasCode(fault, "malformed")) throw fault;
+      canHold = false;
+      return null;
+    } finally {
+      holdsLeft++;
+    }
   }
 
   return {
@@ -64,12 +94,16 @@ export function createTransactions({
         const id = idOf(given.id);
         const untilMs = Date.now() + durationOf(waitedMs);
         for (let waitMs: number = LOOK_MS[0]; ; waitMs = doubled(waitMs, LOOK_MS[1])) {
+          const fromMs = Date.now();
+          const held =
+            canHold && holdsLeft > 0 && untilMs - fromMs > LOOK_MS[1] && (await lookHeld(id, untilMs, signal));
           // The last look has time for its response too, or a slow table would be reported as an unreachable server.
-          const found = await look(id, Math.max(LOOK_MS[1], untilMs - Date.now()), signal);
+          const found = held || (await look(id, Math.max(LOOK_MS[1], untilMs - Date.now()), signal));
           if (!("type" in found)) return found;
           if (found.type === "refused") throw new RoundtableError(found.code, found.detail);
           if (Date.now() + waitMs >= untilMs) throw timeout(found, waitedMs);
-          await pauseOrAbort(waitMs, signal);
+          // A gateway may respond at once although it was asked to wait.
+          if (!held || Date.now() - fromMs < waitMs) await pauseOrAbort(waitMs, signal);
         }
       }),
   };

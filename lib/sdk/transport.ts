@@ -9,8 +9,12 @@ import type { Server } from "./server";
 import type { Readiness } from "./values";
 
 export interface Transport {
-  /** Retries while that may help. @param timeoutMs how long it is tried, if not as long as every call */
-  get(path: string, query?: Query, timeoutMs?: number): Promise<unknown>;
+  /**
+   * Retries while that may help.
+   * @param query a function is called for each attempt
+   * @param timeoutMs how long it is tried, if not as long as every call
+   */
+  get(path: string, query?: Query | (() => Query), timeoutMs?: number): Promise<unknown>;
   /** One attempt, which ends at `untilMs` at the latest. */
   post(path: string, body: object, untilMs: number): Promise<unknown>;
   /** The data of each event of one connection, until it ends. @param onBytes called for pings too */
@@ -45,8 +49,9 @@ const SILENT_MS = 35_000;
 export function createTransport(options: TransportOptions): Transport {
   const { server, table, timeoutMs, onRetry, signal: current } = options;
   const { url, credentials } = server;
-  const addressOf = (path: string, query: Query): string => {
-    const given = Object.entries(query).flatMap(([name, value]) => (value === undefined ? [] : [[name, `${value}`]]));
+  const addressOf = (path: string, query: Query | (() => Query)): string => {
+    const entries = Object.entries(typeof query === "function" ? query() : query);
+    const given = entries.flatMap(([name, value]) => (value === undefined ? [] : [[name, `${value}`]]));
     const search = new URLSearchParams(given).toString();
     return `${url}/api/v1/tables/${encodeURIComponent(table)}${path && `/${path}`}${search && `?${search}`}`;
   };

@@ -1,8 +1,11 @@
 /** Submissions that wait: for finality if the client asks, and for room while the table stands. */
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { batchResponseSchema, receiptSchema, submittedSchema } from "@/lib/gateway/schemas";
 import { headOf, type Served, sendRaw, serveOverSockets, WAYS } from "@/lib/gateway/testing/sockets";
 import { startTestGateway, type TestGateway } from "@/lib/gateway/testing/testGateway";
+import { txIdOf } from "@/lib/protocol/chain/transaction";
+import { toJson } from "@/lib/protocol/lightClient/json";
+import { txOf } from "@/lib/protocol/lightClient/testing/realChain";
 import { MEMORY_LIMITS } from "./memory";
 
 const numbered = (word: string, count: number) => Array.from({ length: count }, (_, i) => ({ text: `${word} ${i}` }));
@@ -45,8 +48,23 @@ describe("with wait=final", () => {
     expect(told).toEqual([...places.slice(0, 15), "malformed", ...places.slice(15)]);
   });
 
+  test("requests for a transaction's state are held while it is unknown, and all get its receipt", async () => {
+    const tx = txOf("pay eve 5");
+    const id = txIdOf(gateway.network.table.networkId, tx);
+    const add = vi.spyOn(gateway.table.waiters, "add");
+    const held = Array.from({ length: 20 }, () => gateway.tell(`/transactions/${id}?wait=final`));
+    await expect.poll(() => add.mock.calls.length, PATIENT).toBe(held.length);
+    const { namespace, salt, payload } = toJson(tx);
+    await gateway.tell("/transactions", { namespace, salt, payload });
+    const states = await Promise.all(held);
+    const final = await gateway.tell(`/transactions/${id}?wait=final`);
+    expect(final).toMatchObject({ type: "final", receipt: { txId: id } });
+    for (const state of states) expect(state).toEqual(final);
+  });
+
   test.each(["wait=1", "wait=final&waitMs=20001"])("the invalid query %s is refused with 400", async (query) => {
     expect((await gateway.ask(`${at}/transactions?${query}`, { text: "never" })).status).toBe(400);
+    expect((await gateway.ask(`${at}/transactions/${"0".repeat(64)}?${query}`)).status).toBe(400);
   });
 });
 
@@ -58,6 +76,11 @@ describe("while the table cannot finalize blocks", () => {
   test("a submission with wait=final returns 202 and `pending` at its timeout", async () => {
     const response = await gateway.ask(`${at}/transactions?wait=final&waitMs=1000`, { text: "pay bob 5" });
     expect([response.status, await response.json()]).toMatchObject([202, { duplicate: false, type: "pending" }]);
+  });
+
+  test("a request for a transaction's state with wait=final returns the state at its timeout", async () => {
+    const id = "0".repeat(64);
+    expect(await gateway.tell(`/transactions/${id}?wait=final&waitMs=50`)).toEqual({ id, type: "unknown" });
   });
 
   test("a batch is accepted until the mempool is full, and its remaining transactions get the retryable error `pool-full`", async () => {
