@@ -18,7 +18,7 @@ import { must, openShell } from "./people";
 import { installNode, makePackage, NODES, packageHome, removePackage } from "./setup";
 import { expectToWork } from "./works";
 
-const INSTALLED_BYTES_MAX = 150e6;
+const INSTALLED_BYTES_MAX = 110e6;
 
 const versionOf = (name: string): string =>
   JSON.parse(readFileSync(join(ROOT, "node_modules", name, "package.json"), "utf8")).version;

@@ -20,6 +20,7 @@ import { licensesOf, pageFiles } from "./licenses";
 import { stripManifest } from "./manifest";
 import { copyNext } from "./nextRuntime";
 import { buildSdk } from "./sdkPackage";
+import { copySodium } from "./sodium";
 import { buildStaticSandbox } from "./staticSandbox";
 import { writeTemplates } from "./templates";
 import { buildTestModules } from "./testModules";
@@ -60,6 +61,7 @@ export async function assemblePackage(folder: string): Promise<void> {
     bundleCommand(dist),
     pageFiles(),
     copyNext(dist),
+    copySodium(dist),
     buildTestModules(dist),
     buildStaticSandbox(join(dist, "sandbox")),
   ]);

@@ -19,7 +19,7 @@ const SCRIPTS: Record<DevnetThread, BuildOptions> = {
 };
 /** Next.js is copied beside the bundle. WebRTC and SQLite are native code. pg-native is an optional dependency of pg. */
 const EXTERNAL = ["next", "@roamhq/wrtc", "libsql", "pg-native"];
-/** Only a devnet behind a proxy loads undici, which would add 0.8 MB to three of the scripts. */
+/** Only a process behind a proxy loads undici, which would add 0.8 MB to the modules and to three of the scripts. */
 const UNDICI = "./undici.cjs";
 const FOR_NODE = {
   absWorkingDir: ROOT,
@@ -27,6 +27,9 @@ const FOR_NODE = {
   format: "esm",
   platform: "node",
   target: "node20.19",
+  minifyWhitespace: true,
+  // Node prints the line of an uncaught exception.
+  lineLimit: 160,
   logLevel: "warning",
 } satisfies BuildOptions;
 
@@ -39,20 +42,20 @@ export async function bundleCommand(dist: string): Promise<readonly string[]> {
     outdir: dist,
     outExtension: { ".js": ".mjs" },
     splitting: true,
-    plugins: [ONLY_ENGLISH],
+    plugins: [ONLY_ENGLISH, SHARED_UNDICI],
     external: EXTERNAL,
     // Some bundled packages are CommonJS, and load Node's built-in modules with `require`.
     banner: { js: 'import { createRequire } from "node:module"; const require = createRequire(import.meta.url);' },
   });
   for (const [name, options] of Object.entries(SCRIPTS)) await bundleScript(join(dist, `devnet-${name}.js`), options);
-  await build({
+  const undici = await build({
     ...FOR_NODE,
+    metafile: true,
     format: "cjs",
     entryPoints: ["undici"],
     outfile: join(dist, UNDICI),
-    minifyWhitespace: true,
   });
-  return bundledIn(metafile);
+  return [metafile, undici.metafile].flatMap(bundledIn);
 }
 
 async function bundleScript(outfile: string, options: BuildOptions): Promise<void> {
@@ -60,9 +63,6 @@ async function bundleScript(outfile: string, options: BuildOptions): Promise<voi
     ...FOR_NODE,
     ...options,
     outfile,
-    minifyWhitespace: true,
-    // Node prints the line of an uncaught exception.
-    lineLimit: 160,
     plugins: [ONLY_ENGLISH, BY_REQUIRE],
     define: { "import.meta": "importMeta" },
     banner: { js: '(async function (require, importMeta) { "use strict";' },
@@ -83,6 +83,11 @@ const ONLY_ENGLISH: Plugin = {
     onLoad({ filter: /zod[\\/]v4[\\/]locales[\\/]index\.js$/ }, () => ({
       contents: 'export { default as en } from "./en.js";',
     })),
+};
+
+const SHARED_UNDICI: Plugin = {
+  name: "shared-undici",
+  setup: ({ onResolve }) => onResolve({ filter: /^undici$/ }, () => ({ path: UNDICI, external: true })),
 };
 
 /** A script cannot import, so it loads the modules outside the bundle with `require`. */

@@ -22,6 +22,11 @@ const PORTAL_LIBRARY = `===== @openzeppelin/contracts =====
 
 License: MIT
 Copyright (c) 2016-2026 Zeppelin Group Ltd`;
+/** The builds of sodium-native contain it, and that package has only its own license. */
+const SODIUM_LIBRARY = `===== libsodium =====
+
+License: ISC, whose terms other entries of this file state
+Copyright (c) Frank Denis`;
 
 /** @param files the bundled files, relative to the repository's root */
 export function licensesOf(files: readonly string[]): string {
@@ -36,6 +41,7 @@ export function licensesOf(files: readonly string[]): string {
   if (files.some((file) => file.endsWith("/multicall3.json")))
     crates.push(`===== ${multicall3.source} =====\n\n${multicall3.license}`);
   if (files.some((file) => file.endsWith("/compiledPortal.ts"))) crates.push(PORTAL_LIBRARY);
+  if (all.has(installed("sodium-native"))) crates.push(SODIUM_LIBRARY);
   const terms = readText(join(ROOT, "LICENSE")).replace(/^.*?(?=Permission)/s, "");
   const mit = `===== The MIT license, for the entries above that only name it =====\n\n${terms}`;
   return `${[...new Set([...all].toSorted().map(entryOf)), ...crates, mit].join("\n\n")}\n`;

@@ -9,8 +9,9 @@ import { dirname, join, relative, resolve, sep } from "node:path";
 import { ROOT } from "@/lib/cli/tools";
 
 const NEXT = resolve(ROOT, ".next");
-/** The image optimiser, which is off, and a tracing API that Next only uses if a project has it. */
-const UNUSED = /^node_modules\/(sharp|@img|detect-libc|semver|@opentelemetry|@next\/safe-image[^/]*)\/|\.map$/;
+/** The image optimiser, which is off, a tracing API that Next only uses if a project has it, and the compiler's font metrics. */
+const UNUSED =
+  /^node_modules\/(sharp|@img|detect-libc|semver|@opentelemetry|@next\/safe-image[^/]*)\/|\.map$|\/(capsize-font-metrics\.json|font-utils\.js)$/;
 /** What Next's entry point imports only to build, to test, or for its development server. */
 const BUILD_ONLY = [
   /node_modules\/(@next\/swc[^/]*|typescript|webpack|sass|critters|@playwright|playwright[^/]*|postcss)\//,

@@ -1,9 +1,10 @@
 /** Builds the sandbox as static files that load on demand under any path of a file server, and as one file beside them. */
-import { copyFileSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { copyFileSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
+import { gzipSync } from "node:zlib";
 import { build } from "esbuild";
 import { sourcesFingerprint } from "@/lib/cli/build/bundle";
-import { SINGLE_FILE } from "@/lib/cli/build/sandboxExport";
+import { COMPRESSED, SINGLE_FILE } from "@/lib/cli/build/sandboxExport";
 import { ROOT } from "@/lib/cli/tools";
 import { BROWSER_CHECK } from "@/lib/network/http/browserCheck";
 import { bundledIn, licensesOf } from "./licenses";
@@ -44,7 +45,18 @@ export async function buildStaticSandbox(folder: string): Promise<readonly strin
   writeFileSync(join(outdir, "LICENSES.txt"), licenses);
   writeFileSync(join(folder, SINGLE_FILE), await sandboxFile(theme, licenses));
   writeFileSync(join(folder, "index.html"), indexOf(assets));
+  compress(folder);
   return files;
+}
+
+/** Only `export-sandbox` reads these files, and compressed they take a third of the space. */
+function compress(folder: string): void {
+  for (const name of readdirSync(folder, { recursive: true, encoding: "utf8" })) {
+    const path = join(folder, name);
+    if (statSync(path).isDirectory()) continue;
+    writeFileSync(path + COMPRESSED, gzipSync(readFileSync(path)));
+    rmSync(path);
+  }
 }
 
 async function bundle(entryPoints: Record<string, string>, outdir: string): Promise<readonly string[]> {

@@ -1,15 +1,17 @@
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { gzipSync } from "node:zlib";
 import { expect, test } from "vitest";
 import { suiteFolder } from "@/lib/files/testing/folders";
-import { exportSandbox, SANDBOX_MARK, SINGLE_FILE } from "./sandboxExport";
+import { COMPRESSED, exportSandbox, SANDBOX_MARK, SINGLE_FILE } from "./sandboxExport";
 
 const home = suiteFolder();
 
 function built(name: string): string {
   mkdirSync(join(home, name, `sandbox-${name}`), { recursive: true });
-  writeFileSync(join(home, name, `sandbox-${name}`, "page.js"), "");
-  for (const page of ["index.html", SINGLE_FILE]) writeFileSync(join(home, name, page), `${SANDBOX_MARK}${name}`);
+  const write = (path: string, text: string) => writeFileSync(join(home, name, path + COMPRESSED), gzipSync(text));
+  write(`sandbox-${name}/page.js`, name);
+  for (const page of ["index.html", SINGLE_FILE]) write(page, `${SANDBOX_MARK}${name}`);
   return join(home, name);
 }
 
@@ -18,6 +20,7 @@ test("a sandbox export creates its folder, and a second export keeps the old fil
   for (const name of ["old", "new"]) expect(exportSandbox(built(name), target).ok).toBe(true);
   expect(readdirSync(target)).toEqual(["index.html", SINGLE_FILE, "sandbox-new", "sandbox-old"]);
   expect(readFileSync(join(target, "index.html"), "utf8")).toBe(`${SANDBOX_MARK}new`);
+  expect(readFileSync(join(target, "sandbox-old", "page.js"), "utf8")).toBe("old");
 });
 
 test.each(["index.html", SINGLE_FILE])(

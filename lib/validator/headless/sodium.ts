@@ -1,5 +1,5 @@
 /**
- * libsodium, where its optional native module loads. It signs and verifies in half the time of Node's OpenSSL, and encrypts a
+ * libsodium, where its native module loads. It signs and verifies in half the time of Node's OpenSSL, and encrypts a
  * vote in a fifth. Both give the same results, so without the module a validator is only slower.
  */
 import Module from "node:module";
