@@ -29,7 +29,7 @@ test("the recent transactions label sealed ones, and the validators' answers tak
   async function ask(question: Question) {
     if (question.type === "view") return { view };
     if (question.type === "pool") return { transactions: state.submitted.length };
-    return question.type === "block" ? { block: state.blocks[question.height - 1] } : session.node().ask(question);
+    return session.node().ask(question);
   }
   const { final, waiting } = await recentTransactions({ ...session, node: () => ({ ask }) as NodeClient });
   expect(final.map(({ id, sealed }) => [id, sealed])).toEqual([
@@ -39,4 +39,21 @@ test("the recent transactions label sealed ones, and the validators' answers tak
   ]);
   expect(final.at(-2)?.payload).toBe(toHex(plainOf("bid 42").payload));
   expect(waiting).toMatchObject([{ id: idOf(pooled), sealed: "unopened" }]);
+});
+
+test("the recent transactions of an idle table take one request for 16 blocks, and omit a skipped block", async () => {
+  const { session, state, add } = createChain();
+  const blocks = ["first", "skipped", "last"].map((text) => add([{ version: TRANSACTION_VERSION, ...plainOf(text) }]));
+  while (state.blocks.length < 64) add([]);
+  const view = { table: { params: {} }, tip: { height: 64 }, final: 3, pool: { shown: [] } };
+  const starts: number[] = [];
+  async function ask(question: Question) {
+    if (question.type !== "blocks") return { view, transactions: 0 };
+    const { from, count = 0 } = question;
+    starts.push(from);
+    return { blocks: state.blocks.slice(from - 1, from <= 2 ? 1 : from - 1 + count) };
+  }
+  const { final } = await recentTransactions({ ...session, node: () => ({ ask }) as NodeClient });
+  expect(final.map(({ id }) => id)).toEqual([blocks[0]?.txIds[0], blocks[2]?.txIds[0]]);
+  expect(starts).toEqual([49, 33, 17, 1, 2, 3]);
 });

@@ -54,19 +54,22 @@ async function finalAt(node: Node, view: View): Promise<readonly Found[]> {
     top >= lowest && unseen > 0 && found.length < LISTED_MAX.final;
     top -= BLOCKS_AT_ONCE
   ) {
-    const from = Math.max(lowest, top - BLOCKS_AT_ONCE + 1);
-    const blocks = Array.from({ length: top - from + 1 }, (_, more) => allIn(node, from + more));
-    const older = (await Promise.all(blocks)).flat();
+    const older = await allIn(node, Math.max(lowest, top - BLOCKS_AT_ONCE + 1), top + 1);
     unseen -= older.length;
     found = newestOf([...older, ...found], view, LISTED_MAX.final);
   }
   return found;
 }
 
-/** Empty for a block that the validator has skipped. */
-async function allIn(node: Node, height: Height): Promise<readonly Found[]> {
-  const { block } = await node.ask({ type: "block", height });
-  return block?.body?.map((tx, at) => ({ id: block.txIds[at] as TxId, height, tx })) ?? [];
+/** Omits the blocks that the validator has skipped. Asks for ranges, because a single block comes with its parent and proofs. */
+async function allIn(node: Node, from: Height, until: Height): Promise<readonly Found[]> {
+  if (from >= until) return [];
+  const { blocks } = await node.ask({ type: "blocks", from, count: until - from });
+  const found = blocks.flatMap(
+    ({ header: { height }, txIds, body }) => body?.map((tx, at) => ({ id: txIds[at] as TxId, height, tx })) ?? [],
+  );
+  // A response ends early at its size limit, and at a skipped block.
+  return found.concat(await allIn(node, from + Math.max(1, blocks.length), until));
 }
 
 /** Every validator answers each block that has an envelope, so the answers would crowd out an app's transactions. */
