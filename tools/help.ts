@@ -32,6 +32,7 @@ export const TOOL_SUMMARIES = {
   "bench beside": "Compares tabs and the HTTP API with four CometBFT nodes, also across distant sites. Requires Go.",
   "bench ui": "Measures the CPU use and the loading time of real browser tabs.",
   "bench api": "Measures the HTTP API and the SDK: latency, large transactions, many readers, catch-up and overload.",
+  "bench features": "Times the features through each interface, on a small and on a large input. Requires Linux.",
   "bench evm": "Measures the Ethereum chain of a devnet beside anvil.",
   "bench sealed": "Measures sealed transactions on devnets of 4, 7 and 16 seats.",
   "bench seats": "Measures how latency and traffic scale with the number of validators.",

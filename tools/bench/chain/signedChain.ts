@@ -4,7 +4,7 @@ import { type Bytes, toHex } from "@/lib/base/bytes";
 import { certificateFrom, type FinalityCertificate } from "@/lib/protocol/chain/certificate";
 import { type ChainConfig, FIXED_SET_VERSION, openChainConfig } from "@/lib/protocol/chain/genesis";
 import type { PublicKey } from "@/lib/protocol/chain/ids";
-import { AWAY_MS, PRESETS } from "@/lib/protocol/chain/params";
+import { AWAY_MS, type Params, PRESETS } from "@/lib/protocol/chain/params";
 import { acknowledgementBytes, type SignedGenesis } from "@/lib/protocol/chain/signedGenesis";
 import { genesisTip } from "@/lib/protocol/chain/validity";
 import { type FinalityVote, signedBytes } from "@/lib/protocol/chain/votes";
@@ -30,18 +30,20 @@ export interface WorldShape {
   readonly seats: number;
   readonly roomCode: string;
   readonly genesisTimeMs: number;
+  readonly params?: Partial<Params>;
 }
 
 const FOUR_SEATS: WorldShape = { version: FIXED_SET_VERSION, seats: 4, roomCode: "BENCH000", genesisTimeMs: 0 };
 
-export async function foundWorld({ version, seats, roomCode, genesisTimeMs }: WorldShape = FOUR_SEATS): Promise<World> {
+export async function foundWorld(shape: WorldShape = FOUR_SEATS): Promise<World> {
+  const { version, seats, roomCode, genesisTimeMs, params } = shape;
   const keys = await Promise.all(Array.from({ length: seats }, () => generateSigningKey(globalThis.crypto.subtle)));
   const vrfSecrets = keys.map(() => vrfKeygen());
   const genesis = {
     version,
     roomCode,
     name: "a long chain",
-    params: version === FIXED_SET_VERSION ? PRESETS.live : { ...PRESETS.live, awayMs: AWAY_MS },
+    params: { ...PRESETS.live, ...(version !== FIXED_SET_VERSION && { awayMs: AWAY_MS }), ...params },
     genesisTimeMs,
     validators: keys.map(({ publicKey }, seat) => ({
       signingKey: toHex(publicKey) as PublicKey,
@@ -71,17 +73,19 @@ export interface ChainShape {
   readonly atOnce: number;
   /** The difference between the timestamps of consecutive blocks. Default: 1. */
   readonly everyMs?: number;
+  /** The number of transactions in a block. Default: 10. */
+  readonly txsAt?: (height: number) => number;
 }
 
 export function createChainWriter(
   world: World,
-  { txBytes, certifiedEvery, atOnce, everyMs = 1 }: ChainShape,
+  { txBytes, certifiedEvery, atOnce, everyMs = 1, txsAt = () => TXS_PER_BLOCK }: ChainShape,
 ): ChainWriter {
   let last: Last = { tip: genesisTip(world.table), log: EMPTY_LOG };
 
   async function next(isCertified: boolean): Promise<TestBlock> {
     const height = last.tip.height + 1;
-    const body = Array.from({ length: TXS_PER_BLOCK }, (_, i) => txOf(`${height} ${i}`, txBytes));
+    const body = Array.from({ length: txsAt(height) }, (_, i) => txOf(`${height} ${i}`, txBytes));
     const made = nextBlock(world.table, last, body, {
       proposer: height % world.table.n,
       timestampMs: last.tip.timestampMs + everyMs,
