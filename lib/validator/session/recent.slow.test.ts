@@ -53,7 +53,7 @@ test("the recent transactions of an idle table take one request for 16 blocks, a
     starts.push(from);
     return { blocks: state.blocks.slice(from - 1, from <= 2 ? 1 : from - 1 + count) };
   }
-  const { final } = await recentTransactions({ ...session, node: () => ({ ask }) as NodeClient });
+  const { final } = await recentTransactions({ ...session, node: () => ({ ask }) as unknown as NodeClient });
   expect(final.map(({ id }) => id)).toEqual([blocks[0]?.txIds[0], blocks[2]?.txIds[0]]);
   expect(starts).toEqual([49, 33, 17, 1, 2, 3]);
 });

@@ -12,7 +12,7 @@ import { vrfKey, vrfKeygen } from "@/lib/protocol/crypto/ecvrf";
 import { generateSigningKey, type SigningKey } from "@/lib/protocol/crypto/signer";
 import { EMPTY_LOG } from "@/lib/validator/machine/state/log";
 import { nextBlock, type TestBlock, txOf } from "@/lib/validator/machine/testing/testChain";
-import type { Store } from "@/lib/validator/storage/store";
+import type { WriteBatch } from "@/lib/validator/records/writes";
 
 const TXS_PER_BLOCK = 10;
 
@@ -62,7 +62,7 @@ type Last = Pick<TestBlock, "tip"> & { readonly log: TestBlock["grown"]["log"] }
 
 export interface ChainWriter {
   /** Adds blocks to the store until the chain has this height. */
-  growTo(store: Pick<Store, "write">, height: number): Promise<void>;
+  growTo(store: { write(batch: WriteBatch): Promise<unknown> }, height: number): Promise<void>;
 }
 
 export interface ChainShape {

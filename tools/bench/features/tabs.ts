@@ -56,7 +56,7 @@ export async function timeTabs({ transactions }: Input, { once, often }: Stopwat
     await often("fixture: recentTransactions", () => tab.recentTransactions());
     await often("fixture: round", () => tab.round(height));
     await often("fixture: order", () => tab.order(height));
-    await often("fixture: trace", () => tab.trace("block"));
+    await often("fixture: trace", () => tab.trace("final"));
     await other.resume();
     await once("fixture: submit, a twentieth, until final", async () => {
       const texts = textsOf("fixture", Math.ceil(FIXTURE_SHARE * transactions));
