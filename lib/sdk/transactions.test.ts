@@ -109,6 +109,13 @@ test("in a browser, the clients together have one request held at a time", async
   expect(queries).toEqual([HELD, "", HELD]);
 });
 
+test("a program with many waits has 128 requests held, and polls for the others", async () => {
+  hold = async () => undefined;
+  const client = open();
+  await Promise.all(Array.from({ length: 130 }, () => client.waitForReceipt({ id })));
+  expect([queries.length, queries.filter(Boolean).length]).toEqual([130, 128]);
+});
+
 const withLastDigitChanged = (hex: string): string => hex.slice(0, -1) + (hex.endsWith("0") ? "1" : "0");
 
 test.each(["genesis", "certificate"])(

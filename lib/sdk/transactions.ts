@@ -28,10 +28,11 @@ const LOOK_MS = [100, 1_000] as const;
 /** How long the gateway is asked to hold a request: well below the 30 s after which many proxies give up. */
 const HOLD_MS = 10_000;
 /**
- * How many more requests the clients of this program may have held. A browser opens only six HTTP/1.1 connections to a host
- * for all of its tabs, and held requests must not block the others. Only pages and workers have a global `origin`.
+ * How many more requests the clients of this program may have held. Each keeps a connection, and must leave some for other
+ * requests: a proxy may have only a few hundred for all visitors, and a browser opens six HTTP/1.1 connections to a host for all
+ * of its tabs. Only pages and workers have a global `origin`.
  */
-let holdsLeft = "origin" in globalThis ? 1 : Number.POSITIVE_INFINITY;
+let holdsLeft = "origin" in globalThis ? 1 : 128;
 
 type Found = Receipt | TransactionState;
 
