@@ -164,7 +164,7 @@ const SECURITY: readonly Guarded[] = [
   promise(
     "the SDK refuses a forged receipt",
     "lib/sdk/client",
-    edit("sdk/receipt", "tell))) throw notProven(found);", "tell)));"),
+    edit("sdk/receipt", "known))) throw notProven(found);", "known)));"),
   ),
   promise(
     "the SDK refuses an incomplete namespace",
