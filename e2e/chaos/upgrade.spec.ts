@@ -148,7 +148,7 @@ test("a table that the last release has stored and dropped from its list is list
 
     await page.reload();
     const list = page.getByRole("region", { name: "Tables in this browser" });
-    await list.getByRole("link", { name: /\d [kM]B$/ }).click();
+    await list.getByRole("link", { name: /\d [kM]?B$/ }).click();
     await page.waitForFunction(() => window.roundtable !== undefined);
     await expectRole(ada, "validating");
     await expectFinal(ada, id);

@@ -45,7 +45,7 @@ test("Forget names what is lost, refuses while the table runs, and then deletes 
 
   const start = await network.context.newPage();
   await start.goto("/");
-  await expect(listOf(start).getByRole("link")).toHaveText([/^Old.*\d [kM]B$/, /^Kept.*\d [kM]B$/]);
+  await expect(listOf(start).getByRole("link")).toHaveText([/^Old.*\d [kM]?B$/, /^Kept.*\d [kM]?B$/]);
   await segmentsIn(start, [
     { page: `${code}/a`, at: Date.now() },
     { page: `${codeOf(ben)}/a`, at: Date.now() },
@@ -189,6 +189,6 @@ test("a question about one table does not pass to an earlier table with the same
     await press(page, "Forget Later");
   }
   await press(other, "Delete and forget");
-  await expect(listOf(ada.page).getByRole("link")).toHaveText([/^Earlier.*\d [kM]B$/]);
+  await expect(listOf(ada.page).getByRole("link")).toHaveText([/^Earlier.*\d [kM]?B$/]);
   await expect(listOf(ada.page).getByRole("alert")).toBeHidden();
 });
