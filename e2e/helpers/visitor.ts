@@ -1,4 +1,5 @@
 /** What a visitor does and reads, by the visible buttons alone. */
+import { setTimeout } from "node:timers/promises";
 import { expect, type FrameLocator, type Locator, type Page } from "@playwright/test";
 import { type Actor, expectRole, JOIN_MS, type Network } from "./actors";
 import { keepBehind } from "./behind";
@@ -19,8 +20,16 @@ export const EDGE_CASES = [
 export const button = (within: Page | Locator | FrameLocator, name: string | RegExp): Locator =>
   within.getByRole("button", { name, exact: typeof name === "string" });
 
-export const press = (within: Page | Locator | FrameLocator, name: string | RegExp): Promise<void> =>
-  button(within, name).click({ timeout: JOIN_MS });
+/** The longest time that systems allow between the clicks of a double click. */
+const DOUBLE_CLICK_MS = 500;
+let pressed = { name: "", atMs: 0 };
+
+/** Presses a button again no sooner than a person would, because the page drops the second click of a double click. */
+export async function press(within: Page | Locator | FrameLocator, name: string | RegExp): Promise<void> {
+  if (String(name) === pressed.name) await setTimeout(Math.max(0, pressed.atMs + DOUBLE_CLICK_MS - performance.now()));
+  await button(within, name).click({ timeout: JOIN_MS });
+  pressed = { name: String(name), atMs: performance.now() };
+}
 
 export const notices = (page: Page): Locator => page.getByRole("region", { name: "Notices" });
 export const lastFailure = (page: Page | FrameLocator): Locator =>
