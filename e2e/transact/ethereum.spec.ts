@@ -1,7 +1,9 @@
 /** What a visitor does on a table with an Ethereum chain, through the page alone. */
+
 import { expect, type Page } from "@playwright/test";
 import { JOIN_MS, openView, test } from "@/e2e/helpers/actors";
 import { expectAccessible } from "@/e2e/helpers/axe";
+import { press } from "@/e2e/helpers/visitor";
 import type { WalletChain } from "@/lib/page/selectors/walletChain";
 
 const card = (page: Page, name: string) => page.getByRole("region", { name, exact: true });
@@ -46,9 +48,9 @@ test("a visitor gets funds, pays another tab in ether and in a token, and adds t
   const ben = network.adopt(await opened).page;
   await ada.bringToFront();
 
-  await account.getByRole("button", { name: "Get funds" }).click();
+  await press(account, "Get funds");
   await expect(account).toContainText("The faucet has paid 10 ETH.");
-  await account.getByRole("button", { name: "Get funds" }).click();
+  await press(account, "Get funds");
   await expect(account.getByRole("alert")).toHaveText(/once a minute; try again in \d+ s/);
 
   const form = card(ada, "Send a payment");
