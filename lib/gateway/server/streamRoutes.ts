@@ -210,8 +210,6 @@ const liveEvents =
     }
 
     const subscriptions = [...types].map((type) => observer.on(type, add));
-    // Otherwise the observer would hold attestations back, and report no certificates of them (heldAttestations.ts).
-    if (types.has("certified")) subscriptions.push(observer.on("counted", () => undefined));
     signal.addEventListener("abort", stop);
     closed.addEventListener("abort", stop);
     return async () => {

@@ -97,7 +97,6 @@ function judge(runtime: ValidatorRuntime, peer: PeerId, received: Received): Pro
   }
   // The message is unsigned, and its handler validates it.
   if (admission === "deliver") return accept(runtime, peer, message as Verified<WireMessage>, size, null);
-  if (runtime.attestations?.hold(node.core, peer, message)) return;
   // Every remaining message that admit.ts lets through is a consensus message.
   return verify(runtime, peer, message as Parameters<typeof checksOf>[0], size, admission);
 }

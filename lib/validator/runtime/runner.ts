@@ -22,7 +22,6 @@ import type { Recorder } from "@/lib/validator/recording/recorder";
 import type { Store } from "@/lib/validator/storage/store";
 import { createAllowances } from "./allowance";
 import { type ExecutorCalls, executorCalls } from "./executorCalls";
-import { createHeldAttestations } from "./heldAttestations";
 import { dropInbox, receive, reconsider } from "./inbound";
 import type { MessageVerifier } from "./messageVerifier";
 import { pause, resume } from "./pause";
@@ -166,7 +165,7 @@ function submit(
 
 /** Creates the runtime state of a validator that has not handled any input yet. */
 export function createRuntime(deps: RunnerDeps): ValidatorRuntime {
-  const { node, store, keys, clock, watch, mayHoldAttestations } = deps;
+  const { node, store, keys, clock, watch } = deps;
   const writer = createWriter({
     store,
     keys,
@@ -185,9 +184,6 @@ export function createRuntime(deps: RunnerDeps): ValidatorRuntime {
     inbox: new Map(),
     allowances: createAllowances(clock, watch.limited),
     reconsider: (from, message) => reconsider(runtime, from, message),
-    attestations:
-      mayHoldAttestations &&
-      createHeldAttestations(mayHoldAttestations, (from, message) => reconsider(runtime, from, message)),
     writer,
     store: readable,
     serving: new Map(),

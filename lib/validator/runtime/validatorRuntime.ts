@@ -15,7 +15,6 @@ import type { FinalBlock } from "@/lib/validator/records/blocks";
 import type { StorageError, Store } from "@/lib/validator/storage/store";
 import type { Allowances } from "./allowance";
 import type { ExecutorPort } from "./executorPort";
-import type { HeldAttestations } from "./heldAttestations";
 import type { MessageVerifier, SeatKeys } from "./messageVerifier";
 import type { Clock, Timers } from "./timers";
 import type { Writer } from "./writer";
@@ -35,8 +34,6 @@ export interface RunnerDeps {
   readonly recorder?: Recorder;
   /** Absent on a table without state certificates. */
   readonly executor?: ExecutorPort;
-  /** True while nothing reads the events that attestations cause. Only a gateway's observer has it. */
-  readonly mayHoldAttestations?: () => boolean;
   readonly onStop: (stop: Stop) => void;
   /** Absent in an honest validator. */
   readonly interference?: Interference;
@@ -82,7 +79,6 @@ export interface ValidatorRuntime {
    * `reconsider` of inbound.ts, which processes a message that arrived too early. perform.ts cannot import that file.
    */
   readonly reconsider: (from: PeerId, message: WireMessage) => void;
-  readonly attestations: HeldAttestations | undefined;
   readonly writer: Writer;
   /** The store, with reads that wait for pending final writes. `deps.store` may briefly lack the latest blocks. */
   readonly store: Store;

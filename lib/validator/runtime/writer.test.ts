@@ -38,7 +38,7 @@ const submission = (request: number): Write => {
 };
 
 /** A writer whose key and disk answer when the test lets them. */
-function createBench({ isObserver = false } = {}) {
+function createBench() {
   const signing: (() => void)[] = [];
   const alarms: (() => void)[] = [];
   const delays: number[] = [];
@@ -60,7 +60,7 @@ function createBench({ isObserver = false } = {}) {
   };
   const { write, stored } = createWriter({
     store: { write: (batch) => new Promise((resolve, reject) => disk.push({ batch, resolve, reject })) } as Store,
-    keys: isObserver ? null : keys,
+    keys,
     networkId: NETWORK,
     clock: {
       now: () => ({ monotonicMs: 1_000, wallMs: 0 }),
@@ -176,20 +176,6 @@ describe("P12: a final block whose write is deferred", () => {
     alarms.shift()?.();
     await settled();
     expect(floors(disk)).toEqual([7, 8]);
-  });
-
-  test("is written by an observer together with the next submission, and a read waits for the write", async () => {
-    const { write, stored, disk, cancelled } = createBench({ isObserver: true });
-    write(kept(7));
-    write(submission(1));
-    expect([floors(disk), cancelled]).toEqual([[7, undefined], [1]]);
-    const order: string[] = [];
-    const reading = stored().then(() => order.push("read"));
-    await settled();
-    order.push("written");
-    disk[0]?.resolve(result());
-    await reading;
-    expect(order).toEqual(["written", "read"]);
   });
 
   test("is written at once when a read needs it, and the read waits for the write", async () => {

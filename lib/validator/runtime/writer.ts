@@ -88,11 +88,6 @@ export function createWriter(deps: WriterDeps): Writer {
 
   return {
     write(write) {
-      // An observer has no vote whose transaction its final blocks could share, so they share that of a submission.
-      if (write.purpose.type === "submitted" && keys === null && kept.length > 0) {
-        const putting = putKept();
-        void inTurn(() => putting);
-      }
       // P19: a vote does not depend on a submission, so neither waits for the other here, and a full disk fails only this write.
       if (write.purpose.type === "submitted")
         return void store.write(write.batch).then(

@@ -68,9 +68,6 @@ export interface StartDeps {
   readonly onRecoverable: () => void;
 }
 
-/** Events that need every attestation. `certified` is not listed, because a gateway's metrics watch it for failed rounds. */
-const SHOW_ATTESTATIONS = ["counted", "message", "tx"] as const;
-
 /** @throws StorageError `failed` if the log on disk is not that of the tip. */
 export async function startValidator(deps: StartDeps): Promise<Runner> {
   const {
@@ -127,7 +124,6 @@ export async function startValidator(deps: StartDeps): Promise<Runner> {
     watch: watchSeat(deps, node),
     ...(deps.isRecorded !== false && { recorder: createRecorder(tracer.seq, tracer.isRacing) }),
     ...(table.params.evm && { executor: createExecutorPort(node, clock, deps.toExecutor) }),
-    ...(inOrder && { mayHoldAttestations: () => !SHOW_ATTESTATIONS.some((type) => tracer.details.has(type)) }),
     onStop: stopped,
     interference,
   });

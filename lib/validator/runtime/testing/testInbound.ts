@@ -10,11 +10,11 @@ import type { Watch } from "@/lib/validator/recording/watch";
 import { receive } from "@/lib/validator/runtime/inbound";
 import type { MessageVerifier } from "@/lib/validator/runtime/messageVerifier";
 import { createRuntime } from "@/lib/validator/runtime/runner";
-import type { Link, RunnerDeps, ValidatorRuntime } from "@/lib/validator/runtime/validatorRuntime";
+import type { Link, ValidatorRuntime } from "@/lib/validator/runtime/validatorRuntime";
 import { createMemoryStore } from "@/lib/validator/storage/memory";
 
 /** Seat 1 of 4, linked to all others. Records the outcome of each message. */
-export function createTestInbound(options: TestNodeOptions = {}, deps: Partial<RunnerDeps> = {}) {
+export function createTestInbound(options: TestNodeOptions = {}) {
   const node = createTestNode(options);
   for (const other of [0, 2, 3]) node.link(other);
   const open: ((holds: boolean) => void)[] = [];
@@ -39,7 +39,6 @@ export function createTestInbound(options: TestNodeOptions = {}, deps: Partial<R
       link,
       watch,
       onStop: (stop) => void failed.push(stop.type === "assertion" ? stop.error : stop),
-      ...deps,
     }),
     allowances: {
       begin: ignored,
