@@ -197,9 +197,6 @@ async function whileReady(
   }
 }
 
-/** Empty blocks take most of a waiting devnet's CPU time. Both values exceed the preset's by 500 ms, which leaves the same time for voting. */
-const FEWER_EMPTY_BLOCKS = { roundMs: 1_500, idleMs: 750 };
-
 async function createTable(
   hub: Hub,
   { seats, preset, evm, sealing, workPerSecond, ...wanted }: Wanted,
@@ -216,7 +213,7 @@ async function createTable(
     seats,
     preset,
     api: true,
-    params: { ...(preset === "fast" && FEWER_EMPTY_BLOCKS), ...chain, ...(sealing && { sealedMax }) },
+    params: { ...chain, ...(sealing && { sealedMax }) },
   });
   const created = asked.ok ? await createRoom(hub, asked.value, origin) : asked;
   if (!created.ok) return err(`The table cannot be created: ${created.error.detail}.`);
