@@ -55,6 +55,7 @@ export function createDispatch(deps: DispatchDeps): Dispatch {
     hasRival: false,
     tellRival: rivals.tell,
     known: new Map(),
+    linkedKeys: new Map(),
     calls: new Map(),
     introduced: new Map(),
     early: new Map(),
@@ -103,6 +104,8 @@ interface State {
   readonly tellRival: () => void;
   /** The last presence of each session in the room. */
   readonly known: Map<SessionId, Presence>;
+  /** The key that each session claimed on its last link. `known` lacks a neighbour that the server has replaced by a rival. */
+  readonly linkedKeys: Map<SessionId, Presence["seatKey"]>;
   /** Offers and dial requests to each session since the last link with it. */
   readonly calls: Map<SessionId, number>;
   /** Sessions that came by an introduction, and so may be unable to reach the server. */
@@ -185,6 +188,8 @@ function onMesh(state: State, event: MeshEvent): void {
   }
   if (event.type !== "linkUp") return;
   state.calls.delete(event.session as SessionId);
+  remember(state.linkedKeys, event.session as SessionId, event.seatKey, KNOWN_MAX);
+  passRivals(state, event.session as SessionId);
   if (state.isOffline || state.introduced.has(event.session as SessionId)) introduce(state, event.session as SessionId);
 }
 
@@ -232,12 +237,20 @@ function learn(state: State, presence: Presence): void {
 
 /** A neighbour with the same key is about to lose its link, and may have no other way to learn why. */
 function findRivals(state: State, presence: Presence): void {
-  const { first, known, mesh } = state;
+  const { first, linkedKeys, mesh } = state;
   const { session, seatKey } = presence;
   if (seatKey === null) return;
   if (first?.seatKey === seatKey && isNewer(presence, first)) noteRival(state);
   for (const neighbour of mesh?.neighbours() ?? [])
-    if (neighbour !== session && known.get(neighbour)?.seatKey === seatKey) post(state, neighbour, { presence });
+    if (neighbour !== session && linkedKeys.get(neighbour) === seatKey) post(state, neighbour, { presence });
+}
+
+/** A rival's presence can arrive before the link on which it must be passed on. */
+function passRivals(state: State, newcomer: SessionId): void {
+  const theirs = state.known.get(newcomer);
+  if (theirs === undefined || theirs.seatKey === null) return;
+  for (const presence of state.known.values())
+    if (presence.seatKey === theirs.seatKey && isNewer(presence, theirs)) post(state, newcomer, { presence });
 }
 
 function noteRival(state: State): void {

@@ -119,12 +119,15 @@ export function createPeers(deps: PeersDeps): Peers {
       const verdict = onDialMessage(set, dialMessage);
       // A dial may have waited for the addresses in this dial message.
       if (set.wires !== null && dialMessage.kind === "poke" && set.missing.has(dialMessage.from)) settle(set);
+      // The link can end before the next tick.
+      if (dialMessage.kind === "poke") rememberContacts(set);
       return verdict;
     },
     setSeats(seatKeys) {
       set.seats = new Set(seatKeys);
       // Seats may change hands while links stay: only what a member counts as is another (P28).
       for (const member of set.roster.members.values()) member.seatKey = seatKeyOf(set, member.claimedKey);
+      rememberContacts(set);
       callContacts(set);
     },
     favour(keys) {
