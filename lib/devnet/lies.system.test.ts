@@ -144,3 +144,16 @@ test("a devnet of three validators refuses a liar", async () => {
   await using small = await startDevnet({ seats: 3, args: ["--no-webrtc"] });
   await expect(small.validators[0].inject({ type: "lie", how: "forged VRF" })).rejects.toThrow("at least 4 seats");
 });
+
+test.each(["equivocate proposal", "equivocate attestation"] as const)(
+  "the lie %s leaves evidence at a pace at which votes are broadcast",
+  async (how) => {
+    await using slow = await startDevnet({ preset: "live", args: ["--no-webrtc"] });
+    const [liar, ...others] = slow.validators;
+    await liar.inject({ type: "lie", how });
+    for (const other of others)
+      await expect.poll(async () => (await other.view()).seats[0]?.evidence, PATIENCE).toBeGreaterThan(0);
+    const served = async () => JSON.stringify(await requestJson(`${slow.api}/evidence`));
+    await expect.poll(served, PATIENCE).toContain('"seat":0');
+  },
+);

@@ -92,7 +92,7 @@ export function tamper(tampering: Tampering, effect: NodeEffect, liar: Liar): re
   return acts.flatMap((act) => (act.type === "send" ? onItsWay(tampering, act, liar) : [act]));
 }
 
-/** About six round trips, so that each half has acted on its message by then. */
+/** About six round trips, so that each half has attested its proposal by then. */
 const EXPOSE_MS = 150;
 
 /**
@@ -106,10 +106,12 @@ function exposed(effect: NodeEffect, acts: readonly Act[]): readonly Act[] {
     const others = effect.to.filter((peer) => !act.to.includes(peer));
     // Sent to all peers alike, it contradicts nothing.
     if (others.length === 0) return [act];
+    // A second attestation does not hold up the round, and peers drop the votes of a height that is decided.
+    const delayMs = act.unsigned.type === "attest" ? 0 : EXPOSE_MS;
     return [
       act,
-      { type: "later", delayMs: EXPOSE_MS, act: { ...act, to: others } },
-      { type: "later", delayMs: EXPOSE_MS, act: { ...effect, to: act.to } },
+      { type: "later", delayMs, act: { ...act, to: others } },
+      { type: "later", delayMs, act: { ...effect, to: act.to } },
     ];
   });
 }
