@@ -197,6 +197,12 @@ async function whileReady(
   }
 }
 
+/**
+ * Empty blocks take most of a waiting devnet's CPU time. Half of the round remains for voting. A longer `roundMs` would
+ * turn vote collection off (P35), and make every block more expensive.
+ */
+const FEWER_EMPTY_BLOCKS = { idleMs: 500 };
+
 async function createTable(
   hub: Hub,
   { seats, preset, evm, sealing, workPerSecond, ...wanted }: Wanted,
@@ -213,7 +219,7 @@ async function createTable(
     seats,
     preset,
     api: true,
-    params: { ...chain, ...(sealing && { sealedMax }) },
+    params: { ...(preset === "fast" && FEWER_EMPTY_BLOCKS), ...chain, ...(sealing && { sealedMax }) },
   });
   const created = asked.ok ? await createRoom(hub, asked.value, origin) : asked;
   if (!created.ok) return err(`The table cannot be created: ${created.error.detail}.`);
