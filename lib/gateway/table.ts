@@ -106,6 +106,8 @@ export function createTable(deps: TableDeps): GatewayTable {
   let isCutOff = false;
   let opening: Promise<void> | undefined;
   const closing = createClosing();
+  /** Withdraws each request that is in the admission queue. A set is cheaper than listeners on `closed`. */
+  const openRequests = new Set<() => void>();
   const newestHeight = () => heightToReach(table);
 
   const table: GatewayTable = {
@@ -147,7 +149,9 @@ export function createTable(deps: TableDeps): GatewayTable {
     }),
     submit(txs, untilMs, client) {
       const { outcomes, withdraw } = unlessEnded(table, txs, (rest) => submitRequest(rest, untilMs, client));
-      const reported = outcomes.then(async (all) => {
+      openRequests.add(withdraw);
+      const settled = outcomes.finally(() => openRequests.delete(withdraw));
+      const reported = settled.then(async (all) => {
         submissions.tell(all);
         if (accepted && networkId !== null) await accepted.add(networkId, idsIn(all));
         return all;
@@ -157,6 +161,7 @@ export function createTable(deps: TableDeps): GatewayTable {
     isPendingElsewhere: async (id) => networkId !== null && (deps.archive.pending?.has({ networkId, id }) ?? false),
     async close() {
       closing.abort();
+      for (const withdraw of openRequests) withdraw();
       accepted?.close();
       archiving.isClosed = true;
       archiving.follower?.close();

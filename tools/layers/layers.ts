@@ -332,6 +332,7 @@ export const LAYERS = {
       "typescript",
       "ws",
       "vitest",
+      "fake-indexeddb",
       "fast-check",
       "viem",
       "@noble/curves",

@@ -86,10 +86,7 @@ export async function replyToSubmit(deps: AppDeps, exchange: Exchange, { route, 
   for (const entry of entries.value) if (entry.ok) txs.push(entry.value);
   const untilMs = performance.now() + Math.max(waitMs, RESPONSE_MS);
   const submission = found.value.table.submit(txs, untilMs - RESPONSE_MS, exchange.client);
-  const outcomes = merged(
-    entries.value,
-    await outcomesWithin(submission, txs, untilMs, exchange, found.value.table.closed),
-  );
+  const outcomes = merged(entries.value, await outcomesWithin(submission, txs, untilMs, exchange));
   const results = wait === "final" ? await withPlaces(found.value, outcomes, untilMs, response) : outcomes;
   return route.reply(results, found.value.archive, () => readerOn(exchange));
 }
@@ -103,19 +100,17 @@ const NO_RESPONSE = err(
   }),
 );
 
-/** Withdraws the request when its client disconnects or its table closes. */
+/** Withdraws the request when its client disconnects. */
 async function outcomesWithin(
   { outcomes, withdraw }: Submission,
   txs: readonly GivenTransaction[],
   untilMs: number,
   exchange: Exchange,
-  closed: AbortSignal,
 ): Promise<readonly Outcome[]> {
   const { response, lease } = exchange;
   let timer: NodeJS.Timeout | undefined;
   if (response.destroyed) withdraw();
   else response.on("close", withdraw);
-  closed.addEventListener("abort", withdraw);
   try {
     return await new Promise((resolve, reject) => {
       outcomes.then(resolve, reject);
@@ -130,7 +125,6 @@ async function outcomesWithin(
   } finally {
     clearTimeout(timer);
     response.off("close", withdraw);
-    closed.removeEventListener("abort", withdraw);
   }
 }
 
