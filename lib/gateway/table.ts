@@ -106,8 +106,6 @@ export function createTable(deps: TableDeps): GatewayTable {
   let isCutOff = false;
   let opening: Promise<void> | undefined;
   const closing = createClosing();
-  /** Withdraws each request that is in the admission queue. A set is cheaper than listeners on `closed`. */
-  const openRequests = new Set<() => void>();
   const newestHeight = () => heightToReach(table);
 
   const table: GatewayTable = {
@@ -149,9 +147,7 @@ export function createTable(deps: TableDeps): GatewayTable {
     }),
     submit(txs, untilMs, client) {
       const { outcomes, withdraw } = unlessEnded(table, txs, (rest) => submitRequest(rest, untilMs, client));
-      openRequests.add(withdraw);
-      const settled = outcomes.finally(() => openRequests.delete(withdraw));
-      const reported = settled.then(async (all) => {
+      const reported = outcomes.then(async (all) => {
         submissions.tell(all);
         if (accepted && networkId !== null) await accepted.add(networkId, idsIn(all));
         return all;
@@ -161,7 +157,6 @@ export function createTable(deps: TableDeps): GatewayTable {
     isPendingElsewhere: async (id) => networkId !== null && (deps.archive.pending?.has({ networkId, id }) ?? false),
     async close() {
       closing.abort();
-      for (const withdraw of openRequests) withdraw();
       accepted?.close();
       archiving.isClosed = true;
       archiving.follower?.close();
@@ -171,7 +166,7 @@ export function createTable(deps: TableDeps): GatewayTable {
     },
   };
   const evm = createEvmHost(table, deps.evm, (detail) => warn("evm", detail));
-  const submitRequest = createSubmit(table, () => isUnbounded);
+  const submitRequest = createSubmit(table, () => isUnbounded, closing.signal);
   table.grown.add(createKeyWarnings(table, table.pace.isCurrent, warn));
   observer.on("final", ({ block }) => {
     isCutOff = false;

@@ -28,6 +28,10 @@ test.each<[string, string, Partial<typeof BEFORE_ALL>]>([
       };
     },
   };
-  const submit = createSubmit({ observer, faults: () => ({ halted: false }) } as never, () => false);
+  const submit = createSubmit(
+    { observer, faults: () => ({ halted: false }) } as never,
+    () => false,
+    new AbortController().signal,
+  );
   expect(await submit([TX, TX], 0, "ada").outcomes).toMatchObject([{ value: { id: "stored" } }, { error: { code } }]);
 });

@@ -40,9 +40,17 @@ interface Terms {
 const SALT = randomUUID();
 let requests = 0;
 
-/** @param isUnbounded whether the table has genesis version 3, where only the archive knows older transactions */
-export function createSubmit(table: Table, isUnbounded: () => boolean) {
+/**
+ * @param isUnbounded whether the table has genesis version 3, where only the archive knows older transactions
+ * @param closed withdraws the open requests
+ */
+export function createSubmit(table: Table, isUnbounded: () => boolean, closed: AbortSignal) {
   const findDuplicates = createDuplicateCheck(table);
+  // A set costs less than a listener for each request.
+  const open = new Set<Terms>();
+  closed.addEventListener("abort", () => {
+    for (const terms of open) withdraw(table.observer, terms);
+  });
   return (txs: readonly GivenTransaction[], untilMs: number, name: string): Submission => {
     const client = Number.parseInt(hash("sha256", SALT + name).slice(0, 12), 16);
     const terms: Terms = { request: `${requests++}`, client, untilMs, isAsked: false, isWithdrawn: false };
@@ -50,7 +58,8 @@ export function createSubmit(table: Table, isUnbounded: () => boolean) {
       isUnbounded() && observerRefusal(table) === undefined
         ? findDuplicates(txs).then((found) => submitNew(table, txs, terms, found))
         : submitTo(table, txs, terms);
-    return { outcomes, withdraw: () => withdraw(table.observer, terms) };
+    open.add(terms);
+    return { outcomes: outcomes.finally(() => open.delete(terms)), withdraw: () => withdraw(table.observer, terms) };
   };
 }
 
