@@ -90,7 +90,7 @@ async function showGenesis({ genesis, alloc, folder, watch }: Wanted, log: Log):
 
 async function serve(wanted: Wanted): Promise<number> {
   const { runSeat } = await loadSeat();
-  return serveSupervisor((restart, tell, identity) => runSeat({ ...wanted, identity }, restart, tell));
+  return serveSupervisor((restart, tell, identity) => runSeat({ ...wanted, identity }, restart, tell), wanted.json);
 }
 
 /**

@@ -50,10 +50,10 @@ export function superviseSeat(tell: Tell, identity?: KeyPair): Seat {
   }
 
   let hasCrashed = false;
-  const supervisor = supervise<FromSeat, ToSeat>({
+  const supervisor = supervise<readonly FromSeat[], ToSeat>({
     command: "validator",
     env: () => ({ ROUNDTABLE_REPORTED_HEIGHT: String(continuity.height ?? "") }),
-    onMessage,
+    onMessage: (messages) => messages.forEach(onMessage),
     onCrash(detail, willRestart) {
       hasCrashed = true;
       refuseAll();
@@ -80,21 +80,38 @@ export function superviseSeat(tell: Tell, identity?: KeyPair): Seat {
   };
 }
 
-/** The child's side. Resolves to the exit code. */
+/** Waking the supervisor for each block takes about 3 % of a busy validator's CPU time. */
+const BLOCKS_GAP_MS = 200;
+
+/**
+ * The child's side. Resolves to the exit code.
+ * @param isForProgram false if the events only go to the log. Blocks that follow each other closely are then sent together.
+ */
 export async function serveSupervisor(
   run: (restart: Restart | null, tell: Tell, identity?: KeyPair) => Seat,
+  isForProgram: boolean,
 ): Promise<number> {
   const height = process.env.ROUNDTABLE_REPORTED_HEIGHT ?? "";
+  const unsent: FromSeat[] = [];
   let sent = Promise.resolve();
-  const send = (message: FromSeat): void => {
-    sent = link.send(message);
-  };
+  let gap: NodeJS.Timeout | undefined;
+  function flush(): void {
+    clearTimeout(gap);
+    gap = undefined;
+    if (unsent.length === 0) return;
+    sent = link.send(unsent.splice(0));
+    if (!isForProgram) gap = setTimeout(flush, BLOCKS_GAP_MS).unref();
+  }
+  function send(message: FromSeat): void {
+    unsent.push(message);
+    if (gap === undefined || message.type !== "event" || message.event.event !== "block") flush();
+  }
   let seat: Seat | null = null;
   let end = (_code: number | Promise<number>): void => undefined;
   const ended = new Promise<number>((resolve) => {
     end = resolve;
   });
-  const link = joinSupervisor<FromSeat, ToSeat>(() => (seat === null ? end(0) : seat.stop()));
+  const link = joinSupervisor<readonly FromSeat[], ToSeat>(() => (seat === null ? end(0) : seat.stop()));
   link.onMessage((message) => ("identity" in message ? start(message.identity) : submitAll(message)));
 
   function start(identity: KeyPair | undefined): void {
@@ -117,6 +134,7 @@ export async function serveSupervisor(
 
   send({ type: "ready" });
   const code = await ended;
+  flush();
   await sent;
   return code;
 }
