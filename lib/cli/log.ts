@@ -17,6 +17,7 @@ export type LogLevel = LogSettings["LOG_LEVEL"];
 export interface Log {
   /** Writes one line to the log. `fields` appear only in the JSON format. */
   (level: LogLevel, message: string, fields?: object): void;
+  readonly isJson: boolean;
   /** Logs the release. @param where completes the command's name, as in "listens at …" */
   started(where: string, fields?: object): void;
 }
@@ -66,6 +67,7 @@ export function openLog(name: string, settings: LogSettings, output: NodeJS.Writ
     else if (logger.isLevelEnabled(severity)) output.write(`${stamp(severity)}${oneLine(message)}\n`);
   };
   return Object.assign(log, {
+    isJson,
     started(where: string, fields: object = {}) {
       hasBegun = true;
       log("info", `Roundtable ${VERSION} on Node.js ${process.versions.node}: the ${name} ${where}`, {

@@ -88,9 +88,10 @@ async function showGenesis({ genesis, alloc, folder, watch }: Wanted, log: Log):
   for (const line of genesisSummary({ ...genesis, alloc })) log("info", line);
 }
 
-async function serve(wanted: Wanted): Promise<number> {
+async function serve(wanted: Wanted, log: Log): Promise<number> {
   const { runSeat } = await loadSeat();
-  return serveSupervisor((restart, tell, identity) => runSeat({ ...wanted, identity }, restart, tell), wanted.json);
+  const isForProgram = wanted.json || wanted.stdin || log.isJson;
+  return serveSupervisor((restart, tell, identity) => runSeat({ ...wanted, identity }, restart, tell), isForProgram);
 }
 
 /**

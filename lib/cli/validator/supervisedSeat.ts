@@ -85,7 +85,7 @@ const BLOCKS_GAP_MS = 200;
 
 /**
  * The child's side. Resolves to the exit code.
- * @param isForProgram false if the events only go to the log. Blocks that follow each other closely are then sent together.
+ * @param isForProgram false if the events only go to a log for people. Blocks that follow each other closely are then sent together.
  */
 export async function serveSupervisor(
   run: (restart: Restart | null, tell: Tell, identity?: KeyPair) => Seat,
