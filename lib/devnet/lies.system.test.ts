@@ -65,7 +65,7 @@ const SIGNS: Record<Lie, Sign> = {
   "propose late": (view, seat, before) =>
     blocksOf(view, seat, before).some(({ height, proposedRound, finalAtMs }) => {
       const parent = view.blocks.find((it) => it.height === height - 1);
-      return proposedRound === 0 && finalAtMs - (parent?.finalAtMs ?? finalAtMs) > 750;
+      return proposedRound === 0 && finalAtMs - (parent?.finalAtMs ?? finalAtMs) > 950;
     }),
 };
 

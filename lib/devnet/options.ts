@@ -5,7 +5,7 @@ import type { Preset } from "@/lib/protocol/chain/params";
 export interface DevnetOptions<Seats extends number = number, HasEvm extends boolean = boolean> {
   /** 1 to 16. Default: 4. */
   readonly seats?: Seats;
-  /** Default: `fast`, with an `idleMs` of 500. */
+  /** Default: `fast`, with fewer empty blocks. */
   readonly preset?: Preset;
   /** Adds an Ethereum chain with funded accounts. */
   readonly evm?: HasEvm;

@@ -198,10 +198,10 @@ async function whileReady(
 }
 
 /**
- * Empty blocks take most of a waiting devnet's CPU time. Half of the round remains for voting. A longer `roundMs` would
- * turn vote collection off (P35), and make every block more expensive.
+ * Empty blocks take most of a waiting devnet's CPU time. Both values exceed the preset's by 300 ms, so that a slow validator
+ * has the same time for voting.
  */
-const FEWER_EMPTY_BLOCKS = { idleMs: 500 };
+const FEWER_EMPTY_BLOCKS = { roundMs: 1_300, idleMs: 550 };
 
 async function createTable(
   hub: Hub,
