@@ -9,7 +9,7 @@ import {
   FRAMED_PATH,
   SECURITY_HEADERS,
   TABLE_PREFIX,
-} from "@/lib/network/http/policy";
+} from "@/lib/server/http/policy";
 import { serverlessRefusal } from "@/tools/build/serverless";
 
 const listed = (headers: Readonly<Record<string, string>>) =>

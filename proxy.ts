@@ -1,7 +1,7 @@
 /** Gives each page a content security policy with a fresh nonce. Next calls it before it renders the page. */
 import { type NextRequest, NextResponse } from "next/server";
-import { NONCE_HEADER, pagePolicy } from "@/lib/network/http/policy";
-import { isMissingFromManual, ruleAt } from "@/lib/page/manual/files";
+import { NONCE_HEADER, pagePolicy } from "@/lib/server/http/policy";
+import { isMissingFromManual, ruleAt } from "@/lib/server/published/files";
 
 const PAGE_NAME = /^\/(r|four|m|remote|replay|sandbox)(?=\/|$)/i;
 

@@ -5,9 +5,9 @@ import { headers } from "next/headers";
 import type { ReactNode } from "react";
 import { NextRoutes } from "@/components/shell/nextRoutes";
 import { Providers } from "@/components/theme/providers";
-import { BROWSER_CHECK, ORIGIN_CHECK } from "@/lib/network/http/browserCheck";
-import { FIRST_SCRIPT } from "@/lib/network/http/firstScript";
-import { NONCE_HEADER } from "@/lib/network/http/policy";
+import { BROWSER_CHECK, ORIGIN_CHECK } from "@/lib/server/http/browserCheck";
+import { FIRST_SCRIPT } from "@/lib/server/http/firstScript";
+import { NONCE_HEADER } from "@/lib/server/http/policy";
 import { GeistMono, GeistSans } from "./fonts";
 import "./globals.css";
 

@@ -1,8 +1,8 @@
 /** The addresses at which other devices reach the requested page, for its links and QR codes. */
 import { hostname, networkInterfaces } from "node:os";
 import { headers } from "next/headers";
-import { isHiddenByProxy } from "@/lib/network/http/door";
-import { listenAddress, originsForOthers } from "@/lib/network/http/reach";
+import { isHiddenByProxy } from "@/lib/server/http/door";
+import { listenAddress, originsForOthers } from "@/lib/server/http/reach";
 
 /** Null if the page's own address works for others too. */
 export async function originsHere(): Promise<readonly string[] | null> {

@@ -27,7 +27,7 @@ export const TOOL_SUMMARIES = {
   "chaos hour": "Injects random faults into real browser tabs while transactions are submitted.",
   "chaos soak": "Runs a table for hours while members join and leave, and fails if a process leaks resources.",
   "chaos servers": "Kills web servers and their Postgres database, and checks that no acknowledged data is lost.",
-  bench: "Maintains the stored results in bench/.",
+  bench: "Maintains the stored results in tools/bench/results/.",
   "bench all": "Reruns every benchmark of the manual and stores the results. Requires Linux and Go.",
   "bench beside": "Compares tabs and the HTTP API with four CometBFT nodes, also across distant sites. Requires Go.",
   "bench ui": "Measures the CPU use and the loading time of real browser tabs.",

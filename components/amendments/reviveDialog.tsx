@@ -3,7 +3,7 @@
 import { useEffect, useState } from "react";
 import { Dialog } from "@/components/ui/dialog";
 import { countOf } from "@/lib/base/words";
-import { seatName } from "@/lib/page/selectors/rounds";
+import { seatName } from "@/lib/trace/selectors/rounds";
 import { practiceBesides, requestAt, useAsking } from "@/lib/page/state/amending/requests";
 import { useLiveView, useTab } from "@/lib/page/state/useTab";
 import { revivalOutlook } from "@/lib/validator/session/requestWords";

@@ -15,11 +15,11 @@ import { Tabs } from "@/components/ui/tabs";
 import { countOf } from "@/lib/base/words";
 import { amendedBy } from "@/lib/page/selectors/amendmentWords";
 import { type BlockFacts, factsOf } from "@/lib/page/selectors/blockFacts";
-import { isOnItsWay } from "@/lib/page/selectors/catchUp";
+import { isOnItsWay } from "@/lib/trace/selectors/catchUp";
 import { prunedBlockWords } from "@/lib/page/selectors/pruned";
 import type { BlockBook } from "@/lib/page/state/chain/blockBook";
 import type { BlockDetail } from "@/lib/page/state/chain/checking";
-import { useEthereum } from "@/lib/page/state/ethereum/useEthereum";
+import { useEthereum } from "@/extras/ethereum/page/useEthereum";
 import { useTab, useView } from "@/lib/page/state/useTab";
 import { presentUnknown } from "@/lib/trace/phase";
 import type { TableView } from "@/lib/trace/trace";
@@ -37,7 +37,7 @@ import { useSimulatedBeta } from "./useSimulatedBeta";
 import { VerifyPanel } from "./verifyPanel";
 
 const DerivedBlocks = later(
-  () => import("@/components/ethereum/explorer/derivedBlocks").then((it) => it.DerivedBlocks),
+  () => import("@/extras/ethereum/ui/explorer/derivedBlocks").then((it) => it.DerivedBlocks),
   null,
   false,
 );

@@ -4,7 +4,7 @@ import { Glyph } from "@/components/glyphs/glyph";
 import { Missing } from "@/components/inspect/missing";
 import { Section } from "@/components/inspect/rows";
 import { countOf } from "@/lib/base/words";
-import { failureOf } from "@/lib/page/selectors/failure";
+import { failureOf } from "@/lib/trace/selectors/failure";
 import type { BlockDetail } from "@/lib/page/state/chain/checking";
 import { useWholeView } from "@/lib/page/state/useTab";
 import type { View } from "@/lib/trace/view";

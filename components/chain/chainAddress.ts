@@ -9,7 +9,7 @@ import { selection, useSelection, useViewId, view } from "@/components/shell/add
 import { useForOthers } from "@/components/shell/origins";
 import { useWide } from "@/components/shell/useWide";
 import { type ChainPage, formatChainPage, parseChainPage, sameChainPage } from "@/lib/page/state/chain/chainPage";
-import { formatExplorerPage, parseExplorerPage } from "@/lib/page/state/chain/explorerPage";
+import { formatExplorerPage, parseExplorerPage } from "@/extras/ethereum/page/explorer/explorerPage";
 import { type Place, pathUrl, placeUrl } from "@/lib/page/state/chain/tableAddress";
 import { formatSelection, parseSelection, type Selection } from "@/lib/page/state/display/selection";
 import { sightOf, sightUrl } from "@/lib/page/state/history/sight";

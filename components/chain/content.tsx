@@ -9,9 +9,9 @@ import { KIND_WORDS, Payload } from "@/components/inspect/payload";
 import { Badge } from "@/components/ui/badge";
 import { later } from "@/components/ui/later";
 import { sharesWords, voidCauseWords } from "@/lib/page/selectors/envelopeWords";
-import { payloadLine } from "@/lib/page/selectors/payload";
+import { payloadLine } from "@/lib/trace/selectors/payload";
 import type { BlockDetail } from "@/lib/page/state/chain/checking";
-import { useEthereum } from "@/lib/page/state/ethereum/useEthereum";
+import { useEthereum } from "@/extras/ethereum/page/useEthereum";
 import { type Content, useContent } from "@/lib/page/state/transactions/useSealing";
 import { useTabState } from "@/lib/page/state/useTab";
 
@@ -29,7 +29,7 @@ export interface ContentLineProps extends ContentProps {
 }
 
 const OrderedLine = later(
-  () => import("@/components/ethereum/explorer/orderedLine").then((it) => it.OrderedLine),
+  () => import("@/extras/ethereum/ui/explorer/orderedLine").then((it) => it.OrderedLine),
   null,
   false,
 );

@@ -3,7 +3,7 @@
 import { Section } from "@/components/inspect/rows";
 import { cn } from "@/components/ui/cn";
 import { countOf } from "@/lib/base/words";
-import { shortHash } from "@/lib/page/selectors/hashes";
+import { shortHash } from "@/lib/trace/selectors/hashes";
 import type { ChainPage } from "@/lib/page/state/chain/chainPage";
 import type { BlockDetail } from "@/lib/page/state/chain/checking";
 import { ContentLine } from "./content";

@@ -9,7 +9,7 @@ import { Button } from "@/components/ui/button";
 import { Loading } from "@/components/ui/loading";
 import { saveFile } from "@/components/ui/saveFile";
 import type { Result } from "@/lib/base/result";
-import { shortHash } from "@/lib/page/selectors/hashes";
+import { shortHash } from "@/lib/trace/selectors/hashes";
 import {
   askReceipt,
   openedPayloadOf,

@@ -8,7 +8,7 @@ import { Button } from "@/components/ui/button";
 import { CopyButton } from "@/components/ui/copyButton";
 import { Scroller } from "@/components/ui/scroller";
 import { countOf } from "@/lib/base/words";
-import { shortHash } from "@/lib/page/selectors/hashes";
+import { shortHash } from "@/lib/trace/selectors/hashes";
 import { prunedHistoryWords } from "@/lib/page/selectors/pruned";
 import { isUncertain, statusWords } from "@/lib/page/selectors/txWords";
 import type { ChainPage } from "@/lib/page/state/chain/chainPage";

@@ -11,7 +11,7 @@ import { Input } from "@/components/ui/field";
 import { countOf } from "@/lib/base/words";
 import { parseQuery, QUERY_CHARS_MAX, type QueryFault, type Term } from "@/lib/page/selectors/eventQuery";
 import { type FoundEvents, findEvents } from "@/lib/page/selectors/foundEvents";
-import { nameParts } from "@/lib/page/selectors/names";
+import { nameParts } from "@/lib/trace/selectors/names";
 import { type OlderEvents, useOlder } from "@/lib/page/state/history/useOlder";
 import { useActiveSession, useTab, useTraceLog, useView } from "@/lib/page/state/useTab";
 import { EventLog } from "./eventLog";

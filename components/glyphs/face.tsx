@@ -1,7 +1,7 @@
 /** A pattern computed from a validator's key, in the colour of the newest block that it is known to have voted for. */
 import { memo } from "react";
 import { cn } from "@/components/ui/cn";
-import { FACE_SIZE, faceOf } from "@/lib/page/selectors/hashes";
+import { FACE_SIZE, faceOf } from "@/lib/trace/selectors/hashes";
 import { hashStyle } from "./hash";
 
 export interface FaceProps {

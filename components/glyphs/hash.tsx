@@ -1,7 +1,7 @@
 /** A hash with a colour computed from it, and its first digits. */
 import type { CSSProperties } from "react";
 import { cn } from "@/components/ui/cn";
-import { hueOf, shortHash } from "@/lib/page/selectors/hashes";
+import { hueOf, shortHash } from "@/lib/trace/selectors/hashes";
 
 export const hashStyle = (hash: string): CSSProperties => ({ "--hash-hue": hueOf(hash) }) as CSSProperties;
 

@@ -1,5 +1,5 @@
 /** The draw of a round, explained with its numbers. */
-import { type Draw, drawSentences } from "@/lib/page/selectors/drawWords";
+import { type Draw, drawSentences } from "@/lib/trace/selectors/drawWords";
 import type { TableView } from "@/lib/trace/trace";
 
 export interface DrawWordsProps {

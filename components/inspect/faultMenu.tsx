@@ -4,7 +4,7 @@ import { type Injecting, useInject } from "@/components/faults/useInject";
 import { Button } from "@/components/ui/button";
 import { Slider } from "@/components/ui/slider";
 import { faultChoices, othersOf } from "@/lib/page/selectors/faultChoices";
-import { faultWords } from "@/lib/page/selectors/faultWords";
+import { faultWords } from "@/lib/trace/selectors/faultWords";
 import { useLiveView, useTab } from "@/lib/page/state/useTab";
 import type { Fault } from "@/lib/trace/fault";
 import { Section } from "./rows";

@@ -12,7 +12,7 @@ import { saveFile } from "@/components/ui/saveFile";
 import { Segmented } from "@/components/ui/segmented";
 import type { Bytes } from "@/lib/base/bytes";
 import { countOf } from "@/lib/base/words";
-import { type Decoded, decodePayload, formsOf, payloadCopy } from "@/lib/page/selectors/payload";
+import { type Decoded, decodePayload, formsOf, payloadCopy } from "@/lib/trace/selectors/payload";
 
 export const KIND_WORDS: Readonly<Record<Decoded["kind"], string>> = { json: "JSON", text: "text", bytes: "hex" };
 const FORM_WORDS = { json: "JSON", text: "Text", bytes: "Hex" } as const;

@@ -1,6 +1,6 @@
 /** The title of the selected object. */
-import { shortHash } from "@/lib/page/selectors/hashes";
-import { seatName } from "@/lib/page/selectors/rounds";
+import { shortHash } from "@/lib/trace/selectors/hashes";
+import { seatName } from "@/lib/trace/selectors/rounds";
 import type { Selection } from "@/lib/page/state/display/selection";
 import type { View } from "@/lib/trace/view";
 

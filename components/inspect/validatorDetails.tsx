@@ -9,7 +9,7 @@ import { Button } from "@/components/ui/button";
 import { cn } from "@/components/ui/cn";
 import { CopyButton } from "@/components/ui/copyButton";
 import { bytesWords } from "@/lib/base/words";
-import { seatSummaries, THROUGH_SERVER_WORDS } from "@/lib/page/selectors/seatSummary";
+import { seatSummaries, THROUGH_SERVER_WORDS } from "@/lib/trace/selectors/seatSummary";
 /** The details of a validator: its key, this tab's link to it, and its record. */
 import { useLinkWords } from "@/lib/page/state/display/useLinkWords";
 import { peopleOf } from "@/lib/page/state/history/sight";

@@ -2,8 +2,8 @@
 import { Hash } from "@/components/glyphs/hash";
 import { cn } from "@/components/ui/cn";
 import { countOf } from "@/lib/base/words";
-import { BLOCKS_SHOWN } from "@/lib/lab/scenarios/chains";
-import type { ChainBlock, Chains, Half } from "@/lib/lab/scenarios/scenario";
+import { BLOCKS_SHOWN } from "@/lib/scenarios/chains";
+import type { ChainBlock, Chains, Half } from "@/lib/scenarios/scenario";
 
 export function ChainsView({ chains, className }: { readonly chains: Chains; readonly className?: string }) {
   const { shared, quorum, halves } = chains;

@@ -1,6 +1,6 @@
 /** The results that a scenario has read from the log, side by side. */
 import { cn } from "@/components/ui/cn";
-import type { Exhibit } from "@/lib/lab/scenarios/scenario";
+import type { Exhibit } from "@/lib/scenarios/scenario";
 
 const TONES = { plain: "", good: "text-final", bad: "text-fail" } as const;
 

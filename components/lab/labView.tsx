@@ -1,7 +1,7 @@
 "use client";
 import { useLayoutEffect, useRef, useState } from "react";
 import { cn } from "@/components/ui/cn";
-import { GROUPS } from "@/lib/lab/scenarios/groups";
+import { GROUPS } from "@/lib/scenarios/groups";
 /** The Lab view: scenarios that inject faults into this table, and check what must follow. */
 import { useLab, useTab } from "@/lib/page/state/useTab";
 import { PlayPanel } from "./playPanel";

@@ -1,6 +1,6 @@
 import { afterEach, expect, test, vi } from "vitest";
 import { htmlOf } from "@/components/shell/testPage";
-import { proposerSilent } from "@/lib/lab/scenarios/proposerSilent";
+import { proposerSilent } from "@/lib/scenarios/proposerSilent";
 import { entered, viewOf } from "@/lib/trace/testing/samples";
 import { ScenarioCard } from "./scenarioCard";
 

@@ -3,7 +3,7 @@
 import { Play as PlayIcon } from "lucide-react";
 import { useSandboxLink } from "@/components/shell/routes";
 import { Button } from "@/components/ui/button";
-import type { Scenario } from "@/lib/lab/scenarios/scenario";
+import type { Scenario } from "@/lib/scenarios/scenario";
 import { useMayChange } from "@/lib/page/state/amending/requests";
 import { sandboxTarget } from "@/lib/page/state/four/quarter";
 import { sandboxHref } from "@/lib/page/state/lab/labOffer";

@@ -13,7 +13,7 @@ import { loadToasts } from "@/components/ui/toaster";
 import { messageOf } from "@/lib/base/messageOf";
 import { hasFailed, type Silence, type SilenceStage, silenceStage } from "@/lib/page/selectors/silence";
 import { watchSight } from "@/lib/page/state/browser/visibility";
-import { type LivingTable, openLivingTable, useLivingState } from "@/lib/page/state/sandbox/livingTable";
+import { type LivingTable, openLivingTable, useLivingState } from "@/extras/sandbox/page/livingTable";
 import { useAsync } from "@/lib/page/state/useAsync";
 import { TabProvider, useView } from "@/lib/page/state/useTab";
 import { LivingControls, LivingFrame, Purpose, type Wish } from "./livingFrame";

@@ -2,7 +2,7 @@
 /** Loads the list of stored tables, unless this browser has never stored anything. */
 import { type ReactNode, useEffect, useState } from "react";
 import { databaseNames, localMemory } from "@/lib/page/state/browser/storages";
-import { itemsWith } from "@/lib/page/state/ethereum/storedKeys";
+import { itemsWith } from "@/extras/ethereum/page/storedKeys";
 
 export function RecentTables() {
   const [list, setList] = useState<ReactNode>(null);

@@ -6,7 +6,7 @@ import type { ReactNode } from "react";
 import { type GlyphKind, SIGNS } from "@/components/glyphs/glyph";
 import { type ArcKind, arcsOf, fractionOf, type Pin, pinsOf } from "@/lib/page/ring/clockFace";
 import { arcPath, CLOCK_BAND, CLOCK_RADIUS, onCircle } from "@/lib/page/ring/ringPlan";
-import type { ShownRound } from "@/lib/page/selectors/shownRound";
+import type { ShownRound } from "@/lib/trace/selectors/shownRound";
 import type { RoundView } from "@/lib/trace/view";
 
 const PIN_RADIUS = 229;

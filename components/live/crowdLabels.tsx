@@ -2,8 +2,8 @@
 import { Glyph } from "@/components/glyphs/glyph";
 import { cn } from "@/components/ui/cn";
 import { onCircle, seatAngle } from "@/lib/page/ring/ringPlan";
-import { isSeatNumber } from "@/lib/page/selectors/names";
-import type { SeatSummary } from "@/lib/page/selectors/seatSummary";
+import { isSeatNumber } from "@/lib/trace/selectors/names";
+import type { SeatSummary } from "@/lib/trace/selectors/seatSummary";
 import { placeAt } from "./ringFrame";
 
 const NUMBER_RADIUS = 455;

@@ -8,7 +8,7 @@ import { askToVerify } from "@/components/chain/verifyRequest";
 import { Glyph } from "@/components/glyphs/glyph";
 import { useSelection } from "@/components/shell/address";
 import { Button } from "@/components/ui/button";
-import { asOf } from "@/lib/page/selectors/pastSeats";
+import { asOf } from "@/lib/trace/selectors/pastSeats";
 import { quorumOf } from "@/lib/page/selectors/quorum";
 import { stepCount } from "@/lib/page/selectors/roundSteps";
 import { STEP_KEYS } from "@/lib/page/state/history/stepKeys";

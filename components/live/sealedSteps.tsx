@@ -5,7 +5,7 @@ import type { ReactNode } from "react";
 import { Glyph } from "@/components/glyphs/glyph";
 import { cn } from "@/components/ui/cn";
 import { sharesWords, voidWords } from "@/lib/page/selectors/envelopeWords";
-import { shortHash } from "@/lib/page/selectors/hashes";
+import { shortHash } from "@/lib/trace/selectors/hashes";
 import type { Submission } from "@/lib/page/state/transactions/submissions";
 import { useTab } from "@/lib/page/state/useTab";
 import type { OwnEnvelope } from "@/lib/validator/session/ownEnvelopes";

@@ -2,8 +2,8 @@
 import { memo } from "react";
 import { cn } from "@/components/ui/cn";
 import { seatAngle } from "@/lib/page/ring/ringPlan";
-import { isSeatNumber } from "@/lib/page/selectors/names";
-import { LINK_WORDS, type SeatSummary, THROUGH_SERVER_WORDS } from "@/lib/page/selectors/seatSummary";
+import { isSeatNumber } from "@/lib/trace/selectors/names";
+import { LINK_WORDS, type SeatSummary, THROUGH_SERVER_WORDS } from "@/lib/trace/selectors/seatSummary";
 import { isCrowd } from "./ringFrame";
 
 type SeatLabelProps = Pick<

@@ -1,6 +1,6 @@
 import { renderToStaticMarkup } from "react-dom/server";
 import { expect, test } from "vitest";
-import { seatSummaries } from "@/lib/page/selectors/seatSummary";
+import { seatSummaries } from "@/lib/trace/selectors/seatSummary";
 import { drawn, entered, viewOf } from "@/lib/trace/testing/samples";
 import { SeatNode } from "./seatNode";
 

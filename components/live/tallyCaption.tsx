@@ -4,7 +4,7 @@
 import { Glyph } from "@/components/glyphs/glyph";
 import { cn } from "@/components/ui/cn";
 import { countOf } from "@/lib/base/words";
-import { missingVoteWords, tallyOf } from "@/lib/page/selectors/rounds";
+import { missingVoteWords, tallyOf } from "@/lib/trace/selectors/rounds";
 import { useShown } from "@/lib/page/state/display/useShown";
 import { usePhase } from "@/lib/page/state/useTab";
 import { type Phase, skippedNow } from "@/lib/trace/phase";

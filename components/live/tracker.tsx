@@ -5,7 +5,7 @@ import { Tick } from "@/components/glyphs/provenance";
 import { useSelection } from "@/components/shell/address";
 import { useIsTile } from "@/components/shell/useWide";
 import { cn } from "@/components/ui/cn";
-import { shortHash } from "@/lib/page/selectors/hashes";
+import { shortHash } from "@/lib/trace/selectors/hashes";
 import { statusWords } from "@/lib/page/selectors/txWords";
 import { type Submission, stepReached, TX_STEPS, type TxStep } from "@/lib/page/state/transactions/submissions";
 import { usePayments } from "@/lib/page/state/transactions/usePayments";

@@ -1,7 +1,7 @@
 "use client";
 /** The reason for a rule, below the sentence to which it applies. */
 import { RuleLinks } from "@/components/learn/ruleLinks";
-import { reasonFor, type Topic } from "@/lib/page/selectors/reasons";
+import { reasonFor, type Topic } from "@/lib/trace/selectors/reasons";
 
 export function whyWords(topic: Topic, seats: number): string {
   const { text, rule } = reasonFor(topic, seats);

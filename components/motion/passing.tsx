@@ -5,7 +5,7 @@
  */
 import { useRef } from "react";
 import { cn } from "@/components/ui/cn";
-import { countdown } from "@/lib/page/selectors/explain";
+import { countdown } from "@/lib/trace/selectors/explain";
 import { useTab } from "@/lib/page/state/useTab";
 import { useTick } from "./ticker";
 

@@ -3,7 +3,7 @@
 import { Section } from "@/components/inspect/rows";
 import { Steps } from "@/components/live/tracker";
 import { useSelection } from "@/components/shell/address";
-import { shortHash } from "@/lib/page/selectors/hashes";
+import { shortHash } from "@/lib/trace/selectors/hashes";
 import { useThrottledView } from "@/lib/page/state/display/useThrottledView";
 import { draftRefusal } from "@/lib/page/state/transactions/draft";
 import { ownTransactions } from "@/lib/page/state/transactions/ownTransactions";

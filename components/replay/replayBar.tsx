@@ -3,7 +3,7 @@
 import { Check, FileClock, LoaderCircle, Play, TriangleAlert } from "lucide-react";
 import { Button } from "@/components/ui/button";
 import { countOf } from "@/lib/base/words";
-import { seatName } from "@/lib/page/selectors/rounds";
+import { seatName } from "@/lib/trace/selectors/rounds";
 import type { Replay } from "@/lib/page/state/tab";
 import { useLastSeq, usePlayer, useProof, useTab, useView } from "@/lib/page/state/useTab";
 import { coverWords } from "@/lib/trace/proof";

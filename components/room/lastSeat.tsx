@@ -1,7 +1,7 @@
 /** The page of a phone that is about to take the last seat, shown before it joins. */
 import { NameQuestion } from "@/components/lobby/nameQuestion";
 import { Mark } from "@/components/theme/mark";
-import { nameFaultWords, rememberName } from "@/lib/page/selectors/names";
+import { nameFaultWords, rememberName } from "@/lib/trace/selectors/names";
 import { localMemory } from "@/lib/page/state/browser/storages";
 import type { Names } from "@/lib/page/state/joining/lastSeat";
 

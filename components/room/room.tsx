@@ -36,7 +36,7 @@ export interface RoomProps {
   readonly code: string;
   /**
    * The addresses at which other devices reach this page; null: the address it was opened at. See
-   * lib/network/server/reach.
+   * lib/server/reach.
    */
   readonly origins: readonly string[] | null;
 }

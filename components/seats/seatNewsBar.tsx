@@ -7,7 +7,7 @@ import { useState } from "react";
 import { useValidatorsTab, useViewId } from "@/components/shell/address";
 import { Bar } from "@/components/shell/bar";
 import { Button } from "@/components/ui/button";
-import { seatName } from "@/lib/page/selectors/rounds";
+import { seatName } from "@/lib/trace/selectors/rounds";
 import { type SeatNews, seatNews } from "@/lib/page/selectors/seatNews";
 import { useVoting } from "@/lib/page/state/display/useVoting";
 import { useIsBeside } from "@/lib/page/state/four/useQuarter";

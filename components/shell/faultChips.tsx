@@ -7,7 +7,7 @@
 import { HeartPulse, X } from "lucide-react";
 import { Button } from "@/components/ui/button";
 import { Tooltip } from "@/components/ui/tooltip";
-import { faultWords } from "@/lib/page/selectors/faultWords";
+import { faultWords } from "@/lib/trace/selectors/faultWords";
 import { isStaged } from "@/lib/page/selectors/withholding";
 import { useIsStepping } from "@/lib/page/state/history/useWalk";
 import { isEdgeCase } from "@/lib/page/state/lab/edgeCases";

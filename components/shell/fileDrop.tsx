@@ -11,8 +11,8 @@ import { useDroppedFile } from "@/components/ui/useDroppedFile";
  * contract's artifact in the Ethereum view.
  */
 import { textOfFile } from "@/lib/base/savedText";
-import { beginsLikeArtifact, offerArtifact } from "@/lib/page/state/ethereum/artifactFile";
-import { useHasEthereum } from "@/lib/page/state/ethereum/useEthereum";
+import { beginsLikeArtifact, offerArtifact } from "@/extras/ethereum/page/artifactFile";
+import { useHasEthereum } from "@/extras/ethereum/page/useEthereum";
 import { useViewId } from "./address";
 import { Guarded } from "./errorBoundary";
 import { useRoutes } from "./routes";

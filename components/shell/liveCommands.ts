@@ -1,7 +1,7 @@
 "use client";
 /** The Live view's buttons as commands. Both are made from the same lists, and call the same functions. */
 import { errorToast, toast } from "@/components/ui/toaster";
-import { isFailure, seatName } from "@/lib/page/selectors/rounds";
+import { isFailure, seatName } from "@/lib/trace/selectors/rounds";
 import { useWalk } from "@/lib/page/state/history/useWalk";
 import { EDGE_CASES, isEdgeCase, runEdgeCase } from "@/lib/page/state/lab/edgeCases";
 import { setPaused, usePausable } from "@/lib/page/state/neighbours/pauses";

@@ -3,7 +3,7 @@
 
 import { useEffect, useState } from "react";
 import { countOf } from "@/lib/base/words";
-import { announcement } from "@/lib/page/selectors/explain";
+import { announcement } from "@/lib/trace/selectors/explain";
 import { useVoting } from "@/lib/page/state/display/useVoting";
 import { useDisplayed, useLab, useTab, useTabState } from "@/lib/page/state/useTab";
 import { useViewId } from "./address";

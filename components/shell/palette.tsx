@@ -13,7 +13,7 @@ import { useFocusReturn } from "@/components/ui/focusReturn";
 import { isComposing, stayOpenIfComposing } from "@/components/ui/isComposing";
 import { Kbd } from "@/components/ui/kbd";
 import type { SearchResult } from "@/lib/page/selectors/finds";
-import { shortHash } from "@/lib/page/selectors/hashes";
+import { shortHash } from "@/lib/trace/selectors/hashes";
 import { prunedHistoryWords } from "@/lib/page/selectors/pruned";
 import { folded } from "@/lib/page/selectors/textMatch";
 import { PAPER_COMPARISON, PAPER_TERMS } from "@/lib/page/state/display/glossary";

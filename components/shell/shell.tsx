@@ -13,7 +13,7 @@ import { LoadingAbove } from "@/components/ui/loading";
 import { Sheet } from "@/components/ui/sheet";
 import { loadToasts } from "@/components/ui/toaster";
 import { sessionMemory } from "@/lib/page/state/browser/storages";
-import { useHasEthereum } from "@/lib/page/state/ethereum/useEthereum";
+import { useHasEthereum } from "@/extras/ethereum/page/useEthereum";
 import { useIsBeside } from "@/lib/page/state/four/useQuarter";
 import { useWalk } from "@/lib/page/state/history/useWalk";
 import { isSeatedByScript } from "@/lib/page/state/joining/scripted";

@@ -20,7 +20,7 @@ import type { ComponentType } from "react";
 import { LiveView } from "@/components/live/liveView";
 import { later } from "@/components/ui/later";
 import { Loading } from "@/components/ui/loading";
-import { useHasEthereum, useHasL1 } from "@/lib/page/state/ethereum/useEthereum";
+import { useHasEthereum, useHasL1 } from "@/extras/ethereum/page/useEthereum";
 import type { ViewId } from "./viewIds";
 
 export interface ViewEntry {
@@ -44,9 +44,9 @@ const ValidatorsView = later(
 const LearnView = later(() => import("@/components/learn/learnView").then((it) => it.LearnView), LOADING);
 const LabView = later(() => import("@/components/lab/labView").then((it) => it.LabView), LOADING);
 /** Only a table with an Ethereum chain loads this view, also in the background. */
-export const loadEthereumView = () => import("@/components/ethereum/ethereumView").then((it) => it.EthereumView);
+export const loadEthereumView = () => import("@/extras/ethereum/ui/ethereumView").then((it) => it.EthereumView);
 const EthereumView = later(loadEthereumView, LOADING, false);
-const BridgeView = later(() => import("@/components/bridge/bridgeView").then((it) => it.BridgeView), LOADING, false);
+const BridgeView = later(() => import("@/extras/bridge/ui/bridgeView").then((it) => it.BridgeView), LOADING, false);
 
 export const VIEWS: readonly ViewEntry[] = [
   { id: "live", label: "Live", key: "l", icon: Radio, view: LiveView },

@@ -2,7 +2,7 @@
 /** The names of the lanes. */
 import { useSelection } from "@/components/shell/address";
 import { cn } from "@/components/ui/cn";
-import { seatName } from "@/lib/page/selectors/rounds";
+import { seatName } from "@/lib/trace/selectors/rounds";
 import { useView } from "@/lib/page/state/useTab";
 
 export function LaneNames({ seats }: { readonly seats: readonly number[] }) {

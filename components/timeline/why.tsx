@@ -3,7 +3,7 @@
 import { useMemo } from "react";
 import { Glyph } from "@/components/glyphs/glyph";
 import { useSelection } from "@/components/shell/address";
-import { asOf } from "@/lib/page/selectors/pastSeats";
+import { asOf } from "@/lib/trace/selectors/pastSeats";
 import { type Why, whyFailed } from "@/lib/page/selectors/whyFailed";
 import { useTab, useView } from "@/lib/page/state/useTab";
 import type { TraceEvent } from "@/lib/trace/trace";

@@ -4,7 +4,7 @@ import { cn } from "@/components/ui/cn";
 import { Table, Td, Th } from "@/components/ui/table";
 import { countOf } from "@/lib/base/words";
 import type { SeatRow } from "@/lib/page/selectors/roster";
-import { listWords } from "@/lib/page/selectors/rounds";
+import { listWords } from "@/lib/trace/selectors/rounds";
 import type { View } from "@/lib/trace/view";
 
 export interface LinkMatrixProps {

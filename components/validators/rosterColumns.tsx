@@ -14,7 +14,7 @@ import { cn } from "@/components/ui/cn";
 import { Popover } from "@/components/ui/popover";
 import { errorToast } from "@/components/ui/toaster";
 import type { SeatRow } from "@/lib/page/selectors/roster";
-import { type SeatLink, THROUGH_SERVER_WORDS } from "@/lib/page/selectors/seatSummary";
+import { type SeatLink, THROUGH_SERVER_WORDS } from "@/lib/trace/selectors/seatSummary";
 import { setPaused, usePausable, usePausedSeats } from "@/lib/page/state/neighbours/pauses";
 import { reopen } from "@/lib/page/state/neighbours/reopen";
 import { useTab, useTabState, useView } from "@/lib/page/state/useTab";

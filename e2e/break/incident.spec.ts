@@ -7,9 +7,9 @@ import { expect } from "@playwright/test";
 import { JOIN_MS } from "@/e2e/helpers/actors";
 import { test } from "@/e2e/helpers/ownBrowsers";
 import { bar, replay } from "@/e2e/helpers/replay";
-import { forkOf } from "@/lib/lab/simulator/campaigns/twins";
-import { run } from "@/lib/lab/simulator/run";
-import { traceOfFailure } from "@/lib/lab/simulator/traces/traceFile";
+import { forkOf } from "@/extras/simulator/campaigns/twins";
+import { run } from "@/extras/simulator/run";
+import { traceOfFailure } from "@/extras/simulator/traces/traceFile";
 
 /** Deciding some thousand steps again on a machine that does other things as well. */
 const PROOF_MS = 60_000;

@@ -4,11 +4,11 @@ import { expect, type Page } from "@playwright/test";
 import { type Actor, expectBlocks, expectFinal, expectSameTip, JOIN_MS, openView, test } from "@/e2e/helpers/actors";
 import { readSwaps, submitSwap } from "@/e2e/helpers/market";
 import { seated } from "@/e2e/helpers/stage";
-import ENGINE from "@/lib/evm/engine/wasm/module.json" with { type: "json" };
-import { ethereumSandwich } from "@/lib/lab/scenarios/ethereumSandwich";
-import { sandwich } from "@/lib/lab/scenarios/sandwich";
-import { tradesOf } from "@/lib/market/market";
-import { sandwichAt } from "@/lib/market/sandwich";
+import ENGINE from "@/extras/ethereum/engine/wasm/module.json" with { type: "json" };
+import { ethereumSandwich } from "@/extras/sandbox/ethereum/ethereumSandwich";
+import { sandwich } from "@/lib/scenarios/sandwich";
+import { tradesOf } from "@/lib/validator/market/market";
+import { sandwichAt } from "@/lib/validator/market/sandwich";
 
 const SWAPS = 50;
 /** Swaps are sent at this interval, without regard to the draw. */

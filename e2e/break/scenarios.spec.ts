@@ -6,8 +6,8 @@
 import { expect } from "@playwright/test";
 import { test } from "@/e2e/helpers/actors";
 import { type Outcome, playOnTabs } from "@/e2e/helpers/stage";
-import { LIVE_SCENARIOS } from "@/lib/lab/scenarios/all";
-import type { Scenario } from "@/lib/lab/scenarios/scenario";
+import { LIVE_SCENARIOS } from "@/lib/scenarios/all";
+import type { Scenario } from "@/lib/scenarios/scenario";
 
 /** The one that no other test has. ROUNDTABLE_SCENARIOS names others, or all. */
 const USUAL = "carried";

@@ -1,8 +1,8 @@
 /** S12: a seed of the simulator is the same run in Node and in a real browser, event by event. */
 import { expect, test } from "@playwright/test";
 import { askWorker } from "@/e2e/helpers/pageProgram";
-import { dialsOf } from "@/lib/lab/simulator/faults/swarm";
-import { run } from "@/lib/lab/simulator/run";
+import { dialsOf } from "@/extras/simulator/faults/swarm";
+import { run } from "@/extras/simulator/run";
 
 /** Short runs, among them every kind of delay, messages through the codec, and tables of several sizes. */
 const SEEDS = [3, 4, 6, 10, 13];

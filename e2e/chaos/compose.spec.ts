@@ -21,7 +21,7 @@ const PORTS = [3000, 3001, 7100, 9464];
 async function createHost() {
   const workspace = openWorkspace("compose");
   const home = workspace.folder;
-  const program = [process.execPath, ...programArgs("lib/cli/commands/roundtable.ts")].map((word) => `'${word}'`);
+  const program = [process.execPath, ...programArgs("lib/commands/roundtable.ts")].map((word) => `'${word}'`);
   writeFileSync(join(home, "roundtable"), `#!/bin/sh\nexec ${program.join(" ")} "$@"\n`, { mode: 0o755 });
   const names = Object.keys(SERVICES);
   const free = await freePorts(names.length * PORTS.length);

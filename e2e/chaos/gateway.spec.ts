@@ -2,7 +2,7 @@
 import { expect } from "@playwright/test";
 import { test } from "@/e2e/helpers/actors";
 import { expectValidating, READY_MS, startGateway, startHeadless } from "@/e2e/helpers/processes";
-import { batchResponseSchema, blocksSchema, transactionStateSchema } from "@/lib/gateway/schemas";
+import { batchResponseSchema, blocksSchema, transactionStateSchema } from "@/extras/gateway/schemas";
 
 test("a table with the HTTP API enabled accepts transactions at the web server's address", async ({
   network: { room },

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { expect } from "@playwright/test";
 import { test as base } from "@/e2e/helpers/ownBrowsers";
 import { READY_MS } from "@/e2e/helpers/processes";
-import type { HeadlessEvent } from "@/lib/validator/headless/events";
+import type { HeadlessEvent } from "@/extras/headless/events";
 import type { Workspace } from "@/tools/harness/workspace";
 import type { DeedName } from "./hostile/deeds";
 import type { Told } from "./hostile/seat.program";

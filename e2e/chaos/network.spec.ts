@@ -10,7 +10,7 @@ import {
   test,
 } from "@/e2e/helpers/actors";
 import { expectOneVotePerSlot } from "@/e2e/helpers/votes";
-import { integer, randomStream } from "@/lib/lab/simulator/world/random";
+import { integer, randomStream } from "@/extras/simulator/world/random";
 
 /** Chromium holds a packet back when it leaves a tab and again when it enters one: each end takes half. */
 const HALF_MS = [50, 100] as const;

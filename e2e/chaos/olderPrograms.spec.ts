@@ -4,7 +4,7 @@
  */
 import { join } from "node:path";
 import { expect } from "@playwright/test";
-import { createClient } from "@/lib/sdk/client";
+import { createClient } from "@/extras/sdk/client";
 import { RUN_MS, runOlder, test } from "./olderRelease";
 
 test("the SDK, verify command and validator of the last release work with a new table", async ({ site }) => {

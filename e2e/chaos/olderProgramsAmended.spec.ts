@@ -2,10 +2,10 @@
 import { join } from "node:path";
 import { expect as expectSoon } from "@playwright/test";
 import { present } from "@/lib/base/assert";
-import type { TestSite } from "@/lib/gateway/testing/testSite";
-import { createClient } from "@/lib/sdk/client";
-import type { Headless } from "@/lib/validator/headless/headless";
-import { createKeyFile } from "@/lib/validator/headless/keys/keyFile";
+import type { TestSite } from "@/extras/gateway/testing/testSite";
+import { createClient } from "@/extras/sdk/client";
+import type { Headless } from "@/extras/headless/headless";
+import { createKeyFile } from "@/extras/headless/keys/keyFile";
 import { type Peer, startPeer, UNSUPERVISED } from "@/tools/harness/peers";
 import { freePort } from "@/tools/harness/ports";
 import { RUN_MS, runOlder, startOlder, test } from "./olderRelease";

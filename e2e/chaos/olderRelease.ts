@@ -3,7 +3,7 @@ import { execFile } from "node:child_process";
 import { join } from "node:path";
 import { test as base } from "@playwright/test";
 import { programArgs } from "@/lib/cli/tools";
-import { startSite, type TestSite } from "@/lib/gateway/testing/testSite";
+import { startSite, type TestSite } from "@/extras/gateway/testing/testSite";
 import { eventsOf, type Peer, UNSUPERVISED } from "@/tools/harness/peers";
 import { type Workspace, withWorkspace } from "@/tools/harness/workspace";
 

@@ -45,7 +45,7 @@ export async function install() {
   );
   const entry = join(project.folder, "sdk.mjs");
   writeFileSync(entry, 'export * from "roundtable-sdk";');
-  const sdk: typeof import("@/lib/sdk/index") = await import(pathToFileURL(entry).href);
+  const sdk: typeof import("@/extras/sdk/index") = await import(pathToFileURL(entry).href);
   const program = join(home, "node_modules", ".bin", "roundtable");
   const options = (variables: Variables) => ({
     cwd: home,

@@ -2,7 +2,7 @@
 import { setTimeout as pause } from "node:timers/promises";
 import { expect } from "@playwright/test";
 import { JOIN_MS, test } from "@/e2e/helpers/actors";
-import { TIMEOUT_MS } from "@/lib/network/http/firstScript";
+import { TIMEOUT_MS } from "@/lib/server/http/firstScript";
 
 /** One script of a page as the server names it; those for browsers without modules are not run. */
 const TAG = /<script src="([^"]+)"(?=[^>]* async)(?![^>]* noModule)/g;

@@ -1,7 +1,7 @@
 /** Two web servers over one Postgres, and four real tabs split over them: one table, whichever server is killed. */
 import { test as base, expect } from "@playwright/test";
 import { createNetwork, expectFinal, expectOnline, expectRole, expectSameTip } from "@/e2e/helpers/actors";
-import { POSTGRES_FOLDER, startPostgres } from "@/lib/network/testing/postgres";
+import { POSTGRES_FOLDER, startPostgres } from "@/extras/postgres/testing/postgres";
 import { type Served, serveBundle } from "@/tools/browser/served";
 
 const test = base.extend<{ env: Readonly<Record<string, string>> }>({

@@ -8,7 +8,7 @@ import { join } from "node:path";
 import { expect as expectBriefly, test } from "@playwright/test";
 import { overHttp } from "@/e2e/helpers/ethereumNodes";
 import { present } from "@/lib/base/assert";
-import { restoreTable, STORED_TABLES } from "@/lib/gateway/testing/storedTables";
+import { restoreTable, STORED_TABLES } from "@/extras/gateway/testing/storedTables";
 import { freePorts } from "@/lib/network/testing/freePorts";
 import { responds } from "@/tools/harness/process";
 import { LAST_RELEASE } from "./olderRelease";

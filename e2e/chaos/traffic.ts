@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect } from "@playwright/test";
 import type { Rpc } from "@/e2e/helpers/ethereumNodes";
-import { ACCOUNTS } from "@/lib/evm/chain/testing/testChain";
+import { ACCOUNTS } from "@/extras/ethereum/chain/testing/testChain";
 import type { Installation, Service } from "./operators";
 
 export const PAYEE = `0x${"77".repeat(20)}` as const;

@@ -1,4 +1,4 @@
-/** A table of processes whose web server is gone for good. lib/cli/withoutServer.system.test.ts has the short version. */
+/** A table of processes whose web server is gone for good. extras/headless/cli/withoutServer.system.test.ts has the short version. */
 
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -8,7 +8,7 @@ import { test as base } from "@/e2e/helpers/actors";
 import { READY_MS } from "@/e2e/helpers/processes";
 import { serveSignaling } from "@/lib/cli/testing/signalingServer";
 import { freePorts } from "@/lib/network/testing/freePorts";
-import { openPeersFile } from "@/lib/validator/headless/peersFile";
+import { openPeersFile } from "@/extras/headless/peersFile";
 import { finalIds } from "@/tools/harness/peers";
 import { createPeerProcesses, type PeerProcess } from "@/tools/harness/processTable";
 

@@ -1,7 +1,7 @@
 /** Tabs as Ethereum nodes: payments through a tab's provider, and what its chain says. */
 import { expect } from "@playwright/test";
-import { chainIdOf } from "@/lib/evm/chain/chainId";
-import { ACCOUNTS, secondRules, testGenesis } from "@/lib/evm/chain/testing/testChain";
+import { chainIdOf } from "@/extras/ethereum/chain/chainId";
+import { ACCOUNTS, secondRules, testGenesis } from "@/extras/ethereum/chain/testing/testChain";
 import type { RoundtableApi } from "@/lib/validator/session/api";
 import { type Actor, JOIN_MS } from "./actors";
 

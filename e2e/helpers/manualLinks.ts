@@ -2,8 +2,8 @@
 import { expect } from "@playwright/test";
 import { releasedManual } from "@/lib/cli/build/releasedManual";
 import { ROOT } from "@/lib/cli/tools";
-import { RECOVERY_PAGE } from "@/lib/cli/validator/founded";
-import { parseManual } from "@/lib/page/manual/manual";
+import { RECOVERY_PAGE } from "@/extras/headless/cli/validator/founded";
+import { parseManual } from "@/extras/manual/manual";
 
 /** The server has every page of this checkout's manual, and each link, anchor and image on them resolves. */
 export async function expectWholeManual(origin: string): Promise<void> {

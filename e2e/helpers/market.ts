@@ -1,6 +1,6 @@
-/** The market (lib/market) on real tabs, through `window.roundtable`. */
-import { type ReadBlock, type Reading, readingOf } from "@/lib/lab/scenarios/swaps";
-import { MARKET_NAMESPACE, type Swap, swapText } from "@/lib/market/market";
+/** The market (lib/validator/market) on real tabs, through `window.roundtable`. */
+import { type ReadBlock, type Reading, readingOf } from "@/lib/scenarios/swaps";
+import { MARKET_NAMESPACE, type Swap, swapText } from "@/lib/validator/market/market";
 import type { RoundtableApi } from "@/lib/validator/session/api";
 import type { Actor } from "./actors";
 

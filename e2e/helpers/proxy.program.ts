@@ -1,5 +1,5 @@
 /** A program with the SDK, for proxy.spec.ts. It has its own process, which trusts the certificate of the test's nginx. */
-import { createClient } from "@/lib/sdk/index";
+import { createClient } from "@/extras/sdk/index";
 
 const [link = "", id = ""] = process.argv.slice(2);
 const { origin, hash } = new URL(link);

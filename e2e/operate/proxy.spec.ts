@@ -10,7 +10,7 @@ import { type Actor, createNetwork, expectFinal, expectRole, test } from "@/e2e/
 import { NGINX, startNginx } from "@/e2e/helpers/nginx";
 import { must, openShell } from "@/e2e/package/people";
 import { programArgs, ROOT } from "@/lib/cli/tools";
-import { REQUEST_BYTES_MAX } from "@/lib/evm/rpc/limits";
+import { REQUEST_BYTES_MAX } from "@/extras/ethereum/rpc/limits";
 import { startEvmDevnet } from "@/tools/harness/devnet";
 
 // biome-ignore lint/suspicious/noSkippedTests: nginx is not a dependency; .ci/install installs it.
@@ -25,7 +25,7 @@ test(
   async ({ context }, testInfo) => {
     const shell = openShell(ROOT);
     const server = await shell.serve(
-      `TRUST_PROXY=1 GATEWAY_PORT=0 ICE_SERVERS='[]' ${node("lib/cli/commands/start.ts")}`,
+      `TRUST_PROXY=1 GATEWAY_PORT=0 ICE_SERVERS='[]' ${node("lib/commands/start.ts")}`,
     );
     const nginx = await startNginx(new URL(server.origin).port).catch(async (fault: unknown) => {
       await server.stop();
@@ -47,11 +47,11 @@ test(
 
       const link = `${nginx.origin}/r/${code}#${(await ada.status()).networkId}`;
       const trusting = `NODE_EXTRA_CA_CERTS="${nginx.certificate}"`;
-      const follow = shell.start(`${trusting} exec ${node("lib/cli/commands/follow.ts")} --room '${link}'`);
+      const follow = shell.start(`${trusting} exec ${node("extras/sdk/commands/follow.ts")} --room '${link}'`);
       await expect.poll(follow.said, { timeout: 120_000 }).toContain("from a tab");
       const lines = testInfo.outputPath("lines.txt");
       writeFileSync(lines, "from a command\n");
-      await must(shell, `${trusting} ${node("lib/cli/commands/submit.ts")} --room '${link}' --wait < "${lines}"`);
+      await must(shell, `${trusting} ${node("extras/sdk/commands/submit.ts")} --room '${link}' --wait < "${lines}"`);
       // The stream was open before: nginx does not hold its events back.
       await expect.poll(follow.said, { timeout: 60_000 }).toContain("from a command");
       await follow.end("SIGTERM");

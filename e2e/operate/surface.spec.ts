@@ -1,7 +1,7 @@
 /** What a browser lets our pages do, and what it does not: the policies in force, on the pages as people get them. */
 import { connect } from "node:net";
 import { expect, type Page, test } from "@playwright/test";
-import { RAW_REQUESTS } from "@/lib/network/server/testing/rawRequests";
+import { RAW_REQUESTS } from "@/lib/server/testing/rawRequests";
 
 /** What the browser refused, and what it wrote on the console. */
 async function watch(page: Page): Promise<readonly string[]> {

@@ -3,11 +3,11 @@
  * `withhold`, it also sends no state votes. The response to every IPC message is its {@link Misdeeds}.
  */
 import type { Bytes } from "@/lib/base/bytes";
-import { readIdentity } from "@/lib/cli/validator/known";
-import { readWanted } from "@/lib/cli/validator/options";
-import { runSeat } from "@/lib/cli/validator/seat";
-import { peerMessageCodec } from "@/lib/evm/executor/messages";
-import type { TableLink } from "@/lib/port/execution";
+import { readIdentity } from "@/extras/headless/cli/validator/known";
+import { readWanted } from "@/extras/headless/cli/validator/options";
+import { runSeat } from "@/extras/headless/cli/validator/seat";
+import { peerMessageCodec } from "@/extras/ethereum/executor/messages";
+import type { TableLink } from "@/lib/validator/port/execution";
 import { tableLinkOf } from "@/lib/validator/session/tableLink";
 
 export interface Misdeeds {

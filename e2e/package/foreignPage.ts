@@ -4,7 +4,7 @@ import { createServer } from "node:http";
 import { join } from "node:path";
 import { type BrowserContext, expect } from "@playwright/test";
 import { listenLocally } from "@/lib/network/testing/loopback";
-import type { Client } from "@/lib/sdk/api";
+import type { Client } from "@/extras/sdk/api";
 
 export interface ForeignSite {
   readonly origin: string;

@@ -7,7 +7,7 @@ import { expectWholeManual } from "@/e2e/helpers/manualLinks";
 import { installCommands } from "@/lib/base/npmCommands";
 import { VERSION } from "@/lib/base/version";
 import { ROOT } from "@/lib/cli/tools";
-import { readManualFiles } from "@/lib/page/manual/files";
+import { readManualFiles } from "@/lib/server/published/files";
 import { linksIn } from "@/tools/checks/markdown";
 import { expectEmbeddedSandbox } from "./embedded";
 import { expectNothingPrivate, expectPastedCommands } from "./offered";

@@ -3,7 +3,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { installCommands } from "@/lib/base/npmCommands";
 import { programArgs, ROOT } from "@/lib/cli/tools";
-import { ACCOUNTS } from "@/lib/evm/chain/testing/testChain";
+import { ACCOUNTS } from "@/extras/ethereum/chain/testing/testChain";
 import { freePorts } from "@/lib/network/testing/freePorts";
 import { eventsOf } from "@/tools/harness/peers";
 import type { Workspace } from "@/tools/harness/workspace";

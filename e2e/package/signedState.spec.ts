@@ -8,7 +8,7 @@ import { expect as expectBriefly, test } from "@playwright/test";
 import { createNetwork } from "@/e2e/helpers/actors";
 import { overHttp, type Rpc, rpcOf } from "@/e2e/helpers/ethereumNodes";
 import { present } from "@/lib/base/assert";
-import { ACCOUNTS } from "@/lib/evm/chain/testing/testChain";
+import { ACCOUNTS } from "@/extras/ethereum/chain/testing/testChain";
 import { responds, textOf } from "@/tools/harness/process";
 import { openWorkspace, type Workspace } from "@/tools/harness/workspace";
 import type { Misdeeds } from "./dishonest.program";

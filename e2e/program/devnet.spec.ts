@@ -5,10 +5,10 @@ import { mkdirSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "@playwright/test";
 import { test as base, expectBlocks, expectGuest, JOIN_MS, openView } from "@/e2e/helpers/actors";
-import type { Announcement } from "@/lib/cli/devnet/announcement";
-import { validatorFolder } from "@/lib/cli/devnet/folder";
+import type { Announcement } from "@/extras/devnet/cli/announcement";
+import { validatorFolder } from "@/extras/devnet/cli/folder";
 import { programArgs } from "@/lib/cli/tools";
-import { PROCESSES } from "@/lib/validator/headless/processes";
+import { PROCESSES } from "@/lib/base/files/processes";
 import type { Started } from "@/tools/harness/process";
 
 interface Devnet extends Started {
@@ -20,7 +20,7 @@ interface Devnet extends Started {
 const test = base.extend<{ start: (args: readonly string[], env?: object) => Devnet }>({
   start: ({ workspace: { start, folder } }, use) =>
     use((args, env = {}) => {
-      const devnet = start(process.execPath, [...programArgs("lib/cli/commands/devnet.ts"), ...args], {
+      const devnet = start(process.execPath, [...programArgs("extras/devnet/commands/devnet.ts"), ...args], {
         cwd: folder,
         env: { PORT: "0", TMPDIR: folder, ...env },
         stderr: "keep",

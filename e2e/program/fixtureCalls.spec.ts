@@ -3,7 +3,7 @@ import { readFile } from "node:fs/promises";
 import type { TestInfo } from "@playwright/test";
 import { expect, type Tab, test, type Validator } from "@/lib/playwright/index";
 import { reportFailure } from "@/lib/playwright/report";
-import { createClient } from "@/lib/sdk/index";
+import { createClient } from "@/extras/sdk/index";
 
 test.use({ roundtableServer: `http://localhost:${process.env.ROUNDTABLE_E2E_PORT}` });
 

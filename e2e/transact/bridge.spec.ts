@@ -3,8 +3,8 @@
 import { expect, type Page } from "@playwright/test";
 import { type Actor, JOIN_MS, type Network, openView, test } from "@/e2e/helpers/actors";
 import { expectAccessible } from "@/e2e/helpers/axe";
-import { PRACTICE_L1 } from "@/lib/bridge/format/view";
-import { withdrawal } from "@/lib/bridge/user/actions";
+import { PRACTICE_L1 } from "@/extras/bridge/format/view";
+import { withdrawal } from "@/extras/bridge/user/actions";
 import { defaultEvm, EVM_MAX_TX_BYTES } from "@/lib/protocol/chain/evmParams";
 
 const card = (page: Page, name: string | RegExp) => page.getByRole("region", { name, exact: true });

@@ -3,7 +3,7 @@ import { expect, type Locator, type Page } from "@playwright/test";
 import { expectRole, JOIN_MS, test } from "@/e2e/helpers/actors";
 import { expectAccessible } from "@/e2e/helpers/axe";
 import { EVM } from "@/e2e/helpers/ethereumNodes";
-import GUESTBOOK from "@/lib/page/contracts/testing/guestbook.json" with { type: "json" };
+import GUESTBOOK from "@/extras/ethereum/page/contracts/testing/guestbook.json" with { type: "json" };
 
 const card = (page: Page, name: string) => page.getByRole("region", { name, exact: true });
 const press = (within: Locator, name: string) => within.getByRole("button", { name, exact: true }).click();

@@ -2,8 +2,8 @@
 import { expect } from "@playwright/test";
 import { type Actor, JOIN_MS, openView, test } from "@/e2e/helpers/actors";
 import { EVM, rpcOf } from "@/e2e/helpers/ethereumNodes";
-import { ACCOUNTS } from "@/lib/evm/chain/testing/testChain";
-import SAMPLE from "@/lib/page/state/ethereum/wallet/sampleToken.json" with { type: "json" };
+import { ACCOUNTS } from "@/extras/ethereum/chain/testing/testChain";
+import SAMPLE from "@/extras/ethereum/page/wallet/sampleToken.json" with { type: "json" };
 
 type Hex = `0x${string}`;
 

@@ -6,7 +6,7 @@ import { EVM, headOf, overHttp, paymentsOn, rpcOf } from "@/e2e/helpers/ethereum
 import { test as withBrowsers } from "@/e2e/helpers/ownBrowsers";
 import { plainOf, SWITCHES } from "@/e2e/helpers/plainHttp";
 import { startGateway } from "@/e2e/helpers/processes";
-import type { FromEthereum } from "@/lib/evm/browser/messages";
+import type { FromEthereum } from "@/extras/ethereum/browser/messages";
 
 type Four = [Actor, Actor, Actor, Actor];
 

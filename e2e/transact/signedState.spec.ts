@@ -5,8 +5,8 @@ import { expectAccessible } from "@/e2e/helpers/axe";
 import { EVM, headOf, paymentsOn, rpcOf } from "@/e2e/helpers/ethereumNodes";
 import { fillWindows, firstBlockError, keepRecentOnly, WINDOW } from "@/e2e/helpers/pruning";
 import { test } from "@/e2e/helpers/storedLobby";
-import { storeName, type ToEthereum } from "@/lib/evm/browser/messages";
-import { testGenesis } from "@/lib/evm/chain/testing/testChain";
+import { storeName, type ToEthereum } from "@/extras/ethereum/browser/messages";
+import { testGenesis } from "@/extras/ethereum/chain/testing/testChain";
 import { UNBOUNDED_LOG_SIZE } from "@/lib/protocol/chain/params";
 import type { RoundtableApi } from "@/lib/validator/session/api";
 

@@ -1,5 +1,5 @@
 /** Formats the URLs at which users reach the server. server/listen.ts does the listening. */
-import { type Interfaces, isEveryInterface, lanAddresses, originOfAddress } from "@/lib/network/http/reach";
+import { type Interfaces, isEveryInterface, lanAddresses, originOfAddress } from "@/lib/server/http/reach";
 
 /** The URLs that the server prints once it is ready. */
 export function addressLines(hostname: string, port: number, interfaces: Interfaces): readonly string[] {

@@ -4,7 +4,7 @@ import { withoutSecrets } from "@/lib/base/address";
 import { messageOf } from "@/lib/base/messageOf";
 import { numberIn } from "@/lib/base/pasted";
 import { err, ok, type Result } from "@/lib/base/result";
-import { pathWarnings } from "@/lib/settings/kinds";
+import { pathWarnings } from "@/lib/server/settings/kinds";
 import { type CommandTitle, type HelpRow, helpText } from "./help";
 
 export type OptionSpec =

@@ -2,14 +2,14 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { describe, expect, test } from "vitest";
-import { readKept } from "@/lib/cli/devnet/keptTable";
-import { readAllocFile } from "@/lib/cli/keys/allocFile";
-import { readKey } from "@/lib/cli/relay/key";
+import { readKept } from "@/extras/devnet/cli/keptTable";
+import { readAllocFile } from "@/extras/ethereum/alloc/allocFile";
+import { readKey } from "@/extras/bridge/cli/key";
 import { readEnvFiles } from "@/lib/cli/server/envFiles";
-import { testFolder } from "@/lib/files/testing/folders";
-import { passwordFromFile } from "@/lib/network/postgres/passwordFile";
-import { readJsonFile } from "@/lib/validator/headless/keys/document";
-import { openPeersFile } from "@/lib/validator/headless/peersFile";
+import { testFolder } from "@/lib/base/files/testing/folders";
+import { passwordFromFile } from "@/extras/postgres/client/passwordFile";
+import { readJsonFile } from "./document";
+import { openPeersFile } from "@/extras/headless/peersFile";
 
 const utf16 = (text: string): Buffer => Buffer.from(text, "utf16le");
 

@@ -8,8 +8,8 @@
 import { format } from "node:util";
 import { pino } from "pino";
 import { VERSION } from "@/lib/base/version";
-import { readVariables, type Values } from "@/lib/settings/read";
-import { LOG } from "@/lib/settings/variables";
+import { readVariables, type Values } from "@/lib/server/settings/read";
+import { LOG } from "@/lib/server/settings/variables";
 
 type LogSettings = Values<typeof LOG>;
 export type LogLevel = LogSettings["LOG_LEVEL"];

@@ -2,10 +2,10 @@
 import { once } from "node:events";
 import { createServer } from "node:http";
 import { err, ok, type Result } from "@/lib/base/result";
-import { createHostCheck } from "@/lib/network/http/local";
-import { originOfAddress } from "@/lib/network/http/reach";
-import { answerRefusal } from "@/lib/network/http/refusals";
-import type { MonitorAddress } from "./validator/monitorAddress";
+import { createHostCheck } from "@/lib/server/http/local";
+import { originOfAddress } from "@/lib/server/http/reach";
+import { answerRefusal } from "@/lib/server/http/refusals";
+import type { MonitorAddress } from "./monitorAddress";
 
 export interface MonitorServer {
   readonly url: string;

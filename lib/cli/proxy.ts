@@ -1,7 +1,7 @@
 /** Makes a command follow HTTP_PROXY, HTTPS_PROXY and NO_PROXY. Without a proxy, it loads and changes nothing. */
 import { ok, type Result } from "@/lib/base/result";
-import type { Environment } from "@/lib/settings/read";
-import { setProxies } from "@/lib/validator/headless/proxy";
+import type { Environment } from "@/lib/server/settings/read";
+import { setProxies } from "./proxyAgent";
 
 /** Resolves to a sentence if a variable is invalid. */
 export async function followProxy(env: Environment = process.env): Promise<Result<void, string>> {
@@ -10,8 +10,8 @@ export async function followProxy(env: Environment = process.env): Promise<Resul
   const [http, https, exempt] = [spelled("HTTP_PROXY"), spelled("HTTPS_PROXY"), spelled("NO_PROXY")];
   if (!env[http] && !env[https]) return ok(undefined);
   const [{ readVariables }, { PROXY }] = await Promise.all([
-    import("@/lib/settings/read"),
-    import("@/lib/settings/variables"),
+    import("@/lib/server/settings/read"),
+    import("@/lib/server/settings/variables"),
   ]);
   const urls = readVariables({ [http]: PROXY.HTTP_PROXY, [https]: PROXY.HTTPS_PROXY }, env);
   if (!urls.ok) return urls;

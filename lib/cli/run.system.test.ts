@@ -12,7 +12,7 @@ import {
 import { tmpdir } from "node:os";
 import { dirname, join, resolve } from "node:path";
 import { beforeAll, expect, onTestFinished, test, vi } from "vitest";
-import { suiteFolder, testFolder } from "@/lib/files/testing/folders";
+import { suiteFolder, testFolder } from "@/lib/base/files/testing/folders";
 import { runNode } from "./testing/runNode";
 import { programArgs, ROOT } from "./tools";
 

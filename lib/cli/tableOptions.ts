@@ -5,7 +5,7 @@ import { addressIn, identityIn, serverIn, tableLinkIn } from "@/lib/base/pasted"
 import { err, ok, type Result } from "@/lib/base/result";
 import { type LinkIdentity, readIdentity } from "@/lib/protocol/chain/checkpoint";
 import type { NetworkId } from "@/lib/protocol/chain/ids";
-import { WHERE_THE_ID_IS } from "@/lib/sdk/arguments";
+import { WHERE_THE_ID_IS } from "@/extras/sdk/arguments";
 import type { OptionSpec, Options } from "./arguments";
 
 export const ALLOW_UNKNOWN = "allow-unknown-network";

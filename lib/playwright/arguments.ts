@@ -1,4 +1,4 @@
-/** The arguments and options that the calls of the fixture, of its tabs and of its matchers know. lib/devnet/arguments.ts checks them. */
+/** The arguments and options that the calls of the fixture, of its tabs and of its matchers know. extras/devnet/arguments.ts checks them. */
 import {
   type Calls,
   type Check,
@@ -14,7 +14,7 @@ import {
   type Signature,
   VALIDATOR,
   wanting,
-} from "@/lib/devnet/arguments";
+} from "@/extras/devnet/arguments";
 import { createRoomSchema } from "@/lib/network/signaling/messages";
 import { EVENT_TYPES } from "@/lib/validator/session/arguments";
 import type { Tab } from "./tab";

@@ -1,8 +1,8 @@
 /** Devnets in Playwright. The fixture `devnet` is one that the tests of a worker share. */
 import type { TestInfo } from "@playwright/test";
-import { type Devnet, type EvmDevnet, type Launched, launchDevnet } from "@/lib/devnet/devnet";
-import { type DevnetOptions, devnetArgs } from "@/lib/devnet/options";
-import type { Several, Validator } from "@/lib/devnet/validator";
+import { type Devnet, type EvmDevnet, type Launched, launchDevnet } from "@/extras/devnet/devnet";
+import { type DevnetOptions, devnetArgs } from "@/extras/devnet/options";
+import type { Several, Validator } from "@/lib/scenarios/driver/validator";
 import { tables } from "./matchers";
 import { reportFailure } from "./report";
 import { DEVNET_TITLES, validatorTitles, withSteps } from "./steps";

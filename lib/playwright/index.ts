@@ -8,7 +8,7 @@ import {
   type PlaywrightWorkerArgs,
   type PlaywrightWorkerOptions,
 } from "@playwright/test";
-import type { DevnetOptions } from "@/lib/devnet/index";
+import type { DevnetOptions } from "@/extras/devnet/index";
 import { withTabsContext } from "./context";
 import { afterTest, type SharedDevnet, withSharedDevnet } from "./devnets";
 import { allowOwnDevnet, type DevnetNames, type RoundtableTest } from "./ownDevnet";
@@ -25,8 +25,8 @@ export type {
   Reason,
   Round,
   RoundStep,
-} from "@/lib/devnet/index";
-export type { Validator } from "@/lib/devnet/validator";
+} from "@/extras/devnet/index";
+export type { Validator } from "@/lib/scenarios/driver/validator";
 export type { ActiveFault, Fault } from "@/lib/trace/fault";
 export type { TraceEvent, TxStatus } from "@/lib/trace/trace";
 export type { View } from "@/lib/trace/view";

@@ -1,5 +1,5 @@
 import { afterEach, expect, test, vi } from "vitest";
-import type { Validator } from "@/lib/devnet/validator";
+import type { Validator } from "@/lib/scenarios/driver/validator";
 import { viewOf } from "@/lib/trace/testing/samples";
 import { expect as expectOf } from "./matchers";
 

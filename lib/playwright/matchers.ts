@@ -1,8 +1,8 @@
 /** `toFinalize` and `toAgree`. Each waits for something to happen; with `.not`, it must not happen during the wait. */
 import { setTimeout } from "node:timers/promises";
 import { expect as base, type Expect, type ExpectMatcherState, type MatcherReturnType } from "@playwright/test";
-import { checkArguments, isValidator } from "@/lib/devnet/arguments";
-import type { Validator } from "@/lib/devnet/validator";
+import { checkArguments, isValidator } from "@/extras/devnet/arguments";
+import type { Validator } from "@/lib/scenarios/driver/validator";
 import type { TxStatus } from "@/lib/trace/trace";
 import { MATCHER_CALLS } from "./arguments";
 import { inTime, POLL_MS } from "./inTime";

@@ -2,10 +2,10 @@
 import { writeFile } from "node:fs/promises";
 import type { TestInfo } from "@playwright/test";
 import { fromHex } from "@/lib/base/bytes";
-import type { Launched } from "@/lib/devnet/devnet";
-import type { Round } from "@/lib/devnet/rounds";
-import { isOpen, type Validator } from "@/lib/devnet/validator";
-import { payloadLine } from "@/lib/page/selectors/payload";
+import type { Launched } from "@/extras/devnet/devnet";
+import type { Round } from "@/lib/scenarios/driver/rounds";
+import { isOpen, type Validator } from "@/lib/scenarios/driver/validator";
+import { payloadLine } from "@/lib/trace/selectors/payload";
 import type { ListedTransaction } from "@/lib/trace/recent";
 import { inTime } from "./inTime";
 import { withoutSteps } from "./steps";

@@ -3,12 +3,12 @@
 import type { BrowserContext, TestInfo } from "@playwright/test";
 import { createSerialQueue } from "@/lib/base/serialQueue";
 import { countOf } from "@/lib/base/words";
-import { type Devnet, type EvmDevnet, type Launched, launchDevnet } from "@/lib/devnet/devnet";
-import type { FailedRound, FailRoundOptions } from "@/lib/devnet/failDuring";
-import { failRound, type RoundStep } from "@/lib/devnet/failRound";
-import type { DevnetOptions } from "@/lib/devnet/options";
-import type { Round } from "@/lib/devnet/rounds";
-import { isOpen, partition, type Several, type Validator } from "@/lib/devnet/validator";
+import { type Devnet, type EvmDevnet, type Launched, launchDevnet } from "@/extras/devnet/devnet";
+import type { FailedRound, FailRoundOptions } from "@/lib/scenarios/driver/failDuring";
+import { failRound, type RoundStep } from "@/lib/scenarios/driver/failRound";
+import type { DevnetOptions } from "@/extras/devnet/options";
+import type { Round } from "@/lib/scenarios/driver/rounds";
+import { isOpen, partition, type Several, type Validator } from "@/lib/scenarios/driver/validator";
 import type { Status } from "@/lib/validator/session/status";
 import { healDevnet, readyDevnet, sharedDevnets } from "./devnets";
 import { approversIn, seatLatecomer } from "./join";

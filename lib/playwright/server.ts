@@ -1,8 +1,8 @@
 /** The server of a worker's tables: one that the worker starts when it needs it, or the one of `roundtableServer`. */
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
-import { type Command, startCommand } from "@/lib/devnet/command";
-import { requestMark } from "@/lib/gateway/archive/markRequests";
+import { type Command, startCommand } from "@/extras/devnet/command";
+import { requestMark } from "@/extras/gateway/archive/markRequests";
 import type { NetworkId } from "@/lib/protocol/chain/ids";
 
 export interface Server {

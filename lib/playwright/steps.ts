@@ -2,9 +2,9 @@
 import { AsyncLocalStorage } from "node:async_hooks";
 import { test } from "@playwright/test";
 import { present } from "@/lib/base/assert";
-import { checkArguments, shown } from "@/lib/devnet/arguments";
-import type { EvmDevnet } from "@/lib/devnet/devnet";
-import type { Validator } from "@/lib/devnet/validator";
+import { checkArguments, shown } from "@/extras/devnet/arguments";
+import type { EvmDevnet } from "@/extras/devnet/devnet";
+import type { Validator } from "@/lib/scenarios/driver/validator";
 import { callsOf } from "./arguments";
 import type { Tab } from "./tab";
 

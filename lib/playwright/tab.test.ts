@@ -1,5 +1,5 @@
 import { expectTypeOf, test } from "vitest";
-import type { Validator } from "@/lib/devnet/validator";
+import type { Validator } from "@/lib/scenarios/driver/validator";
 import type { Fault } from "@/lib/trace/fault";
 import type { Tab } from "./tab";
 

@@ -2,7 +2,7 @@ import { once } from "node:events";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { requestJson } from "@/lib/devnet/control";
+import { requestJson } from "@/extras/devnet/control";
 import { createTable, untilServed } from "./tabs";
 
 test("the requests of the fixture and of a devnet avoid the test's fetch, and ask MSW to pass them", async () => {

@@ -1,5 +1,5 @@
 import { afterEach, expect, test, vi } from "vitest";
-import type { Validator } from "@/lib/devnet/validator";
+import type { Validator } from "@/lib/scenarios/driver/validator";
 import type { Fault } from "@/lib/trace/fault";
 import { BEFORE_ALL } from "@/lib/trace/reduce";
 import { drawn, entered, peerUp, viewOf } from "@/lib/trace/testing/samples";

@@ -1,11 +1,11 @@
 /** Says what each validator is waiting for, in the words of the page. */
 import { messageOf } from "@/lib/base/messageOf";
 import { countOf } from "@/lib/base/words";
-import type { Validator } from "@/lib/devnet/validator";
-import { explain, plain } from "@/lib/page/selectors/explain";
-import { faultWords } from "@/lib/page/selectors/faultWords";
-import { listWords, seatName } from "@/lib/page/selectors/rounds";
-import { isSilent } from "@/lib/page/selectors/seatSummary";
+import type { Validator } from "@/lib/scenarios/driver/validator";
+import { explain, plain } from "@/lib/trace/selectors/explain";
+import { faultWords } from "@/lib/trace/selectors/faultWords";
+import { listWords, seatName } from "@/lib/trace/selectors/rounds";
+import { isSilent } from "@/lib/trace/selectors/seatSummary";
 import { currentRound } from "@/lib/trace/phase";
 import type { View } from "@/lib/trace/view";
 import { inTime } from "./inTime";

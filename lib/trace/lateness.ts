@@ -1,7 +1,7 @@
 /**
  * Each seat's median proposal delay, and the rule that calls a proposer consistently late. A late proposer collects more
  * transactions, which it can then reorder. A slow link or a slow device has the same symptom, so lateness proves nothing.
- * lib/lab/simulator/lateness.slow.test.ts checks the thresholds.
+ * extras/simulator/lateness.slow.test.ts checks the thresholds.
  */
 import { upperMedian } from "@/lib/base/statistics";
 import type { Seat } from "@/lib/protocol/chain/ids";

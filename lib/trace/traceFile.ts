@@ -2,7 +2,7 @@
  * The format of trace files, one JSON value per line: a header, the view before the first event, the events, and the
  * validator's recorded inputs, with which the trace can be verified (lib/validator/worker/replay.ts). The reader
  * refuses what it does not understand and names the line. It also opens traces of simulated runs
- * (lib/lab/simulator/traces/traceLines.ts), which have one perspective per validator.
+ * (extras/simulator/traces/traceLines.ts), which have one perspective per validator.
  */
 import { boundedJson, JSON_LIMITS } from "@/lib/base/json";
 import { fromText, toText } from "@/lib/base/plainText";
@@ -21,7 +21,7 @@ import type { View } from "./view";
 
 /** The version of the format; a reader refuses any other. */
 const FILE_VERSION = 1;
-/** The version of simulated runs, from lib/lab/simulator/traces/traceLines.ts. */
+/** The version of simulated runs, from extras/simulator/traces/traceLines.ts. */
 const RUN_VERSION = 2;
 
 /** Largest file that is written. */

@@ -41,7 +41,7 @@ export interface BesideResults extends Machine {
   readonly runs: readonly BesideRun[];
 }
 
-/** The file in bench/ for the results of these ways. Results without tabs never replace the README's figures. */
+/** The file in tools/bench/results/ for the results of these ways. Results without tabs never replace the README's figures. */
 export function fileOf(ways: readonly Way[]): "beside" | "distance" | "headless" {
   if (ways.includes("tabs")) return "beside";
   return ways.every((way) => way === "far") ? "distance" : "headless";

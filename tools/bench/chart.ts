@@ -29,7 +29,7 @@ export function headlineChart(beside: readonly BesideRun[], thin: readonly ThinR
   const rows = setups.flatMap(([name, runs]) => drawRow(name, runs) ?? []);
   const [width, height] = [2 * MARGIN + COLUMNS.length * COLUMN_WIDTH, HEAD_HEIGHT + rows.length * ROW_HEIGHT + 6];
   return `<svg xmlns="http://www.w3.org/2000/svg" width="${width}" height="${height}" viewBox="0 0 ${width} ${height}" font-family="system-ui, sans-serif" font-size="13">
-<!-- Generated from bench/*.json by tools/bench/chart.ts. -->
+<!-- Generated from tools/bench/results/*.json by tools/bench/chart.ts. -->
 <title>Roundtable beside CometBFT</title>
 <style>@media (prefers-color-scheme: dark) { ${DARK} }</style>
 <rect class="card" fill="#fff" width="100%" height="100%" rx="8"/>

@@ -1,4 +1,4 @@
-/** The tables in the docs match the stored results in bench/*.json. */
+/** The tables in the docs match the stored results in tools/bench/results/*.json. */
 import { readFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { describe, expect, test } from "vitest";

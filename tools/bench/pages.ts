@@ -1,5 +1,5 @@
 /**
- * Generates the tables of README.md and docs/internals from the stored results in bench/*.json. Each table stands between
+ * Generates the tables of README.md and docs/internals from the stored results in tools/bench/results/*.json. Each table stands between
  * two marker comments. Commands with `--save` call {@link keepFigures}; `npm run bench -- --tables` only regenerates.
  */
 
@@ -7,7 +7,7 @@ import { readFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { assert } from "@/lib/base/assert";
 import { ROOT } from "@/lib/cli/tools";
-import { writeDurablySync } from "@/lib/files/durable";
+import { writeDurablySync } from "@/lib/base/files/durable";
 import { apiTable } from "@/tools/bench/api/results";
 import { evmTable } from "@/tools/bench/evm/results";
 import { relayTable } from "@/tools/bench/relay/results";

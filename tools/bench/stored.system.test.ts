@@ -61,7 +61,7 @@ test("a new result has the current release and rules version", () => {
 });
 
 test("the list of stale results names the file and the command of each, or says that there is none", () => {
-  const run = { file: "bench/a.json", command: "npm run a", commit: "1234567", release: "1.0.0", rulesVersion: 8 };
+  const run = { file: "tools/bench/results/a.json", command: "npm run a", commit: "1234567", release: "1.0.0", rulesVersion: 8 };
   expect(staleText([run])).toMatch(/^\| bench\/a\.json +\| release 1\.0\.0, rules version 8 +\| npm run a +\|$/m);
   expect(staleText([])).toMatch(/^All stored results are current/);
 });

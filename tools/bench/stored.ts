@@ -1,10 +1,10 @@
-/** Reads and writes the stored results in bench/*.json, and lists those that need a new run. */
+/** Reads and writes the stored results in tools/bench/results/*.json, and lists those that need a new run. */
 
 import { readFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { VERSION } from "@/lib/base/version";
 import { ROOT } from "@/lib/cli/tools";
-import { writeDurablySync } from "@/lib/files/durable";
+import { writeDurablySync } from "@/lib/base/files/durable";
 import { RULES_VERSION } from "@/lib/trace/rules";
 import type { ApiResults } from "@/tools/bench/api/results";
 import type { EvmResults } from "@/tools/bench/evm/results";
@@ -22,7 +22,7 @@ import type { TabCosts } from "./tabCosts";
 import { markdownTable } from "./table";
 import type { ThinResults } from "./thin";
 
-/** The content of each committed file in bench/, by the file's name without `.json`. */
+/** The content of each committed file in tools/bench/results/, by the file's name without `.json`. */
 export interface Stored {
   readonly campaign: CampaignResults;
   readonly beside: BesideResults;
@@ -75,14 +75,14 @@ export function staleResults(): readonly StaleResult[] {
     .runs.filter(isOutdated)
     .map(({ name, commit, release, rulesVersion }) => {
       const command = `npm run campaign -- --only ${name}`;
-      return { file: "bench/campaign.json", command, commit, release, rulesVersion };
+      return { file: "tools/bench/results/campaign.json", command, commit, release, rulesVersion };
     });
   const benchmarks = BENCHMARKS.flatMap((name) => {
     const old = sourcesOf(name).find(({ release }) => release !== VERSION);
     if (old === undefined) return [];
     const { commit, release, rulesVersion } = old;
     return [
-      { file: `bench/${name}.json`, command: `npm run bench -- all --only ${name}`, commit, release, rulesVersion },
+      { file: `tools/bench/results/${name}.json`, command: `npm run bench -- all --only ${name}`, commit, release, rulesVersion },
     ];
   });
   return [...campaign, ...benchmarks];

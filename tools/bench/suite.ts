@@ -1,7 +1,7 @@
 /** The benchmarks that the manual shows, and the commands with which `npm run bench -- all` measures them. */
 
 /**
- * In the order of their importance. Each name is also the name of a file in bench/, and of a table in
+ * In the order of their importance. Each name is also the name of a file in tools/bench/results/, and of a table in
  * docs/internals/benchmarks.md.
  */
 export const BENCHMARKS = [

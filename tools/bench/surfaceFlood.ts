@@ -5,7 +5,7 @@
  */
 import { connect } from "node:net";
 import { setPriority } from "node:os";
-import { RAW_REQUESTS } from "@/lib/network/server/testing/rawRequests";
+import { RAW_REQUESTS } from "@/lib/server/testing/rawRequests";
 
 /** The server delays rejections, so a high request rate needs many connections. The server allows 2,048 per address. */
 const CONNECTIONS = 1_000;

@@ -1,21 +1,21 @@
 /**
  * Bundles the `roundtable` command for the package: modules that the commands share, and one script for each thread of a devnet.
- * V8 can cache a script's code (lib/cli/build/entry.ts), and Node takes over a millisecond to load each module.
+ * V8 can cache a script's code (lib/commands/entry.ts), and Node takes over a millisecond to load each module.
  */
 import { writeFileSync } from "node:fs";
 import { isBuiltin } from "node:module";
 import { join } from "node:path";
 import { type BuildOptions, build, type Plugin } from "esbuild";
-import type { DevnetThread } from "@/lib/cli/build/entry";
+import type { DevnetThread } from "@/lib/commands/entry";
 import { ROOT } from "@/lib/cli/tools";
 import { bundledIn } from "./licenses";
 
 /** The server and the validators have one entry, which imports the code of only one of them. */
 const SCRIPTS: Record<DevnetThread, BuildOptions> = {
-  server: { entryPoints: ["lib/cli/commands/devnet.ts"], external: ["@/lib/cli/devnet/validators"] },
-  validators: { entryPoints: ["lib/cli/commands/devnet.ts"], external: ["@/lib/cli/devnet/devnet"] },
-  gateway: { entryPoints: ["lib/cli/commands/gateway.ts"] },
-  chain: { entryPoints: ["lib/gateway/evm/worker.ts"] },
+  server: { entryPoints: ["extras/devnet/commands/devnet.ts"], external: ["@/extras/devnet/cli/validators"] },
+  validators: { entryPoints: ["extras/devnet/commands/devnet.ts"], external: ["@/extras/devnet/cli/devnet"] },
+  gateway: { entryPoints: ["extras/gateway/commands/gateway.ts"] },
+  chain: { entryPoints: ["extras/headless/ethereum/worker.ts"] },
 };
 /** Next.js is copied beside the bundle. WebRTC and SQLite are native code. pg-native is an optional dependency of pg. */
 const EXTERNAL = ["next", "@roamhq/wrtc", "libsql", "pg-native"];
@@ -38,7 +38,7 @@ export async function bundleCommand(dist: string): Promise<readonly string[]> {
   const { metafile } = await build({
     ...FOR_NODE,
     metafile: true,
-    entryPoints: { cli: "lib/cli/build/entry.ts" },
+    entryPoints: { cli: "lib/commands/entry.ts" },
     outdir: dist,
     outExtension: { ".js": ".mjs" },
     splitting: true,

@@ -2,7 +2,7 @@ import { execFileSync } from "node:child_process";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { expect, test } from "vitest";
-import { testFolder } from "@/lib/files/testing/folders";
+import { testFolder } from "@/lib/base/files/testing/folders";
 import { CHART_PATH } from "@/tools/bench/pages";
 import { commitNow } from "./commit";
 
@@ -20,7 +20,7 @@ test("changed source marks the commit as dirty, and the files that a benchmark w
     mkdirSync(dirname(join(folder, path)), { recursive: true });
     writeFileSync(join(folder, path), text);
   };
-  const generated = ["bench/beside.json", "README.md", "docs/internals/benchmarks.md", CHART_PATH];
+  const generated = ["tools/bench/results/beside.json", "README.md", "docs/internals/benchmarks.md", CHART_PATH];
   for (const path of [...generated, "lib/source.ts"]) write(path, "committed");
   git("init");
   git("add", ".");

@@ -4,7 +4,7 @@ import { mkdtempSync, readFileSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, posix, resolve } from "node:path";
 import { ROOT, toolEntry } from "@/lib/cli/tools";
-import { removeTreeSync } from "@/lib/files/rename";
+import { removeTreeSync } from "@/lib/base/files/rename";
 
 /** `import … from "./x"` and `export … from "./x"`, over as many lines as they take. */
 const FROM_BESIDE = /^(?:import|export)\b[^;]*?\bfrom "(\.\/\w+)";\n/gm;
@@ -33,7 +33,7 @@ function importedOnce(text: string): string {
   });
 }
 
-/** Returns what TypeScript declares for a module, such as `lib/sdk/index`. */
+/** Returns what TypeScript declares for a module, such as `extras/sdk/index`. */
 export type ReadDeclarations = (module: string) => string;
 
 /** Runs TypeScript on the entries and all that they import. */

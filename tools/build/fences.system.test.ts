@@ -8,7 +8,7 @@ import { dirname, join, resolve } from "node:path";
 import { beforeAll, describe, expect, test } from "vitest";
 import { copyTree } from "@/lib/cli/copyTree";
 import { ROOT, toolEntry } from "@/lib/cli/tools";
-import { suiteFolder } from "@/lib/files/testing/folders";
+import { suiteFolder } from "@/lib/base/files/testing/folders";
 import { LAYERS } from "@/tools/layers/layers";
 import type { Layer } from "@/tools/layers/protocolLayers";
 import { writeFences } from "./fences";
@@ -45,8 +45,8 @@ const PLANTS: readonly (readonly [string, string, string | undefined])[] = [
   ["components/b14.tsx", importing("@/lib/network/links/x"), "noRestrictedImports"],
   ["app/b15.ts", importing("@/lib/validator/runtime/x"), "noRestrictedImports"],
   ["app/a5.ts", importing("@/components/x"), undefined],
-  ["lib/lab/simulator/a6.ts", importing("@/lib/protocol/consensus/x"), undefined],
-  ["lib/lab/simulator/b16.ts", importing("@/components/x"), "noRestrictedImports"],
+  ["extras/simulator/a6.ts", importing("@/lib/protocol/consensus/x"), undefined],
+  ["extras/simulator/b16.ts", importing("@/components/x"), "noRestrictedImports"],
   ["lib/protocol/consensus/a7.test.ts", importing("@/lib/protocol/crypto/x"), undefined],
   ["lib/protocol/consensus/a8.test.ts", importing("vitest"), undefined],
   ["lib/protocol/consensus/a14.test.ts", importing("@/tools/testing/solidity"), undefined],
@@ -72,21 +72,21 @@ const PLANTS: readonly (readonly [string, string, string | undefined])[] = [
   ["lib/validator/machine/state/b19.ts", importing("@/lib/validator/machine/sync/x"), "noRestrictedImports"],
   ["lib/validator/machine/sync/b20.ts", importing("@/lib/validator/machine/validator"), "noRestrictedImports"],
   ["lib/validator/machine/sync/b21.ts", importing("@/lib/validator/storage/store"), "noRestrictedImports"],
-  ["lib/gateway/server/b24.ts", importing("@/lib/network/server/hub"), "noRestrictedImports"],
-  ["lib/gateway/server/a13.ts", importing("@/lib/network/http/body"), undefined],
+  ["extras/gateway/server/b24.ts", importing("@/lib/server/hub"), "noRestrictedImports"],
+  ["extras/gateway/server/a13.ts", importing("@/lib/server/http/body"), undefined],
   ["lib/cli/b22.ts", importing("playwright"), "noRestrictedImports"],
   ["lib/cli/b23.ts", importing("@/tools/browser/browser"), "noRestrictedImports"],
   ["tools/a12.ts", importing("playwright"), undefined],
-  ["lib/port/d1.ts", 'import type { Y } from "./d2";\nexport type X = Y | 1;', "noImportCycles"],
-  ["lib/port/d2.ts", 'import type { X } from "@/lib/port/d1";\nexport type Y = X | 2;', "noImportCycles"],
-  ["lib/port/e1.ts", longFunction, "noExcessiveLinesPerFunction"],
-  ["lib/port/e2.ts", "export const x = 1;\n".repeat(401), "noExcessiveLinesPerFile"],
-  ["lib/port/e3.ts", "export const x = (y: any) => y;", "noExplicitAny"],
-  ["lib/port/e4.ts", "console.log(1);", "noConsole"],
-  ["lib/port/e5.ts", 'export * from "./a";', "noReExportAll"],
-  ["lib/port/e6.ts", "async function f() {}\nf();", "noFloatingPromises"],
-  ["lib/port/e7.test.ts", 'import { test } from "vitest";\ntest.only("x", () => {});', "noFocusedTests"],
-  ["lib/port/e8.test.ts", 'import { test } from "vitest";\ntest.skip("x", () => {});', "noSkippedTests"],
+  ["lib/validator/port/d1.ts", 'import type { Y } from "./d2";\nexport type X = Y | 1;', "noImportCycles"],
+  ["lib/validator/port/d2.ts", 'import type { X } from "@/lib/validator/port/d1";\nexport type Y = X | 2;', "noImportCycles"],
+  ["lib/validator/port/e1.ts", longFunction, "noExcessiveLinesPerFunction"],
+  ["lib/validator/port/e2.ts", "export const x = 1;\n".repeat(401), "noExcessiveLinesPerFile"],
+  ["lib/validator/port/e3.ts", "export const x = (y: any) => y;", "noExplicitAny"],
+  ["lib/validator/port/e4.ts", "console.log(1);", "noConsole"],
+  ["lib/validator/port/e5.ts", 'export * from "./a";', "noReExportAll"],
+  ["lib/validator/port/e6.ts", "async function f() {}\nf();", "noFloatingPromises"],
+  ["lib/validator/port/e7.test.ts", 'import { test } from "vitest";\ntest.only("x", () => {});', "noFocusedTests"],
+  ["lib/validator/port/e8.test.ts", 'import { test } from "vitest";\ntest.skip("x", () => {});', "noSkippedTests"],
   ["lib/cli/f1.test.ts", importing("node:child_process"), "plugin"],
   ["lib/cli/f2.slow.test.ts", importing("node:net"), "plugin"],
   ["lib/cli/f3.system.test.ts", importing("node:net"), undefined],
@@ -134,9 +134,9 @@ describe("the list of allowed imports (LAYERS)", () => {
     expect(upward).toEqual([]);
   });
 
-  test("lets no folder of lib/evm import lib/bridge", () => {
+  test("lets no folder of extras/ethereum import extras/bridge", () => {
     const named = layers.flatMap(([folder, { folders, tests = [] }]) =>
-      folder.startsWith("lib/evm/") ? [...folders, ...tests] : [],
+      folder.startsWith("extras/ethereum/") ? [...folders, ...tests] : [],
     );
     expect(named.filter((name) => name === "lib" || name.startsWith("bridge/"))).toEqual([]);
   });

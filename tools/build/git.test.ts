@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { testFolder } from "@/lib/files/testing/folders";
+import { testFolder } from "@/lib/base/files/testing/folders";
 import { gitOutput } from "./git";
 
 test("in a source archive, a command that needs Git says so in one line", () => {

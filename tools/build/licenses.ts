@@ -3,7 +3,7 @@ import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { build, type Metafile } from "esbuild";
 import { ROOT } from "@/lib/cli/tools";
-import multicall3 from "@/lib/evm/chain/multicall3.json" with { type: "json" };
+import multicall3 from "@/extras/ethereum/chain/multicall3.json" with { type: "json" };
 import { WASM_MODULES } from "./wasm";
 
 const SQLITE = "@sqlite.org/sqlite-wasm";

@@ -7,7 +7,7 @@ import { pathToFileURL } from "node:url";
 import { expect, test } from "vitest";
 import { copyReleasedManual } from "@/lib/cli/build/releasedManual";
 import { ROOT } from "@/lib/cli/tools";
-import { testFolder } from "@/lib/files/testing/folders";
+import { testFolder } from "@/lib/base/files/testing/folders";
 
 const PROGRAM = "tools/commands/postpack.ts";
 const TARBALL = "sample-1.0.0.tgz";

@@ -4,7 +4,7 @@ import { basename, resolve } from "node:path";
 import { build } from "esbuild";
 import { present } from "@/lib/base/assert";
 import { ROOT } from "@/lib/cli/tools";
-import { BROWSER_CHECK } from "@/lib/network/http/browserCheck";
+import { BROWSER_CHECK } from "@/lib/server/http/browserCheck";
 import { bundleOptions, documentOf, FONT, fontRules, hashSource, PAGE, WORKERS } from "./sandboxParts";
 
 const NEW_WORKER =

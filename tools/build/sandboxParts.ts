@@ -8,12 +8,12 @@ import { resolve } from "node:path";
 import tailwind from "@tailwindcss/postcss";
 import type { BuildOptions, Plugin } from "esbuild";
 import postcss, { type AcceptedPlugin } from "postcss";
-import { SANDBOX_MARK } from "@/lib/cli/build/sandboxExport";
+import { SANDBOX_MARK } from "@/extras/sandbox/cli/sandboxExport";
 import { ROOT } from "@/lib/cli/tools";
 
-export const PAGE = "components/sandbox/staticPage.tsx";
+export const PAGE = "extras/sandbox/ui/staticPage.tsx";
 /** The workers that a sandbox starts, by their option `name`. */
-export const WORKERS = { sandbox: "lib/lab/sandbox/worker.ts", ring: "lib/page/ring/worker.ts" };
+export const WORKERS = { sandbox: "extras/sandbox/worker.ts", ring: "lib/page/ring/worker.ts" };
 export const FONT = "node_modules/geist/dist/fonts/geist-sans/Geist-Variable.woff2";
 
 const WITHOUT_NEXT: Plugin = {

@@ -1,6 +1,6 @@
 /**
  * The SDK as it is installed elsewhere, as `roundtable/sdk` and as the package roundtable-sdk, with examples/ledger and the
- * manual's programs. Its calls are tested in lib/sdk; a real gateway answers it in e2e/package.
+ * manual's programs. Its calls are tested in extras/sdk; a real gateway answers it in e2e/package.
  */
 import { execFile } from "node:child_process";
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -10,14 +10,14 @@ import { gzipSync } from "node:zlib";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { VERSION } from "@/lib/base/version";
 import { copyTree } from "@/lib/cli/copyTree";
-import { serveGateway } from "@/lib/cli/testing/gatewayServer";
+import { serveGateway } from "@/extras/sdk/testing/gatewayServer";
 import { programArgs, ROOT, toolEntry } from "@/lib/cli/tools";
-import { suiteFolder } from "@/lib/files/testing/folders";
+import { suiteFolder } from "@/lib/base/files/testing/folders";
 import { txIdOf } from "@/lib/protocol/chain/transaction";
 import { growingChain } from "@/lib/protocol/lightClient/testing/growingChain";
 import { txOf } from "@/lib/protocol/lightClient/testing/realChain";
-import { createTestGateway } from "@/lib/sdk/testing/gateway";
-import { addAnswered, sealingChain } from "@/lib/sdk/testing/sealingChain";
+import { createTestGateway } from "@/extras/sdk/testing/gateway";
+import { addAnswered, sealingChain } from "@/extras/sdk/testing/sealingChain";
 import { blocksIn } from "@/tools/checks/markdown";
 import { installSdk } from "@/tools/testing/installSdk";
 
@@ -176,7 +176,7 @@ test("the example in first-transaction.md saves a receipt that `roundtable verif
   const printed = await programOf("docs/getting-started/first-transaction.md")();
   expect(printed).toMatch(new RegExp(`^accepted \\w{64}\\nfinal in block ${chain.blocks.length} at index \\d+\\n$`));
   const receipt = join(home, "ben", "ledger", "receipt.json");
-  const verify = [...programArgs("lib/cli/commands/verify.ts"), receipt, "--network", link];
+  const verify = [...programArgs("extras/sdk/commands/verify.ts"), receipt, "--network", link];
   expect((await run(process.execPath, verify, { cwd: ROOT })).stdout).toContain("my first transaction");
 });
 
@@ -184,7 +184,7 @@ test("the example in sealed-transactions.md saves a receipt that proves the decr
   const sealingLink = await newSealingTable();
   expect(await programOf("docs/guides/sealed-transactions.md", sealingLink)()).toBe("opened buy 5 at 101\n");
   const receipt = join(home, "ben", "ledger", "receipt.json");
-  const verify = [...programArgs("lib/cli/commands/verify.ts"), receipt, "--network", sealingLink];
+  const verify = [...programArgs("extras/sdk/commands/verify.ts"), receipt, "--network", sealingLink];
   expect((await run(process.execPath, verify, { cwd: ROOT })).stdout).toContain("Opened payload: buy 5 at 101");
 });
 

@@ -1,5 +1,5 @@
 /**
- * The package roundtable-sdk, made of lib/sdk: one ES module that needs no other package, its types and its manual. The
+ * The package roundtable-sdk, made of extras/sdk: one ES module that needs no other package, its types and its manual. The
  * module runs in Node and in browsers. A second module, `roundtable-sdk/viem`, imports the first and viem. A third file has
  * the WebAssembly for envelopes. The first module imports it with the first envelope, and uses JavaScript if it is missing.
  * The verifying transport imports a fourth file with its first read, and a fifth, which has the EVM, with its first call.
@@ -15,19 +15,19 @@ import { VERSION } from "@/lib/base/version";
 import { releasedManual } from "@/lib/cli/build/releasedManual";
 import { tarballOf } from "@/lib/cli/build/tarball";
 import { ROOT } from "@/lib/cli/tools";
-import { removeTreeSync } from "@/lib/files/rename";
+import { removeTreeSync } from "@/lib/base/files/rename";
 import { declarations } from "./declarations";
 import { bundledIn, licensesOf } from "./licenses";
 
 /** The source of each file of the package. */
 const MODULES = {
-  "index.mjs": "lib/sdk/index",
+  "index.mjs": "extras/sdk/index",
   "curve.mjs": "lib/protocol/crypto/wasm/wasmCurve",
-  "viem.mjs": "lib/sdk/viem",
-  "verifying.mjs": "lib/sdk/verifying/reader",
-  "engine.mjs": "lib/sdk/verifying/localCall",
-  "bridge.mjs": "lib/bridge/user/actions",
-  "portal.mjs": "lib/sdk/verifying/portal",
+  "viem.mjs": "extras/sdk/ethereum/viem",
+  "verifying.mjs": "extras/sdk/ethereum/verifying/reader",
+  "engine.mjs": "extras/sdk/ethereum/verifying/localCall",
+  "bridge.mjs": "extras/bridge/user/actions",
+  "portal.mjs": "extras/sdk/ethereum/verifying/portal",
 };
 
 /** Resolves to the tarball, and the size of the module when it is compressed. */
@@ -45,7 +45,7 @@ export async function packSdk(): Promise<{ readonly tarball: Buffer; readonly mo
 export async function buildSdk(folder: string): Promise<Buffer> {
   const bundled = await Promise.all(Object.entries(MODULES).map((module) => buildModule(folder, ...module)));
   writeFileSync(join(folder, "LICENSES.txt"), licensesOf(bundled.flat()));
-  for (const [name, text] of declarations(["lib/sdk/index.ts", "lib/sdk/viem.ts"], TYPE_IMPORTS))
+  for (const [name, text] of declarations(["extras/sdk/index.ts", "extras/sdk/ethereum/viem.ts"], TYPE_IMPORTS))
     writeFileSync(join(folder, `${name}.d.ts`), text);
   // Node can `require` an ES module, but TypeScript's node16 mode does not let a CommonJS file use that module's types.
   copyFileSync(join(folder, "index.d.ts"), join(folder, "index.d.cts"));
@@ -63,7 +63,7 @@ const IMPORT_INSTEAD: Plugin = {
     onResolve({ filter: /^viem(\/op-stack)?$/ }, () => ({ external: true }));
     onResolve({ filter: /^@\/lib\/sdk\/error$/ }, () => index);
     onResolve({ filter: /^\.\/(index|error)$/ }, ({ resolveDir }) =>
-      resolveDir === resolve(ROOT, "lib/sdk") ? index : undefined,
+      resolveDir === resolve(ROOT, "extras/sdk") ? index : undefined,
     );
   },
 };

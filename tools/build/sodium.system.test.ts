@@ -2,7 +2,7 @@ import { execFileSync } from "node:child_process";
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { suiteFolder } from "@/lib/files/testing/folders";
+import { suiteFolder } from "@/lib/base/files/testing/folders";
 import { licensesOf } from "./licenses";
 import { copySodium } from "./sodium";
 

@@ -1,7 +1,7 @@
 import { gunzipSync } from "node:zlib";
 import { expect, test } from "vitest";
-import evm from "@/lib/evm/engine/wasm/module.json" with { type: "json" };
-import { FILE_POLICY } from "@/lib/network/http/policy";
+import evm from "@/extras/ethereum/engine/wasm/module.json" with { type: "json" };
+import { FILE_POLICY } from "@/lib/server/http/policy";
 import built from "@/lib/protocol/crypto/wasm/module.json" with { type: "json" };
 import { WASM_MODULES, wasmSourcesFingerprint } from "./wasm";
 

@@ -26,7 +26,7 @@ export const WASM_MODULES = {
     rustFlags: ["-Ctarget-feature=+simd128"],
   },
   evm: {
-    folder: resolve(ROOT, "lib/evm/engine/wasm"),
+    folder: resolve(ROOT, "extras/ethereum/engine/wasm"),
     file: "roundtable_evm.wasm",
     isGzipped: true,
     // By default, k256 uses 64-bit limbs here. WebAssembly has no 128-bit product, so those are much slower.

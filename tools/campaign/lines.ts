@@ -1,6 +1,6 @@
 /** Turns the JSON outputs of each kind of run into its line in the manual. The exit codes decide whether a run passed. */
 import type { JSONReport, JSONReportSuite, JSONReportTest } from "playwright/types/testReporter";
-import type { SwapResult } from "@/lib/lab/simulator/campaigns/swaps";
+import type { SwapResult } from "@/extras/simulator/campaigns/swaps";
 import { figure } from "@/tools/bench/table";
 import type { Figures as HourFigures } from "@/tools/chaos/figures";
 import type { Figures as FloodFigures } from "@/tools/commands/benchSurface";

@@ -2,8 +2,8 @@
 import { createHash } from "node:crypto";
 import { existsSync, mkdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { writeDurablySync } from "@/lib/files/durable";
-import { removeFileSync } from "@/lib/files/rename";
+import { writeDurablySync } from "@/lib/base/files/durable";
+import { removeFileSync } from "@/lib/base/files/rename";
 import { gitOutput } from "@/tools/build/git";
 import type { Outcome } from "./campaign";
 import type { Step } from "./plan";

@@ -1,6 +1,6 @@
 /** The judgement of a two-hour soak test, on series with the noise and the sawtooth of real processes. */
 import { expect, test } from "vitest";
-import { integer, randomStream } from "@/lib/lab/simulator/world/random";
+import { integer, randomStream } from "@/extras/simulator/world/random";
 import { findLeaks } from "./leaks";
 import { judgeShortRun, type Sample } from "./soak";
 

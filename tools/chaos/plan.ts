@@ -3,7 +3,7 @@
  * always left running. The real length of an outage depends on the machine, so the caller reports which seats are still
  * offline.
  */
-import { integer, pick, type Random, randomStream, unit } from "@/lib/lab/simulator/world/random";
+import { integer, pick, type Random, randomStream, unit } from "@/extras/simulator/world/random";
 
 export const BLOWS = ["kill tab", "kill browser", "freeze", "reload", "pause", "close"] as const;
 export type Blow = (typeof BLOWS)[number];

@@ -7,7 +7,7 @@ import { join, parse } from "node:path";
 import { getHeapCodeStatistics, setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 import { isMainThread } from "node:worker_threads";
-import { renameWithRetrySync } from "@/lib/files/rename";
+import { renameWithRetrySync } from "@/lib/base/files/rename";
 
 export interface Usage {
   /** The name of the file that Node.js or lib/cli/run.mjs was started with, without its extension. */

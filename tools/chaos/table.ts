@@ -1,7 +1,7 @@
 /** The table of `npm run chaos -- hour`: opens its seats, injects the planned faults and submits transactions. */
 
 import { setTimeout as pause } from "node:timers/promises";
-import { pick, type Random, randomStream } from "@/lib/lab/simulator/world/random";
+import { pick, type Random, randomStream } from "@/extras/simulator/world/random";
 import { PRESETS, withSealing } from "@/lib/protocol/chain/params";
 import { quorum } from "@/lib/protocol/chain/quorum";
 import { createTable } from "@/tools/harness/tables";

@@ -4,8 +4,8 @@
  */
 import { setTimeout as pause } from "node:timers/promises";
 import { messageOf } from "@/lib/base/messageOf";
-import type { Client } from "@/lib/sdk/api";
-import type { RoundtableFault, Submitted } from "@/lib/sdk/values";
+import type { Client } from "@/extras/sdk/api";
+import type { RoundtableFault, Submitted } from "@/extras/sdk/values";
 
 export interface Traffic {
   readonly accepted: number;

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { integer, randomStream } from "@/lib/lab/simulator/world/random";
+import { integer, randomStream } from "@/extras/simulator/world/random";
 import { SAMPLES_MIN, trendOf } from "./trend";
 
 const MINUTE_MS = 60_000;

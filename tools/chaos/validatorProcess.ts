@@ -1,5 +1,5 @@
 /** Headless validators as processes, for `npm run chaos -- soak`. */
-import type { HeadlessEvent } from "@/lib/validator/headless/events";
+import type { HeadlessEvent } from "@/extras/headless/events";
 import { startPeer, UNSUPERVISED } from "@/tools/harness/peers";
 import type { Started } from "@/tools/harness/process";
 import type { Workspace } from "@/tools/harness/workspace";

@@ -1,6 +1,6 @@
 /** The churn of `npm run chaos -- soak`: one validator, observers and API clients repeatedly join and leave. */
 import { setTimeout as pause } from "node:timers/promises";
-import { createClient } from "@/lib/sdk/client";
+import { createClient } from "@/extras/sdk/client";
 import { startValidator, type ValidatorProcess, type ValidatorWanted } from "./validatorProcess";
 
 /** The pause between two visits. The next constants are the length of the validator's outage and of a visit. */

@@ -5,8 +5,8 @@ import { readFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { ROOT } from "@/lib/cli/tools";
-import { type Served, serveOverSockets } from "@/lib/gateway/testing/sockets";
-import { startTestGateway, type TestGateway } from "@/lib/gateway/testing/testGateway";
+import { type Served, serveOverSockets } from "@/extras/gateway/testing/sockets";
+import { startTestGateway, type TestGateway } from "@/extras/gateway/testing/testGateway";
 import { blocksIn } from "./markdown";
 
 const page = readFileSync(resolve(ROOT, "docs/reference/http-api.md"), "utf8");

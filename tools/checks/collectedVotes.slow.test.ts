@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
 import { present } from "@/lib/base/assert";
-import { advance, createSandbox, perform } from "@/lib/lab/sandbox/table";
+import { advance, createSandbox, perform } from "@/extras/sandbox/table";
 import { votingOf } from "@/lib/page/selectors/quorum";
-import { SETTINGS } from "@/lib/port/sandbox";
+import { SETTINGS } from "@/lib/validator/port/sandbox";
 
 const WATCHER = 7;
 

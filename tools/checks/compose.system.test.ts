@@ -4,7 +4,7 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { programArgs, ROOT } from "@/lib/cli/tools";
-import { PROXY } from "@/lib/settings/variables";
+import { PROXY } from "@/lib/server/settings/variables";
 import { COMPOSE_FILE, readServices } from "./composeFile";
 
 const services = readServices();

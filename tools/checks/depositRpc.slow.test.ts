@@ -10,17 +10,17 @@ import {
   walletActionsL2,
 } from "viem/op-stack";
 import { expect, test } from "vitest";
-import { createBoundBridge, createTestBridge, depositAt, SEATS } from "@/lib/bridge/chain/testing/testBridge";
-import { depositHash, encodeDeposit } from "@/lib/bridge/format/deposit";
-import { hashOfWords } from "@/lib/bridge/format/parts";
-import { PASSER } from "@/lib/bridge/portal/passer";
-import { controlPayload } from "@/lib/evm/chain/controls";
-import { ACCOUNTS, sign } from "@/lib/evm/chain/testing/testChain";
-import { entriesOf } from "@/lib/evm/development/log";
-import { formatBlock, formatReceipts } from "@/lib/evm/rpc/format";
-import { hexOf } from "@/lib/evm/rpc/params";
-import { serveChain } from "@/lib/evm/rpc/testing/testServer";
-import { proveBlock } from "@/lib/sdk/verifying/bodies";
+import { createBoundBridge, createTestBridge, depositAt, SEATS } from "@/extras/bridge/chain/testing/testBridge";
+import { depositHash, encodeDeposit } from "@/extras/bridge/format/deposit";
+import { hashOfWords } from "@/extras/bridge/format/parts";
+import { PASSER } from "@/extras/bridge/portal/passer";
+import { controlPayload } from "@/extras/ethereum/chain/controls";
+import { ACCOUNTS, sign } from "@/extras/ethereum/chain/testing/testChain";
+import { entriesOf } from "@/extras/ethereum/development/log";
+import { formatBlock, formatReceipts } from "@/extras/ethereum/rpc/format";
+import { hexOf } from "@/extras/ethereum/rpc/params";
+import { serveChain } from "@/extras/ethereum/rpc/testing/testServer";
+import { proveBlock } from "@/extras/sdk/ethereum/verifying/bodies";
 
 const [ALICE, BOB] = ACCOUNTS;
 const PAID = depositAt(0, { data: "0x1234" });

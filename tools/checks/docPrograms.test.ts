@@ -9,7 +9,7 @@ const RUNNERS = [
   "e2e/program/usingPrograms.spec.ts",
   "e2e/package/ownTests.ts",
   "e2e/package/ownDevnets.ts",
-  "lib/cli/devnet/evm.story.test.ts",
+  "extras/devnet/cli/evm.story.test.ts",
 ];
 /** The runners would miss a program that is marked with one of these languages. */
 const OTHER_NAMES = ["javascript", "mjs", "cjs", "jsx", "ts", "typescript", "mts", "tsx"];

@@ -16,7 +16,7 @@ const sources = readSources();
 const environment = environmentIn(sources);
 /** Names that other programs and the examples read, which the pages may mention. */
 const FOREIGN = /^(NODE_|npm_|DEBIAN_|FOUNDRY_|LC_ALL$|OPTIONS$|RPC_URL$|TABLE_URL$|PRIVATE_KEY$)/;
-/** Commands of the package (lib/cli/commands/roundtable.ts). */
+/** Commands of the package (lib/commands/roundtable.ts). */
 const PACKAGED = Object.keys(SUMMARIES);
 /** The changelog tells users to stop passing these. */
 const REMOVED_FLAGS = ["ignore-older"];

@@ -1,13 +1,13 @@
 /** B4: after a freeze, each way to send says that the chain has ended. frozenTable.system.test.ts has the gateway's ways. */
 import { custom } from "viem";
 import { expect, test } from "vitest";
-import { createBoundBridge, depositAt, SEATS } from "@/lib/bridge/chain/testing/testBridge";
-import { ACCOUNTS, sign } from "@/lib/evm/chain/testing/testChain";
-import { developmentNode } from "@/lib/evm/development/development";
-import { DEVELOPMENT_ACCOUNTS } from "@/lib/evm/development/keys";
-import { hexOf } from "@/lib/evm/rpc/params";
-import { serveChain } from "@/lib/evm/rpc/testing/testServer";
-import { createSender } from "@/lib/sdk/viemSender";
+import { createBoundBridge, depositAt, SEATS } from "@/extras/bridge/chain/testing/testBridge";
+import { ACCOUNTS, sign } from "@/extras/ethereum/chain/testing/testChain";
+import { developmentNode } from "@/extras/ethereum/development/development";
+import { DEVELOPMENT_ACCOUNTS } from "@/extras/ethereum/development/keys";
+import { hexOf } from "@/extras/ethereum/rpc/params";
+import { serveChain } from "@/extras/ethereum/rpc/testing/testServer";
+import { createSender } from "@/extras/sdk/ethereum/viemSender";
 import { createApi } from "@/lib/validator/session/api";
 
 const [ALICE, BOB] = ACCOUNTS;

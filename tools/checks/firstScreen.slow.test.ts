@@ -5,11 +5,11 @@
 
 import { expect, test } from "vitest";
 import { present } from "@/lib/base/assert";
-import { advance, createSandbox, perform, type Sandbox } from "@/lib/lab/sandbox/table";
-import { copyOf } from "@/lib/lab/sandbox/timeline";
+import { advance, createSandbox, perform, type Sandbox } from "@/extras/sandbox/table";
+import { copyOf } from "@/extras/sandbox/timeline";
 import { hasFailed, nextToSilence, silenceOf, silenceStage } from "@/lib/page/selectors/silence";
-import { LIVING_SETTINGS, LIVING_SPEED, SILENT, SUBMIT_MS } from "@/lib/page/state/sandbox/livingTable";
-import { paymentOf } from "@/lib/port/samplePayments";
+import { LIVING_SETTINGS, LIVING_SPEED, SILENT, SUBMIT_MS } from "@/extras/sandbox/page/livingTable";
+import { paymentOf } from "@/lib/validator/port/samplePayments";
 
 const STORY_MS = 30_000 * LIVING_SPEED;
 /** More than one height, so that the silence begins in every phase and hits every seat. */

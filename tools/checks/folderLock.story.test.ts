@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { Worker } from "node:worker_threads";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { programArgs } from "@/lib/cli/tools";
-import { acquireLock, guardOf } from "@/lib/validator/headless/fileLock";
+import { acquireLock, guardOf } from "@/extras/headless/fileLock";
 import { openWorkspace, type Workspace } from "@/tools/harness/workspace";
 
 const HOLDER = programArgs("tools/checks/lockHolder.ts");

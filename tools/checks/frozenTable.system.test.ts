@@ -1,12 +1,12 @@
 /** B4: what a gateway and the SDK tell a sender after a real freeze, with and without validators. */
 import { toHex } from "viem";
 import { expect, onTestFinished, test } from "vitest";
-import { readStatus } from "@/lib/bridge/l1/read";
-import { startRelayer } from "@/lib/bridge/relay/relayer";
-import { deposit, freezing, withdrawal } from "@/lib/bridge/user/actions";
-import { transact } from "@/lib/bridge/user/sender";
-import { DEVELOPMENT_ACCOUNTS } from "@/lib/evm/development/keys";
-import { createClient } from "@/lib/sdk/client";
+import { readStatus } from "@/extras/bridge/l1/read";
+import { startRelayer } from "@/extras/bridge/relayer/relayer";
+import { deposit, freezing, withdrawal } from "@/extras/bridge/user/actions";
+import { transact } from "@/extras/bridge/user/sender";
+import { DEVELOPMENT_ACCOUNTS } from "@/extras/ethereum/development/keys";
+import { createClient } from "@/extras/sdk/client";
 import { DEADLINE_SECONDS, ETHER, PATIENCE, startSettledTable } from "@/tools/harness/settledTable";
 
 const [RELAYER, ALICE] = DEVELOPMENT_ACCOUNTS;

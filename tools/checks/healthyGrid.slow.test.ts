@@ -1,10 +1,10 @@
 import { expect, test } from "vitest";
 import { present } from "@/lib/base/assert";
-import { advance, createSandbox } from "@/lib/lab/sandbox/table";
+import { advance, createSandbox } from "@/extras/sandbox/table";
 import { gapsAroundMissedTurns, withAbsences } from "@/lib/page/selectors/gridGaps";
 import { gridRows } from "@/lib/page/selectors/gridRows";
 import { gridColumns } from "@/lib/page/selectors/roundsGrid";
-import { SETTINGS } from "@/lib/port/sandbox";
+import { SETTINGS } from "@/lib/validator/port/sandbox";
 
 const ROUNDS = 30;
 

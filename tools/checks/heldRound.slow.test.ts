@@ -1,15 +1,15 @@
 /** Plays the edge cases at a simulated table, and compares each step's text with the view that it displays. */
 import { expect, test } from "vitest";
 import { present } from "@/lib/base/assert";
-import { advance, createSandbox, perform, type Seen, wallMs, watch } from "@/lib/lab/sandbox/table";
-import { SCENARIOS } from "@/lib/lab/scenarios/all";
+import { advance, createSandbox, perform, type Seen, wallMs, watch } from "@/extras/sandbox/table";
+import { SCENARIOS } from "@/lib/scenarios/all";
 import { createDisplayedView } from "@/lib/page/state/display/displayedView";
 import { createPlayer } from "@/lib/page/state/history/player";
 import { createWalk } from "@/lib/page/state/history/walk";
 import { holdFailures } from "@/lib/page/state/lab/holdFailures";
 import { createLab } from "@/lib/page/state/lab/lab";
 import { moveOn, screenOf } from "@/lib/page/state/presenting/lesson";
-import { type Command, SETTINGS } from "@/lib/port/sandbox";
+import { type Command, SETTINGS } from "@/lib/validator/port/sandbox";
 import { PRESETS } from "@/lib/protocol/chain/params";
 import { createHistory } from "@/lib/trace/history";
 import { currentRound } from "@/lib/trace/phase";

@@ -1,9 +1,9 @@
 /** A simulated table without transactions, which seat 0 wakes when its Live view would. */
 import { expect, test } from "vitest";
 import { present } from "@/lib/base/assert";
-import { advance, createSandbox, perform, watch } from "@/lib/lab/sandbox/table";
+import { advance, createSandbox, perform, watch } from "@/extras/sandbox/table";
 import { wakingOccasion } from "@/lib/page/state/display/useKeptPace";
-import { SETTINGS } from "@/lib/port/sandbox";
+import { SETTINGS } from "@/lib/validator/port/sandbox";
 import { phaseOf } from "@/lib/trace/phase";
 
 test.each([

@@ -37,9 +37,9 @@ describe("the folders listed in architecture.md", () => {
     expect(found).toEqual([]);
   });
 
-  test("begin with the core folders, which come before lib/evm and lib/bridge", () => {
+  test("begin with the core folders, which come before extras/ethereum and extras/bridge", () => {
     const rows: string[] = read("docs/internals/architecture.md").match(/^\|[^|\n]+(?=\| core +\|)/gm) ?? [];
-    const firstOptional = Math.min(order.indexOf("lib/evm"), order.indexOf("lib/bridge"));
+    const firstOptional = Math.min(order.indexOf("extras/ethereum"), order.indexOf("extras/bridge"));
     expect(rows.flatMap(codeIn)).toEqual(order.slice(0, firstOptional));
   });
 

@@ -1,6 +1,6 @@
 /** What a page in Markdown names: its links, its headings as anchors, and what stands in code. */
 import { lexer, type MarkedToken, walkTokens } from "marked";
-import { pageOf } from "@/lib/page/manual/manual";
+import { pageOf } from "@/extras/manual/manual";
 
 /** Every token of a page in order, nested tokens too. */
 function tokensIn(page: string): readonly MarkedToken[] {

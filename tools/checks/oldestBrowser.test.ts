@@ -4,7 +4,7 @@
  */
 import { transformSync } from "esbuild";
 import { expect, test } from "vitest";
-import { BROWSER_CHECK } from "@/lib/network/http/browserCheck";
+import { BROWSER_CHECK } from "@/lib/server/http/browserCheck";
 import { readSources } from "@/tools/testing/sources";
 
 const NODE_ONLY =

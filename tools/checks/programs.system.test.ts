@@ -7,7 +7,7 @@ import { copyFileSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { beforeAll, describe, expect, test } from "vitest";
 import { ROOT, toolEntry } from "@/lib/cli/tools";
-import { suiteFolder } from "@/lib/files/testing/folders";
+import { suiteFolder } from "@/lib/base/files/testing/folders";
 import { LAYERS } from "@/tools/layers/layers";
 import type { Layer } from "@/tools/layers/protocolLayers";
 

@@ -1,9 +1,9 @@
 /** The page's client with the real sandbox host, which neither of their folders may import. */
 import { expect, test } from "vitest";
-import { createSandboxHost } from "@/lib/lab/sandbox/host";
-import { createSandboxClient } from "@/lib/page/state/sandbox/sandboxClient";
-import { submitAnew } from "@/lib/page/state/sandbox/submitAnew";
-import { type FromSandbox, SETTINGS } from "@/lib/port/sandbox";
+import { createSandboxHost } from "@/extras/sandbox/host";
+import { createSandboxClient } from "@/extras/sandbox/page/sandboxClient";
+import { submitAnew } from "@/extras/sandbox/page/submitAnew";
+import { type FromSandbox, SETTINGS } from "@/lib/validator/port/sandbox";
 
 test("a text that is typed twice in a sandbox makes two transactions", async () => {
   const post = (data: FromSandbox) => queueMicrotask(() => worker.onmessage?.({ data } as MessageEvent<FromSandbox>));

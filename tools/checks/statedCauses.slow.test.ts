@@ -2,11 +2,11 @@
 
 import { expect, test } from "vitest";
 import { present } from "@/lib/base/assert";
-import { loadDapp } from "@/lib/lab/sandbox/ethereum/dapp";
-import { createSandbox, perform, type Sandbox, type Seen, step, watch } from "@/lib/lab/sandbox/table";
-import { playScenario } from "@/lib/lab/sandbox/testing/playScenario";
-import { LISTED_SCENARIOS } from "@/lib/lab/scenarios/groups";
-import type { Act } from "@/lib/lab/scenarios/scenario";
+import { loadDapp } from "@/extras/sandbox/ethereum/dapp";
+import { createSandbox, perform, type Sandbox, type Seen, step, watch } from "@/extras/sandbox/table";
+import { playScenario } from "@/extras/sandbox/testing/playScenario";
+import { LISTED_SCENARIOS } from "@/lib/scenarios/groups";
+import type { Act } from "@/lib/scenarios/scenario";
 import { whyFailed } from "@/lib/page/selectors/whyFailed";
 import { explainRound } from "@/lib/page/state/history/explainRound";
 import type { Fault } from "@/lib/trace/fault";

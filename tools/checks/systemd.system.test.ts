@@ -4,7 +4,7 @@ import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { programArgs, ROOT } from "@/lib/cli/tools";
-import { testFolder } from "@/lib/files/testing/folders";
+import { testFolder } from "@/lib/base/files/testing/folders";
 
 const FOLDER = join(ROOT, "examples/systemd");
 const hasSystemd = spawnSync("systemd-analyze", ["--version"]).status === 0;

@@ -1,6 +1,6 @@
 /**
  * The verifying transport of the installed package, in Node and in Chromium, behind a proxy to a real devnet. Forgeries that
- * need the validators' keys are in lib/sdk/verifying.
+ * need the validators' keys are in extras/sdk/ethereum/verifying.
  */
 import { execFile } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -17,14 +17,14 @@ import { createWalletClient, type Hex, http, publicActions } from "viem";
 import { privateKeyToAccount } from "viem/accounts";
 import { afterAll, beforeAll, beforeEach, describe, expect, onTestFinished, test } from "vitest";
 import { present } from "@/lib/base/assert";
-import type { Announcement } from "@/lib/cli/devnet/announcement";
+import type { Announcement } from "@/extras/devnet/cli/announcement";
 import { ROOT } from "@/lib/cli/tools";
-import { type Certificate, certificateCodec } from "@/lib/evm/certificates/format";
-import { bytesOf, hexOf } from "@/lib/evm/rpc/params";
-import { STORE_ABI as abi, STORE_CODE } from "@/lib/evm/rpc/testing/testServer";
+import { type Certificate, certificateCodec } from "@/extras/ethereum/certificates/format";
+import { bytesOf, hexOf } from "@/extras/ethereum/rpc/params";
+import { STORE_ABI as abi, STORE_CODE } from "@/extras/ethereum/rpc/testing/testServer";
 import { listenLocally } from "@/lib/network/testing/loopback";
-import type { TestResponse } from "@/lib/sdk/testing/responses";
-import type * as Sdk from "@/lib/sdk/viem";
+import type { TestResponse } from "@/extras/sdk/testing/responses";
+import type * as Sdk from "@/extras/sdk/ethereum/viem";
 import { findBrowser } from "@/tools/browser/browser";
 import { bundledIn } from "@/tools/build/licenses";
 import { type EvmDevnet, startEvmDevnet } from "@/tools/harness/devnet";

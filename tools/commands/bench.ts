@@ -1,4 +1,4 @@
-/** `npm run bench` without a benchmark's name: works on the stored results in bench/, and measures nothing. */
+/** `npm run bench` without a benchmark's name: works on the stored results in tools/bench/results/, and measures nothing. */
 import { err } from "@/lib/base/result";
 import { type OptionSpec, type Options, optionRows, parseOptions } from "@/lib/cli/arguments";
 import { runCommand } from "@/lib/cli/command";
@@ -7,7 +7,7 @@ import { staleResults, staleText } from "@/tools/bench/stored";
 import { helpText } from "@/tools/help";
 
 const OPTIONS = {
-  tables: { type: "flag", what: "regenerate the tables in the docs from bench/*.json" },
+  tables: { type: "flag", what: "regenerate the tables in the docs from tools/bench/results/*.json" },
   stale: { type: "flag", what: "list the stored results of older releases, and the test runs of older rules" },
   json: { type: "flag", what: "with --stale: print the list as JSON" },
 } as const satisfies Record<string, OptionSpec>;

@@ -1,7 +1,7 @@
 /** `npm run bench -- api`: measures the HTTP API and the SDK on a table of four headless validators and a gateway. */
 import type { OptionSpec, Options } from "@/lib/cli/arguments";
 import { EXIT_USAGE, giveUp } from "@/lib/cli/command";
-import { STREAMS_MAX } from "@/lib/gateway/server/limits";
+import { STREAMS_MAX } from "@/extras/gateway/server/limits";
 import { LARGE_BYTES, measureCatchUp, measureLarge, measureOverload } from "@/tools/bench/api/capacity";
 import { parseNames, parseRates } from "@/tools/bench/api/options";
 import { findPackage, PACKAGE_OPTION } from "@/tools/bench/api/package";
@@ -34,7 +34,7 @@ const OPTIONS = {
   "overload-seconds": { type: "integer", what: "overload: duration of the load", min: 3, max: 600, default: 60 },
   package: PACKAGE_OPTION,
   json: { type: "flag", what: "print the results as JSON" },
-  save: { type: "flag", what: "store the results in bench/api.json and update the docs" },
+  save: { type: "flag", what: "store the results in tools/bench/results/api.json and update the docs" },
 } as const satisfies Record<string, OptionSpec>;
 
 type Wanted = Options<typeof OPTIONS>;

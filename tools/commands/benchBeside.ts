@@ -68,7 +68,7 @@ const OPTIONS = {
   json: { type: "flag", what: "print the results as JSON" },
   save: {
     type: "flag",
-    what: "update the docs and bench/beside.json; without tabs, headless.json; far alone, distance.json; thin, thin.json",
+    what: "update the docs and tools/bench/results/beside.json; without tabs, headless.json; far alone, distance.json; thin, thin.json",
   },
 } as const satisfies Record<string, OptionSpec>;
 

@@ -2,7 +2,7 @@
 import { setTimeout as pause } from "node:timers/promises";
 import { parseEther } from "viem";
 import type { OptionSpec, Options } from "@/lib/cli/arguments";
-import { DEVELOPMENT_ACCOUNTS } from "@/lib/evm/development/keys";
+import { DEVELOPMENT_ACCOUNTS } from "@/extras/ethereum/development/keys";
 import { bridgeTable, meetsTargets } from "@/tools/bench/bridge";
 import { withDevnet } from "@/tools/bench/evm/nodes";
 import { commandNow, originNow } from "@/tools/bench/origin";
@@ -14,7 +14,7 @@ import { runWith } from "@/tools/help";
 const OPTIONS = {
   times: { type: "integer", what: "number of deposits, and of withdrawals", min: 1, max: 500, default: 20 },
   json: { type: "flag", what: "print the results as JSON" },
-  save: { type: "flag", what: "store the results in bench/, and update the docs" },
+  save: { type: "flag", what: "store the results in tools/bench/results/, and update the docs" },
 } as const satisfies Record<string, OptionSpec>;
 
 process.exit(await runWith("bench bridge", OPTIONS, benchBridge));

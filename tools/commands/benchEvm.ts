@@ -41,7 +41,7 @@ const OPTIONS = {
     default: 16_384,
   },
   json: { type: "flag", what: "print the results as JSON" },
-  save: { type: "flag", what: "replace the results in bench/evm.json, and update the docs" },
+  save: { type: "flag", what: "replace the results in tools/bench/results/evm.json, and update the docs" },
 } as const satisfies Record<string, OptionSpec>;
 
 type Wanted = Options<typeof OPTIONS>;

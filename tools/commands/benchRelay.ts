@@ -23,7 +23,7 @@ const OPTIONS = {
   },
   package: { ...PACKAGE_OPTION, what: `for the server: ${PACKAGE_OPTION.what}` },
   json: { type: "flag", what: "print the results as JSON" },
-  save: { type: "flag", what: "replace the results in bench/relay.json, and update the docs" },
+  save: { type: "flag", what: "replace the results in tools/bench/results/relay.json, and update the docs" },
 } as const satisfies Record<string, OptionSpec>;
 
 process.exit(await runWith("bench relay", OPTIONS, benchRelay));

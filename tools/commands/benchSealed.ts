@@ -20,7 +20,7 @@ const OPTIONS = {
     default: 5,
   },
   json: { type: "flag", what: "print the results as JSON" },
-  save: { type: "flag", what: "store the results in bench/sealed.json and update the docs" },
+  save: { type: "flag", what: "store the results in tools/bench/results/sealed.json and update the docs" },
 } as const satisfies Record<string, OptionSpec>;
 
 process.exitCode = await runWith("bench sealed", OPTIONS, benchSealed);

@@ -24,7 +24,7 @@ const OPTIONS = {
   webrtc: { type: "flag", what: "with --real: connect the validators over WebRTC instead of TCP" },
   seconds: { type: "integer", what: "duration of each run, in seconds", min: 1, max: 3_600, default: 10 },
   json: { type: "flag", what: "print the results as JSON" },
-  save: { type: "flag", what: "store the results in bench/; without --real, also update the docs" },
+  save: { type: "flag", what: "store the results in tools/bench/results/; without --real, also update the docs" },
 } as const satisfies Record<string, OptionSpec>;
 type SavedRun = RealSeatsResults["runs"][number];
 type Wanted = Options<typeof OPTIONS>;

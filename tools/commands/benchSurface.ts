@@ -12,7 +12,7 @@ import { setTimeout as pause } from "node:timers/promises";
 import { assert } from "@/lib/base/assert";
 import type { OptionSpec, Options } from "@/lib/cli/arguments";
 import { ROOT } from "@/lib/cli/tools";
-import { STREAMS_PER_ADDRESS_MAX } from "@/lib/network/server/streams/streams";
+import { STREAMS_PER_ADDRESS_MAX } from "@/lib/server/streams/streams";
 import { percentiles } from "@/tools/bench/statistics";
 import type { FloodCounts } from "@/tools/bench/surfaceFlood";
 import { onServer } from "@/tools/browser/stage";

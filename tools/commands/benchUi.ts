@@ -21,7 +21,7 @@ const OPTIONS = {
   beside: { type: "text", what: "folder of another built checkout to compare with", default: "" },
   rate: { type: "integer", what: "transactions per second in tiles and tabs", min: 0, max: 1_000, default: 0 },
   json: { type: "flag", what: "print only the results, as JSON" },
-  save: { type: "flag", what: "store the results in bench/tabs.json and the docs" },
+  save: { type: "flag", what: "store the results in tools/bench/results/tabs.json and the docs" },
 } as const satisfies Record<string, OptionSpec>;
 
 type Wanted = Options<typeof OPTIONS>;

@@ -1,5 +1,5 @@
 /**
- * `npm run campaign`: runs every kind of long test (tools/campaign/plan.ts), and writes the results to bench/campaign.json
+ * `npm run campaign`: runs every kind of long test (tools/campaign/plan.ts), and writes the results to tools/bench/results/campaign.json
  * and the manual. A step that fails does not stop the others. Exit codes: 0 all steps passed, 1 a step failed or has not
  * run, 64 invalid arguments.
  */

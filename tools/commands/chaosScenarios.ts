@@ -10,8 +10,8 @@ import { upperMedian } from "@/lib/base/statistics";
 import { countOf } from "@/lib/base/words";
 import { runCommand } from "@/lib/cli/command";
 import { QUIET_ENV, ROOT, run, toolEntry } from "@/lib/cli/tools";
-import { removeFileSync } from "@/lib/files/rename";
-import { LIVE_SCENARIOS } from "@/lib/lab/scenarios/all";
+import { removeFileSync } from "@/lib/base/files/rename";
+import { LIVE_SCENARIOS } from "@/lib/scenarios/all";
 import { helpText } from "@/tools/help";
 
 const REPORT = "test-results/scenarios.json";

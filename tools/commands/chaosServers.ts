@@ -3,7 +3,7 @@
  * and leave tables and send signaling messages. Fails if anything that a server acknowledged is lost.
  */
 import type { OptionSpec, Options } from "@/lib/cli/arguments";
-import { POSTGRES_FOLDER } from "@/lib/network/testing/postgres";
+import { POSTGRES_FOLDER } from "@/extras/postgres/testing/postgres";
 import { EXIT_UNAVAILABLE } from "@/tools/browser/stage";
 import { runWith } from "@/tools/help";
 import { startFleet } from "@/tools/servers/fleet";

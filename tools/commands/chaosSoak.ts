@@ -10,7 +10,7 @@ import { setTimeout as pause } from "node:timers/promises";
 import { countOf } from "@/lib/base/words";
 import type { OptionSpec, Options } from "@/lib/cli/arguments";
 import { SEALED_MAX_DEFAULT } from "@/lib/protocol/chain/params";
-import { createClient } from "@/lib/sdk/client";
+import { createClient } from "@/extras/sdk/client";
 import { serveBundle } from "@/tools/browser/served";
 import { onServer } from "@/tools/browser/stage";
 import { buildProbe } from "@/tools/chaos/buildProbe";

@@ -33,7 +33,7 @@ const OPTIONS = {
   preset: { type: "choice", what: "preset for the round timing", of: PRESET_NAMES, default: "fast" },
   hidden: { type: "flag", what: "keep all tabs but one in the background, where the browser throttles them" },
   json: { type: "flag", what: "print only the results, as JSON" },
-  save: { type: "flag", what: "store the results in bench/demo.json and update the docs" },
+  save: { type: "flag", what: "store the results in tools/bench/results/demo.json and update the docs" },
 } as const satisfies Record<string, OptionSpec>;
 
 /**

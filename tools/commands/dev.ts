@@ -2,8 +2,8 @@
 import { exitSoon, runCommand } from "@/lib/cli/command";
 import type { Listening } from "@/lib/cli/server/listen";
 import type { Pages } from "@/lib/cli/server/serve";
-import { readFlags } from "@/lib/cli/server/settings";
-import { runWebServer } from "@/lib/cli/server/webServer";
+import { readFlags } from "@/lib/commands/serverSettings";
+import { runWebServer } from "@/lib/commands/webServer";
 import { ROOT } from "@/lib/cli/tools";
 import { helpText } from "@/tools/help";
 

@@ -4,8 +4,8 @@ import { constants, setPriority } from "node:os";
 import { dirname } from "node:path";
 import { isBundleFresh } from "@/lib/cli/build/bundle";
 import { IN_BACKGROUND, OFFERED } from "@/lib/cli/build/offers";
-import { removeTreeSync, renameWithRetrySync } from "@/lib/files/rename";
-import { PROCESSES } from "@/lib/validator/headless/processes";
+import { removeTreeSync, renameWithRetrySync } from "@/lib/base/files/rename";
+import { PROCESSES } from "@/lib/base/files/processes";
 import { assemblePackage } from "@/tools/build/assemble";
 
 // The server's first visitors come first.

@@ -5,7 +5,7 @@
  */
 import { countOf } from "@/lib/base/words";
 import { runCommand } from "@/lib/cli/command";
-import type { Tally } from "@/lib/lab/simulator/campaigns/campaign";
+import type { Tally } from "@/extras/simulator/campaigns/campaign";
 import { parseSimArgs, type SimPlan, USAGE } from "@/tools/sim/args";
 import { partsOf } from "@/tools/sim/parts";
 import { runParts } from "@/tools/sim/pool";

@@ -1,15 +1,15 @@
 /**
- * `npm run sim -- model`: visits every state of the model of the voting rules (lib/lab/simulator/model/model.ts), of the
+ * `npm run sim -- model`: visits every state of the model of the voting rules (extras/simulator/model/model.ts), of the
  * model of validator set changes (seatModel.ts) and of the revival (revivalModel.ts), and of variants with a broken rule. Exit codes: 0 success, 2 an
  * invariant is violated, 4 a broken variant was not detected, 64 invalid arguments.
  */
 
 import { countOf } from "@/lib/base/words";
 import type { OptionSpec, Options } from "@/lib/cli/arguments";
-import { MODEL_BUGS, type Model, ROUNDS_MAX } from "@/lib/lab/simulator/model/model";
-import { type Exploration, explore } from "@/lib/lab/simulator/model/modelSearch";
-import { exploreRevivals, REVIVAL_BUGS, type RevivalModel } from "@/lib/lab/simulator/model/revivalModel";
-import { exploreSeats, HEIGHTS_MAX, SEAT_BUGS, type SeatModel } from "@/lib/lab/simulator/model/seatModel";
+import { MODEL_BUGS, type Model, ROUNDS_MAX } from "@/extras/simulator/model/model";
+import { type Exploration, explore } from "@/extras/simulator/model/modelSearch";
+import { exploreRevivals, REVIVAL_BUGS, type RevivalModel } from "@/extras/simulator/model/revivalModel";
+import { exploreSeats, HEIGHTS_MAX, SEAT_BUGS, type SeatModel } from "@/extras/simulator/model/seatModel";
 import { runWith } from "@/tools/help";
 import { EXIT } from "@/tools/sim/report";
 

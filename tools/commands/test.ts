@@ -10,7 +10,7 @@ import { isBundleFresh } from "@/lib/cli/build/bundle";
 import { buildWithOffers } from "@/lib/cli/build/offers";
 import { runCommand } from "@/lib/cli/command";
 import { programArgs, ROOT, toolEntry } from "@/lib/cli/tools";
-import { removeFileSync } from "@/lib/files/rename";
+import { removeFileSync } from "@/lib/base/files/rename";
 import { findBrowser } from "@/tools/browser/browser";
 import { writeFences } from "@/tools/build/fences";
 import { codeFingerprint } from "@/tools/campaign/progress";

@@ -2,7 +2,7 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { ROOT } from "@/lib/cli/tools";
-import { MANUAL_PATHS, PUBLIC_PATHS } from "@/lib/page/manual/files";
+import { MANUAL_PATHS, PUBLIC_PATHS } from "@/lib/server/published/files";
 import { trackedForPublishing } from "./published";
 
 test.runIf(existsSync(join(ROOT, ".git")))("a server publishes every page, example and picture that Git tracks", () => {

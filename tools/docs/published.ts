@@ -1,9 +1,9 @@
-/** Derives the list of the files that a server publishes (lib/page/manual/files.ts) from the files that Git tracks. */
+/** Derives the list of the files that a server publishes (lib/server/published/files.ts) from the files that Git tracks. */
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { gitOutput } from "@/tools/build/git";
 
-export const PUBLISHED_LIST = "lib/page/manual/published.json";
+export const PUBLISHED_LIST = "lib/server/published/published.json";
 
 /** `files` in package.json must match these too. The deployment templates are packed by tools/build/templates.ts. */
 const KINDS = [

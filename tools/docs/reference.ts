@@ -6,16 +6,16 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { present } from "@/lib/base/assert";
-import { createRelayerMetrics } from "@/lib/cli/relay/monitor";
+import { createRelayerMetrics } from "@/extras/bridge/cli/monitor";
 import { ROOT } from "@/lib/cli/tools";
-import { createValidatorMetrics } from "@/lib/cli/validator/metrics";
-import { NO_VITALS } from "@/lib/cli/validator/readiness";
-import { codesWith, problemOf as gatewayProblem, isApiCode } from "@/lib/gateway/problems";
-import { noCounts, relayMetrics } from "@/lib/network/server/relay/metrics";
+import { createValidatorMetrics } from "@/extras/headless/cli/validator/metrics";
+import { NO_VITALS } from "@/extras/headless/cli/validator/readiness";
+import { codesWith, problemOf as gatewayProblem, isApiCode } from "@/extras/gateway/problems";
+import { noCounts, relayMetrics } from "@/lib/server/relay/metrics";
 import { problemSchema, problemOf as serverProblem } from "@/lib/network/signaling/problem";
 import { CHANGE_BYTES_MIN, PARAM_RANGES, PRESETS } from "@/lib/protocol/chain/params";
-import { variableRows } from "@/lib/settings/read";
-import { PROXY } from "@/lib/settings/variables";
+import { variableRows } from "@/lib/server/settings/read";
+import { PROXY } from "@/lib/server/settings/variables";
 import { readHelp } from "@/tools/testing/help";
 import { callEntry, typeEntry } from "./calls";
 import { commandEntry, variableTable } from "./commands";
@@ -28,8 +28,8 @@ import { readDeclared } from "./types";
 const FOLDER = "docs/reference";
 const BLOCK = /^(<!-- generated: ([\w-]+) ?(.*?) -->)\n[\s\S]*?^<!-- end -->/gm;
 const TYPED_FILES = [
-  "lib/sdk/index.ts",
-  "lib/sdk/error.ts",
+  "extras/sdk/index.ts",
+  "extras/sdk/error.ts",
   "lib/validator/session/api.ts",
   "lib/validator/session/faults.ts",
   "lib/validator/session/seatsApi.ts",
@@ -37,10 +37,10 @@ const TYPED_FILES = [
   "lib/playwright/roundtable.ts",
   "lib/playwright/tab.ts",
   "lib/playwright/tabs.ts",
-  "lib/devnet/devnet.ts",
-  "lib/devnet/options.ts",
-  "lib/devnet/rounds.ts",
-  "lib/devnet/failDuring.ts",
+  "extras/devnet/devnet.ts",
+  "extras/devnet/options.ts",
+  "lib/scenarios/driver/rounds.ts",
+  "lib/scenarios/driver/failDuring.ts",
 ];
 
 export interface Page {

@@ -1,7 +1,7 @@
 /** The table of limits in docs/reference/json-rpc.md. */
 import { JSON_LIMITS } from "@/lib/base/json";
-import { TARIFF } from "@/lib/evm/engine/work";
-import * as limits from "@/lib/evm/rpc/limits";
+import { TARIFF } from "@/extras/ethereum/engine/work";
+import * as limits from "@/extras/ethereum/rpc/limits";
 import { table } from "./markdown";
 
 export const rpcLimitTable = (): string => table(["what", "limit", "when it is exceeded"], ROWS);

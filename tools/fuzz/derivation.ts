@@ -1,9 +1,9 @@
 /** Fuzzes the derivation of the Ethereum chain: two nodes get the same table blocks, and must derive the same blocks. */
 import { type Hex, numberToHex } from "viem";
 import { type Bytes, fromHex } from "@/lib/base/bytes";
-import { controlPayload, TIMESTAMP_MAX } from "@/lib/evm/chain/controls";
-import { faucetRequest, GRANTS_MAX } from "@/lib/evm/chain/faucet";
-import { createSealedTable } from "@/lib/evm/chain/testing/sealedTable";
+import { controlPayload, TIMESTAMP_MAX } from "@/extras/ethereum/chain/controls";
+import { faucetRequest, GRANTS_MAX } from "@/extras/ethereum/chain/faucet";
+import { createSealedTable } from "@/extras/ethereum/chain/testing/sealedTable";
 import {
   ACCOUNTS,
   createTestChain,
@@ -11,10 +11,10 @@ import {
   secondRules,
   sign,
   tableBlock,
-} from "@/lib/evm/chain/testing/testChain";
-import type { EvmChain, TableBlock } from "@/lib/evm/chain/types";
-import { SYSTEM_CONTRACTS } from "@/lib/evm/engine/systemContracts";
-import { hexOf } from "@/lib/evm/rpc/params";
+} from "@/extras/ethereum/chain/testing/testChain";
+import type { EvmChain, TableBlock } from "@/extras/ethereum/chain/types";
+import { SYSTEM_CONTRACTS } from "@/extras/ethereum/engine/systemContracts";
+import { hexOf } from "@/extras/ethereum/rpc/params";
 import type { EvmParams } from "@/lib/protocol/chain/evmParams";
 import { type Draw, sampleBytes } from "@/lib/protocol/chain/testing/samples";
 import type { Transaction } from "@/lib/protocol/chain/transaction";

@@ -1,6 +1,6 @@
 /** Creates a room with members, and valid requests from those members that the fuzzer then mutates. */
 
-import { type Server, START_MS, startServer, streamId } from "@/lib/network/server/testing/serverFixtures";
+import { type Server, START_MS, startServer, streamId } from "@/lib/server/testing/serverFixtures";
 import { type RoomCode, recordField } from "@/lib/network/signaling/fields";
 import { type Created, type SignalMessage, signalMessageSchema, toJson } from "@/lib/network/signaling/messages";
 import { createPerson, foundTable, type Person } from "@/lib/network/signaling/testing/fixtures";

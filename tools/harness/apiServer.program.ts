@@ -7,11 +7,11 @@ import { once } from "node:events";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { ok } from "@/lib/base/result";
-import { FRONT_OPTIONS } from "@/lib/network/http/serverOptions";
-import { answerApi } from "@/lib/network/server/front/api";
-import { createFront } from "@/lib/network/server/front/front";
-import { createHub, sweep } from "@/lib/network/server/hub";
-import { createRoutes } from "@/lib/network/server/routes";
+import { FRONT_OPTIONS } from "@/lib/server/http/serverOptions";
+import { answerApi } from "@/lib/server/front/api";
+import { createFront } from "@/lib/server/front/front";
+import { createHub, sweep } from "@/lib/server/hub";
+import { createRoutes } from "@/lib/server/routes";
 import { createSignalChecks } from "@/lib/network/signaling/checks";
 
 const hub = createHub({

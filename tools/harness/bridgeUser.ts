@@ -9,8 +9,8 @@ import {
   walletActionsL2,
 } from "viem/op-stack";
 import { present } from "@/lib/base/assert";
-import type { Announcement } from "@/lib/cli/devnet/announcement";
-import { getSettledChain } from "@/lib/sdk/viem";
+import type { Announcement } from "@/extras/devnet/cli/announcement";
+import { getSettledChain } from "@/extras/sdk/ethereum/viem";
 
 const POLLING = { pollingInterval: 50, cacheTime: 0 };
 

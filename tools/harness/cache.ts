@@ -2,7 +2,7 @@
 import { existsSync, mkdirSync, mkdtempSync, rmSync } from "node:fs";
 import { homedir } from "node:os";
 import { join } from "node:path";
-import { renameWithRetrySync } from "@/lib/files/rename";
+import { renameWithRetrySync } from "@/lib/base/files/rename";
 import { atExit } from "./cleanup";
 
 /** @param name contains a version or a hash of everything that the content depends on */

@@ -1,6 +1,6 @@
 /** A devnet without pages, as a child process on a free loopback port. */
 import { OWNED_PRIVATE_VARIABLE, OWNED_VARIABLE } from "@/lib/base/owned";
-import type { Announcement } from "@/lib/cli/devnet/announcement";
+import type { Announcement } from "@/extras/devnet/cli/announcement";
 import { programArgs } from "@/lib/cli/tools";
 import { type Launch, startProcess } from "./process";
 
@@ -19,7 +19,7 @@ export function startEvmDevnet(
   env: Launch["env"] = {},
   stderr: Launch["stderr"] = "inherit",
 ): EvmDevnet {
-  const program = [...programArgs("lib/cli/devnet/testing/withoutPages.ts"), "--json", ...args];
+  const program = [...programArgs("extras/devnet/cli/testing/withoutPages.ts"), "--json", ...args];
   const own = { PORT: "0", HOSTNAME: "127.0.0.1", [OWNED_VARIABLE]: "1", [OWNED_PRIVATE_VARIABLE]: "1" };
   const devnet = startProcess(process.execPath, program, { env: { ...env, ...own }, stderr });
   return {

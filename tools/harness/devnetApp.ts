@@ -2,8 +2,8 @@
 import { createWalletClient, type Hex, http, publicActions } from "viem";
 import { foundry } from "viem/chains";
 import { present } from "@/lib/base/assert";
-import type { Announcement } from "@/lib/cli/devnet/announcement";
-import { DEVELOPMENT_ACCOUNTS } from "@/lib/evm/development/keys";
+import type { Announcement } from "@/extras/devnet/cli/announcement";
+import { DEVELOPMENT_ACCOUNTS } from "@/extras/ethereum/development/keys";
 import { type EvmDevnet, startEvmDevnet } from "./devnet";
 
 export const PATIENCE = { timeout: 60_000 };

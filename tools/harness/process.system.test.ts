@@ -1,7 +1,7 @@
 /** The harness with real processes: its error reports, and its cleanup. */
 import { existsSync } from "node:fs";
 import { expect, test } from "vitest";
-import { PROCESSES } from "@/lib/validator/headless/processes";
+import { PROCESSES } from "@/lib/base/files/processes";
 import { startProcess } from "./process";
 import { withWorkspace } from "./workspace";
 

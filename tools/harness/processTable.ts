@@ -1,5 +1,5 @@
 /** The validators and gateways of one table as unsupervised processes, which a test kills and restarts by name. */
-import { openPeersFile } from "@/lib/validator/headless/peersFile";
+import { openPeersFile } from "@/extras/headless/peersFile";
 import { type Peer, startPeer, UNSUPERVISED } from "./peers";
 import type { Workspace } from "./workspace";
 

@@ -5,7 +5,7 @@ import type { AddressInfo } from "node:net";
 import { text } from "node:stream/consumers";
 
 import { type Hex, keccak256, numberToHex } from "viem";
-import { chance, integer, randomStream } from "@/lib/lab/simulator/world/random";
+import { chance, integer, randomStream } from "@/extras/simulator/world/random";
 
 export interface ProviderFaults {
   readonly seed: number;

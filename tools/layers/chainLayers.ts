@@ -2,20 +2,20 @@
 import type { Layer } from "./protocolLayers";
 
 export const CHAIN_LAYERS = {
-  "lib/evm/chain": {
+  "extras/ethereum/chain": {
     what: "derives an Ethereum chain from one namespace of a table, and stores it",
     program: "worker",
     folders: ["base", "protocol/crypto", "protocol/chain", "protocol/envelope", "evm/settlement", "evm/engine"],
     // viem signs transactions in the folder `testing`.
     packages: ["ox", "viem"],
   },
-  "lib/evm/snapshot": {
+  "extras/ethereum/snapshot": {
     what: "a certified state as pieces that are checked one by one: reading, loading, and the file",
     program: "worker",
     folders: ["base", "protocol/crypto", "protocol/chain", "evm/engine", "evm/certificates", "evm/chain"],
     packages: ["ox"],
   },
-  "lib/evm/executor": {
+  "extras/ethereum/executor": {
     what: "what a node decides about its Ethereum chain: executing, voting, serving and loading snapshots, pruning",
     program: "worker",
     folders: [

@@ -13,28 +13,28 @@ import { VALIDATOR_LAYERS } from "./validatorLayers";
 /** Keyed by folder, lowest first. */
 export const LAYERS = {
   ...PROTOCOL_LAYERS,
-  "lib/files": { what: "durable writes of whole files", program: "page", folders: [], packages: ["node:*", "vitest"] },
-  "lib/evm/settlement": {
+  "lib/base/files": { what: "durable writes of whole files", program: "page", folders: [], packages: ["node:*", "vitest"] },
+  "extras/ethereum/settlement": {
     what: "the types in which a chain reports its bridge",
     program: "worker",
     folders: [],
     packages: ["ox"],
   },
   ...BRIDGE_FORMAT_LAYERS,
-  "lib/evm/engine": {
+  "extras/ethereum/engine": {
     what: "executes Ethereum transactions and keeps the state trie: revm in WebAssembly",
     program: "worker",
     folders: ["base"],
     // ethers signs transactions in the folder `testing`.
     packages: ["ox", "ethers"],
   },
-  "lib/evm/certificates": {
+  "extras/ethereum/certificates": {
     what: "signed states of an Ethereum chain, and the votes and certificates for them",
     program: "worker",
     folders: ["base", "protocol/crypto", "protocol/chain"],
     packages: ["ox"],
   },
-  "lib/market": {
+  "lib/validator/market": {
     what: "a small market over text payloads, and the sandwich attack on it",
     program: "page",
     folders: [],
@@ -46,7 +46,7 @@ export const LAYERS = {
     folders: ["base", "protocol/chain"],
     packages: [],
   },
-  "lib/port": {
+  "lib/validator/port": {
     what: "all that page and worker say to each other",
     program: "page",
     folders: ["base", "protocol/chain", "protocol/envelope", "protocol/lightClient", "trace"],
@@ -64,20 +64,20 @@ export const LAYERS = {
     folders: ["base", "protocol/crypto", "protocol/chain", "trace", "port", "network/signaling"],
     packages: ["simple-peer"],
   },
-  "lib/network/http": {
+  "lib/server/http": {
     what: "HTTP for the web server and the gateway: bodies, rate limits, security headers, what the two agree on",
     program: "page",
     folders: ["base", "network/signaling"],
     packages: ["node:*"],
   },
-  "lib/network/postgres": {
+  "extras/postgres/client": {
     what: "Postgres for the web server and the gateway: DATABASE_URL, connections, failover, health",
     program: "page",
     folders: ["base"],
     packages: ["kysely", "pg", "node:*"],
     tests: ["network/testing"],
   },
-  "lib/settings": {
+  "lib/server/settings": {
     what: "the description of the operator's environment variables",
     program: "page",
     folders: ["base", "network/signaling", "network/http"],
@@ -89,7 +89,7 @@ export const LAYERS = {
     folders: ["network/postgres"],
     packages: ["pg", "vitest", "node:*"],
   },
-  "lib/network/server": {
+  "lib/server": {
     what: "the web server: its front, the signaling API behind the routes, event streams, limits",
     program: "page",
     folders: ["base", "files", "protocol/chain", "network/signaling", "network/http", "network/postgres"],
@@ -97,22 +97,22 @@ export const LAYERS = {
     tests: ["network/testing"],
   },
   ...VALIDATOR_LAYERS,
-  "lib/lab/scenarios": {
+  "lib/scenarios": {
     what: "scripted edge cases with narration and expectations",
     program: "worker",
     folders: ["base", "protocol/chain", "market", "trace", "port"],
     packages: [],
   },
-  "lib/lab/simulator": {
+  "extras/simulator": {
     what: "whole validators on a virtual clock, network and disk; an oracle that judges them",
     program: "worker",
     folders: ["lib"],
-    // Only the folder states, which no sandbox loads, uses lib/evm and ox.
+    // Only the folder states, which no sandbox loads, uses extras/ethereum and ox.
     packages: ["ox"],
   },
   ...CHAIN_LAYERS,
   ...BRIDGE_NODE_LAYERS,
-  "lib/lab/sandbox": {
+  "extras/sandbox": {
     what: "a simulated table that a person runs, steps, rewinds and forks",
     program: "worker",
     folders: [
@@ -134,10 +134,10 @@ export const LAYERS = {
       "evm/engine",
       "evm/chain",
     ],
-    // Only the folder `ethereum`, which other sandboxes do not load, uses lib/evm and ox.
+    // Only the folder `ethereum`, which other sandboxes do not load, uses extras/ethereum and ox.
     packages: ["ox"],
   },
-  "lib/evm/rpc": {
+  "extras/ethereum/rpc": {
     what: "Ethereum's JSON-RPC methods on the derived chain, and the transactions that wait for a block",
     program: "worker",
     folders: [
@@ -152,13 +152,13 @@ export const LAYERS = {
     ],
     packages: ["ox"],
   },
-  "lib/evm/rpc/testing": {
+  "extras/ethereum/rpc/testing": {
     what: "a JSON-RPC server with a sequencer in memory, for tests",
     program: "worker",
     folders: ["base", "protocol/chain", "protocol/envelope", "evm/engine", "evm/chain", "evm/rpc"],
     packages: ["ox", "viem", "vitest"],
   },
-  "lib/sdk": {
+  "extras/sdk": {
     what: "the package for programs outside: a table over HTTP, every response verified",
     program: "page",
     folders: [
@@ -181,20 +181,20 @@ export const LAYERS = {
     // Only the entry point viem.ts and its files use viem, and only the folder `verifying` uses ox and the engine.
     packages: ["viem", "ox"],
   },
-  "lib/evm/signing": {
+  "extras/ethereum/signing": {
     what: "checks and hashes what a wallet is asked to sign",
     program: "worker",
     folders: [],
     packages: ["ox", "zod"],
   },
-  "lib/evm/development": {
+  "extras/ethereum/development": {
     what: "what only a devnet's JSON-RPC server does: signing, waiting for receipts, time travel, a log of transactions",
     program: "worker",
     folders: ["base", "protocol/chain", "evm/engine", "evm/chain", "evm/rpc", "evm/signing"],
     packages: ["ox"],
     tests: ["evm/rpc/testing"],
   },
-  "lib/evm/host": {
+  "extras/ethereum/host": {
     what: "runs a chain in a worker, for a gateway and for a tab: messages, loop, restarts, feed and storage in SQLite",
     program: "worker",
     folders: [
@@ -212,14 +212,14 @@ export const LAYERS = {
     ],
     packages: ["ox"],
   },
-  "lib/evm/browser": {
+  "extras/ethereum/browser": {
     what: "the stores and the messages of a tab's Ethereum node",
     program: "worker",
     folders: ["base", "validator/worker", "evm/chain", "evm/host"],
     packages: ["@sqlite.org/sqlite-wasm"],
   },
   ...BRIDGE_HOST_LAYERS,
-  "lib/gateway": {
+  "extras/gateway": {
     what: "tables over HTTP: an observer and an archive of each, and the server that answers from them",
     program: "page",
     folders: [
@@ -258,7 +258,7 @@ export const LAYERS = {
     packages: ["hono", "@hono/node-server", "@hono/zod-openapi", "kysely", "libsql", "prom-client", "ws", "node:*"],
     tests: ["network/server", "network/testing", "evm/browser"],
   },
-  "lib/gateway/testing": {
+  "extras/gateway/testing": {
     what: "a gateway behind a real web server, for tests",
     program: "page",
     folders: ["lib"],
@@ -284,7 +284,7 @@ export const LAYERS = {
     ],
     tests: ["tools"],
   },
-  "lib/devnet": {
+  "extras/devnet": {
     what: "a devnet that other projects' tests start and disturb, in any test runner",
     program: "page",
     folders: [

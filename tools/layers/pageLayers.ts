@@ -8,7 +8,7 @@ export const PAGE_LAYERS = {
     folders: ["base", "trace", "port"],
     packages: [],
   },
-  "lib/page/ethereumWorker": {
+  "extras/ethereum/browser": {
     what: "the Web Worker of a tab's Ethereum node",
     program: "worker",
     folders: ["base", "evm/engine", "evm/chain", "evm/host", "evm/browser", "bridge/host"],
@@ -59,21 +59,21 @@ export const PAGE_LAYERS = {
     folders: ["base", "trace", "validator/storage", "validator/worker", "evm/browser", "page/selectors", "page/state"],
     packages: ["idb"],
   },
-  "lib/page/explorer": {
+  "extras/ethereum/page/explorer": {
     what: "reads and decodes blocks, transactions and accounts for the explorer of the Ethereum chain",
     program: "page",
     folders: ["base", "port", "page/selectors", "page/state"],
     packages: ["ox"],
     tests: ["evm/rpc/testing"],
   },
-  "lib/page/contracts": {
+  "extras/ethereum/page/contracts": {
     what: "a visitor's own contracts on the Ethereum chain: artifacts, forms, results, events, and their storage",
     program: "page",
     folders: ["base", "protocol/lightClient", "network/signaling", "page/selectors", "page/state", "page/explorer"],
     packages: ["ox", "zod"],
     tests: ["evm/rpc/testing"],
   },
-  "lib/page/manual": {
+  "extras/manual": {
     what: "reads the manual's Markdown files on the server: pages, links, search, diagrams",
     program: "page",
     folders: ["base"],

@@ -143,7 +143,7 @@ export const VALIDATOR_LAYERS = {
     ],
     packages: ["zustand/vanilla"],
   },
-  "lib/validator/headless": {
+  "extras/headless": {
     what: "a validator without a browser: the same session on Node, with WebRTC, SQLite and a stream of its own",
     program: "page",
     folders: [

@@ -3,7 +3,7 @@
  * requests to the servers in turn, and tries the next server if a connection is refused.
  */
 import { programArgs } from "@/lib/cli/tools";
-import { type Postgres, startPostgres } from "@/lib/network/testing/postgres";
+import { type Postgres, startPostgres } from "@/extras/postgres/testing/postgres";
 import { type Started, startProcess } from "@/tools/harness/process";
 
 export interface WebServer {

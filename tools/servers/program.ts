@@ -5,11 +5,11 @@
 import { once } from "node:events";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
-import { FRONT_OPTIONS } from "@/lib/network/http/serverOptions";
-import { answerApi } from "@/lib/network/server/front/api";
-import { createFront } from "@/lib/network/server/front/front";
-import { routes, theHub } from "@/lib/network/server/instance";
-import { connectDatabase } from "@/lib/network/server/shared/connect";
+import { FRONT_OPTIONS } from "@/lib/server/http/serverOptions";
+import { answerApi } from "@/lib/server/front/api";
+import { createFront } from "@/lib/server/front/front";
+import { routes, theHub } from "@/lib/server/instance";
+import { connectDatabase } from "@/extras/postgres/rooms/connect";
 
 const port = process.env.PORT ?? "0";
 const complain = (what: string): void => console.error(`port ${port}: ${what}`);

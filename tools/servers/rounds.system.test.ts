@@ -3,7 +3,7 @@
  * messages.
  */
 import { expect, test } from "vitest";
-import { POSTGRES_FOLDER } from "@/lib/network/testing/postgres";
+import { POSTGRES_FOLDER } from "@/extras/postgres/testing/postgres";
 import { startFleet } from "./fleet";
 import { playRounds, type Tally } from "./rounds";
 

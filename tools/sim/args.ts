@@ -2,7 +2,7 @@
 import { parseArgs } from "node:util";
 import { messageOf } from "@/lib/base/messageOf";
 import { err, ok, type Result } from "@/lib/base/result";
-import { effectsToCrashAt } from "@/lib/lab/simulator/campaigns/everyEffect";
+import { effectsToCrashAt } from "@/extras/simulator/campaigns/everyEffect";
 import { SEALED_SEATS_MIN } from "@/lib/protocol/chain/params";
 import { helpText } from "@/tools/help";
 

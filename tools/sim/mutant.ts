@@ -1,5 +1,5 @@
 /** A bug that is planted in a copy of the sources (overlay.ts). */
-import type { Part } from "@/lib/lab/simulator/campaigns/campaign";
+import type { Part } from "@/extras/simulator/campaigns/campaign";
 
 export interface Mutant {
   readonly name: string;

@@ -2,10 +2,10 @@
 import { readFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { ROOT } from "@/lib/cli/tools";
-import { writeDurablySync } from "@/lib/files/durable";
+import { writeDurablySync } from "@/lib/base/files/durable";
 
 /** The campaign does not count this folder as code, so a new seed does not stop it. */
-const FILE = resolve(ROOT, "bench/mutantSeeds.json");
+const FILE = resolve(ROOT, "tools/bench/results/mutantSeeds.json");
 /** The search for one bug ends after this many seeds. */
 const SEEDS_MAX = 5_000;
 

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { copyTree } from "@/lib/cli/copyTree";
 import { ROOT } from "@/lib/cli/tools";
-import { removeTreeSync } from "@/lib/files/rename";
+import { removeTreeSync } from "@/lib/base/files/rename";
 import type { Mutant } from "./mutant";
 
 const NEEDED = ["lib", "tools", "package.json", "tsconfig.json"];

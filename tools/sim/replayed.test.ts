@@ -1,8 +1,8 @@
 /** The output and the exit code of `npm run sim -- --replay`. */
 import { expect, test } from "vitest";
-import type { Broken } from "@/lib/lab/simulator/run";
-import { run } from "@/lib/lab/simulator/run";
-import { calmDials } from "@/lib/lab/simulator/world/dials";
+import type { Broken } from "@/extras/simulator/run";
+import { run } from "@/extras/simulator/run";
+import { calmDials } from "@/extras/simulator/world/dials";
 import { PRESETS } from "@/lib/protocol/chain/params";
 import { replayExitCodeOf, replayJsonOf, replayTextOf } from "./replayed";
 import { EXIT } from "./report";

@@ -1,5 +1,5 @@
 /** Formats the result of a replay as text, as JSON and as an exit code. */
-import type { Replayed } from "@/lib/lab/simulator/traces/traceFile";
+import type { Replayed } from "@/extras/simulator/traces/traceFile";
 import { EXIT, exitCodeOf } from "./report";
 
 /** The digests are equal, but a line of the file differs from the replay. */

@@ -1,10 +1,10 @@
 import { expect, test } from "vitest";
-import { emptyTally } from "@/lib/lab/simulator/campaigns/campaign";
-import { MARKS } from "@/lib/lab/simulator/oracle/marks";
+import { emptyTally } from "@/extras/simulator/campaigns/campaign";
+import { MARKS } from "@/extras/simulator/oracle/marks";
 import { EXIT, exitCodeOf, unreachedOf } from "./report";
 import { situationSeeds } from "./situations";
 
-test("bench/situationSeeds.json lists exactly the simulator's coverage goals", () => {
+test("tools/bench/results/situationSeeds.json lists exactly the simulator's coverage goals", () => {
   expect(Object.keys(situationSeeds()).sort()).toEqual(MARKS.toSorted());
 });
 

@@ -5,12 +5,12 @@
 import { readFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { ROOT } from "@/lib/cli/tools";
-import { writeDurablySync } from "@/lib/files/durable";
-import { addTally, type Part, type Tally } from "@/lib/lab/simulator/campaigns/campaign";
+import { writeDurablySync } from "@/lib/base/files/durable";
+import { addTally, type Part, type Tally } from "@/extras/simulator/campaigns/campaign";
 import { runParts } from "./pool";
 
 /** The campaign does not count this folder as code, so a new seed does not stop it. */
-const FILE = resolve(ROOT, "bench/situationSeeds.json");
+const FILE = resolve(ROOT, "tools/bench/results/situationSeeds.json");
 
 /** By situation: the kind of run to search, and the seed that reached it last, or null if none is known. */
 export type SituationSeeds = Record<string, { readonly kind: Part["kind"]; readonly seed: number | null }>;

@@ -1,5 +1,5 @@
-/** `npm run sim -- --swaps`: runs the four cases of lib/lab/simulator/campaigns/swaps.ts, and reports them. */
-import { runSwaps, SWAP_CASES, type SwapResult } from "@/lib/lab/simulator/campaigns/swaps";
+/** `npm run sim -- --swaps`: runs the four cases of extras/simulator/campaigns/swaps.ts, and reports them. */
+import { runSwaps, SWAP_CASES, type SwapResult } from "@/extras/simulator/campaigns/swaps";
 import { EXIT } from "./report";
 
 export const runSwapCases = (seed: number, count: number): SwapResult[] =>

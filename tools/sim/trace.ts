@@ -6,8 +6,8 @@ import { messageOf } from "@/lib/base/messageOf";
 import { err, type Result } from "@/lib/base/result";
 import { textOfFile } from "@/lib/base/savedText";
 import { ROOT } from "@/lib/cli/tools";
-import { dialsFor, type Failure } from "@/lib/lab/simulator/campaigns/campaign";
-import { type Replayed, replay, traceOfFailure } from "@/lib/lab/simulator/traces/traceFile";
+import { dialsFor, type Failure } from "@/extras/simulator/campaigns/campaign";
+import { type Replayed, replay, traceOfFailure } from "@/extras/simulator/traces/traceFile";
 
 /** Where traces go: a folder that git ignores. */
 const FOLDER = resolve(ROOT, ".data/sim");

@@ -1,5 +1,5 @@
 /** A worker process of a campaign. It receives a part and sends back the part's tally. */
-import { type Part, runPart } from "@/lib/lab/simulator/campaigns/campaign";
+import { type Part, runPart } from "@/extras/simulator/campaigns/campaign";
 
 process.on("message", async (part: Part) => {
   const tally = await (part.pages ? (await import("./pages/runs")).runPartWithPages : runPart)(part);

@@ -24,7 +24,7 @@ const README: readonly Guarded[] = [
   ),
   promise(
     "the edge cases make a round fail",
-    "lib/lab/sandbox/edgeCases",
+    "extras/sandbox/edgeCases",
     edit("validator/faults/tamper", "if (isWithheld(tampering, effect))", "if (false)"),
   ),
   promise(
@@ -39,29 +39,29 @@ const README: readonly Guarded[] = [
   ),
   promise(
     "friends join through a tunnel",
-    "lib/network/server/front/tunnels.story",
+    "lib/server/front/tunnels.story",
     edit("network/server/front/front", ' || name === "x-forwarded-host"', ""),
   ),
   promise(
     "the SDK verifies every block",
-    "lib/sdk/client",
+    "extras/sdk/client",
     edit("sdk/prover", "await checkSignatures(certificate, set, verifier)", "form"),
   ),
   promise(
     "a devnet's keys are funded, for viem and ethers",
-    "lib/cli/devnet/evm.story",
+    "extras/devnet/cli/evm.story",
     edit("cli/devnet/ethereum", "String(BALANCE_ETHER * 10n ** 18n)", '"1"'),
   ),
   promise(
     "an app can be tested against a sequencer that fails",
-    "lib/cli/devnet/faults.story",
+    "extras/devnet/cli/faults.story",
     edit("gateway/devnet/failing", "outages.set(outage);", ""),
   ),
-  promise("a quorum signs the Ethereum state", "lib/evm/executor/executor", "state: a certificate needs a vote less"),
-  promise("a quorum certifies an output", "lib/bridge/chain/committee", "bridge: an output needs a vote less"),
+  promise("a quorum signs the Ethereum state", "extras/ethereum/executor/executor", "state: a certificate needs a vote less"),
+  promise("a quorum certifies an output", "extras/bridge/chain/committee", "bridge: an output needs a vote less"),
   promise(
     "a quorum reports a forced transaction",
-    "lib/bridge/chain/deposits",
+    "extras/bridge/chain/deposits",
     "bridge: a deposit needs a report less",
   ),
   promise(
@@ -76,7 +76,7 @@ const README: readonly Guarded[] = [
   ),
   promise(
     "the SDK opens a final envelope",
-    "lib/sdk/sealed/waitForOpening",
+    "extras/sdk/sealed/waitForOpening",
     edit("sdk/sealed/waitForOpening", "if (!opening) throw", "throw"),
   ),
   promise(
@@ -91,7 +91,7 @@ const README: readonly Guarded[] = [
   ),
   promise(
     "slides can embed the sandbox",
-    "lib/network/http/policy",
+    "lib/server/http/policy",
     edit("network/http/policy", "path === FRAMED_PATH ? []", "false ? []"),
   ),
   promise(
@@ -101,7 +101,7 @@ const README: readonly Guarded[] = [
   ),
   promise(
     "a gateway recognizes a duplicate in its archive",
-    "lib/gateway/unbounded.story",
+    "extras/gateway/unbounded.story",
     edit("gateway/duplicates", "known.has(id)", "false"),
   ),
 ];
@@ -114,7 +114,7 @@ const SECURITY: readonly Guarded[] = [
     "lib/validator/runtime/messageVerifier",
     edit("validator/runtime/messageVerifier", "if (!(await verifyAll(signatures))) return null;", ""),
   ),
-  promise("no snapshot can be forged", "lib/evm/executor/executor", "state: a piece is not checked"),
+  promise("no snapshot can be forged", "extras/ethereum/executor/executor", "state: a piece is not checked"),
   promise(
     "only a quorum changes seats or parameters",
     "lib/protocol/chain/seatChange",
@@ -163,17 +163,17 @@ const SECURITY: readonly Guarded[] = [
   ),
   promise(
     "the SDK refuses a forged receipt",
-    "lib/sdk/client",
+    "extras/sdk/client",
     edit("sdk/receipt", "known))) throw notProven(found);", "known)));"),
   ),
   promise(
     "the SDK refuses an incomplete namespace",
-    "lib/sdk/client",
+    "extras/sdk/client",
     edit("sdk/chain", "namespaceProofFault(header, namespace, txIds, proof)", "undefined"),
   ),
   promise(
     "the verifying transport checks reads",
-    "lib/sdk/verifying/verifying",
+    "extras/sdk/ethereum/verifying/verifying",
     edit("sdk/verifying/proofs", "keccak256(header) !== hash", "false"),
   ),
   promise(
@@ -193,23 +193,23 @@ const SECURITY: readonly Guarded[] = [
   ),
   promise(
     "API_WRITE=keys guards a gateway",
-    "lib/gateway/server/requests.story",
+    "extras/gateway/server/requests.story",
     edit("gateway/settings", 'writesNeedKey: values.API_WRITE === "keys"', "writesNeedKey: false"),
   ),
   promise(
     "a gateway gives a table with readers only to clients with an API key",
-    "lib/gateway/server/access.story",
+    "extras/gateway/server/access.story",
     edit("gateway/server/access", 'toRead = () => unlessTrusted("readers")', "toRead = () => undefined"),
   ),
   promise("submitters guards the table", "lib/validator/machine/mempool/submitters", "submitters: not enforced"),
   promise(
     "invitations guard the lobby",
-    "lib/network/server/rooms/invitation",
+    "lib/server/rooms/invitation",
     edit("network/server/rooms/signal", "timingSafeEqual(Buffer.from(starter), Buffer.from(secret))", "true"),
   ),
   promise(
     "a passphrase encrypts a key file",
-    "lib/validator/headless/keys/files",
+    "extras/headless/keys/files",
     edit("validator/headless/keys/keyFile", "if (passphrase === null) return ok({", "return ok({"),
   ),
   promise(
@@ -219,7 +219,7 @@ const SECURITY: readonly Guarded[] = [
   ),
   promise(
     "the web UI contacts no other site",
-    "lib/network/http/policy",
+    "lib/server/http/policy",
     edit("network/http/policy", `"connect-src 'self'"`, '"connect-src *"'),
   ),
   promise(

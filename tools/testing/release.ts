@@ -7,13 +7,13 @@ const specs = (folder: string, names: string): readonly string[] => inFolder(`e2
 export const RELEASE_FILES = {
   /** Outside Ethereum tools. */
   tools: [
-    ...inFolder("lib/cli/devnet", "foundry metamask"),
+    ...inFolder("extras/devnet/cli", "foundry metamask"),
     ...inFolder("tools/checks", "geth/geth geth/vectors stockTools/stockTools"),
   ],
   /** The bridge on anvil, on geth and in tabs. */
   bridge: [
     ...inFolder("lib/cli", "devnet/bridge devnet/bridgeExample validator/bridge"),
-    ...inFolder("lib/cli/relay", "copiedState exits handovers provider relay"),
+    ...inFolder("extras/bridge/cli", "copiedState exits handovers provider relay"),
     ...specs("transact", "bridge"),
   ],
   /** The Ethereum chain's snapshots, pruning, sealing and explorer, with real processes and tabs. */
@@ -33,9 +33,9 @@ export const RELEASE_FILES = {
   ],
   /** Large workloads, and the tools that measure them. */
   load: [
-    ...inFolder("lib/gateway", "evm/fullBlock"),
+    ...inFolder("extras/gateway", "evm/fullBlock"),
     ...inFolder("tools", "chaos/leaks"),
-    ...inFolder("tools", "bench/chain/longPast bench/long/work checks/hall", ".slow.test.ts"),
+    ...inFolder("tools", "tools/bench/results/chain/longPast tools/bench/results/long/work checks/hall", ".slow.test.ts"),
   ],
   /** The web UI's layout, accessibility and secondary views. */
   pages: [

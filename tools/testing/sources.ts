@@ -2,7 +2,7 @@
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join, relative, resolve, sep } from "node:path";
 import { ROOT } from "@/lib/cli/tools";
-import * as described from "@/lib/settings/variables";
+import * as described from "@/lib/server/settings/variables";
 import type { SourceFile } from "@/tools/checks/citations";
 
 const FOLDERS = ["app", "components", "lib", "tools", "e2e", "public"];

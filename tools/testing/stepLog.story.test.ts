@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { testFolder } from "@/lib/files/testing/folders";
+import { testFolder } from "@/lib/base/files/testing/folders";
 import { countsIn, openStepLog } from "./stepLog";
 
 test("a test step's log has the stdout and stderr of all its programs, and its summary has only the test counts", async () => {

@@ -3,7 +3,7 @@ import { closeSync, mkdirSync, openSync, readFileSync } from "node:fs";
 import { dirname } from "node:path";
 import { stripVTControlCharacters } from "node:util";
 import { QUIET_ENV, run } from "@/lib/cli/tools";
-import { removeFileSync } from "@/lib/files/rename";
+import { removeFileSync } from "@/lib/base/files/rename";
 
 const PROGRESS_MS = 60_000;
 const PROGRESS_COLUMNS_MAX = 110;

@@ -1,9 +1,9 @@
 /**
  * The signaling API: rooms, joins, signals and event streams. This route takes every path under /api, and the table
- * ROUTES in lib/network/server/routes.ts gives each path its handlers. To save CPU time and memory, `npm start` calls
- * the same function without Next's router (lib/network/server/front/api.ts).
+ * ROUTES in lib/server/routes.ts gives each path its handlers. To save CPU time and memory, `npm start` calls
+ * the same function without Next's router (lib/server/front/api.ts).
  */
-import { routes } from "@/lib/network/server/instance";
+import { routes } from "@/lib/server/instance";
 
 export const runtime = "nodejs";
 export const dynamic = "force-dynamic";

@@ -5,11 +5,11 @@
  */
 import { createInterface } from "node:readline";
 import { openSigningKey, type StoredSigningKey } from "@/lib/protocol/crypto/signer";
-import { report } from "@/lib/validator/headless/events";
-import { openFolder } from "@/lib/validator/headless/folder";
-import { nodePlatform } from "@/lib/validator/headless/platform";
-import { spawnHere } from "@/lib/validator/headless/thread";
-import { loadWebRtc } from "@/lib/validator/headless/webrtc";
+import { report } from "@/extras/headless/events";
+import { openFolder } from "@/extras/headless/folder";
+import { nodePlatform } from "@/extras/headless/platform";
+import { spawnHere } from "@/extras/headless/thread";
+import { loadWebRtc } from "@/extras/headless/webrtc";
 import { createApi } from "@/lib/validator/session/api";
 import type { WorkerLike } from "@/lib/validator/session/node";
 import { createSession } from "@/lib/validator/session/session";

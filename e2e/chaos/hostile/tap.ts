@@ -6,7 +6,7 @@
 
 import { toHex } from "@/lib/base/bytes";
 import type { PeerId } from "@/lib/base/peer";
-import type { MeshToNode, NodeToMesh, Port, Priority } from "@/lib/port/mesh";
+import type { MeshToNode, NodeToMesh, Port, Priority } from "@/lib/network/meshPort";
 import { type ChainConfig, openChainConfig, seatOf } from "@/lib/protocol/chain/genesis";
 import type { PublicKey, Seat } from "@/lib/protocol/chain/ids";
 import { createWire, type Wire, wireOf } from "@/lib/protocol/wire/codec";

@@ -2,7 +2,7 @@
 import { mkdirSync, renameSync, rmSync, utimesSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { beforeEach, expect, test } from "vitest";
-import { testFolder } from "@/lib/files/testing/folders";
+import { testFolder } from "@/lib/base/files/testing/folders";
 import { sourcesFingerprint } from "./bundle";
 
 let root: string;

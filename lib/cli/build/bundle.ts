@@ -7,7 +7,7 @@ import { createHash } from "node:crypto";
 import { existsSync, readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { join, relative, resolve, sep } from "node:path";
 import { IS_PACKAGE, NO_ENV_FILES, QUIET_ENV, ROOT, run, toolEntry } from "@/lib/cli/tools";
-import { removeFileSync } from "@/lib/files/rename";
+import { removeFileSync } from "@/lib/base/files/rename";
 import { addEarlierParts, keepParts } from "./parts";
 import { copyReleasedManual } from "./releasedManual";
 

@@ -1,7 +1,7 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { testFolder } from "@/lib/files/testing/folders";
+import { testFolder } from "@/lib/base/files/testing/folders";
 import { compile } from "./codeCache";
 
 function afterFirstStart() {

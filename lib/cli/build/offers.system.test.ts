@@ -12,8 +12,8 @@ import { Parser } from "tar";
 import { afterAll, expect, test } from "vitest";
 import { installCommands, npxCommand } from "@/lib/base/npmCommands";
 import { launcherOf } from "@/lib/cli/launcher";
-import { suiteFolder } from "@/lib/files/testing/folders";
-import { type Offers, offerPackages, type PackageName, packagePath } from "@/lib/network/server/front/packages";
+import { suiteFolder } from "@/lib/base/files/testing/folders";
+import { type Offers, offerPackages, type PackageName, packagePath } from "@/lib/server/front/packages";
 import { listenLocally } from "@/lib/network/testing/loopback";
 import { type Contents, LIST, readOffers } from "./offers";
 

@@ -2,7 +2,7 @@
 import { existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { beforeEach, expect, test } from "vitest";
-import { testFolder } from "@/lib/files/testing/folders";
+import { testFolder } from "@/lib/base/files/testing/folders";
 import { addEarlierParts, BUILDS_MAX, keepParts, ownParts } from "./parts";
 
 let next: string;

@@ -5,7 +5,7 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { copyTree } from "@/lib/cli/copyTree";
-import { removeTreeSync } from "@/lib/files/rename";
+import { removeTreeSync } from "@/lib/base/files/rename";
 
 /** How many builds' files are served, including the current build. Each takes about 4 MB. */
 export const BUILDS_MAX = 4;

@@ -1,7 +1,7 @@
 import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { testRepository } from "@/lib/files/testing/repository";
+import { testRepository } from "@/lib/base/files/testing/repository";
 import { COPY, copyReleasedManual, releasedManual } from "./releasedManual";
 
 const RELEASE = { "README.md": "# Zoë\n", "docs/README.md": "", "examples/dapp/swap.mjs": "swap();\n" };

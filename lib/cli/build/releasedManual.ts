@@ -6,8 +6,8 @@ import { spawnSync } from "node:child_process";
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { VERSION } from "@/lib/base/version";
-import { writeDurablySync } from "@/lib/files/durable";
-import { MANUAL_PATHS, type ManualFiles, readManualFiles } from "@/lib/page/manual/files";
+import { writeDurablySync } from "@/lib/base/files/durable";
+import { MANUAL_PATHS, type ManualFiles, readManualFiles } from "@/lib/server/published/files";
 
 export const COPY = ".released-manual.json";
 /** The manual has about 1 MB. */

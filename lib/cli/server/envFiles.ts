@@ -11,8 +11,8 @@ import { fileFault } from "@/lib/base/fileFault";
 import { err, ok, type Result } from "@/lib/base/result";
 import { textOfFile } from "@/lib/base/savedText";
 import { IS_PACKAGE, ROOT } from "@/lib/cli/tools";
-import { isServiceLink, onOrOff, unquoted } from "@/lib/settings/kinds";
-import type { Environment } from "@/lib/settings/read";
+import { isServiceLink, onOrOff, unquoted } from "@/lib/server/settings/kinds";
+import type { Environment } from "@/lib/server/settings/read";
 
 export interface EnvFiles {
   /** The environment, completed by the files. */

@@ -7,9 +7,9 @@ import { NO_PLUG_AND_PLAY } from "@/lib/base/npmCommands";
 import { err, ok, type Result } from "@/lib/base/result";
 import { withVariable } from "@/lib/cli/shellHints";
 import { typed } from "@/lib/cli/tools";
-import { isEveryInterface, originOfAddress } from "@/lib/network/http/reach";
-import { DEVELOPMENT_OPTIONS, FRONT_OPTIONS } from "@/lib/network/http/serverOptions";
-import { exemptFromProxy } from "@/lib/validator/headless/proxy";
+import { isEveryInterface, originOfAddress } from "@/lib/server/http/reach";
+import { DEVELOPMENT_OPTIONS, FRONT_OPTIONS } from "@/lib/server/http/serverOptions";
+import { exemptFromProxy } from "@/lib/cli/proxyAgent";
 import { isTakenLocally } from "./localPort";
 
 export interface Listening {
@@ -43,7 +43,7 @@ export async function listen(
     return err(listenFailure(failure as NodeJS.ErrnoException, hostname, wanted, hint));
   }
   const { address, port } = server.address() as AddressInfo;
-  // With another name for loopback, such as the host name on Debian, a client would not count as local (lib/network/http/local.ts).
+  // With another name for loopback, such as the host name on Debian, a client would not count as local (lib/server/http/local.ts).
   const name = isLoopback(address) && !isLoopback(hostname) ? address : hostname;
   const origin = originOfAddress(isEveryInterface(name) ? "127.0.0.1" : name, port);
   exemptFromProxy(origin);

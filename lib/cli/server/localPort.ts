@@ -4,7 +4,7 @@
  */
 import { once } from "node:events";
 import { createServer } from "node:net";
-import { isEveryInterface } from "@/lib/network/http/reach";
+import { isEveryInterface } from "@/lib/server/http/reach";
 
 const LOOPBACK = ["::1", "127.0.0.1"];
 

@@ -2,8 +2,8 @@
 import { readdirSync } from "node:fs";
 import { join, posix, sep } from "node:path";
 import { unescape as decode } from "node:querystring";
-import type { Handle } from "@/lib/network/server/front/front";
-import { PUBLIC_PATHS } from "@/lib/page/manual/files";
+import type { Handle } from "@/lib/server/front/front";
+import { PUBLIC_PATHS } from "@/lib/server/published/files";
 
 /** Call this after Next.js has started, which is when it lists the folder. */
 export function hidingAddedFiles(root: string, pages: Handle): Handle {

@@ -4,7 +4,7 @@
  */
 import { present } from "@/lib/base/assert";
 import { type Bytes, toHex } from "@/lib/base/bytes";
-import type { LinkDownReason } from "@/lib/port/mesh";
+import type { LinkDownReason } from "@/lib/network/meshPort";
 import { stir } from "./calm";
 import { failed, held, LIVE_MAX, spend } from "./dials";
 import { slownessOf } from "./heartbeat";

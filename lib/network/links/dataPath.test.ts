@@ -1,7 +1,7 @@
 /** Two paths over a pair of channels in memory, each with the sharp edges that real ones have. */
 import { describe, expect, test, vi } from "vitest";
 import type { Bytes } from "@/lib/base/bytes";
-import type { DataChannel, LinkDownReason, Priority } from "@/lib/port/mesh";
+import type { DataChannel, LinkDownReason, Priority } from "@/lib/network/meshPort";
 import { createDataPath, type DataPath, HELD_BYTES_MAX } from "./dataPath";
 import { encodeFrame, NONCE_BYTES } from "./frames";
 import { STALLED_MS } from "./mux";

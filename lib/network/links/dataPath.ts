@@ -6,7 +6,7 @@
  */
 import type { Bytes } from "@/lib/base/bytes";
 import { messageOf } from "@/lib/base/messageOf";
-import type { DataChannel, LinkDownReason, Priority, Traffic } from "@/lib/port/mesh";
+import type { DataChannel, LinkDownReason, Priority, Traffic } from "@/lib/network/meshPort";
 import type { LinkDownCode, LinkStats } from "@/lib/trace/linkFacts";
 import { createBundler, framesIn } from "./bundles";
 import { type After, watchBuffer } from "./drain";

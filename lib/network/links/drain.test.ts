@@ -1,6 +1,6 @@
 /** What is known of a channel's buffer, and how often the channel is asked for it. */
 import { expect, test } from "vitest";
-import type { DataChannel } from "@/lib/port/mesh";
+import type { DataChannel } from "@/lib/network/meshPort";
 import { watchBuffer } from "./drain";
 import { BUFFER_LOW_BYTES } from "./frames";
 import { createVirtualTime } from "./testing/virtualTime";

@@ -1,5 +1,5 @@
 /** Knows how full a channel's send buffer is, and reports when it has drained. */
-import type { DataChannel } from "@/lib/port/mesh";
+import type { DataChannel } from "@/lib/network/meshPort";
 import { BUFFER_LOW_BYTES } from "./frames";
 
 /** @roamhq/wrtc has no `bufferedamountlow` event: there a full buffer is polled at this interval. */

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { CALM_PULSE_MS } from "@/lib/port/mesh";
+import { CALM_PULSE_MS } from "@/lib/network/meshPort";
 import {
   answered,
   beat,

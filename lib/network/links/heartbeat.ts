@@ -4,7 +4,7 @@
  * as signs of life. Pongs do not: a page answers pings even when its worker is dead. Who has just sent a message can leave
  * its ping out; at a large busy table pings and pongs would be a quarter of all messages.
  */
-import { CALM_PULSE_MS, PULSE_MS } from "@/lib/port/mesh";
+import { CALM_PULSE_MS, PULSE_MS } from "@/lib/network/meshPort";
 
 export const PING_MS = 2_000;
 /**

@@ -3,7 +3,7 @@
  * the messages of the pages, and `relayed` what neighbours say to each other through this tab (ways.ts). A lane's window is how many bytes a sender may have sent that the receiver has not
  * consumed yet. The windows together bound the memory that one neighbour can occupy in a tab.
  */
-import type { Priority } from "@/lib/port/mesh";
+import type { Priority } from "@/lib/network/meshPort";
 
 export type Lane = PageLane | Priority;
 

@@ -8,7 +8,7 @@ import SimplePeer from "simple-peer/simplepeer.min.js";
 import { assert, present } from "@/lib/base/assert";
 import type { Bytes } from "@/lib/base/bytes";
 import { messageOf } from "@/lib/base/messageOf";
-import type { DataChannel } from "@/lib/port/mesh";
+import type { DataChannel } from "@/lib/network/meshPort";
 import { type After, type SendBuffer, watchBuffer } from "./drain";
 import { FRAME_BYTES_MAX } from "./frames";
 import { createGathering } from "./gather";

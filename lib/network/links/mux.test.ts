@@ -1,6 +1,6 @@
 /** The mux over a slow channel, in virtual time. (P23) */
 import { describe, expect, test } from "vitest";
-import type { LinkDownReason } from "@/lib/port/mesh";
+import type { LinkDownReason } from "@/lib/network/meshPort";
 import { BUFFER_HIGH_BYTES, decodeFrame, FRAME_BYTES_MAX } from "./frames";
 import { LANES, type Lane, windowBytes } from "./lanes";
 import { createMux, type Mux, STALLED_MS } from "./mux";

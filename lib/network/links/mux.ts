@@ -4,7 +4,7 @@
  * stopped reading. Timeouts are checked in `tick`.
  */
 import type { Bytes } from "@/lib/base/bytes";
-import type { LinkDownReason } from "@/lib/port/mesh";
+import type { LinkDownReason } from "@/lib/network/meshPort";
 import { BUFFER_HIGH_BYTES, borrowFrame, type Frame } from "./frames";
 import { accept, consume, createInbox, heldBytes, isAbandoned } from "./inbox";
 import { LANES, type Lane } from "./lanes";

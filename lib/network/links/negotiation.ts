@@ -5,7 +5,7 @@
  * are no timers: timeouts are checked in `tick`.
  */
 import { ANSWER_MS } from "@/lib/network/signaling/signalingOutbox";
-import { PULSE_MS } from "@/lib/port/mesh";
+import { PULSE_MS } from "@/lib/network/meshPort";
 import type { LinkDownCode } from "@/lib/trace/linkFacts";
 import type { Role } from "./handshake";
 import type { Link } from "./ports";

@@ -2,7 +2,7 @@
 import { expect, test } from "vitest";
 import type { Bytes } from "@/lib/base/bytes";
 import { ROOM_OBSERVERS_MAX } from "@/lib/network/signaling/fields";
-import type { Readers } from "@/lib/port/mesh";
+import type { Readers } from "@/lib/network/meshPort";
 import { GRACE_MS, TURNED_AWAY_MS } from "./readers";
 import {
   createMemoryTable,

@@ -10,7 +10,7 @@ import {
   type NodeToMesh,
   openMeshPort,
   SEND_WINDOW_BYTES,
-} from "@/lib/port/mesh";
+} from "@/lib/network/meshPort";
 import { relay } from "./relay";
 import { elapse, type MemoryTable, seated, type Tab } from "./testing/memoryTable";
 

@@ -1,5 +1,5 @@
 /**
- * The page's end of the MessagePort to the worker (protocol: lib/port/mesh.ts). It forwards message bytes without
+ * The page's end of the MessagePort to the worker (protocol: lib/network/meshPort.ts). It forwards message bytes without
  * reading them. Messages of one task go as one batch, with their buffers transferred.
  */
 import type { PeerId } from "@/lib/base/peer";
@@ -10,7 +10,7 @@ import {
   type DataChannel,
   type MeshBatchPort,
   type MeshToNode,
-} from "@/lib/port/mesh";
+} from "@/lib/network/meshPort";
 import type { Mesh } from "./mesh";
 import type { MeshEvent } from "./ports";
 

@@ -6,7 +6,7 @@
 import { type Bytes, concatBytes, fromHex, toHex } from "@/lib/base/bytes";
 import type { SessionId } from "@/lib/network/signaling/fields";
 import { ROUTE } from "@/lib/network/signaling/relayPacket";
-import { PULSE_MS } from "@/lib/port/mesh";
+import { PULSE_MS } from "@/lib/network/meshPort";
 import { createEncryptedLink, type EncryptedLink, type Ways } from "./encryptedLink";
 import { introductionOf } from "./introductions";
 import { type Connection, connectionsTo, isLinked, isSeat, isSound, liveConnections, type PeerSet } from "./peerSet";

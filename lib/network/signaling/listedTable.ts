@@ -28,7 +28,7 @@ export const hasSeatOf = (members: readonly Presence[], networkId: NetworkId | n
   );
 
 /**
- * The first draft number of a table that is open to programs (lib/network/server/rooms/listing.ts). Other tables cannot reach
+ * The first draft number of a table that is open to programs (lib/server/rooms/listing.ts). Other tables cannot reach
  * it: at 100 failed drafts a second, that would take four months.
  */
 export const OPEN_ATTEMPT_FIRST = 2 ** 30;

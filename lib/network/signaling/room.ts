@@ -1,7 +1,7 @@
 /**
  * The state machine of a room. Pure: `roomStep` takes an input and the time and returns the next state and the events
  * for all members. Handlers apply the input (members.ts, founding.ts); then `settle` drafts or starts if the new state
- * allows it, whatever the input was. Streams, addresses, signatures and secrets are handled in lib/network/server.
+ * allows it, whatever the input was. Streams, addresses, signatures and secrets are handled in lib/server.
  */
 
 import { unreachable } from "@/lib/base/assert";

@@ -5,7 +5,7 @@ import { changeIn } from "@/lib/protocol/chain/seatChange";
 import { isStamped } from "@/lib/protocol/chain/stamp";
 import type { Transaction } from "@/lib/protocol/chain/transaction";
 import { choicesOf, type ParamChange } from "@/lib/trace/paramChanges";
-import { lineOf } from "./payload";
+import { lineOf } from "@/lib/trace/selectors/payload";
 
 /** A change with its key shortened, for one line. */
 export const changeLine = ({ name, before, after }: ParamChange): string =>

@@ -9,7 +9,7 @@ import { changeIn } from "@/lib/protocol/chain/seatChange";
 import type { Transaction } from "@/lib/protocol/chain/transaction";
 import type { View } from "@/lib/trace/view";
 import { sealingAt, sealingLabel } from "./envelopeWords";
-import { lineOf, payloadText } from "./payload";
+import { lineOf, payloadText } from "@/lib/trace/selectors/payload";
 
 /** The most places that a row has. */
 const ROW_PLACES = 10;
@@ -87,7 +87,7 @@ export interface TxLine {
 const LINE_CHARS_MAX = 60;
 /** The beginning of a longer payload says little about it. */
 const QUOTED_BYTES_MAX = 2_000;
-/** The ending of `fresh` in lib/lab/scenarios/sight.ts. A scenario's transactions have no salt, and typed ones have. */
+/** The ending of `fresh` in lib/scenarios/sight.ts. A scenario's transactions have no salt, and typed ones have. */
 const SCENARIO_TEXT = /, play \d+( \d+)?$/;
 
 export type LineParams = Pick<Params, "sealedMax" | "evm">;

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { paymentOf, SPLIT_PAYMENT_OFFSET } from "@/lib/port/samplePayments";
+import { paymentOf, SPLIT_PAYMENT_OFFSET } from "@/lib/validator/port/samplePayments";
 import { ENVELOPE_TAG } from "@/lib/protocol/chain/envelopeTags";
 import type { Transaction } from "@/lib/protocol/chain/transaction";
 import { blockTexts, textsInOrder, withFirst } from "./blockTexts";

@@ -6,9 +6,9 @@ import { changesBetween } from "@/lib/trace/paramChanges";
 import type { TraceEvent, TxStatus } from "@/lib/trace/trace";
 import type { View } from "@/lib/trace/view";
 import { changeLine } from "./amendmentWords";
-import { faultWords, HEALED_WORDS } from "./faultWords";
-import { shortHash } from "./hashes";
-import { calledIn } from "./names";
+import { faultWords, HEALED_WORDS } from "@/lib/trace/selectors/faultWords";
+import { shortHash } from "@/lib/trace/selectors/hashes";
+import { calledIn } from "@/lib/trace/selectors/names";
 import { isExpired } from "./txWords";
 
 export type EventSign =

@@ -12,7 +12,7 @@ import {
   viewOf,
 } from "@/lib/trace/testing/samples";
 import { blockWords, tryWords } from "./finality";
-import { linkOf, seatSummaries } from "./seatSummary";
+import { linkOf, seatSummaries } from "@/lib/trace/selectors/seatSummary";
 
 describe("a block's finality", () => {
   test("names its try in one form", () => {

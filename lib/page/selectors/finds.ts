@@ -5,7 +5,7 @@
 import { hexIn, numberIn } from "@/lib/base/pasted";
 import type { TxId } from "@/lib/protocol/chain/ids";
 import type { View } from "@/lib/trace/view";
-import { nameParts } from "./names";
+import { nameParts } from "@/lib/trace/selectors/names";
 import { matcherOf } from "./textMatch";
 
 export type SearchResult =

@@ -3,9 +3,9 @@
  * vote may be not needed, or part of a gap in which its validator had stopped. If this tab cannot tell, the cell stays empty.
  */
 import type { View } from "@/lib/trace/view";
-import { failureOf } from "./failure";
+import { failureOf } from "@/lib/trace/selectors/failure";
 import type { GridRow } from "./gridRows";
-import { failedRounds } from "./rounds";
+import { failedRounds } from "@/lib/trace/selectors/rounds";
 import type { Column, Mark } from "./roundsGrid";
 
 /** The heights `from` to `to`, both inclusive. */

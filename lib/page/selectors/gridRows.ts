@@ -1,7 +1,7 @@
 /** The rows of the Rounds grid: each validator, and since when it has not voted. */
 import type { View } from "@/lib/trace/view";
 import { lastVoteOf, missedSince, stoppedSince } from "./roundsGrid";
-import { LINK_WORDS, type SeatSummary, type ServerPresence, seatSummaries, takesPart } from "./seatSummary";
+import { LINK_WORDS, type SeatSummary, type ServerPresence, seatSummaries, takesPart } from "@/lib/trace/selectors/seatSummary";
 
 interface Control {
   readonly seat: number;

@@ -4,7 +4,7 @@
  * had not voted. The remaining marks are thinned out evenly.
  */
 import { countOf } from "@/lib/base/words";
-import { listWords } from "./rounds";
+import { listWords } from "@/lib/trace/selectors/rounds";
 import type { Mark } from "./timeline";
 
 export interface Choice {

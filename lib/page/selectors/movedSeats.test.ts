@@ -5,7 +5,7 @@ import { block, counted, entered, tableOf, viewOf } from "@/lib/trace/testing/sa
 import { numbered } from "@/lib/trace/testing/testFacts";
 import type { TraceFact } from "@/lib/trace/trace";
 import { missedSince, stoppedSince } from "./roundsGrid";
-import { seatSummaries } from "./seatSummary";
+import { seatSummaries } from "@/lib/trace/selectors/seatSummary";
 import { silencesOf } from "./silences";
 import { timelineOf } from "./timeline";
 

@@ -3,9 +3,9 @@ import { countOf } from "@/lib/base/words";
 import type { Withheld } from "@/lib/trace/fault";
 import { currentRound } from "@/lib/trace/phase";
 import type { RoundView, View, VoteView } from "@/lib/trace/view";
-import { asOf } from "./pastSeats";
+import { asOf } from "@/lib/trace/selectors/pastSeats";
 import type { Stage } from "./roundSteps";
-import { seatName, tallyOf } from "./rounds";
+import { seatName, tallyOf } from "@/lib/trace/selectors/rounds";
 
 export interface OwnPart {
   readonly text: string;

@@ -6,7 +6,7 @@ import { countOf } from "@/lib/base/words";
 import { hasLeft, hasOnlyOldNews, isCatchingUp, presentRound } from "@/lib/trace/phase";
 import type { View } from "@/lib/trace/view";
 import type { Voting } from "./quorum";
-import { LINK_WORDS, type SeatSummary, type ServerPresence, seatSummaries, THROUGH_SERVER_WORDS } from "./seatSummary";
+import { LINK_WORDS, type SeatSummary, type ServerPresence, seatSummaries, THROUGH_SERVER_WORDS } from "@/lib/trace/selectors/seatSummary";
 
 export interface SeatRow {
   readonly seat: number;

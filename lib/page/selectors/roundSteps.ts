@@ -4,13 +4,13 @@ import type { ActiveFault } from "@/lib/trace/fault";
 import { currentRound, hasTimedOut } from "@/lib/trace/phase";
 import type { TraceEvent } from "@/lib/trace/trace";
 import type { RoundView, View, VoteView } from "@/lib/trace/view";
-import { failureOf } from "./failure";
-import { atStart } from "./names";
-import { asOf } from "./pastSeats";
-import type { Topic } from "./reasons";
+import { failureOf } from "@/lib/trace/selectors/failure";
+import { atStart } from "@/lib/trace/selectors/names";
+import { asOf } from "@/lib/trace/selectors/pastSeats";
+import type { Topic } from "@/lib/trace/selectors/reasons";
 import { eventsOf, type RoundEvents } from "./roundEvents";
 import { fateWords, type NamedTx, paymentName } from "./roundPayment";
-import { isFailure, letterOf, seatName, sidesOf, someNames, tallyOf } from "./rounds";
+import { isFailure, letterOf, seatName, sidesOf, someNames, tallyOf } from "@/lib/trace/selectors/rounds";
 
 /** How far a round has come. Steps of two traces that have the same number show the same stage. */
 export const STAGES = { begin: 0, draw: 1, proposal: 2, attestations: 3, failure: 3, end: 4, final: 5 } as const;

@@ -3,10 +3,10 @@ import { REASON } from "@/lib/protocol/chain/votes";
 import { presentRound } from "@/lib/trace/phase";
 import type { BlockSummary } from "@/lib/trace/trace";
 import type { RoundView, View, VoteView } from "@/lib/trace/view";
-import { failureOf, refusalOf } from "./failure";
+import { failureOf, refusalOf } from "@/lib/trace/selectors/failure";
 import { COLUMNS_MAX } from "./gridPlan";
-import { asOf } from "./pastSeats";
-import { failedRounds, letterOf, type Side, sidesOf } from "./rounds";
+import { asOf } from "@/lib/trace/selectors/pastSeats";
+import { failedRounds, letterOf, type Side, sidesOf } from "@/lib/trace/selectors/rounds";
 
 export type Mark =
   | ("commit" | "propose" | "attest" | "finality" | "skip")

@@ -4,9 +4,9 @@ import { hexId, STARTED_MS } from "@/lib/protocol/chain/testing/samples";
 import { counted, entered, peerUp, tableOf, viewOf } from "@/lib/trace/testing/samples";
 import type { TraceFact } from "@/lib/trace/trace";
 import type { View } from "@/lib/trace/view";
-import { asOf } from "./pastSeats";
+import { asOf } from "@/lib/trace/selectors/pastSeats";
 import { votingOf } from "./quorum";
-import { seatName } from "./rounds";
+import { seatName } from "@/lib/trace/selectors/rounds";
 import { seatNews } from "./seatNews";
 
 const MINUTE_MS = 60_000;

@@ -2,11 +2,11 @@
 import { drawModulus } from "@/lib/protocol/chain/delegation";
 import type { View, VoteView } from "@/lib/trace/view";
 import { REASON_WORDS } from "./eventWords";
-import { earlyWords, refusalOf } from "./failure";
-import { ends, shortHash } from "./hashes";
-import { atStart } from "./names";
-import { asOf } from "./pastSeats";
-import { seatName } from "./rounds";
+import { earlyWords, refusalOf } from "@/lib/trace/selectors/failure";
+import { ends, shortHash } from "@/lib/trace/selectors/hashes";
+import { atStart } from "@/lib/trace/selectors/names";
+import { asOf } from "@/lib/trace/selectors/pastSeats";
+import { seatName } from "@/lib/trace/selectors/rounds";
 import { type Column, type Mark, seatAt } from "./roundsGrid";
 
 export interface Statement {

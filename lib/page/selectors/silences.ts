@@ -2,9 +2,9 @@
 import { countOf } from "@/lib/base/words";
 import { movedSeat } from "@/lib/trace/seating";
 import type { RoundView, View } from "@/lib/trace/view";
-import { failureOf } from "./failure";
-import { asOf } from "./pastSeats";
-import { failedRounds, isFailure, seatName } from "./rounds";
+import { failureOf } from "@/lib/trace/selectors/failure";
+import { asOf } from "@/lib/trace/selectors/pastSeats";
+import { failedRounds, isFailure, seatName } from "@/lib/trace/selectors/rounds";
 
 export interface Silences {
   /** Rounds of the newest blocks and of the current height, the current round not counted. */

@@ -6,12 +6,12 @@ import { pushMark } from "@/lib/trace/roundMarks";
 import { counted, drawn, entered, peerUp, viewOf } from "@/lib/trace/testing/samples";
 import type { TraceFact } from "@/lib/trace/trace";
 import type { View } from "@/lib/trace/view";
-import { announcement, explain, explainOutcome, plain } from "./explain";
-import { hasLapsed } from "./lapsed";
+import { announcement, explain, explainOutcome, plain } from "@/lib/trace/selectors/explain";
+import { hasLapsed } from "@/lib/trace/selectors/lapsed";
 import { roundSteps } from "./roundSteps";
 import { gridColumns } from "./roundsGrid";
-import { seatSummaries, seatWords } from "./seatSummary";
-import { lingerMs, shownRound } from "./shownRound";
+import { seatSummaries, seatWords } from "@/lib/trace/selectors/seatSummary";
+import { lingerMs, shownRound } from "@/lib/trace/selectors/shownRound";
 import { failedWords, silencesOf } from "./silences";
 
 const SKIPPED = "Skipped: no vote from Cai in time since round 1/0";

@@ -6,7 +6,7 @@ import { movedSeat, seatOfKey, tableAfter } from "@/lib/trace/seating";
 import type { TraceEvent } from "@/lib/trace/trace";
 import type { View } from "@/lib/trace/view";
 import type { EventSign } from "./eventWords";
-import { calledIn } from "./names";
+import { calledIn } from "@/lib/trace/selectors/names";
 import { createSeatFaults, type SeatFaults } from "./seatFaults";
 import { whyFailed } from "./whyFailed";
 

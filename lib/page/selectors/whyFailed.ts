@@ -2,12 +2,12 @@
 import { BEFORE_ALL, emptyView, reduceAll } from "@/lib/trace/reduce";
 import type { TraceEvent } from "@/lib/trace/trace";
 import type { View } from "@/lib/trace/view";
-import { type Failure, failureOf } from "./failure";
-import { faultWords } from "./faultWords";
-import { atStart } from "./names";
+import { type Failure, failureOf } from "@/lib/trace/selectors/failure";
+import { faultWords } from "@/lib/trace/selectors/faultWords";
+import { atStart } from "@/lib/trace/selectors/names";
 import { eventsOf } from "./roundEvents";
 import { beginning, failing, type Told } from "./roundSteps";
-import { listWords, seatName } from "./rounds";
+import { listWords, seatName } from "@/lib/trace/selectors/rounds";
 import { createSeatFaults } from "./seatFaults";
 
 export interface Why extends Pick<Failure, "reason" | "seat" | "words"> {

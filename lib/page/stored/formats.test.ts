@@ -2,7 +2,7 @@
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { memoryStorage } from "@/lib/base/testing/memoryStorage";
-import { openKeyring } from "@/lib/page/state/ethereum/wallet/keyring";
+import { openKeyring } from "@/extras/ethereum/page/wallet/keyring";
 import { createSamples } from "@/lib/page/state/four/samples";
 import { openMoment } from "@/lib/page/state/history/momentLink";
 import { recentTables } from "@/lib/page/state/joining/recentTables";

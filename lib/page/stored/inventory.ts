@@ -4,7 +4,7 @@
  */
 import { sleep } from "@/lib/base/sleep";
 import { localMemory } from "@/lib/page/state/browser/storages";
-import { contractPrefix, itemsWith, keyPrefix, seatStorePrefix } from "@/lib/page/state/ethereum/storedKeys";
+import { contractPrefix, itemsWith, keyPrefix, seatStorePrefix } from "@/extras/ethereum/page/storedKeys";
 import { type RecentTable, recentTables } from "@/lib/page/state/joining/recentTables";
 import { PRACTICE_PREFIX } from "@/lib/page/state/lab/practiceMemory";
 import { listSeats, type SeatName } from "@/lib/validator/storage/seats";

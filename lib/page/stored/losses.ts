@@ -1,7 +1,7 @@
 /** Names the keys that are lost with a table, and what they control. Reads only storage, because the table is not running. */
 import { countOf } from "@/lib/base/words";
-import { etherWords, SHORT_DIGITS } from "@/lib/page/selectors/etherWords";
-import { keyPrefix } from "@/lib/page/state/ethereum/storedKeys";
+import { etherWords, SHORT_DIGITS } from "@/extras/ethereum/page/etherWords";
+import { keyPrefix } from "@/extras/ethereum/page/storedKeys";
 import type { StoredTable } from "./inventory";
 
 /** One text for each loss. Empty if no key in this browser controls anything. */

@@ -1,7 +1,7 @@
 /**
  * Checks a message before it may enter the core. `checksOf` refuses whatever can be refused without curve arithmetic
  * and lists the signatures and the VRF proof that are left to verify. The caller verifies them (lib/validator/runtime
- * with WebCrypto and noble, lib/lab/simulator symbolically) and then gets the `Verified` message from `mintVerified`.
+ * with WebCrypto and noble, extras/simulator symbolically) and then gets the `Verified` message from `mintVerified`.
  */
 
 import { type Bytes, equalBytes, fromHex } from "@/lib/base/bytes";

@@ -1,4 +1,4 @@
-/** The parameter `evm` of a genesis (P1). Consensus only carries it; lib/evm derives an Ethereum chain by it. */
+/** The parameter `evm` of a genesis (P1). Consensus only carries it; extras/ethereum derives an Ethereum chain by it. */
 import { flag, hexOf, listUpTo, mapped, type Part, struct, u8, u32, u64 } from "./codec";
 
 export interface EvmParams {

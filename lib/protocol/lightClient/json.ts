@@ -1,6 +1,6 @@
 /**
  * The JSON spelling of protocol values: the same fields in the same order, with bytes in lower-case hexadecimal. The
- * schemas of lib/gateway describe the same shapes.
+ * schemas of extras/gateway describe the same shapes.
  */
 import { toHex } from "@/lib/base/bytes";
 

@@ -4,8 +4,8 @@
  * sign, and makes the validator build another.
  */
 import { toHex } from "@/lib/base/bytes";
-import { MARKET_NAMESPACE, type Swap, swapIn, swapPayload } from "@/lib/market/market";
-import { sandwichAround } from "@/lib/market/sandwich";
+import { MARKET_NAMESPACE, type Swap, swapIn, swapPayload } from "@/lib/validator/market/market";
+import { sandwichAround } from "@/lib/validator/market/sandwich";
 import { TRANSACTION_VERSION, type Transaction, transactionFault, txIdOf } from "@/lib/protocol/chain/transaction";
 import { deadlineMs } from "@/lib/protocol/consensus/clock";
 import { type Assembled, assembled } from "@/lib/protocol/gossip/assembly";

@@ -6,7 +6,7 @@
  */
 import type { PeerId } from "@/lib/base/peer";
 import { fullBucket, spend, type TokenBucket, type TokenRate, takeToken } from "@/lib/base/tokenBucket";
-import type { Priority } from "@/lib/port/mesh";
+import type { Priority } from "@/lib/network/meshPort";
 import type { Standing } from "@/lib/protocol/chain/standing";
 import { VOUCH_NEWS_RATE } from "@/lib/validator/machine/state/requestState";
 import type { Clock } from "./timers";

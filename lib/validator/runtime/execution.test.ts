@@ -1,7 +1,7 @@
 /** E19: how the state machine treats the reports of its executor, and which facts the executor gets. */
 import { describe, expect, test } from "vitest";
 import { present } from "@/lib/base/assert";
-import type { ToExecutor } from "@/lib/port/port";
+import type { ToExecutor } from "@/lib/validator/port/port";
 import { defaultEvm } from "@/lib/protocol/chain/evmParams";
 import { PRESETS, unboundedParams } from "@/lib/protocol/chain/params";
 import { hashOf } from "@/lib/protocol/chain/testing/samples";

@@ -1,7 +1,7 @@
 /** E17: what the executor of the Ethereum chain asks of a validator. Without state certificates, the calls do nothing. */
 import { type Bytes, fromHex } from "@/lib/base/bytes";
-import { progressOf, type TableLink } from "@/lib/port/execution";
-import type { Submission, SubmitTerms } from "@/lib/port/port";
+import { progressOf, type TableLink } from "@/lib/validator/port/execution";
+import type { Submission, SubmitTerms } from "@/lib/validator/port/port";
 import { isEvmAddress } from "@/lib/protocol/chain/evmParams";
 import { bindingBytes, type StateBinding } from "@/lib/protocol/chain/stateBinding";
 import { ascii } from "@/lib/protocol/crypto/hash";

@@ -2,7 +2,7 @@
 import type { Bytes } from "@/lib/base/bytes";
 import type { PeerId } from "@/lib/base/peer";
 import { fullBucket, spend, type TokenBucket, type TokenRate, tokensAt } from "@/lib/base/tokenBucket";
-import type { ToExecutor } from "@/lib/port/port";
+import type { ToExecutor } from "@/lib/validator/port/port";
 import type { Neighbour, NodeState } from "@/lib/validator/machine/state/state";
 import { tableFactsOf } from "./tableFacts";
 import type { Clock } from "./timers";

@@ -6,7 +6,7 @@
  */
 import type { PeerId } from "@/lib/base/peer";
 import { ok } from "@/lib/base/result";
-import type { Priority } from "@/lib/port/mesh";
+import type { Priority } from "@/lib/network/meshPort";
 import { checksOf, mintVerified } from "@/lib/protocol/chain/checks";
 import type { Verified } from "@/lib/protocol/chain/messages";
 import { isForExecutor } from "@/lib/protocol/wire/codec";

@@ -6,8 +6,8 @@
 import { present } from "@/lib/base/assert";
 import { createCalls } from "@/lib/base/calls";
 import type { PeerId } from "@/lib/base/peer";
-import type { Priority } from "@/lib/port/mesh";
-import type { Submission, SubmitTerms } from "@/lib/port/port";
+import type { Priority } from "@/lib/network/meshPort";
+import type { Submission, SubmitTerms } from "@/lib/validator/port/port";
 import type { PublicKey } from "@/lib/protocol/chain/ids";
 import { reject } from "@/lib/protocol/chain/rejection";
 import type { VouchScope } from "@/lib/protocol/chain/seatChange";

@@ -2,7 +2,7 @@
 import type { Bytes } from "@/lib/base/bytes";
 import type { Calls } from "@/lib/base/calls";
 import type { PeerId } from "@/lib/base/peer";
-import type { Priority } from "@/lib/port/mesh";
+import type { Priority } from "@/lib/network/meshPort";
 import { type Rejection, reject } from "@/lib/protocol/chain/rejection";
 import type { Wire } from "@/lib/protocol/wire/codec";
 import type { WireMessage } from "@/lib/protocol/wire/message";

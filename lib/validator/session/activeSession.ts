@@ -9,7 +9,7 @@ import type { SessionId } from "@/lib/network/signaling/fields";
 import { type Offer, signOffer } from "@/lib/network/signaling/offer";
 import type { Presence } from "@/lib/network/signaling/presence";
 import { createSignalingClient, type SignalingClient } from "@/lib/network/signaling/signaling";
-import type { FromNode, Keep, Wish } from "@/lib/port/port";
+import type { FromNode, Keep, Wish } from "@/lib/validator/port/port";
 import type { Checkpoint } from "@/lib/protocol/chain/checkpoint";
 import type { NetworkId, PublicKey } from "@/lib/protocol/chain/ids";
 import type { PinnedGenesis } from "@/lib/protocol/chain/pinned";

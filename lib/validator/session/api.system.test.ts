@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import type { RoomCode } from "@/lib/network/signaling/fields";
 import { createPerson, foundTable } from "@/lib/network/signaling/testing/fixtures";
 import { emptyRoom } from "@/lib/network/signaling/testing/signalingFakes";
-import type { FromNode, NodeResponse, ToNode } from "@/lib/port/port";
+import type { FromNode, NodeResponse, ToNode } from "@/lib/validator/port/port";
 import type { PublicKey } from "@/lib/protocol/chain/ids";
 import { PRESETS } from "@/lib/protocol/chain/params";
 import { hexId } from "@/lib/protocol/chain/testing/samples";

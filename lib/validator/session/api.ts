@@ -5,8 +5,8 @@
  * `npm run docs` copies the docstrings into docs/reference/window-roundtable.md.
  */
 
-import type { EthereumProvider } from "@/lib/port/ethereum";
-import { EVENTS_PER_RESPONSE_MAX } from "@/lib/port/port";
+import type { EthereumProvider } from "@/lib/validator/port/ethereum";
+import { EVENTS_PER_RESPONSE_MAX } from "@/lib/validator/port/port";
 import { CHAIN_ENDED } from "@/lib/protocol/chain/chainEnded";
 import type { Height, TxId } from "@/lib/protocol/chain/ids";
 import type { BlockDetail } from "@/lib/protocol/chain/proof";

@@ -5,7 +5,7 @@
  */
 
 import { remember } from "@/lib/base/recent";
-import type { EnvelopeReader, EnvelopeStatus } from "@/lib/port/envelopes";
+import type { EnvelopeReader, EnvelopeStatus } from "@/lib/validator/port/envelopes";
 import { ANSWERS_NAMESPACE, isEnvelope } from "@/lib/protocol/chain/envelopeTags";
 import { type ChainConfig, configOf, withSet } from "@/lib/protocol/chain/genesis";
 import type { Height, TxId } from "@/lib/protocol/chain/ids";

@@ -1,6 +1,6 @@
 import { expect, onTestFinished, test, vi } from "vitest";
 import { present } from "@/lib/base/assert";
-import type { EnvelopeStatus } from "@/lib/port/envelopes";
+import type { EnvelopeStatus } from "@/lib/validator/port/envelopes";
 import { ANSWERS_NAMESPACE } from "@/lib/protocol/chain/envelopeTags";
 import type { TxId } from "@/lib/protocol/chain/ids";
 import { PRESETS } from "@/lib/protocol/chain/params";

@@ -2,7 +2,7 @@
  * Sealed transactions of one tab: seals a payload, and follows an envelope until it is opened or void. The cryptography
  * (envelopeReader.ts) is loaded at the first use, so that a page's first scripts do not contain it.
  */
-import type { EnvelopeReader, EnvelopeStatus } from "@/lib/port/envelopes";
+import type { EnvelopeReader, EnvelopeStatus } from "@/lib/validator/port/envelopes";
 import type { Height, TxId } from "@/lib/protocol/chain/ids";
 import type { Transaction } from "@/lib/protocol/chain/transaction";
 import type { Plain } from "@/lib/protocol/envelope/envelope";

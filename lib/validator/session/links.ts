@@ -17,7 +17,7 @@ import { ROOM_SEATS_MAX, type SessionId } from "@/lib/network/signaling/fields";
 import type { IceServers } from "@/lib/network/signaling/ice";
 import type { Presence } from "@/lib/network/signaling/presence";
 import type { SignalingClient } from "@/lib/network/signaling/signaling";
-import { batchPort, type MeshBatchPort, type Port } from "@/lib/port/mesh";
+import { batchPort, type MeshBatchPort, type Port } from "@/lib/network/meshPort";
 import type { NetworkId, PublicKey } from "@/lib/protocol/chain/ids";
 import type { SubmitterProof } from "@/lib/protocol/chain/submitter";
 import type { SigningKey } from "@/lib/protocol/crypto/signer";

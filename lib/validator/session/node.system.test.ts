@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { Question, ToNode } from "@/lib/port/port";
+import type { Question, ToNode } from "@/lib/validator/port/port";
 import { parsePayload } from "./arguments";
 import { createNodeClient, type WorkerLike } from "./node";
 

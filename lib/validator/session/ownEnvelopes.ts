@@ -6,7 +6,7 @@
 import { createStore, type StoreApi } from "zustand/vanilla";
 import { messageOf } from "@/lib/base/messageOf";
 import { remember } from "@/lib/base/recent";
-import type { EnvelopeStatus } from "@/lib/port/envelopes";
+import type { EnvelopeStatus } from "@/lib/validator/port/envelopes";
 import type { TxId } from "@/lib/protocol/chain/ids";
 import type { Transaction } from "@/lib/protocol/chain/transaction";
 import type { Plain } from "@/lib/protocol/envelope/envelope";

@@ -1,12 +1,12 @@
 /**
  * What a session needs of its platform, which is a browser's page (browserPlatform) or a Node process
- * (lib/validator/headless). Globals are used in implementations of this interface only.
+ * (extras/headless). Globals are used in implementations of this interface only.
  */
 import type { Bytes } from "@/lib/base/bytes";
 import type { WebRtc } from "@/lib/network/links/link";
 import type { OpenWires, RelaySocket } from "@/lib/network/links/ports";
 import { browserStreams, createOpenStream, type OpenStream } from "@/lib/network/signaling/signalingStream";
-import type { Port } from "@/lib/port/mesh";
+import type { Port } from "@/lib/network/meshPort";
 import type { LinkCipher } from "@/lib/protocol/crypto/encryptedChannel";
 import type { WorkerLike } from "./node";
 

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { toHex } from "@/lib/base/bytes";
-import type { Question } from "@/lib/port/port";
+import type { Question } from "@/lib/validator/port/port";
 import { TRANSACTION_VERSION } from "@/lib/protocol/chain/transaction";
 import { sealFor } from "./envelopes";
 import type { NodeClient } from "./node";

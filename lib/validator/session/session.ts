@@ -10,9 +10,9 @@ import type { Sights } from "@/lib/network/links/sights";
 import { sayMistake } from "@/lib/network/signaling/isolate";
 import type { Offer } from "@/lib/network/signaling/offer";
 import type { Problem } from "@/lib/network/signaling/problem";
-import type { EnvelopeReader } from "@/lib/port/envelopes";
-import type { TableLink } from "@/lib/port/execution";
-import type { Wish } from "@/lib/port/port";
+import type { EnvelopeReader } from "@/lib/validator/port/envelopes";
+import type { TableLink } from "@/lib/validator/port/execution";
+import type { Wish } from "@/lib/validator/port/port";
 import type { PublicKey } from "@/lib/protocol/chain/ids";
 import { afterLeaving } from "@/lib/trace/phase";
 import type { TraceEvent } from "@/lib/trace/trace";
@@ -40,7 +40,7 @@ export interface Session {
   readonly sights?: () => Sights | null;
   /** Asks other pages to show what has arrived there, and answers them (lib/page/state/history/looks.ts). As `sights`. */
   readonly looks?: () => PageMessages | null;
-  /** Exchanges the heads of Ethereum chains with other pages (lib/page/state/ethereum/peerRoots.ts). As `sights`. */
+  /** Exchanges the heads of Ethereum chains with other pages (extras/ethereum/page/peerRoots.ts). As `sights`. */
   readonly roots?: () => PageMessages | null;
   /** Replaces the real cryptography of sealed transactions. Only a sandbox has it, because its keys are symbolic. */
   readonly envelopes?: EnvelopeReader;

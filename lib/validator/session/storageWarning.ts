@@ -1,5 +1,5 @@
 /** Shows the worker's warnings about its storage. Joining a room and starting a table do not clear them. */
-import type { StorageWarning } from "@/lib/port/port";
+import type { StorageWarning } from "@/lib/validator/port/port";
 import type { UserError } from "./state";
 import type { TabStore } from "./store";
 import { userErrorOf } from "./userError";

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import type { TableFacts } from "@/lib/port/execution";
-import type { ToNode } from "@/lib/port/port";
+import type { TableFacts } from "@/lib/validator/port/execution";
+import type { ToNode } from "@/lib/validator/port/port";
 import { createNodeClient, type NodeClient } from "./node";
 import { createTableLink } from "./tableLink";
 

@@ -1,8 +1,8 @@
 /** E17: the session's end of the link to the executor of its Ethereum chain. The link outlasts the session's workers. */
 import { createListeners } from "@/lib/base/listeners";
 import { sayMistake } from "@/lib/network/signaling/isolate";
-import { type ExecutionProgress, progressOf, type TableFacts, type TableLink } from "@/lib/port/execution";
-import type { ToExecutor } from "@/lib/port/port";
+import { type ExecutionProgress, progressOf, type TableFacts, type TableLink } from "@/lib/validator/port/execution";
+import type { ToExecutor } from "@/lib/validator/port/port";
 import type { NodeClient } from "./node";
 
 /** The link reports facts only once a table with state certificates runs. That of a sandbox or a replay never does. */

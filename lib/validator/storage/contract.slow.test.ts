@@ -1,4 +1,4 @@
-/** P12, P16–P22, P25: one contract for every kind of store; lib/validator/headless tries it on SQLite. */
+/** P12, P16–P22, P25: one contract for every kind of store; extras/headless tries it on SQLite. */
 import "fake-indexeddb/auto";
 import { describe, test } from "vitest";
 import { SHAPE } from "./runs";

@@ -1,6 +1,6 @@
 /**
  * The key-value engine below durable.ts: ordered tables of bytes, and atomic transactions that first read and then
- * write. There are two: IndexedDB (indexeddb.ts) and SQLite (lib/validator/headless). An engine knows nothing of votes and
+ * write. There are two: IndexedDB (indexeddb.ts) and SQLite (extras/headless). An engine knows nothing of votes and
  * blocks; encodings and checksums are the caller's.
  */
 import type { Bytes } from "@/lib/base/bytes";

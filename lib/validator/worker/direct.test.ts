@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import type { Bytes } from "@/lib/base/bytes";
 import type { PeerId } from "@/lib/base/peer";
 import { encodeFrame } from "@/lib/network/links/frames";
-import type { DataChannel, MeshPort, MeshToNode, NodeToMesh } from "@/lib/port/mesh";
+import type { DataChannel, MeshPort, MeshToNode, NodeToMesh } from "@/lib/network/meshPort";
 import type { LinkStats } from "@/lib/trace/linkFacts";
 import { direct } from "./direct";
 import type { MeshMessage } from "./links";

@@ -5,7 +5,7 @@
  */
 import type { PeerId } from "@/lib/base/peer";
 import { createDataPath, type DataPath, type DataPathDeps } from "@/lib/network/links/dataPath";
-import type { MeshPort, MeshToNode } from "@/lib/port/mesh";
+import type { MeshPort, MeshToNode } from "@/lib/network/meshPort";
 import type { LinkStats } from "@/lib/trace/linkFacts";
 import type { MeshMessage, OpenMesh } from "./links";
 

@@ -1,6 +1,6 @@
 /** Reads from the validator's state what a health check or an operator needs and the view does not have. */
 
-import type { Duties } from "@/lib/port/port";
+import type { Duties } from "@/lib/validator/port/port";
 import { seatOf } from "@/lib/protocol/chain/genesis";
 import type { Seat } from "@/lib/protocol/chain/ids";
 import { canVoteUnseated, handoverObstacle } from "@/lib/validator/machine/execution/handover";

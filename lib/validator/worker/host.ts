@@ -4,8 +4,8 @@
  */
 
 import { equalBytes } from "@/lib/base/bytes";
-import type { Port } from "@/lib/port/mesh";
-import type { Asked, FromNode, ToNode } from "@/lib/port/port";
+import type { Port } from "@/lib/network/meshPort";
+import type { Asked, FromNode, ToNode } from "@/lib/validator/port/port";
 import { checkpointFault } from "@/lib/protocol/chain/checkpoint";
 import { type ChainConfig, openChainConfig } from "@/lib/protocol/chain/genesis";
 import type { BlockId } from "@/lib/protocol/chain/ids";

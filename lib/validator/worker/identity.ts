@@ -4,7 +4,7 @@
  * signers (P16). Where stores are kept is up to seats.ts.
  */
 import { type Bytes, fromHex, toHex } from "@/lib/base/bytes";
-import type { Wish } from "@/lib/port/port";
+import type { Wish } from "@/lib/validator/port/port";
 import type { PublicKey } from "@/lib/protocol/chain/ids";
 import type { Validator } from "@/lib/protocol/chain/validatorSet";
 import { vrfKey, vrfKeygen } from "@/lib/protocol/crypto/ecvrf";

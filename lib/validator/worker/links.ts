@@ -4,7 +4,7 @@
  * validator: the peer does not repeat its hello, so the new runtime gets the one that was kept here.
  */
 import type { PeerId } from "@/lib/base/peer";
-import type { MeshPort, MeshToNode } from "@/lib/port/mesh";
+import type { MeshPort, MeshToNode } from "@/lib/network/meshPort";
 import { type ChainConfig, seatOf as seatIn } from "@/lib/protocol/chain/genesis";
 import type { PublicKey } from "@/lib/protocol/chain/ids";
 import type { SignedGenesis } from "@/lib/protocol/chain/signedGenesis";

@@ -7,7 +7,7 @@
 import type { Bytes } from "@/lib/base/bytes";
 import { err, ok, type Result } from "@/lib/base/result";
 import { createSerialQueue } from "@/lib/base/serialQueue";
-import type { ToNode } from "@/lib/port/port";
+import type { ToNode } from "@/lib/validator/port/port";
 import { type ChainConfig, type Genesis, openChainConfig, seatOf } from "@/lib/protocol/chain/genesis";
 import type { NetworkId, PublicKey } from "@/lib/protocol/chain/ids";
 import { ignore, type Rejection, reject } from "@/lib/protocol/chain/rejection";

@@ -4,7 +4,7 @@ import { SILENT_MS, SUSPECT_MS } from "@/lib/network/links/heartbeat";
 import type { LinkEvents } from "@/lib/network/links/ports";
 import { FAST } from "@/lib/network/links/testing/memoryLinks";
 import { createMemoryTable, elapse, type MemoryTable, story } from "@/lib/network/links/testing/memoryTable";
-import { CALM_PULSE_MS, type DataChannel, PULSE_MS } from "@/lib/port/mesh";
+import { CALM_PULSE_MS, type DataChannel, PULSE_MS } from "@/lib/network/meshPort";
 import { createPulse } from "./pulse";
 
 const MINUTE_MS = 60_000;

@@ -1,5 +1,5 @@
 /** The worker's regular timer. It slows down while the page is hidden, the table is in idle mode, and the mesh is calm. */
-import { CALM_PULSE_MS, PULSE_MS } from "@/lib/port/mesh";
+import { CALM_PULSE_MS, PULSE_MS } from "@/lib/network/meshPort";
 import type { Clock } from "@/lib/validator/runtime/timers";
 import type { MeshMessage } from "./links";
 

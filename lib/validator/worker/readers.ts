@@ -1,5 +1,5 @@
 /** P42: tells the mesh which keys may have links, whenever the state machine's answer changes. */
-import type { MeshPort, Readers } from "@/lib/port/mesh";
+import type { MeshPort, Readers } from "@/lib/network/meshPort";
 import type { PublicKey } from "@/lib/protocol/chain/ids";
 import { seatedUntil, vouchedByAny } from "@/lib/validator/machine/state/readers";
 import type { NodeState } from "@/lib/validator/machine/state/state";

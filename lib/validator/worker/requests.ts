@@ -1,5 +1,5 @@
 /** P41: passes the user's requests to the validator, and responds when they are durable. */
-import type { NodeResponse, Question } from "@/lib/port/port";
+import type { NodeResponse, Question } from "@/lib/validator/port/port";
 import type { RequestView } from "@/lib/trace/trace";
 import { requestFault } from "@/lib/validator/machine/requests/requests";
 import { agendaViewOf } from "@/lib/validator/recording/agenda";

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { present } from "@/lib/base/assert";
 import { err } from "@/lib/base/result";
-import type { Question } from "@/lib/port/port";
+import type { Question } from "@/lib/validator/port/port";
 import type { TxId } from "@/lib/protocol/chain/ids";
 import { PRESETS, unboundedParams } from "@/lib/protocol/chain/params";
 import { KEEP_WINDOW } from "@/lib/validator/machine/state/joinState";

@@ -1,7 +1,7 @@
 /** Answers the page's questions from the store and the running validator. */
 
 import { unreachable } from "@/lib/base/assert";
-import { EVENTS_PER_RESPONSE_MAX, type NodeResponse, type Question } from "@/lib/port/port";
+import { EVENTS_PER_RESPONSE_MAX, type NodeResponse, type Question } from "@/lib/validator/port/port";
 import { isEnvelope } from "@/lib/protocol/chain/envelopeTags";
 import type { BlockId, TxId } from "@/lib/protocol/chain/ids";
 import { windowStart } from "@/lib/protocol/chain/params";

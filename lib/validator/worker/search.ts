@@ -3,7 +3,7 @@
  * so it is never passed over in silence: the search waits for it, or reports it.
  */
 import { messageOf } from "@/lib/base/messageOf";
-import type { StorageWarning } from "@/lib/port/port";
+import type { StorageWarning } from "@/lib/validator/port/port";
 import { type BootImage, StorageError, type Store } from "@/lib/validator/storage/store";
 import type { Seats } from "./seats";
 

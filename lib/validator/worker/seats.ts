@@ -1,6 +1,6 @@
 /**
  * The store of seats that identity.ts needs: databases of a browser (browserSeats.ts) or folders of a machine
- * (lib/validator/headless/folder.ts). A seat has a name, and one worker at a time has it open.
+ * (extras/headless/folder.ts). A seat has a name, and one worker at a time has it open.
  */
 import type { Bytes } from "@/lib/base/bytes";
 import type { Identity, Store } from "@/lib/validator/storage/store";

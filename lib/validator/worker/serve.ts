@@ -4,8 +4,8 @@
  * used here, since they are the same in both places.
  */
 
-import { batchPort, openMeshPort } from "@/lib/port/mesh";
-import type { FailureCode, ToNode } from "@/lib/port/port";
+import { batchPort, openMeshPort } from "@/lib/network/meshPort";
+import type { FailureCode, ToNode } from "@/lib/validator/port/port";
 import type { Clock } from "@/lib/validator/runtime/timers";
 import { StorageError } from "@/lib/validator/storage/store";
 import { direct } from "./direct";

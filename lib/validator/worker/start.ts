@@ -2,7 +2,7 @@
 
 import { assert } from "@/lib/base/assert";
 import { toHex } from "@/lib/base/bytes";
-import type { Keep, ToExecutor } from "@/lib/port/port";
+import type { Keep, ToExecutor } from "@/lib/validator/port/port";
 import type { Checkpoint } from "@/lib/protocol/chain/checkpoint";
 import { type ChainConfig, isChanging } from "@/lib/protocol/chain/genesis";
 import type { PublicKey } from "@/lib/protocol/chain/ids";

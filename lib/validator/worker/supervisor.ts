@@ -5,8 +5,8 @@
 
 import { messageOf } from "@/lib/base/messageOf";
 import { createSerialQueue, type SerialQueue } from "@/lib/base/serialQueue";
-import type { ExecutionProgress } from "@/lib/port/execution";
-import type { FromNode, Keep } from "@/lib/port/port";
+import type { ExecutionProgress } from "@/lib/validator/port/execution";
+import type { FromNode, Keep } from "@/lib/validator/port/port";
 import type { Fork } from "@/lib/protocol/chain/certificate";
 import type { Checkpoint } from "@/lib/protocol/chain/checkpoint";
 import { type ChainConfig, isChanging, seatOf } from "@/lib/protocol/chain/genesis";

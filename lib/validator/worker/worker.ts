@@ -1,5 +1,5 @@
 /** The entry of the validator's Web Worker: passes the browser's APIs to serve.ts. */
-import type { FromNode, ToNode } from "@/lib/port/port";
+import type { FromNode, ToNode } from "@/lib/validator/port/port";
 import { browserSeats } from "./browserSeats";
 import { createDefer } from "./gather";
 import { createLateCurve } from "./lateCurve";

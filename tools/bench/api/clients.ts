@@ -5,7 +5,7 @@
 import { once } from "node:events";
 import { Agent, get, type IncomingMessage, request } from "node:http";
 import { text } from "node:stream/consumers";
-import type { Client } from "@/lib/sdk/api";
+import type { Client } from "@/extras/sdk/api";
 import { type Ledger, NUMBER_BYTES, type Reader } from "./ledger";
 import type { Endpoint } from "./table";
 

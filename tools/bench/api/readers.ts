@@ -3,7 +3,7 @@
  * a sample of the readers parses and times the events. The other readers count the bytes and discard them.
  */
 import { connect } from "node:net";
-import { STREAMS_PER_ADDRESS_MAX } from "@/lib/gateway/server/limits";
+import { STREAMS_PER_ADDRESS_MAX } from "@/extras/gateway/server/limits";
 import { httpSubmitter, readStream, STREAM_PATH } from "./clients";
 import { type ApiFigures, createLedger } from "./ledger";
 import { finish, type Rate, sendAtRate } from "./loads";

@@ -5,8 +5,8 @@
 import { readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { present } from "@/lib/base/assert";
-import { DEVNET_CHAIN_ID } from "@/lib/cli/devnet/ethereum";
-import { openSqliteSeat } from "@/lib/validator/headless/seats/sqliteSeat";
+import { DEVNET_CHAIN_ID } from "@/extras/devnet/ethereum/ethereum";
+import { openSqliteSeat } from "@/extras/headless/seats/sqliteSeat";
 import { withWorkspace } from "@/tools/harness/workspace";
 import { certifiedHead, createPruningTable, startGateway } from "./nodes";
 import { checkBalances, signSetup } from "./token";

@@ -1,8 +1,8 @@
 /** Runs the nodes of the benchmarks: a devnet with four validators, anvil, and a pruning validator with a gateway. */
 
 import { join } from "node:path";
-import type { Announcement } from "@/lib/cli/devnet/announcement";
-import { DEVNET_CHAIN_ID, evmParamsOf } from "@/lib/cli/devnet/ethereum";
+import type { Announcement } from "@/extras/devnet/cli/announcement";
+import { DEVNET_CHAIN_ID, evmParamsOf } from "@/extras/devnet/ethereum/ethereum";
 import { EVM_RULES_RANGES } from "@/lib/protocol/chain/evmParams";
 import { serveApi } from "@/tools/harness/apiServer";
 import { startEvmDevnet } from "@/tools/harness/devnet";

@@ -1,7 +1,7 @@
 import { hexToBytes } from "viem";
 import { expect, test } from "vitest";
-import { DEVELOPMENT_ACCOUNTS } from "@/lib/evm/development/keys";
-import { loadEngine } from "@/lib/evm/engine/engine";
+import { DEVELOPMENT_ACCOUNTS } from "@/extras/ethereum/development/keys";
+import { loadEngine } from "@/extras/ethereum/engine/engine";
 import { signTransfers } from "./token";
 
 test("the EVM recovers the correct sender and hash of each transfer that the benchmark's signer signs", async () => {

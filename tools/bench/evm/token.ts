@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { concat, getContractAddress, type Hex, numberToHex, pad, parseGwei } from "viem";
 import { present } from "@/lib/base/assert";
 import { ROOT } from "@/lib/cli/tools";
-import { DEVELOPMENT_ACCOUNTS } from "@/lib/evm/development/keys";
+import { DEVELOPMENT_ACCOUNTS } from "@/extras/ethereum/development/keys";
 import { compileSolidity } from "@/tools/testing/solidity";
 import type { RpcClient } from "./client";
 import { type Signed, sign } from "./signer";

@@ -2,11 +2,11 @@
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { present } from "@/lib/base/assert";
-import { openArchive } from "@/lib/gateway/archive/archive";
-import { tableFolder } from "@/lib/gateway/tableFolder";
+import { openArchive } from "@/extras/gateway/archive/archive";
+import { tableFolder } from "@/extras/gateway/tableFolder";
 import { DEDUP_WINDOW, UNBOUNDED_LOG_SIZE } from "@/lib/protocol/chain/params";
-import type { Client } from "@/lib/sdk/api";
-import { createClient } from "@/lib/sdk/client";
+import type { Client } from "@/extras/sdk/api";
+import { createClient } from "@/extras/sdk/client";
 import { createChainWriter, foundWorld } from "@/tools/bench/chain/signedChain";
 import { startGateway } from "@/tools/bench/evm/nodes";
 import { serveApi } from "@/tools/harness/apiServer";

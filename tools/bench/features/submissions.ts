@@ -1,5 +1,5 @@
 /** Submissions to a devnet through HTTP, the SDK and the commands, each until the last transaction is final. */
-import { createClient } from "@/lib/sdk/client";
+import { createClient } from "@/extras/sdk/client";
 import { startEvmDevnet } from "@/tools/harness/devnet";
 import { command, KEY, prepareCommands, request, SERVER_ENV, textsOf } from "./calls";
 import type { Input, Stopwatch } from "./stopwatch";

@@ -1,6 +1,6 @@
 /** Runs the built package's web server for a measurement of the relay. */
 import { readFileSync } from "node:fs";
-import type { RelayCounts } from "@/lib/network/server/relay/metrics";
+import type { RelayCounts } from "@/lib/server/relay/metrics";
 import { commandIn } from "@/tools/bench/api/package";
 import { freePort } from "@/tools/harness/ports";
 import { responds } from "@/tools/harness/process";

@@ -1,7 +1,7 @@
 /** The devnet of a measurement, and the reader that checks what it delivers. */
 import { randomBytes } from "node:crypto";
-import type { Client } from "@/lib/sdk/api";
-import { createClient } from "@/lib/sdk/client";
+import type { Client } from "@/extras/sdk/api";
+import { createClient } from "@/extras/sdk/client";
 import { startEvmDevnet } from "@/tools/harness/devnet";
 
 export const NAMESPACE = 7;

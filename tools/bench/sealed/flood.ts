@@ -6,7 +6,7 @@ import { TRANSACTION_VERSION } from "@/lib/protocol/chain/transaction";
 import type { Validator } from "@/lib/protocol/chain/validatorSet";
 import { seal } from "@/lib/protocol/envelope/envelope";
 import { loadPrimitives } from "@/lib/protocol/envelope/primitives";
-import type { Client } from "@/lib/sdk/api";
+import type { Client } from "@/extras/sdk/api";
 import { percentile } from "@/tools/bench/statistics";
 import { NAMESPACE, startReader, withDevnet } from "./devnet";
 import type { FloodFigures, FloodPhase } from "./results";

@@ -5,9 +5,9 @@
 import { setTimeout as pause } from "node:timers/promises";
 import { ok } from "@/lib/base/result";
 import type { WebRtc } from "@/lib/network/links/link";
-import { openHeadless } from "@/lib/validator/headless/headless";
-import { loadWebRtc } from "@/lib/validator/headless/webrtc";
-import { listenForWires } from "@/lib/validator/headless/wires";
+import { openHeadless } from "@/extras/headless/headless";
+import { loadWebRtc } from "@/extras/headless/webrtc";
+import { listenForWires } from "@/extras/headless/wires";
 import type { SessionApi } from "@/lib/validator/session/api";
 import type { Asked, Chain, Look, Wanted } from "./house";
 import { countSends, countWires, type Sends } from "./sends";

@@ -1,7 +1,7 @@
 /** What the script of a situation does to a table. */
-import { crash, resume } from "@/lib/lab/simulator/faults/failures";
-import { put } from "@/lib/lab/simulator/world/heap";
-import type { Host } from "@/lib/lab/simulator/world/world";
+import { crash, resume } from "@/extras/simulator/faults/failures";
+import { put } from "@/extras/simulator/world/heap";
+import type { Host } from "@/extras/simulator/world/world";
 import type { Fault } from "@/lib/trace/fault";
 import { addFault, createTampering } from "@/lib/validator/faults/tamper";
 import type { Table } from "./table";

@@ -1,6 +1,6 @@
 /** The situations that people meet at a table, each with the limits that the product must keep in it. */
-import { put } from "@/lib/lab/simulator/world/heap";
-import { randomStream, shuffled } from "@/lib/lab/simulator/world/random";
+import { put } from "@/extras/simulator/world/heap";
+import { randomStream, shuffled } from "@/extras/simulator/world/random";
 import type { Preset } from "@/lib/protocol/chain/params";
 import { apart, bringBack, healEverywhere, inject, injectEverywhere, loadForBlocks, pause, takeAway } from "./actions";
 import type { Setup, Table } from "./table";

@@ -1,6 +1,6 @@
 /** Compares a response of the chain's server with geth's, apart from the differences that the reference documents. */
 import { isDeepStrictEqual } from "node:util";
-import { CODES } from "@/lib/evm/rpc/errors";
+import { CODES } from "@/extras/ethereum/rpc/errors";
 
 export interface RpcResponse {
   result?: unknown;

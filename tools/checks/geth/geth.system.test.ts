@@ -2,11 +2,11 @@
 import { isDeepStrictEqual } from "node:util";
 import { expect, test } from "vitest";
 import { assert, present } from "@/lib/base/assert";
-import { faucetRequest } from "@/lib/evm/chain/faucet";
-import { ACCOUNTS, GENESIS_TIME_MS, tableBlock } from "@/lib/evm/chain/testing/testChain";
-import type { EvmChain } from "@/lib/evm/chain/types";
-import { hexOf, quantity } from "@/lib/evm/rpc/params";
-import { createTestServer, requestOf } from "@/lib/evm/rpc/testing/testServer";
+import { faucetRequest } from "@/extras/ethereum/chain/faucet";
+import { ACCOUNTS, GENESIS_TIME_MS, tableBlock } from "@/extras/ethereum/chain/testing/testChain";
+import type { EvmChain } from "@/extras/ethereum/chain/types";
+import { hexOf, quantity } from "@/extras/ethereum/rpc/params";
+import { createTestServer, requestOf } from "@/extras/ethereum/rpc/testing/testServer";
 import { defaultRules } from "@/lib/protocol/chain/evmParams";
 import { compareResponses } from "./compare";
 import { findGeth, startGeth } from "./node";

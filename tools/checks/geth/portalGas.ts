@@ -1,6 +1,6 @@
 /** Reads from an L1's receipts what the bridge's transactions have cost. */
 import { createPublicClient, decodeFunctionData, type Hex, http, isAddressEqual } from "viem";
-import { PORTAL_ABI } from "@/lib/bridge/portal/portal";
+import { PORTAL_ABI } from "@/extras/bridge/portal/portal";
 
 const CREATE2_DEPLOYER = "0x4e59b44847b379578588920ca78fbf26c0b4956c";
 

@@ -3,8 +3,8 @@ import { bls12_381 } from "@noble/curves/bls12-381.js";
 import { bn254 } from "@noble/curves/bn254.js";
 import { p256 } from "@noble/curves/nist.js";
 import { concat, type Hex, numberToHex, parseSignature, sha256, toBytes, toHex } from "viem";
-import { ACCOUNTS } from "@/lib/evm/chain/testing/testChain";
-import { STORE_CODE } from "@/lib/evm/rpc/testing/testServer";
+import { ACCOUNTS } from "@/extras/ethereum/chain/testing/testChain";
+import { STORE_CODE } from "@/extras/ethereum/rpc/testing/testServer";
 
 type Integer = number | bigint | Hex;
 const sized = (size: number, values: readonly Integer[]): Hex =>

@@ -1,11 +1,11 @@
 /** The JSON-RPC requests that geth and the chain's server must answer alike. */
 import { concat, type Hex, parseEther, parseGwei, type TransactionSerializable } from "viem";
 import { privateKeyToAccount } from "viem/accounts";
-import { ACCOUNTS, sign } from "@/lib/evm/chain/testing/testChain";
-import type { EvmBlock, EvmChain } from "@/lib/evm/chain/types";
-import { SYSTEM_CONTRACTS } from "@/lib/evm/engine/systemContracts";
-import { hexOf, quantity } from "@/lib/evm/rpc/params";
-import { SET_TOPIC, ZERO_ERROR } from "@/lib/evm/rpc/testing/testServer";
+import { ACCOUNTS, sign } from "@/extras/ethereum/chain/testing/testChain";
+import type { EvmBlock, EvmChain } from "@/extras/ethereum/chain/types";
+import { SYSTEM_CONTRACTS } from "@/extras/ethereum/engine/systemContracts";
+import { hexOf, quantity } from "@/extras/ethereum/rpc/params";
+import { SET_TOPIC, ZERO_ERROR } from "@/extras/ethereum/rpc/testing/testServer";
 import { addressOf, words } from "./programs";
 import { type Action, AUTHORITIES, at, PRECOMPILES, setting } from "./traffic";
 

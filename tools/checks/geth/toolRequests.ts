@@ -1,8 +1,8 @@
 /** The requests for traces, access lists and simulations that geth and the chain's server must answer alike. */
 import { concat, parseGwei } from "viem";
-import { ACCOUNTS } from "@/lib/evm/chain/testing/testChain";
-import type { EvmBlock } from "@/lib/evm/chain/types";
-import { quantity } from "@/lib/evm/rpc/params";
+import { ACCOUNTS } from "@/extras/ethereum/chain/testing/testChain";
+import type { EvmBlock } from "@/extras/ethereum/chain/types";
+import { quantity } from "@/extras/ethereum/rpc/params";
 import { addressOf, words } from "./programs";
 import { OVERRIDES, type Request } from "./requests";
 import { at, setting } from "./traffic";

@@ -3,9 +3,9 @@ import { concat, getContractAddress, type Hex, parseEther, parseGwei, toFunction
 import { privateKeyToAccount } from "viem/accounts";
 import { assert } from "@/lib/base/assert";
 import type { Bytes } from "@/lib/base/bytes";
-import { ACCOUNTS, sign } from "@/lib/evm/chain/testing/testChain";
-import type { EvmChain } from "@/lib/evm/chain/types";
-import { SYSTEM_CONTRACTS } from "@/lib/evm/engine/systemContracts";
+import { ACCOUNTS, sign } from "@/extras/ethereum/chain/testing/testChain";
+import type { EvmChain } from "@/extras/ethereum/chain/types";
+import { SYSTEM_CONTRACTS } from "@/extras/ethereum/engine/systemContracts";
 import { addressOf, CONTRACTS, MORTAL, precompileInputs, words } from "./programs";
 
 export function randomOf(seed: number) {

@@ -21,11 +21,11 @@ import {
 import { privateKeyToAccount } from "viem/accounts";
 import { recoverAuthorizationAddress } from "viem/utils";
 import { present } from "@/lib/base/assert";
-import { ACCOUNTS, GENESIS_TIME_MS, sign, tableBlock } from "@/lib/evm/chain/testing/testChain";
-import type { EvmBlock } from "@/lib/evm/chain/types";
-import { SYSTEM_CONTRACTS } from "@/lib/evm/engine/systemContracts";
-import { bytesOf, hexOf, quantity } from "@/lib/evm/rpc/params";
-import { createTestServer } from "@/lib/evm/rpc/testing/testServer";
+import { ACCOUNTS, GENESIS_TIME_MS, sign, tableBlock } from "@/extras/ethereum/chain/testing/testChain";
+import type { EvmBlock } from "@/extras/ethereum/chain/types";
+import { SYSTEM_CONTRACTS } from "@/extras/ethereum/engine/systemContracts";
+import { bytesOf, hexOf, quantity } from "@/extras/ethereum/rpc/params";
+import { createTestServer } from "@/extras/ethereum/rpc/testing/testServer";
 import { defaultRules } from "@/lib/protocol/chain/evmParams";
 
 type Alloc = Record<string, { readonly balance: Hex; readonly code?: Hex }>;

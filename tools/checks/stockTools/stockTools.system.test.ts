@@ -1,4 +1,4 @@
-/** Unmodified Hardhat, Ponder and viem against `roundtable devnet --evm`. For Foundry, see lib/cli/devnet. */
+/** Unmodified Hardhat, Ponder and viem against `roundtable devnet --evm`. For Foundry, see extras/devnet/cli. */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import {
@@ -15,9 +15,9 @@ import {
 import { privateKeyToAccount } from "viem/accounts";
 import { foundry } from "viem/chains";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
-import { STATE_SECONDS_DEFAULT } from "@/lib/evm/chain/states";
-import { DEVELOPMENT_ACCOUNTS } from "@/lib/evm/development/keys";
-import { SAMPLE_SUPPLY, sampleDeployment } from "@/lib/page/state/ethereum/wallet/token";
+import { STATE_SECONDS_DEFAULT } from "@/extras/ethereum/chain/states";
+import { DEVELOPMENT_ACCOUNTS } from "@/extras/ethereum/development/keys";
+import { SAMPLE_SUPPLY, sampleDeployment } from "@/extras/ethereum/page/wallet/token";
 import { type EvmDevnet, startEvmDevnet } from "@/tools/harness/devnet";
 import { freePort } from "@/tools/harness/ports";
 import { responds, textOf } from "@/tools/harness/process";

@@ -15,7 +15,7 @@ import { receiptToText, stepsJson } from "@/lib/protocol/lightClient/receipt";
 import type { GrowingChain } from "@/lib/protocol/lightClient/testing/growingChain";
 import { txOf } from "@/lib/protocol/lightClient/testing/realChain";
 import { receiptOf } from "@/lib/protocol/lightClient/testing/receipts";
-import { answerTo, inNamespace, type TestResponse } from "@/lib/sdk/testing/responses";
+import { answerTo, inNamespace, type TestResponse } from "@/extras/sdk/testing/responses";
 import { acknowledged, cofactoredSignature, founderSignature, unreduced } from "./chains";
 
 export interface Input {

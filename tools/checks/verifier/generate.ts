@@ -10,7 +10,7 @@ import { signedBytes } from "@/lib/protocol/chain/votes";
 import { toJson } from "@/lib/protocol/lightClient/json";
 import { stepsJson } from "@/lib/protocol/lightClient/receipt";
 import type { GrowingChain } from "@/lib/protocol/lightClient/testing/growingChain";
-import type { TestResponse } from "@/lib/sdk/testing/responses";
+import type { TestResponse } from "@/extras/sdk/testing/responses";
 import { casesOf, type Input, nameOf } from "./cases";
 import { vectorChain } from "./chains";
 

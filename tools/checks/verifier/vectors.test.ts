@@ -1,13 +1,13 @@
 /** Runs the published vectors through the SDK. To regenerate them, run this file with `npx vitest run -u`. */
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
-import { headersSchema, namespaceBlocksSchema, receiptSchema, seatsSchema } from "@/lib/gateway/schemas";
+import { headersSchema, namespaceBlocksSchema, receiptSchema, seatsSchema } from "@/extras/gateway/schemas";
 import { createVerifier } from "@/lib/protocol/crypto/verifier";
-import { readHeaders, readNamespace } from "@/lib/sdk/blocks";
-import { verifyReceipt } from "@/lib/sdk/receipt";
-import { openTable } from "@/lib/sdk/table";
-import type { TestResponse } from "@/lib/sdk/testing/responses";
-import type { Transport } from "@/lib/sdk/transport";
+import { readHeaders, readNamespace } from "@/extras/sdk/blocks";
+import { verifyReceipt } from "@/extras/sdk/receipt";
+import { openTable } from "@/extras/sdk/table";
+import type { TestResponse } from "@/extras/sdk/testing/responses";
+import type { Transport } from "@/extras/sdk/transport";
 import type { Case } from "./cases";
 import { generateVectors } from "./generate";
 

@@ -3,10 +3,10 @@
  * a lag counts only if the proof has arrived, read or not, or if the node has just returned.
  */
 import type { PeerId } from "@/lib/base/peer";
-import { indexOfPeer } from "@/lib/lab/simulator/network/network";
-import { faultyMax } from "@/lib/lab/simulator/oracle/ownCodec";
-import { sizeAt } from "@/lib/lab/simulator/oracle/setBooks";
-import { type Delivery, type Host, isCorrect, type World } from "@/lib/lab/simulator/world/world";
+import { indexOfPeer } from "@/extras/simulator/network/network";
+import { faultyMax } from "@/extras/simulator/oracle/ownCodec";
+import { sizeAt } from "@/extras/simulator/oracle/setBooks";
+import { type Delivery, type Host, isCorrect, type World } from "@/extras/simulator/world/world";
 import type { EventOf, TraceEvent } from "@/lib/trace/trace";
 import type { View } from "@/lib/trace/view";
 

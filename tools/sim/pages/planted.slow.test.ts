@@ -1,7 +1,7 @@
 /** The page oracle accepts "since #h" for a validator whose votes do not arrive, but still finds a wrong height. */
 import { expect, test, vi } from "vitest";
-import { dialsFor } from "@/lib/lab/simulator/campaigns/campaign";
-import { failureOf } from "@/lib/page/selectors/failure";
+import { dialsFor } from "@/extras/simulator/campaigns/campaign";
+import { failureOf } from "@/lib/trace/selectors/failure";
 import { missedSince, stoppedSince } from "@/lib/page/selectors/roundsGrid";
 import { runWithPages } from "./runs";
 

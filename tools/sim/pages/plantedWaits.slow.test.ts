@@ -1,6 +1,6 @@
 /** The page oracle excuses a late first link, a vote floor and a late founder, but nothing else. */
 import { afterEach, expect, test, vi } from "vitest";
-import { dialsFor } from "@/lib/lab/simulator/campaigns/campaign";
+import { dialsFor } from "@/extras/simulator/campaigns/campaign";
 import { noticesOf } from "@/lib/page/state/notices/notices";
 import { PRESETS } from "@/lib/protocol/chain/params";
 import { followCatchUp, passTime } from "@/lib/trace/reduceCatchUp";

@@ -1,9 +1,9 @@
 /** Rules 7 to 10: what a page says of the table's present, of its own return, and of validators that have returned. */
-import { keyAt } from "@/lib/lab/simulator/oracle/setBooks";
-import type { Host, World } from "@/lib/lab/simulator/world/world";
+import { keyAt } from "@/extras/simulator/oracle/setBooks";
+import type { Host, World } from "@/extras/simulator/world/world";
 import { lackWords, rowTop } from "@/lib/page/selectors/blockRow";
-import { caughtUpWords, isOnItsWay, newestBlocks } from "@/lib/page/selectors/catchUp";
-import { announcement, explain, headline, plain } from "@/lib/page/selectors/explain";
+import { caughtUpWords, isOnItsWay, newestBlocks } from "@/lib/trace/selectors/catchUp";
+import { announcement, explain, headline, plain } from "@/lib/trace/selectors/explain";
 import { failureStory } from "@/lib/page/selectors/failureStory";
 import { gridRows } from "@/lib/page/selectors/gridRows";
 import { ownRole } from "@/lib/page/selectors/ownRole";
@@ -11,11 +11,11 @@ import { pendingWords } from "@/lib/page/selectors/pendingWords";
 import { phaseCards } from "@/lib/page/selectors/phaseCards";
 import { quorumOf, votingOf, votingShare, votingWords } from "@/lib/page/selectors/quorum";
 import { browserWords, healthOf, rosterOf, spareWords } from "@/lib/page/selectors/roster";
-import { seatName } from "@/lib/page/selectors/rounds";
+import { seatName } from "@/lib/trace/selectors/rounds";
 import { gridColumns } from "@/lib/page/selectors/roundsGrid";
 import { seatNews } from "@/lib/page/selectors/seatNews";
-import { seatSummaries, seatWords } from "@/lib/page/selectors/seatSummary";
-import { shownRound } from "@/lib/page/selectors/shownRound";
+import { seatSummaries, seatWords } from "@/lib/trace/selectors/seatSummary";
+import { shownRound } from "@/lib/trace/selectors/shownRound";
 import { tabTitle } from "@/lib/page/state/browser/tabTitle";
 import { leaveWords } from "@/lib/page/state/notices/leaving";
 import { noticesOf } from "@/lib/page/state/notices/notices";

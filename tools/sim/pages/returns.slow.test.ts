@@ -1,6 +1,6 @@
 /** The page of a slow validator that returns says nothing false, and "Catching up" neither sticks nor flickers. */
 import { expect, test } from "vitest";
-import { dialsFor } from "@/lib/lab/simulator/campaigns/campaign";
+import { dialsFor } from "@/extras/simulator/campaigns/campaign";
 import { PRESETS } from "@/lib/protocol/chain/params";
 import { presentUnknown } from "@/lib/trace/phase";
 import { BRISK, type Return, returnWithPages } from "./returns";

@@ -1,13 +1,13 @@
 /** Runs in which a slow validator returns from a pause, a freeze or a restart. The swarm's absences are too short for the page. */
 import { present } from "@/lib/base/assert";
-import { crash, pauseFor } from "@/lib/lab/simulator/faults/failures";
-import { dispatch } from "@/lib/lab/simulator/hosts/host";
-import { advance } from "@/lib/lab/simulator/run";
-import { createWorld } from "@/lib/lab/simulator/world/build";
-import { calmDials } from "@/lib/lab/simulator/world/dials";
-import { put } from "@/lib/lab/simulator/world/heap";
-import { chance, integer, pick, randomStream } from "@/lib/lab/simulator/world/random";
-import type { Host, World } from "@/lib/lab/simulator/world/world";
+import { crash, pauseFor } from "@/extras/simulator/faults/failures";
+import { dispatch } from "@/extras/simulator/hosts/host";
+import { advance } from "@/extras/simulator/run";
+import { createWorld } from "@/extras/simulator/world/build";
+import { calmDials } from "@/extras/simulator/world/dials";
+import { put } from "@/extras/simulator/world/heap";
+import { chance, integer, pick, randomStream } from "@/extras/simulator/world/random";
+import type { Host, World } from "@/extras/simulator/world/world";
 import { type Params, PRESETS, unboundedParams } from "@/lib/protocol/chain/params";
 import { awaitCalm, stateOf, verdictOf, watchPages } from "./watch";
 

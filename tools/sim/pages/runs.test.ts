@@ -1,10 +1,10 @@
 /** The pages of honest nodes say nothing false in a few runs, and the page oracle notices if they do. */
 import { expect, test } from "vitest";
-import { dialsFor } from "@/lib/lab/simulator/campaigns/campaign";
-import { advance, play } from "@/lib/lab/simulator/run";
-import { recordFact } from "@/lib/lab/simulator/traces/recording";
-import { createWorld } from "@/lib/lab/simulator/world/build";
-import { calmDials } from "@/lib/lab/simulator/world/dials";
+import { dialsFor } from "@/extras/simulator/campaigns/campaign";
+import { advance, play } from "@/extras/simulator/run";
+import { recordFact } from "@/extras/simulator/traces/recording";
+import { createWorld } from "@/extras/simulator/world/build";
+import { calmDials } from "@/extras/simulator/world/dials";
 import { PRESETS } from "@/lib/protocol/chain/params";
 import { REASON } from "@/lib/protocol/chain/votes";
 import { returnWithPages } from "./returns";

@@ -1,15 +1,15 @@
 /** The runs of `npm run sim -- --pages`: the usual ones, with the pages of their honest nodes checked too. */
 import { present } from "@/lib/base/assert";
-import { type Part, runPart, type Tally } from "@/lib/lab/simulator/campaigns/campaign";
-import { forkOf } from "@/lib/lab/simulator/campaigns/twins";
-import { finalIn } from "@/lib/lab/simulator/hosts/finals";
-import { type Broken, play, type RunResult, run } from "@/lib/lab/simulator/run";
-import { recordFact } from "@/lib/lab/simulator/traces/recording";
-import { createWorld } from "@/lib/lab/simulator/world/build";
-import type { Dials } from "@/lib/lab/simulator/world/dials";
-import { happen } from "@/lib/lab/simulator/world/events";
-import { peekMs, take } from "@/lib/lab/simulator/world/heap";
-import type { Delivery } from "@/lib/lab/simulator/world/world";
+import { type Part, runPart, type Tally } from "@/extras/simulator/campaigns/campaign";
+import { forkOf } from "@/extras/simulator/campaigns/twins";
+import { finalIn } from "@/extras/simulator/hosts/finals";
+import { type Broken, play, type RunResult, run } from "@/extras/simulator/run";
+import { recordFact } from "@/extras/simulator/traces/recording";
+import { createWorld } from "@/extras/simulator/world/build";
+import type { Dials } from "@/extras/simulator/world/dials";
+import { happen } from "@/extras/simulator/world/events";
+import { peekMs, take } from "@/extras/simulator/world/heap";
+import type { Delivery } from "@/extras/simulator/world/world";
 import { isIntroduction } from "@/lib/protocol/wire/message";
 import { haltedFact } from "@/lib/validator/recording/describe";
 import { returnWithPages } from "./returns";

@@ -1,8 +1,8 @@
 /** What really happened in a run, by the records of the simulator's oracle. A key is named by its index. */
-import { drawOf } from "@/lib/lab/simulator/oracle/ownCodec";
-import { keyAt, seatAt } from "@/lib/lab/simulator/oracle/setBooks";
-import { keyIndexOf } from "@/lib/lab/simulator/world/keys";
-import type { World } from "@/lib/lab/simulator/world/world";
+import { drawOf } from "@/extras/simulator/oracle/ownCodec";
+import { keyAt, seatAt } from "@/extras/simulator/oracle/setBooks";
+import { keyIndexOf } from "@/extras/simulator/world/keys";
+import type { World } from "@/extras/simulator/world/world";
 import type { PublicKey } from "@/lib/protocol/chain/ids";
 import type { View } from "@/lib/trace/view";
 

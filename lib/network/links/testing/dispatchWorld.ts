@@ -10,7 +10,7 @@ import type { SessionId } from "@/lib/network/signaling/fields";
 import type { IceServers } from "@/lib/network/signaling/ice";
 import { type Presence, SIGNAL_VERSION, signPresence } from "@/lib/network/signaling/presence";
 import type { SignalingEvent } from "@/lib/network/signaling/signalingEvents";
-import { PULSE_MS } from "@/lib/port/mesh";
+import { PULSE_MS } from "@/lib/network/meshPort";
 import type { PublicKey } from "@/lib/protocol/chain/ids";
 import { createChannelHalf } from "@/lib/protocol/crypto/encryptedChannel";
 import { generateSigningKey, type SigningKey } from "@/lib/protocol/crypto/signer";

@@ -10,7 +10,7 @@ import { createPeerLink, type PeerLink } from "@/lib/network/links/peerLink";
 import type { Link, LinkFactory, World } from "@/lib/network/links/ports";
 import { type LinkSignalKind, parseSignal } from "@/lib/network/links/sdp";
 import type { SessionId } from "@/lib/network/signaling/fields";
-import type { LinkDownReason } from "@/lib/port/mesh";
+import type { LinkDownReason } from "@/lib/network/meshPort";
 import { sha256 } from "@/lib/protocol/crypto/hash";
 import { generateSigningKey, type SigningKey } from "@/lib/protocol/crypto/signer";
 import { createVerifier } from "@/lib/protocol/crypto/verifier";

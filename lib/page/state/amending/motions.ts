@@ -1,7 +1,7 @@
 /** P40, P41: pending amendments and removals, and the operator's other requests, as the page shows them. */
 
-import { lineOf } from "@/lib/page/selectors/payload";
-import { listWords, seatName } from "@/lib/page/selectors/rounds";
+import { lineOf } from "@/lib/trace/selectors/payload";
+import { listWords, seatName } from "@/lib/trace/selectors/rounds";
 import { isAmendable } from "@/lib/protocol/chain/features";
 import type { Seat } from "@/lib/protocol/chain/ids";
 import { SEALED_SEATS_MIN, seatCountFault } from "@/lib/protocol/chain/params";

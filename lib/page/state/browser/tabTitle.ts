@@ -1,6 +1,6 @@
 /** The title of a table's tab, such as "⏸ Fair Badger #93 · Friday demo". */
 
-import { seatName } from "@/lib/page/selectors/rounds";
+import { seatName } from "@/lib/trace/selectors/rounds";
 import { isCatchingUp } from "@/lib/trace/phase";
 import type { TabState } from "@/lib/validator/session/state";
 

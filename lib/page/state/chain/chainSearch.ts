@@ -4,7 +4,7 @@
  */
 import { sealingLabel } from "@/lib/page/selectors/envelopeWords";
 import { ID_DIGITS, idIn, type SearchResult } from "@/lib/page/selectors/finds";
-import { payloadLine } from "@/lib/page/selectors/payload";
+import { payloadLine } from "@/lib/trace/selectors/payload";
 import { foldedMatcherOf } from "@/lib/page/selectors/textMatch";
 import type { TxId } from "@/lib/protocol/chain/ids";
 import type { Params } from "@/lib/protocol/chain/params";

@@ -4,7 +4,7 @@
  */
 
 import { sealingLabel } from "@/lib/page/selectors/envelopeWords";
-import { payloadCopy } from "@/lib/page/selectors/payload";
+import { payloadCopy } from "@/lib/trace/selectors/payload";
 import { folded } from "@/lib/page/selectors/textMatch";
 import type { TxId } from "@/lib/protocol/chain/ids";
 import type { Params } from "@/lib/protocol/chain/params";

@@ -6,7 +6,7 @@
 import { hexIn, numberIn, tableLinkIn } from "@/lib/base/pasted";
 import type { SearchResult } from "@/lib/page/selectors/finds";
 import { type ChainPage, formatChainPage, parseChainPage, txPage } from "./chainPage";
-import { formatExplorerPage, parseExplorerPage } from "./explorerPage";
+import { formatExplorerPage, parseExplorerPage } from "@/extras/ethereum/page/explorer/explorerPage";
 
 /** A chain page that has its own path. */
 export type Place = Exclude<ChainPage, { type: "file" }>;

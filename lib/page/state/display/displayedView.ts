@@ -6,7 +6,7 @@ import { createStore, type StoreApi } from "zustand/vanilla";
 import { racingIntervalMs } from "@/lib/page/selectors/hurry";
 import { type Attendance, votingOf } from "@/lib/page/selectors/quorum";
 import { RENDER_INTERVAL_MS, UPDATE_INTERVAL_MS, untilRenderMs } from "@/lib/page/selectors/renderInterval";
-import { lingerMs } from "@/lib/page/selectors/shownRound";
+import { lingerMs } from "@/lib/trace/selectors/shownRound";
 import { ALWAYS_VISIBLE, type Visibility } from "@/lib/page/state/browser/visibility";
 import type { View } from "@/lib/trace/view";
 import type { TabStore } from "@/lib/validator/session/store";
@@ -17,7 +17,7 @@ export interface DisplayedState {
   /** True: this view is held, and `behind` events have happened since. */
   readonly held: boolean;
   readonly behind: number;
-  /** True: the finished round is shown in place of the current one (lib/page/selectors/shownRound.ts). */
+  /** True: the finished round is shown in place of the current one (lib/trace/selectors/shownRound.ts). */
   readonly lingers: boolean;
 }
 

@@ -1,6 +1,6 @@
 "use client";
 /** The words for how a page reaches each seat. The reader of a recording is not the validator that made it. */
-import { LINK_WORDS } from "@/lib/page/selectors/seatSummary";
+import { LINK_WORDS } from "@/lib/trace/selectors/seatSummary";
 import { useTab } from "@/lib/page/state/useTab";
 
 const RECORDED: typeof LINK_WORDS = { ...LINK_WORDS, self: "recorder" };

@@ -1,7 +1,7 @@
 "use client";
 /** Hooks for the round that the ring shows. All read one state, so that no two parts of a frame show different rounds. */
-import { type SeatSummary, seatSummaries } from "@/lib/page/selectors/seatSummary";
-import { type ShownRound, shownRound } from "@/lib/page/selectors/shownRound";
+import { type SeatSummary, seatSummaries } from "@/lib/trace/selectors/seatSummary";
+import { type ShownRound, shownRound } from "@/lib/trace/selectors/shownRound";
 import { useDisplayed, useTabState } from "@/lib/page/state/useTab";
 import type { View } from "@/lib/trace/view";
 

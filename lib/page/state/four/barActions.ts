@@ -1,6 +1,6 @@
 /** What the bar's buttons do with the four quarters: play an edge case, split the table, and freeze. */
 import type { StoreApi } from "zustand/vanilla";
-import { SPLIT_PAYMENT_OFFSET } from "@/lib/port/samplePayments";
+import { SPLIT_PAYMENT_OFFSET } from "@/lib/validator/port/samplePayments";
 import { createEdgePlayer } from "./edgePlayer";
 import type { FourState } from "./fourState";
 import type { Guest } from "./quarter";

@@ -12,7 +12,7 @@ import type { Tab } from "@/lib/page/state/tab";
 import { rowTextsOf } from "@/lib/page/state/tile/rowTexts";
 import { draftRefusal, freshSalt } from "@/lib/page/state/transactions/draft";
 import type { Payments } from "@/lib/page/state/transactions/payments";
-import { paymentOf } from "@/lib/port/samplePayments";
+import { paymentOf } from "@/lib/validator/port/samplePayments";
 import type { View } from "@/lib/trace/view";
 import type { RoundtableApi } from "@/lib/validator/session/api";
 import { followHost } from "./guestSteps";

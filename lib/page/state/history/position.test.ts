@@ -1,6 +1,6 @@
 /** The recipient of a moment or of an exported trace sees the round, the step and the reason that the sender saw. */
 import { describe, expect, test } from "vitest";
-import { shownRound } from "@/lib/page/selectors/shownRound";
+import { shownRound } from "@/lib/trace/selectors/shownRound";
 import type { Tab } from "@/lib/page/state/tab";
 import type { BlockId } from "@/lib/protocol/chain/ids";
 import { hexId } from "@/lib/protocol/chain/testing/samples";

@@ -24,7 +24,7 @@ type Checked =
   | { readonly ok: false; readonly step: number; readonly detail: string }
   | { readonly ok: false; readonly event: number; readonly detail: string };
 
-/** What lib/lab/simulator/traces/replayWorker.ts answers. */
+/** What extras/simulator/traces/replayWorker.ts answers. */
 type Rerun =
   | {
       readonly ok: true;
@@ -65,7 +65,7 @@ const spawnReplay = (): Worker =>
   );
 const spawnRun = (): Worker =>
   watched(
-    new Worker(new URL("../../../lab/simulator/traces/replayWorker.ts", import.meta.url), {
+    new Worker(new URL("../../../../extras/simulator/traces/replayWorker.ts", import.meta.url), {
       type: "module",
       name: "simulated run",
     }),

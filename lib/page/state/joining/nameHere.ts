@@ -3,7 +3,7 @@
  * must differ: each tab holds a lock for its name, and a tab that finds it taken chooses another. The words of a given
  * name have locks too, so that tabs that start at once get no similar names. A reload restores the tab's name.
  */
-import { friendlyName, isGivenName } from "@/lib/page/selectors/names";
+import { friendlyName, isGivenName } from "@/lib/trace/selectors/names";
 
 export interface NamesHere {
   /** Returns the name for this tab: `wanted`, unless another tab of this browser uses it, or a word of a given name, at this table. */

@@ -2,7 +2,7 @@
 import { createSignalChecks } from "@/lib/network/signaling/checks";
 import { parse } from "@/lib/network/signaling/fields";
 import { type Offer, offersSchema } from "@/lib/network/signaling/offer";
-import { seatName } from "@/lib/page/selectors/rounds";
+import { seatName } from "@/lib/trace/selectors/rounds";
 import type { View } from "@/lib/trace/view";
 import type { TabStore } from "@/lib/validator/session/store";
 import { patiently } from "./patiently";

@@ -1,9 +1,9 @@
 /** Two tabs of one browser, which talk over a real BroadcastChannel. */
 import { expect, onTestFinished, test, vi } from "vitest";
 import { createStore } from "zustand/vanilla";
-import { partition } from "@/lib/lab/scenarios/partition";
+import { partition } from "@/lib/scenarios/partition";
 import { tabAt } from "@/lib/page/state/testing/testTab";
-import type { Question } from "@/lib/port/port";
+import type { Question } from "@/lib/validator/port/port";
 import { hexId } from "@/lib/protocol/chain/testing/samples";
 import { entered, peerUp, viewOf } from "@/lib/trace/testing/samples";
 import type { NodeClient } from "@/lib/validator/session/node";

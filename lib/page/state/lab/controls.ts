@@ -2,9 +2,9 @@
 import type { StoreApi } from "zustand/vanilla";
 import { toHex } from "@/lib/base/bytes";
 import { pageTimers } from "@/lib/page/state/browser/timers";
-import { faultsWithDevnet, stageWithDevnet } from "@/lib/page/state/devnet/controls";
-import type { Devnet } from "@/lib/page/state/devnet/devnet";
-import type { EthereumNode } from "@/lib/page/state/ethereum/node";
+import { faultsWithDevnet, stageWithDevnet } from "@/extras/devnet/page/controls";
+import type { Devnet } from "@/extras/devnet/page/devnet";
+import type { EthereumNode } from "@/extras/ethereum/page/node";
 import { channelName } from "@/lib/page/state/neighbours/messages";
 import { type BrowserSeats, openBrowserSeats } from "@/lib/page/state/neighbours/neighbours";
 import { createFaults, type Faults } from "@/lib/validator/session/faults";

@@ -1,11 +1,11 @@
 /** The whitepaper's three edge cases, which the Live view plays as scenarios of the lab. */
-import { committerSilent } from "@/lib/lab/scenarios/committerSilent";
-import type { Play } from "@/lib/lab/scenarios/play";
-import { proposerSilent } from "@/lib/lab/scenarios/proposerSilent";
-import { shortOfQuorum } from "@/lib/lab/scenarios/shortOfQuorum";
+import { committerSilent } from "@/lib/scenarios/committerSilent";
+import type { Play } from "@/lib/scenarios/play";
+import { proposerSilent } from "@/lib/scenarios/proposerSilent";
+import { shortOfQuorum } from "@/lib/scenarios/shortOfQuorum";
 import { quorumOf } from "@/lib/page/selectors/quorum";
 import { resumeAll } from "@/lib/page/state/neighbours/pauses";
-import type { SandboxTab } from "@/lib/page/state/sandbox/sandboxTab";
+import type { SandboxTab } from "@/extras/sandbox/page/sandboxTab";
 import type { Tab } from "@/lib/page/state/tab";
 import type { TabState } from "@/lib/validator/session/state";
 

@@ -5,9 +5,9 @@
  */
 import { createStore, type StoreApi } from "zustand/vanilla";
 import { messageOf } from "@/lib/base/messageOf";
-import { abort, advance, beginPlay, type Play, type Sight, withResult } from "@/lib/lab/scenarios/play";
-import { type Act, type Scenario, type Sent, unmet } from "@/lib/lab/scenarios/scenario";
-import type { Reading } from "@/lib/lab/scenarios/swaps";
+import { abort, advance, beginPlay, type Play, type Sight, withResult } from "@/lib/scenarios/play";
+import { type Act, type Scenario, type Sent, unmet } from "@/lib/scenarios/scenario";
+import type { Reading } from "@/lib/scenarios/swaps";
 import type { Refused } from "./labOffer";
 import { createPastPlays } from "./pastPlays";
 

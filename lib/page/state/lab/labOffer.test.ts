@@ -1,8 +1,8 @@
 /** The alternative that is offered for a scenario that cannot run. */
 import { expect, test } from "vitest";
-import { LISTED_SCENARIOS } from "@/lib/lab/scenarios/groups";
-import { SETTINGS } from "@/lib/port/sandbox";
-import { parseInstant } from "@/lib/port/sandboxLink";
+import { LISTED_SCENARIOS } from "@/lib/scenarios/groups";
+import { SETTINGS } from "@/lib/validator/port/sandbox";
+import { parseInstant } from "@/lib/validator/port/sandboxLink";
 import { offerFor, sandboxHref } from "./labOffer";
 
 test.each([

@@ -1,6 +1,6 @@
 /** For a scenario that cannot run as asked: the reason, and the nearest one that can. */
-import { LISTED_SCENARIOS, listedOf } from "@/lib/lab/scenarios/groups";
-import type { Scenario } from "@/lib/lab/scenarios/scenario";
+import { LISTED_SCENARIOS, listedOf } from "@/lib/scenarios/groups";
+import type { Scenario } from "@/lib/scenarios/scenario";
 
 /** A scenario that was refused. */
 export interface Refused {

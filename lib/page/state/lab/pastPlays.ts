@@ -1,5 +1,5 @@
 /** The states that a play has passed through, so that a sandbox that is rewound shows the play as it was then. */
-import type { Play } from "@/lib/lab/scenarios/play";
+import type { Play } from "@/lib/scenarios/play";
 
 interface Progress {
   readonly play: Play | null;

@@ -3,7 +3,7 @@
  * person can run a table alone. They are labelled as practice validators and return with their page.
  */
 
-import { practiceName } from "@/lib/page/selectors/names";
+import { practiceName } from "@/lib/trace/selectors/names";
 import type { PublicKey } from "@/lib/protocol/chain/ids";
 import type { TraceEvent } from "@/lib/trace/trace";
 import type { Session } from "@/lib/validator/session/session";

@@ -2,7 +2,7 @@
  * What the tabs of one browser profile say to each other at a table, over a BroadcastChannel. Such tabs can read each other's
  * keys anyway, so they trust each other. No message of this kind crosses a network.
  */
-import type { Question, ToNode } from "@/lib/port/port";
+import type { Question, ToNode } from "@/lib/validator/port/port";
 import type { View } from "@/lib/trace/view";
 import type { Self } from "@/lib/validator/session/state";
 

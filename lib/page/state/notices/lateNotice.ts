@@ -1,5 +1,5 @@
 /** Names the proposers that are consistently late. The notice bar and the Validators view show the same words. */
-import { listWords, seatName } from "@/lib/page/selectors/rounds";
+import { listWords, seatName } from "@/lib/trace/selectors/rounds";
 import { seatDelays } from "@/lib/trace/lateness";
 import type { View } from "@/lib/trace/view";
 import type { Notice } from "./notice";

@@ -4,7 +4,7 @@
  */
 
 import { countOf } from "@/lib/base/words";
-import { linkOf, onlineOf, takesPart } from "@/lib/page/selectors/seatSummary";
+import { linkOf, onlineOf, takesPart } from "@/lib/trace/selectors/seatSummary";
 import { removalRefusal } from "@/lib/page/state/amending/motions";
 import type { PublicKey } from "@/lib/protocol/chain/ids";
 import { logLevel } from "@/lib/protocol/chain/logCapacity";

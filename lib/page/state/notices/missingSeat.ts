@@ -1,8 +1,8 @@
 /** Tells a user that the browser lacks the seat which the address names. An eviction leaves no trace, so the cause is unknown. */
 import { storeNameOf } from "@/lib/base/storeNames";
 import { quorumOf } from "@/lib/page/selectors/quorum";
-import { seatName } from "@/lib/page/selectors/rounds";
-import { connectionOf } from "@/lib/page/selectors/seatSummary";
+import { seatName } from "@/lib/trace/selectors/rounds";
+import { connectionOf } from "@/lib/trace/selectors/seatSummary";
 import type { TabState } from "@/lib/validator/session/state";
 import type { TabStore } from "@/lib/validator/session/store";
 import type { Notice } from "./notice";

@@ -1,7 +1,7 @@
 /** Notices for a validator that is not validating: halted, stopped, paused, listening or observing. */
 
-import { asOf } from "@/lib/page/selectors/pastSeats";
-import { listWords, seatName } from "@/lib/page/selectors/rounds";
+import { asOf } from "@/lib/trace/selectors/pastSeats";
+import { listWords, seatName } from "@/lib/trace/selectors/rounds";
 import type { Mode } from "@/lib/trace/trace";
 import type { View } from "@/lib/trace/view";
 import type { Notice } from "./notice";

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { present } from "@/lib/base/assert";
 import { memberOf } from "@/lib/network/signaling/testing/samples";
-import { seatName } from "@/lib/page/selectors/rounds";
+import { seatName } from "@/lib/trace/selectors/rounds";
 import type { BlockId, PublicKey, TxId } from "@/lib/protocol/chain/ids";
 import { entered, heard, peerUp, viewOf } from "@/lib/trace/testing/samples";
 import type { Mode } from "@/lib/trace/trace";

@@ -6,7 +6,7 @@
 import { countOf } from "@/lib/base/words";
 import { linksOf, quorumOf } from "@/lib/page/selectors/quorum";
 import { isListedReader } from "@/lib/page/selectors/readers";
-import type { SeatLink } from "@/lib/page/selectors/seatSummary";
+import type { SeatLink } from "@/lib/trace/selectors/seatSummary";
 import { type LogWarning, logWarningOf } from "@/lib/trace/logWarning";
 import { hasOnlyOldNews, isStandingStill } from "@/lib/trace/phase";
 import type { View } from "@/lib/trace/view";

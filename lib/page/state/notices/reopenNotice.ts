@@ -1,8 +1,8 @@
 /** The notice of a table whose quorum lacks only validators that this browser can reopen. */
-import { atStart } from "@/lib/page/selectors/names";
+import { atStart } from "@/lib/trace/selectors/names";
 import { linksOf, quorumOf } from "@/lib/page/selectors/quorum";
-import { listWords, seatName } from "@/lib/page/selectors/rounds";
-import { isHere } from "@/lib/page/selectors/seatSummary";
+import { listWords, seatName } from "@/lib/trace/selectors/rounds";
+import { isHere } from "@/lib/trace/selectors/seatSummary";
 import type { TabState } from "@/lib/validator/session/state";
 import type { Notice } from "./notice";
 

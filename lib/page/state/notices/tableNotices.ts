@@ -1,6 +1,6 @@
 /** Notices for a tab that the table's readers do not include (P42), and for a table that is stuck (P43). */
-import { listWords, seatName } from "@/lib/page/selectors/rounds";
-import { isLinking } from "@/lib/page/selectors/seatSummary";
+import { listWords, seatName } from "@/lib/trace/selectors/rounds";
+import { isLinking } from "@/lib/trace/selectors/seatSummary";
 import type { StuckView } from "@/lib/trace/trace";
 import type { View } from "@/lib/trace/view";
 import { revivalOutlook, stuckWords, withoutWords } from "@/lib/validator/session/requestWords";

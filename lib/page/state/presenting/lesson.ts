@@ -2,8 +2,8 @@
  * A lesson: the scenarios of the lab that this table can run, one after the other. Each step waits until the presenter
  * moves on.
  */
-import { SCENARIOS } from "@/lib/lab/scenarios/all";
-import type { Scenario } from "@/lib/lab/scenarios/scenario";
+import { SCENARIOS } from "@/lib/scenarios/all";
+import type { Scenario } from "@/lib/scenarios/scenario";
 import { parse } from "@/lib/network/signaling/fields";
 import { type Screen, screenSchema, type Tap, tapSchema } from "@/lib/network/signaling/remote";
 import type { Walk } from "@/lib/page/state/history/walk";

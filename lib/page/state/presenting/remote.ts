@@ -1,6 +1,6 @@
 /**
  * One side of the pairing between a presenter's page and phone. The server relays their messages
- * (lib/network/server/remotes.ts). Requests are retried while the server is unreachable.
+ * (lib/server/remotes.ts). Requests are retried while the server is unreachable.
  */
 import { parse } from "@/lib/network/signaling/fields";
 import { heardSchema, type Side } from "@/lib/network/signaling/remote";

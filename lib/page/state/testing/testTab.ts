@@ -2,7 +2,7 @@
 
 import { createStore } from "zustand/vanilla";
 import { createPoolMeter } from "@/lib/page/selectors/poolMeter";
-import { lingerMs } from "@/lib/page/selectors/shownRound";
+import { lingerMs } from "@/lib/trace/selectors/shownRound";
 import { createDisplayedView } from "@/lib/page/state/display/displayedView";
 import { createPlayer } from "@/lib/page/state/history/player";
 import { createWalk } from "@/lib/page/state/history/walk";

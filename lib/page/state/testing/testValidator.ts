@@ -1,7 +1,7 @@
 /** Test support: a session whose validator has a chain of empty blocks, which a test can damage. */
 import { createListeners } from "@/lib/base/listeners";
 import type { Timers } from "@/lib/page/state/browser/timers";
-import type { Question } from "@/lib/port/port";
+import type { Question } from "@/lib/validator/port/port";
 import type { StoredBlock } from "@/lib/protocol/chain/proof";
 import { hashOf, sampleHeader, sampleSignedGenesis, seededDraw } from "@/lib/protocol/chain/testing/samples";
 import { final, viewOf } from "@/lib/trace/testing/fixtures";

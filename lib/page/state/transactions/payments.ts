@@ -1,9 +1,9 @@
-/** The switch for sample payments. A sandbox makes them in its worker (lib/lab/sandbox/table.ts). */
+/** The switch for sample payments. A sandbox makes them in its worker (extras/sandbox/table.ts). */
 
 import { createListeners } from "@/lib/base/listeners";
 import { sayMistake } from "@/lib/network/signaling/isolate";
 import type { DisplayClock } from "@/lib/page/state/display/displayedView";
-import { paymentDelayMs, paymentOf } from "@/lib/port/samplePayments";
+import { paymentDelayMs, paymentOf } from "@/lib/validator/port/samplePayments";
 import { currentRound } from "@/lib/trace/phase";
 import type { TabStore } from "@/lib/validator/session/store";
 

@@ -4,7 +4,7 @@
  */
 import { toHex } from "@/lib/base/bytes";
 import { sealingAt } from "@/lib/page/selectors/envelopeWords";
-import { payloadText } from "@/lib/page/selectors/payload";
+import { payloadText } from "@/lib/trace/selectors/payload";
 import { isLoadText } from "@/lib/page/state/lab/load";
 import { isEnvelope } from "@/lib/protocol/chain/envelopeTags";
 import type { TxId } from "@/lib/protocol/chain/ids";

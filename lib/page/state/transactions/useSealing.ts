@@ -8,7 +8,7 @@ import { amendmentLines } from "@/lib/page/selectors/amendmentWords";
 import { ANSWER_LABEL, answerWords, sealingAt } from "@/lib/page/selectors/envelopeWords";
 import { useAsync } from "@/lib/page/state/useAsync";
 import { useDisplayed, useLiveView, useTab } from "@/lib/page/state/useTab";
-import type { EnvelopeStatus } from "@/lib/port/envelopes";
+import type { EnvelopeStatus } from "@/lib/validator/port/envelopes";
 import { isAnswer, isEnvelope } from "@/lib/protocol/chain/envelopeTags";
 import type { Height, TxId } from "@/lib/protocol/chain/ids";
 import { changeIn } from "@/lib/protocol/chain/seatChange";

@@ -1,6 +1,6 @@
 /**
  * Tests that a single validator keeps transactions in the order in which they were accepted (P19).
- * lib/lab/simulator/order.slow.test.ts tests the same property for whole tables.
+ * extras/simulator/order.slow.test.ts tests the same property for whole tables.
  */
 
 import { expect, test } from "vitest";

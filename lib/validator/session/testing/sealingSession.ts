@@ -2,7 +2,7 @@
 import { present } from "@/lib/base/assert";
 import { type Bytes, fromHex, toHex } from "@/lib/base/bytes";
 import { createListeners } from "@/lib/base/listeners";
-import type { NodeResponse, Question } from "@/lib/port/port";
+import type { NodeResponse, Question } from "@/lib/validator/port/port";
 import { configOf, withSet } from "@/lib/protocol/chain/genesis";
 import type { PublicKey } from "@/lib/protocol/chain/ids";
 import { PRESETS, unboundedParams } from "@/lib/protocol/chain/params";

@@ -1,0 +1,79 @@
+/**
+ * `roundtable relay`: deploys a table's portal on the Layer 1, and submits the table's outputs until it is stopped.
+ * A fault that shows a mistake in the options ends it at the start. Later, it logs every fault and retries.
+ */
+
+import type { RelayerReason } from "@/extras/bridge/relayer/fault";
+import { type RelayerStatus, startRelayer } from "@/extras/bridge/relayer/relayer";
+import { addressOf } from "@/extras/bridge/user/sender";
+import { exitSoon, interrupted, runCommand } from "@/lib/cli/command";
+import { type Log, withLog } from "@/lib/cli/log";
+import { serveMonitor } from "@/lib/cli/monitorServer";
+import { unlock } from "@/extras/bridge/cli/key";
+import { answerTo, createRelayerMetrics } from "@/extras/bridge/cli/monitor";
+import { readWanted, USAGE, type Wanted } from "@/extras/bridge/cli/options";
+import { NO_NETWORK_ID } from "@/lib/cli/tableOptions";
+
+const MISTAKES: readonly RelayerReason[] = ["no-bridge", "wrong-chain", "no-funds", "no-deployer"];
+/** These faults pass without the operator, as a rule. */
+const PASSING: readonly RelayerReason[] = ["l1", "l2", "fees"];
+
+process.exitCode = await runCommand({ usage: USAGE, read: readWanted, run: withLog("relayer", relay) });
+
+async function relay({ relayer: terms, key, monitor, isNetworkUnknown }: Wanted, log: Log): Promise<number> {
+  const unlocked = await unlock(key);
+  if (!unlocked.ok) {
+    console.error(unlocked.error);
+    return 1;
+  }
+  const relayer = { ...terms, privateKey: unlocked.value };
+  let latest: RelayerStatus | null = null;
+  const metrics = createRelayerMetrics(() => latest);
+  const server = monitor && (await serveMonitor(monitor, metrics, (path) => answerTo(path, latest)));
+  if (server?.ok === false) {
+    console.error(server.error);
+    return 1;
+  }
+  log.started(`pays from ${addressOf(relayer.privateKey)}${server ? `, and has metrics at ${server.value.url}` : ""}`);
+  let hasWorked = false;
+  const code = await new Promise<number>((end) => {
+    const onStatus = (status: RelayerStatus): void => {
+      const { fault } = status;
+      if (fault !== null && !hasWorked && MISTAKES.includes(fault.reason)) {
+        console.error(fault.detail);
+        void running.close();
+        return end(1);
+      }
+      if (isNetworkUnknown && !hasWorked && fault === null) log("warn", NO_NETWORK_ID);
+      hasWorked ||= fault === null;
+      tell(log, latest, status);
+      latest = status;
+    };
+    const running = startRelayer({ ...relayer, onStatus });
+    // A relayer stores nothing, so it does not wait for the end of its round.
+    void interrupted().then(() => {
+      void running.close();
+      end(0);
+    });
+  });
+  server?.value.close();
+  return exitSoon(code);
+}
+
+/** Logs what has changed. */
+function tell(log: Log, before: RelayerStatus | null, { fault, sent, portal, bridge }: RelayerStatus): void {
+  if (fault !== null && fault.reason !== before?.fault?.reason)
+    log(PASSING.includes(fault.reason) ? "warn" : "error", fault.detail, { event: "fault", reason: fault.reason });
+  if (fault === null && before?.fault) log("info", "The relayer works again.", { event: "recovered" });
+  if (portal !== null && portal.outputNumber !== before?.portal?.outputNumber) {
+    const fields = { event: "output", portal: bridge?.portal, output: portal.outputNumber };
+    log(
+      "info",
+      `The portal ${fields.portal} has ${fields.output ? `output ${fields.output}` : "no output yet"}.`,
+      fields,
+    );
+  }
+  if (sent === null) return;
+  const data = sent.handover ? ` It is a handover, with the data ${sent.handover}` : "";
+  log("info", `Sent ${sent.what} in ${sent.hash}.${data}`, { event: "sent", ...sent });
+}

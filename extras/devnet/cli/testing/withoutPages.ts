@@ -1,0 +1,18 @@
+/** `roundtable devnet` without the build of the page, which takes a minute and which programs do not need. */
+import { mkdirSync } from "node:fs";
+import { join } from "node:path";
+import { runCommand } from "@/lib/cli/command";
+import { logOutputOf, runDevnet } from "@/extras/devnet/cli/devnet";
+import { readWanted, USAGE, type Wanted } from "@/extras/devnet/cli/options";
+import { type Log, withLog } from "@/lib/cli/log";
+import { ROOT } from "@/lib/cli/tools";
+
+/** The web server lists this folder when it starts. */
+async function build(): Promise<boolean> {
+  mkdirSync(join(ROOT, ".next", "static"), { recursive: true });
+  return true;
+}
+
+const run = (wanted: Wanted, log: Log): Promise<number> => runDevnet(wanted, log, build);
+
+process.exit(await runCommand({ usage: USAGE, read: readWanted, run: withLog("devnet", run, logOutputOf) }));

@@ -1,0 +1,32 @@
+/**
+ * `npm run devnet`: starts a local network for development, with a web server, validators and a gateway
+ * (extras/devnet/cli/devnet.ts). The devnet runs this file a second time, as the child process for its validators.
+ */
+import { runCommand } from "@/lib/cli/command";
+import { PLAN_VARIABLE } from "@/extras/devnet/cli/messages";
+import { readWanted, USAGE, type Wanted } from "@/extras/devnet/cli/options";
+import { withLog } from "@/lib/cli/log";
+import { followProxy } from "@/lib/cli/proxy";
+import { exemptFromProxy } from "@/lib/cli/proxyAgent";
+
+const plan = process.env[PLAN_VARIABLE];
+
+// Exit explicitly, because WebRTC's threads and Next.js would keep the process alive.
+process.exit(
+  plan === undefined ? await runCommand({ usage: USAGE, read: readWanted, run: lead }) : await validate(plan),
+);
+
+/** Each process loads only its own code. */
+async function lead(wanted: Wanted): Promise<number> {
+  const { runDevnet, logOutputOf } = await import("@/extras/devnet/cli/devnet");
+  return withLog("devnet", runDevnet, logOutputOf)(wanted);
+}
+
+async function validate(json: string): Promise<number> {
+  const { runValidators } = await import("@/extras/devnet/cli/validators");
+  const given: Parameters<typeof runValidators>[0] = JSON.parse(json);
+  // The devnet's first process has checked the variables.
+  await followProxy();
+  exemptFromProxy(given.origin);
+  return withLog("validator", runValidators)(given);
+}

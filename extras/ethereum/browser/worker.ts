@@ -1,0 +1,70 @@
+/**
+ * The Web Worker of a tab's Ethereum node. It has a thread of its own, so that execution never delays a vote. After any
+ * exception the page terminates the worker and starts another (extras/ethereum/page/fullNode.ts).
+ */
+
+import { messageOf } from "@/lib/base/messageOf";
+import { loadGenesis } from "@/extras/bridge/host/genesis";
+import type { EthereumFault, FromEthereum, ToEthereum } from "./messages";
+import { loadSqlite } from "./sqlite";
+import { openStore, snapshotBytesMax, takeSlot } from "./stores";
+import { createMemoryStorage } from "@/extras/ethereum/chain/memoryStorage";
+import { loadOpenings } from "@/extras/ethereum/chain/opening";
+import { Damage } from "@/extras/ethereum/engine/damage";
+import { loadEngine } from "@/extras/ethereum/engine/engine";
+import { type Served, serveChain } from "@/extras/ethereum/host/serve";
+
+const say = (message: FromEthereum): void => self.postMessage(message);
+const fail = (cause: EthereumFault["cause"], fault: unknown): void =>
+  say({
+    type: "failed",
+    cause: fault instanceof Damage || /SQLITE_(CORRUPT|NOTADB)/.test(String(fault)) ? "damage" : cause,
+    detail: messageOf(fault),
+  });
+
+/** What an exception means at this stage of the start. */
+let cause: EthereumFault["cause"] = "load";
+let served: Served | undefined;
+
+async function open({ genesis, mode, slot: before, history }: ToEthereum & { type: "open" }): Promise<void> {
+  const [engine, newOpening, slot] = await Promise.all([
+    loadEngine(),
+    loadOpenings(),
+    takeSlot(genesis.networkId, before, mode),
+  ]);
+  const [sqlite, bytesMax, loaded] = await Promise.all([
+    slot && loadSqlite(),
+    snapshotBytesMax(slot),
+    loadGenesis(genesis, engine),
+  ]);
+  const policy = { history, snapshotBytesMax: bytesMax };
+  say({ type: "opened", slot: slot?.number ?? null });
+  cause = "store";
+  const storage =
+    slot && sqlite ? await openStore(sqlite, slot, (fault) => fail("store", fault)) : createMemoryStorage();
+  cause = "crash";
+  served = serveChain({
+    engine,
+    storage,
+    genesis: loaded,
+    policy,
+    newOpening,
+    say,
+    connect: (rpc, socket) => rpc.connect((text) => say({ type: "notification", socket, text })),
+    onDamage: (damage) => fail("damage", damage),
+  });
+}
+
+self.onmessage = ({ data }: MessageEvent<ToEthereum>) => {
+  try {
+    if (data.type === "open") void open(data);
+    else served?.take(data);
+  } catch (fault) {
+    fail(cause, fault);
+  }
+};
+
+self.addEventListener("unhandledrejection", (event) => {
+  event.preventDefault();
+  fail(cause, event.reason);
+});

@@ -1,0 +1,73 @@
+/** A gateway that starts with several tables answers for each one as soon as that table's archive is open. */
+
+import { expect, onTestFinished, test } from "vitest";
+import { err } from "@/lib/base/result";
+import { testFolder } from "@/lib/base/files/testing/folders";
+import { createPerson, foundTable } from "@/lib/network/signaling/testing/fixtures";
+import type { NetworkId } from "@/lib/protocol/chain/ids";
+import { PRESETS } from "@/lib/protocol/chain/params";
+import { openArchive } from "./archive/archive";
+import { createAttendance } from "./attendance";
+import { type CatalogDeps, createCatalog } from "./catalog";
+import { createCapacity } from "./ethereum/capacity";
+import { tableFolder } from "./tableFolder";
+
+const [SLOW, QUICK] = ["7QK4MZ2X", "8QK4MZ2X"];
+
+const depsOf = (folder: string): Omit<CatalogDeps, "archive"> => ({
+  evmCapacity: createCapacity({}, true),
+  origin: "http://127.0.0.1",
+  folder,
+  attendance: createAttendance(() => 0),
+  deleted: new Set(),
+  isShared: false,
+  isStandalone: false,
+  directory: async () => [],
+  openSession: async () => err("this test has no observers"),
+  tell: () => undefined,
+  onTable: () => undefined,
+});
+
+test("a table whose archive opens slowly holds up no request for another table", async () => {
+  const folder = testFolder();
+  const founder = await createPerson("Ada");
+  for (const code of [SLOW, QUICK]) {
+    const { record } = await foundTable(code, { params: PRESETS.live, genesisTimeMs: Date.now() }, [founder]);
+    tableFolder(folder, code, expect.unreachable).keepGenesis(record);
+  }
+  const archive = await openArchive(folder, undefined);
+  let release = (): void => {};
+  const released = new Promise<void>((resolve) => {
+    release = resolve;
+  });
+  const catalog = createCatalog({
+    ...depsOf(folder),
+    archive: {
+      ...archive,
+      async open(signedGenesis) {
+        if (signedGenesis.genesis.roomCode === SLOW) await released;
+        return archive.open(signedGenesis);
+      },
+    },
+  });
+  onTestFinished(async () => {
+    await catalog.close();
+    await archive.close();
+  });
+  const opened = () => catalog.all().flatMap((table) => (table.archive === null ? [] : [table.room]));
+  const resumed = catalog.resume();
+  expect(await catalog.reach(QUICK, { archive: true, observer: false })).toBeUndefined();
+  expect(opened()).toEqual([QUICK]);
+  release();
+  expect([await resumed, opened().toSorted()]).toEqual([2, [SLOW, QUICK]]);
+});
+
+test("a standalone gateway refuses the code of a table that has been deleted and erased", async () => {
+  const folder = testFolder();
+  const archive = await openArchive(folder, undefined);
+  onTestFinished(() => archive.close());
+  const networkId = "ab".repeat(32) as NetworkId;
+  await archive.inventory.markDeleted({ room: QUICK, networkId });
+  const catalog = createCatalog({ ...depsOf(folder), archive, deleted: new Set([networkId]), isStandalone: true });
+  expect(await catalog.add(QUICK, null)).toEqual(err(expect.stringContaining(`tables allow ${QUICK}`)));
+});

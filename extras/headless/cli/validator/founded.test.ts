@@ -1,0 +1,123 @@
+/** P36: which files keep a founder from signing its genesis again. */
+import { mkdirSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, test } from "vitest";
+import { assert } from "@/lib/base/assert";
+import { copyTree } from "@/lib/cli/copyTree";
+import { readWanted } from "@/extras/headless/cli/keys/genesisOptions";
+import { testFolder } from "@/lib/base/files/testing/folders";
+import { chainFileIn } from "@/extras/ethereum/thread/plan";
+import { networkIdOf } from "@/lib/protocol/chain/genesis";
+import { identityLine } from "@/lib/protocol/chain/identityLine";
+import type { HeadlessEvent } from "@/extras/headless/events";
+import { generateKeyPair } from "@/extras/headless/keys/keyFile";
+import { initialState } from "@/lib/validator/session/state";
+import { createTabStore } from "@/lib/validator/session/store";
+import { checkFounding } from "./founded";
+
+const identity = generateKeyPair();
+const PLACES = ["keys", "etc", "data"];
+
+function createSite() {
+  const home = testFolder();
+  const [keyPath, genesisPath, folder] = [join(home, "keys/key"), join(home, "etc/table.json"), join(home, "data")];
+  /** Leaves only the key file and the genesis file in these folders. */
+  function reset(places: readonly string[]): void {
+    for (const place of places) rmSync(join(home, place), { recursive: true, force: true });
+    for (const place of places) mkdirSync(join(home, place));
+    for (const path of [keyPath, genesisPath]) writeFileSync(path, "");
+  }
+  reset(PLACES);
+  const asked = readWanted(["table.json", `--validator=ada=${identityLine(identity)}`]);
+  assert(asked.ok && asked.value.pinned !== null, "the options describe a genesis");
+  const { pinned } = asked.value;
+  const founder = { genesis: pinned, identity, keyPath, genesisPath, folder };
+  const told: HeadlessEvent[] = [];
+  const start = (changes: Partial<Parameters<typeof checkFounding>[0]> = {}) => {
+    const { refusal, watch } = checkFounding({ ...founder, ...changes }, (event) => told.push(event));
+    const store = createTabStore(initialState(pinned.genesis.roomCode, "ada", null));
+    watch(store);
+    store.setState({ online: true });
+    const record = { genesis: pinned.genesis, attempt: 1, acknowledgements: [] };
+    return { refusal, draft: () => store.setState({ acknowledged: [] }), found: () => store.setState({ record }) };
+  };
+  return { home, folder, pinned, told, reset, start };
+}
+
+test("P36: a genesis validator may restart without a refusal or warning while the genesis is not yet signed", () => {
+  const { start, told } = createSite();
+  expect([start().refusal, start().refusal]).toEqual([null, null]);
+  expect(told).toEqual([]);
+});
+
+test.each(PLACES)(
+  "P36: a validator refuses to sign the same genesis twice, even if only the folder '%s' still records the first signing",
+  (kept) => {
+    const { start, reset, home } = createSite();
+    start().found();
+    reset(PLACES.filter((place) => place !== kept));
+    expect(start().refusal).toContain(join(home, kept));
+    expect(start().refusal).toMatch(/rejoins by itself.*If none is running.*revive.*--found-again/);
+    expect(start({ foundAgain: true }).refusal).toBeNull();
+  },
+);
+
+test.each(["its own", "a restored"])(
+  "P36: a validator refuses to sign a genesis if %s Ethereum database shows that the table has already started",
+  (kind) => {
+    const { start, folder, pinned } = createSite();
+    const place = kind === "its own" ? folder : join(folder, pinned.genesis.roomCode);
+    mkdirSync(place, { recursive: true });
+    writeFileSync(chainFileIn(place, networkIdOf(pinned.genesis)), "");
+    expect(start().refusal).toContain("evm-");
+  },
+);
+
+test("P36: a validator that has signed one genesis may sign a different genesis with the same key and folders", () => {
+  const { start, pinned } = createSite();
+  start().found();
+  expect(start({ genesis: { ...pinned, genesis: { ...pinned.genesis, name: "new" } } }).refusal).toBeNull();
+});
+
+test("P36: a validator warns if it can record its genesis signing only in its data folder, and a copy of that record prevents re-signing", () => {
+  const { start, told, home, folder, reset } = createSite();
+  start({ keyPath: join(home, "pipe"), genesisPath: join(home, "pipe") }).found();
+  expect(told).toMatchObject([{ code: "founding-unmarked" }]);
+  copyTree(folder, join(home, "etc"));
+  reset(["data"]);
+  expect(start().refusal).not.toBeNull();
+});
+
+// Windows lets only administrators link to a file.
+test.skipIf(process.platform === "win32")(
+  "P36: a validator that has lost its data refuses to sign the same genesis twice, also if the genesis path is a symlink",
+  () => {
+    const { start, home, reset } = createSite();
+    const genesisPath = join(home, "table.json");
+    symlinkSync(join(home, "etc/table.json"), genesisPath);
+    start({ genesisPath }).found();
+    reset(PLACES);
+    expect(start({ genesisPath }).refusal).not.toBeNull();
+  },
+);
+
+test("P36: a validator warns once when it signs a 40-day-old genesis, but not when it joins that table after the start", () => {
+  const { start, pinned, told, reset } = createSite();
+  const genesis = { ...pinned, genesis: { ...pinned.genesis, genesisTimeMs: Date.now() - 40.5 * 86_400_000 } };
+  start().draft();
+  start({ genesis }).found();
+  expect(told).toEqual([]);
+  reset(PLACES);
+  const { refusal, draft } = start({ genesis });
+  draft();
+  draft();
+  expect(refusal).toBeNull();
+  expect(told).toMatchObject([{ code: "old-genesis", detail: expect.stringContaining("40 days") }]);
+});
+
+test("P36: a stored marker counts by its name alone", () => {
+  const { start, home, pinned } = createSite();
+  const marker = join(home, "keys", `${networkIdOf(pinned.genesis)}.founded`);
+  writeFileSync(marker, "");
+  expect(start().refusal).toContain(marker);
+});

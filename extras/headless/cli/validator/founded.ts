@@ -1,0 +1,109 @@
+/**
+ * P36: founders that have all lost their stores could sign their genesis again, and start a second chain under its network
+ * ID. A founder therefore leaves a marker file outside its store, and signs no genesis for which it finds one. Only local
+ * files count, so no peer can prevent a first founding.
+ */
+import { existsSync, realpathSync, statSync, writeFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { countOf } from "@/lib/base/words";
+import { chainFileIn } from "@/extras/ethereum/thread/plan";
+import { networkIdOf } from "@/lib/protocol/chain/genesis";
+import type { HeadlessEvent } from "@/extras/headless/events";
+import { FILE_MODE } from "@/lib/base/files/privateFiles";
+import type { TabStore } from "@/lib/validator/session/store";
+import type { Wanted } from "./options";
+
+export interface Founding {
+  /** Why this validator does not sign the genesis, and how to recover; null if it may sign. */
+  readonly refusal: string | null;
+  /** Writes the marker files as soon as the session has the signed genesis, and warns if it founds an old one. */
+  watch(store: Pick<TabStore, "subscribe">): void;
+}
+
+type Founder = Pick<Wanted, "genesis" | "genesisPath" | "identity" | "keyPath" | "folder" | "foundAgain">;
+
+export function checkFounding(founder: Founder, tell: (event: HeadlessEvent) => void): Founding {
+  const { identity, folder, keyPath, genesisPath, foundAgain } = founder;
+  const genesis = founder.genesis?.genesis;
+  if (!genesis?.validators.some(({ signingKey }) => signingKey === identity?.signingKey))
+    return { refusal: null, watch: () => undefined };
+  const warn = (code: string, detail: string) => tell({ event: "warning", code, detail });
+  const networkId = networkIdOf(genesis);
+  const name = `${networkId}.founded`;
+  const inFolder = join(folder, name);
+  const files = [keyPath, genesisPath].flatMap(pathsOf);
+  const markerOf = (file: string) => join(dirname(file), name);
+  // `snapshot restore` uses the second folder. A chain that continues another one has its file before the founding (E21).
+  const chainFolders = genesis.params.evm?.carriedFrom === undefined ? [folder, join(folder, genesis.roomCode)] : [];
+  const chainFiles = chainFolders.map((place) => chainFileIn(place, networkId));
+  const sign = [...files.map(markerOf), inFolder, ...chainFiles].find((path) => existsSync(path));
+  if (foundAgain)
+    warn("found-again", "with --found-again, a loss of all stores starts a second chain: remove it after the founding");
+  const text = `The table ${genesis.roomCode} has been founded. Keep this file with its key files and its genesis file.\n`;
+  return {
+    refusal: sign === undefined || foundAgain ? null : refusalOf(sign, genesis.params.evm?.l1 !== undefined),
+    watch(store) {
+      let isAgeDue = sign === undefined;
+      const stop = store.subscribe(({ record, acknowledged }) => {
+        if (record === null) {
+          const days = Math.floor((Date.now() - genesis.genesisTimeMs) / DAY_MS);
+          // The server sends a draft only if its room has no table.
+          if (!isAgeDue || acknowledged === null || days < 1) return;
+          isAgeDue = false;
+          return warn("old-genesis", ageWarning(days));
+        }
+        stop();
+        for (const path of [inFolder, ...files.map(markerOf)]) mark(path, text);
+        if (genesisPath === undefined || files.some((file) => lastsWith(markerOf(file), file))) return;
+        warn(
+          "founding-unmarked",
+          `the folders of the key file and the genesis file are read-only or temporary: copy ${inFolder} into one of them, so that a loss of all stores cannot start a second chain`,
+        );
+      });
+    },
+  };
+}
+
+/** The path and the target of its links. Empty for a pipe, which has no folder. */
+function pathsOf(path: string | undefined): readonly string[] {
+  try {
+    return path !== undefined && statSync(path).isFile() ? [path, realpathSync(path)] : [];
+  } catch {
+    return [];
+  }
+}
+
+/** A marker beside a file that a container mounts singly is on another device, and ends with the container. */
+function lastsWith(marker: string, file: string): boolean {
+  try {
+    return statSync(marker).dev === statSync(file).dev;
+  } catch {
+    return false;
+  }
+}
+
+/** Only the file's name counts, so an empty file on a full disk will do. */
+function mark(path: string, text: string): void {
+  try {
+    writeFileSync(path, text, { flag: "wx", mode: FILE_MODE, flush: true });
+  } catch {
+    // The file exists, or the folder is read-only.
+  }
+}
+
+export const RECOVERY_PAGE = "/docs/operating/data-and-backups#recover-from-the-loss-of-a-site";
+
+const DAY_MS = 86_400_000;
+
+/** A backup of the key from before the founding has no marker. But a first founding may be late too, so age refuses nothing. */
+const ageWarning = (days: number): string =>
+  `this validator signs a genesis that was written ${countOf(days, "day")} ago. If the table has run before, this starts a second chain: stop all validators, and follow "Recover from the loss of a site" in the manual, which every server has at ${RECOVERY_PAGE}`;
+
+const refusalOf = (sign: string, hasL1: boolean): string =>
+  [
+    `this table has been founded before, as ${sign} shows, so this validator does not sign its genesis again`,
+    `That would start a second chain under the same network ID${hasL1 ? ", against the same portal" : ""}`,
+    "This validator rejoins by itself once it reaches a validator or a gateway that has the chain",
+    "If none is running, start one, if necessary from a backup, and run `roundtable revive` if the table is then stuck",
+    "If no copy is left, write a new genesis file. To start a second chain anyway, add --found-again",
+  ].join(". ");

@@ -1,0 +1,197 @@
+/** Runs the validator of `npm run validator`, in the process that owns its store and its links. */
+
+import { fileFault } from "@/lib/base/fileFault";
+import { err, ok, type Result } from "@/lib/base/result";
+import { countOf } from "@/lib/base/words";
+import { awaitingSpace } from "@/extras/headless/cli/awaitSpace";
+import { respondTo } from "@/extras/headless/cli/control/seats";
+import { serveControl } from "@/extras/headless/cli/control/socket";
+import { EARLIER_RUNS } from "@/extras/headless/cli/supervise";
+import type { Height } from "@/lib/protocol/chain/ids";
+import { type HeadlessEvent, report } from "@/extras/headless/events";
+import { exportForks } from "@/extras/headless/forkFile";
+import { type Headless, openHeadless } from "@/extras/headless/headless";
+import { createServerFetch } from "@/extras/headless/serverFetch";
+import { reportWaits } from "@/extras/headless/waiting";
+import { paramsIn } from "@/lib/validator/session/state";
+import { tableLinkOf } from "@/lib/validator/session/tableLink";
+import { submitAlloc } from "@/extras/headless/ethereum/alloc";
+import { fillingGap } from "./continuity";
+import { ignoringAbsentServer } from "./defaultServer";
+import { keepExecutor } from "@/extras/headless/ethereum/execution";
+import { checkFounding } from "./founded";
+import { haltRefusal, notingHalt } from "./halted";
+import { harmWarning } from "./harm";
+import { keepWarning } from "./keep";
+import { checkEndpoint } from "@/extras/headless/ethereum/l1";
+import type { Monitor } from "./monitor";
+import { readMonitorAddress } from "@/lib/cli/monitorAddress";
+import type { Wanted } from "./options";
+import { NO_VITALS, type Vitals } from "./readiness";
+import { type LineDeps, notStarted } from "./submitLines";
+import { type VitalsWatch, watchVitals } from "./vitals";
+
+export interface Seat {
+  /** Resolves to the exit code, after the last event. */
+  readonly ended: Promise<number>;
+  readonly submit: LineDeps["submit"];
+  stop(): void;
+}
+
+export interface Restart {
+  /** The last block that the crashed run reported; null if it reported none. */
+  readonly height: Height | null;
+}
+
+type Tell = (event: HeadlessEvent) => void;
+
+/**
+ * @param restart null for the first run
+ * @param linkOf for a test that changes the messages of the executor
+ */
+export function runSeat(wanted: Wanted, restart: Restart | null, tell: Tell, linkOf = tableLinkOf): Seat {
+  let headless: Headless | null = null;
+  let monitor: Monitor | null = null;
+  let watch: VitalsWatch | null = null;
+  let starting = NO_VITALS;
+  const vitals = (): Vitals => watch?.read() ?? starting;
+  let end = (_code: number): void => undefined;
+  const ending = new Promise<number>((resolve) => {
+    end = resolve;
+  });
+  const gap = fillingGap(restart?.height ?? null, () => headless?.api, tell);
+
+  const take = wanted.isServerOptional ? ignoringAbsentServer(wanted.origin, handle) : handle;
+
+  function handle(event: HeadlessEvent): void {
+    monitor?.count(event);
+    void gap(event);
+    if (event.event === "failed") end(1);
+    const params = headless ? paramsIn(headless.session.store.getState()) : undefined;
+    for (const warning of [keepWarning(event, wanted.keep, params), harmWarning(event, params)])
+      if (warning) take(warning);
+  }
+
+  /** Listens first, so that a port that is in use ends the command before it takes a seat. */
+  async function runMonitored(): Promise<number> {
+    const refusal = haltRefusal(wanted.folder);
+    const opened = refusal === null ? await monitorIfWanted(vitals) : err(refusal);
+    if (!opened.ok) {
+      console.error(opened.error);
+      return 1;
+    }
+    monitor = opened.value;
+    return run().finally(() => monitor?.close());
+  }
+
+  async function run(): Promise<number> {
+    const fetch = serverFetchOf(wanted, restart, take);
+    const warn = (code: string, detail: string) => take({ event: "warning", code, detail });
+    const { refusal, watch: markFounding } = checkFounding(wanted, take);
+    const awaitSpace = awaitingSpace(ending, (detail) => {
+      starting = { ...NO_VITALS, view: { ...NO_VITALS.view, storageFull: true } };
+      warn("disk-full", detail);
+    });
+    const opened = await openHeadless({ ...wanted, warn, fetch, awaitSpace, isFounded: refusal !== null });
+    starting = NO_VITALS;
+    if (!opened.ok) {
+      console.error(opened.error);
+      return 1;
+    }
+    const unseeded = await seedIfWanted(wanted, ending, take);
+    if (unseeded !== null) return opened.value.close().then(() => unseeded);
+    headless = opened.value;
+    const { session, pending, close } = headless;
+    process.once("unhandledRejection", (reason) => take({ event: "failed", code: "crash", detail: String(reason) }));
+    take({ event: "listening", peers: headless.address, metrics: monitor?.url ?? null });
+    markFounding(session.store);
+    exportForks(session, wanted.folder, warn);
+    report(session, notingHalt(wanted.folder, take));
+    const executor = keepExecutor({ session, folder: wanted.folder, l1: wanted.l1, linkOf, tell: take });
+    watch = watchVitals(session, take, executor.read, refusal);
+    const stopReporting = reportWaits(session.store, take, wanted.genesis?.genesis.validators, refusal);
+    const closeControl = await openControl(wanted, headless, vitals, take);
+    if (restart === null) checkEndpoint(session, wanted, take);
+    void session.start();
+    const stopping = new AbortController();
+    void submitAlloc(session, wanted, stopping.signal, take);
+    const code = await ending;
+    stopping.abort();
+    watch.stop();
+    closeControl();
+    stopReporting();
+    // The lock of the folder also covers the executor's file.
+    await executor.close();
+    const notFinal = await pending();
+    await close();
+    if (notFinal > 0) take(pendingWarning(notFinal, wanted.folder));
+    await gap({ event: "stopped" });
+    return code;
+  }
+
+  return {
+    ended: runMonitored(),
+    async submit(line, salt, retryFrom) {
+      if (headless === null) throw notStarted();
+      const tx = { payload: new Uint8Array(line), namespace: 0, salt: new Uint8Array(salt) };
+      const { txId, duplicate } = await headless.session.node().ask({ type: "submit", ...tx, retryFrom });
+      return { id: txId, duplicate };
+    },
+    stop: () => end(0),
+  };
+}
+
+function serverFetchOf(wanted: Wanted, restart: Restart | null, tell: Tell) {
+  // A proxy's refusal is not fatal after a restart: the URL is known to be correct, and a table runs without its
+  // server. At the default address, another program may be the one that refuses.
+  const onRefused = (detail: string) =>
+    restart === null && !wanted.isServerOptional ? tell({ event: "failed", code: "proxy-refused", detail }) : undefined;
+  return createServerFetch({ origin: wanted.origin, authorization: wanted.authorization, onRefused });
+}
+
+/** E21. Resolves to null if the validator can start, or else to the exit code. */
+async function seedIfWanted(
+  { from, folder, genesis }: Wanted,
+  ending: Promise<number>,
+  tell: Tell,
+): Promise<number | null> {
+  if (from === undefined || genesis === undefined) return null;
+  const stopping = new AbortController();
+  void ending.then(() => stopping.abort());
+  let steps = 0;
+  const { seedValidator } = await import("@/extras/headless/ethereum/restore");
+  try {
+    await seedValidator(from, folder, genesis.genesis, () => {
+      stopping.signal.throwIfAborted();
+      if (steps++ === 0) tell({ event: "waiting", what: "executor", detail: `the import of ${from}` });
+    });
+    return null;
+  } catch (fault) {
+    if (stopping.signal.aborted) return ending;
+    console.error(`Cannot start from the snapshot ${from}: ${fileFault(fault)}`);
+    return 1;
+  }
+}
+
+/** Some file systems have no sockets. The validator then runs without `roundtable seats`. */
+const openControl = ({ folder, identity, origin }: Wanted, headless: Headless, vitals: () => Vitals, tell: Tell) =>
+  serveControl(folder, (line) =>
+    respondTo(line, { ...headless, vitals, origin, hasKeyFile: identity !== undefined }),
+  ).catch((fault) => {
+    tell({ event: "warning", code: "no-control", detail: `the seats command will not work: ${fileFault(fault)}` });
+    return (): void => undefined;
+  });
+
+async function monitorIfWanted(vitals: () => Vitals): Promise<Result<Monitor | null, string>> {
+  const address = readMonitorAddress(process.env);
+  if (!address.ok) return address;
+  if (address.value === null) return ok(null);
+  const { openMonitor } = await import("./monitor");
+  return openMonitor(address.value, vitals, EARLIER_RUNS ?? 0);
+}
+
+const pendingWarning = (count: number, folder: string): HeadlessEvent => ({
+  event: "warning",
+  code: "not-final",
+  detail: `${countOf(count, "accepted transaction is", "accepted transactions are")} not final. Start this validator again with the folder ${folder}, which may have the only copy.`,
+});

@@ -1,0 +1,143 @@
+/**
+ * Submits lines as transactions, and reports each line's ID or refusal, both in input order. While the validator is not
+ * running or its mempool is full, reading pauses, so no line is dropped.
+ */
+
+import { messageOf } from "@/lib/base/messageOf";
+import type { SaltedLine } from "@/lib/cli/salts";
+import type { TxId } from "@/lib/protocol/chain/ids";
+import type { HeadlessEvent } from "@/extras/headless/events";
+import { NodeError } from "@/lib/validator/session/node";
+
+export interface Accepted {
+  readonly id: TxId;
+  readonly duplicate: boolean;
+}
+
+export interface LineDeps {
+  /** @param retryFrom for a line whose earlier attempt got no response: the log size before that attempt (P19) */
+  readonly submit: (payload: Uint8Array, salt: Uint8Array, retryFrom?: number) => Promise<Accepted>;
+  /** The last log size that the validator has reported; undefined before it has started. */
+  readonly logSize?: () => number | undefined;
+  readonly tell: (response: HeadlessEvent) => void;
+  /** Resolves after the retry delay. */
+  readonly pause: () => Promise<unknown>;
+}
+
+/** Longer than any transaction may be: P1 allows 256 KiB. */
+export const LINE_BYTES_MAX = 512 * 1024;
+/** Lines submitted concurrently, so that they share one disk write. */
+const AT_ONCE = 256;
+/**
+ * Maximum bytes submitted concurrently, well below the validator's queue limit (lib/validator/machine/mempool/admission.ts).
+ * Above that limit the validator could temporarily refuse a long line and accept a later short one, reordering them.
+ */
+const AT_ONCE_BYTES = 8 * LINE_BYTES_MAX;
+/** How many characters of a refused line are shown. */
+const SHOWN = 80;
+/** Refusals after which the same line may be accepted later. */
+export const LATER: readonly string[] = ["pool-full", "not-started", "busy", "left"];
+/** Refusals by a validator that has stopped, possibly after it had stored the line. */
+const UNANSWERED: readonly string[] = ["not-started", "left"];
+
+interface Entry {
+  readonly line: SaltedLine;
+  retryFrom?: number | undefined;
+  response: HeadlessEvent | null;
+}
+
+/** Resolves when every line is answered. @throws the error of the input, after the lines before it are answered */
+export async function submitLines(lines: AsyncIterable<SaltedLine>, deps: LineDeps): Promise<void> {
+  const { tell, pause } = deps;
+  /** Lines whose result is not reported yet: those in flight, plus up to as many again that were read ahead. */
+  const queue: Entry[] = [];
+  const [hasRoom, hasNews] = [createSignal(), createSignal()];
+  let isRead = false;
+
+  async function read(): Promise<void> {
+    for await (const line of lines) {
+      queue.push({ line, response: null });
+      hasNews.give();
+      while (queue.length >= 2 * AT_ONCE) await hasRoom.next();
+    }
+  }
+
+  async function attempt(entry: Entry): Promise<void> {
+    entry.response = await answerTo(entry, deps);
+    for (let response = queue[0]?.response; response; response = queue[0]?.response) {
+      queue.shift();
+      tell(response);
+    }
+    hasRoom.give();
+  }
+
+  const reading = read().finally(() => {
+    isRead = true;
+    hasNews.give();
+  });
+  reading.catch(() => undefined);
+  // After a refusal only the first line is tried, so that no later line overtakes it.
+  for (let count = 1; queue.length > 0 || !isRead; ) {
+    if (queue.length === 0) await hasNews.next();
+    const batch = batchOf(queue, count);
+    await Promise.all(batch.map(attempt));
+    const isRefused = batch.some(({ response }) => response === null);
+    count = isRefused ? 1 : AT_ONCE;
+    if (isRefused) await pause();
+  }
+  await reading;
+}
+
+/** The first lines that have no result yet. */
+function batchOf(queue: readonly Entry[], count: number): readonly Entry[] {
+  let bytes = 0;
+  return queue
+    .filter(({ response }) => response === null)
+    .slice(0, count)
+    .filter(({ line }) => {
+      bytes += line.bytes.length;
+      return bytes <= AT_ONCE_BYTES;
+    });
+}
+
+/** Null if the line is to be submitted again. */
+async function answerTo(entry: Entry, { submit, logSize }: LineDeps): Promise<HeadlessEvent | null> {
+  const { bytes, length, salt } = entry.line;
+  const sizeBefore = logSize?.();
+  const refused = (code: string, detail: string): HeadlessEvent => ({
+    event: "refused",
+    code,
+    detail,
+    payload: new TextDecoder().decode(bytes.subarray(0, 4 * SHOWN)).slice(0, SHOWN),
+  });
+  if (length === 0) return refused("malformed", "got an empty line, want a transaction");
+  if (length > bytes.length)
+    return refused("oversize", `got a line of ${length} bytes, want at most ${LINE_BYTES_MAX}`);
+  try {
+    const { id, duplicate } = await submit(bytes, salt, entry.retryFrom);
+    return { event: "accepted", id, duplicate };
+  } catch (fault) {
+    const { code, detail } = refusalOf(fault);
+    if (UNANSWERED.includes(code)) entry.retryFrom ??= sizeBefore;
+    return LATER.includes(code) ? null : refused(code, detail);
+  }
+}
+
+export const refusalOf = (fault: unknown): { readonly code: string; readonly detail: string } => ({
+  code: fault instanceof Error && "code" in fault ? String(fault.code) : "unknown",
+  detail: messageOf(fault),
+});
+
+export const notStarted = (): NodeError => new NodeError("not-started", "the validator is not running");
+
+/** Wakes the one task that waits for it. */
+function createSignal(): { next(): Promise<void>; give(): void } {
+  let wake = (): void => undefined;
+  return {
+    next: () =>
+      new Promise((resolve) => {
+        wake = resolve;
+      }),
+    give: () => wake(),
+  };
+}

@@ -1,0 +1,238 @@
+/**
+ * Keeps the executor of a headless validator or observer running, once its table has state certificates (E17, E20). The executor
+ * is a gateway's EVM worker without clients. Its failure never stops the validator, which votes without it.
+ */
+
+import { join } from "node:path";
+import { present } from "@/lib/base/assert";
+import { fileFault } from "@/lib/base/fileFault";
+import { messageOf } from "@/lib/base/messageOf";
+import type { L1Endpoint, NewestOutput } from "@/extras/bridge/format/view";
+import { takeRestored } from "@/extras/ethereum/snapshotFile/restored";
+import type { EvmGenesis } from "@/extras/ethereum/chain/types";
+import type { ExecutorStatus } from "@/extras/ethereum/executor/types";
+import {
+  createRestartLoop,
+  KEEP_TRYING,
+  type RestartLoop,
+  type RestartPlan,
+  type RestartPolicy,
+} from "@/extras/ethereum/host/restartLoop";
+import { sessionBlocks } from "@/extras/ethereum/host/sessionBlocks";
+import { chainFileIn, evmGenesisOf } from "@/extras/ethereum/thread/plan";
+import { createStateLog } from "./signals";
+import { type Ending, startThread, type Thread } from "./thread";
+import type { TableLink } from "@/lib/validator/port/execution";
+import { hasStateCertificates } from "@/lib/protocol/chain/stateBinding";
+import type { HeadlessEvent } from "@/extras/headless/events";
+import type { Session } from "@/lib/validator/session/session";
+import { paramsIn } from "@/lib/validator/session/state";
+import { createAwaitedOutput } from "./awaitedOutput";
+import { createLagClock, inBatches } from "./executionPace";
+
+export interface ExecutionDeps {
+  readonly session: Session;
+  readonly folder: string;
+  readonly l1?: L1Endpoint | undefined;
+  linkOf(session: Session): TableLink;
+  tell(event: HeadlessEvent): void;
+}
+
+export interface Execution {
+  /** Null while no worker runs. */
+  readonly status: ExecutorStatus | null;
+  /** The last table block that the executor has taken; null while it has no chain. */
+  readonly height: number | null;
+  /** Roughly how long a final block waits for its execution. */
+  readonly lateMs: number;
+  /** Why a worker has ended. It stays set until a later worker has passed the blocks that may have caused the failure. */
+  readonly failure: string | null;
+  /** B3: why the seat cannot read the Layer 1, or null. Absent if the node does not read one. */
+  readonly l1Fault?: string | null | undefined;
+  /** B4: undefined until the seat has read the portal. */
+  readonly newestOutput?: NewestOutput | undefined;
+  /** Roughly how long an output that a relayer must submit at once waits until this seat has seen it on the Layer 1. */
+  readonly l1LateMs?: number;
+}
+
+export interface KeptExecutor {
+  /** Null unless the table has started and has state certificates. */
+  read(): Execution | null;
+  /** Resolves when the chain's file is closed. */
+  close(): Promise<void>;
+}
+
+interface State extends ExecutionDeps {
+  readonly genesis: EvmGenesis;
+  readonly file: string;
+  readonly link: TableLink;
+  readonly log: ReturnType<typeof createStateLog>;
+  readonly lateMs: ReturnType<typeof createLagClock>;
+  readonly l1LateMs: ReturnType<typeof createLagClock>;
+  readonly awaitedOutput: ReturnType<typeof createAwaitedOutput>;
+  thread: Thread | null;
+  readonly restarts: RestartLoop<Recovery, Ending>;
+  failure: { readonly detail: string; readonly tipHeight: number } | null;
+  /** Undefined until the first reading has ended. */
+  l1Fault: string | null | undefined;
+  newestOutput: NewestOutput | undefined;
+  isClosed: boolean;
+}
+
+interface Recovery extends RestartPlan {
+  /** True if the run sets the chain's file aside. */
+  readonly isDamaged: boolean;
+  /** If a new file fails soon, the file is probably not the cause, so it must not overwrite the one that was set aside. */
+  readonly isFileNew: boolean;
+}
+
+const RECOVERY: RestartPolicy<Recovery, Ending> = {
+  first: { ...KEEP_TRYING.first, isDamaged: false, isFileNew: false },
+  next(last, ending) {
+    const isDamaged = ending === "damaged" && !last.isFileNew;
+    return { ...KEEP_TRYING.next(last), isDamaged, isFileNew: last.isFileNew || isDamaged };
+  },
+};
+
+/** Call it before the session starts. */
+export function keepExecutor(deps: ExecutionDeps): KeptExecutor {
+  let state: State | null = null;
+  const unsubscribe = deps.session.store.subscribe(({ record, view }, before) => {
+    if (state === null && record !== null && hasStateCertificates(paramsIn({ record, view })?.evm)) {
+      takeRestoredChain(deps, record.genesis.roomCode);
+      state = createState(deps, present(evmGenesisOf(record.genesis), "the genesis of the Ethereum chain"));
+      start(state, false);
+    } else if (state !== null && view.tip !== before.view.tip) look(state);
+  });
+  return {
+    read: () => state && read(state),
+    async close() {
+      unsubscribe();
+      if (state === null) return;
+      state.isClosed = true;
+      state.restarts.cancel();
+      await state.thread?.close();
+    },
+  };
+}
+
+function takeRestoredChain({ folder, tell }: ExecutionDeps, roomCode: string): void {
+  try {
+    takeRestored(join(folder, roomCode), folder);
+  } catch (fault) {
+    tell({
+      event: "warning",
+      code: "folder",
+      detail: `the restored Ethereum chain cannot be moved: ${fileFault(fault)}`,
+    });
+  }
+}
+
+function createState(deps: ExecutionDeps, genesis: EvmGenesis): State {
+  const state: State = {
+    ...deps,
+    genesis,
+    file: chainFileIn(deps.folder, genesis.networkId),
+    link: deps.linkOf(deps.session),
+    log: createStateLog(deps.tell),
+    lateMs: createLagClock(),
+    l1LateMs: createLagClock(),
+    awaitedOutput: createAwaitedOutput(),
+    thread: null,
+    restarts: createRestartLoop({
+      policy: RECOVERY,
+      after(delayMs, run) {
+        const timer = setTimeout(run, delayMs);
+        return () => clearTimeout(timer);
+      },
+      restart: ({ isDamaged }) => start(state, isDamaged),
+    }),
+    failure: null,
+    l1Fault: undefined,
+    newestOutput: undefined,
+    isClosed: false,
+  };
+  return state;
+}
+
+function read(state: State): Execution {
+  const { thread, failure, session, lateMs, l1, l1Fault, newestOutput, l1LateMs, genesis } = state;
+  const height = thread?.height() ?? null;
+  const { tip, seat } = session.store.getState().view;
+  const bridge = thread?.status()?.bridge;
+  // A script that restarts validators in turn must not go on before the endpoint has answered.
+  const awaitsPortal = seat !== null && !bridge?.isFrozen && newestOutput === undefined;
+  const awaited = bridge?.portal
+    ? "the endpoint has not answered yet"
+    : "the first committee has not named the portal yet";
+  const unread = bridge && (l1Fault === undefined || awaitsPortal) ? awaited : null;
+  const own = seat === null ? undefined : bridge?.seats[seat];
+  const certified = bridge ? state.awaitedOutput(bridge, newestOutput?.status) : 0;
+  return {
+    status: thread?.status() ?? null,
+    height,
+    lateMs: lateMs(height ?? 0, tip.height),
+    failure: failure?.detail ?? null,
+    ...(l1 && genesis.params.l1 && { l1Fault: l1Fault ?? unread, newestOutput }),
+    l1LateMs: l1LateMs(own?.outputNumber ?? certified, certified),
+  };
+}
+
+function start(state: State, isDamaged: boolean): void {
+  const { session, genesis, file, link } = state;
+  let detail = "its thread has ended";
+  const thread = startThread({
+    plan: { genesis, policy: { history: "none" }, file, fileBytesMax: Number.POSITIVE_INFINITY, isDamaged },
+    source: (wake) => inBatches(sessionBlocks(session, genesis, wake)),
+    submit: async (txs) => txs.map(() => "not-ready: a validator serves no JSON-RPC"),
+    receipt: async () => null,
+    notify: () => undefined,
+    l1: state.l1,
+    onL1Fault: (text) => noteL1Fault(state, text),
+    ownsSeat: () => session.store.getState().view.seat !== null,
+    onNewestOutput(newest) {
+      state.newestOutput = newest;
+    },
+    onStatus: () => look(state),
+    onHead: () => look(state),
+    warn(fault) {
+      detail = messageOf(fault);
+    },
+  });
+  state.thread = thread;
+  state.restarts.running();
+  thread.attach(link);
+  void thread.ended.then((ending) => {
+    state.thread = null;
+    state.l1Fault = undefined;
+    state.newestOutput = undefined;
+    if (state.isClosed) return;
+    // E19: a newcomer whose executor has failed must not take a seat.
+    link.report({ keepFrom: 0, isReady: false });
+    recover(state, ending, detail);
+  });
+}
+
+function look(state: State): void {
+  const { thread, failure, session, log } = state;
+  if (failure !== null && (thread?.height() ?? -1) >= failure.tipHeight) state.failure = null;
+  const status = thread?.status();
+  if (status) log(status, session.store.getState().view, performance.now());
+}
+
+function noteL1Fault(state: State, text: string | null): void {
+  const before = state.l1Fault ?? null;
+  state.l1Fault = text;
+  if (text === before) return;
+  if (text === null) state.tell({ event: "l1-restored" });
+  else state.tell({ event: "warning", code: "l1-unreadable", detail: `this validator reports no deposits: ${text}` });
+}
+
+function recover(state: State, ending: Ending, detail: string): void {
+  const warn = (code: string, text: string) => state.tell({ event: "warning", code, detail: text });
+  if (detail !== state.failure?.detail)
+    warn("executor-failed", `the Ethereum chain's executor has failed, and will be restarted: ${detail}`);
+  state.failure = { detail, tipHeight: state.session.store.getState().view.tip.height };
+  if (state.restarts.failed(ending)?.isDamaged)
+    warn("state-damaged", `the Ethereum state will be loaded again, and its file renamed to ${state.file}.damaged`);
+}

@@ -1,0 +1,15 @@
+/** Test support: the options with which headless validators join a fast table of these founders. */
+import { assert } from "@/lib/base/assert";
+import { readWanted } from "@/extras/headless/cli/keys/genesisOptions";
+import { withOwnCode } from "@/lib/server/rooms/ownCode";
+import { networkIdOf } from "@/lib/protocol/chain/genesis";
+import { identityLine } from "@/lib/protocol/chain/identityLine";
+import type { KeyPair } from "@/extras/headless/keys/keyFile";
+
+export async function pinnedTable(keys: Readonly<Record<string, KeyPair>>) {
+  const founders = Object.entries(keys).map(([name, key]) => `--validator=${name}=${identityLine(key)}`);
+  const asked = readWanted(["table.json", "--preset=fast", ...founders]);
+  assert(asked.ok && asked.value.pinned !== null, "the options describe a genesis");
+  const genesis = await withOwnCode(asked.value.pinned.genesis);
+  return { roomCode: genesis.roomCode, networkId: networkIdOf(genesis), genesis: { genesis, api: false } };
+}

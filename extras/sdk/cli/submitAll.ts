@@ -1,0 +1,84 @@
+/** Submits lines as transactions, in batches if they arrive quickly, and yields the results in input order. */
+import type { SaltedLine } from "@/lib/cli/salts";
+import type { Client } from "@/extras/sdk/api";
+import { RoundtableError } from "@/extras/sdk/error";
+import type { RoundtableFault, Submitted } from "@/extras/sdk/values";
+
+export interface LineResult {
+  /** The line number, starting at 1. */
+  readonly line: number;
+  readonly result: Submitted | RoundtableFault;
+}
+
+/** Longer than any transaction may be: P1 allows 256 KiB. */
+export const LINE_BYTES_MAX = 512 * 1024;
+const AT_ONCE = 1_000;
+
+/**
+ * Yields the results batch by batch. The next batch is sent only when the caller asks for it.
+ * @throws RoundtableError if the gateway had no room for a line in time, after yielding the results before that line.
+ * Later lines are not sent, because they would overtake it.
+ */
+export async function* submitAll(
+  lines: AsyncIterable<SaltedLine>,
+  namespace: number,
+  { submitBatch }: Pick<Client, "submitBatch">,
+): AsyncGenerator<readonly LineResult[]> {
+  let before = 0;
+  for await (const batch of batchesOf(withoutEnd(lines))) {
+    const faults = batch.map(faultOf);
+    const fit = batch.filter((_, i) => faults[i] === undefined);
+    const results =
+      fit.length === 0 ? [] : await submitBatch(fit.map(({ bytes, salt }) => ({ payload: bytes, namespace, salt })));
+    let at = 0;
+    const responses: LineResult[] = [];
+    for (const fault of faults) {
+      const result = fault ?? (results[at++] as LineResult["result"]);
+      if (!("id" in result) && result.retryable) {
+        yield responses;
+        throw new RoundtableError(result.code, result.detail, true);
+      }
+      responses.push({ line: ++before, result });
+    }
+    yield responses;
+  }
+}
+
+/** Drops the empty lines that editors and spreadsheets leave at the end of a file. */
+async function* withoutEnd(lines: AsyncIterable<SaltedLine>): AsyncGenerator<SaltedLine> {
+  let empty = 0;
+  for await (const line of lines) {
+    if (line.length === 0) empty++;
+    else {
+      for (; empty > 0; empty--) yield { bytes: new Uint8Array(0), length: 0, salt: new Uint8Array(0) };
+      yield line;
+    }
+  }
+}
+
+function faultOf({ bytes, length }: SaltedLine): RoundtableFault | undefined {
+  if (length === 0) return { code: "malformed", detail: "got an empty line, want a transaction" };
+  if (length > bytes.length)
+    return { code: "oversize", detail: `got a line of ${length} bytes, want at most ${LINE_BYTES_MAX}` };
+  return undefined;
+}
+
+/** Batches the lines that are already available. A line typed by hand is therefore sent immediately. */
+async function* batchesOf(lines: AsyncIterable<SaltedLine>): AsyncGenerator<readonly SaltedLine[]> {
+  const iterator = lines[Symbol.asyncIterator]();
+  let next = iterator.next();
+  for (let first = await next; !first.done; first = await next) {
+    const batch = [first.value];
+    next = iterator.next();
+    const idle = new Promise<null>((done) => setImmediate(done, null));
+    while (batch.length < AT_ONCE) {
+      const line = await Promise.race([next, idle]);
+      if (line === null || line.done) break;
+      batch.push(line.value);
+      next = iterator.next();
+    }
+    // If the next read fails while this batch is in flight, the error is thrown when that read is awaited.
+    next.catch(() => undefined);
+    yield batch;
+  }
+}

@@ -1,0 +1,182 @@
+/**
+ * `npm run submit -- --room <code>`: submits each line of the standard input as a transaction, prints the id of each, and
+ * waits until all are final. The same input gives the same transactions, so the command can be repeated after a failure.
+ * That does not hold with `--sealed`, because every envelope is a new transaction.
+ */
+import { fstatSync } from "node:fs";
+import { messageOf } from "@/lib/base/messageOf";
+import { countOf } from "@/lib/base/words";
+import type { Options } from "@/lib/cli/arguments";
+import { createBacklog } from "@/extras/sdk/cli/backlog";
+import { createConfirm, type Placed } from "@/extras/sdk/cli/confirm";
+import { withDoubts } from "@/extras/sdk/cli/doubts";
+import { clientOf, KEY_VARIABLE } from "@/extras/sdk/cli/options";
+import { createPatience } from "@/extras/sdk/cli/patience";
+import { createProgress } from "@/extras/sdk/cli/progress";
+import { submitAllSealed } from "@/extras/sdk/cli/sealed";
+import { LINE_BYTES_MAX, submitAll } from "@/extras/sdk/cli/submitAll";
+import { EXIT_UNREAD, EXIT_USAGE, exitSoon, interrupted, onUnread, print, runWith } from "@/lib/cli/command";
+import { linesOf } from "@/lib/cli/lines";
+import { withSalts } from "@/lib/cli/salts";
+import { TABLE_OPTIONS } from "@/lib/cli/tableOptions";
+import { ANSWERS_NAMESPACE } from "@/lib/protocol/chain/envelopeTags";
+import type { Client } from "@/extras/sdk/api";
+import { RoundtableError } from "@/extras/sdk/error";
+
+const OPTIONS = {
+  ...TABLE_OPTIONS,
+  namespace: { type: "integer", what: "namespace to submit the transactions to", min: 0, max: 2 ** 32 - 1, default: 0 },
+  salt: {
+    type: "text",
+    what: "submit the lines anew, even if the log has them; a rerun with the same text adds nothing",
+    default: "",
+  },
+  sealed: { type: "flag", what: "encrypt each transaction until its place is final, and wait for its opening" },
+  wait: { type: "flag", what: "print each ID only when it is final, with its height and log index" },
+  "no-wait": { type: "flag", what: "exit once the gateway has accepted the lines, although they can still be lost" },
+  json: { type: "flag", what: "print each result as one line of JSON" },
+} as const;
+
+/** How far submitting may run ahead of finality. It is below the number of positions that finality.ts caches. */
+const BACKLOG_LINES_MAX = 50_000;
+
+const progress = createProgress(process, () => performance.now());
+const patience = createPatience(progress.say);
+/** Lines that the gateway has answered, and how many of those it has refused, already had, or has yet to finalize. */
+const lines = { answered: 0, refused: 0, duplicate: 0, pending: 0 };
+/** The exit code to use; set when the output can no longer be written. */
+let unread: number | null = null;
+let isEnded = false;
+let isSealed = false;
+
+process.exitCode = await runWith("submit", OPTIONS, submit, KEY_VARIABLE);
+
+async function submit(options: Options<typeof OPTIONS>): Promise<number> {
+  const client = clientOf(options, process.env.ROUNDTABLE_KEY, patience.wait);
+  if (!client.ok) return refuse(client.error);
+  if (options.wait && options["no-wait"]) return refuse("got --wait and --no-wait, want at most one of them");
+  isSealed = options.sealed;
+  if (isSealed && options.salt !== "")
+    return refuse("got --sealed and --salt, want at most one of them: every run submits its sealed lines anew");
+  if (isSealed && options.namespace >= ANSWERS_NAMESPACE)
+    return refuse(`--namespace ${options.namespace} is reserved: --sealed needs at most ${ANSWERS_NAMESPACE - 1}`);
+  // Node reads a folder as an empty input.
+  if (fstatSync(0).isDirectory())
+    return refuse("standard input is a folder: redirect a file or a pipe with one transaction per line");
+  if (process.stdin.isTTY) progress.say("Type one transaction per line. Ctrl+D ends the input.");
+  onUnread((code) => {
+    unread ??= code;
+  });
+  const code = await Promise.race([
+    submitLines(client.value, options).catch((fault: unknown) =>
+      isSealingOff(fault)
+        ? refuse(`Nothing was submitted: ${fault.message}`, 1)
+        : stopEarly(unread ?? 1, messageOf(fault)),
+    ),
+    interrupted().then((signalled) => stopEarly(signalled, "interrupted")),
+  ]);
+  isEnded = true;
+  if (lines.duplicate > 0 && !isSealed)
+    progress.say(
+      `${countOf(lines.duplicate, "line was", "lines were")} already in the log or pending, and not submitted again. ` +
+        "To submit the whole input anew, add --salt with a text that you have not used before.",
+    );
+  progress.end();
+  return exitSoon(code);
+}
+
+function refuse(why: string, code = EXIT_USAGE): number {
+  console.error(why);
+  return code;
+}
+
+function isSealingOff(fault: unknown): fault is RoundtableError {
+  return fault instanceof RoundtableError && fault.code === "sealing-off";
+}
+
+function stopEarly(code: number, why: string): number {
+  progress.say(`Stopped after ${countOf(lines.answered, "line")}: ${why}`);
+  if (lines.pending > 0)
+    progress.say(
+      `${countOf(lines.pending, "accepted line is", "accepted lines are")} not known to be ${isSealed ? "opened" : "final"}.`,
+    );
+  progress.say(
+    isSealed
+      ? "A sealed line counts again each time it is submitted. Check with `follow` which lines are missing."
+      : "Run the command again with the whole input to finish. Accepted lines will not be duplicated.",
+  );
+  return code;
+}
+
+async function submitLines(client: Client, options: Options<typeof OPTIONS>): Promise<number> {
+  const { namespace, sealed, wait, json } = options;
+  const input = watchInput();
+  const confirm = options["no-wait"] ? null : createConfirm({ client, namespace, sealed, patience, say: progress.say });
+  const submitBatch: Client["submitBatch"] = async (list) => {
+    // After a signal, send nothing more while the process is exiting.
+    if (isEnded) await new Promise(() => {});
+    // A closed output is a failure only if it leaves lines unsubmitted.
+    if (unread !== null) throw new Error(`the output ${unread === EXIT_UNREAD ? "was closed" : "cannot be written"}`);
+    await confirm?.start();
+    const results = sealed ? submitAllSealed(client, list) : client.submitBatch(list);
+    const later = list.length > 1 ? " and the lines after it" : "";
+    return patience.during(`the gateway to accept line ${lines.answered + 1}${later}`, results);
+  };
+  const show = () =>
+    progress.show(input.done(), `${lines.answered - lines.refused} accepted, ${lines.refused} refused`);
+  // With `--wait`, no result is printed before finality, so a failure would leave a whole backlog unreported.
+  const backlog = createBacklog(wait ? 0 : BACKLOG_LINES_MAX);
+
+  async function send(): Promise<void> {
+    const read = withSalts(withDoubts(linesOf(input.chunks, LINE_BYTES_MAX), progress.say), options.salt);
+    for await (const responses of submitAll(read, namespace, { submitBatch })) {
+      lines.answered += responses.length;
+      lines.duplicate += responses.filter(({ result }) => "id" in result && result.duplicate).length;
+      lines.pending += responses.filter(({ result }) => "id" in result).length;
+      if (!wait) for (const response of responses) await write(response, json);
+      if (confirm !== null)
+        await backlog.add(responses.length, async () => {
+          for (const response of responses) await writeOutcome(response, await confirm.of(response), options);
+        });
+      show();
+    }
+    await backlog.drained();
+  }
+
+  // A failure must end the command even while its input is silent.
+  await Promise.race([send(), backlog.failure]).finally(() => confirm?.stop());
+  return lines.refused === 0 ? 0 : 1;
+}
+
+/** Without `--wait`, the line's result is already printed, so only a change is reported, on standard error. */
+async function writeOutcome(first: Placed, last: Placed, { wait, json }: Options<typeof OPTIONS>): Promise<void> {
+  if ("id" in first.result) lines.pending--;
+  if (wait) return write(last, json);
+  if (!("id" in first.result)) return;
+  if (!("id" in last.result)) return write(last, false);
+  if (last.result.id !== first.result.id) progress.say(`line ${last.line} was sealed again as ${last.result.id}`);
+}
+
+async function write({ line, result, place }: Placed, json: boolean): Promise<void> {
+  if (!("id" in result)) {
+    lines.refused++;
+    if (json) await print(`${JSON.stringify({ line, ...result })}\n`);
+    else progress.say(`line ${line}: ${result.code}: ${result.detail}`);
+    return;
+  }
+  const columns = place === undefined ? [result.id] : [result.id, place.height, place.index];
+  await print(`${json ? JSON.stringify({ line, ...result, ...place }) : columns.join("\t")}\n`);
+}
+
+/** The standard input, and how much of it was read if it is a file. */
+function watchInput() {
+  const { size } = fstatSync(process.stdin.fd);
+  let read = 0;
+  async function* chunks(): AsyncGenerator<Uint8Array> {
+    for await (const chunk of process.stdin) {
+      read += chunk.length;
+      yield chunk;
+    }
+  }
+  return { chunks: chunks(), done: () => (size > 0 ? read / size : null) };
+}

@@ -1,0 +1,108 @@
+/** Waits until an envelope is opened or void, and builds the receipt that proves the opened payload. */
+import { present } from "@/lib/base/assert";
+import { blockIdOf, type Header } from "@/lib/protocol/chain/header";
+import type { Receipt as Proof } from "@/lib/protocol/chain/proof";
+import { checkOpening, openedReceiptToText } from "@/lib/protocol/lightClient/openedReceipt";
+import { receiptFromText } from "@/lib/protocol/lightClient/receipt";
+import type { Client } from "@/extras/sdk/api";
+import type { BlocksDeps } from "@/extras/sdk/blocks";
+import { RoundtableError } from "@/extras/sdk/error";
+import { malformed, notProven } from "@/extras/sdk/refusals";
+import { hasCode } from "@/extras/sdk/retry";
+import type { Block, Opening, Receipt } from "@/extras/sdk/values";
+import { hasEnvelope, openingsOf, pollAnswers, readAnswers } from "./opening";
+import type { Sender } from "./sender";
+import { createSharedReads } from "./sharedReads";
+
+export interface WaitDeps extends Pick<Client, "waitForReceipt"> {
+  readonly reading: <T>(
+    signal: AbortSignal | undefined,
+    task: (table: BlocksDeps & { readonly sender: Sender }) => Promise<T>,
+  ) => Promise<T>;
+}
+
+/** For blocks and for receipts each. A faulty proposer can fill the answers' namespace, so a count would bound too little. */
+const KEPT_BYTES_MAX = 4 * 2 ** 20;
+/** Stands for a header or an ID, and for the objects that hold it. */
+const ENTRY_BYTES = 1_024;
+/** As in `waitForReceipt`, the last request has time for its response too. */
+const RESPONSE_MS_MIN = 1_000;
+
+/** The envelopes of one block have the same answers, so the calls of one client share them. */
+export function createWaitForOpening(
+  deps: WaitDeps,
+): (id: string, untilMs: number, signal?: AbortSignal) => Promise<Opening> {
+  const shared = createSharedAnswers();
+  return (id, untilMs, signal) =>
+    waitForOpening({ ...deps, ...shared, signal }, id, untilMs).catch((fault: unknown) => {
+      // A block or a receipt can be valid by itself, and yet not fit the envelope.
+      if (hasCode(fault, "not-proven") || hasCode(fault, "diverged"))
+        for (const each of Object.values(shared)) each.clear();
+      throw fault;
+    });
+}
+
+const createSharedAnswers = () => ({
+  blocks: createSharedReads<number, Block>(
+    ({ body }) => body.reduce((sum, { payload }) => sum + ENTRY_BYTES + payload.length, ENTRY_BYTES),
+    KEPT_BYTES_MAX,
+  ),
+  proofs: createSharedReads<string, { readonly proof: Proof; readonly bytes: number }>(
+    ({ bytes }) => bytes,
+    KEPT_BYTES_MAX,
+  ),
+});
+
+type Deps = WaitDeps & ReturnType<typeof createSharedAnswers> & { readonly signal: AbortSignal | undefined };
+
+async function waitForOpening(deps: Deps, id: string, untilMs: number): Promise<Opening> {
+  const { signal } = deps;
+  const receiptOf = (of: string) =>
+    deps.waitForReceipt({ id: of, signal, timeoutMs: Math.max(0, untilMs - Date.now()) });
+  const receipt = await receiptOf(id).catch((fault: unknown) => {
+    if (!hasCode(fault, "timeout")) throw fault;
+    // `waitForReceipt` advises submitting an unknown transaction again, but the gateway may be holding the envelope back.
+    const advice = "it may still become final, so a second envelope could make the payload count twice";
+    throw new RoundtableError("timeout", `envelope ${id} is not final in time; ${advice}`, true);
+  });
+  const proof = proofOf(receipt);
+  const header = proof.headers.at(-1) as Header;
+  const block = { header, blockId: blockIdOf(header), txIds: [id], body: [proof.tx] };
+  const [opening] = await deps.reading(signal, async (table) => {
+    if (!hasEnvelope(table, block)) return [];
+    const get: typeof table.transport.get = (path, query) =>
+      table.transport.get(path, query, Math.max(RESPONSE_MS_MIN, untilMs - Date.now()));
+    const read = (height: number) => readAnswers({ ...table, transport: { ...table.transport, get } }, height);
+    const look = (height: number) => deps.blocks.get(height, untilMs, () => read(height), signal);
+    return openingsOf(
+      table,
+      block,
+      pollAnswers(table.transport, () => untilMs, look),
+    );
+  });
+  if (!opening) throw malformed(`got id ${id}, want the ID of a sealed transaction`);
+  if (opening.state === "void") {
+    const { reason } = opening;
+    const successor =
+      reason === "former-set" ? await deps.reading(signal, ({ sender }) => sender.successorOf(id)) : null;
+    return successor === null ? { type: "void", id, reason, receipt } : waitForOpening(deps, successor, untilMs);
+  }
+  const { payload } = opening;
+  async function answerOf(of: string): Promise<Proof> {
+    const read = (found: Receipt) => new Map([[of, { proof: proofOf(found), bytes: found.text.length }]]);
+    return present(await deps.proofs.get(of, untilMs, () => receiptOf(of).then(read), signal), "the answer's receipt")
+      .proof;
+  }
+  const answers = await Promise.all(opening.answers.map(answerOf));
+  const opened = { ...proof, opening: { payload, answers } };
+  // An answer can be in the log twice, and the gateway could have given the receipt of a place that is too late.
+  const found = await checkOpening(opened);
+  if (!found.ok) throw notProven(found.found);
+  return { type: "opened", id, payload, receipt: { ...receipt, text: openedReceiptToText(opened), opened: payload } };
+}
+
+function proofOf({ text }: Receipt): Proof {
+  const read = receiptFromText(text);
+  if (!read.ok) throw notProven(read.error);
+  return read.value;
+}

@@ -1,0 +1,25 @@
+/** Test support: what came of a call, in short. */
+
+import type { RoundtableError } from "@/extras/sdk/error";
+import type { Block } from "@/extras/sdk/values";
+
+export const textsOf = ({ body }: Block): readonly string[] =>
+  body.map(({ payload }) => new TextDecoder().decode(payload));
+
+/** The code of the error that a call ends with, or `none`. */
+export const codeOf = (call: Promise<unknown>): Promise<string> =>
+  call.then(
+    () => "none",
+    (fault: RoundtableError) => fault.code,
+  );
+
+/** Resolves to the first error of a watch, and stops the watch. */
+export const firstError = (
+  start: (onError: (error: RoundtableError) => void) => () => void,
+): Promise<RoundtableError> =>
+  new Promise((done) => {
+    const stop = start((error) => {
+      stop();
+      done(error);
+    });
+  });

@@ -1,9 +1,0 @@
-/** Reads the key file with which a gateway submits to tables that have `submitters` (P19). */
-import { ok, type Result } from "@/lib/base/result";
-import { openKeyFile } from "@/lib/cli/keys/passphrase";
-import type { KeyPair } from "@/lib/validator/headless/keys/keyFile";
-
-/** @param path empty if the gateway has no key */
-export async function readGatewayKey(path: string): Promise<Result<KeyPair | undefined, string>> {
-  return path === "" ? ok(undefined) : openKeyFile(path);
-}
