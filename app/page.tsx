@@ -19,8 +19,8 @@ import { Mark } from "@/components/theme/mark";
 import { ThemeToggle } from "@/components/theme/themeToggle";
 import { NeedsScripts } from "@/components/ui/needsScripts";
 import { VERSION } from "@/lib/base/version";
-import { originOf } from "@/lib/server/http/door";
 import { packagePath } from "@/lib/server/front/packages";
+import { originOf } from "@/lib/server/http/door";
 
 export default function LandingPage() {
   return (

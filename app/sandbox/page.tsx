@@ -1,8 +1,8 @@
 /** The sandbox: a simulated table on a virtual clock, in this page only. */
 import type { Metadata } from "next";
 import { originsHere } from "@/app/origins";
-import { SandboxPage } from "@/extras/sandbox/ui/sandboxPage";
 import { OriginsProvider } from "@/components/shell/origins";
+import { SandboxPage } from "@/extras/sandbox/ui/sandboxPage";
 
 export const metadata: Metadata = { title: "Sandbox" };
 

@@ -2,9 +2,9 @@
 /** P41: asks which validator to remove without its consent, and says what that does to the table. */
 import { useState } from "react";
 import { Dialog } from "@/components/ui/dialog";
-import { LINK_WORDS, seatSummaries } from "@/lib/trace/selectors/seatSummary";
 import { useAsking } from "@/lib/page/state/amending/requests";
 import { useTab, useTabState } from "@/lib/page/state/useTab";
+import { LINK_WORDS, seatSummaries } from "@/lib/trace/selectors/seatSummary";
 import type { TableView } from "@/lib/trace/trace";
 import { removalEffect } from "@/lib/validator/session/requestWords";
 import { Choice, Confirm, Notes, Refusal } from "./parts";

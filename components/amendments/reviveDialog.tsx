@@ -3,9 +3,9 @@
 import { useEffect, useState } from "react";
 import { Dialog } from "@/components/ui/dialog";
 import { countOf } from "@/lib/base/words";
-import { seatName } from "@/lib/trace/selectors/rounds";
 import { practiceBesides, requestAt, useAsking } from "@/lib/page/state/amending/requests";
 import { useLiveView, useTab } from "@/lib/page/state/useTab";
+import { seatName } from "@/lib/trace/selectors/rounds";
 import { revivalOutlook } from "@/lib/validator/session/requestWords";
 import { Choice, Confirm, Notes, Refusal, toggled } from "./parts";
 

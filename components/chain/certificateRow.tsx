@@ -5,10 +5,10 @@ import { Missing } from "@/components/inspect/missing";
 import { Section } from "@/components/inspect/rows";
 import { cn } from "@/components/ui/cn";
 import type { BlockFacts } from "@/lib/page/selectors/blockFacts";
-import { asOf } from "@/lib/trace/selectors/pastSeats";
-import { listWords, seatName } from "@/lib/trace/selectors/rounds";
 import type { BlockDetail } from "@/lib/page/state/chain/checking";
 import { useWholeView } from "@/lib/page/state/useTab";
+import { asOf } from "@/lib/trace/selectors/pastSeats";
+import { listWords, seatName } from "@/lib/trace/selectors/rounds";
 
 export function CertificateRow({ detail, facts }: { readonly detail: BlockDetail; readonly facts: BlockFacts }) {
   const view = asOf(useWholeView(), detail.header.height);

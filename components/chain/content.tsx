@@ -8,12 +8,12 @@ import { type ReactNode, useMemo } from "react";
 import { KIND_WORDS, Payload } from "@/components/inspect/payload";
 import { Badge } from "@/components/ui/badge";
 import { later } from "@/components/ui/later";
-import { sharesWords, voidCauseWords } from "@/lib/page/selectors/envelopeWords";
-import { payloadLine } from "@/lib/trace/selectors/payload";
-import type { BlockDetail } from "@/lib/page/state/chain/checking";
 import { useEthereum } from "@/extras/ethereum/page/useEthereum";
+import { sharesWords, voidCauseWords } from "@/lib/page/selectors/envelopeWords";
+import type { BlockDetail } from "@/lib/page/state/chain/checking";
 import { type Content, useContent } from "@/lib/page/state/transactions/useSealing";
 import { useTabState } from "@/lib/page/state/useTab";
+import { payloadLine } from "@/lib/trace/selectors/payload";
 
 export interface ContentProps {
   readonly id: BlockDetail["txIds"][number];

@@ -3,9 +3,9 @@
 import { Section } from "@/components/inspect/rows";
 import { cn } from "@/components/ui/cn";
 import { countOf } from "@/lib/base/words";
-import { shortHash } from "@/lib/trace/selectors/hashes";
 import type { ChainPage } from "@/lib/page/state/chain/chainPage";
 import type { BlockDetail } from "@/lib/page/state/chain/checking";
+import { shortHash } from "@/lib/trace/selectors/hashes";
 import { ContentLine } from "./content";
 
 export interface NeighboursProps {

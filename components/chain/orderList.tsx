@@ -2,8 +2,8 @@
 /** The first transactions of an opened block, each with its position and its text. Payloads are displayed only as text. */
 import { countOf } from "@/lib/base/words";
 import { lineParams, txLine } from "@/lib/page/selectors/blockRow";
-import { shortHash } from "@/lib/trace/selectors/hashes";
 import { useTab, useView } from "@/lib/page/state/useTab";
+import { shortHash } from "@/lib/trace/selectors/hashes";
 import { ContentLine, type ContentProps } from "./content";
 
 /** Enough to read at once. The Chain view has a tab that lists all. */

@@ -9,7 +9,6 @@ import { Button } from "@/components/ui/button";
 import { Loading } from "@/components/ui/loading";
 import { saveFile } from "@/components/ui/saveFile";
 import type { Result } from "@/lib/base/result";
-import { shortHash } from "@/lib/trace/selectors/hashes";
 import {
   askReceipt,
   openedPayloadOf,
@@ -20,6 +19,7 @@ import {
 import { openingOf } from "@/lib/page/state/transactions/sealing";
 import { useAsync } from "@/lib/page/state/useAsync";
 import { useTab } from "@/lib/page/state/useTab";
+import { shortHash } from "@/lib/trace/selectors/hashes";
 import { ProofSteps } from "./proofCheck";
 
 export function ProofSection({ id }: { readonly id: string }) {

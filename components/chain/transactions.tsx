@@ -9,10 +9,10 @@ import { Button } from "@/components/ui/button";
 import { CopyButton } from "@/components/ui/copyButton";
 import { Scroller } from "@/components/ui/scroller";
 import { countOf } from "@/lib/base/words";
-import { shortHash } from "@/lib/trace/selectors/hashes";
 import type { BlockDetail } from "@/lib/page/state/chain/checking";
 import { useColumnChoice } from "@/lib/page/state/display/columnChoice";
 import { useTab } from "@/lib/page/state/useTab";
+import { shortHash } from "@/lib/trace/selectors/hashes";
 import { ContentDetails, ContentLine, type ContentProps } from "./content";
 
 export interface TransactionsProps {

@@ -9,9 +9,9 @@ import { cn } from "@/components/ui/cn";
 import { errorToast } from "@/components/ui/toaster";
 import { messageOf } from "@/lib/base/messageOf";
 import { faultChoices } from "@/lib/page/selectors/faultChoices";
-import { faultWords } from "@/lib/trace/selectors/faultWords";
 import { useLiveView, useTab } from "@/lib/page/state/useTab";
 import type { Fault } from "@/lib/trace/fault";
+import { faultWords } from "@/lib/trace/selectors/faultWords";
 import { isCutBetween } from "./links";
 
 export interface SeatMenuProps {

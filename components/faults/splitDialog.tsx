@@ -4,8 +4,8 @@ import { useState } from "react";
 import { Button } from "@/components/ui/button";
 import { Dialog } from "@/components/ui/dialog";
 import { splitOf } from "@/lib/page/selectors/faultChoices";
-import { listWords } from "@/lib/trace/selectors/rounds";
 import { useSeatSummaries, useTab, useView } from "@/lib/page/state/useTab";
+import { listWords } from "@/lib/trace/selectors/rounds";
 import { useInject } from "./useInject";
 
 export interface SplitDialogProps {

@@ -8,14 +8,14 @@ import { useSelection } from "@/components/shell/address";
 import { Button } from "@/components/ui/button";
 import { Moment } from "@/components/ui/moment";
 import { countOf } from "@/lib/base/words";
-import { isOnItsWay } from "@/lib/trace/selectors/catchUp";
-import { asOf } from "@/lib/trace/selectors/pastSeats";
 import { prunedBlockWords } from "@/lib/page/selectors/pruned";
-import { listWords, seatName } from "@/lib/trace/selectors/rounds";
 import { useAsync } from "@/lib/page/state/useAsync";
 import { useTab, useWholeView } from "@/lib/page/state/useTab";
 /** The details of a final block: its certificate, header and transactions. */
 import { presentUnknown } from "@/lib/trace/phase";
+import { isOnItsWay } from "@/lib/trace/selectors/catchUp";
+import { asOf } from "@/lib/trace/selectors/pastSeats";
+import { listWords, seatName } from "@/lib/trace/selectors/rounds";
 import type { BlockSummary } from "@/lib/trace/trace";
 import type { View } from "@/lib/trace/view";
 import { Missing } from "./missing";

@@ -4,9 +4,9 @@ import { type Injecting, useInject } from "@/components/faults/useInject";
 import { Button } from "@/components/ui/button";
 import { Slider } from "@/components/ui/slider";
 import { faultChoices, othersOf } from "@/lib/page/selectors/faultChoices";
-import { faultWords } from "@/lib/trace/selectors/faultWords";
 import { useLiveView, useTab } from "@/lib/page/state/useTab";
 import type { Fault } from "@/lib/trace/fault";
+import { faultWords } from "@/lib/trace/selectors/faultWords";
 import { Section } from "./rows";
 
 /** Links that are offered at a large table. */

@@ -4,12 +4,12 @@ import { useSelection } from "@/components/shell/address";
 import { Badge } from "@/components/ui/badge";
 import { cn } from "@/components/ui/cn";
 import { countOf } from "@/lib/base/words";
-import { isSeatNumber } from "@/lib/trace/selectors/names";
-import { THROUGH_SERVER_WORDS } from "@/lib/trace/selectors/seatSummary";
 /** The validators and this tab's link to each of them. */
 import { useLinkWords } from "@/lib/page/state/display/useLinkWords";
 import { usePausedSeats } from "@/lib/page/state/neighbours/pauses";
 import { useSeatSummaries, useView } from "@/lib/page/state/useTab";
+import { isSeatNumber } from "@/lib/trace/selectors/names";
+import { THROUGH_SERVER_WORDS } from "@/lib/trace/selectors/seatSummary";
 import { Section } from "./rows";
 
 export function PeerList() {

@@ -3,10 +3,10 @@
 import { Glyph } from "@/components/glyphs/glyph";
 import { Hash } from "@/components/glyphs/hash";
 import { REASON_WORDS } from "@/lib/page/selectors/eventWords";
+import { useWholeView } from "@/lib/page/state/useTab";
 import { failureOf } from "@/lib/trace/selectors/failure";
 import { asOf } from "@/lib/trace/selectors/pastSeats";
 import { failedRound, isFailure, missingVoteWords, seatName, tallyOf } from "@/lib/trace/selectors/rounds";
-import { useWholeView } from "@/lib/page/state/useTab";
 import type { RoundView, View } from "@/lib/trace/view";
 import { BlockDetails } from "./blockDetails";
 import { DrawWords } from "./drawWords";

@@ -4,10 +4,10 @@ import { Glyph } from "@/components/glyphs/glyph";
 import { useSelection } from "@/components/shell/address";
 import { usePhaseSign } from "@/components/shell/phasePill";
 import { countOf } from "@/lib/base/words";
-import { failureOf } from "@/lib/trace/selectors/failure";
-import { failedRounds, isFailure } from "@/lib/trace/selectors/rounds";
 import { useView } from "@/lib/page/state/useTab";
 import { presentRound } from "@/lib/trace/phase";
+import { failureOf } from "@/lib/trace/selectors/failure";
+import { failedRounds, isFailure } from "@/lib/trace/selectors/rounds";
 import { Section } from "./rows";
 
 /** Failed rounds that are listed; earlier ones are only counted. */

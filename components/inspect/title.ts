@@ -1,7 +1,8 @@
 /** The title of the selected object. */
+
+import type { Selection } from "@/lib/page/state/display/selection";
 import { shortHash } from "@/lib/trace/selectors/hashes";
 import { seatName } from "@/lib/trace/selectors/rounds";
-import type { Selection } from "@/lib/page/state/display/selection";
 import type { View } from "@/lib/trace/view";
 
 export function titleOf(selection: Selection, view: View): string {

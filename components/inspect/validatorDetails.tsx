@@ -9,13 +9,13 @@ import { Button } from "@/components/ui/button";
 import { cn } from "@/components/ui/cn";
 import { CopyButton } from "@/components/ui/copyButton";
 import { bytesWords } from "@/lib/base/words";
-import { seatSummaries, THROUGH_SERVER_WORDS } from "@/lib/trace/selectors/seatSummary";
 /** The details of a validator: its key, this tab's link to it, and its record. */
 import { useLinkWords } from "@/lib/page/state/display/useLinkWords";
 import { peopleOf } from "@/lib/page/state/history/sight";
 import { usePausedSeats } from "@/lib/page/state/neighbours/pauses";
 import { useTab, useTabState, useWholeView } from "@/lib/page/state/useTab";
 import { currentRound } from "@/lib/trace/phase";
+import { seatSummaries, THROUGH_SERVER_WORDS } from "@/lib/trace/selectors/seatSummary";
 import type { SeatView } from "@/lib/trace/view";
 import { EvidencePanel } from "./evidencePanel";
 import { FaultMenu } from "./faultMenu";

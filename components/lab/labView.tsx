@@ -1,9 +1,9 @@
 "use client";
 import { useLayoutEffect, useRef, useState } from "react";
 import { cn } from "@/components/ui/cn";
-import { GROUPS } from "@/lib/scenarios/groups";
 /** The Lab view: scenarios that inject faults into this table, and check what must follow. */
 import { useLab, useTab } from "@/lib/page/state/useTab";
+import { GROUPS } from "@/lib/scenarios/groups";
 import { PlayPanel } from "./playPanel";
 import { RefusedNote } from "./refusedNote";
 import { ScenarioCard } from "./scenarioCard";

@@ -8,11 +8,11 @@ import { RoundsGrid } from "@/components/rounds/roundsGrid";
 import { Badge } from "@/components/ui/badge";
 import { Button } from "@/components/ui/button";
 import { cn } from "@/components/ui/cn";
-import type { Play, Verdict } from "@/lib/scenarios/play";
-import { useWalk } from "@/lib/page/state/history/useWalk";
 import type { SandboxTab } from "@/extras/sandbox/page/sandboxTab";
+import { useWalk } from "@/lib/page/state/history/useWalk";
 import type { Tab } from "@/lib/page/state/tab";
 import { useLab, useLiveView, useTab } from "@/lib/page/state/useTab";
+import type { Play, Verdict } from "@/lib/scenarios/play";
 import { ChainsView } from "./chainsView";
 import { Exhibits } from "./exhibits";
 

@@ -3,11 +3,11 @@
 import { Play as PlayIcon } from "lucide-react";
 import { useSandboxLink } from "@/components/shell/routes";
 import { Button } from "@/components/ui/button";
-import type { Scenario } from "@/lib/scenarios/scenario";
 import { useMayChange } from "@/lib/page/state/amending/requests";
 import { sandboxTarget } from "@/lib/page/state/four/quarter";
 import { sandboxHref } from "@/lib/page/state/lab/labOffer";
 import { useTab, useView } from "@/lib/page/state/useTab";
+import type { Scenario } from "@/lib/scenarios/scenario";
 
 export function ScenarioCard({ scenario }: { readonly scenario: Scenario }) {
   const { lab, isSandbox, replay } = useTab();

@@ -9,10 +9,10 @@ import { Clock, Gauges } from "@/components/live/roundLayers";
 import { PHASE_SIGNS } from "@/components/shell/phasePill";
 import { cn } from "@/components/ui/cn";
 import { seatPoint } from "@/lib/page/ring/ringPlan";
-import type { SeatSummary } from "@/lib/trace/selectors/seatSummary";
 import { PLAIN_PHASES } from "@/lib/page/selectors/silence";
 import { useShown, useShownSeats } from "@/lib/page/state/display/useShown";
 import { usePhase } from "@/lib/page/state/useTab";
+import type { SeatSummary } from "@/lib/trace/selectors/seatSummary";
 import { TableLinks } from "./stillRing";
 
 export function LivingRing({ silent }: { readonly silent: number | null }) {

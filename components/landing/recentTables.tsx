@@ -1,8 +1,8 @@
 "use client";
 /** Loads the list of stored tables, unless this browser has never stored anything. */
 import { type ReactNode, useEffect, useState } from "react";
-import { databaseNames, localMemory } from "@/lib/page/state/browser/storages";
 import { itemsWith } from "@/extras/ethereum/page/storedKeys";
+import { databaseNames, localMemory } from "@/lib/page/state/browser/storages";
 
 export function RecentTables() {
   const [list, setList] = useState<ReactNode>(null);

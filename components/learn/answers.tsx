@@ -4,12 +4,12 @@ import { Play } from "lucide-react";
 import { useViewId } from "@/components/shell/address";
 import { useSandboxLink } from "@/components/shell/routes";
 import { Button } from "@/components/ui/button";
-import { listedOf } from "@/lib/scenarios/groups";
-import type { Scenario } from "@/lib/scenarios/scenario";
-import { reasonFor, type Topic } from "@/lib/trace/selectors/reasons";
 import { useMayChange } from "@/lib/page/state/amending/requests";
 import { sandboxHref } from "@/lib/page/state/lab/labOffer";
 import { useTab, useView } from "@/lib/page/state/useTab";
+import { listedOf } from "@/lib/scenarios/groups";
+import type { Scenario } from "@/lib/scenarios/scenario";
+import { reasonFor, type Topic } from "@/lib/trace/selectors/reasons";
 import { RuleLinks } from "./ruleLinks";
 
 /** A smaller table tolerates no fault, so the answers would show nothing. */

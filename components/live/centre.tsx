@@ -3,11 +3,11 @@
 import { Glyph, SIGNS } from "@/components/glyphs/glyph";
 import { useShownSign } from "@/components/shell/phasePill";
 import { cn } from "@/components/ui/cn";
-import { isFailure } from "@/lib/trace/selectors/rounds";
-import { roundsBefore } from "@/lib/trace/selectors/shownRound";
 import { useShown } from "@/lib/page/state/display/useShown";
 import { useView } from "@/lib/page/state/useTab";
 import { presentUnknown } from "@/lib/trace/phase";
+import { isFailure } from "@/lib/trace/selectors/rounds";
+import { roundsBefore } from "@/lib/trace/selectors/shownRound";
 
 export function Centre() {
   const { sign, words } = useShownSign();

@@ -8,7 +8,6 @@ import { askToVerify } from "@/components/chain/verifyRequest";
 import { Glyph } from "@/components/glyphs/glyph";
 import { useSelection } from "@/components/shell/address";
 import { Button } from "@/components/ui/button";
-import { asOf } from "@/lib/trace/selectors/pastSeats";
 import { quorumOf } from "@/lib/page/selectors/quorum";
 import { stepCount } from "@/lib/page/selectors/roundSteps";
 import { STEP_KEYS } from "@/lib/page/state/history/stepKeys";
@@ -18,6 +17,7 @@ import { isStopped } from "@/lib/page/state/lab/edgeCases";
 import { usePausable } from "@/lib/page/state/neighbours/pauses";
 import { useTab, useTabState, useView } from "@/lib/page/state/useTab";
 import { presentUnknown } from "@/lib/trace/phase";
+import { asOf } from "@/lib/trace/selectors/pastSeats";
 import { Why, whyWords } from "./why";
 
 export function HeldRound({ held, hasDetails }: { readonly held: Held; readonly hasDetails: boolean }) {

@@ -1,8 +1,8 @@
 "use client";
+import { useShown } from "@/lib/page/state/display/useShown";
 /** The layers of the ring that show a round: its clock, and the tallies of its votes. */
 import { isFailure, tallyOf } from "@/lib/trace/selectors/rounds";
 import { roundsBefore } from "@/lib/trace/selectors/shownRound";
-import { useShown } from "@/lib/page/state/display/useShown";
 import { ClockSvg } from "./clockSvg";
 import { GaugesSvg } from "./gaugesSvg";
 

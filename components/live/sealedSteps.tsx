@@ -5,9 +5,9 @@ import type { ReactNode } from "react";
 import { Glyph } from "@/components/glyphs/glyph";
 import { cn } from "@/components/ui/cn";
 import { sharesWords, voidWords } from "@/lib/page/selectors/envelopeWords";
-import { shortHash } from "@/lib/trace/selectors/hashes";
 import type { Submission } from "@/lib/page/state/transactions/submissions";
 import { useTab } from "@/lib/page/state/useTab";
+import { shortHash } from "@/lib/trace/selectors/hashes";
 import type { OwnEnvelope } from "@/lib/validator/session/ownEnvelopes";
 
 export interface SealedStepsProps {

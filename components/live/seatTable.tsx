@@ -3,11 +3,11 @@ import { type DataColumn, DataGrid } from "@/components/dataGrid/dataGrid";
 import { Glyph } from "@/components/glyphs/glyph";
 import { useSelection } from "@/components/shell/address";
 import { REASON_WORDS } from "@/lib/page/selectors/eventWords";
-import { type SeatSummary, THROUGH_SERVER_WORDS } from "@/lib/trace/selectors/seatSummary";
 /** The content of the ring as a table. */
 import { useLinkWords } from "@/lib/page/state/display/useLinkWords";
 import { useShown, useShownSeats } from "@/lib/page/state/display/useShown";
 import { usePausedSeats } from "@/lib/page/state/neighbours/pauses";
+import { type SeatSummary, THROUGH_SERVER_WORDS } from "@/lib/trace/selectors/seatSummary";
 
 export function SeatTable() {
   const summaries = useShownSeats();

@@ -4,13 +4,13 @@ import { Countdown } from "@/components/motion/passing";
 import { Draw } from "@/components/tile/draw";
 import { Button } from "@/components/ui/button";
 import { cn } from "@/components/ui/cn";
-import { caughtUpWords } from "@/lib/trace/selectors/catchUp";
-import { shownDraw } from "@/lib/trace/selectors/drawWords";
-import { explain, explainOutcome, headline, type Part } from "@/lib/trace/selectors/explain";
 /** The sentences that explain the shown round: who drew whom, and what the round waits for or how it ended. */
 import { useLinkWords } from "@/lib/page/state/display/useLinkWords";
 import { useShown } from "@/lib/page/state/display/useShown";
 import { useDisplayed, usePhase, useTab, useTabState, useView } from "@/lib/page/state/useTab";
+import { caughtUpWords } from "@/lib/trace/selectors/catchUp";
+import { shownDraw } from "@/lib/trace/selectors/drawWords";
+import { explain, explainOutcome, headline, type Part } from "@/lib/trace/selectors/explain";
 
 const AFTERWARDS = ["This was the state when this tab left the table."] as const;
 

@@ -4,10 +4,10 @@
 import { Glyph } from "@/components/glyphs/glyph";
 import { cn } from "@/components/ui/cn";
 import { countOf } from "@/lib/base/words";
-import { missingVoteWords, tallyOf } from "@/lib/trace/selectors/rounds";
 import { useShown } from "@/lib/page/state/display/useShown";
 import { usePhase } from "@/lib/page/state/useTab";
 import { type Phase, skippedNow } from "@/lib/trace/phase";
+import { missingVoteWords, tallyOf } from "@/lib/trace/selectors/rounds";
 
 export interface TallyCaptionProps {
   readonly kind: "attest" | "finality";

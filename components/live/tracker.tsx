@@ -5,12 +5,12 @@ import { Tick } from "@/components/glyphs/provenance";
 import { useSelection } from "@/components/shell/address";
 import { useIsTile } from "@/components/shell/useWide";
 import { cn } from "@/components/ui/cn";
-import { shortHash } from "@/lib/trace/selectors/hashes";
 import { statusWords } from "@/lib/page/selectors/txWords";
 import { type Submission, stepReached, TX_STEPS, type TxStep } from "@/lib/page/state/transactions/submissions";
 import { usePayments } from "@/lib/page/state/transactions/usePayments";
 import { useOwnEnvelope } from "@/lib/page/state/transactions/useSealing";
 import { useOwnTransactions, useView } from "@/lib/page/state/useTab";
+import { shortHash } from "@/lib/trace/selectors/hashes";
 import { SealedSteps } from "./sealedSteps";
 
 const SIGNS: Readonly<Record<TxStep, GlyphKind | null>> = {

@@ -5,9 +5,9 @@ import { type FormEvent, type KeyboardEvent, useEffect, useRef, useState } from 
 import { Button } from "@/components/ui/button";
 import { Field, Input } from "@/components/ui/field";
 import { isComposing } from "@/components/ui/isComposing";
-import { nameFaultWords, rememberName } from "@/lib/trace/selectors/names";
 import { localMemory } from "@/lib/page/state/browser/storages";
 import { useTab, useTabState } from "@/lib/page/state/useTab";
+import { nameFaultWords, rememberName } from "@/lib/trace/selectors/names";
 
 /** What is wrong with a typed name, and a way to take a valid one. */
 export function useNaming() {

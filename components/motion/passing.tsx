@@ -5,8 +5,8 @@
  */
 import { useRef } from "react";
 import { cn } from "@/components/ui/cn";
-import { countdown } from "@/lib/trace/selectors/explain";
 import { useTab } from "@/lib/page/state/useTab";
+import { countdown } from "@/lib/trace/selectors/explain";
 import { useTick } from "./ticker";
 
 export interface CountdownProps {

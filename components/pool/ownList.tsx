@@ -3,11 +3,11 @@
 import { Section } from "@/components/inspect/rows";
 import { Steps } from "@/components/live/tracker";
 import { useSelection } from "@/components/shell/address";
-import { shortHash } from "@/lib/trace/selectors/hashes";
 import { useThrottledView } from "@/lib/page/state/display/useThrottledView";
 import { draftRefusal } from "@/lib/page/state/transactions/draft";
 import { ownTransactions } from "@/lib/page/state/transactions/ownTransactions";
 import { useDisplayed, useSubmissions, useTabState } from "@/lib/page/state/useTab";
+import { shortHash } from "@/lib/trace/selectors/hashes";
 
 /** Transactions that are listed; typed ones come before those of programs. */
 const LISTED_MAX = 12;

@@ -4,11 +4,11 @@ import { memo } from "react";
 import { Glyph } from "@/components/glyphs/glyph";
 import { hashStyle } from "@/components/glyphs/hash";
 import { cn } from "@/components/ui/cn";
-import { shortHash } from "@/lib/trace/selectors/hashes";
 import { pendingWords } from "@/lib/page/selectors/pendingWords";
-import { tallyOf } from "@/lib/trace/selectors/rounds";
 import { useView } from "@/lib/page/state/useTab";
 import { presentRound } from "@/lib/trace/phase";
+import { shortHash } from "@/lib/trace/selectors/hashes";
+import { tallyOf } from "@/lib/trace/selectors/rounds";
 
 export interface PendingCubeProps {
   readonly isSelected: boolean;

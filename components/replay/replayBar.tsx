@@ -3,10 +3,10 @@
 import { Check, FileClock, LoaderCircle, Play, TriangleAlert } from "lucide-react";
 import { Button } from "@/components/ui/button";
 import { countOf } from "@/lib/base/words";
-import { seatName } from "@/lib/trace/selectors/rounds";
 import type { Replay } from "@/lib/page/state/tab";
 import { useLastSeq, usePlayer, useProof, useTab, useView } from "@/lib/page/state/useTab";
 import { coverWords } from "@/lib/trace/proof";
+import { seatName } from "@/lib/trace/selectors/rounds";
 import { useReplayActions } from "./replayControls";
 
 export function ReplayBar({ replay }: { readonly replay: Replay }) {

@@ -1,9 +1,9 @@
 /** The page of a phone that is about to take the last seat, shown before it joins. */
 import { NameQuestion } from "@/components/lobby/nameQuestion";
 import { Mark } from "@/components/theme/mark";
-import { nameFaultWords, rememberName } from "@/lib/trace/selectors/names";
 import { localMemory } from "@/lib/page/state/browser/storages";
 import type { Names } from "@/lib/page/state/joining/lastSeat";
+import { nameFaultWords, rememberName } from "@/lib/trace/selectors/names";
 
 export const LastSeat = ({ given, taken, onAnswered }: Names & { readonly onAnswered: () => void }) => (
   <main className="mx-auto flex max-w-sm flex-col gap-4 px-5 py-8">

@@ -7,13 +7,13 @@ import { useState } from "react";
 import { useValidatorsTab, useViewId } from "@/components/shell/address";
 import { Bar } from "@/components/shell/bar";
 import { Button } from "@/components/ui/button";
-import { seatName } from "@/lib/trace/selectors/rounds";
 import { type SeatNews, seatNews } from "@/lib/page/selectors/seatNews";
 import { useVoting } from "@/lib/page/state/display/useVoting";
 import { useIsBeside } from "@/lib/page/state/four/useQuarter";
 import { usePausable } from "@/lib/page/state/neighbours/pauses";
 import { reopen } from "@/lib/page/state/neighbours/reopen";
 import { useDisplayed, useLiveView, useTab, useTabState } from "@/lib/page/state/useTab";
+import { seatName } from "@/lib/trace/selectors/rounds";
 import { ChoiceButton } from "./choiceButton";
 
 /** The most urgent news that the user has not dismissed. */

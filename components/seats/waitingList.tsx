@@ -3,13 +3,13 @@
 import { Section } from "@/components/inspect/rows";
 import { Button } from "@/components/ui/button";
 import { errorToast } from "@/components/ui/toaster";
+import { useChainFact } from "@/extras/ethereum/page/useEthereum";
+import { seatChoices } from "@/lib/page/selectors/seatNews";
+import { useMayChange } from "@/lib/page/state/amending/requests";
+import { useLiveView, useTab, useTabState } from "@/lib/page/state/useTab";
 import { nameParts } from "@/lib/trace/selectors/names";
 import { seatName } from "@/lib/trace/selectors/rounds";
-import { seatChoices } from "@/lib/page/selectors/seatNews";
 import { isHere, linkOf } from "@/lib/trace/selectors/seatSummary";
-import { useMayChange } from "@/lib/page/state/amending/requests";
-import { useChainFact } from "@/extras/ethereum/page/useEthereum";
-import { useLiveView, useTab, useTabState } from "@/lib/page/state/useTab";
 import type { View } from "@/lib/trace/view";
 import { scopeWords } from "@/lib/validator/session/seatChoices";
 import { canChange } from "@/lib/validator/session/seatsApi";

@@ -5,8 +5,8 @@
  */
 import { createParser, parseAsStringLiteral, useQueryState } from "nuqs";
 import { useCallback } from "react";
-import { formatSelection, parseSelection, type Selection, sameSelection } from "@/lib/page/state/display/selection";
 import { useHasEthereum, useHasL1 } from "@/extras/ethereum/page/useEthereum";
+import { formatSelection, parseSelection, type Selection, sameSelection } from "@/lib/page/state/display/selection";
 import { type ViewId, viewIdIn } from "./viewIds";
 
 /** Each view is an entry in the browser's history, so that Back leads to the previous view. A frame adds no entries, because they would

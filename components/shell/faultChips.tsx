@@ -7,12 +7,12 @@
 import { HeartPulse, X } from "lucide-react";
 import { Button } from "@/components/ui/button";
 import { Tooltip } from "@/components/ui/tooltip";
-import { faultWords } from "@/lib/trace/selectors/faultWords";
 import { isStaged } from "@/lib/page/selectors/withholding";
 import { useIsStepping } from "@/lib/page/state/history/useWalk";
 import { isEdgeCase } from "@/lib/page/state/lab/edgeCases";
 import { useLab, useLiveView, useTab, useView } from "@/lib/page/state/useTab";
 import type { ActiveFault } from "@/lib/trace/fault";
+import { faultWords } from "@/lib/trace/selectors/faultWords";
 import { useViewId } from "./address";
 import { BarFrame } from "./bar";
 import { useShell } from "./shellState";

@@ -6,13 +6,13 @@ import { later } from "@/components/ui/later";
 import { Loading } from "@/components/ui/loading";
 import { toast } from "@/components/ui/toaster";
 import { useDroppedFile } from "@/components/ui/useDroppedFile";
+import { beginsLikeArtifact, offerArtifact } from "@/extras/ethereum/page/artifactFile";
+import { useHasEthereum } from "@/extras/ethereum/page/useEthereum";
 /**
  * Handles files that are dropped anywhere else on the page: a proof is verified, a trace is opened on its page, and a
  * contract's artifact in the Ethereum view.
  */
 import { textOfFile } from "@/lib/base/savedText";
-import { beginsLikeArtifact, offerArtifact } from "@/extras/ethereum/page/artifactFile";
-import { useHasEthereum } from "@/extras/ethereum/page/useEthereum";
 import { useViewId } from "./address";
 import { Guarded } from "./errorBoundary";
 import { useRoutes } from "./routes";

@@ -1,13 +1,13 @@
 "use client";
 /** The Live view's buttons as commands. Both are made from the same lists, and call the same functions. */
 import { errorToast, toast } from "@/components/ui/toaster";
-import { isFailure, seatName } from "@/lib/trace/selectors/rounds";
 import { useWalk } from "@/lib/page/state/history/useWalk";
 import { EDGE_CASES, isEdgeCase, runEdgeCase } from "@/lib/page/state/lab/edgeCases";
 import { setPaused, usePausable } from "@/lib/page/state/neighbours/pauses";
 import { usePayments } from "@/lib/page/state/transactions/usePayments";
 import { useSealChoice } from "@/lib/page/state/transactions/useSealing";
 import { useLab, useLiveView, useTab } from "@/lib/page/state/useTab";
+import { isFailure, seatName } from "@/lib/trace/selectors/rounds";
 import type { View } from "@/lib/trace/view";
 import { useSelection, useViewId } from "./address";
 import type { Command } from "./command";

@@ -3,9 +3,9 @@
 
 import { useEffect, useState } from "react";
 import { countOf } from "@/lib/base/words";
-import { announcement } from "@/lib/trace/selectors/explain";
 import { useVoting } from "@/lib/page/state/display/useVoting";
 import { useDisplayed, useLab, useTab, useTabState } from "@/lib/page/state/useTab";
+import { announcement } from "@/lib/trace/selectors/explain";
 import { useViewId } from "./address";
 
 export function LiveRegion() {

@@ -3,8 +3,8 @@
 import { Eye } from "lucide-react";
 import { Button } from "@/components/ui/button";
 import { withSeat } from "@/lib/base/words";
-import { seatName } from "@/lib/trace/selectors/rounds";
 import { useView } from "@/lib/page/state/useTab";
+import { seatName } from "@/lib/trace/selectors/rounds";
 import { Bar } from "./bar";
 import { usePerspective } from "./perspective";
 

@@ -1,15 +1,15 @@
 "use client";
 /** What the search field finds, at once and in the chain, and how a result is opened. */
 import { useChainPage } from "@/components/chain/chainAddress";
-import { useExplorerPage } from "@/extras/ethereum/ui/explorer/useExplorerPage";
 import type { EthereumFind } from "@/extras/ethereum/page/explorer/search";
+import { useExplorerPage } from "@/extras/ethereum/ui/explorer/useExplorerPage";
+import { useEthereumFind } from "@/extras/ethereum/ui/useEthereumFind";
 import { findsAtOnce, keyOf, merged, type SearchResult } from "@/lib/page/selectors/finds";
 import type { ChainPage } from "@/lib/page/state/chain/chainPage";
 import { placeOfLink } from "@/lib/page/state/chain/tableAddress";
 import { useOwnTransactions, useTab, useView } from "@/lib/page/state/useTab";
 import { useSelection } from "./address";
 import { useChainSearch } from "./chainSearch";
-import { useEthereumFind } from "@/extras/ethereum/ui/useEthereumFind";
 
 export type Find = SearchResult | EthereumFind;
 

@@ -9,8 +9,8 @@ import { countOf, ordinal } from "@/lib/base/words";
 import type { TxLine } from "@/lib/page/selectors/blockRow";
 import { type BlockText, textsInOrder } from "@/lib/page/selectors/blockTexts";
 import { tryWords } from "@/lib/page/selectors/finality";
-import { shortHash } from "@/lib/trace/selectors/hashes";
 import type { PlannedBlock } from "@/lib/page/selectors/rowPlan";
+import { shortHash } from "@/lib/trace/selectors/hashes";
 
 /** Without texts, a block shows the number of its transactions. */
 export interface RowBlock extends PlannedBlock {

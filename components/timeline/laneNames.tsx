@@ -2,8 +2,8 @@
 /** The names of the lanes. */
 import { useSelection } from "@/components/shell/address";
 import { cn } from "@/components/ui/cn";
-import { seatName } from "@/lib/trace/selectors/rounds";
 import { useView } from "@/lib/page/state/useTab";
+import { seatName } from "@/lib/trace/selectors/rounds";
 
 export function LaneNames({ seats }: { readonly seats: readonly number[] }) {
   const [selection, select] = useSelection();

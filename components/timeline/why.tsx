@@ -3,9 +3,9 @@
 import { useMemo } from "react";
 import { Glyph } from "@/components/glyphs/glyph";
 import { useSelection } from "@/components/shell/address";
-import { asOf } from "@/lib/trace/selectors/pastSeats";
 import { type Why, whyFailed } from "@/lib/page/selectors/whyFailed";
 import { useTab, useView } from "@/lib/page/state/useTab";
+import { asOf } from "@/lib/trace/selectors/pastSeats";
 import type { TraceEvent } from "@/lib/trace/trace";
 
 /** Null if these events do not show that the round was nullified. */

@@ -14,10 +14,10 @@ import { cn } from "@/components/ui/cn";
 import { Popover } from "@/components/ui/popover";
 import { errorToast } from "@/components/ui/toaster";
 import type { SeatRow } from "@/lib/page/selectors/roster";
-import { type SeatLink, THROUGH_SERVER_WORDS } from "@/lib/trace/selectors/seatSummary";
 import { setPaused, usePausable, usePausedSeats } from "@/lib/page/state/neighbours/pauses";
 import { reopen } from "@/lib/page/state/neighbours/reopen";
 import { useTab, useTabState, useView } from "@/lib/page/state/useTab";
+import { type SeatLink, THROUGH_SERVER_WORDS } from "@/lib/trace/selectors/seatSummary";
 
 export const ROSTER_COLUMNS: readonly DataColumn<SeatRow>[] = [
   { id: "seat", name: "Seat", className: "font-mono", sort: ({ seat }) => seat, cell: ({ seat }) => seat },

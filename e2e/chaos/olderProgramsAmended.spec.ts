@@ -1,11 +1,11 @@
 /** P40: the programs of the last release at a table that changes. olderRelease.ts says how they are found. */
 import { join } from "node:path";
 import { expect as expectSoon } from "@playwright/test";
-import { present } from "@/lib/base/assert";
 import type { TestSite } from "@/extras/gateway/testing/testSite";
-import { createClient } from "@/extras/sdk/client";
 import type { Headless } from "@/extras/headless/headless";
 import { createKeyFile } from "@/extras/headless/keys/keyFile";
+import { createClient } from "@/extras/sdk/client";
+import { present } from "@/lib/base/assert";
 import { type Peer, startPeer, UNSUPERVISED } from "@/tools/harness/peers";
 import { freePort } from "@/tools/harness/ports";
 import { RUN_MS, runOlder, startOlder, test } from "./olderRelease";

@@ -2,8 +2,8 @@
 import { execFile } from "node:child_process";
 import { join } from "node:path";
 import { test as base } from "@playwright/test";
-import { programArgs } from "@/lib/cli/tools";
 import { startSite, type TestSite } from "@/extras/gateway/testing/testSite";
+import { scriptArgs } from "@/lib/cli/tools";
 import { eventsOf, type Peer, UNSUPERVISED } from "@/tools/harness/peers";
 import { type Workspace, withWorkspace } from "@/tools/harness/workspace";
 
@@ -27,7 +27,7 @@ export const test = base.extend<{ site: TestSite; workspace: Workspace }>({
   workspace: ({ site: _ }, use) => withWorkspace("older", use),
 });
 
-const programOf = (command: string) => programArgs(`lib/cli/commands/${command}.ts`, LAST_RELEASE);
+const programOf = (command: string) => scriptArgs(command, LAST_RELEASE);
 
 /**
  * Runs a command of the release, whose `submit` and `follow` use its SDK. A command that hangs has no exit code.

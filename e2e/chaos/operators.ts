@@ -5,7 +5,7 @@ import { pathToFileURL } from "node:url";
 import { must, openShell } from "@/e2e/package/people";
 import { installCommands } from "@/lib/base/npmCommands";
 import { VERSION } from "@/lib/base/version";
-import { programArgs, ROOT } from "@/lib/cli/tools";
+import { ROOT, scriptArgs } from "@/lib/cli/tools";
 import { eventsOf } from "@/tools/harness/peers";
 import { type Started, textOf } from "@/tools/harness/process";
 import { openWorkspace } from "@/tools/harness/workspace";
@@ -70,10 +70,7 @@ export async function install() {
     ...commandsOf(program, (args) => args),
     /** The commands of an older release, from its checkout, in the same folder. */
     release: (checkout: string) =>
-      commandsOf(process.execPath, ([name, ...args]) => [
-        ...programArgs(`lib/cli/commands/${name}.ts`, checkout),
-        ...args,
-      ]),
+      commandsOf(process.execPath, ([name = "", ...args]) => [...scriptArgs(name, checkout), ...args]),
     remove: () => server.stop().then(close),
   };
 }

@@ -202,7 +202,9 @@ async function amend(table: Table): Promise<void> {
   for (const { page } of actors)
     await page.evaluate(() => window.roundtable?.seats.amend({ params: { maxBlockTxs: 777 } }));
   const args = ["--param", "maxBlockTxs=777", "--data", processes.dee.folder];
-  expect(await workspace.start(process.execPath, [...programArgs("extras/headless/commands/amend.ts"), ...args]).ended).toBe(0);
+  expect(
+    await workspace.start(process.execPath, [...programArgs("extras/headless/commands/amend.ts"), ...args]).ended,
+  ).toBe(0);
   for (const each of Object.values(processes)) await expect.poll(() => each.of("amended")).toHaveLength(1);
   await expectProgress(table);
 }

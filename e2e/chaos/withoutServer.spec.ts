@@ -6,9 +6,9 @@ import { setTimeout } from "node:timers/promises";
 import { expect } from "@playwright/test";
 import { test as base } from "@/e2e/helpers/actors";
 import { READY_MS } from "@/e2e/helpers/processes";
+import { openPeersFile } from "@/extras/headless/peersFile";
 import { serveSignaling } from "@/lib/cli/testing/signalingServer";
 import { freePorts } from "@/lib/network/testing/freePorts";
-import { openPeersFile } from "@/extras/headless/peersFile";
 import { finalIds } from "@/tools/harness/peers";
 import { createPeerProcesses, type PeerProcess } from "@/tools/harness/processTable";
 

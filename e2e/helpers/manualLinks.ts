@@ -1,9 +1,9 @@
 /** Follows every link of a server's manual. */
 import { expect } from "@playwright/test";
-import { releasedManual } from "@/lib/cli/build/releasedManual";
-import { ROOT } from "@/lib/cli/tools";
 import { RECOVERY_PAGE } from "@/extras/headless/cli/validator/founded";
 import { parseManual } from "@/extras/manual/manual";
+import { releasedManual } from "@/lib/cli/build/releasedManual";
+import { ROOT } from "@/lib/cli/tools";
 
 /** The server has every page of this checkout's manual, and each link, anchor and image on them resolves. */
 export async function expectWholeManual(origin: string): Promise<void> {

@@ -1,10 +1,10 @@
 /** Four real tabs as the stage of a play: looked at one after the other, each doing what its own seat is told. */
 import { setTimeout as pause } from "node:timers/promises";
 import { expect, type Page } from "@playwright/test";
+import { SEALED_MAX_DEFAULT } from "@/lib/protocol/chain/params";
 import { advance, beginPlay, type Play, type Sight, withResult } from "@/lib/scenarios/play";
 import { type Act, type Scenario, type Sent, unmet } from "@/lib/scenarios/scenario";
 import type { Reading } from "@/lib/scenarios/swaps";
-import { SEALED_MAX_DEFAULT } from "@/lib/protocol/chain/params";
 import type { View } from "@/lib/trace/view";
 import type { RoundtableApi } from "@/lib/validator/session/api";
 import { type Actor, expectBlocks, expectRole, JOIN_MS, type Network } from "./actors";

@@ -9,8 +9,8 @@ import { WebSocket } from "ws";
 import { type Actor, createNetwork, expectFinal, expectRole, test } from "@/e2e/helpers/actors";
 import { NGINX, startNginx } from "@/e2e/helpers/nginx";
 import { must, openShell } from "@/e2e/package/people";
-import { programArgs, ROOT } from "@/lib/cli/tools";
 import { REQUEST_BYTES_MAX } from "@/extras/ethereum/rpc/limits";
+import { programArgs, ROOT } from "@/lib/cli/tools";
 import { startEvmDevnet } from "@/tools/harness/devnet";
 
 // biome-ignore lint/suspicious/noSkippedTests: nginx is not a dependency; .ci/install installs it.
@@ -24,9 +24,7 @@ test(
   { tag: "@long" },
   async ({ context }, testInfo) => {
     const shell = openShell(ROOT);
-    const server = await shell.serve(
-      `TRUST_PROXY=1 GATEWAY_PORT=0 ICE_SERVERS='[]' ${node("lib/commands/start.ts")}`,
-    );
+    const server = await shell.serve(`TRUST_PROXY=1 GATEWAY_PORT=0 ICE_SERVERS='[]' ${node("lib/commands/start.ts")}`);
     const nginx = await startNginx(new URL(server.origin).port).catch(async (fault: unknown) => {
       await server.stop();
       throw fault;

@@ -2,11 +2,12 @@
  * `roundtable validator --json` from the checkout's sources, but its executor serves false pieces. After the IPC message
  * `withhold`, it also sends no state votes. The response to every IPC message is its {@link Misdeeds}.
  */
-import type { Bytes } from "@/lib/base/bytes";
+
+import { peerMessageCodec } from "@/extras/ethereum/executor/messages";
 import { readIdentity } from "@/extras/headless/cli/validator/known";
 import { readWanted } from "@/extras/headless/cli/validator/options";
 import { runSeat } from "@/extras/headless/cli/validator/seat";
-import { peerMessageCodec } from "@/extras/ethereum/executor/messages";
+import type { Bytes } from "@/lib/base/bytes";
 import type { TableLink } from "@/lib/validator/port/execution";
 import { tableLinkOf } from "@/lib/validator/session/tableLink";
 

@@ -3,8 +3,8 @@ import { readFileSync } from "node:fs";
 import { createServer } from "node:http";
 import { join } from "node:path";
 import { type BrowserContext, expect } from "@playwright/test";
-import { listenLocally } from "@/lib/network/testing/loopback";
 import type { Client } from "@/extras/sdk/api";
+import { listenLocally } from "@/lib/network/testing/loopback";
 
 export interface ForeignSite {
   readonly origin: string;

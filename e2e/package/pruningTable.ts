@@ -1,9 +1,9 @@
 /** A table of known validators that prune, with an Ethereum chain. Its processes and its SDK come from installed packages. */
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { ACCOUNTS } from "@/extras/ethereum/chain/testing/testChain";
 import { installCommands } from "@/lib/base/npmCommands";
 import { programArgs, ROOT } from "@/lib/cli/tools";
-import { ACCOUNTS } from "@/extras/ethereum/chain/testing/testChain";
 import { freePorts } from "@/lib/network/testing/freePorts";
 import { eventsOf } from "@/tools/harness/peers";
 import type { Workspace } from "@/tools/harness/workspace";

@@ -7,8 +7,8 @@ import { expect } from "@playwright/test";
 import { test as base, expectBlocks, expectGuest, JOIN_MS, openView } from "@/e2e/helpers/actors";
 import type { Announcement } from "@/extras/devnet/cli/announcement";
 import { validatorFolder } from "@/extras/devnet/cli/folder";
-import { programArgs } from "@/lib/cli/tools";
 import { PROCESSES } from "@/lib/base/files/processes";
+import { programArgs } from "@/lib/cli/tools";
 import type { Started } from "@/tools/harness/process";
 
 interface Devnet extends Started {

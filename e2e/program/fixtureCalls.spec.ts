@@ -1,9 +1,9 @@
 /** The arguments of the fixture's calls, and an app's own transactions, on tabs and on a devnet. */
 import { readFile } from "node:fs/promises";
 import type { TestInfo } from "@playwright/test";
+import { createClient } from "@/extras/sdk/index";
 import { expect, type Tab, test, type Validator } from "@/lib/playwright/index";
 import { reportFailure } from "@/lib/playwright/report";
-import { createClient } from "@/extras/sdk/index";
 
 test.use({ roundtableServer: `http://localhost:${process.env.ROUNDTABLE_E2E_PORT}` });
 

@@ -32,7 +32,11 @@ test("the code examples in docs/reference/window-roundtable.md work as documente
     expect(at, `a program under “${heading}”`).toBeGreaterThanOrEqual(0);
     return page.evaluate(`(async (id) => { { ${left.splice(at, 1)[0]?.code}\nreturn ${result}; } })("${id}")`);
   }
-  const verifying = [...programArgs("extras/sdk/commands/verify.ts"), "-", `--network=${(await ada.status()).networkId}`];
+  const verifying = [
+    ...programArgs("extras/sdk/commands/verify.ts"),
+    "-",
+    `--network=${(await ada.status()).networkId}`,
+  ];
   function expectVerified(input: string): void {
     const verify = spawnSync(process.execPath, verifying, { input });
     expect([verify.status, String(verify.stdout)]).toEqual([0, expect.stringContaining("pay Ada 5")]);

@@ -4,7 +4,7 @@ import { expect, type Page } from "@playwright/test";
 import { JOIN_MS, openView, test } from "@/e2e/helpers/actors";
 import { expectAccessible } from "@/e2e/helpers/axe";
 import { press } from "@/e2e/helpers/visitor";
-import type { WalletChain } from "@/extras/ethereum/page/walletChain";
+import type { WalletChain } from "@/extras/ethereum/page/selectors/walletChain";
 
 const card = (page: Page, name: string) => page.getByRole("region", { name, exact: true });
 const newest = (page: Page) => card(page, "Your transactions").getByRole("listitem").first();

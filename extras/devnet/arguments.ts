@@ -3,9 +3,9 @@
  * refuses all others. The call itself checks the values that it uses.
  */
 import { inspect } from "node:util";
-import { faultSchema } from "./protocol";
-import type { Devnet, EvmDevnet } from "./devnet";
 import type { Validator } from "@/lib/scenarios/driver/validator";
+import type { Devnet, EvmDevnet } from "./devnet";
+import { faultSchema } from "./protocol";
 
 /** Returns the end of the sentence "The call got …", or undefined for a good argument. */
 export type Check = (value: unknown) => string | undefined;

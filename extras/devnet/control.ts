@@ -1,15 +1,16 @@
 /** The requests that control a devnet: orders for its validators, as its page sends them, and JSON-RPC for its faults. */
 import { type IncomingMessage, request } from "node:http";
 import { text } from "node:stream/consumers";
+import type { Announcement } from "@/extras/devnet/cli/announcement";
 import { present } from "@/lib/base/assert";
 import { controlIn } from "@/lib/base/pasted";
-import type { Announcement } from "@/extras/devnet/cli/announcement";
-import { CONTROL_PATH, type Order, type Outcome, RESTART_MS } from "./protocol";
-import { seatName } from "@/lib/trace/selectors/rounds";
-import { FAULT_MS_MAX } from "@/lib/trace/fault";
+import { CONTROL_PATH } from "@/lib/network/signaling/messages";
 import { finalRound, roundsIn } from "@/lib/scenarios/driver/rounds";
 import { sleep } from "@/lib/scenarios/driver/sleep";
-import { isHealedBy, submissionOf, type Validator } from "@/lib/scenarios/driver/validator";
+import { isHealedBy, routineChecks, submissionOf, type Validator } from "@/lib/scenarios/driver/validator";
+import { FAULT_MS_MAX } from "@/lib/trace/fault";
+import { seatName } from "@/lib/trace/selectors/rounds";
+import { type Order, type Outcome, RESTART_MS } from "./protocol";
 
 type Ask = (order: Order) => Promise<Outcome>;
 
@@ -28,9 +29,6 @@ export async function validatorsOf(
     return validator;
   });
 }
-
-/** For a devnet's validator, tells whether the devnet has made a transaction itself. */
-export const routineChecks = new WeakMap<Validator, (id: string) => Promise<boolean>>();
 
 export async function callRpc(url: string, method: string, params: readonly unknown[] = []): Promise<unknown> {
   const { result, error } = await requestJson<{ result?: unknown; error?: { code: number; message: string } }>(url, {

@@ -1,13 +1,13 @@
 /** The devnet that a test holds. The faults themselves are in the devnet's process (extras/devnet/cli). */
 import type { Announcement } from "@/extras/devnet/cli/announcement";
-import { type Command, startCommand } from "./command";
-import { callRpc, validatorsOf } from "./control";
 import type { FailedRound, FailRoundOptions } from "@/lib/scenarios/driver/failDuring";
 import { failRound, type RoundStep } from "@/lib/scenarios/driver/failRound";
-import { type DevnetOptions, devnetArgs } from "./options";
 import type { Round } from "@/lib/scenarios/driver/rounds";
-import { settle } from "./settle";
 import { injectAll, partition, type Several, type Validator } from "@/lib/scenarios/driver/validator";
+import { type Command, startCommand } from "./command";
+import { callRpc, validatorsOf } from "./control";
+import { type DevnetOptions, devnetArgs } from "./options";
+import { settle } from "./settle";
 
 export type Outage = "refuse" | "hang" | "lose-response" | 429 | 503;
 

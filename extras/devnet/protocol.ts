@@ -3,16 +3,12 @@
  * endpoint (extras/devnet/cli/control.ts).
  */
 import * as z from "zod/mini";
-import type { BlockDetail } from "@/lib/protocol/chain/proof";
+import { countField, seatField } from "@/lib/network/signaling/fields";
+import type { StoredRound } from "@/lib/scenarios/driver/rounds";
 import { LIES, WITHHELD } from "@/lib/trace/fault";
 import type { RecentTransactions } from "@/lib/trace/recent";
 import type { TxStatus } from "@/lib/trace/trace";
 import type { View } from "@/lib/trace/view";
-import { countField, seatField } from "@/lib/network/signaling/fields";
-
-export const CONTROL_PATH = "/api/devnet";
-/** Room for the largest transaction that any table accepts, 256 KiB, as hexadecimal digits. */
-export const CONTROL_BYTES_MAX = 640 * 1024;
 
 const hexField = z.string().check(z.regex(/^(?:[0-9a-f]{2})*$/));
 
@@ -68,26 +64,6 @@ const activeSchema = z.object({
   sinceMs: z.number(),
   untilMs: z.number(),
 });
-
-/** What a stored block says about the round that has finalized it. */
-export interface StoredRound {
-  readonly round: number;
-  /** Empty for a block that is final by descent (P22). */
-  readonly signers: readonly number[];
-  readonly proposedRound: number;
-  readonly proposer: number;
-  readonly commitmentProof: readonly number[];
-}
-
-/** Playwright runs this function in a tab too, so it refers to nothing outside itself. */
-export const storedRoundOf = (block: BlockDetail | null): StoredRound | null =>
-  block && {
-    round: (block.certificate ?? block.header).round,
-    signers: block.certificate?.signers ?? [],
-    proposedRound: block.header.round,
-    proposer: block.header.proposer,
-    commitmentProof: [...block.header.commitmentProof],
-  };
 
 /** How long a client keeps trying to end faults while the devnet, or the process of its validators, restarts. */
 export const RESTART_MS = 30_000;

@@ -1,9 +1,9 @@
 /** Finishes or drops the pending transactions of a healed devnet, so that none of them executes during the next test. */
 
 import type { Announcement } from "@/extras/devnet/cli/announcement";
-import { callRpc, requestJson } from "./control";
 import { sleep } from "@/lib/scenarios/driver/sleep";
 import type { Validator } from "@/lib/scenarios/driver/validator";
+import { callRpc, requestJson } from "./control";
 
 /** About ten seconds. An app that keeps submitting must not hold up its test runner. */
 const LOOKS = { max: 100, apartMs: 100 };

@@ -9,11 +9,11 @@ import { open, readFile, rm, writeFile } from "node:fs/promises";
 import { dirname, join, resolve } from "node:path";
 import Sqlite from "libsql";
 import { fileFault } from "@/lib/base/fileFault";
-import { err, ok, type Result } from "@/lib/base/result";
 import { syncFolder } from "@/lib/base/files/durable";
 import { ignoreFolder } from "@/lib/base/files/gitIgnore";
-import { renameWithRetry } from "@/lib/base/files/rename";
 import { FILE_MODE, makeFile, makeFolder } from "@/lib/base/files/privateFiles";
+import { renameWithRetry } from "@/lib/base/files/rename";
+import { err, ok, type Result } from "@/lib/base/result";
 import { STORE_FILE } from "./releaseReserve";
 import { tablesIn } from "./tableFolder";
 

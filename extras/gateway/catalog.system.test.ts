@@ -3,14 +3,14 @@ import { renameSync, rmSync, writeFileSync } from "node:fs";
 import { cp } from "node:fs/promises";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
-import { newEntry } from "@/lib/server/rooms/entry";
-import { streamId } from "@/lib/server/testing/serverFixtures";
+import { POSTGRES_FOLDER, startPostgres } from "@/extras/postgres/testing/postgres";
 import { bytesOf } from "@/lib/network/signaling/fields";
 import { OPEN_ATTEMPT_FIRST } from "@/lib/network/signaling/listedTable";
 import { newRoom } from "@/lib/network/signaling/state";
 import { createPerson, foundTable } from "@/lib/network/signaling/testing/fixtures";
-import { POSTGRES_FOLDER, startPostgres } from "@/extras/postgres/testing/postgres";
 import { PRESETS } from "@/lib/protocol/chain/params";
+import { newEntry } from "@/lib/server/rooms/entry";
+import { streamId } from "@/lib/server/testing/serverFixtures";
 import { OBSERVERS_MAX } from "./attendance";
 import { type SiteGateway, startSite, type TestSite } from "./testing/testSite";
 

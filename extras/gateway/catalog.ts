@@ -4,6 +4,7 @@
  * which tables those are (lib/server/rooms/listing.ts), and the archive knows the ones that the server has lost.
  */
 import { setTimeout } from "node:timers/promises";
+import type { HeadlessEvent } from "@/extras/headless/events";
 import { err, type Result } from "@/lib/base/result";
 import { createSignalChecks } from "@/lib/network/signaling/checks";
 import type { ListedTable } from "@/lib/network/signaling/listedTable";
@@ -11,7 +12,6 @@ import type { LinkIdentity } from "@/lib/protocol/chain/checkpoint";
 import { networkIdOf } from "@/lib/protocol/chain/genesis";
 import type { NetworkId } from "@/lib/protocol/chain/ids";
 import type { SignedGenesis } from "@/lib/protocol/chain/signedGenesis";
-import type { HeadlessEvent } from "@/extras/headless/events";
 import { OBSERVERS_MAX } from "./attendance";
 import type { Directory } from "./directory";
 import { type ApiRefusal, refuse } from "./problems";

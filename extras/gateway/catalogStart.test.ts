@@ -1,8 +1,8 @@
 /** A gateway that starts with several tables answers for each one as soon as that table's archive is open. */
 
 import { expect, onTestFinished, test } from "vitest";
-import { err } from "@/lib/base/result";
 import { testFolder } from "@/lib/base/files/testing/folders";
+import { err } from "@/lib/base/result";
 import { createPerson, foundTable } from "@/lib/network/signaling/testing/fixtures";
 import type { NetworkId } from "@/lib/protocol/chain/ids";
 import { PRESETS } from "@/lib/protocol/chain/params";

@@ -1,8 +1,8 @@
 /** P22: an archive that lacks certificates gets them later, so that its blocks can be proven. */
 import { expect, onTestFinished, test } from "vitest";
+import { newDatabase, POSTGRES_FOLDER, startPostgres, urlAt } from "@/extras/postgres/testing/postgres";
 import { present } from "@/lib/base/assert";
 import { testFolder } from "@/lib/base/files/testing/folders";
-import { newDatabase, POSTGRES_FOLDER, startPostgres, urlAt } from "@/extras/postgres/testing/postgres";
 import { growingChain } from "@/lib/protocol/lightClient/testing/growingChain";
 import { wireOf } from "@/lib/protocol/wire/codec";
 import { txOf } from "@/lib/validator/machine/testing/testChain";

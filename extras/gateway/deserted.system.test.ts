@@ -2,18 +2,18 @@
 import { statSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { err } from "@/lib/base/result";
+import { openSqliteEngine } from "@/extras/headless/seats/sqliteEngine";
+import { sqliteFileAt } from "@/lib/base/files/sqliteFile";
 import { testFolder } from "@/lib/base/files/testing/folders";
+import { err } from "@/lib/base/result";
 import { createPerson, foundTable } from "@/lib/network/signaling/testing/fixtures";
 import { PRESETS } from "@/lib/protocol/chain/params";
-import { openSqliteEngine } from "@/extras/headless/seats/sqliteEngine";
 import { createReserve } from "@/lib/validator/storage/reserve";
 import { openArchive } from "./archive/archive";
 import { ALONE_MAX_MS, createAttendance, VISIT_MS } from "./attendance";
 import { createCatalog } from "./catalog";
 import { createCapacity } from "./ethereum/capacity";
 import { createMetrics } from "./metrics";
-import { sqliteFileAt } from "@/lib/base/files/sqliteFile";
 import { tableFolder } from "./tableFolder";
 
 const CODE = "7QK4MZ2X";

@@ -2,9 +2,10 @@
  * P20: in genesis version 3 validators refuse an ID only within the deduplication window. The gateway also looks each
  * submission up in its archive, so that a client that submits the same bytes much later makes no second entry.
  */
-import { err, ok, type Result } from "@/lib/base/result";
+
 import { createBatches } from "@/extras/postgres/client/batches";
 import { DatabaseFault } from "@/extras/postgres/client/health";
+import { err, ok, type Result } from "@/lib/base/result";
 import type { Height, TxId } from "@/lib/protocol/chain/ids";
 import { windowStart } from "@/lib/protocol/chain/params";
 import { TRANSACTION_VERSION, txIdsOf } from "@/lib/protocol/chain/transaction";

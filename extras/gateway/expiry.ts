@@ -5,8 +5,8 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { z } from "@hono/zod-openapi";
-import { fileFault } from "@/lib/base/fileFault";
 import { PRACTICE_L1 } from "@/extras/bridge/format/view";
+import { fileFault } from "@/lib/base/fileFault";
 import { writeDurablySync } from "@/lib/base/files/durable";
 import type { SignedGenesis } from "@/lib/protocol/chain/signedGenesis";
 import type { Archive } from "./archive/archive";

@@ -3,14 +3,14 @@
  * counted as it happens. Labels are room codes, route patterns and codes of ours: nothing that a caller writes.
  */
 import { Counter, collectDefaultMetrics, Gauge, Histogram, Registry } from "prom-client";
-import { dropOldest } from "@/lib/base/recent";
+import { DIFFERS_GAUGE, differingSeats, STATE_GAUGES } from "@/extras/headless/ethereum/signals";
 import { databaseMetrics } from "@/extras/postgres/client/health";
+import { dropOldest } from "@/lib/base/recent";
 import { hasUnboundedLog } from "@/lib/protocol/chain/features";
 import { NULLIFY_REASONS, type NullifyReason } from "@/lib/protocol/chain/votes";
 import { DELAY_GAUGES } from "@/lib/trace/delayGauges";
 import { seatDelays } from "@/lib/trace/lateness";
 import { silentSeats } from "@/lib/trace/phase";
-import { DIFFERS_GAUGE, differingSeats, STATE_GAUGES } from "@/extras/headless/ethereum/signals";
 import { REASONS, whyNotReady } from "./readiness";
 import type { GatewayTable } from "./table";
 import type { Tables } from "./tables";

@@ -3,12 +3,13 @@
  * observer enters and leaves the room when it is told to (attendance.ts), and after a failure it opens a new session by
  * itself. Subscriptions outlive sessions.
  */
+
+import type { HeadlessEvent } from "@/extras/headless/events";
 import { doubled } from "@/lib/base/doubled";
 import { err, ok, type Result } from "@/lib/base/result";
 import { createSerialQueue, type SerialQueue } from "@/lib/base/serialQueue";
 import type { SignedGenesis } from "@/lib/protocol/chain/signedGenesis";
 import { BEFORE_ALL } from "@/lib/trace/reduce";
-import type { HeadlessEvent } from "@/extras/headless/events";
 import type { SessionApi } from "@/lib/validator/session/api";
 import { type NodeClient, NodeError } from "@/lib/validator/session/node";
 import type { ObserverSession, SessionHandlers } from "./observerSession";

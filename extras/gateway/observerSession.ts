@@ -1,11 +1,12 @@
 /** One session of a table's observer: a headless session without a seat, as much of it as a gateway uses. */
-import { ok, type Result } from "@/lib/base/result";
-import { hasSeatOf } from "@/lib/network/signaling/listedTable";
-import type { TableLink } from "@/lib/validator/port/execution";
-import type { SignedGenesis } from "@/lib/protocol/chain/signedGenesis";
+
 import { type HeadlessEvent, report } from "@/extras/headless/events";
 import { exportForks } from "@/extras/headless/forkFile";
 import { type HeadlessOptions, openHeadless } from "@/extras/headless/headless";
+import { ok, type Result } from "@/lib/base/result";
+import { hasSeatOf } from "@/lib/network/signaling/listedTable";
+import type { SignedGenesis } from "@/lib/protocol/chain/signedGenesis";
+import type { TableLink } from "@/lib/validator/port/execution";
 import type { SessionApi } from "@/lib/validator/session/api";
 import type { NodeClient } from "@/lib/validator/session/node";
 import type { Session } from "@/lib/validator/session/session";

@@ -1,8 +1,8 @@
 /** What a gateway says while it is behind, or while one of its jobs fails. The server, validators and gateways are real. */
 import { afterAll, afterEach, beforeAll, describe, expect, test, vi } from "vitest";
+import { ACCOUNTS, sign, testGenesis } from "@/extras/ethereum/chain/testing/testChain";
 import { present } from "@/lib/base/assert";
 import { toHex } from "@/lib/base/bytes";
-import { ACCOUNTS, sign, testGenesis } from "@/extras/ethereum/chain/testing/testChain";
 import { defaultEvm } from "@/lib/protocol/chain/evmParams";
 import type { PublicKey } from "@/lib/protocol/chain/ids";
 import { whyNotReady } from "./readiness";

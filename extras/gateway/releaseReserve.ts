@@ -1,9 +1,9 @@
 /** Returns the disk reserve of an observer's closed store to the file system. The next session writes the reserve again. */
 import { readdirSync, statSync, utimesSync } from "node:fs";
 import { join } from "node:path";
+import { sqliteFileAt } from "@/lib/base/files/sqliteFile";
 import { refuseNewer } from "@/lib/validator/storage/format";
 import { RESERVE_KEYS } from "@/lib/validator/storage/reserve";
-import { sqliteFileAt } from "@/lib/base/files/sqliteFile";
 
 export const STORE_FILE = /^[0-9A-Z]{8}-\w+\.db$/;
 /** The oldest stores shrink only if they are rewritten, which holds up the gateway. This is 16 MiB. */

@@ -2,9 +2,10 @@
  * Responses about final blocks, from the archive. Each contains what proves it or leads there: the certificate of the last
  * block given, or up to 15 later headers (`descent`) that end at a block with a certificate.
  */
+
+import type { Trouble } from "@/extras/postgres/client/health";
 import { type Bytes, toHex } from "@/lib/base/bytes";
 import { err, ok, type Result } from "@/lib/base/result";
-import type { Trouble } from "@/extras/postgres/client/health";
 import type { FinalityCertificate } from "@/lib/protocol/chain/certificate";
 import { configOf } from "@/lib/protocol/chain/genesis";
 import type { Header } from "@/lib/protocol/chain/header";

@@ -4,10 +4,10 @@
  * ignore unknown fields.
  */
 import { z } from "@hono/zod-openapi";
-import { DISK_STATES } from "@/lib/server/http/diskHealth";
 import { DATABASE_STATES } from "@/extras/postgres/client/health";
 import { PARAM_RANGES } from "@/lib/protocol/chain/params";
 import { RECEIPT_FORMAT, WIDE_RECEIPT_FORMAT } from "@/lib/protocol/lightClient/receipt";
+import { DISK_STATES } from "@/lib/server/http/diskHealth";
 
 export const HEIGHT_MAX = Number.MAX_SAFE_INTEGER;
 export const NAMESPACE_MAX = 2 ** 32 - 1;

@@ -1,10 +1,11 @@
 /** A table with everything that the gateway keeps for it: its folder, its observer, and its turn for that observer. */
+
+import type { HeadlessEvent } from "@/extras/headless/events";
 import { fileFault } from "@/lib/base/fileFault";
 import { ok, type Result } from "@/lib/base/result";
 import type { LinkIdentity } from "@/lib/protocol/chain/checkpoint";
 import type { PublicKey } from "@/lib/protocol/chain/ids";
 import type { SignedGenesis } from "@/lib/protocol/chain/signedGenesis";
-import type { HeadlessEvent } from "@/extras/headless/events";
 import type { Archive } from "./archive/archive";
 import { createArchivedBodies } from "./archivedBodies";
 import { ALONE_MAX_MS, type Attendance, type Attendee } from "./attendance";

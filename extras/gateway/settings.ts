@@ -1,6 +1,7 @@
 /** What the operator of a gateway decides by environment variables: where it listens, who may write, which sites. */
-import { err, ok, type Result } from "@/lib/base/result";
+
 import { readTarget } from "@/extras/postgres/client/target";
+import { err, ok, type Result } from "@/lib/base/result";
 import { PORT_MAX } from "@/lib/server/settings/kinds";
 import { type Environment, readVariables, type Values, type Warn } from "@/lib/server/settings/read";
 import { GATEWAY } from "@/lib/server/settings/variables";

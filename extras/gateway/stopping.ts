@@ -3,8 +3,8 @@
  * and answers every open request.
  */
 import { setTimeout as sleep } from "node:timers/promises";
-import { waitUpTo } from "@/lib/server/http/openResponses";
 import type { HeadlessEvent } from "@/extras/headless/events";
+import { waitUpTo } from "@/lib/server/http/openResponses";
 import type { GatewayServer } from "./server/server";
 import type { GatewayTable } from "./table";
 import type { Tables } from "./tables";

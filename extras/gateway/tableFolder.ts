@@ -4,8 +4,10 @@
  */
 import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
+import { acquireLock, guardOf } from "@/extras/headless/fileLock";
 import { fileFault } from "@/lib/base/fileFault";
 import { writeDurablySync } from "@/lib/base/files/durable";
+import { makeFolder } from "@/lib/base/files/privateFiles";
 import { removeTree, removeTreeSync } from "@/lib/base/files/rename";
 import { parse, recordField } from "@/lib/network/signaling/fields";
 import { toJson } from "@/lib/network/signaling/messages";
@@ -13,8 +15,6 @@ import { networkIdOf } from "@/lib/protocol/chain/genesis";
 import type { NetworkId } from "@/lib/protocol/chain/ids";
 import { ROOM_CODE } from "@/lib/protocol/chain/names";
 import type { SignedGenesis } from "@/lib/protocol/chain/signedGenesis";
-import { acquireLock, guardOf } from "@/extras/headless/fileLock";
-import { makeFolder } from "@/lib/base/files/privateFiles";
 import { isNetworkId } from "./tables";
 
 export interface TableFolder {

@@ -1,6 +1,7 @@
 /** The tables that a gateway serves, found by room code or network id. */
-import { err, ok, type Result } from "@/lib/base/result";
+
 import type { DatabaseStatus } from "@/extras/postgres/client/health";
+import { err, ok, type Result } from "@/lib/base/result";
 import type { NetworkId } from "@/lib/protocol/chain/ids";
 import { type ApiRefusal, refuse } from "./problems";
 import { whyNotReady } from "./readiness";

@@ -9,10 +9,10 @@ import { accessSync, constants } from "node:fs";
 import * as fs from "node:fs/promises";
 import { resolve } from "node:path";
 import type Sqlite from "libsql";
-import { removeFile } from "@/lib/base/files/rename";
-import { StorageError } from "@/lib/validator/storage/store";
 import { FILE_MODE, makeFile, makePrivate } from "@/lib/base/files/privateFiles";
 import { codeOf } from "@/lib/base/files/processes";
+import { removeFile } from "@/lib/base/files/rename";
+import { StorageError } from "@/lib/validator/storage/store";
 
 export interface FileLock {
   release(): Promise<void>;

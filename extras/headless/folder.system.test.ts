@@ -16,11 +16,11 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import type { Bytes } from "@/lib/base/bytes";
+import { PROCESSES } from "@/lib/base/files/processes";
 import { vrfKeygen } from "@/lib/protocol/crypto/ecvrf";
 import { generateSigningKey } from "@/lib/protocol/crypto/signer";
 import type { Identity } from "@/lib/validator/storage/store";
 import { openFolder, type SeatFolder } from "./folder";
-import { PROCESSES } from "@/lib/base/files/processes";
 
 /** Above what any system gives out (Linux: 2²²). */
 const NO_PROCESS = 4_194_305;

@@ -8,12 +8,12 @@ import { join, resolve } from "node:path";
 import { toHex } from "@/lib/base/bytes";
 import { writeDurablySync } from "@/lib/base/files/durable";
 import { ignoreFolder } from "@/lib/base/files/gitIgnore";
+import { FILE_MODE, makeFolder, makePrivate } from "@/lib/base/files/privateFiles";
 import type { TabMemory } from "@/lib/validator/session/platform";
 import { StorageError } from "@/lib/validator/storage/store";
 import type { Seats } from "@/lib/validator/worker/seats";
 import { acquireLock } from "./fileLock";
 import { importFolder } from "./folders/importFolder";
-import { FILE_MODE, makeFolder, makePrivate } from "@/lib/base/files/privateFiles";
 import { createSqliteSeat, openSqliteSeat, type SqliteOptions, type SqliteStore } from "./seats/sqliteSeat";
 
 export interface SeatFolder {

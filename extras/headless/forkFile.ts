@@ -2,9 +2,9 @@
 import { join } from "node:path";
 import { fileFault } from "@/lib/base/fileFault";
 import { writeDurablySync } from "@/lib/base/files/durable";
+import { FILE_MODE } from "@/lib/base/files/privateFiles";
 import type { View } from "@/lib/trace/view";
 import type { Session } from "@/lib/validator/session/session";
-import { FILE_MODE } from "@/lib/base/files/privateFiles";
 
 export const FORK_FILE = "fork.json";
 

@@ -2,8 +2,8 @@
 import { readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test, vi } from "vitest";
-import { ok } from "@/lib/base/result";
 import { testFolder } from "@/lib/base/files/testing/folders";
+import { ok } from "@/lib/base/result";
 import { openHeadless } from "./headless";
 
 const disk = vi.hoisted(() => ({ isFull: true }));

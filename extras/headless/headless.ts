@@ -4,13 +4,14 @@
  */
 
 import { fileFault } from "@/lib/base/fileFault";
+import { codeOf } from "@/lib/base/files/processes";
 import { err, ok, type Result } from "@/lib/base/result";
 import { sleep } from "@/lib/base/sleep";
-import type { Keep } from "@/lib/validator/port/port";
 import type { Checkpoint } from "@/lib/protocol/chain/checkpoint";
 import type { NetworkId } from "@/lib/protocol/chain/ids";
 import type { PinnedGenesis } from "@/lib/protocol/chain/pinned";
 import type { ActiveFault, Delay } from "@/lib/trace/fault";
+import type { Keep } from "@/lib/validator/port/port";
 import { createApi, type SessionApi } from "@/lib/validator/session/api";
 import { createSession, type Session } from "@/lib/validator/session/session";
 import { StorageError, type Store } from "@/lib/validator/storage/store";
@@ -19,7 +20,6 @@ import { openFolder, type SeatFolder } from "./folder";
 import { withKeyFile } from "./keys/binding";
 import type { KeyPair } from "./keys/keyFile";
 import { nodePlatform } from "./platform";
-import { codeOf } from "@/lib/base/files/processes";
 import type { ServerFetch } from "./serverFetch";
 import { spawnHere } from "./thread";
 import { loadWebRtc, warningOfSockets } from "./webrtc";

@@ -13,10 +13,10 @@ import { INCOMING_MAX, INTRODUCTION_MS } from "@/lib/network/links/introductions
 import { createMesh } from "@/lib/network/links/mesh";
 import type { Greeting } from "@/lib/network/links/ports";
 import { encodeSignal } from "@/lib/network/links/signalJson";
+import { PULSE_MS } from "@/lib/network/meshPort";
 import { createSignalChecks } from "@/lib/network/signaling/checks";
 import type { SessionId } from "@/lib/network/signaling/fields";
 import { SIGNAL_VERSION, signPresence } from "@/lib/network/signaling/presence";
-import { PULSE_MS } from "@/lib/network/meshPort";
 import type { NetworkId, PublicKey } from "@/lib/protocol/chain/ids";
 import { createChannelHalf } from "@/lib/protocol/crypto/encryptedChannel";
 import { generateSigningKey, type SigningKey } from "@/lib/protocol/crypto/signer";

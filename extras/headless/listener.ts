@@ -3,9 +3,9 @@ import { lookup } from "node:dns/promises";
 import { once } from "node:events";
 import { type AddressInfo, createServer, isIP, type Server } from "node:net";
 import { networkInterfaces } from "node:os";
+import { codeOf } from "@/lib/base/files/processes";
 import { err, ok, type Result } from "@/lib/base/result";
 import { type Address, formatAddress, isLoopback, isPeerHost, type PeerAddresses } from "./addresses";
-import { codeOf } from "@/lib/base/files/processes";
 
 export interface Listener {
   readonly server: Server;

@@ -7,15 +7,15 @@ import { readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { isHex } from "@/lib/base/bytes";
 import { fileFault } from "@/lib/base/fileFault";
+import { writeDurablySync } from "@/lib/base/files/durable";
+import { FILE_MODE } from "@/lib/base/files/privateFiles";
+import { codeOf } from "@/lib/base/files/processes";
 import { remember } from "@/lib/base/recent";
 import { err, ok, type Result } from "@/lib/base/result";
 import { textOfFile } from "@/lib/base/savedText";
-import { writeDurablySync } from "@/lib/base/files/durable";
 import type { PublicKey } from "@/lib/protocol/chain/ids";
 import { SEATS_MAX } from "@/lib/protocol/chain/validatorSet";
 import { ADDRESSES_MAX, PORT_MIN, parseAddress } from "./addresses";
-import { FILE_MODE } from "@/lib/base/files/privateFiles";
-import { codeOf } from "@/lib/base/files/processes";
 
 type Validators = ReadonlyMap<PublicKey, readonly string[]>;
 

@@ -6,10 +6,10 @@
 
 import { WebSocket } from "ws";
 import { retryAfterOf } from "@/lib/base/retryAfter";
+import { proxiedSocket } from "@/lib/cli/proxyAgent";
 import type { RelaySocket } from "@/lib/network/links/ports";
 import { problemOf, refuse } from "@/lib/network/signaling/problem";
 import { httpRequest } from "./httpRequest";
-import { proxiedSocket } from "@/lib/cli/proxyAgent";
 
 export interface ServerFetchOptions {
   /** The server's origin, without a slash at the end. */

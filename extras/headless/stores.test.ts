@@ -3,8 +3,8 @@ import { readdirSync, writeFileSync } from "node:fs";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { toHex } from "@/lib/base/bytes";
 import { testFolder } from "@/lib/base/files/testing/folders";
-import type { StorageWarning, Wish } from "@/lib/validator/port/port";
 import type { PublicKey } from "@/lib/protocol/chain/ids";
+import type { StorageWarning, Wish } from "@/lib/validator/port/port";
 import type { WriteBatch } from "@/lib/validator/records/writes";
 import {
   finalOf,

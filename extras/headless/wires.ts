@@ -6,6 +6,7 @@
 import { type AddressInfo, connect, type Socket } from "node:net";
 import { present } from "@/lib/base/assert";
 import type { Bytes } from "@/lib/base/bytes";
+import { codeOf } from "@/lib/base/files/processes";
 import { ok, type Result } from "@/lib/base/result";
 import { readU32, writeU32 } from "@/lib/network/links/frames";
 import {
@@ -27,7 +28,6 @@ import {
 } from "./addresses";
 import { type Listener, openListener } from "./listener";
 import { openPeersFile, type PeersFile, type Warn } from "./peersFile";
-import { codeOf } from "@/lib/base/files/processes";
 
 export interface WireOptions {
   /** The server's origin. */

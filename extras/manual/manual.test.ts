@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { targetOf } from "@/lib/server/published/addresses";
-import { diagramOf } from "./diagram";
 import { isMissingFromManual, ruleAt } from "@/lib/server/published/files";
+import { diagramOf } from "./diagram";
 import { highlight } from "./highlight";
 import { parseManual, servedManual } from "./manual";
 import { createSearch, MATCHES_MAX, servedSearch } from "./search";

@@ -1,8 +1,8 @@
 /** A sandbox's blocks pass the light client's checks, and each change to one fails at its own step. */
 import { expect, test } from "vitest";
 import { present } from "@/lib/base/assert";
-import { SETTINGS } from "@/lib/validator/port/sandbox";
 import { tampered } from "@/lib/protocol/lightClient/tamper";
+import { SETTINGS } from "@/lib/validator/port/sandbox";
 import { checkIn, detailIn } from "./blocks";
 import { advance, createSandbox, step } from "./table";
 

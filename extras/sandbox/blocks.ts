@@ -2,11 +2,11 @@
  * Reads and verifies the final blocks of a simulated validator. The checks are the light client's. They run here and not in
  * the page, because a simulated signature or VRF proof can be checked only with the simulator's secrets.
  */
-import { toHex } from "@/lib/base/bytes";
+
 import { finalIn } from "@/extras/simulator/hosts/finals";
 import { cryptoOf } from "@/extras/simulator/world/keys";
 import type { Host, World } from "@/extras/simulator/world/world";
-import type { Checked } from "@/lib/validator/port/sandbox";
+import { toHex } from "@/lib/base/bytes";
 import type { VrfCheck } from "@/lib/protocol/chain/checks";
 import { withSet } from "@/lib/protocol/chain/genesis";
 import type { Height, TxId } from "@/lib/protocol/chain/ids";
@@ -14,6 +14,7 @@ import type { BlockDetail } from "@/lib/protocol/chain/proof";
 import type { Verifier } from "@/lib/protocol/crypto/verifier";
 import { verifyBlock } from "@/lib/protocol/lightClient/block";
 import type { CheckStep } from "@/lib/protocol/lightClient/steps";
+import type { Checked } from "@/lib/validator/port/sandbox";
 import { finalContent, pooledContent } from "@/lib/validator/runtime/content";
 import { blockDetail } from "@/lib/validator/runtime/proofs";
 import { tileIn } from "@/lib/validator/storage/tables";

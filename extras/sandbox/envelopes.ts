@@ -6,13 +6,13 @@ import { placesOf } from "@/extras/simulator/hosts/disk";
 import { finalIn } from "@/extras/simulator/hosts/finals";
 import { primitivesOf } from "@/extras/simulator/world/primitives";
 import type { Host, World } from "@/extras/simulator/world/world";
-import type { EnvelopeLook } from "@/lib/validator/port/sandbox";
 import { isEnvelope } from "@/lib/protocol/chain/envelopeTags";
 import { withSet } from "@/lib/protocol/chain/genesis";
 import type { TxId } from "@/lib/protocol/chain/ids";
 import type { Transaction } from "@/lib/protocol/chain/transaction";
 import { seal } from "@/lib/protocol/envelope/envelope";
 import { createOpener } from "@/lib/protocol/envelope/opener";
+import type { EnvelopeLook } from "@/lib/validator/port/sandbox";
 
 const SECRET_BYTES = 32;
 

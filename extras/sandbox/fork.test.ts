@@ -1,9 +1,9 @@
 /** One liar of four cannot fork a sandbox's chain. Two can, and the honest validators then halt and name them (P24). */
 import { expect, test } from "vitest";
+import { digestOf } from "@/extras/simulator/world/digest";
 import { LIVE_SCENARIOS } from "@/lib/scenarios/all";
 import { fork } from "@/lib/scenarios/fork";
 import { GROUPS, LISTED_SCENARIOS } from "@/lib/scenarios/groups";
-import { digestOf } from "@/extras/simulator/world/digest";
 import { formatInstant, parseInstant } from "@/lib/validator/port/sandboxLink";
 import { playScenario } from "./testing/playScenario";
 import { openInstant } from "./timeline";

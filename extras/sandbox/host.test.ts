@@ -3,8 +3,8 @@
  */
 import { expect, test } from "vitest";
 import { present } from "@/lib/base/assert";
-import { type FromSandbox, SETTINGS } from "@/lib/validator/port/sandbox";
 import { reduceAll } from "@/lib/trace/reduce";
+import { type FromSandbox, SETTINGS } from "@/lib/validator/port/sandbox";
 import { createSandboxHost } from "./host";
 
 /**

@@ -3,8 +3,9 @@
  * questions. The clock and the port are parameters.
  */
 
-import { present, unreachable } from "@/lib/base/assert";
 import { finalsIn } from "@/extras/simulator/hosts/finals";
+import { present, unreachable } from "@/lib/base/assert";
+import { withSigners } from "@/lib/validator/machine/evidence";
 import { EVENTS_PER_RESPONSE_MAX, type NodeResponse, type Question } from "@/lib/validator/port/port";
 import {
   type Command,
@@ -14,7 +15,6 @@ import {
   type Submitted,
   type ToSandbox,
 } from "@/lib/validator/port/sandbox";
-import { withSigners } from "@/lib/validator/machine/evidence";
 import { bootImageOf } from "@/lib/validator/storage/tables";
 import { checkIn, contentIn, detailIn } from "./blocks";
 import { lookAt } from "./envelopes";

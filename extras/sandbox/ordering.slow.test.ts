@@ -1,12 +1,12 @@
 /** Dishonest proposers on a whole simulated table: their blocks are valid, on genesis versions 1 and 3 (P7, P20). */
 import { describe, expect, test } from "vitest";
+import { finalsIn } from "@/extras/simulator/hosts/finals";
 import { present } from "@/lib/base/assert";
 import { readingOf } from "@/lib/scenarios/swaps";
-import { finalsIn } from "@/extras/simulator/hosts/finals";
+import type { Fault } from "@/lib/trace/fault";
 import { MARKET_NAMESPACE, swapText, tradesOf } from "@/lib/validator/market/market";
 import { sandwichAt } from "@/lib/validator/market/sandwich";
 import { SETTINGS } from "@/lib/validator/port/sandbox";
-import type { Fault } from "@/lib/trace/fault";
 import { advance, createSandbox, perform } from "./table";
 
 const LIAR = 0;

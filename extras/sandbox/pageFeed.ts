@@ -3,13 +3,13 @@
  * At most two batches are sent before the page has drawn them; later events wait.
  */
 
-import { present } from "@/lib/base/assert";
 import { digestOf } from "@/extras/simulator/world/digest";
-import type { FromSandbox, Instant, Standing } from "@/lib/validator/port/sandbox";
+import { present } from "@/lib/base/assert";
 import type { Seat } from "@/lib/protocol/chain/ids";
 import { reduceAll } from "@/lib/trace/reduce";
 import type { TraceEvent } from "@/lib/trace/trace";
 import type { View } from "@/lib/trace/view";
+import type { FromSandbox, Instant, Standing } from "@/lib/validator/port/sandbox";
 import { createPace, type Pace } from "./pace";
 import { hostIndexOf, poolOf, type Sandbox, type Seen, seatedViews, wallMs, watch } from "./table";
 import type { Timeline } from "./timeline";

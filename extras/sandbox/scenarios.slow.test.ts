@@ -1,11 +1,11 @@
 /** Every scenario passes on a virtual clock, whatever the seed, within a second. */
 import { describe, expect, test } from "vitest";
+import { digestOf } from "@/extras/simulator/world/digest";
 import { LIVE_SCENARIOS, SCENARIOS, scenarioOf } from "@/lib/scenarios/all";
 import { advance as advancePlay, beginPlay, type Play, type Sight, withResult } from "@/lib/scenarios/play";
 import type { Act, Scenario } from "@/lib/scenarios/scenario";
-import { digestOf } from "@/extras/simulator/world/digest";
-import { SETTINGS } from "@/lib/validator/port/sandbox";
 import type { View } from "@/lib/trace/view";
+import { SETTINGS } from "@/lib/validator/port/sandbox";
 import { advance, createSandbox, perform, type Sandbox, wallMs } from "./table";
 import { carryOut, playScenario } from "./testing/playScenario";
 

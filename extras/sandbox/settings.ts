@@ -1,9 +1,9 @@
 /** The simulator's dials for a sandbox, without any fault but those that its user chooses. */
 
 import { calmDials, type Dials } from "@/extras/simulator/world/dials";
-import type { Settings } from "@/lib/validator/port/sandbox";
 import type { EvmParams } from "@/lib/protocol/chain/evmParams";
 import { PRESETS, unboundedParams, withSealing } from "@/lib/protocol/chain/params";
+import type { Settings } from "@/lib/validator/port/sandbox";
 
 export function dialsOf(settings: Settings, evm?: EvmParams): Dials {
   const { seats, seed, preset, delegation, delayMs, delayKind, lossPercent, newcomers } = settings;

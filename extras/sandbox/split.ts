@@ -2,13 +2,14 @@
  * Splits a sandbox's table in two, with liars that sign for both halves. A liar runs the correct code twice with one key, as
  * in the simulator's planned fork (campaigns/fork.ts): its own validator stays in one half, and a twin joins the other.
  */
-import { present } from "@/lib/base/assert";
+
 import { stop } from "@/extras/simulator/faults/failures";
 import { boot } from "@/extras/simulator/hosts/host";
 import { connect } from "@/extras/simulator/network/links";
 import { mend } from "@/extras/simulator/network/network";
 import { createHost } from "@/extras/simulator/world/build";
 import type { Host, World } from "@/extras/simulator/world/world";
+import { present } from "@/lib/base/assert";
 import { createTampering } from "@/lib/validator/faults/tamper";
 import { copyTables } from "@/lib/validator/storage/tables";
 

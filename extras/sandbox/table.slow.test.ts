@@ -1,7 +1,7 @@
 /** Commands to a simulated table, and how long their effects last. */
 import { expect, test } from "vitest";
-import { SETTINGS } from "@/lib/validator/port/sandbox";
 import { phaseOf } from "@/lib/trace/phase";
+import { SETTINGS } from "@/lib/validator/port/sandbox";
 import { advance, createSandbox, perform, type Sandbox, wallMs } from "./table";
 
 const PAUSE = { type: "inject", seat: 1, fault: { type: "pause" } } as const;

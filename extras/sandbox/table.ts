@@ -3,8 +3,6 @@
  * with its time. The same settings and commands give the same table, event by event.
  */
 
-import { present } from "@/lib/base/assert";
-import { fromHex } from "@/lib/base/bytes";
 import { crashAndReturn, resume } from "@/extras/simulator/faults/failures";
 import { dispatch } from "@/extras/simulator/hosts/host";
 import { recordFact, recordMode } from "@/extras/simulator/traces/recording";
@@ -13,6 +11,15 @@ import { EPOCH_MS } from "@/extras/simulator/world/clock";
 import { happen } from "@/extras/simulator/world/events";
 import { peekMs, take } from "@/extras/simulator/world/heap";
 import type { Host, World } from "@/extras/simulator/world/world";
+import { present } from "@/lib/base/assert";
+import { fromHex } from "@/lib/base/bytes";
+import { genesisBlockId, type Seat, type TxId } from "@/lib/protocol/chain/ids";
+import { type Transaction, txIdOf } from "@/lib/protocol/chain/transaction";
+import type { Fault } from "@/lib/trace/fault";
+import { emptyView, reduce } from "@/lib/trace/reduce";
+import type { TraceEvent } from "@/lib/trace/trace";
+import type { View } from "@/lib/trace/view";
+import { addFault, createTampering, isPaused, removeFaults } from "@/lib/validator/faults/tamper";
 import type { PoolLog } from "@/lib/validator/port/pool";
 import { paymentDelayMs, paymentOf } from "@/lib/validator/port/samplePayments";
 import {
@@ -23,13 +30,6 @@ import {
   type Settings,
   type SubmitCommand,
 } from "@/lib/validator/port/sandbox";
-import { genesisBlockId, type Seat, type TxId } from "@/lib/protocol/chain/ids";
-import { type Transaction, txIdOf } from "@/lib/protocol/chain/transaction";
-import type { Fault } from "@/lib/trace/fault";
-import { emptyView, reduce } from "@/lib/trace/reduce";
-import type { TraceEvent } from "@/lib/trace/trace";
-import type { View } from "@/lib/trace/view";
-import { addFault, createTampering, isPaused, removeFaults } from "@/lib/validator/faults/tamper";
 import { sealAt } from "./envelopes";
 import type { Dapp } from "./ethereum/dapp";
 import { dialsOf, networkOf } from "./settings";

@@ -3,8 +3,9 @@
  * the copy before it. Going back undoes later commands. Copies from after that moment stay if no command was undone, so
  * that going forward again is as fast as going back.
  */
-import { assert } from "@/lib/base/assert";
+
 import { copyWorld } from "@/extras/simulator/world/copy";
+import { assert } from "@/lib/base/assert";
 import type { Command, Instant, Settings } from "@/lib/validator/port/sandbox";
 import type { Dapp } from "./ethereum/dapp";
 import { createSandbox, type OnSeen, perform, replay, type Sandbox, type Seen } from "./table";

@@ -6,11 +6,11 @@ import { txOf } from "@/lib/protocol/lightClient/testing/realChain";
 import type { CallOptions, Client } from "./api";
 import { createClient } from "./client";
 import { RoundtableError } from "./error";
+import { getChain, sealedTransport, verifyingTransport } from "./ethereum/viem";
 import { codeOf } from "./testing/calls";
 import { createTestGateway } from "./testing/gateway";
 import { problem } from "./testing/responses";
 import { envelopeOf, sealingChain } from "./testing/sealingChain";
-import { getChain, sealedTransport, verifyingTransport } from "./ethereum/viem";
 
 const chain = await sealingChain();
 const id = String((await chain.add([envelopeOf(chain, "never opened", 7)])).txIds[0]);

@@ -1,6 +1,6 @@
 /** Validates the arguments of the SDK's calls. Every function throws a RoundtableError with the code `malformed`. */
 import { withoutPassword } from "@/lib/base/address";
-import { hexIn, identityIn, serverIn, tableLinkIn } from "@/lib/base/pasted";
+import { hexIn, identityIn, serverIn, tableLinkIn, WHERE_THE_ID_IS } from "@/lib/base/pasted";
 import { type LinkIdentity, readIdentity } from "@/lib/protocol/chain/checkpoint";
 import { fields, id, integer, Misformed, orNull } from "@/lib/protocol/lightClient/forms";
 import type { CallOptions, ClientOptions, LinkOptions, RangeOptions, WatchOptions } from "./api";
@@ -11,8 +11,6 @@ import type { Checkpoint } from "./values";
 const COUNT = 20;
 const COUNT_MAX = 256;
 const ID_DIGITS = 64;
-export const WHERE_THE_ID_IS =
-  "The network ID is after the # in the table's link. Get that link from the table's page or from its operator.";
 export const QUOTE_THE_LINK = "In a .env file, put the link in quotes, because # starts a comment.";
 
 export interface WantedTable {

@@ -1,12 +1,12 @@
 /** P41: an amendment on its way into the log, while operators may change their minds. The oracle judges every step (S31). */
 import { expect, test } from "vitest";
-import { present } from "@/lib/base/assert";
 import { restartNode } from "@/extras/simulator/faults/failures";
 import { dispatch } from "@/extras/simulator/hosts/host";
 import { createWorld } from "@/extras/simulator/world/build";
 import { calmDials } from "@/extras/simulator/world/dials";
 import { happen } from "@/extras/simulator/world/events";
 import { take } from "@/extras/simulator/world/heap";
+import { present } from "@/lib/base/assert";
 import { PRESETS, unboundedParams } from "@/lib/protocol/chain/params";
 import { type Motion, motionIdOf } from "@/lib/protocol/chain/standing";
 

@@ -1,6 +1,5 @@
 /** P37 to P39: runs with envelopes, and their oracle, checked against messages and results that are known to be wrong. */
 import { expect, test } from "vitest";
-import { present } from "@/lib/base/assert";
 import { runPart } from "@/extras/simulator/campaigns/campaign";
 import { wellFormed } from "@/extras/simulator/faults/envelopeMakers";
 import { envelopesOf } from "@/extras/simulator/faults/seatingSwarm";
@@ -10,6 +9,7 @@ import { judgeOpenings, readWhole } from "@/extras/simulator/oracle/readers";
 import { createWorld } from "@/extras/simulator/world/build";
 import { calmDials, type Dials } from "@/extras/simulator/world/dials";
 import { put } from "@/extras/simulator/world/heap";
+import { present } from "@/lib/base/assert";
 import { PRESETS, withSealing } from "@/lib/protocol/chain/params";
 import type { Opening } from "@/lib/protocol/envelope/opener";
 import { play, run } from "./run";

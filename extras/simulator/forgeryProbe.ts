@@ -2,7 +2,7 @@
  * The last phase of a run with a forged chain (P34). A host joins from a checkpoint, and meets the forger before any correct
  * host. The usual invariants require that the host never reports or stores a forged block. L11 requires that it catches up.
  */
-import { present } from "@/lib/base/assert";
+
 import { crashAndReturn } from "@/extras/simulator/faults/failures";
 import { forgeableSets, forgedDisk, realDisk } from "@/extras/simulator/faults/forgedChain";
 import { offerNextBlock } from "@/extras/simulator/faults/forger";
@@ -13,6 +13,7 @@ import { put } from "@/extras/simulator/world/heap";
 import { chance, integer, pick } from "@/extras/simulator/world/random";
 import { streamOf } from "@/extras/simulator/world/streams";
 import { isCorrect, mark, type World } from "@/extras/simulator/world/world";
+import { present } from "@/lib/base/assert";
 
 const STEP_MS = 250;
 /** The forger can prolong one trial of an anchor by 160 seconds, and can waste its own turns. */

@@ -1,6 +1,5 @@
 /** A sole validator gives its table to a newcomer that has skipped the old blocks, at the product's own threshold. */
 import { expect, test } from "vitest";
-import { present } from "@/lib/base/assert";
 import { dispatch } from "@/extras/simulator/hosts/host";
 import { connectAll, kill } from "@/extras/simulator/network/links";
 import { createWorld } from "@/extras/simulator/world/build";
@@ -8,6 +7,7 @@ import { calmDials } from "@/extras/simulator/world/dials";
 import { happen } from "@/extras/simulator/world/events";
 import { take } from "@/extras/simulator/world/heap";
 import { signerOf } from "@/extras/simulator/world/keys";
+import { present } from "@/lib/base/assert";
 import { PRESETS } from "@/lib/protocol/chain/params";
 import { FAR_BEHIND } from "@/lib/protocol/sync/gaps";
 import { SEAT_REQUESTS } from "@/lib/validator/machine/requests/feature";

@@ -1,10 +1,10 @@
 /** P22: runs about old blocks reach outlines, backfill and repair, and keep S17 and L7. */
 import { expect, test } from "vitest";
-import { present } from "@/lib/base/assert";
 import { runPart } from "@/extras/simulator/campaigns/campaign";
 import { historyOf } from "@/extras/simulator/faults/seatingSwarm";
 import { lacksOf } from "@/extras/simulator/oracle/history";
 import { createWorld } from "@/extras/simulator/world/build";
+import { present } from "@/lib/base/assert";
 import { play } from "./run";
 
 test("simulated nodes skip, backfill and repair blocks without violating an invariant", async () => {

@@ -1,6 +1,5 @@
 /** P19: on a whole table, a delivered transaction depends neither on its origin nor on another client's transaction. */
 import { expect, test } from "vitest";
-import { present } from "@/lib/base/assert";
 import { resume, stop } from "@/extras/simulator/faults/failures";
 import { submitTo } from "@/extras/simulator/hosts/load";
 import { kill } from "@/extras/simulator/network/links";
@@ -9,6 +8,7 @@ import { calmDials } from "@/extras/simulator/world/dials";
 import { happen } from "@/extras/simulator/world/events";
 import { peekMs, take } from "@/extras/simulator/world/heap";
 import type { Host } from "@/extras/simulator/world/world";
+import { present } from "@/lib/base/assert";
 import type { TxId } from "@/lib/protocol/chain/ids";
 import { PRESETS, unboundedParams } from "@/lib/protocol/chain/params";
 import { txIdOf } from "@/lib/protocol/chain/transaction";

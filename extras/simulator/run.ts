@@ -3,7 +3,6 @@
  * within a bound. Returns statistics and the violated invariant, if any. Runs in Node and in browsers.
  */
 
-import { AssertionError } from "@/lib/base/assert";
 import type { FaultName } from "@/extras/simulator/faults/faultNames";
 import { swarmOf } from "@/extras/simulator/faults/seatingSwarm";
 import { follows } from "@/extras/simulator/oracle/access";
@@ -20,6 +19,7 @@ import { digestOf } from "@/extras/simulator/world/digest";
 import { happen } from "@/extras/simulator/world/events";
 import { peekMs, put, take } from "@/extras/simulator/world/heap";
 import { count, type Host, isCorrect, mark, type World } from "@/extras/simulator/world/world";
+import { AssertionError } from "@/lib/base/assert";
 import { probeAmendments } from "./amendmentProbe";
 import { probeEnvelopes } from "./envelopeProbe";
 import { probeForgery } from "./forgeryProbe";

@@ -1,9 +1,10 @@
 /** Stalls one correct validator, lets it recover, and then has the oracle check every seat's lag and share (L20). */
-import { present } from "@/lib/base/assert";
+
 import { pauseFor } from "@/extras/simulator/faults/failures";
 import { judgeLags, judgeShares } from "@/extras/simulator/oracle/turns";
 import type { Dials } from "@/extras/simulator/world/dials";
 import type { World } from "@/extras/simulator/world/world";
+import { present } from "@/lib/base/assert";
 
 /** In multiples of `roundMs`. A slow validator must first read its backlog. */
 const RECOVERY_ROUNDS = { distant: 5, slow: 25 };

@@ -1,8 +1,8 @@
 /** P44, L20: a quorum does not leave a correct validator behind. */
 import { expect, test } from "vitest";
-import { present } from "@/lib/base/assert";
 import { stop } from "@/extras/simulator/faults/failures";
 import { farStragglerOf, stragglerOf } from "@/extras/simulator/faults/stragglerSwarm";
+import { present } from "@/lib/base/assert";
 import { advance, run } from "./run";
 import { probeStraggler } from "./stragglerProbe";
 

@@ -1,12 +1,12 @@
 /** P19, P20, P22: the oracle of the runs of `--windows`, checked against a log that is known to be wrong. */
 import { expect, test } from "vitest";
-import { present } from "@/lib/base/assert";
 import { windowsOf } from "@/extras/simulator/faults/seatingSwarm";
 import { judgeExpired, judgeStore } from "@/extras/simulator/oracle/pruning";
 import { judgeEntries, noteSubmission } from "@/extras/simulator/oracle/window";
 import { createWorld } from "@/extras/simulator/world/build";
 import { calmDials } from "@/extras/simulator/world/dials";
 import type { World } from "@/extras/simulator/world/world";
+import { present } from "@/lib/base/assert";
 import type { TxId } from "@/lib/protocol/chain/ids";
 import { PRESETS, unboundedParams } from "@/lib/protocol/chain/params";
 import { play } from "./run";

@@ -154,3 +154,6 @@ export function decoded(text: string): string {
     return text;
   }
 }
+
+export const WHERE_THE_ID_IS =
+  "The network ID is after the # in the table's link. Get that link from the table's page or from its operator.";

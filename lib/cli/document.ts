@@ -5,14 +5,14 @@ import { closeSync, fstatSync, openSync, readFileSync, type Stats } from "node:f
 import { chmod, chown, realpath, stat } from "node:fs/promises";
 import { dirname } from "node:path";
 import { fileFault } from "@/lib/base/fileFault";
+import { createFlushed, syncFolder, writeDurably } from "@/lib/base/files/durable";
+import { FILE_MODE } from "@/lib/base/files/privateFiles";
+import { codeOf } from "@/lib/base/files/processes";
+import { removeFile } from "@/lib/base/files/rename";
 import { JSON_LIMITS } from "@/lib/base/json";
 import { err, ok, type Result } from "@/lib/base/result";
 import { textOfFile } from "@/lib/base/savedText";
-import { createFlushed, syncFolder, writeDurably } from "@/lib/base/files/durable";
-import { removeFile } from "@/lib/base/files/rename";
 import { parseSaved } from "@/lib/protocol/lightClient/savedJson";
-import { FILE_MODE } from "@/lib/base/files/privateFiles";
-import { codeOf } from "@/lib/base/files/processes";
 
 export const KEY_FORMAT = "roundtable-key/1";
 export const GENESIS_FORMAT = "roundtable-genesis/3";

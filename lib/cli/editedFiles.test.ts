@@ -2,14 +2,14 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { describe, expect, test } from "vitest";
+import { readKey } from "@/extras/bridge/cli/key";
 import { readKept } from "@/extras/devnet/cli/keptTable";
 import { readAllocFile } from "@/extras/ethereum/alloc/allocFile";
-import { readKey } from "@/extras/bridge/cli/key";
-import { readEnvFiles } from "@/lib/cli/server/envFiles";
-import { testFolder } from "@/lib/base/files/testing/folders";
-import { passwordFromFile } from "@/extras/postgres/client/passwordFile";
-import { readJsonFile } from "./document";
 import { openPeersFile } from "@/extras/headless/peersFile";
+import { passwordFromFile } from "@/extras/postgres/client/passwordFile";
+import { testFolder } from "@/lib/base/files/testing/folders";
+import { readEnvFiles } from "@/lib/cli/server/envFiles";
+import { readJsonFile } from "./document";
 
 const utf16 = (text: string): Buffer => Buffer.from(text, "utf16le");
 

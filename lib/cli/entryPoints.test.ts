@@ -4,26 +4,26 @@
  */
 
 import { describe, expect, test } from "vitest";
+import { hashParam, heightParam, tableParam } from "@/extras/gateway/server/parameters";
+import { readWanted } from "@/extras/headless/cli/validator/options";
+import { idOf, tableOf } from "@/extras/sdk/arguments";
+import { serverOf } from "@/extras/sdk/server";
+import { suiteFolder } from "@/lib/base/files/testing/folders";
 import { identityIn, momentIdIn, momentKeyIn } from "@/lib/base/pasted";
 import type { Result } from "@/lib/base/result";
-import { suiteFolder } from "@/lib/base/files/testing/folders";
-import { hashParam, heightParam, tableParam } from "@/extras/gateway/server/parameters";
-import type { Endpoint } from "@/lib/server/costs";
-import { startServer } from "@/lib/server/testing/serverFixtures";
 import { nameField, parse } from "@/lib/network/signaling/fields";
 import { heightIn, idIn } from "@/lib/page/selectors/finds";
-import { nameFaultWords, rememberName } from "@/lib/trace/selectors/names";
 import { parseChainPage } from "@/lib/page/state/chain/chainPage";
 import { parseSelection } from "@/lib/page/state/display/selection";
 import { requestOf } from "@/lib/page/state/joining/createTable";
 import { addressOfPath, destinationOf } from "@/lib/page/state/joining/roomCode";
 import { emptyForm, faultsOf, firstFaultOf, paramsOf } from "@/lib/page/state/joining/tableForm";
 import { recordedNameFault } from "@/lib/protocol/chain/names";
-import { idOf, tableOf } from "@/extras/sdk/arguments";
-import { serverOf } from "@/extras/sdk/server";
+import type { Endpoint } from "@/lib/server/costs";
+import { startServer } from "@/lib/server/testing/serverFixtures";
+import { nameFaultWords, rememberName } from "@/lib/trace/selectors/names";
 import { parseHeight, parseKey, parseNamespace, parseTxId } from "@/lib/validator/session/arguments";
 import { parseOptions } from "./arguments";
-import { readWanted } from "@/extras/headless/cli/validator/options";
 
 const folder = suiteFolder();
 const server = startServer({ moments: folder });

@@ -9,23 +9,24 @@ import { Writable } from "node:stream";
 import { fileFault } from "@/lib/base/fileFault";
 import { err, ok, type Result } from "@/lib/base/result";
 import { textOfFile } from "@/lib/base/savedText";
-import { type KeyPair, readKeyFile } from "@/extras/headless/keys/keyFile";
 
 export const PASSPHRASE_VARIABLES = [
   ["ROUNDTABLE_PASSPHRASE_FILE", "environment variable: file whose first line is the passphrase of the key file"],
   ["ROUNDTABLE_PASSPHRASE", "environment variable: the passphrase itself (default: ask at the terminal)"],
 ] as const;
 
+/**
+ * Decoders replace every byte that is not UTF-8 with U+FFFD, so different passphrases in a Windows code page become the
+ * same text. UTF-16 without a byte order mark leaves control characters.
+ */
+export const MISREAD = /\uFFFD|[^\P{Cc}\t\r\n]/u;
+export const NOT_UTF8 = "is not UTF-8 text";
+
+/** A secret store often passes on the line end of the file from which a secret was made. */
+export const withoutLineEnd = (passphrase: string): string => passphrase.replace(/[\r\n]+$/, "");
+
 /** The environment variable with a passphrase. The same name with `_FILE` names a file instead, and takes precedence. */
 type Variable = "ROUNDTABLE_PASSPHRASE" | "ROUNDTABLE_NEW_PASSPHRASE";
-
-/** Reads the secret keys of a key file, with its passphrase if it has one, and prints the warnings about the file. */
-export const openKeyFile = (path: string): Promise<Result<KeyPair, string>> =>
-  readKeyFile(
-    path,
-    () => readPassphraseOf(path),
-    (sentence) => console.warn(`warning: ${sentence}`),
-  );
 
 export const readPassphraseOf = (path: string): Promise<Result<string, string>> =>
   readPassphrase("ROUNDTABLE_PASSPHRASE", [`Passphrase of ${path}: `]);

@@ -2,7 +2,7 @@
 
 import { resolve } from "node:path";
 import { doubled } from "@/lib/base/doubled";
-import { IS_PACKAGE, programArgs, ROOT } from "./tools";
+import { IS_PACKAGE, ROOT, scriptArgs } from "./tools";
 
 export type RestartedCommand = "validator" | "gateway" | "devnet";
 
@@ -29,7 +29,7 @@ const HEAP_FLAGS = ["--min-semi-space-size=16", "--no-parallel-scavenge"];
  */
 export const commandArgs = (command: RestartedCommand, isOfDevnet = command === "devnet"): readonly string[] => [
   ...(isOfDevnet ? [] : [...COMPILER_FLAGS, ...HEAP_FLAGS]),
-  ...(IS_PACKAGE ? [resolve(ROOT, "cli.mjs"), command] : programArgs(`lib/cli/commands/${command}.ts`)),
+  ...(IS_PACKAGE ? [resolve(ROOT, "cli.mjs"), command] : scriptArgs(command)),
 ];
 
 export interface Restarts {

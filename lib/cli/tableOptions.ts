@@ -1,11 +1,10 @@
 /** The options that select a table. `--room` accepts a room code or a pasted link; a link also specifies the server. */
 import { loginOf } from "@/lib/base/address";
 import { isLoopback } from "@/lib/base/loopback";
-import { addressIn, identityIn, serverIn, tableLinkIn } from "@/lib/base/pasted";
+import { addressIn, identityIn, serverIn, tableLinkIn, WHERE_THE_ID_IS } from "@/lib/base/pasted";
 import { err, ok, type Result } from "@/lib/base/result";
 import { type LinkIdentity, readIdentity } from "@/lib/protocol/chain/checkpoint";
 import type { NetworkId } from "@/lib/protocol/chain/ids";
-import { WHERE_THE_ID_IS } from "@/extras/sdk/arguments";
 import type { OptionSpec, Options } from "./arguments";
 
 export const ALLOW_UNKNOWN = "allow-unknown-network";

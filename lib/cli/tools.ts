@@ -53,6 +53,12 @@ export const programArgs = (path: string, root = ROOT): readonly [launcher: stri
   resolve(root, path),
 ];
 
+/** The same for a command, such as `validator`, whose source the checkout's script names. */
+export function scriptArgs(command: string, root = ROOT): ReturnType<typeof programArgs> {
+  const { scripts } = JSON.parse(readFileSync(resolve(root, "package.json"), "utf8"));
+  return programArgs(scripts[command].split(" ").at(-1), root);
+}
+
 /** The exit code that shells give a process after Ctrl+C. */
 export const INTERRUPTED = 130;
 

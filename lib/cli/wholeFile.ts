@@ -3,14 +3,15 @@ import { existsSync } from "node:fs";
 import { dirname } from "node:path";
 import { syncFolder } from "@/lib/base/files/durable";
 import { removeFileSync, renameWithRetrySync } from "@/lib/base/files/rename";
-import { SnapshotError } from "@/extras/ethereum/snapshotFile/error";
 
 /** @param fill creates the file that it is given, and makes its content durable */
 export async function createWhole<T>(path: string, fill: (partial: string) => Promise<T>): Promise<T> {
   const partial = `${path}.${process.pid}.partial`;
   const removePartial = () => removeWithLog(partial);
   function checkAbsent(): void {
-    if (existsSync(path)) throw new SnapshotError(`${path} already exists, and is not overwritten.`);
+    // A command prints an error that has a code without its stack.
+    if (existsSync(path))
+      throw Object.assign(new Error(`${path} already exists, and is not overwritten.`), { code: "exists" });
   }
   checkAbsent();
   removePartial();

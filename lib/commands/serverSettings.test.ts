@@ -3,8 +3,8 @@ import { hostname } from "node:os";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { testFolder } from "@/lib/base/files/testing/folders";
-import type { Environment } from "@/lib/server/settings/read";
 import { readEnvFiles } from "@/lib/cli/server/envFiles";
+import type { Environment } from "@/lib/server/settings/read";
 import { readFlags, readServerSettings } from "./serverSettings";
 
 /** @param files null stands for a folder */

@@ -1,16 +1,16 @@
 /** The settings of `roundtable start`. Flags take precedence over the environment, and the environment over .env files. */
 import { parseArgs } from "node:util";
+import { type Settings, settingsOf } from "@/extras/gateway/settings";
 import { err, ok, type Result } from "@/lib/base/result";
 import { attemptParse } from "@/lib/cli/arguments";
 import { helpText } from "@/lib/cli/help";
+import type { EnvFiles } from "@/lib/cli/server/envFiles";
 import { withVariable } from "@/lib/cli/shellHints";
 import { typed } from "@/lib/cli/tools";
-import { type Settings, settingsOf } from "@/extras/gateway/settings";
-import { STUN_PORT_DEFAULT } from "@/lib/server/stun/stunSocket";
 import { pathWarnings, unquoted } from "@/lib/server/settings/kinds";
 import { type Environment, readVariables, type Values, variableRows } from "@/lib/server/settings/read";
 import { FILES, GATEWAY, LOG, SERVER, WEBRTC } from "@/lib/server/settings/variables";
-import type { EnvFiles } from "@/lib/cli/server/envFiles";
+import { STUN_PORT_DEFAULT } from "@/lib/server/stun/stunSocket";
 
 export const USAGE = helpText(
   "start",

@@ -5,10 +5,10 @@ import { existsSync } from "node:fs";
 import { createServer } from "node:net";
 import { text } from "node:stream/consumers";
 import { expect, onTestFinished, test } from "vitest";
+import { testFolder } from "@/lib/base/files/testing/folders";
 import { OWNED_FOLDER_VARIABLE, OWNED_VARIABLE } from "@/lib/base/owned";
 import { withVariable } from "@/lib/cli/shellHints";
 import { programArgs, ROOT } from "@/lib/cli/tools";
-import { testFolder } from "@/lib/base/files/testing/folders";
 import { listenLocally } from "@/lib/network/testing/loopback";
 import { startProcess } from "@/tools/harness/process";
 

@@ -2,32 +2,32 @@
 
 import { networkInterfaces } from "node:os";
 import { dirname, resolve } from "node:path";
+import { type GatewayFolder, takeGatewayFolder, takeRestoredChains } from "@/extras/gateway/cli/gatewayFolder";
+import { readGatewayKey } from "@/extras/gateway/cli/gatewayKey";
+import { keepGateway } from "@/extras/gateway/cli/keepGateway";
+import { formatAddress } from "@/extras/headless/addresses";
+import { connectDatabase } from "@/extras/postgres/rooms/connect";
 import { fileFault } from "@/lib/base/fileFault";
+import { removeTreeSync } from "@/lib/base/files/rename";
 import { messageOf } from "@/lib/base/messageOf";
 import { OWNED_FOLDER_VARIABLE } from "@/lib/base/owned";
 import { ok } from "@/lib/base/result";
 import { addressLines } from "@/lib/cli/address";
 import { blockedPortWords } from "@/lib/cli/blockedPorts";
 import { giveUp } from "@/lib/cli/command";
-import { type GatewayFolder, takeGatewayFolder, takeRestoredChains } from "@/extras/gateway/cli/gatewayFolder";
-import { readGatewayKey } from "@/extras/gateway/cli/gatewayKey";
-import { keepGateway } from "@/extras/gateway/cli/keepGateway";
 import { type Log, openLog } from "@/lib/cli/log";
-import { onStopSignal } from "@/lib/cli/stopSignals";
-import { removeTreeSync } from "@/lib/base/files/rename";
-import { EVERY_INTERFACE } from "@/lib/server/http/reach";
-import { FOLDERS, theHub } from "@/lib/server/instance";
-import { listTables } from "@/lib/server/rooms/listing";
-import { moveRoomFiles } from "@/lib/server/rooms/roomFiles";
-import { connectDatabase, type SharedDatabase } from "@/extras/postgres/rooms/connect";
-import { listenStun } from "@/lib/server/stun/stunSocket";
-import type { Environment } from "@/lib/server/settings/read";
-import { formatAddress } from "@/extras/headless/addresses";
 import { readEnvFiles } from "@/lib/cli/server/envFiles";
 import { type Listening, listen } from "@/lib/cli/server/listen";
 import { buildIfStale, openPages, type Pages, serve } from "@/lib/cli/server/serve";
-import { readServerSettings, type ServerSettings } from "./serverSettings";
 import { shellEnded } from "@/lib/cli/server/shell";
+import { onStopSignal } from "@/lib/cli/stopSignals";
+import { EVERY_INTERFACE } from "@/lib/server/http/reach";
+import { FOLDERS, type SharedDatabase, theHub } from "@/lib/server/instance";
+import { listTables } from "@/lib/server/rooms/listing";
+import { moveRoomFiles } from "@/lib/server/rooms/roomFiles";
+import type { Environment } from "@/lib/server/settings/read";
+import { listenStun } from "@/lib/server/stun/stunSocket";
+import { readServerSettings, type ServerSettings } from "./serverSettings";
 
 type OpenPages = (listening: Listening) => Promise<Pages>;
 

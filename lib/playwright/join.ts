@@ -1,6 +1,7 @@
 /** Gives a latecomer a new seat, as "Stand in" in its page and the approval in the validators' pages do (P31). */
-import { isOpen } from "@/lib/scenarios/driver/validator";
+
 import { quorum } from "@/lib/protocol/chain/quorum";
+import { isOpen } from "@/lib/scenarios/driver/validator";
 import type { RoundtableApi } from "@/lib/validator/session/api";
 import { type Tab, untilTab } from "./tab";
 import { waitingOf } from "./waiting";

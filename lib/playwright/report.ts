@@ -1,12 +1,12 @@
 /** The attachments of a test that has failed. */
 import { writeFile } from "node:fs/promises";
 import type { TestInfo } from "@playwright/test";
-import { fromHex } from "@/lib/base/bytes";
 import type { Launched } from "@/extras/devnet/devnet";
+import { fromHex } from "@/lib/base/bytes";
 import type { Round } from "@/lib/scenarios/driver/rounds";
 import { isOpen, type Validator } from "@/lib/scenarios/driver/validator";
-import { payloadLine } from "@/lib/trace/selectors/payload";
 import type { ListedTransaction } from "@/lib/trace/recent";
+import { payloadLine } from "@/lib/trace/selectors/payload";
 import { inTime } from "./inTime";
 import { withoutSteps } from "./steps";
 import { traceFileOf } from "./tab";

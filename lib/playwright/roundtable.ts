@@ -1,12 +1,12 @@
 /** The fixture `roundtable`: all that one test has started, and its report if the test fails. */
 
 import type { BrowserContext, TestInfo } from "@playwright/test";
+import { type Devnet, type EvmDevnet, type Launched, launchDevnet } from "@/extras/devnet/devnet";
+import type { DevnetOptions } from "@/extras/devnet/options";
 import { createSerialQueue } from "@/lib/base/serialQueue";
 import { countOf } from "@/lib/base/words";
-import { type Devnet, type EvmDevnet, type Launched, launchDevnet } from "@/extras/devnet/devnet";
 import type { FailedRound, FailRoundOptions } from "@/lib/scenarios/driver/failDuring";
 import { failRound, type RoundStep } from "@/lib/scenarios/driver/failRound";
-import type { DevnetOptions } from "@/extras/devnet/options";
 import type { Round } from "@/lib/scenarios/driver/rounds";
 import { isOpen, partition, type Several, type Validator } from "@/lib/scenarios/driver/validator";
 import type { Status } from "@/lib/validator/session/status";

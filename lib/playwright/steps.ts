@@ -1,9 +1,9 @@
 /** Checks the arguments of each call of the fixture, and shows the call as one named step in the HTML report, the trace viewer and UI mode. */
 import { AsyncLocalStorage } from "node:async_hooks";
 import { test } from "@playwright/test";
-import { present } from "@/lib/base/assert";
 import { checkArguments, shown } from "@/extras/devnet/arguments";
 import type { EvmDevnet } from "@/extras/devnet/devnet";
+import { present } from "@/lib/base/assert";
 import type { Validator } from "@/lib/scenarios/driver/validator";
 import { callsOf } from "./arguments";
 import type { Tab } from "./tab";

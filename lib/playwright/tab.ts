@@ -2,9 +2,8 @@
 
 import { setTimeout } from "node:timers/promises";
 import type { Page } from "@playwright/test";
-import { finalRound, roundsIn } from "@/lib/scenarios/driver/rounds";
+import { finalRound, roundsIn, storedRoundOf } from "@/lib/scenarios/driver/rounds";
 import { isHealedBy, submissionOf, type Validator } from "@/lib/scenarios/driver/validator";
-import { storedRoundOf } from "@/extras/devnet/protocol";
 import type { ActiveFault, Fault } from "@/lib/trace/fault";
 import type { TraceEvent } from "@/lib/trace/trace";
 import type { View } from "@/lib/trace/view";

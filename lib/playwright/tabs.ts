@@ -3,11 +3,11 @@
 import { text as textOf } from "node:stream/consumers";
 import { setTimeout } from "node:timers/promises";
 import type { Page } from "@playwright/test";
+import { OWN_HEADERS, requestDirectly } from "@/extras/devnet/control";
 import { isLoopback } from "@/lib/base/loopback";
 import { createSerialQueue } from "@/lib/base/serialQueue";
-import { OWN_HEADERS, requestDirectly } from "@/extras/devnet/control";
-import { isHealedBy, isOpen } from "@/lib/scenarios/driver/validator";
 import { type Params, PRESETS, type Preset, withSealing } from "@/lib/protocol/chain/params";
+import { isHealedBy, isOpen } from "@/lib/scenarios/driver/validator";
 import type { ActiveFault, Fault } from "@/lib/trace/fault";
 import type { View } from "@/lib/trace/view";
 import type { Status } from "@/lib/validator/session/status";

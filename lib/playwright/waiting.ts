@@ -2,11 +2,11 @@
 import { messageOf } from "@/lib/base/messageOf";
 import { countOf } from "@/lib/base/words";
 import type { Validator } from "@/lib/scenarios/driver/validator";
+import { currentRound } from "@/lib/trace/phase";
 import { explain, plain } from "@/lib/trace/selectors/explain";
 import { faultWords } from "@/lib/trace/selectors/faultWords";
 import { listWords, seatName } from "@/lib/trace/selectors/rounds";
 import { isSilent } from "@/lib/trace/selectors/seatSummary";
-import { currentRound } from "@/lib/trace/phase";
 import type { View } from "@/lib/trace/view";
 import { inTime } from "./inTime";
 import type { Tab } from "./tab";

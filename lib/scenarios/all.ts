@@ -1,10 +1,11 @@
 /** The scenarios that every table's page loads, in the order of a lesson. groups.ts adds the fork. */
+
+import { ethereumSandwich } from "@/extras/sandbox/ethereum/ethereumSandwich";
 import { badNetwork } from "./badNetwork";
 import { carried } from "./carried";
 import { committerSilent } from "./committerSilent";
 import { duplicate } from "./duplicate";
 import { equivocation } from "./equivocation";
-import { ethereumSandwich } from "@/extras/sandbox/ethereum/ethereumSandwich";
 import { forgedVrf } from "./forgedVrf";
 import { happy } from "./happy";
 import { lateJoiner } from "./lateJoiner";

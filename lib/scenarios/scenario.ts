@@ -4,14 +4,14 @@
  * files on four real tabs and in the sandbox. Only the fork and a scenario that needs a pool are limited to the sandbox.
  */
 
+import type { BridgeOrder, BridgeSight } from "@/extras/bridge/scenarios/bridgeSight";
 import { countOf } from "@/lib/base/words";
-import type { Swap } from "@/lib/validator/market/market";
-import type { PoolLog } from "@/lib/validator/port/pool";
-import type { BuyCommand, SplitCommand } from "@/lib/validator/port/sandbox";
 import type { Fault } from "@/lib/trace/fault";
 import type { TableView } from "@/lib/trace/trace";
 import type { View } from "@/lib/trace/view";
-import type { BridgeOrder, BridgeSight } from "@/extras/bridge/scenarios/bridgeSight";
+import type { Swap } from "@/lib/validator/market/market";
+import type { PoolLog } from "@/lib/validator/port/pool";
+import type { BuyCommand, SplitCommand } from "@/lib/validator/port/sandbox";
 import type { Reading } from "./swaps";
 
 export interface Scenario {

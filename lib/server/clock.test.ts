@@ -3,10 +3,10 @@
  * still.
  */
 import { beforeEach, describe, expect, test } from "vitest";
-import { STREAM_IDLE_MS } from "@/lib/server/streams/streams";
 import { PRESENCE_MS } from "@/lib/network/signaling/members";
 import type { Created, RoomSnapshot } from "@/lib/network/signaling/messages";
 import { createPerson } from "@/lib/network/signaling/testing/fixtures";
+import { STREAM_IDLE_MS } from "@/lib/server/streams/streams";
 import { API_BUCKET } from "./costs";
 import { type Server, START_MS, startServer, streamId } from "./testing/serverFixtures";
 

@@ -4,9 +4,9 @@
  * table, so that a flood is refused at the front, where that is cheap.
  */
 
-import type { BucketSize } from "@/lib/server/http/buckets";
 import type { SignalMessage } from "@/lib/network/signaling/messages";
 import type { Poll } from "@/lib/network/signaling/polls";
+import type { BucketSize } from "@/lib/server/http/buckets";
 
 export type Endpoint = keyof typeof ENDPOINT_COST;
 

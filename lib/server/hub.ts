@@ -3,9 +3,16 @@
  * members' streams. The endpoints are in rooms/create.ts, rooms/join.ts and rooms/signal.ts.
  */
 import { ok, type Result } from "@/lib/base/result";
+import type { SignalChecks } from "@/lib/network/signaling/checks";
+import { type ServerEvent, serverEventSchema } from "@/lib/network/signaling/events";
+import { type RoomCode, STREAM_SESSIONS_MAX, type StreamId } from "@/lib/network/signaling/fields";
+import type { IceServers } from "@/lib/network/signaling/ice";
+import { toJson } from "@/lib/network/signaling/messages";
+import type { Poll } from "@/lib/network/signaling/polls";
+import { type Refusal, refuse } from "@/lib/network/signaling/problem";
+import { snapshotOf } from "@/lib/network/signaling/state";
 import { type Buckets, createBuckets } from "@/lib/server/http/buckets";
 import type { GatewayDoor } from "@/lib/server/http/gatewayDoor";
-import type { DatabaseStatus } from "@/extras/postgres/client/health";
 import type { Moments } from "@/lib/server/moments/moments";
 import type { RelayCounts } from "@/lib/server/relay/metrics";
 import type { RoomEntry, StreamKey } from "@/lib/server/rooms/entry";
@@ -24,14 +31,6 @@ import {
 } from "@/lib/server/streams/stream";
 import { createStreams, type Streams } from "@/lib/server/streams/streams";
 import type { StunPlace } from "@/lib/server/stun/stunSocket";
-import type { SignalChecks } from "@/lib/network/signaling/checks";
-import { type ServerEvent, serverEventSchema } from "@/lib/network/signaling/events";
-import { type RoomCode, STREAM_SESSIONS_MAX, type StreamId } from "@/lib/network/signaling/fields";
-import type { IceServers } from "@/lib/network/signaling/ice";
-import { toJson } from "@/lib/network/signaling/messages";
-import type { Poll } from "@/lib/network/signaling/polls";
-import { type Refusal, refuse } from "@/lib/network/signaling/problem";
-import { snapshotOf } from "@/lib/network/signaling/state";
 import { API_BUCKET, ENDPOINT_COST, eventsCost } from "./costs";
 import { createRemotes, type Remotes } from "./remotes";
 
@@ -55,8 +54,15 @@ export interface HubDeps {
   /** Relays a presenter's remote control, whose page and phone may reach different servers. Default: in memory. */
   readonly remotes?: Remotes;
   /** The status of the shared database, if there is one. */
-  readonly database?: DatabaseStatus;
+  readonly database?: DatabaseReport;
   readonly relayNews?: RelayNews;
+}
+
+/** What `GET /api/health` says about a shared database. */
+export interface DatabaseReport {
+  health(): { readonly status: "ok" | "degraded"; readonly database: string };
+  /** In Prometheus's text format. */
+  metrics(): string;
 }
 
 /** Notices to the relays of all servers that share the database, including the sender's. */

@@ -3,14 +3,15 @@
  * must be only one hub, so it is stored on `globalThis`.
  */
 import { resolve } from "node:path";
-import { momentFiles } from "@/lib/server/moments/momentFiles";
-import { createMoments } from "@/lib/server/moments/moments";
-import { createRoomFiles } from "@/lib/server/rooms/roomFiles";
 import { createSignalChecks } from "@/lib/network/signaling/checks";
 import { readIceServers } from "@/lib/network/signaling/ice";
-import { createHub, type Hub, sweep } from "./hub";
+import { momentFiles } from "@/lib/server/moments/momentFiles";
+import { createMoments, type MomentStore } from "@/lib/server/moments/moments";
+import { createRoomFiles } from "@/lib/server/rooms/roomFiles";
+import type { Listeners, OnChange, Rooms } from "@/lib/server/rooms/rooms";
+import { createHub, type DatabaseReport, type Hub, type RelayNews, sweep } from "./hub";
+import type { Remotes } from "./remotes";
 import { createRoutes } from "./routes";
-import type { SharedDatabase } from "@/extras/postgres/rooms/connect";
 
 const SWEEP_MS = 1_000;
 const SWEEP_MOMENTS_MS = 3_600_000;
@@ -34,6 +35,16 @@ export function theHub(
 ): Hub {
   globalThis.roundtableHub ??= startHub(shared, folders, settings ?? settingsUnderNext());
   return globalThis.roundtableHub;
+}
+
+/** The rooms and moments that several servers share. `start` passes them in. */
+export interface SharedDatabase {
+  openRooms(onChange: OnChange, listeners: Listeners): Rooms;
+  readonly moments: MomentStore;
+  readonly remotes: Remotes;
+  readonly relayNews: RelayNews;
+  readonly status: DatabaseReport;
+  close(): Promise<void>;
 }
 
 interface HubSettings {

@@ -1,11 +1,11 @@
 /** The doors of the API: whatever comes in, a refusal is a problem document with a stable code, and never a 500. */
 import { beforeAll, beforeEach, describe, expect, test } from "vitest";
-import { addressOf, CHARGED_HEADER, receiptOf } from "@/lib/server/http/door";
-import { ROOMS_MAX } from "@/lib/server/rooms/memoryRooms";
 import { parse } from "@/lib/network/signaling/fields";
 import { BODY_BYTES_MAX, type RoomSnapshot } from "@/lib/network/signaling/messages";
 import { problemSchema } from "@/lib/network/signaling/problem";
 import { createPerson, type Person } from "@/lib/network/signaling/testing/fixtures";
+import { addressOf, CHARGED_HEADER, receiptOf } from "@/lib/server/http/door";
+import { ROOMS_MAX } from "@/lib/server/rooms/memoryRooms";
 import { ENDPOINT_COST, type Endpoint } from "./costs";
 import { createRoutes } from "./routes";
 import { NOT_JSON } from "./testing/rawRequests";

@@ -5,6 +5,22 @@
 
 import { codeIn, momentIdIn, remoteIdIn } from "@/lib/base/pasted";
 import { err, ok, type Result } from "@/lib/base/result";
+import { countField, parse, type RoomCode, streamField } from "@/lib/network/signaling/fields";
+import { REPORTS_LINKS_HEADER } from "@/lib/network/signaling/links";
+import {
+  createRoomSchema,
+  joinedSchema,
+  joinSchema,
+  signalSchema,
+  snapshotSchema,
+  toJson,
+} from "@/lib/network/signaling/messages";
+import { MOMENT_BYTES_MAX } from "@/lib/network/signaling/moment";
+import { offerSchema } from "@/lib/network/signaling/offer";
+import { pollOf } from "@/lib/network/signaling/polls";
+import { type Refusal, refuse } from "@/lib/network/signaling/problem";
+import { type Heard, isRemoteId, saySchema, sideField } from "@/lib/network/signaling/remote";
+import { HOST_SESSIONS_HEADER, HOSTED_HEADER } from "@/lib/network/signaling/starter";
 import { withDisk } from "@/lib/server/http/diskHealth";
 import {
   type ApiRequest,
@@ -22,7 +38,6 @@ import {
   refuseOtherSites,
 } from "@/lib/server/http/door";
 import { GATEWAY_DOWN } from "@/lib/server/http/gatewayDoor";
-import { databaseMetrics, healthOf } from "@/extras/postgres/client/health";
 import { relayMetrics } from "@/lib/server/relay/metrics";
 import { hearAlive } from "@/lib/server/rooms/alive";
 import { createRoom, lookAt } from "@/lib/server/rooms/create";
@@ -30,22 +45,6 @@ import { type Caller, join } from "@/lib/server/rooms/join";
 import { oldReleaseFault } from "@/lib/server/rooms/oldRelease";
 import { unknownRoom, unreached } from "@/lib/server/rooms/rooms";
 import { signal } from "@/lib/server/rooms/signal";
-import { countField, parse, type RoomCode, streamField } from "@/lib/network/signaling/fields";
-import { REPORTS_LINKS_HEADER } from "@/lib/network/signaling/links";
-import {
-  createRoomSchema,
-  joinedSchema,
-  joinSchema,
-  signalSchema,
-  snapshotSchema,
-  toJson,
-} from "@/lib/network/signaling/messages";
-import { MOMENT_BYTES_MAX } from "@/lib/network/signaling/moment";
-import { offerSchema } from "@/lib/network/signaling/offer";
-import { pollOf } from "@/lib/network/signaling/polls";
-import { type Refusal, refuse } from "@/lib/network/signaling/problem";
-import { type Heard, isRemoteId, saySchema, sideField } from "@/lib/network/signaling/remote";
-import { HOST_SESSIONS_HEADER, HOSTED_HEADER } from "@/lib/network/signaling/starter";
 import { ENDPOINT_COST, type Endpoint, eventsCost, messagesCost, OFFER_COST, OTHER_PATH_COST } from "./costs";
 import { bill, charge, type Hub, listen } from "./hub";
 
@@ -228,13 +227,13 @@ async function healthHandler(hub: Hub, request: ApiRequest): Reply {
   if (!hub.iceServers.ok) return hub.iceServers;
   if (new URL(request.url).searchParams.get("format") === "prometheus") {
     const headers = { "content-type": "text/plain; version=0.0.4; charset=utf-8", "cache-control": "no-store" };
-    const parts = [hub.relay && relayMetrics(hub.relay.counts), hub.database && databaseMetrics(hub.database)];
+    const parts = [hub.relay && relayMetrics(hub.relay.counts), hub.database?.metrics()];
     return ok(new Response(parts.join(""), { headers }));
   }
   const streams = [...hub.streams.byId.values()];
   return ok(
     jsonResponse({
-      ...withDisk(hub.database === undefined ? { status: "ok" } : healthOf(hub.database), hub.gateway?.disk?.()),
+      ...withDisk(hub.database?.health() ?? { status: "ok" }, hub.gateway?.disk?.()),
       boot: hub.boot,
       rooms: hub.rooms.size,
       streams: streams.length,

@@ -4,7 +4,7 @@ import { resolve } from "node:path";
 import { describe, expect, test } from "vitest";
 import { ROOT } from "@/lib/cli/tools";
 import { CHART_PATH, captioned, storedChart, tablesOfPages, withTables } from "./pages";
-import { releaseLabel } from "./results";
+import { releaseLabel } from "./runTables";
 import { readFigures } from "./stored";
 
 const read = (path: string): string => readFileSync(resolve(ROOT, path), "utf8");

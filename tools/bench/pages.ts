@@ -6,8 +6,8 @@
 import { readFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { assert } from "@/lib/base/assert";
-import { ROOT } from "@/lib/cli/tools";
 import { writeDurablySync } from "@/lib/base/files/durable";
+import { ROOT } from "@/lib/cli/tools";
 import { apiTable } from "@/tools/bench/api/results";
 import { evmTable } from "@/tools/bench/evm/results";
 import { relayTable } from "@/tools/bench/relay/results";
@@ -19,7 +19,7 @@ import { bridgeTable } from "./bridge";
 import { headlineChart } from "./chart";
 import { MISSING, openingSentence, verdictSentences } from "./headline";
 import type { Machine, Source } from "./origin";
-import { campaignTable, demoTable } from "./results";
+import { campaignTable, demoTable } from "./runTables";
 import { readFigures, type Stored, writeFigures } from "./stored";
 import { tabCostsTable } from "./tabCosts";
 import { type ThinResults, thinTable } from "./thin";

@@ -7,7 +7,7 @@ import { RULES_VERSION } from "@/lib/trace/rules";
 import { splitCommand } from "@/tools/help";
 import { flagsIn, readHelp } from "@/tools/testing/help";
 import { comparableRuns, machineNow, originNow } from "./origin";
-import { isOutdated, releaseLabel } from "./results";
+import { isOutdated, releaseLabel } from "./runTables";
 import { readFigures, sourcesOf, staleResults, staleText } from "./stored";
 import { BENCHMARKS, commandsOf, SUITE } from "./suite";
 
@@ -61,7 +61,13 @@ test("a new result has the current release and rules version", () => {
 });
 
 test("the list of stale results names the file and the command of each, or says that there is none", () => {
-  const run = { file: "tools/bench/results/a.json", command: "npm run a", commit: "1234567", release: "1.0.0", rulesVersion: 8 };
+  const run = {
+    file: "tools/bench/results/a.json",
+    command: "npm run a",
+    commit: "1234567",
+    release: "1.0.0",
+    rulesVersion: 8,
+  };
   expect(staleText([run])).toMatch(/^\| bench\/a\.json +\| release 1\.0\.0, rules version 8 +\| npm run a +\|$/m);
   expect(staleText([])).toMatch(/^All stored results are current/);
 });

@@ -2,9 +2,9 @@
 
 import { readFileSync } from "node:fs";
 import { resolve } from "node:path";
+import { writeDurablySync } from "@/lib/base/files/durable";
 import { VERSION } from "@/lib/base/version";
 import { ROOT } from "@/lib/cli/tools";
-import { writeDurablySync } from "@/lib/base/files/durable";
 import { RULES_VERSION } from "@/lib/trace/rules";
 import type { ApiResults } from "@/tools/bench/api/results";
 import type { EvmResults } from "@/tools/bench/evm/results";
@@ -16,7 +16,7 @@ import type { TimingResults } from "@/tools/bench/timing/results";
 import type { BesideResults } from "./beside";
 import type { BridgeResults } from "./bridge";
 import type { Source } from "./origin";
-import { type CampaignResults, type DemoResults, isOutdated } from "./results";
+import { type CampaignResults, type DemoResults, isOutdated } from "./runTables";
 import { BENCHMARKS, type Benchmark } from "./suite";
 import type { TabCosts } from "./tabCosts";
 import { markdownTable } from "./table";
@@ -46,7 +46,7 @@ export interface Stored {
 /** The manual does not show this file, and git ignores it. */
 type Local = "seatsReal";
 
-const pathOf = (name: keyof Stored | Local): string => resolve(ROOT, "bench", `${name}.json`);
+const pathOf = (name: keyof Stored | Local): string => resolve(ROOT, "tools/bench/results", `${name}.json`);
 
 export const readFigures = <K extends keyof Stored>(name: K): Stored[K] =>
   JSON.parse(readFileSync(pathOf(name), "utf8")) as Stored[K];
@@ -82,7 +82,13 @@ export function staleResults(): readonly StaleResult[] {
     if (old === undefined) return [];
     const { commit, release, rulesVersion } = old;
     return [
-      { file: `tools/bench/results/${name}.json`, command: `npm run bench -- all --only ${name}`, commit, release, rulesVersion },
+      {
+        file: `tools/bench/results/${name}.json`,
+        command: `npm run bench -- all --only ${name}`,
+        commit,
+        release,
+        rulesVersion,
+      },
     ];
   });
   return [...campaign, ...benchmarks];

@@ -2,8 +2,8 @@
 
 import type { ChildProcess } from "node:child_process";
 import { resolve } from "node:path";
-import { programArgs, ROOT } from "@/lib/cli/tools";
 import { removeTreeSync } from "@/lib/base/files/rename";
+import { ROOT, scriptArgs } from "@/lib/cli/tools";
 import { freePort } from "@/tools/harness/ports";
 import { responds, startProcess } from "@/tools/harness/process";
 
@@ -33,7 +33,7 @@ export async function serveBundle(
   // Servers of tests share the checkout, and must not inherit each other's tables.
   const data = resolve(checkout, ".data/tests", String(chosen));
   const env = { GATEWAY_DATA: data, ...more, PORT: String(chosen), HOSTNAME: "127.0.0.1" };
-  const program = programArgs("lib/commands/start.ts", checkout);
+  const program = scriptArgs("start", checkout);
   const server = startProcess(process.execPath, program, { cwd: checkout, env, stdout: "ignore" });
   const end = async (signal: "SIGTERM" | "SIGKILL"): Promise<void> => {
     await server.end(signal);

@@ -7,13 +7,13 @@
 import { createHash } from "node:crypto";
 import { mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { dirname, join, resolve, sep } from "node:path";
+import { removeTreeSync } from "@/lib/base/files/rename";
 import { sourcesFingerprint } from "@/lib/cli/build/bundle";
 import { type Contents, digestOf, fileName, LIST, SDK_FOLDER } from "@/lib/cli/build/offers";
 import { ownParts } from "@/lib/cli/build/parts";
 import { releasedManual } from "@/lib/cli/build/releasedManual";
 import { copyTree } from "@/lib/cli/copyTree";
 import { ROOT } from "@/lib/cli/tools";
-import { removeTreeSync } from "@/lib/base/files/rename";
 import { type ManualFiles, PUBLIC_PATHS } from "@/lib/server/published/files";
 import { bundleCommand } from "./command";
 import { licensesOf, pageFiles } from "./licenses";

@@ -6,8 +6,8 @@ import { writeFileSync } from "node:fs";
 import { isBuiltin } from "node:module";
 import { join } from "node:path";
 import { type BuildOptions, build, type Plugin } from "esbuild";
-import type { DevnetThread } from "@/lib/commands/entry";
 import { ROOT } from "@/lib/cli/tools";
+import type { DevnetThread } from "@/lib/commands/entry";
 import { bundledIn } from "./licenses";
 
 /** The server and the validators have one entry, which imports the code of only one of them. */

@@ -3,8 +3,8 @@ import { execFileSync } from "node:child_process";
 import { mkdtempSync, readFileSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, posix, resolve } from "node:path";
-import { ROOT, toolEntry } from "@/lib/cli/tools";
 import { removeTreeSync } from "@/lib/base/files/rename";
+import { ROOT, toolEntry } from "@/lib/cli/tools";
 
 /** `import … from "./x"` and `export … from "./x"`, over as many lines as they take. */
 const FROM_BESIDE = /^(?:import|export)\b[^;]*?\bfrom "(\.\/\w+)";\n/gm;

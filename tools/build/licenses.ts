@@ -2,8 +2,8 @@
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { build, type Metafile } from "esbuild";
-import { ROOT } from "@/lib/cli/tools";
 import multicall3 from "@/extras/ethereum/chain/multicall3.json" with { type: "json" };
+import { ROOT } from "@/lib/cli/tools";
 import { WASM_MODULES } from "./wasm";
 
 const SQLITE = "@sqlite.org/sqlite-wasm";

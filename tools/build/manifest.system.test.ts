@@ -5,9 +5,9 @@ import { mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from "n
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { expect, test } from "vitest";
+import { testFolder } from "@/lib/base/files/testing/folders";
 import { copyReleasedManual } from "@/lib/cli/build/releasedManual";
 import { ROOT } from "@/lib/cli/tools";
-import { testFolder } from "@/lib/base/files/testing/folders";
 
 const PROGRAM = "tools/commands/postpack.ts";
 const TARBALL = "sample-1.0.0.tgz";

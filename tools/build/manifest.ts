@@ -9,9 +9,9 @@ import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync
 import { tmpdir } from "node:os";
 import { dirname, join, resolve } from "node:path";
 import { extract } from "tar";
+import { writeDurably } from "@/lib/base/files/durable";
 import { releasedManual } from "@/lib/cli/build/releasedManual";
 import { tarballOf } from "@/lib/cli/build/tarball";
-import { writeDurably } from "@/lib/base/files/durable";
 
 /** npm also packs every file at the top whose name begins with README. */
 const MAY_BE_USERS = /^(docs\/|examples\/|readme)/i;

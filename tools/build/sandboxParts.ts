@@ -54,9 +54,12 @@ export async function styles(): Promise<string> {
   const from = resolve(ROOT, "app/globals.css");
   const tailwindOptions = { base: resolve(ROOT, "components"), optimize: { minify: true } };
   // Tailwind has its own copy of PostCSS, and so of its types.
-  const { css } = await postcss(tailwind(tailwindOptions) as AcceptedPlugin).process(readFileSync(from, "utf8"), {
-    from,
-  });
+  const { css } = await postcss(tailwind(tailwindOptions) as AcceptedPlugin).process(
+    `${readFileSync(from, "utf8")}\n@source "../extras/sandbox/ui";`,
+    {
+      from,
+    },
+  );
   return css;
 }
 

@@ -11,11 +11,11 @@ import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { gzipSync } from "node:zlib";
 import { build, type Plugin } from "esbuild";
+import { removeTreeSync } from "@/lib/base/files/rename";
 import { VERSION } from "@/lib/base/version";
 import { releasedManual } from "@/lib/cli/build/releasedManual";
 import { tarballOf } from "@/lib/cli/build/tarball";
 import { ROOT } from "@/lib/cli/tools";
-import { removeTreeSync } from "@/lib/base/files/rename";
 import { declarations } from "./declarations";
 import { bundledIn, licensesOf } from "./licenses";
 
@@ -55,27 +55,23 @@ export async function buildSdk(folder: string): Promise<Buffer> {
   return tarballOf(folder, readdirSync(folder).toSorted());
 }
 
-/** The other files share the first one's client and error class, and use the program's own viem. */
-const IMPORT_INSTEAD: Plugin = {
-  name: "import-instead",
-  setup({ onResolve }) {
-    const index = { path: "./index.mjs", external: true, sideEffects: false };
-    onResolve({ filter: /^viem(\/op-stack)?$/ }, () => ({ external: true }));
-    onResolve({ filter: /^@\/lib\/sdk\/error$/ }, () => index);
-    onResolve({ filter: /^\.\/(index|error)$/ }, ({ resolveDir }) =>
-      resolveDir === resolve(ROOT, "extras/sdk") ? index : undefined,
-    );
-  },
-};
-const TYPE_IMPORTS = { viem: "viem", "./index": "./index.js" };
+const TYPE_IMPORTS = { viem: "viem", "@/extras/sdk/index": "./index.js" };
 
-const MODULES_APART: Plugin = {
-  name: "modules-apart",
+/** The files import each other, so all share one client and one error class. They use the program's own viem. */
+const importsOf = (own: string): Plugin => ({
+  name: "imports",
   setup({ onResolve }) {
-    for (const [file, entry] of Object.entries(MODULES))
-      onResolve({ filter: new RegExp(`^@/${entry}$`) }, () => ({ path: `./${file}`, external: true }));
+    const sources = [...Object.entries(MODULES), ["index.mjs", "extras/sdk/error"] as const];
+    onResolve({ filter: /^viem(\/op-stack)?$/ }, () => ({ external: true }));
+    onResolve({ filter: /^[@.]\// }, ({ path, resolveDir, kind }) => {
+      const source = resolve(path.startsWith("@") ? ROOT : resolveDir, path.slice(2));
+      const [file = own] = sources.find(([, entry]) => resolve(ROOT, entry) === source) ?? [];
+      return file === own || kind === "entry-point"
+        ? undefined
+        : { path: `./${file}`, external: true, sideEffects: false };
+    });
   },
-};
+});
 
 /** Resolves to the bundled files. */
 async function buildModule(folder: string, file: string, entry: string): Promise<readonly string[]> {
@@ -84,7 +80,7 @@ async function buildModule(folder: string, file: string, entry: string): Promise
     absWorkingDir: ROOT,
     entryPoints: [`${entry}.ts`],
     outfile: join(folder, file),
-    plugins: file === "index.mjs" ? [MODULES_APART] : [MODULES_APART, IMPORT_INSTEAD],
+    plugins: [importsOf(file)],
     bundle: true,
     minify: true,
     // Node prints the whole line that threw an error which nobody catches.

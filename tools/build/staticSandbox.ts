@@ -3,8 +3,8 @@ import { copyFileSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, w
 import { join, resolve } from "node:path";
 import { gzipSync } from "node:zlib";
 import { build } from "esbuild";
-import { sourcesFingerprint } from "@/lib/cli/build/bundle";
 import { COMPRESSED, SINGLE_FILE } from "@/extras/sandbox/cli/sandboxExport";
+import { sourcesFingerprint } from "@/lib/cli/build/bundle";
 import { ROOT } from "@/lib/cli/tools";
 import { BROWSER_CHECK } from "@/lib/server/http/browserCheck";
 import { bundledIn, licensesOf } from "./licenses";

@@ -1,9 +1,9 @@
 import { appendFileSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
+import { testFolder } from "@/lib/base/files/testing/folders";
 import { copyTree } from "@/lib/cli/copyTree";
 import { ROOT } from "@/lib/cli/tools";
-import { testFolder } from "@/lib/base/files/testing/folders";
 import { acceptTemplates, HASHES_FILE, writeTemplates } from "./templates";
 
 test("the package has every deployment template, and its Dockerfile copies only the tarball, not the sources", () => {

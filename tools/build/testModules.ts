@@ -10,8 +10,8 @@ import { emitDeclarations } from "./declarations";
 import { bundledIn } from "./licenses";
 import { reachableTypes } from "./reachableTypes";
 
-const MODULES = ["devnet", "playwright"];
-const ENTRIES = MODULES.map((name) => `lib/${name}/index`);
+const MODULES = { devnet: "extras/devnet/index", playwright: "lib/playwright/index" };
+const ENTRIES = Object.values(MODULES);
 const SOURCES = ENTRIES.map((entry) => `${entry}.ts`);
 const PEER = "@playwright/test";
 
@@ -20,7 +20,7 @@ export async function buildTestModules(folder: string): Promise<readonly string[
   const { metafile } = await build({
     metafile: true,
     absWorkingDir: ROOT,
-    entryPoints: SOURCES,
+    entryPoints: Object.entries(MODULES).map(([name, entry]) => ({ in: `${entry}.ts`, out: `${name}/index` })),
     outdir: folder,
     bundle: true,
     format: "cjs",
@@ -34,12 +34,10 @@ export async function buildTestModules(folder: string): Promise<readonly string[
     mkdirSync(dirname(join(folder, path)), { recursive: true });
     writeFileSync(join(folder, path), text);
   };
-  for (const name of [...MODULES, "types"]) write(`${name}/package.json`, `${JSON.stringify({ type: "commonjs" })}\n`);
-  for (const name of MODULES)
-    write(
-      `${name}/index.d.ts`,
-      `/// <reference lib="esnext.disposable" />\nexport * from "../types/lib/${name}/index.js";\n`,
-    );
+  for (const name of [...Object.keys(MODULES), "types"])
+    write(`${name}/package.json`, `${JSON.stringify({ type: "commonjs" })}\n`);
+  for (const [name, entry] of Object.entries(MODULES))
+    write(`${name}/index.d.ts`, `/// <reference lib="esnext.disposable" />\nexport * from "../types/${entry}.js";\n`);
   // With one copy of the types, a devnet of one module fits the other.
   const types = emitDeclarations(SOURCES, (read) => reachableTypes(ENTRIES, read, [PEER]));
   for (const [module, text] of types) write(`types/${module}.d.ts`, text);

@@ -1,8 +1,8 @@
 import { gunzipSync } from "node:zlib";
 import { expect, test } from "vitest";
 import evm from "@/extras/ethereum/engine/wasm/module.json" with { type: "json" };
-import { FILE_POLICY } from "@/lib/server/http/policy";
 import built from "@/lib/protocol/crypto/wasm/module.json" with { type: "json" };
+import { FILE_POLICY } from "@/lib/server/http/policy";
 import { WASM_MODULES, wasmSourcesFingerprint } from "./wasm";
 
 test("the committed WebAssembly was built from the current sources (if not, run `npm run wasm`)", () => {

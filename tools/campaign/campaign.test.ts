@@ -1,7 +1,7 @@
 /** Resuming, failures and changes of the code, with steps that start no process. */
 import { expect, test } from "vitest";
 import { VERSION } from "@/lib/base/version";
-import type { CampaignRun } from "@/tools/bench/results";
+import type { CampaignRun } from "@/tools/bench/runTables";
 import { readFigures } from "@/tools/bench/stored";
 import { type Ended, type Outcome, runCampaign } from "./campaign";
 import { firstSeedOf, KINDS, type Kind, type Lane, minutesOf } from "./plan";

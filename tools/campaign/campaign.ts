@@ -1,7 +1,7 @@
 /** Runs the steps that have not ended on the current code, and publishes each kind's result once all its steps have ended. */
 import { present } from "@/lib/base/assert";
 import type { Origin } from "@/tools/bench/origin";
-import { type CampaignRun, resultLabel } from "@/tools/bench/results";
+import { type CampaignRun, resultLabel } from "@/tools/bench/runTables";
 import { type Kind, type Lane, type Step, stepsOf, typed } from "./plan";
 
 export interface Ended {

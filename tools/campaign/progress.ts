@@ -28,7 +28,7 @@ export function openProgress(folder: string) {
 /** The campaign writes to the first two, and runs none of these files. */
 const IGNORED = [":!bench", ":!docs", ":!*.md", ":!*.test.ts", ":!*.test.tsx"];
 /** An untracked file counts only in these folders, so that a log in the root folder does not. */
-const SOURCES = ["app", "components", "e2e", "lib", "public", "tools"];
+const SOURCES = ["app", "components", "e2e", "extras", "lib", "public", "tools"];
 
 /**
  * SHA-256 of the names and contents of a checkout's code, committed or not. Unlike the fingerprint of a build, it covers the

@@ -73,7 +73,13 @@ test("the test campaign's hash of the checkout changes with the code, but not wi
     git("init");
     for (const path of ["lib/a.ts", "tools/a.ts", "e2e/a.spec.ts"]) expect(changes(path, false), path).toBe(true);
     expect(changes("package.json", true)).toBe(true);
-    for (const path of ["lib/a.ts", "docs/a.png", "lib/README.md", "tools/bench/results/campaign.json", "lib/a.test.ts"])
+    for (const path of [
+      "lib/a.ts",
+      "docs/a.png",
+      "lib/README.md",
+      "tools/bench/results/campaign.json",
+      "lib/a.test.ts",
+    ])
       expect(changes(path, true), path).toBe(false);
     expect(changes("campaign.log", false)).toBe(false);
   }));

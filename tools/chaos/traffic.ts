@@ -3,9 +3,9 @@
  * once. A few are sealed, and count as final only when they are opened.
  */
 import { setTimeout as pause } from "node:timers/promises";
-import { messageOf } from "@/lib/base/messageOf";
 import type { Client } from "@/extras/sdk/api";
 import type { RoundtableFault, Submitted } from "@/extras/sdk/values";
+import { messageOf } from "@/lib/base/messageOf";
 
 export interface Traffic {
   readonly accepted: number;

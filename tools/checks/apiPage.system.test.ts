@@ -4,9 +4,9 @@ import { once } from "node:events";
 import { readFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { ROOT } from "@/lib/cli/tools";
 import { type Served, serveOverSockets } from "@/extras/gateway/testing/sockets";
 import { startTestGateway, type TestGateway } from "@/extras/gateway/testing/testGateway";
+import { ROOT } from "@/lib/cli/tools";
 import { blocksIn } from "./markdown";
 
 const page = readFileSync(resolve(ROOT, "docs/reference/http-api.md"), "utf8");

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { present } from "@/lib/base/assert";
 import { advance, createSandbox, perform } from "@/extras/sandbox/table";
+import { present } from "@/lib/base/assert";
 import { votingOf } from "@/lib/page/selectors/quorum";
 import { SETTINGS } from "@/lib/validator/port/sandbox";
 

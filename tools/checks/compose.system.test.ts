@@ -3,7 +3,7 @@ import { execFileSync, spawnSync } from "node:child_process";
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { programArgs, ROOT } from "@/lib/cli/tools";
+import { ROOT, scriptArgs } from "@/lib/cli/tools";
 import { PROXY } from "@/lib/server/settings/variables";
 import { COMPOSE_FILE, readServices } from "./composeFile";
 
@@ -20,7 +20,7 @@ test("the Compose file runs a server, four validators and a gateway, and uses on
   });
   expect(used.map(({ name }) => name).join(" ")).toBe("start validator validator validator validator gateway");
   for (const name of new Set(used.map((each) => each.name))) {
-    const help = execFileSync(process.execPath, [...programArgs(`lib/cli/commands/${name}.ts`), "--help"]);
+    const help = execFileSync(process.execPath, [...scriptArgs(name), "--help"]);
     const known = Array.from(String(help).matchAll(/^ +(\S+)/gm), ([, word]) => word);
     // Every command reads these, so no help lists them.
     known.push(...Object.keys(PROXY).map((variable) => variable.toLowerCase()));

@@ -85,7 +85,7 @@ describe.each(PAGES)("%s", (path) => {
 
   test("mentions only files that exist", () => {
     const files = code.filter((text) =>
-      /^(app|bench|components|docs|e2e|examples|lib|public|tools)\/[\w./[\]-]*$/.test(text),
+      /^(app|components|docs|e2e|examples|extras|lib|public|tools)\/[\w./[\]-]*$/.test(text),
     );
     expect(files.filter((file) => !existsSync(resolve(ROOT, file)))).toEqual([]);
   });

@@ -1,12 +1,12 @@
 /** The bridge's main story, on a devnet's practice L1. extras/bridge/cli/exits.system.test.ts has the other ways to fail. */
 import { parseEther } from "viem";
 import { expect, onTestFinished, test } from "vitest";
-import { present } from "@/lib/base/assert";
 import { httpCall } from "@/extras/bridge/l1/call";
 import { readStatus } from "@/extras/bridge/l1/read";
 import { validatorsOf } from "@/extras/devnet/control";
 import { DEVELOPMENT_ACCOUNTS } from "@/extras/ethereum/development/keys";
 import { escapeBalance, freezePortal } from "@/extras/sdk/ethereum/viem";
+import { present } from "@/lib/base/assert";
 import { bridgeUser } from "@/tools/harness/bridgeUser";
 import { startEvmDevnet } from "@/tools/harness/devnet";
 

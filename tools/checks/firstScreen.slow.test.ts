@@ -4,11 +4,11 @@
  */
 
 import { expect, test } from "vitest";
-import { present } from "@/lib/base/assert";
+import { LIVING_SETTINGS, LIVING_SPEED, SILENT, SUBMIT_MS } from "@/extras/sandbox/page/livingTable";
 import { advance, createSandbox, perform, type Sandbox } from "@/extras/sandbox/table";
 import { copyOf } from "@/extras/sandbox/timeline";
+import { present } from "@/lib/base/assert";
 import { hasFailed, nextToSilence, silenceOf, silenceStage } from "@/lib/page/selectors/silence";
-import { LIVING_SETTINGS, LIVING_SPEED, SILENT, SUBMIT_MS } from "@/extras/sandbox/page/livingTable";
 import { paymentOf } from "@/lib/validator/port/samplePayments";
 
 const STORY_MS = 30_000 * LIVING_SPEED;

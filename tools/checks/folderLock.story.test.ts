@@ -5,8 +5,8 @@ import { cp } from "node:fs/promises";
 import { join } from "node:path";
 import { Worker } from "node:worker_threads";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { programArgs } from "@/lib/cli/tools";
 import { acquireLock, guardOf } from "@/extras/headless/fileLock";
+import { programArgs } from "@/lib/cli/tools";
 import { openWorkspace, type Workspace } from "@/tools/harness/workspace";
 
 const HOLDER = programArgs("tools/checks/lockHolder.ts");

@@ -5,9 +5,9 @@ import { ownPart } from "@/lib/page/selectors/ownPart";
 import { explainRound } from "@/lib/page/state/history/explainRound";
 import { explainTogether } from "@/lib/page/state/history/explainTogether";
 import { EDGE_CASES } from "@/lib/page/state/lab/edgeCases";
+import { PRESETS } from "@/lib/protocol/chain/params";
 import { paymentOf } from "@/lib/validator/port/samplePayments";
 import type { Settings } from "@/lib/validator/port/sandbox";
-import { PRESETS } from "@/lib/protocol/chain/params";
 import { createFourTable, type FourTable, SEATS, unsentIn } from "./fourTable";
 
 const { idleMs, roundMs } = PRESETS.steady;

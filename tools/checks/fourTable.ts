@@ -1,17 +1,18 @@
 /** Test support: a simulated table of four, with the recording that each validator's page would have. */
-import { present } from "@/lib/base/assert";
+
 import { contentIn } from "@/extras/sandbox/blocks";
 import { advance, createSandbox, idOfNext, perform, type Seen, wallMs } from "@/extras/sandbox/table";
-import { advance as advancePlay, beginPlay, type Play, withResult } from "@/lib/scenarios/play";
-import type { Scenario } from "@/lib/scenarios/scenario";
+import { present } from "@/lib/base/assert";
 import { txLine } from "@/lib/page/selectors/blockRow";
 import type { Stage } from "@/lib/page/selectors/roundSteps";
 import type { Moment, Recording } from "@/lib/page/state/history/explainTogether";
 import { viewAtStep } from "@/lib/page/state/history/walk";
-import { type Command, SETTINGS, type Settings } from "@/lib/validator/port/sandbox";
 import type { TxId } from "@/lib/protocol/chain/ids";
+import { advance as advancePlay, beginPlay, type Play, withResult } from "@/lib/scenarios/play";
+import type { Scenario } from "@/lib/scenarios/scenario";
 import { createHistory } from "@/lib/trace/history";
 import type { View } from "@/lib/trace/view";
+import { type Command, SETTINGS, type Settings } from "@/lib/validator/port/sandbox";
 
 export const SEATS = [0, 1, 2, 3];
 /** As often as the lab looks at a live table. */

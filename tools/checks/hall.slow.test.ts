@@ -4,27 +4,27 @@
  * here because only this layer may import both sides.
  */
 import { expect, test } from "vitest";
+import { createFetchStream } from "@/extras/headless/stream";
 import { toHex } from "@/lib/base/bytes";
-import { CHARGED_HEADER, receiptOf } from "@/lib/server/http/door";
 import { createDispatch } from "@/lib/network/links/dispatch";
 import { createMesh } from "@/lib/network/links/mesh";
 import type { LinkFactory } from "@/lib/network/links/ports";
 import { createMemoryNetwork } from "@/lib/network/links/testing/memoryLinks";
 import { createVirtualTime, type VirtualTime } from "@/lib/network/links/testing/virtualTime";
-import { ENDPOINT_COST } from "@/lib/server/costs";
-import { charge, contextOf, createHub, sweep } from "@/lib/server/hub";
-import { createRoutes, ROUTES } from "@/lib/server/routes";
-import { attach } from "@/lib/server/streams/stream";
+import { PULSE_MS } from "@/lib/network/meshPort";
 import type { SessionId, StreamId } from "@/lib/network/signaling/fields";
 import { readIceServers } from "@/lib/network/signaling/ice";
 import { GENESIS_HEADER, type Presence } from "@/lib/network/signaling/presence";
 import { problemOf } from "@/lib/network/signaling/problem";
 import { createSignalingClient } from "@/lib/network/signaling/signaling";
 import type { FromStream } from "@/lib/network/signaling/signalingPort";
-import { PULSE_MS } from "@/lib/network/meshPort";
 import type { PublicKey } from "@/lib/protocol/chain/ids";
 import { createChannelHalf } from "@/lib/protocol/crypto/encryptedChannel";
-import { createFetchStream } from "@/extras/headless/stream";
+import { ENDPOINT_COST } from "@/lib/server/costs";
+import { CHARGED_HEADER, receiptOf } from "@/lib/server/http/door";
+import { charge, contextOf, createHub, sweep } from "@/lib/server/hub";
+import { createRoutes, ROUTES } from "@/lib/server/routes";
+import { attach } from "@/lib/server/streams/stream";
 
 const EPOCH_MS = 1_700_000_000_000;
 const SEED = 7;

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { present } from "@/lib/base/assert";
 import { advance, createSandbox } from "@/extras/sandbox/table";
+import { present } from "@/lib/base/assert";
 import { gapsAroundMissedTurns, withAbsences } from "@/lib/page/selectors/gridGaps";
 import { gridRows } from "@/lib/page/selectors/gridRows";
 import { gridColumns } from "@/lib/page/selectors/roundsGrid";

@@ -1,18 +1,18 @@
 /** Plays the edge cases at a simulated table, and compares each step's text with the view that it displays. */
 import { expect, test } from "vitest";
-import { present } from "@/lib/base/assert";
 import { advance, createSandbox, perform, type Seen, wallMs, watch } from "@/extras/sandbox/table";
-import { SCENARIOS } from "@/lib/scenarios/all";
+import { present } from "@/lib/base/assert";
 import { createDisplayedView } from "@/lib/page/state/display/displayedView";
 import { createPlayer } from "@/lib/page/state/history/player";
 import { createWalk } from "@/lib/page/state/history/walk";
 import { holdFailures } from "@/lib/page/state/lab/holdFailures";
 import { createLab } from "@/lib/page/state/lab/lab";
 import { moveOn, screenOf } from "@/lib/page/state/presenting/lesson";
-import { type Command, SETTINGS } from "@/lib/validator/port/sandbox";
 import { PRESETS } from "@/lib/protocol/chain/params";
+import { SCENARIOS } from "@/lib/scenarios/all";
 import { createHistory } from "@/lib/trace/history";
 import { currentRound } from "@/lib/trace/phase";
+import { type Command, SETTINGS } from "@/lib/validator/port/sandbox";
 import { initialState } from "@/lib/validator/session/state";
 import { createTabStore } from "@/lib/validator/session/store";
 

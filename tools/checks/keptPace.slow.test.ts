@@ -1,10 +1,10 @@
 /** A simulated table without transactions, which seat 0 wakes when its Live view would. */
 import { expect, test } from "vitest";
-import { present } from "@/lib/base/assert";
 import { advance, createSandbox, perform, watch } from "@/extras/sandbox/table";
+import { present } from "@/lib/base/assert";
 import { wakingOccasion } from "@/lib/page/state/display/useKeptPace";
-import { SETTINGS } from "@/lib/validator/port/sandbox";
 import { phaseOf } from "@/lib/trace/phase";
+import { SETTINGS } from "@/lib/validator/port/sandbox";
 
 test.each([
   ["never goes idle", "steady", false],

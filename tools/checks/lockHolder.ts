@@ -1,6 +1,7 @@
 /** Takes the lock that its argument names, prints `taken` or the refusal, and runs until its standard input closes. */
-import { messageOf } from "@/lib/base/messageOf";
+
 import { acquireLock } from "@/extras/headless/fileLock";
+import { messageOf } from "@/lib/base/messageOf";
 
 // Root can write to every file. A first lock loads the native module, because the checkout may be private.
 if (process.argv[3] === "unprivileged" && process.getuid?.() === 0) {

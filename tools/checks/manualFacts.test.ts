@@ -6,13 +6,12 @@ import { ROOT } from "@/lib/cli/tools";
 import { AMENDABLE } from "@/lib/protocol/chain/amendment";
 import type { EvmParams } from "@/lib/protocol/chain/evmParams";
 import type { Params } from "@/lib/protocol/chain/params";
-import { LAYERS } from "@/tools/layers/layers";
 import { readSources } from "@/tools/testing/sources";
 import { PAGES, read } from "./docPages";
 import { codeIn, firstCellsIn, sectionOf } from "./markdown";
 
 const sources = readSources();
-const READMES = ["components", "lib", "tools"].flatMap((folder) =>
+const READMES = ["components", "extras", "lib", "tools"].flatMap((folder) =>
   readdirSync(resolve(ROOT, folder), { recursive: true, encoding: "utf8" })
     .filter((name) => name.endsWith("README.md"))
     .map((name) => `${folder}/${name.replaceAll("\\", "/")}`),
@@ -20,27 +19,14 @@ const READMES = ["components", "lib", "tools"].flatMap((folder) =>
 
 describe("the folders listed in architecture.md", () => {
   const order = firstCellsIn(sectionOf(read("docs/internals/architecture.md"), "Folders")).flatMap(codeIn);
-  const topOf = (path: string): string => path.split("/", path.startsWith("lib/") ? 2 : 1).join("/");
+  const topOf = (path: string): string => path.split("/", /^(lib|extras)\//.test(path) ? 2 : 1).join("/");
   const isTestCode = (path: string): boolean => /\.test\.tsx?$|\/testing(\/|\.ts$|$)/.test(path);
   const upward = (from: string, imported: readonly string[]): readonly string[] =>
     imported.filter((to) => order.indexOf(topOf(to)) > order.indexOf(topOf(from))).map((to) => `${from}: ${to}`);
 
-  test("are exactly the top-level folders of the import rules (LAYERS)", () => {
-    expect(order.toSorted()).toEqual([...new Set(Object.keys(LAYERS).map(topOf))].sort());
-  });
-
-  test("are allowed to import only folders that are listed earlier", () => {
-    const found = Object.entries(LAYERS).flatMap(([from, { folders }]) => {
-      const allowed = folders.map((name) => (name in LAYERS ? name : `lib/${name}`));
-      return isTestCode(from) ? [] : upward(from, allowed);
-    });
-    expect(found).toEqual([]);
-  });
-
-  test("begin with the core folders, which come before extras/ethereum and extras/bridge", () => {
-    const rows: string[] = read("docs/internals/architecture.md").match(/^\|[^|\n]+(?=\| core +\|)/gm) ?? [];
-    const firstOptional = Math.min(order.indexOf("extras/ethereum"), order.indexOf("extras/bridge"));
-    expect(rows.flatMap(codeIn)).toEqual(order.slice(0, firstOptional));
+  test("are all folders with sources", () => {
+    const folders = sources.filter(({ path }) => /^(?!public)\w+\//.test(path)).map(({ path }) => topOf(path));
+    expect(order.toSorted()).toEqual([...new Set(folders)].sort());
   });
 
   const product = sources.filter(({ path }) => order.includes(topOf(path)) && !isTestCode(path));
@@ -50,7 +36,6 @@ describe("the folders listed in architecture.md", () => {
     ...(text.match(/(?<=new URL\(")\.[^"]+\.ts(?=")/g) ?? []).map((file) => posix.join(posix.dirname(path), file)),
   ];
 
-  // The table allows some folders all of lib, so only their sources show where they belong.
   test("import files and start workers only from folders that are listed earlier", () => {
     expect(product.flatMap((source) => upward(source.path, usedBy(source)))).toEqual([]);
   });

@@ -8,7 +8,7 @@ import { BROWSER_CHECK } from "@/lib/server/http/browserCheck";
 import { readSources } from "@/tools/testing/sources";
 
 const NODE_ONLY =
-  /^(tools|e2e|app\/api|lib\/(cli|files|gateway|playwright|settings|bridge\/relay|network\/(http|postgres|server)|validator\/headless))\/|\/testing\/|\.test\./;
+  /^(tools|e2e|app\/api|lib\/(base\/files|playwright|server)|extras\/(bridge\/relayer|gateway|headless|postgres))\/|\/(cli|commands|testing)\/|\.test\./;
 const sources = readSources().filter(({ path }) => !NODE_ONLY.test(path));
 
 test.each([

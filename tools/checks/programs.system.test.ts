@@ -3,13 +3,11 @@
  * is broken once, with the real configurations and the real compiler.
  */
 import { execFileSync } from "node:child_process";
-import { copyFileSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { copyFileSync, mkdirSync, writeFileSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
-import { beforeAll, describe, expect, test } from "vitest";
-import { ROOT, toolEntry } from "@/lib/cli/tools";
+import { beforeAll, expect, test } from "vitest";
 import { suiteFolder } from "@/lib/base/files/testing/folders";
-import { LAYERS } from "@/tools/layers/layers";
-import type { Layer } from "@/tools/layers/protocolLayers";
+import { ROOT, toolEntry } from "@/lib/cli/tools";
 
 const PROGRAMS = { core: "lib/tsconfig.core.json", worker: "lib/tsconfig.worker.json", page: "tsconfig.json" } as const;
 
@@ -47,24 +45,6 @@ test.each(PLANTS.map((plant) => [plant[2] ? "rejects" : "accepts", ...plant] as 
     expect(refused.has(path)).toBe(expected);
   },
 );
-
-describe("the list of layers (LAYERS)", () => {
-  const layers: readonly (readonly [string, Layer])[] = Object.entries(LAYERS);
-
-  // tsconfig.json includes every folder, without the entries of workers.
-  const narrow = Object.entries(PROGRAMS).filter(([program]) => program !== "page");
-
-  test.each(narrow)("has the same folders for %s code as %s includes", (program, file) => {
-    const { include } = JSON.parse(readFileSync(resolve(ROOT, file), "utf8")) as { include: string[] };
-    const listed = include
-      .filter((glob) => glob.endsWith("/**/*"))
-      .map((glob) => `lib/${glob.slice(0, -"/**/*".length)}`);
-    const folders = layers.filter(([, layer]) => layer.program === program).map(([folder]) => folder);
-    // The pattern of a folder covers its subfolders.
-    const expected = folders.filter((folder) => !folders.some((parent) => folder.startsWith(`${parent}/`)));
-    expect(listed.toSorted()).toEqual(expected.toSorted());
-  });
-});
 
 /** The files in which the compiler finds an error. */
 function compile(config: string): readonly string[] {

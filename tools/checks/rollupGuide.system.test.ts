@@ -6,11 +6,11 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout } from "node:timers/promises";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { programArgs, ROOT } from "@/lib/cli/tools";
-import { testFolder } from "@/lib/base/files/testing/folders";
-import { seededDraw } from "@/lib/protocol/chain/testing/samples";
 import type { Client } from "@/extras/sdk/api";
 import { createClient } from "@/extras/sdk/client";
+import { testFolder } from "@/lib/base/files/testing/folders";
+import { programArgs, ROOT } from "@/lib/cli/tools";
+import { seededDraw } from "@/lib/protocol/chain/testing/samples";
 import { startEvmDevnet } from "@/tools/harness/devnet";
 import { type Started, startProcess } from "@/tools/harness/process";
 import { blocksIn } from "./markdown";
@@ -88,7 +88,9 @@ test.skipIf(!canRun).each([
 /** Returns a function that starts the node, always in the same folder. */
 function installNode(link: string, stdout: (line: string) => void): () => Started {
   const cwd = mkdtempSync(join(tmpdir(), "roundtable-rollup-"));
-  const command = [process.execPath, ...programArgs("extras/sdk/commands/follow.ts")].map((word) => `'${word}'`).join(" ");
+  const command = [process.execPath, ...programArgs("extras/sdk/commands/follow.ts")]
+    .map((word) => `'${word}'`)
+    .join(" ");
   writeFileSync(join(cwd, "roundtable"), `#!/bin/sh\n[ "$1" = follow ] && shift && exec ${command} "$@"\n`, {
     mode: 0o755,
   });

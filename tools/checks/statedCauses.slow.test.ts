@@ -1,14 +1,14 @@
 /** Plays every scenario of the Lab, and compares the stated cause of each failed round with the injected fault. */
 
 import { expect, test } from "vitest";
-import { present } from "@/lib/base/assert";
 import { loadDapp } from "@/extras/sandbox/ethereum/dapp";
 import { createSandbox, perform, type Sandbox, type Seen, step, watch } from "@/extras/sandbox/table";
 import { playScenario } from "@/extras/sandbox/testing/playScenario";
-import { LISTED_SCENARIOS } from "@/lib/scenarios/groups";
-import type { Act } from "@/lib/scenarios/scenario";
+import { present } from "@/lib/base/assert";
 import { whyFailed } from "@/lib/page/selectors/whyFailed";
 import { explainRound } from "@/lib/page/state/history/explainRound";
+import { LISTED_SCENARIOS } from "@/lib/scenarios/groups";
+import type { Act } from "@/lib/scenarios/scenario";
 import type { Fault } from "@/lib/trace/fault";
 import { createHistory } from "@/lib/trace/history";
 

@@ -3,8 +3,8 @@ import { execFileSync, spawnSync } from "node:child_process";
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
-import { programArgs, ROOT } from "@/lib/cli/tools";
 import { testFolder } from "@/lib/base/files/testing/folders";
+import { ROOT, scriptArgs } from "@/lib/cli/tools";
 
 const FOLDER = join(ROOT, "examples/systemd");
 const hasSystemd = spawnSync("systemd-analyze", ["--version"]).status === 0;
@@ -13,8 +13,8 @@ describe.each(readdirSync(FOLDER))("%s", (name) => {
   const unit = readFileSync(join(FOLDER, name), "utf8");
 
   test("uses only options and variables that its command has", () => {
-    const [line = "", command] = /^ExecStart=roundtable (\w+).*/m.exec(unit) ?? [];
-    const help = execFileSync(process.execPath, [...programArgs(`lib/cli/commands/${command}.ts`), "--help"]);
+    const [line = "", command = ""] = /^ExecStart=roundtable (\w+).*/m.exec(unit) ?? [];
+    const help = execFileSync(process.execPath, [...scriptArgs(command), "--help"]);
     const used = [...(line.match(/--[\w-]+/g) ?? []), ...(unit.match(/(?<=Environment=)\w+/g) ?? [])];
     expect(String(help).match(/(?<=^ +)\S+/gm)).toEqual(expect.arrayContaining(used));
   });

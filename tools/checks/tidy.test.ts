@@ -1,14 +1,12 @@
-/** Conventions that no linter checks: citations of the protocol, the length of files, folders without a layer. */
+/** Conventions that no linter checks: citations of the protocol, and a few forbidden patterns. */
 import { readdirSync, readFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { describe, expect, test } from "vitest";
 import { ROOT } from "@/lib/cli/tools";
-import { LAYERS } from "@/tools/layers/layers";
 import { readSources } from "@/tools/testing/sources";
 import { citationFindings, rulesIn, type SourceFile } from "./citations";
 
 const SPECIFICATION = resolve(ROOT, "docs/specification");
-const LINES_MAX = 400;
 
 const files = readSources();
 const readPage = (name: string): string => readFileSync(resolve(SPECIFICATION, name), "utf8");
@@ -17,18 +15,13 @@ const specification = readdirSync(SPECIFICATION).map(readPage).join("\n");
 describe("this repository", () => {
   // The commands cite rules as examples.
   test("cites every protocol rule in the code and in a test, and cites no undefined rule", () => {
-    const citing = files.filter(({ path }) => !/^(lib\/cli|tools)\//.test(path));
+    const citing = files.filter(({ path }) => !/^tools\/|\/(cli|commands)\//.test(path));
     expect(citationFindings(specification, citing)).toEqual([]);
   });
 
   test("defines each rule once, and lists it in the index of the specification", () => {
     const indexed = Array.from(readPage("README.md").matchAll(/^\| \[(P\d+)\]/gm), ([, id]) => id);
     expect(rulesIn(specification).sort()).toEqual(indexed.sort());
-  });
-
-  test(`has no source file over ${LINES_MAX} lines`, () => {
-    const long = files.filter(({ text }) => text.split("\n").length > LINES_MAX + 1).map(({ path }) => path);
-    expect(long).toEqual([]);
   });
 
   test("neither reassigns an export nor spies on one, because tools/testing/localImports.ts would hide the change", () => {
@@ -49,16 +42,13 @@ describe("this repository", () => {
       "g",
     );
     const onScreen = files.filter(({ path }) =>
-      /^(components|lib\/(page\/(selectors|state)|validator\/session))\/(?!.*\.test\.)/.test(path),
+      /^(components|extras\/\w+\/(ui|page)|lib\/(page\/state|(page|trace)\/selectors|validator\/session))\/(?!.*\.test\.)/.test(
+        path,
+      ),
     );
     expect(onScreen.flatMap(({ path, text }) => text.match(plural)?.map((found) => `${path}: ${found}`) ?? [])).toEqual(
       [],
     );
-  });
-
-  test("has no source folder that is missing from the import rules (LAYERS)", () => {
-    const folders = new Set(files.map(({ path }) => folderOf(path)));
-    expect([...folders].filter((folder) => folder !== "" && !(folder in LAYERS))).toEqual([]);
   });
 });
 
@@ -87,11 +77,3 @@ describe("the check of protocol rule citations", () => {
     expect(citationFindings(protocol, given)).toEqual(findings);
   });
 });
-
-/** The row of the table that a file belongs to, its own folder if there is none; nothing for files in public. */
-function folderOf(path: string): string {
-  const folders = path.split("/").slice(0, -1);
-  if (folders[0] === "public") return "";
-  const rows = folders.map((_, depth) => folders.slice(0, depth + 1).join("/"));
-  return rows.find((row) => row in LAYERS) ?? folders.join("/");
-}

@@ -3,16 +3,16 @@ import { readFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { brotliDecompressSync } from "node:zlib";
 import { describe, expect, test } from "vitest";
-import { ROOT } from "@/lib/cli/tools";
 import { advance, createSandbox, perform, type Seen } from "@/extras/sandbox/table";
 import { forkOf } from "@/extras/simulator/campaigns/twins";
 import { run } from "@/extras/simulator/run";
 import { parseHeader, traceOfFailure } from "@/extras/simulator/traces/traceFile";
-import { SETTINGS } from "@/lib/validator/port/sandbox";
+import { ROOT } from "@/lib/cli/tools";
 import { type Fault, LIES, WITHHELD } from "@/lib/trace/fault";
 import { BEFORE_ALL } from "@/lib/trace/reduce";
 import type { TraceEvent } from "@/lib/trace/trace";
 import { baseLine, endLine, eventLine, headLine, readTraceFile, type TraceFile } from "@/lib/trace/traceFile";
+import { SETTINGS } from "@/lib/validator/port/sandbox";
 
 async function opened(text: string): Promise<TraceFile> {
   const read = await readTraceFile(text);

@@ -1,7 +1,8 @@
 /** `npm run bench -- api`: measures the HTTP API and the SDK on a table of four headless validators and a gateway. */
+
+import { STREAMS_MAX } from "@/extras/gateway/server/limits";
 import type { OptionSpec, Options } from "@/lib/cli/arguments";
 import { EXIT_USAGE, giveUp } from "@/lib/cli/command";
-import { STREAMS_MAX } from "@/extras/gateway/server/limits";
 import { LARGE_BYTES, measureCatchUp, measureLarge, measureOverload } from "@/tools/bench/api/capacity";
 import { parseNames, parseRates } from "@/tools/bench/api/options";
 import { findPackage, PACKAGE_OPTION } from "@/tools/bench/api/package";

@@ -1,8 +1,8 @@
 /** `npm run bench -- bridge`: measures deposits and withdrawals with viem, on a devnet with the practice L1. */
 import { setTimeout as pause } from "node:timers/promises";
 import { parseEther } from "viem";
-import type { OptionSpec, Options } from "@/lib/cli/arguments";
 import { DEVELOPMENT_ACCOUNTS } from "@/extras/ethereum/development/keys";
+import type { OptionSpec, Options } from "@/lib/cli/arguments";
 import { bridgeTable, meetsTargets } from "@/tools/bench/bridge";
 import { withDevnet } from "@/tools/bench/evm/nodes";
 import { commandNow, originNow } from "@/tools/bench/origin";

@@ -19,7 +19,10 @@ const OPTIONS = {
   seeds: { type: "integer", what: "runs of each situation, without --drawn", min: 1, max: 1_000, default: 10 },
   from: { type: "integer", what: "the first seed", min: 0, max: 1_000_000_000, default: 1 },
   json: { type: "flag", what: "print the results as JSON" },
-  save: { type: "flag", what: "store the results in tools/bench/results/ and update the docs, unless a row breaks a limit" },
+  save: {
+    type: "flag",
+    what: "store the results in tools/bench/results/ and update the docs, unless a row breaks a limit",
+  },
 } as const satisfies Record<string, OptionSpec>;
 
 process.exitCode = await runWith("bench timing", OPTIONS, (options) =>

@@ -10,7 +10,7 @@ import { programArgs, ROOT, toolEntry } from "@/lib/cli/tools";
 import { parseNames } from "@/tools/bench/api/options";
 import { originNow } from "@/tools/bench/origin";
 import { keepFigures } from "@/tools/bench/pages";
-import type { CampaignRun } from "@/tools/bench/results";
+import type { CampaignRun } from "@/tools/bench/runTables";
 import { readFigures } from "@/tools/bench/stored";
 import { runCampaign } from "@/tools/campaign/campaign";
 import { KINDS, minutesOf, type Step, stepsOf, typed } from "@/tools/campaign/plan";

@@ -5,12 +5,12 @@
 import type { StdioOptions } from "node:child_process";
 import { existsSync, readFileSync } from "node:fs";
 import { resolve } from "node:path";
+import { removeFileSync } from "@/lib/base/files/rename";
 import { err, ok, type Result } from "@/lib/base/result";
 import { upperMedian } from "@/lib/base/statistics";
 import { countOf } from "@/lib/base/words";
 import { runCommand } from "@/lib/cli/command";
 import { QUIET_ENV, ROOT, run, toolEntry } from "@/lib/cli/tools";
-import { removeFileSync } from "@/lib/base/files/rename";
 import { LIVE_SCENARIOS } from "@/lib/scenarios/all";
 import { helpText } from "@/tools/help";
 

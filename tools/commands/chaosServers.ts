@@ -2,8 +2,9 @@
  * `npm run chaos -- servers`: repeatedly kills web servers and their shared Postgres database, while clients create, join
  * and leave tables and send signaling messages. Fails if anything that a server acknowledged is lost.
  */
-import type { OptionSpec, Options } from "@/lib/cli/arguments";
+
 import { POSTGRES_FOLDER } from "@/extras/postgres/testing/postgres";
+import type { OptionSpec, Options } from "@/lib/cli/arguments";
 import { EXIT_UNAVAILABLE } from "@/tools/browser/stage";
 import { runWith } from "@/tools/help";
 import { startFleet } from "@/tools/servers/fleet";

@@ -7,10 +7,10 @@
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
+import { createClient } from "@/extras/sdk/client";
 import { countOf } from "@/lib/base/words";
 import type { OptionSpec, Options } from "@/lib/cli/arguments";
 import { SEALED_MAX_DEFAULT } from "@/lib/protocol/chain/params";
-import { createClient } from "@/extras/sdk/client";
 import { serveBundle } from "@/tools/browser/served";
 import { onServer } from "@/tools/browser/stage";
 import { buildProbe } from "@/tools/chaos/buildProbe";

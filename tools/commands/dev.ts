@@ -2,9 +2,9 @@
 import { exitSoon, runCommand } from "@/lib/cli/command";
 import type { Listening } from "@/lib/cli/server/listen";
 import type { Pages } from "@/lib/cli/server/serve";
+import { ROOT } from "@/lib/cli/tools";
 import { readFlags } from "@/lib/commands/serverSettings";
 import { runWebServer } from "@/lib/commands/webServer";
-import { ROOT } from "@/lib/cli/tools";
 import { helpText } from "@/tools/help";
 
 const USAGE = helpText("dev", "[options]", [], "Takes the options and the variables of `npm start`.");

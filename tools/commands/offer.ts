@@ -2,10 +2,10 @@
 import { existsSync, readdirSync } from "node:fs";
 import { constants, setPriority } from "node:os";
 import { dirname } from "node:path";
+import { PROCESSES } from "@/lib/base/files/processes";
+import { removeTreeSync, renameWithRetrySync } from "@/lib/base/files/rename";
 import { isBundleFresh } from "@/lib/cli/build/bundle";
 import { IN_BACKGROUND, OFFERED } from "@/lib/cli/build/offers";
-import { removeTreeSync, renameWithRetrySync } from "@/lib/base/files/rename";
-import { PROCESSES } from "@/lib/base/files/processes";
 import { assemblePackage } from "@/tools/build/assemble";
 
 // The server's first visitors come first.

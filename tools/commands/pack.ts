@@ -1,6 +1,6 @@
 /**
  * Assembles the package's content. npm runs this file as `prepare` for `npm pack` and for an installation from git. npm
- * also runs it after `npm ci` in the checkout, where it only writes the import rules for editors, and copies the manual.
+ * also runs it after `npm ci` in the checkout, where it only copies the manual.
  */
 
 import { buildBundle, isBundleFresh } from "@/lib/cli/build/bundle";
@@ -8,14 +8,10 @@ import { copyReleasedManual } from "@/lib/cli/build/releasedManual";
 import { giveUp } from "@/lib/cli/command";
 import { ROOT } from "@/lib/cli/tools";
 import { assemblePackage } from "@/tools/build/assemble";
-import { writeFences } from "@/tools/build/fences";
 import { prepareTask } from "@/tools/build/prepareTask";
 
 const task = prepareTask(ROOT, process.env);
-if (task === "install") {
-  writeFences(ROOT);
-  copyReleasedManual(ROOT);
-}
+if (task === "install") copyReleasedManual(ROOT);
 if (task === "pack") process.exitCode = await pack();
 if (task === "refuse") process.exitCode = giveUp("A checkout of Roundtable uses npm, not pnpm or Yarn. Run `npm ci`.");
 

@@ -3,9 +3,10 @@
  * 5 nondeterminism, 6 unreached situation, 64 invalid arguments. A failing run is minimized, written to a trace file,
  * and printed with a command that repeats it. With `--replay`, the exit code is 5 if the run differs from the trace.
  */
+
+import type { Tally } from "@/extras/simulator/campaigns/campaign";
 import { countOf } from "@/lib/base/words";
 import { runCommand } from "@/lib/cli/command";
-import type { Tally } from "@/extras/simulator/campaigns/campaign";
 import { parseSimArgs, type SimPlan, USAGE } from "@/tools/sim/args";
 import { partsOf } from "@/tools/sim/parts";
 import { runParts } from "@/tools/sim/pool";

@@ -4,10 +4,10 @@
  * arguments.
  */
 import { availableParallelism } from "node:os";
+import { type Failure, type Part, runPart } from "@/extras/simulator/campaigns/campaign";
 import { upperMedian } from "@/lib/base/statistics";
 import { countOf } from "@/lib/base/words";
 import { runCommand } from "@/lib/cli/command";
-import { type Failure, type Part, runPart } from "@/extras/simulator/campaigns/campaign";
 import { helpText } from "@/tools/help";
 import type { Mutant } from "@/tools/sim/mutant";
 import { type Hunt, parseMutantArgs } from "@/tools/sim/mutantArgs";

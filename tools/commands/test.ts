@@ -4,15 +4,14 @@
  */
 import { existsSync, mkdirSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
+import { removeFileSync } from "@/lib/base/files/rename";
 import { messageOf } from "@/lib/base/messageOf";
 import { err, ok, type Result } from "@/lib/base/result";
 import { isBundleFresh } from "@/lib/cli/build/bundle";
 import { buildWithOffers } from "@/lib/cli/build/offers";
 import { runCommand } from "@/lib/cli/command";
 import { programArgs, ROOT, toolEntry } from "@/lib/cli/tools";
-import { removeFileSync } from "@/lib/base/files/rename";
 import { findBrowser } from "@/tools/browser/browser";
-import { writeFences } from "@/tools/build/fences";
 import { codeFingerprint } from "@/tools/campaign/progress";
 import { helpText } from "@/tools/help";
 import { affectedTests, changedFiles } from "@/tools/testing/affected";
@@ -57,12 +56,7 @@ const script =
     log.node([...programArgs(path), ...args]);
 const vitest = (tiers: readonly Tier[], ...args: readonly string[]): Run =>
   tool("vitest", "run", ...tiers.map((tier) => `--project=${tier}:*`), ...args);
-const biome =
-  (...args: readonly string[]): Run =>
-  (log) => {
-    writeFences(ROOT);
-    return tool("@biomejs/biome", "check", "--error-on-warnings", ...args)(log);
-  };
+const biome = (...args: readonly string[]): Run => tool("@biomejs/biome", "check", "--error-on-warnings", ...args);
 const playwright = (...args: readonly string[]): Run => tool("@playwright/test", "test", ...args);
 /** Runs the later ones also if an earlier one fails, so that one run shows all failures. */
 const inTurn =
@@ -94,6 +88,7 @@ const BUILD: Step = {
 /** The static checks of `npm run lint`. */
 const CHECKS: readonly Step[] = [
   { name: "style", run: biome() },
+  { name: "circles", run: script("tools/commands/circles.ts") },
   { name: "types", run: (log) => checkTypes(log, PROJECTS) },
   { name: "dead", run: tool("knip", "--config", "tools/testing/knip.config.ts", "--no-config-hints") },
 ];

@@ -1,6 +1,7 @@
 /** Reads what a running gateway says about itself: its OpenAPI document, its limits and its metrics. */
-import { present } from "@/lib/base/assert";
+
 import { startTestGateway } from "@/extras/gateway/testing/testGateway";
+import { present } from "@/lib/base/assert";
 import { code, paragraphs, table } from "./markdown";
 
 /** The parts of JSON Schema that the gateway's document uses. */

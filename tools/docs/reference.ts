@@ -5,15 +5,15 @@
 
 import { readdirSync, readFileSync } from "node:fs";
 import { resolve } from "node:path";
-import { present } from "@/lib/base/assert";
 import { createRelayerMetrics } from "@/extras/bridge/cli/monitor";
-import { ROOT } from "@/lib/cli/tools";
+import { codesWith, problemOf as gatewayProblem, isApiCode } from "@/extras/gateway/problems";
 import { createValidatorMetrics } from "@/extras/headless/cli/validator/metrics";
 import { NO_VITALS } from "@/extras/headless/cli/validator/readiness";
-import { codesWith, problemOf as gatewayProblem, isApiCode } from "@/extras/gateway/problems";
-import { noCounts, relayMetrics } from "@/lib/server/relay/metrics";
+import { present } from "@/lib/base/assert";
+import { ROOT } from "@/lib/cli/tools";
 import { problemSchema, problemOf as serverProblem } from "@/lib/network/signaling/problem";
 import { CHANGE_BYTES_MIN, PARAM_RANGES, PRESETS } from "@/lib/protocol/chain/params";
+import { noCounts, relayMetrics } from "@/lib/server/relay/metrics";
 import { variableRows } from "@/lib/server/settings/read";
 import { PROXY } from "@/lib/server/settings/variables";
 import { readHelp } from "@/tools/testing/help";

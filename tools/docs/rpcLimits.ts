@@ -1,7 +1,8 @@
 /** The table of limits in docs/reference/json-rpc.md. */
-import { JSON_LIMITS } from "@/lib/base/json";
+
 import { TARIFF } from "@/extras/ethereum/engine/work";
 import * as limits from "@/extras/ethereum/rpc/limits";
+import { JSON_LIMITS } from "@/lib/base/json";
 import { table } from "./markdown";
 
 export const rpcLimitTable = (): string => table(["what", "limit", "when it is exceeded"], ROWS);

@@ -1,6 +1,5 @@
 /** Fuzzes the derivation of the Ethereum chain: two nodes get the same table blocks, and must derive the same blocks. */
 import { type Hex, numberToHex } from "viem";
-import { type Bytes, fromHex } from "@/lib/base/bytes";
 import { controlPayload, TIMESTAMP_MAX } from "@/extras/ethereum/chain/controls";
 import { faucetRequest, GRANTS_MAX } from "@/extras/ethereum/chain/faucet";
 import { createSealedTable } from "@/extras/ethereum/chain/testing/sealedTable";
@@ -15,6 +14,7 @@ import {
 import type { EvmChain, TableBlock } from "@/extras/ethereum/chain/types";
 import { SYSTEM_CONTRACTS } from "@/extras/ethereum/engine/systemContracts";
 import { hexOf } from "@/extras/ethereum/rpc/params";
+import { type Bytes, fromHex } from "@/lib/base/bytes";
 import type { EvmParams } from "@/lib/protocol/chain/evmParams";
 import { type Draw, sampleBytes } from "@/lib/protocol/chain/testing/samples";
 import type { Transaction } from "@/lib/protocol/chain/transaction";

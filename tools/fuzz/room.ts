@@ -1,10 +1,10 @@
 /** Creates a room with members, and valid requests from those members that the fuzzer then mutates. */
 
-import { type Server, START_MS, startServer, streamId } from "@/lib/server/testing/serverFixtures";
 import { type RoomCode, recordField } from "@/lib/network/signaling/fields";
 import { type Created, type SignalMessage, signalMessageSchema, toJson } from "@/lib/network/signaling/messages";
 import { createPerson, foundTable, type Person } from "@/lib/network/signaling/testing/fixtures";
 import { PRESETS } from "@/lib/protocol/chain/params";
+import { type Server, START_MS, startServer, streamId } from "@/lib/server/testing/serverFixtures";
 
 export interface OpenRoom {
   readonly server: Server;

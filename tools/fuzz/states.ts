@@ -1,7 +1,5 @@
 /** Fuzz targets for state certificates (E17) and the messages of executors (E18). */
 import type { Hex } from "viem";
-import { present } from "@/lib/base/assert";
-import { type Bytes, equalBytes } from "@/lib/base/bytes";
 import { type Certificate, certificateCodec, stateDigest } from "@/extras/ethereum/certificates/format";
 import { createStateSigner, createVoteCheck } from "@/extras/ethereum/certificates/signatures";
 import { faucetRequest } from "@/extras/ethereum/chain/faucet";
@@ -9,6 +7,8 @@ import { loadEngine } from "@/extras/ethereum/engine/engine";
 import { engineRecover } from "@/extras/ethereum/executor/engineRecover";
 import { type PeerMessage, peerMessageCodec } from "@/extras/ethereum/executor/messages";
 import { bindingOf, createTestTable } from "@/extras/ethereum/executor/testing/testTable";
+import { present } from "@/lib/base/assert";
+import { type Bytes, equalBytes } from "@/lib/base/bytes";
 import { type Draw, sampleBytes, sampleHash } from "@/lib/protocol/chain/testing/samples";
 import { mutate, pick } from "./mutate";
 import { decoding, type Target } from "./targets";

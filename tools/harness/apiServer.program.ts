@@ -7,12 +7,12 @@ import { once } from "node:events";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { ok } from "@/lib/base/result";
-import { FRONT_OPTIONS } from "@/lib/server/http/serverOptions";
+import { createSignalChecks } from "@/lib/network/signaling/checks";
 import { answerApi } from "@/lib/server/front/api";
 import { createFront } from "@/lib/server/front/front";
+import { FRONT_OPTIONS } from "@/lib/server/http/serverOptions";
 import { createHub, sweep } from "@/lib/server/hub";
 import { createRoutes } from "@/lib/server/routes";
-import { createSignalChecks } from "@/lib/network/signaling/checks";
 
 const hub = createHub({
   now: () => performance.now(),

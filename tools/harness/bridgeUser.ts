@@ -8,9 +8,9 @@ import {
   walletActionsL1,
   walletActionsL2,
 } from "viem/op-stack";
-import { present } from "@/lib/base/assert";
 import type { Announcement } from "@/extras/devnet/cli/announcement";
 import { getSettledChain } from "@/extras/sdk/ethereum/viem";
+import { present } from "@/lib/base/assert";
 
 const POLLING = { pollingInterval: 50, cacheTime: 0 };
 

@@ -1,6 +1,7 @@
 /** A devnet without pages, as a child process on a free loopback port. */
-import { OWNED_PRIVATE_VARIABLE, OWNED_VARIABLE } from "@/lib/base/owned";
+
 import type { Announcement } from "@/extras/devnet/cli/announcement";
+import { OWNED_PRIVATE_VARIABLE, OWNED_VARIABLE } from "@/lib/base/owned";
 import { programArgs } from "@/lib/cli/tools";
 import { type Launch, startProcess } from "./process";
 

@@ -1,9 +1,9 @@
 /** One devnet at a time, and what an app does at its bare address. */
 import { createWalletClient, type Hex, http, publicActions } from "viem";
 import { foundry } from "viem/chains";
-import { present } from "@/lib/base/assert";
 import type { Announcement } from "@/extras/devnet/cli/announcement";
 import { DEVELOPMENT_ACCOUNTS } from "@/extras/ethereum/development/keys";
+import { present } from "@/lib/base/assert";
 import { type EvmDevnet, startEvmDevnet } from "./devnet";
 
 export const PATIENCE = { timeout: 60_000 };

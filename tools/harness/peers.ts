@@ -1,7 +1,7 @@
 /** Headless validators and gateways as processes on loopback. Each has a data folder that outlives the process. */
 import { join } from "node:path";
-import { commandArgs } from "@/lib/cli/restarts";
 import type { HeadlessEvent } from "@/extras/headless/events";
+import { commandArgs } from "@/lib/cli/restarts";
 import type { Launch, Started } from "./process";
 import type { Workspace } from "./workspace";
 

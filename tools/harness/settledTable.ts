@@ -9,11 +9,11 @@ import type { Hex } from "viem";
 import { expect } from "vitest";
 import type { BridgeView } from "@/extras/bridge/format/view";
 import { httpCall } from "@/extras/bridge/l1/call";
+import { createKeyFile } from "@/extras/headless/keys/keyFile";
 import { serveSignaling } from "@/lib/cli/testing/signalingServer";
 import { programArgs } from "@/lib/cli/tools";
 import { freePorts } from "@/lib/network/testing/freePorts";
 import { identityLine } from "@/lib/protocol/chain/identityLine";
-import { createKeyFile } from "@/extras/headless/keys/keyFile";
 import { ANVIL, installAnvil } from "@/tools/bench/evm/nodes";
 import { createPeerProcesses } from "./processTable";
 import { openWorkspace, type Workspace } from "./workspace";
@@ -49,7 +49,12 @@ export async function startSettledTable(
     }),
   );
   const options = ["--preset=fast", "--evm", `--l1-chain-id=${L1_CHAIN_ID}`, `--l1-deadline=${DEADLINE_SECONDS}`];
-  const genesis = [...programArgs("extras/headless/commands/genesis.ts"), pathOf("table.json"), ...founders, ...options];
+  const genesis = [
+    ...programArgs("extras/headless/commands/genesis.ts"),
+    pathOf("table.json"),
+    ...founders,
+    ...options,
+  ];
   genesis.push(...(more.genesis ?? []));
   expect(await workspace.start(process.execPath, genesis).ended).toBe(0);
 

@@ -2,8 +2,9 @@
  * Starts several web servers that share one Postgres database, all on this machine. A simulated load balancer sends
  * requests to the servers in turn, and tries the next server if a connection is refused.
  */
-import { programArgs } from "@/lib/cli/tools";
+
 import { type Postgres, startPostgres } from "@/extras/postgres/testing/postgres";
+import { programArgs } from "@/lib/cli/tools";
 import { type Started, startProcess } from "@/tools/harness/process";
 
 export interface WebServer {

@@ -3,12 +3,12 @@
  * received, so that the two can be compared.
  */
 
+import { createFetchStream } from "@/extras/headless/stream";
 import { createSignalChecks } from "@/lib/network/signaling/checks";
 import type { RoomCode, SessionId } from "@/lib/network/signaling/fields";
 import type { Signal, SignalResponse } from "@/lib/network/signaling/messages";
 import { createSignalingClient } from "@/lib/network/signaling/signaling";
 import { createPerson, type Person } from "@/lib/network/signaling/testing/fixtures";
-import { createFetchStream } from "@/extras/headless/stream";
 
 export interface Member extends Pick<Person, "session" | "seatKey"> {
   /** The sequence numbers of this member's dial messages that a server has accepted, by recipient. */

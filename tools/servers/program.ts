@@ -5,11 +5,11 @@
 import { once } from "node:events";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
-import { FRONT_OPTIONS } from "@/lib/server/http/serverOptions";
+import { connectDatabase } from "@/extras/postgres/rooms/connect";
 import { answerApi } from "@/lib/server/front/api";
 import { createFront } from "@/lib/server/front/front";
+import { FRONT_OPTIONS } from "@/lib/server/http/serverOptions";
 import { routes, theHub } from "@/lib/server/instance";
-import { connectDatabase } from "@/extras/postgres/rooms/connect";
 
 const port = process.env.PORT ?? "0";
 const complain = (what: string): void => console.error(`port ${port}: ${what}`);

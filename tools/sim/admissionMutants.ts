@@ -3,7 +3,7 @@ import { edit, type Mutant } from "./mutant";
 
 const inQueue = (name: string, find: string, replace: string): Mutant => ({
   name: `admission: ${name}`,
-  edits: [edit("validator/machine/mempool/admission", find, replace)],
+  edits: [edit("lib/validator/machine/mempool/admission", find, replace)],
 });
 
 export const ADMISSION_MUTANTS: readonly Mutant[] = [
@@ -21,7 +21,7 @@ export const ADMISSION_MUTANTS: readonly Mutant[] = [
     name: "admission: a final block does not wake the queue",
     edits: [
       edit(
-        "validator/machine/validator",
+        "lib/validator/machine/validator",
         "  admitWaiting(context);",
         "  if (node.core.tip.height === handled.height) admitWaiting(context);",
       ),
@@ -31,7 +31,7 @@ export const ADMISSION_MUTANTS: readonly Mutant[] = [
     name: "admission: the junk of observers leaves a node no share of the mempool",
     edits: [
       edit(
-        "validator/machine/mempool/transactions",
+        "lib/validator/machine/mempool/transactions",
         "Math.max(most - poolSize(pool), most / table.n - own)",
         "most - poolSize(pool)",
       ),
@@ -41,7 +41,7 @@ export const ADMISSION_MUTANTS: readonly Mutant[] = [
     name: "admission: a node refuses a transaction that it has accepted",
     edits: [
       edit(
-        "validator/machine/mempool/transactions",
+        "lib/validator/machine/mempool/transactions",
         "return isOwn(pool, id) ||",
         "return isOwn(pool, id) ? SHARE_USED :",
       ),

@@ -1,8 +1,8 @@
 /** Planted bugs in amendments, requests, readers and the revival (P40 to P43), for mutantList.ts. */
 import { edit, type Mutant } from "./mutant";
 
-const inMachine = (file: string, find: string, replace = "") => edit(`validator/machine/${file}`, find, replace);
-const inProtocol = (file: string, find: string, replace = "") => edit(`protocol/${file}`, find, replace);
+const inMachine = (file: string, find: string, replace = "") => edit(`lib/validator/machine/${file}`, find, replace);
+const inProtocol = (file: string, find: string, replace = "") => edit(`lib/protocol/${file}`, find, replace);
 const inReviving = (find: string, replace = "") => inMachine("requests/reviving", find, replace);
 
 const bug = (name: string, ...edits: Mutant["edits"]): Mutant => ({ name, edits, hunt: "amendment" });

@@ -1,8 +1,8 @@
 /** Parses the arguments of `npm run sim`. */
 import { parseArgs } from "node:util";
+import { effectsToCrashAt } from "@/extras/simulator/campaigns/everyEffect";
 import { messageOf } from "@/lib/base/messageOf";
 import { err, ok, type Result } from "@/lib/base/result";
-import { effectsToCrashAt } from "@/extras/simulator/campaigns/everyEffect";
 import { SEALED_SEATS_MIN } from "@/lib/protocol/chain/params";
 import { helpText } from "@/tools/help";
 

@@ -1,13 +1,13 @@
 /** Bugs that only a message with a boundary value exposes, for mutantList.ts. */
 import { edit, type Mutant } from "./mutant";
 
-const CHECKS = "protocol/chain/checks";
+const CHECKS = "lib/protocol/chain/checks";
 
 export const BOUNDARY_MUTANTS: readonly Mutant[] = [
   {
     name: "boundary: validator set of height 0 looked up",
     edits: [
-      edit("validator/machine/state/sets", '  if (height < 1) return "unknown";\n', ""),
+      edit("lib/validator/machine/state/sets", '  if (height < 1) return "unknown";\n', ""),
       edit(CHECKS, "    if (certificate.height < 1) return err(HEIGHT_ZERO);\n", ""),
       edit(CHECKS, "    if (message.height < 1) return err(HEIGHT_ZERO);\n", ""),
     ],
@@ -15,7 +15,7 @@ export const BOUNDARY_MUTANTS: readonly Mutant[] = [
   },
   {
     name: "boundary: request for a seat that cannot exist admitted",
-    edits: [edit("validator/machine/admit", "  if (!namesSeat(table, change)) return NO_SUCH_SEAT;\n", "")],
+    edits: [edit("lib/validator/machine/admit", "  if (!namesSeat(table, change)) return NO_SUCH_SEAT;\n", "")],
     hunt: "changes",
   },
 ];

@@ -1,16 +1,16 @@
 /** Planted bugs in sealed transactions (P37 to P39), for mutantList.ts. */
 import { edit, type Mutant } from "./mutant";
 
-const ANSWERING = "validator/machine/sealing/answering";
-const LANES = "validator/machine/sealing/rules/answerLanes";
-const SEALED = "validator/machine/sealing/rules/proposing";
+const ANSWERING = "lib/validator/machine/sealing/answering";
+const LANES = "lib/validator/machine/sealing/rules/answerLanes";
+const SEALED = "lib/validator/machine/sealing/rules/proposing";
 
 const BUGS: readonly Mutant[] = [
   {
     name: "envelope: a reader does not seal again",
     edits: [
       edit(
-        "protocol/envelope/envelope",
+        "lib/protocol/envelope/envelope",
         "return equalBytes(envelopePayload(again), envelopePayload(envelope)) ? payload : null;",
         "return payload;",
       ),
@@ -20,7 +20,7 @@ const BUGS: readonly Mutant[] = [
     name: "envelope: the signature is not checked",
     edits: [
       edit(
-        "protocol/envelope/envelope",
+        "lib/protocol/envelope/envelope",
         'unverified.ifValid : "bad-signature";',
         "unverified.ifValid : unverified.ifValid;",
       ),
@@ -43,7 +43,7 @@ const BUGS: readonly Mutant[] = [
   },
   {
     name: "envelope: no answer after a restart",
-    edits: [edit("validator/machine/boot", "  restoreAnswering(context);\n", "")],
+    edits: [edit("lib/validator/machine/boot", "  restoreAnswering(context);\n", "")],
   },
   {
     name: "envelope: a change is attested without answering",
@@ -65,7 +65,7 @@ const BUGS: readonly Mutant[] = [
   },
   {
     name: "envelope: a reader waits only 128 heights",
-    edits: [edit("protocol/envelope/opener", "at + ANSWER_HEIGHTS_MAX;", "at + ANSWER_HEIGHTS_MAX / 2;")],
+    edits: [edit("lib/protocol/envelope/opener", "at + ANSWER_HEIGHTS_MAX;", "at + ANSWER_HEIGHTS_MAX / 2;")],
   },
   {
     name: "envelope: a backfilled block is not answered",
@@ -80,18 +80,24 @@ const BUGS: readonly Mutant[] = [
   {
     name: "envelope: a block is pruned while its signed answer is not final",
     edits: [
-      edit("validator/machine/state/answeringState", ", ...[...signed.values()].map(({ height }) => height));", ");"),
+      edit(
+        "lib/validator/machine/state/answeringState",
+        ", ...[...signed.values()].map(({ height }) => height));",
+        ");",
+      ),
     ],
   },
   {
     name: "envelope: a block is pruned before a quorum has answered",
-    edits: [edit("validator/machine/sealing/feature", "isShort ? own : Math.min(own, firstUnresolved(node))", "own")],
+    edits: [
+      edit("lib/validator/machine/sealing/feature", "isShort ? own : Math.min(own, firstUnresolved(node))", "own"),
+    ],
   },
   {
     name: "envelope: a skipped block holds back pruning although it has been backfilled",
     edits: [
       edit(
-        "validator/machine/sealing/answering",
+        "lib/validator/machine/sealing/answering",
         "unseen.delete(block.header.height)) owe(node, block);",
         "unseen.delete(block.header.height)) { owe(node, block); recentBlock(node, block.header.height).envelopes ||= 1; }",
       ),
@@ -100,18 +106,18 @@ const BUGS: readonly Mutant[] = [
   {
     name: "envelope: a block is kept although a quorum has answered",
     edits: [
-      edit("validator/machine/sealing/rules/answerLanes", "whole.length < finalTableAt(node, height).q", "whole"),
+      edit("lib/validator/machine/sealing/rules/answerLanes", "whole.length < finalTableAt(node, height).q", "whole"),
     ],
   },
   {
     name: "envelope: an anchor discards a block that needs an answer",
-    edits: [edit("validator/machine/sync/join", " || mayOweAnswers(node, head.height)", "")],
+    edits: [edit("lib/validator/machine/sync/join", " || mayOweAnswers(node, head.height)", "")],
   },
   {
     name: "envelope: an answer below the window is sent again after a restart",
     edits: [
       edit(
-        "validator/machine/dispatch",
+        "lib/validator/machine/dispatch",
         "onAnswersLookedUp(context, ids, places)",
         "onAnswersLookedUp(context, ids, withinWindow(context.node, places))",
       ),
@@ -121,7 +127,7 @@ const BUGS: readonly Mutant[] = [
     name: "envelope: a former validator's answers need no signature",
     edits: [
       edit(
-        "validator/machine/mempool/arrivals",
+        "lib/validator/machine/mempool/arrivals",
         "  if (valid) return void",
         "  if (valid || node.peers.get(purpose.from)?.seat === null) return void",
       ),
@@ -139,13 +145,13 @@ const BUGS: readonly Mutant[] = [
   },
   {
     name: "envelope: answers to future blocks are taken",
-    edits: [edit("validator/machine/sealing/rules/peerAnswers", "= tableAt(node, answer.height)", "= node.table")],
+    edits: [edit("lib/validator/machine/sealing/rules/peerAnswers", "= tableAt(node, answer.height)", "= node.table")],
   },
   {
     name: "envelope: other transactions wait behind a flood of envelopes",
     edits: [
       edit(
-        "validator/machine/blocks/blocks",
+        "lib/validator/machine/blocks/blocks",
         "capped }, height);",
         `capped }, height).filter(({ tx }) => tx.namespace !== 3 || !isFlooded());
   function isFlooded() {
@@ -156,18 +162,20 @@ const BUGS: readonly Mutant[] = [
   },
   {
     name: "envelope: a client writes into the answers' namespace",
-    edits: [edit("protocol/chain/reserved", "(isReserved(params, tx) ? RESERVED", "(isAnswer(params, tx) ? RESERVED")],
+    edits: [
+      edit("lib/protocol/chain/reserved", "(isReserved(params, tx) ? RESERVED", "(isAnswer(params, tx) ? RESERVED"),
+    ],
   },
   {
     name: "envelope: an observer gossips into the answers' namespace",
     edits: [
       edit(
-        "validator/machine/mempool/arrivals",
+        "lib/validator/machine/mempool/arrivals",
         "if (isReserved(node.table.params, tx)) {",
         "if (isReserved(node.table.params, tx) && tx.payload[0] === 0xff) {",
       ),
       // The check after the lookup, which would stop the transaction too.
-      edit("validator/machine/mempool/arrivals", "    if (isReserved(node.table.params, tx)) continue;\n", ""),
+      edit("lib/validator/machine/mempool/arrivals", "    if (isReserved(node.table.params, tx)) continue;\n", ""),
     ],
   },
 ];

@@ -1,7 +1,7 @@
 /** Planted bugs in joining from a checkpoint (P34), for mutantList.ts. */
 import { edit, type Mutant } from "./mutant";
 
-const inSync = (file: string, find: string, replace = "") => edit(`validator/machine/sync/${file}`, find, replace);
+const inSync = (file: string, find: string, replace = "") => edit(`lib/validator/machine/sync/${file}`, find, replace);
 
 /** Without the assertion, the oracle itself must notice the forged block. */
 const UNASSERTED = inSync("finalize", "assert(isAboveCheckpoint || ", "assert(true || isAboveCheckpoint || ");
@@ -21,10 +21,13 @@ export const FORGERY_MUTANTS: readonly Mutant[] = [
   bug("blocks are requested before the headers are known", inSync("catchUp", "openAncestry(node) !== null", "false")),
   bug("a range is not compared with the headers", inSync("catchUp", "foreign !== undefined", "false")),
   bug("an outline skips it", inSync("catchUp", "from <= landmark && ", "false && ")),
-  bug("a header need not lead to it", edit("protocol/sync/ancestry", "blockIdOf(header) !== lowest.blockId || ", "")),
+  bug(
+    "a header need not lead to it",
+    edit("lib/protocol/sync/ancestry", "blockIdOf(header) !== lowest.blockId || ", ""),
+  ),
   bug(
     "a certificate decides a height below it",
-    edit("validator/machine/dispatch", "if (!isBelowCheckpoint(node)) feed", "if (node) feed"),
+    edit("lib/validator/machine/dispatch", "if (!isBelowCheckpoint(node)) feed", "if (node) feed"),
     inSync("finalize", "if (isBelowCheckpoint(node)) return;"),
   ),
   bug(

@@ -3,7 +3,7 @@ import { edit, type Mutant } from "./mutant";
 
 const inSync = (name: string, file: string, find: string, replace: string): Mutant => ({
   name,
-  edits: [edit(`validator/machine/sync/${file}`, find, replace)],
+  edits: [edit(`lib/validator/machine/sync/${file}`, find, replace)],
   hunt: "history",
 });
 
@@ -22,7 +22,7 @@ export const HISTORY_MUTANTS: readonly Mutant[] = [
   ),
   {
     name: "outline: served with the last block's IDs twice",
-    edits: [edit("validator/runtime/outline", "header.logSize - header.txCount", "header.logSize")],
+    edits: [edit("lib/validator/runtime/outline", "header.logSize - header.txCount", "header.logSize")],
     hunt: "history",
   },
   inSync("backfill: not started after an outline", "finalize", "    readMissing(context);\n", ""),

@@ -4,14 +4,16 @@ import { edit, type Mutant } from "./mutant";
 export const KEY_FILE_MUTANTS: readonly Mutant[] = [
   {
     name: "key file: a restored newcomer votes at once",
-    edits: [edit("validator/machine/boot", "node.seating.mayHaveVoted = true", "node.seating.mayHaveVoted = false")],
+    edits: [
+      edit("lib/validator/machine/boot", "node.seating.mayHaveVoted = true", "node.seating.mayHaveVoted = false"),
+    ],
     hunt: "changes",
   },
   {
     name: "key file: a newcomer clears its mark without proof",
     edits: [
       edit(
-        "validator/machine/requests/standIn",
+        "lib/validator/machine/requests/standIn",
         ".length < table.q) return false;",
         ".length < 0 * table.q) return false;",
       ),
@@ -20,7 +22,7 @@ export const KEY_FILE_MUTANTS: readonly Mutant[] = [
   },
   {
     name: "key file: a newcomer skips heights although it has proof",
-    edits: [edit("validator/machine/requests/standIn", "  seating.mayHaveVoted = false;\n", "")],
+    edits: [edit("lib/validator/machine/requests/standIn", "  seating.mayHaveVoted = false;\n", "")],
     hunt: "amendment",
   },
 ];

@@ -6,12 +6,12 @@ export const LIVENESS_MUTANTS: readonly Mutant[] = [
     name: "forged changes wait for their verdicts",
     edits: [
       edit(
-        "validator/machine/blocks/blocks",
+        "lib/validator/machine/blocks/blocks",
         "  const txIds = taken.map(({ id }) => id);\n",
         `  const isOpen = ({ id, tx }: Pooled) => judgeChange(context, id, tx, height)?.verdict === "checking";
   const txIds = taken.filter((pooled) => !isOpen(pooled)).map(({ id }) => id);\n`,
       ),
-      edit("validator/machine/blocks/blocks", "if (awaitsVerdicts(context, taken, height))", "if (height < 0)"),
+      edit("lib/validator/machine/blocks/blocks", "if (awaitsVerdicts(context, taken, height))", "if (height < 0)"),
     ],
     hunt: "changes",
   },
@@ -19,7 +19,7 @@ export const LIVENESS_MUTANTS: readonly Mutant[] = [
     name: "backfill: a node that keeps all blocks fetches none",
     edits: [
       edit(
-        "validator/machine/sync/backfill",
+        "lib/validator/machine/sync/backfill",
         "if (backfill.isStale || missing === null ||",
         "if (!node.retention.maySkip || backfill.isStale || missing === null ||",
       ),
@@ -30,7 +30,7 @@ export const LIVENESS_MUTANTS: readonly Mutant[] = [
     name: "newcomer trusts a claimed height",
     edits: [
       edit(
-        "validator/machine/requests/standIn",
+        "lib/validator/machine/requests/standIn",
         "sync.goal > core.tip.height + LAG_MAX",
         "Math.max(...sync.heads.values()) > core.tip.height + LAG_MAX",
       ),
@@ -40,34 +40,40 @@ export const LIVENESS_MUTANTS: readonly Mutant[] = [
   {
     name: "newcomer follows any peer's invitation",
     edits: [
-      edit("validator/machine/requests/standIn", "if (inviter === null || !isStandingIn", "if (!isStandingIn"),
-      edit("validator/machine/requests/standIn", "invitations.set(inviter, seat)", "invitations.set(0, seat)"),
-      edit("validator/machine/requests/standIn", "invitersOf(favourite) > table.f", "invitersOf(favourite) > 0"),
+      edit("lib/validator/machine/requests/standIn", "if (inviter === null || !isStandingIn", "if (!isStandingIn"),
+      edit("lib/validator/machine/requests/standIn", "invitations.set(inviter, seat)", "invitations.set(0, seat)"),
+      edit("lib/validator/machine/requests/standIn", "invitersOf(favourite) > table.f", "invitersOf(favourite) > 0"),
     ],
     hunt: "changes",
   },
   {
     name: "made-up requests displace a newcomer's",
     edits: [
-      edit("validator/machine/requests/asks", "if (own?.id === id) return 5;", "if (own?.id !== id) return 0;"),
-      edit("validator/machine/admit", "isAskedBy(peer, change) ? peer.ownAsks : peer.asks", "peer.asks"),
+      edit("lib/validator/machine/requests/asks", "if (own?.id === id) return 5;", "if (own?.id !== id) return 0;"),
+      edit("lib/validator/machine/admit", "isAskedBy(peer, change) ? peer.ownAsks : peer.asks", "peer.asks"),
     ],
     hunt: "changes",
   },
   {
     name: "invitation never repeated",
-    edits: [edit("validator/machine/requests/seating", "    inviteAgain(context, change);\n", "")],
+    edits: [edit("lib/validator/machine/requests/seating", "    inviteAgain(context, change);\n", "")],
     hunt: "changes",
   },
   {
     name: "quorum of links not recounted in a new set",
-    edits: [edit("validator/machine/requests/seating", "  updateAbsenceWatch(node, context.now.monotonicMs);\n", "")],
+    edits: [
+      edit("lib/validator/machine/requests/seating", "  updateAbsenceWatch(node, context.now.monotonicMs);\n", ""),
+    ],
     hunt: "changes",
   },
   {
     name: "approval not signed again after a vouch",
     edits: [
-      edit("validator/machine/requests/seating", "isNewApproval(ask, unsigned)", "!ask.approvals.has(unsigned.seat)"),
+      edit(
+        "lib/validator/machine/requests/seating",
+        "isNewApproval(ask, unsigned)",
+        "!ask.approvals.has(unsigned.seat)",
+      ),
     ],
     hunt: "changes",
   },
@@ -75,7 +81,7 @@ export const LIVENESS_MUTANTS: readonly Mutant[] = [
     name: "inner certificates of a range never fetched",
     edits: [
       edit(
-        "validator/machine/sync/review",
+        "lib/validator/machine/sync/review",
         "  merge(review.waiting, { ...span, from });\n",
         "  if (span.from > 0) return;\n",
       ),
@@ -83,13 +89,13 @@ export const LIVENESS_MUTANTS: readonly Mutant[] = [
   },
   {
     name: "Status repeated without a pause",
-    edits: [edit("protocol/consensus/timers", "doubled(context.state.current.statusMs, STATUS_MAX_MS)", "1")],
+    edits: [edit("lib/protocol/consensus/timers", "doubled(context.state.current.statusMs, STATUS_MAX_MS)", "1")],
   },
   {
     name: "claimed height reopens a settled block",
     edits: [
       edit(
-        "validator/machine/state/sets",
+        "lib/validator/machine/state/sets",
         "certificate.height <= node.settledHeight &&",
         "Math.max(...node.sync.heads.values()) <= node.core.tip.height &&",
       ),

@@ -14,4 +14,4 @@ interface Edit {
   readonly replace: string;
 }
 
-export const edit = (file: string, find: string, replace: string): Edit => ({ file: `lib/${file}.ts`, find, replace });
+export const edit = (file: string, find: string, replace: string): Edit => ({ file: `${file}.ts`, find, replace });

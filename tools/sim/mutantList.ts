@@ -23,19 +23,19 @@ export const MUTANTS: readonly Mutant[] = [
   ...HISTORY_MUTANTS,
   {
     name: "quorum q − 1",
-    edits: [edit("protocol/chain/quorum", "Math.floor((2 * n) / 3) + 1", "Math.floor((2 * n) / 3)")],
+    edits: [edit("lib/protocol/chain/quorum", "Math.floor((2 * n) / 3) + 1", "Math.floor((2 * n) / 3)")],
   },
   {
     name: "signer counted twice",
     edits: [
-      edit("protocol/chain/certificate", "if (signers.length < q)", "if (signatures.length < q)"),
+      edit("lib/protocol/chain/certificate", "if (signers.length < q)", "if (signatures.length < q)"),
       edit(
-        "protocol/chain/certificate",
+        "lib/protocol/chain/certificate",
         "if (signers.length !== signatures.length) return",
         "if (signers.length < 1) return",
       ),
       edit(
-        "protocol/chain/certificate",
+        "lib/protocol/chain/certificate",
         "certificate.reasons.length !== signers.length",
         "certificate.reasons.length < 1",
       ),
@@ -43,13 +43,13 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: "slot not persisted",
-    edits: [edit("validator/storage/tables", "slots.set(slotKey(slotOf(message)), message),", "undefined,")],
+    edits: [edit("lib/validator/storage/tables", "slots.set(slotKey(slotOf(message)), message),", "undefined,")],
   },
   {
     name: "sent before persisted",
     edits: [
       edit(
-        "validator/storage/tables",
+        "lib/validator/storage/tables",
         "export const writeTo = (tables: MemoryTables, batch: WriteBatch): WriteResult => applyBatch(actOn(tables), batch);",
         `const unwritten = new WeakMap<MemoryTables, WriteBatch>();
 export function writeTo(tables: MemoryTables, batch: WriteBatch): WriteResult {
@@ -63,18 +63,18 @@ export function writeTo(tables: MemoryTables, batch: WriteBatch): WriteResult {
   },
   {
     name: "nullify and finality in separate slots",
-    edits: [edit("protocol/chain/votes", 'finality: "resolve"', 'finality: "finality" as never')],
+    edits: [edit("lib/protocol/chain/votes", 'finality: "resolve"', 'finality: "finality" as never')],
   },
   {
     name: "vote without its certificate or body stored",
-    edits: [edit("validator/machine/drive", "batch, vote, purpose", "batch: {}, vote, purpose")],
+    edits: [edit("lib/validator/machine/drive", "batch, vote, purpose", "batch: {}, vote, purpose")],
   },
   {
     name: "transactions forgotten until their block is stored",
     edits: [
-      edit("validator/machine/dispatch", "withUnstored(context.node.unstored, ids, stored);", "stored;"),
+      edit("lib/validator/machine/dispatch", "withUnstored(context.node.unstored, ids, stored);", "stored;"),
       edit(
-        "validator/machine/dispatch",
+        "lib/validator/machine/dispatch",
         'import { withUnstored } from "@/lib/validator/machine/state/unstored";\n',
         "",
       ),
@@ -84,7 +84,7 @@ export function writeTo(tables: MemoryTables, batch: WriteBatch): WriteResult {
     name: "transaction pooled before its predecessor",
     edits: [
       edit(
-        "protocol/mempool/early",
+        "lib/protocol/mempool/early",
         "if (after === null) return true;",
         "if (after === null || after > '') return true;",
       ),
@@ -94,7 +94,7 @@ export function writeTo(tables: MemoryTables, batch: WriteBatch): WriteResult {
     name: "shared transaction: any peer's copy counts as the predecessor",
     edits: [
       edit(
-        "protocol/mempool/early",
+        "lib/protocol/mempool/early",
         "return lane?.queue.get(after)?.from === from ||",
         "return isAfterFinal || [...lanes.values()].some(({ queue }) => queue.has(after)) ||",
       ),
@@ -104,7 +104,7 @@ export function writeTo(tables: MemoryTables, batch: WriteBatch): WriteResult {
     name: "shared transaction: its successor has no predecessor once it is final",
     edits: [
       edit(
-        "protocol/mempool/pool",
+        "lib/protocol/mempool/pool",
         "  if (previous !== null) queued(lane, previous).next = next;\n  if (next !== null) queued(lane, next).previous = previous;\n  if (lane.last === id) lane.last = previous;\n",
         "  if (previous !== null) queued(lane, previous).next = null;\n  if (next !== null) queued(lane, next).previous = null;\n  if (lane.last === id) lane.last = null;\n",
       ),
@@ -112,13 +112,13 @@ export function writeTo(tables: MemoryTables, batch: WriteBatch): WriteResult {
   },
   {
     name: "no voteFloor after pruning",
-    edits: [edit("validator/storage/tables", "tables.voteFloor = voteFloor;", "")],
+    edits: [edit("lib/validator/storage/tables", "tables.voteFloor = voteFloor;", "")],
   },
   {
     name: "nullify after finality vote",
     edits: [
       edit(
-        "protocol/consensus/rules",
+        "lib/protocol/consensus/rules",
         "at.mine.resolved !== null) return false;\n  const skips",
         'at.mine.resolved === "nullify") return false;\n  const skips',
       ),
@@ -128,12 +128,12 @@ export function writeTo(tables: MemoryTables, batch: WriteBatch): WriteResult {
     name: "fresh block without nullifications",
     edits: [
       edit(
-        "protocol/consensus/rules",
+        "lib/protocol/consensus/rules",
         "return allNullified(context.state, carriedFrom === null ? 0 :",
         "return carriedFrom === null || allNullified(context.state,",
       ),
       edit(
-        "protocol/consensus/rules",
+        "lib/protocol/consensus/rules",
         "if (!allNullified(context.state, highest === null ? 0 :",
         "if (highest !== null && !allNullified(context.state,",
       ),
@@ -142,9 +142,13 @@ export function writeTo(tables: MemoryTables, batch: WriteBatch): WriteResult {
   {
     name: "old-round header accepted as fresh",
     edits: [
-      edit("protocol/consensus/proposal", "if (header.round !== proposal.round)", "if (header.round > proposal.round)"),
       edit(
-        "protocol/consensus/proposal",
+        "lib/protocol/consensus/proposal",
+        "if (header.round !== proposal.round)",
+        "if (header.round > proposal.round)",
+      ),
+      edit(
+        "lib/protocol/consensus/proposal",
         "if (header.proposer !== proposal.seat) return",
         "if (header.round > proposal.round) return",
       ),
@@ -154,7 +158,7 @@ export function writeTo(tables: MemoryTables, batch: WriteBatch): WriteResult {
     name: "attestation without body",
     edits: [
       edit(
-        "protocol/consensus/rules",
+        "lib/protocol/consensus/rules",
         "if (!isValid(context, proposal.blockId) ||",
         "if (!current.blocks.get(proposal.blockId)?.header ||",
       ),
@@ -164,7 +168,7 @@ export function writeTo(tables: MemoryTables, batch: WriteBatch): WriteResult {
     name: "VRF not verified",
     edits: [
       edit(
-        "lab/simulator/world/keys",
+        "extras/simulator/world/keys",
         "expand(tag ^ BETA, BETA_BYTES) : null;",
         "expand(tag ^ BETA, BETA_BYTES) : expand(mac(1, proof), BETA_BYTES);",
       ),
@@ -173,22 +177,26 @@ export function writeTo(tables: MemoryTables, batch: WriteBatch): WriteResult {
   {
     name: "VRF input without round",
     edits: [
-      edit("protocol/chain/seed", "pack(u64, height), pack(u32, round),", "pack(u64, height), pack(u32, 0 * round),"),
+      edit(
+        "lib/protocol/chain/seed",
+        "pack(u64, height), pack(u32, round),",
+        "pack(u64, height), pack(u32, 0 * round),",
+      ),
     ],
   },
   {
     name: "commitment of a seat that is not the committer accepted",
-    edits: [edit("protocol/chain/checks", "if (seat !== committer)", "if (seat !== committer && seat >= table.n)")],
+    edits: [edit("lib/protocol/chain/checks", "if (seat !== committer)", "if (seat !== committer && seat >= table.n)")],
   },
   {
     name: "proposer mod (n − 1)",
-    edits: [edit("protocol/chain/delegation", "return n;", "return Math.max(1, n - 1);")],
+    edits: [edit("lib/protocol/chain/delegation", "return n;", "return Math.max(1, n - 1);")],
   },
   {
     name: "halt on two certificates of one block",
     edits: [
       edit(
-        "protocol/consensus/recovery/fork",
+        "lib/protocol/consensus/recovery/fork",
         "if (held === null || held.blockId === certificate.blockId) return false;",
         "if (held === null) return false;",
       ),
@@ -198,7 +206,7 @@ export function writeTo(tables: MemoryTables, batch: WriteBatch): WriteResult {
     name: "timer of another height obeyed",
     edits: [
       edit(
-        "protocol/consensus/timers",
+        "lib/protocol/consensus/timers",
         "if (timer.height !== current.height || timer.round !== current.round || timer.entry !== current.entry) return;",
         "if (timer.round !== current.round) return;",
       ),
@@ -208,7 +216,7 @@ export function writeTo(tables: MemoryTables, batch: WriteBatch): WriteResult {
     name: "parent unchecked",
     edits: [
       edit(
-        "protocol/chain/validity",
+        "lib/protocol/chain/validity",
         "if (header.parentId !== parent.id) return",
         "if (header.parentId.length < 64) return",
       ),
@@ -218,7 +226,7 @@ export function writeTo(tables: MemoryTables, batch: WriteBatch): WriteResult {
     name: "dedupe only in the pool",
     edits: [
       edit(
-        "validator/machine/blocks/blocks",
+        "lib/validator/machine/blocks/blocks",
         "const repeats = txIds.length === 0 ? null : undefined;",
         "const repeats = null as null | undefined;",
       ),
@@ -226,13 +234,13 @@ export function writeTo(tables: MemoryTables, batch: WriteBatch): WriteResult {
   },
   {
     name: "proof index ≠ leaf index",
-    edits: [edit("validator/storage/tables", "+ ids.length }", "+ ids.length + 1 }")],
+    edits: [edit("lib/validator/storage/tables", "+ ids.length }", "+ ids.length + 1 }")],
   },
   {
     name: "evidence with one signature",
     edits: [
       edit(
-        "protocol/chain/checks",
+        "lib/protocol/chain/checks",
         "signatures([message.evidence.first, message.evidence.second], context)",
         "signatures([message.evidence.first], context)",
       ),
@@ -242,7 +250,7 @@ export function writeTo(tables: MemoryTables, batch: WriteBatch): WriteResult {
     name: "unbounded future map",
     edits: [
       edit(
-        "protocol/consensus/tally",
+        "lib/protocol/consensus/tally",
         "if ((far.get(key)?.round ?? -1) < vote.round)",
         "draftHeight(context).far = new Map(far).set(key + String(vote.round), vote);\n  if (vote.round < 0)",
       ),
@@ -251,19 +259,19 @@ export function writeTo(tables: MemoryTables, batch: WriteBatch): WriteResult {
   {
     name: "sync without certificate",
     edits: [
-      edit("validator/machine/sync/catchUp", "...opened, verified: false,", "...opened, verified: true,"),
-      edit("validator/machine/sync/catchUp", "if (!valid)", "if (valid as boolean | null === null)"),
+      edit("lib/validator/machine/sync/catchUp", "...opened, verified: false,", "...opened, verified: true,"),
+      edit("lib/validator/machine/sync/catchUp", "if (!valid)", "if (valid as boolean | null === null)"),
     ],
   },
   {
     name: "no Status on link-up",
-    edits: [edit("protocol/consensus/step", "return sendStatus(context, input.peer); // P13", "return;")],
+    edits: [edit("lib/protocol/consensus/step", "return sendStatus(context, input.peer); // P13", "return;")],
   },
   {
     name: "only the highest nullification relayed",
     edits: [
       edit(
-        "protocol/consensus/recovery/answerStatus",
+        "lib/protocol/consensus/recovery/answerStatus",
         "if (at.nullified !== null && !bitmapHas(status.nullified, round))",
         "if (at.nullified !== null && !bitmapHas(status.nullified, round) && round + 1 >= current.round)",
       ),
@@ -273,7 +281,7 @@ export function writeTo(tables: MemoryTables, batch: WriteBatch): WriteResult {
     name: "decided seat falls silent",
     edits: [
       edit(
-        "protocol/consensus/recovery/answerStatus",
+        "lib/protocol/consensus/recovery/answerStatus",
         'if (status.height < current.height) return emit(context, { type: "serveDecision", peer: to, height: status.height });',
         "if (status.height < current.height) return;",
       ),
@@ -282,8 +290,8 @@ export function writeTo(tables: MemoryTables, batch: WriteBatch): WriteResult {
   {
     name: "acknowledging two drafts and starting the older",
     edits: [
-      edit("validator/worker/lobby", "keys !== null && attempt < promised", "keys !== null && attempt < -1"),
-      edit("validator/storage/apply", "signedGenesis.attempt < promised", "signedGenesis.attempt < -1"),
+      edit("lib/validator/worker/lobby", "keys !== null && attempt < promised", "keys !== null && attempt < -1"),
+      edit("lib/validator/storage/apply", "signedGenesis.attempt < promised", "signedGenesis.attempt < -1"),
     ],
     hunt: "founding",
   },
@@ -291,7 +299,7 @@ export function writeTo(tables: MemoryTables, batch: WriteBatch): WriteResult {
     name: "deadline never grows",
     edits: [
       edit(
-        "protocol/consensus/clock",
+        "lib/protocol/consensus/clock",
         "Math.min(EXPONENT_MAX, baseStep + Math.max(tooShort, Math.floor((round - leaderless) / (f + 1))));",
         "Math.min(0, EXPONENT_MAX + baseStep + tooShort + f + leaderless);",
       ),
@@ -299,11 +307,11 @@ export function writeTo(tables: MemoryTables, batch: WriteBatch): WriteResult {
   },
   {
     name: "blocks that fell behind a tip are synced again",
-    edits: [edit("protocol/sync/sync", "range.blocks.slice(next - from);", "range.blocks.slice(0 * next);")],
+    edits: [edit("lib/protocol/sync/sync", "range.blocks.slice(next - from);", "range.blocks.slice(0 * next);")],
   },
   {
     name: "idle mode is not ended by peers",
-    edits: [edit("protocol/consensus/recovery/answerStatus", "  learnIdleFrom(context, status);\n", "")],
+    edits: [edit("lib/protocol/consensus/recovery/answerStatus", "  learnIdleFrom(context, status);\n", "")],
   },
   ...SEAT_MUTANTS,
   ...LIVENESS_MUTANTS,

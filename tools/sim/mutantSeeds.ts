@@ -1,8 +1,8 @@
 /** Remembers the seed that has found each planted bug, because the search for a rare bug takes hundreds of runs. */
 import { readFileSync } from "node:fs";
 import { resolve } from "node:path";
-import { ROOT } from "@/lib/cli/tools";
 import { writeDurablySync } from "@/lib/base/files/durable";
+import { ROOT } from "@/lib/cli/tools";
 
 /** The campaign does not count this folder as code, so a new seed does not stop it. */
 const FILE = resolve(ROOT, "tools/bench/results/mutantSeeds.json");

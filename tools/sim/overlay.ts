@@ -2,12 +2,12 @@
 import { mkdtempSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
+import { removeTreeSync } from "@/lib/base/files/rename";
 import { copyTree } from "@/lib/cli/copyTree";
 import { ROOT } from "@/lib/cli/tools";
-import { removeTreeSync } from "@/lib/base/files/rename";
 import type { Mutant } from "./mutant";
 
-const NEEDED = ["lib", "tools", "package.json", "tsconfig.json"];
+const NEEDED = ["components", "extras", "lib", "tools", "package.json", "tsconfig.json"];
 
 export interface Overlay {
   readonly root: string;

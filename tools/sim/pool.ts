@@ -5,8 +5,8 @@
  */
 import { type ChildProcess, fork } from "node:child_process";
 import { availableParallelism } from "node:os";
-import { programArgs, ROOT } from "@/lib/cli/tools";
 import { addTally, emptyTally, type Part, type Tally } from "@/extras/simulator/campaigns/campaign";
+import { programArgs, ROOT } from "@/lib/cli/tools";
 
 /** Runs the parts, and rejects if one of them cannot be run. A part is taken only when a CPU is free for it. */
 export async function runParts(

@@ -1,8 +1,9 @@
 /** Formats the results of a campaign as text, as JSON and as an exit code. */
-import { countOf } from "@/lib/base/words";
+
 import type { Failure, Part, Tally } from "@/extras/simulator/campaigns/campaign";
 import { FAULT_NAMES } from "@/extras/simulator/faults/faultNames";
 import { MARKS, type Mark } from "@/extras/simulator/oracle/marks";
+import { countOf } from "@/lib/base/words";
 import { BEHAVIOUR_NAMES } from "@/lib/validator/faults/catalogue";
 import type { SimPlan } from "./args";
 

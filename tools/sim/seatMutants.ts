@@ -6,7 +6,7 @@ export const SEAT_MUTANTS: readonly Mutant[] = [
     name: "hash of a set without its first height",
     edits: [
       edit(
-        "protocol/chain/validatorSet",
+        "lib/protocol/chain/validatorSet",
         "validatorSetCodec.encode(set)",
         "validatorSetCodec.encode({ ...set, from: 1 })",
       ),
@@ -17,11 +17,11 @@ export const SEAT_MUTANTS: readonly Mutant[] = [
     name: "range read past a change of the set",
     edits: [
       edit(
-        "validator/machine/sync/proof",
+        "lib/validator/machine/sync/proof",
         "next === undefined ? Number.POSITIVE_INFINITY",
         "next === undefined || next.from > 0 ? Number.POSITIVE_INFINITY",
       ),
-      edit("validator/machine/sync/catchUp", "    if (set !== null)\n", "    if (set !== null && table.n < 0)\n"),
+      edit("lib/validator/machine/sync/catchUp", "    if (set !== null)\n", "    if (set !== null && table.n < 0)\n"),
     ],
     hunt: "changes",
   },
@@ -29,7 +29,7 @@ export const SEAT_MUTANTS: readonly Mutant[] = [
     name: "vote from ahead judged by the old set",
     edits: [
       edit(
-        "validator/machine/verdict",
+        "lib/validator/machine/verdict",
         "return spoken !== null && spoken > height ?",
         "return spoken !== null && spoken < 0 * height ?",
       ),
@@ -40,7 +40,7 @@ export const SEAT_MUTANTS: readonly Mutant[] = [
     name: "namespace dropped from the root",
     edits: [
       edit(
-        "protocol/chain/namespaces",
+        "lib/protocol/chain/namespaces",
         "return [...ids].sort(([a], [b]) => a - b).map(",
         "return [...ids].sort(([a], [b]) => a - b).slice(0, 1).map(",
       ),
@@ -51,7 +51,7 @@ export const SEAT_MUTANTS: readonly Mutant[] = [
     name: "seat handed to a newcomer that its owner did not name",
     edits: [
       edit(
-        "validator/machine/requests/seating",
+        "lib/validator/machine/requests/seating",
         "seating.leaving?.successor === signingKey :",
         "seating.leaving !== null :",
       ),
@@ -60,14 +60,16 @@ export const SEAT_MUTANTS: readonly Mutant[] = [
   },
   {
     name: "vouch for a handover counted for an absent seat",
-    edits: [edit("validator/machine/requests/seating", '(scope === "handover" && isAsked)', 'scope === "handover"')],
+    edits: [
+      edit("lib/validator/machine/requests/seating", '(scope === "handover" && isAsked)', 'scope === "handover"'),
+    ],
     hunt: "changes",
   },
   {
     name: "vouch for one seat counted for another",
     edits: [
       edit(
-        "validator/machine/requests/seating",
+        "lib/validator/machine/requests/seating",
         'return scope === "any" ||',
         'return scope === "any" || typeof scope === "number" ||',
       ),
@@ -78,7 +80,7 @@ export const SEAT_MUTANTS: readonly Mutant[] = [
     name: "silence counted while asleep",
     edits: [
       edit(
-        "validator/machine/requests/absence",
+        "lib/validator/machine/requests/absence",
         "if (nowMs - seating.awakeMs > ASLEEP_MS &&",
         "if (nowMs < 0 * ASLEEP_MS &&",
       ),
@@ -88,9 +90,9 @@ export const SEAT_MUTANTS: readonly Mutant[] = [
   {
     name: "evidence checked by a guessed set",
     edits: [
-      edit("validator/machine/state/sets", "return isKnown ?", "return isKnown || height > 0 ?"),
+      edit("lib/validator/machine/state/sets", "return isKnown ?", "return isKnown || height > 0 ?"),
       // The tolerance for messages that their sender checked by a former set would hide the blame.
-      edit("validator/machine/verdict", "node.sets[1]?.from ?? Infinity", "Infinity"),
+      edit("lib/validator/machine/verdict", "node.sets[1]?.from ?? Infinity", "Infinity"),
     ],
     hunt: "changes",
   },
@@ -98,7 +100,7 @@ export const SEAT_MUTANTS: readonly Mutant[] = [
     name: "evidence reported against the next owner of a seat",
     edits: [
       edit(
-        "validator/machine/evidence",
+        "lib/validator/machine/evidence",
         "finalTableAt(node, height).validators[",
         "finalTableAt(node, Infinity).validators[",
       ),
@@ -107,12 +109,12 @@ export const SEAT_MUTANTS: readonly Mutant[] = [
   },
   {
     name: "evidence never forwarded",
-    edits: [edit("validator/machine/evidence", "sendTo(context, neighbours(context),", "sendTo(context, [],")],
+    edits: [edit("lib/validator/machine/evidence", "sendTo(context, neighbours(context),", "sendTo(context, [],")],
     hunt: "changes",
   },
   {
     name: "newcomer overlooks a silent seat",
-    edits: [edit("validator/machine/requests/standIn", "[...invited, ...silentSeats(node, nowMs)]", "invited")],
+    edits: [edit("lib/validator/machine/requests/standIn", "[...invited, ...silentSeats(node, nowMs)]", "invited")],
     hunt: "changes",
   },
 ];

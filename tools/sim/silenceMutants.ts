@@ -1,8 +1,8 @@
 /** Bugs in the skipping of silent leaders (P44), for mutantList.ts. */
 import { edit, type Mutant } from "./mutant";
 
-const SILENT = "protocol/consensus/speed/silent";
-const ORACLE = "lab/simulator/oracle/silence";
+const SILENT = "lib/protocol/consensus/speed/silent";
+const ORACLE = "extras/simulator/oracle/silence";
 
 export const SILENCE_MUTANTS: readonly Mutant[] = [
   {
@@ -11,7 +11,7 @@ export const SILENCE_MUTANTS: readonly Mutant[] = [
   },
   {
     name: "silent mark cleared by a validator that may not vote",
-    edits: [edit("protocol/consensus/recovery/answerStatus", " && !isRecovering(status)) noteLag", ") noteLag")],
+    edits: [edit("lib/protocol/consensus/recovery/answerStatus", " && !isRecovering(status)) noteLag", ") noteLag")],
   },
   {
     name: "returning validator's grace never ends",
@@ -32,7 +32,11 @@ export const SILENCE_MUTANTS: readonly Mutant[] = [
   {
     name: "silent validator gets no Status",
     edits: [
-      edit("protocol/consensus/recovery/status", "if (seat === mark.seat) sendStatus", "if (seat === -1) sendStatus"),
+      edit(
+        "lib/protocol/consensus/recovery/status",
+        "if (seat === mark.seat) sendStatus",
+        "if (seat === -1) sendStatus",
+      ),
     ],
   },
   {
@@ -61,7 +65,7 @@ export const SILENCE_MUTANTS: readonly Mutant[] = [
   },
   {
     name: "absent validator marked only at its turn",
-    edits: [edit("protocol/consensus/timers", "return markAbsent(context);", "return;")],
+    edits: [edit("lib/protocol/consensus/timers", "return markAbsent(context);", "return;")],
   },
   {
     name: "silent leader skipped in round 16",
@@ -70,7 +74,7 @@ export const SILENCE_MUTANTS: readonly Mutant[] = [
   {
     name: "round that makes a silent mark excused",
     edits: [
-      edit("protocol/consensus/rounds", "    // In this order:", "    markSilent(context);\n    // In this order:"),
+      edit("lib/protocol/consensus/rounds", "    // In this order:", "    markSilent(context);\n    // In this order:"),
     ],
   },
 ];

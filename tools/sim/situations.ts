@@ -4,9 +4,9 @@
  */
 import { readFileSync } from "node:fs";
 import { resolve } from "node:path";
-import { ROOT } from "@/lib/cli/tools";
-import { writeDurablySync } from "@/lib/base/files/durable";
 import { addTally, type Part, type Tally } from "@/extras/simulator/campaigns/campaign";
+import { writeDurablySync } from "@/lib/base/files/durable";
+import { ROOT } from "@/lib/cli/tools";
 import { runParts } from "./pool";
 
 /** The campaign does not count this folder as code, so a new seed does not stop it. */

@@ -12,9 +12,9 @@ const alsoEdit = (mutant: Mutant, ...more: Mutant["edits"]): Mutant => ({
   edits: [...mutant.edits, ...more],
 });
 
-const CERTIFIER = "evm/executor/certifier";
-const DOWNLOAD = "evm/executor/download";
-const JOINING = "evm/executor/joining";
+const CERTIFIER = "extras/ethereum/executor/certifier";
+const DOWNLOAD = "extras/ethereum/executor/download";
+const JOINING = "extras/ethereum/executor/joining";
 
 export const STATE_MUTANTS: readonly Mutant[] = [
   bug("a certificate needs a vote less", CERTIFIER, "votes.length < quorum(", "votes.length + 1 < quorum("),
@@ -27,47 +27,56 @@ export const STATE_MUTANTS: readonly Mutant[] = [
     "votesOfSeats(offer, seats)",
     "votesOfSeats(offer, [...new Set(offer.votes.map((it) => it.signingKey))])",
   ),
-  bug("a known binding holds for any key", "evm/certificates/signatures", "address + toHex(binding)", "toHex(binding)"),
-  bug("a binding holds on any network", "protocol/chain/stateBinding", "fromHex(networkId), "),
+  bug(
+    "a known binding holds for any key",
+    "extras/ethereum/certificates/signatures",
+    "address + toHex(binding)",
+    "toHex(binding)",
+  ),
+  bug("a binding holds on any network", "lib/protocol/chain/stateBinding", "fromHex(networkId), "),
   // Hedging alone would get past a silent peer, so the bug removes it too.
   alsoEdit(
     bug("a request for pieces never times out", DOWNLOAD, " || context.nowMs - atMs >= delayOf(TIMEOUT_MS, source)"),
     edit(DOWNLOAD, "request.isHedged || nowMs - request.atMs < lateMs", "nowMs >= 0"),
   ),
-  bug("a piece is not checked", "evm/snapshot/walk", "!isPieceOf(wanted.key, value)", "false"),
-  bug("a snapshot has no code", "evm/snapshot/pieces", "equalBytes(codeHash, NO_CODE)", "true"),
-  bug("a snapshot forgets the opened transactions", "evm/snapshot/store", "markOpened(rest.opened.recent);"),
+  bug("a piece is not checked", "extras/ethereum/snapshot/walk", "!isPieceOf(wanted.key, value)", "false"),
+  bug("a snapshot has no code", "extras/ethereum/snapshot/pieces", "equalBytes(codeHash, NO_CODE)", "true"),
+  bug(
+    "a snapshot forgets the opened transactions",
+    "extras/ethereum/snapshot/store",
+    "markOpened(rest.opened.recent);",
+  ),
   bug(
     "a resumed snapshot loses its earlier pieces",
     DOWNLOAD,
     "accept(wanted, value)) keep(context, download, wanted, value);",
     "accept(wanted, value)) continue;",
   ),
-  bug("a certificate is not stored durably", "evm/chain/chain", "...changes], true)", "...changes])"),
+  bug("a certificate is not stored durably", "extras/ethereum/chain/chain", "...changes], true)", "...changes])"),
   bug(
     "a restart forgets an amendment",
-    "evm/chain/storedTip",
+    "extras/ethereum/chain/storedTip",
     "after.amended !== before.amended",
     "before.amended === null",
   ),
-  bug("a snapshot lacks the amendments", "evm/snapshot/remainder", "    ...tip,", "...tip, amended: null,"),
+  bug("a snapshot lacks the amendments", "extras/ethereum/snapshot/remainder", "    ...tip,", "...tip, amended: null,"),
   bug(
     "an amendment applies one table block early",
-    "evm/chain/rules",
+    "extras/ethereum/chain/rules",
     "const { rules } = draft.params;",
     "const { rules } = draft.params; draft.params = source.amended ?? draft.params;",
   ),
-  bug("a newcomer never becomes ready", "evm/executor/status", "node.hasCaughtUp || "),
-  bug("the certified state is pruned", "evm/chain/pruning", ", retention.pinnedFrom"),
+  bug("a newcomer never becomes ready", "extras/ethereum/executor/status", "node.hasCaughtUp || "),
+  bug("the certified state is pruned", "extras/ethereum/chain/pruning", ", retention.pinnedFrom"),
   bug(
     "the validator prunes regardless of its executor",
-    "validator/machine/execution/feature",
+    "lib/validator/machine/execution/feature",
     "from: execution.keepFrom",
     "from: Number.POSITIVE_INFINITY",
   ),
   bug(
     "a newcomer does not wait for its executor",
-    "validator/machine/requests/standIn",
+    "lib/validator/machine/requests/standIn",
     "!isReadyForSeat(node.execution, now.monotonicMs)",
     "false",
   ),

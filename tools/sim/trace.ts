@@ -2,12 +2,12 @@
 
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { relative, resolve } from "node:path";
+import { dialsFor, type Failure } from "@/extras/simulator/campaigns/campaign";
+import { type Replayed, replay, traceOfFailure } from "@/extras/simulator/traces/traceFile";
 import { messageOf } from "@/lib/base/messageOf";
 import { err, type Result } from "@/lib/base/result";
 import { textOfFile } from "@/lib/base/savedText";
 import { ROOT } from "@/lib/cli/tools";
-import { dialsFor, type Failure } from "@/extras/simulator/campaigns/campaign";
-import { type Replayed, replay, traceOfFailure } from "@/extras/simulator/traces/traceFile";
 
 /** Where traces go: a folder that git ignores. */
 const FOLDER = resolve(ROOT, ".data/sim");

@@ -3,7 +3,7 @@ import { edit, type Mutant } from "./mutant";
 
 const inMachine = (name: string, file: string, find: string, replace: string): Mutant => ({
   name,
-  edits: [edit(`validator/machine/${file}`, find, replace)],
+  edits: [edit(`lib/validator/machine/${file}`, find, replace)],
   hunt: "window",
 });
 
@@ -55,9 +55,9 @@ export const WINDOW_MUTANTS: readonly Mutant[] = [
   {
     name: "anchor: the node votes before its window is complete",
     edits: [
-      edit("validator/runtime/anchor", "windowStart(sets.table.params, ", "windowStart({ dedupWindow: 1 }, "),
-      edit("validator/machine/sync/anchorCheck", "age < window", "age < 0"),
-      edit("validator/machine/state/joinState", "kept.logIndex <= ", "0 * kept.logIndex <= "),
+      edit("lib/validator/runtime/anchor", "windowStart(sets.table.params, ", "windowStart({ dedupWindow: 1 }, "),
+      edit("lib/validator/machine/sync/anchorCheck", "age < window", "age < 0"),
+      edit("lib/validator/machine/state/joinState", "kept.logIndex <= ", "0 * kept.logIndex <= "),
     ],
     hunt: "window",
   },
@@ -72,7 +72,7 @@ export const WINDOW_MUTANTS: readonly Mutant[] = [
   inMachine("pruning: only once", "sync/prune", "Math.ceil(STEP * window)", "1_000_000 * window"),
   {
     name: "pruning: drops the blocks that change the set",
-    edits: [edit("validator/storage/tables", "if (!changesSet(tables, height)) delete", "delete")],
+    edits: [edit("lib/validator/storage/tables", "if (!changesSet(tables, height)) delete", "delete")],
     hunt: "window",
   },
   inMachine(

@@ -12,7 +12,7 @@ import { PROMISES } from "./promises";
 // All bugs share one copy, so that Vitest compiles the sources once.
 const { root, remove } = plant({ name: "no bug", edits: [] });
 const copy = (path: string): void => copyTree(join(ROOT, path), join(root, path));
-for (const path of ["app", "components", "docs", "e2e", "examples", "public", "vitest.config.ts"]) copy(path);
+for (const path of ["app", "docs", "e2e", "examples", "public", "vitest.config.ts"]) copy(path);
 afterAll(remove);
 
 test("the tests that guard the guarantees of README.md and SECURITY.md pass if no bug is planted", {

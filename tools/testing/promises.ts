@@ -20,44 +20,48 @@ const README: readonly Guarded[] = [
   promise(
     "a paused validator resumes",
     "lib/validator/runtime/pause",
-    edit("validator/runtime/pause", "for (const input of paused.waiting) dispatch(runtime, input);", ""),
+    edit("lib/validator/runtime/pause", "for (const input of paused.waiting) dispatch(runtime, input);", ""),
   ),
   promise(
     "the edge cases make a round fail",
     "extras/sandbox/edgeCases",
-    edit("validator/faults/tamper", "if (isWithheld(tampering, effect))", "if (false)"),
+    edit("lib/validator/faults/tamper", "if (isWithheld(tampering, effect))", "if (false)"),
   ),
   promise(
     "validators without a direct path link through the server",
     "lib/network/links/serverWay",
-    edit("network/links/ways", "...wired, SERVER,", "...wired,"),
+    edit("lib/network/links/ways", "...wired, SERVER,", "...wired,"),
   ),
   promise(
     "the lab makes validators fail",
     "lib/validator/faults/faultInjector",
-    edit("validator/faults/faultInjector", "pause(true);", ";"),
+    edit("lib/validator/faults/faultInjector", "pause(true);", ";"),
   ),
   promise(
     "friends join through a tunnel",
     "lib/server/front/tunnels.story",
-    edit("network/server/front/front", ' || name === "x-forwarded-host"', ""),
+    edit("lib/server/front/front", ' || name === "x-forwarded-host"', ""),
   ),
   promise(
     "the SDK verifies every block",
     "extras/sdk/client",
-    edit("sdk/prover", "await checkSignatures(certificate, set, verifier)", "form"),
+    edit("extras/sdk/prover", "await checkSignatures(certificate, set, verifier)", "form"),
   ),
   promise(
     "a devnet's keys are funded, for viem and ethers",
     "extras/devnet/cli/evm.story",
-    edit("cli/devnet/ethereum", "String(BALANCE_ETHER * 10n ** 18n)", '"1"'),
+    edit("extras/devnet/ethereum/ethereum", "String(BALANCE_ETHER * 10n ** 18n)", '"1"'),
   ),
   promise(
     "an app can be tested against a sequencer that fails",
     "extras/devnet/cli/faults.story",
-    edit("gateway/devnet/failing", "outages.set(outage);", ""),
+    edit("extras/gateway/devnet/failing", "outages.set(outage);", ""),
   ),
-  promise("a quorum signs the Ethereum state", "extras/ethereum/executor/executor", "state: a certificate needs a vote less"),
+  promise(
+    "a quorum signs the Ethereum state",
+    "extras/ethereum/executor/executor",
+    "state: a certificate needs a vote less",
+  ),
   promise("a quorum certifies an output", "extras/bridge/chain/committee", "bridge: an output needs a vote less"),
   promise(
     "a quorum reports a forced transaction",
@@ -67,7 +71,7 @@ const README: readonly Guarded[] = [
   promise(
     "users escape from a stalled bridge",
     "tools/checks/escape.story",
-    edit("bridge/user/actions", "[roots, accountProof]", "[roots, []]"),
+    edit("extras/bridge/user/actions", "[roots, accountProof]", "[roots, []]"),
   ),
   promise(
     "an envelope stays sealed until it is final",
@@ -77,12 +81,12 @@ const README: readonly Guarded[] = [
   promise(
     "the SDK opens a final envelope",
     "extras/sdk/sealed/waitForOpening",
-    edit("sdk/sealed/waitForOpening", "if (!opening) throw", "throw"),
+    edit("extras/sdk/sealed/waitForOpening", "if (!opening) throw", "throw"),
   ),
   promise(
     "an amendment changes the parameters",
     "lib/protocol/chain/amendment",
-    edit("protocol/chain/seatChange", "params: amended.value", "params"),
+    edit("lib/protocol/chain/seatChange", "params: amended.value", "params"),
   ),
   promise(
     "a revival keeps final blocks",
@@ -92,7 +96,7 @@ const README: readonly Guarded[] = [
   promise(
     "slides can embed the sandbox",
     "lib/server/http/policy",
-    edit("network/http/policy", "path === FRAMED_PATH ? []", "false ? []"),
+    edit("lib/server/http/policy", "path === FRAMED_PATH ? []", "false ? []"),
   ),
   promise(
     "duplicates are recognized",
@@ -102,7 +106,7 @@ const README: readonly Guarded[] = [
   promise(
     "a gateway recognizes a duplicate in its archive",
     "extras/gateway/unbounded.story",
-    edit("gateway/duplicates", "known.has(id)", "false"),
+    edit("extras/gateway/duplicates", "known.has(id)", "false"),
   ),
 ];
 
@@ -112,33 +116,33 @@ const SECURITY: readonly Guarded[] = [
   promise(
     "no vote can be forged",
     "lib/validator/runtime/messageVerifier",
-    edit("validator/runtime/messageVerifier", "if (!(await verifyAll(signatures))) return null;", ""),
+    edit("lib/validator/runtime/messageVerifier", "if (!(await verifyAll(signatures))) return null;", ""),
   ),
   promise("no snapshot can be forged", "extras/ethereum/executor/executor", "state: a piece is not checked"),
   promise(
     "only a quorum changes seats or parameters",
     "lib/protocol/chain/seatChange",
-    edit("protocol/chain/seatChange", "if (approvals.length !== q) return false;", ""),
+    edit("lib/protocol/chain/seatChange", "if (approvals.length !== q) return false;", ""),
   ),
   promise(
     "f validators cannot open an envelope",
     "lib/protocol/envelope/envelope",
-    edit("protocol/envelope/envelope", "{ length: f }", "{ length: f - 1 }"),
+    edit("lib/protocol/envelope/envelope", "{ length: f }", "{ length: f - 1 }"),
   ),
   promise(
     "maxDriftMs bounds a timestamp",
     "lib/protocol/consensus/timestamps",
-    edit("protocol/consensus/objections", "now.wallMs + table.params.maxDriftMs", "Infinity"),
+    edit("lib/protocol/consensus/objections", "now.wallMs + table.params.maxDriftMs", "Infinity"),
   ),
   promise(
     "peers store evidence",
     "lib/protocol/consensus/evidence",
-    edit("protocol/consensus/tally", 'emit(context, { type: "evidence", evidence });', ""),
+    edit("lib/protocol/consensus/tally", 'emit(context, { type: "evidence", evidence });', ""),
   ),
   promise(
     "a validator halts at a fork",
     "lib/protocol/consensus/evidence",
-    edit("protocol/consensus/recovery/fork", "held.blockId === certificate.blockId", "true"),
+    edit("lib/protocol/consensus/recovery/fork", "held.blockId === certificate.blockId", "true"),
   ),
   promise(
     "a checkpoint defeats former validators",
@@ -148,85 +152,85 @@ const SECURITY: readonly Guarded[] = [
   promise(
     "an observer's CPU time is limited",
     "lib/validator/runtime/allowance",
-    edit("validator/runtime/allowance", "allowance.owedMs <= 0", "true"),
+    edit("lib/validator/runtime/allowance", "allowance.owedMs <= 0", "true"),
   ),
   promise("a peer's use of memory is limited", "lib/protocol/consensus/bounds", "unbounded future map"),
   promise(
     "only listed readers join",
     "lib/network/links/readers",
-    edit("network/links/peerSet", "set.readers === null ||", "true ||"),
+    edit("lib/network/links/peerSet", "set.readers === null ||", "true ||"),
   ),
   promise(
     "a relay cannot modify traffic",
     "lib/network/links/encryptedLink",
-    edit("protocol/crypto/encryptedChannel", "decipher.final();", ""),
+    edit("lib/protocol/crypto/encryptedChannel", "decipher.final();", ""),
   ),
   promise(
     "the SDK refuses a forged receipt",
     "extras/sdk/client",
-    edit("sdk/receipt", "known))) throw notProven(found);", "known)));"),
+    edit("extras/sdk/receipt", "known))) throw notProven(found);", "known)));"),
   ),
   promise(
     "the SDK refuses an incomplete namespace",
     "extras/sdk/client",
-    edit("sdk/chain", "namespaceProofFault(header, namespace, txIds, proof)", "undefined"),
+    edit("extras/sdk/chain", "namespaceProofFault(header, namespace, txIds, proof)", "undefined"),
   ),
   promise(
     "the verifying transport checks reads",
     "extras/sdk/ethereum/verifying/verifying",
-    edit("sdk/verifying/proofs", "keccak256(header) !== hash", "false"),
+    edit("extras/sdk/ethereum/verifying/proofs", "keccak256(header) !== hash", "false"),
   ),
   promise(
     "the server cannot intercept a connection",
     "lib/network/signaling/dialMessage",
-    edit("network/signaling/dialMessage", "if (await verifier", "if (true || await verifier"),
+    edit("lib/network/signaling/dialMessage", "if (await verifier", "if (true || await verifier"),
   ),
   promise(
     "founders sign only their file's genesis",
     "lib/validator/worker/founding",
-    edit("validator/worker/founding", "networkId !== wanted", "false"),
+    edit("lib/validator/worker/founding", "networkId !== wanted", "false"),
   ),
   promise(
     "the server cannot read a shared replay",
     "lib/page/state/history/moment",
-    edit("page/state/history/momentLink", "await encryptOnce(platform.subtle, key, packed)", "packed"),
+    edit("lib/page/state/history/momentLink", "await encryptOnce(platform.subtle, key, packed)", "packed"),
   ),
   promise(
     "API_WRITE=keys guards a gateway",
     "extras/gateway/server/requests.story",
-    edit("gateway/settings", 'writesNeedKey: values.API_WRITE === "keys"', "writesNeedKey: false"),
+    edit("extras/gateway/settings", 'writesNeedKey: values.API_WRITE === "keys"', "writesNeedKey: false"),
   ),
   promise(
     "a gateway gives a table with readers only to clients with an API key",
     "extras/gateway/server/access.story",
-    edit("gateway/server/access", 'toRead = () => unlessTrusted("readers")', "toRead = () => undefined"),
+    edit("extras/gateway/server/access", 'toRead = () => unlessTrusted("readers")', "toRead = () => undefined"),
   ),
   promise("submitters guards the table", "lib/validator/machine/mempool/submitters", "submitters: not enforced"),
   promise(
     "invitations guard the lobby",
     "lib/server/rooms/invitation",
-    edit("network/server/rooms/signal", "timingSafeEqual(Buffer.from(starter), Buffer.from(secret))", "true"),
+    edit("lib/server/rooms/signal", "timingSafeEqual(Buffer.from(starter), Buffer.from(secret))", "true"),
   ),
   promise(
     "a passphrase encrypts a key file",
     "extras/headless/keys/files",
-    edit("validator/headless/keys/keyFile", "if (passphrase === null) return ok({", "return ok({"),
+    edit("extras/headless/keys/keyFile", "if (passphrase === null) return ok({", "return ok({"),
   ),
   promise(
     "a restored key does not vote twice",
     "lib/protocol/consensus/recovery/lostMemory",
-    edit("protocol/consensus/recovery/memory", "FORGOTTEN_HEIGHTS = 3", "FORGOTTEN_HEIGHTS = 0"),
+    edit("lib/protocol/consensus/recovery/memory", "FORGOTTEN_HEIGHTS = 3", "FORGOTTEN_HEIGHTS = 0"),
   ),
   promise(
     "the web UI contacts no other site",
     "lib/server/http/policy",
-    edit("network/http/policy", `"connect-src 'self'"`, '"connect-src *"'),
+    edit("lib/server/http/policy", `"connect-src 'self'"`, '"connect-src *"'),
   ),
   promise(
     "a trace has no private key",
     "lib/validator/worker/recorded",
     edit(
-      "validator/worker/responses",
+      "lib/validator/worker/responses",
       "lines, until:",
       'lines, key: Buffer.from((await store.boot()).identity.vrfSecret).toString("hex"), until:',
     ),

@@ -12,30 +12,33 @@ export const RELEASE_FILES = {
   ],
   /** The bridge on anvil, on geth and in tabs. */
   bridge: [
-    ...inFolder("lib/cli", "devnet/bridge devnet/bridgeExample validator/bridge"),
+    ...inFolder("extras", "devnet/ethereum/bridge devnet/cli/bridgeExample headless/cli/validator/bridge"),
     ...inFolder("extras/bridge/cli", "copiedState exits handovers provider relay"),
     ...specs("transact", "bridge"),
   ],
   /** The Ethereum chain's snapshots, pruning, sealing and explorer, with real processes and tabs. */
   ethereum: [
-    ...inFolder("lib/cli", "commands/snapshot devnet/sealedEvm devnet/sharedExecutor gateway/snapshots"),
-    ...inFolder("lib/cli", "snapshot/carry validator/alloc validator/execution"),
+    ...inFolder("extras/gateway", "commands/snapshot cli/snapshots ethereum/sharedExecutor ethereum/snapshot/carry"),
+    ...inFolder("extras", "devnet/cli/sealedEvm headless/ethereum/alloc headless/ethereum/execution"),
     ...inFolder("tools/checks", "verifyingTransport"),
     ...specs("transact", "ethereumContracts ethereumExplorer ethereumNodes ethereumSealed signedState"),
     ...specs("package", "signedState"),
   ],
   /** The deployment files with their programs, and the less common ways to run a table. */
   operating: [
-    ...inFolder("lib/cli", "devnet/shell gateway/amended readers relay/alerts submitters supervise"),
-    ...inFolder("lib/cli", "validator/alerts withoutServerSeats withoutWebRtc"),
+    ...inFolder("extras", "devnet/cli/shell gateway/cli/amended bridge/cli/alerts"),
+    ...inFolder(
+      "extras/headless/cli",
+      "readers submitters supervise validator/alerts withoutServerSeats withoutWebRtc",
+    ),
     ...inFolder("tools", "checks/compose checks/systemd servers/rounds"),
     ...specs("operate", "proxy"),
   ],
   /** Large workloads, and the tools that measure them. */
   load: [
-    ...inFolder("extras/gateway", "evm/fullBlock"),
+    ...inFolder("extras/gateway", "ethereum/fullBlock"),
     ...inFolder("tools", "chaos/leaks"),
-    ...inFolder("tools", "tools/bench/results/chain/longPast tools/bench/results/long/work checks/hall", ".slow.test.ts"),
+    ...inFolder("tools", "bench/chain/longPast bench/long/work checks/hall", ".slow.test.ts"),
   ],
   /** The web UI's layout, accessibility and secondary views. */
   pages: [

@@ -5,7 +5,7 @@ import { ROOT } from "@/lib/cli/tools";
 import * as described from "@/lib/server/settings/variables";
 import type { SourceFile } from "@/tools/checks/citations";
 
-const FOLDERS = ["app", "components", "lib", "tools", "e2e", "public"];
+const FOLDERS = ["app", "components", "lib", "extras", "tools", "e2e", "public"];
 
 export function readSources(): readonly SourceFile[] {
   const inFolders = FOLDERS.filter((folder) => existsSync(resolve(ROOT, folder))).flatMap((folder) =>

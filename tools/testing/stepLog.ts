@@ -2,8 +2,8 @@
 import { closeSync, mkdirSync, openSync, readFileSync } from "node:fs";
 import { dirname } from "node:path";
 import { stripVTControlCharacters } from "node:util";
-import { QUIET_ENV, run } from "@/lib/cli/tools";
 import { removeFileSync } from "@/lib/base/files/rename";
+import { QUIET_ENV, run } from "@/lib/cli/tools";
 
 const PROGRESS_MS = 60_000;
 const PROGRESS_COLUMNS_MAX = 110;

@@ -11,7 +11,7 @@ export const tierOf = (path: string): Tier | null =>
 
 /** Lists the folders that have tests. Returns paths relative to `root`, with forward slashes. */
 export const sourcePaths = (root: string): string[] =>
-  ["lib", "components", "tools", "e2e"].flatMap((folder) =>
+  ["lib", "extras", "components", "tools", "e2e"].flatMap((folder) =>
     readdirSync(resolve(root, folder), { recursive: true, encoding: "utf8" }).map(
       (path) => `${folder}/${path.replaceAll("\\", "/")}`,
     ),

@@ -1,11 +1,11 @@
 /** A page of the manual, or with `?q=` the sections that match. The address is a key of a map, and never a file's path. */
 import type { Metadata } from "next";
+import { type Page, servedManual } from "@/extras/manual/manual";
+import { servedSearch } from "@/extras/manual/search";
 import { Frame } from "@/extras/manual/ui/frame";
 import { Markdown } from "@/extras/manual/ui/markdown";
 import { Matches } from "@/extras/manual/ui/matches";
 import { HOME } from "@/lib/server/published/addresses";
-import { type Page, servedManual } from "@/extras/manual/manual";
-import { servedSearch } from "@/extras/manual/search";
 import "./manual.css";
 
 interface Props {

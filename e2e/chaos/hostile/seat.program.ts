@@ -4,12 +4,12 @@
  * on its standard output what came of it. Arguments: the server's origin, the room, a folder.
  */
 import { createInterface } from "node:readline";
-import { openSigningKey, type StoredSigningKey } from "@/lib/protocol/crypto/signer";
 import { report } from "@/extras/headless/events";
 import { openFolder } from "@/extras/headless/folder";
 import { nodePlatform } from "@/extras/headless/platform";
 import { spawnHere } from "@/extras/headless/thread";
 import { loadWebRtc } from "@/extras/headless/webrtc";
+import { openSigningKey, type StoredSigningKey } from "@/lib/protocol/crypto/signer";
 import { createApi } from "@/lib/validator/session/api";
 import type { WorkerLike } from "@/lib/validator/session/node";
 import { createSession } from "@/lib/validator/session/session";

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
-import { present } from "@/lib/base/assert";
 import { committeeHash } from "@/extras/bridge/format/output";
 import { ZERO_ADDRESS, ZERO_HASH } from "@/extras/bridge/format/parts";
+import { present } from "@/lib/base/assert";
 import { createBoundBridge, createTestBridge, SEATS, signerOf } from "./testing/testBridge";
 
 const addressesOf = (names: readonly string[]) => names.map((name) => signerOf(name).address);

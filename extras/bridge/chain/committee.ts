@@ -1,9 +1,9 @@
 /** B2: the seats' bridge keys, and the committee that they form. */
 import type { Hex } from "ox/Hex";
-import { fromHex } from "@/lib/base/bytes";
 import { committeeHash } from "@/extras/bridge/format/output";
 import { ZERO_ADDRESS } from "@/extras/bridge/format/parts";
 import type { SeatKeys } from "@/extras/ethereum/chain/types";
+import { fromHex } from "@/lib/base/bytes";
 import { quorum } from "@/lib/protocol/chain/quorum";
 import { bindingBytes, type StateBinding } from "@/lib/protocol/chain/stateBinding";
 import { verifyZip215 } from "@/lib/protocol/crypto/ed25519";

@@ -14,10 +14,10 @@ import {
 import { sign } from "viem/accounts";
 import { serializeTransaction } from "viem/op-stack";
 import { expect, test } from "vitest";
-import { present } from "@/lib/base/assert";
 import { MARK } from "@/extras/ethereum/chain/records";
 import { GENESIS_TIME_MS } from "@/extras/ethereum/chain/testing/testChain";
 import { bindingOf, seatKeyOf } from "@/extras/ethereum/executor/testing/testTable";
+import { present } from "@/lib/base/assert";
 import { taggedHash } from "@/lib/protocol/crypto/hash";
 import { createTestBridge, depositAt, SEATS, signerOf } from "./testing/testBridge";
 

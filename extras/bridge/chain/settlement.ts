@@ -1,8 +1,6 @@
 /** Connects the bridge's rules to the derivation: reads each table block's messages, and hands out deposits. */
 import { keccak256 } from "ox/Hash";
 import type { Hex } from "ox/Hex";
-import { present, unreachable } from "@/lib/base/assert";
-import { type Bytes, toHex } from "@/lib/base/bytes";
 import { encodeDeposit } from "@/extras/bridge/format/deposit";
 import { decodeMessage, MESSAGE_TAG, type Message } from "@/extras/bridge/format/messages";
 import { outputDigest } from "@/extras/bridge/format/output";
@@ -13,6 +11,8 @@ import { canonical, type Recover } from "@/extras/ethereum/certificates/signatur
 import type { EvmGenesis, LoadedGenesis, Settlement, Settling, TableBlock } from "@/extras/ethereum/chain/types";
 import type { Engine } from "@/extras/ethereum/engine/types";
 import { engineRecover } from "@/extras/ethereum/executor/engineRecover";
+import { present, unreachable } from "@/lib/base/assert";
+import { type Bytes, toHex } from "@/lib/base/bytes";
 import { awaitsBinding, wantedCommittee, withBinding, withCommittee, withSeats } from "./committee";
 import { withDueOutput, withVote } from "./outputs";
 import { withExecuted, withReport, withSightings } from "./reports";

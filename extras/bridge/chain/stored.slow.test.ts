@@ -1,9 +1,9 @@
 import { expect, test } from "vitest";
-import { present } from "@/lib/base/assert";
-import { type Bytes, fromHex } from "@/lib/base/bytes";
 import { decodeMessage } from "@/extras/bridge/format/messages";
 import { MARK } from "@/extras/ethereum/chain/records";
 import { createTestTable } from "@/extras/ethereum/executor/testing/testTable";
+import { present } from "@/lib/base/assert";
+import { type Bytes, fromHex } from "@/lib/base/bytes";
 import { BRIDGE } from "./state";
 import stored from "./testing/storedBridge.json";
 import { createTestBridge, depositAt, SEATS } from "./testing/testBridge";

@@ -6,8 +6,8 @@ import { expect, test } from "vitest";
 import type { BridgeView } from "@/extras/bridge/format/view";
 import type { PortalStatus } from "@/extras/bridge/l1/read";
 import type { RelayerStatus } from "@/extras/bridge/relayer/relayer";
-import { ROOT } from "@/lib/cli/tools";
 import { testFolder } from "@/lib/base/files/testing/folders";
+import { ROOT } from "@/lib/cli/tools";
 import { createRelayerMetrics } from "./monitor";
 
 const DAY_SECONDS = 86_400;

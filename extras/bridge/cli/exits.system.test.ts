@@ -3,7 +3,6 @@ import { fromNumber, type Hex } from "ox/Hex";
 import { createClient, http } from "viem";
 import { privateKeyToAccount } from "viem/accounts";
 import { expect, onTestFinished, test } from "vitest";
-import { present } from "@/lib/base/assert";
 import { httpCall } from "@/extras/bridge/l1/call";
 import { readStatus } from "@/extras/bridge/l1/read";
 import { startRelayer } from "@/extras/bridge/relayer/relayer";
@@ -11,6 +10,7 @@ import { deposit, finalization, proof, withdrawal, withdrawalsIn } from "@/extra
 import { quantity, type Receipt, transact } from "@/extras/bridge/user/sender";
 import { DEVELOPMENT_ACCOUNTS } from "@/extras/ethereum/development/keys";
 import { escapeBalance, freezePortal, refundDeposits } from "@/extras/sdk/ethereum/viem";
+import { present } from "@/lib/base/assert";
 import {
   DEADLINE_SECONDS,
   ETHER,

@@ -6,14 +6,14 @@ import type { AddressInfo } from "node:net";
 import { text } from "node:stream/consumers";
 import type { Hex } from "ox/Hex";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { present } from "@/lib/base/assert";
 import { createBoundBridge, SEATS } from "@/extras/bridge/chain/testing/testBridge";
 import { httpCall } from "@/extras/bridge/l1/call";
 import { readStatus } from "@/extras/bridge/l1/read";
 import { type RelayerStatus, startRelayer } from "@/extras/bridge/relayer/relayer";
 import { transact } from "@/extras/bridge/user/sender";
-import { programArgs } from "@/lib/cli/tools";
 import { DEVELOPMENT_ACCOUNTS } from "@/extras/ethereum/development/keys";
+import { present } from "@/lib/base/assert";
+import { programArgs } from "@/lib/cli/tools";
 import { UNSUPERVISED } from "@/tools/harness/peers";
 import { textOf } from "@/tools/harness/process";
 import { PATIENCE, startAnvil } from "@/tools/harness/settledTable";
@@ -69,7 +69,11 @@ async function relayHandovers() {
   const l2Url = `http://127.0.0.1:${(gateway.address() as AddressInfo).port}`;
   const args = ["--l1-url", l1Url, "--l2-url", l2Url, "--poll-ms", "100", "--output-seconds", "0"];
   const launch = { stderr: "keep", env: { ...UNSUPERVISED, RELAYER_KEY: RELAYER.privateKey } } as const;
-  const { out } = workspace.start(process.execPath, [...programArgs("extras/bridge/commands/relay.ts"), ...args], launch);
+  const { out } = workspace.start(
+    process.execPath,
+    [...programArgs("extras/bridge/commands/relay.ts"), ...args],
+    launch,
+  );
   const reaches = (outputNumber: number) =>
     expect.poll(() => readStatus(l1, portal), PATIENCE).toMatchObject({ outputNumber });
   await reaches(1);

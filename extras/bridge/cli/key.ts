@@ -2,13 +2,12 @@
 import { readFileSync } from "node:fs";
 import type { Hex } from "ox/Hex";
 import { decrypt, type Keystore, toKeyAsync } from "ox/Keystore";
+import { addressOf } from "@/extras/bridge/user/sender";
 import { fileFault } from "@/lib/base/fileFault";
 import { err, ok, type Result } from "@/lib/base/result";
 import { textOfFile } from "@/lib/base/savedText";
-import { addressOf } from "@/extras/bridge/user/sender";
-import { readPassphraseOf } from "@/lib/cli/passphrase";
 import { parseJson } from "@/lib/cli/document";
-import { MISREAD, NOT_UTF8, withoutLineEnd } from "@/extras/headless/keys/keyFile";
+import { MISREAD, NOT_UTF8, readPassphraseOf, withoutLineEnd } from "@/lib/cli/passphrase";
 
 export type RelayerKey = Hex | { readonly file: string; readonly keystore: Keystore };
 

@@ -1,11 +1,11 @@
-import { addressIn, serverIn, tableLinkIn } from "@/lib/base/pasted";
-import { err, ok, type Result } from "@/lib/base/result";
 import { httpCall } from "@/extras/bridge/l1/call";
 import { FEE_GWEI_MAX, type RelayerOptions } from "@/extras/bridge/relayer/relayer";
+import { addressIn, serverIn, tableLinkIn } from "@/lib/base/pasted";
+import { err, ok, type Result } from "@/lib/base/result";
 import { type OptionSpec, type Options, parseOptions, usage } from "@/lib/cli/arguments";
+import { type MonitorAddress, readMonitorAddress } from "@/lib/cli/monitorAddress";
 import { PASSPHRASE_VARIABLES } from "@/lib/cli/passphrase";
 import { ALLOW_UNKNOWN, readClientTable, TABLE_OPTIONS } from "@/lib/cli/tableOptions";
-import { type MonitorAddress, readMonitorAddress } from "@/lib/cli/monitorAddress";
 import { variableRows } from "@/lib/server/settings/read";
 import { GATEWAY, LOG, MONITOR } from "@/lib/server/settings/variables";
 import { type RelayerKey, readKey } from "./key";

@@ -4,13 +4,13 @@ import { createWalletClient, http } from "viem";
 import { privateKeyToAccount } from "viem/accounts";
 import { walletActionsL2 } from "viem/op-stack";
 import { expect, onTestFinished, test } from "vitest";
-import { present } from "@/lib/base/assert";
 import { readStatus } from "@/extras/bridge/l1/read";
 import { deposit, finalization, proof, withdrawal, withdrawalsIn } from "@/extras/bridge/user/actions";
 import { addressOf, quantity, type Receipt, receiptOf, send, transact } from "@/extras/bridge/user/sender";
-import { programArgs } from "@/lib/cli/tools";
 import { DEVELOPMENT_ACCOUNTS } from "@/extras/ethereum/development/keys";
 import { getChain, getSettledChain } from "@/extras/sdk/ethereum/viem";
+import { present } from "@/lib/base/assert";
+import { programArgs } from "@/lib/cli/tools";
 import { openProvider } from "@/tools/harness/provider";
 import { ETHER, L1_CHAIN_ID, PATIENCE, type SettledTable, startSettledTable } from "@/tools/harness/settledTable";
 
@@ -20,7 +20,15 @@ const COUNT = 50;
 const FAULTS = { seed: 1, lagging: 0.25, logBlocks: 5, quota: { requests: 200, restMs: 2_000 }, dropping: 0.3 };
 
 function relay({ workspace, l2Url }: SettledTable, l1Url: string) {
-  const args = [...programArgs("extras/bridge/commands/relay.ts"), "--l2-url", l2Url, "--l1-url", l1Url, "--poll-ms", "200"];
+  const args = [
+    ...programArgs("extras/bridge/commands/relay.ts"),
+    "--l2-url",
+    l2Url,
+    "--l1-url",
+    l1Url,
+    "--poll-ms",
+    "200",
+  ];
   return workspace.start(process.execPath, args, { env: { RELAYER_KEY: RELAYER.privateKey }, stderr: "keep" });
 }
 

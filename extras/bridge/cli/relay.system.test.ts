@@ -6,8 +6,8 @@ import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vit
 import { readStatus } from "@/extras/bridge/l1/read";
 import { deposit } from "@/extras/bridge/user/actions";
 import { addressOf, type Receipt, transact } from "@/extras/bridge/user/sender";
-import { programArgs } from "@/lib/cli/tools";
 import { DEVELOPMENT_ACCOUNTS } from "@/extras/ethereum/development/keys";
+import { programArgs } from "@/lib/cli/tools";
 import { freePorts } from "@/lib/network/testing/freePorts";
 import {
   DEADLINE_SECONDS,

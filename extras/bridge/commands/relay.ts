@@ -3,15 +3,15 @@
  * A fault that shows a mistake in the options ends it at the start. Later, it logs every fault and retries.
  */
 
+import { unlock } from "@/extras/bridge/cli/key";
+import { answerTo, createRelayerMetrics } from "@/extras/bridge/cli/monitor";
+import { readWanted, USAGE, type Wanted } from "@/extras/bridge/cli/options";
 import type { RelayerReason } from "@/extras/bridge/relayer/fault";
 import { type RelayerStatus, startRelayer } from "@/extras/bridge/relayer/relayer";
 import { addressOf } from "@/extras/bridge/user/sender";
 import { exitSoon, interrupted, runCommand } from "@/lib/cli/command";
 import { type Log, withLog } from "@/lib/cli/log";
 import { serveMonitor } from "@/lib/cli/monitorServer";
-import { unlock } from "@/extras/bridge/cli/key";
-import { answerTo, createRelayerMetrics } from "@/extras/bridge/cli/monitor";
-import { readWanted, USAGE, type Wanted } from "@/extras/bridge/cli/options";
 import { NO_NETWORK_ID } from "@/lib/cli/tableOptions";
 
 const MISTAKES: readonly RelayerReason[] = ["no-bridge", "wrong-chain", "no-funds", "no-deployer"];

@@ -11,7 +11,9 @@ export function lazyAgent(host: AgentHost, chain: AgentChain): Agent {
   async function load(): Promise<void> {
     agent = "loading";
     // If a page cannot fetch the code, the next status causes another attempt.
-    const loaded = await import("@/extras/bridge/seat/agent").catch((cause: unknown) => deps.onL1Fault?.(String(cause)));
+    const loaded = await import("@/extras/bridge/seat/agent").catch((cause: unknown) =>
+      deps.onL1Fault?.(String(cause)),
+    );
     if (agent === "loading") agent = loaded?.startAgent(deps) ?? "absent";
   }
   return {

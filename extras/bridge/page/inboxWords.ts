@@ -1,6 +1,6 @@
 /** The words of a row in the portal's inbox. An output also settles a deposit whose call has failed, so the stage is no result. */
 import { checksum } from "ox/Address";
-import { etherWords, shortHex } from "@/extras/ethereum/page/etherWords";
+import { etherWords, shortHex } from "@/extras/ethereum/page/selectors/etherWords";
 import type { InboxRow } from "./reading";
 
 export const partyWords = (address: string, own: string): string =>

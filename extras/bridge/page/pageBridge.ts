@@ -2,20 +2,20 @@
 import type { Hex } from "ox/Hex";
 import { randomPrivateKey } from "ox/Secp256k1";
 import { createStore, type StoreApi } from "zustand/vanilla";
-import { present } from "@/lib/base/assert";
-import { createSerialQueue } from "@/lib/base/serialQueue";
 import { PRACTICE_L1 } from "@/extras/bridge/format/view";
 import { type Call, checkL1, httpCall } from "@/extras/bridge/l1/call";
 import { startRelayer } from "@/extras/bridge/relayer/relayer";
+import type { BridgeOrder } from "@/extras/bridge/scenarios/bridgeSight";
 import * as actions from "@/extras/bridge/user/actions";
 import { quantity, type Request, transact } from "@/extras/bridge/user/sender";
-import type { BridgeOrder } from "@/extras/bridge/scenarios/bridgeSight";
-import { etherWords, shortHex } from "@/extras/ethereum/page/etherWords";
-import type { Timers } from "@/lib/page/state/browser/timers";
+import { etherWords, shortHex } from "@/extras/ethereum/page/selectors/etherWords";
 import type { Keyring } from "@/extras/ethereum/page/wallet/keyring";
 import { refusalWords } from "@/extras/ethereum/page/wallet/payment";
 import type { Requester } from "@/extras/ethereum/page/wallet/responses";
 import type { Wallet } from "@/extras/ethereum/page/wallet/wallet";
+import { present } from "@/lib/base/assert";
+import { createSerialQueue } from "@/lib/base/serialQueue";
+import type { Timers } from "@/lib/page/state/browser/timers";
 import { createReader, type Reading } from "./reading";
 import { trackWithdrawals } from "./withdrawals";
 

@@ -4,9 +4,9 @@ import { fromNumber, type Hex } from "ox/Hex";
 import type { BridgeView } from "@/extras/bridge/format/view";
 import type { Call } from "@/extras/bridge/l1/call";
 import { type PortalStatus, readInbox, readStatus } from "@/extras/bridge/l1/read";
+import { type BridgeSight, PAYEE } from "@/extras/bridge/scenarios/bridgeSight";
 import { type Chains, hasPaid, type Withdrawal } from "@/extras/bridge/user/actions";
 import { quantity } from "@/extras/bridge/user/sender";
-import { type BridgeSight, PAYEE } from "@/extras/bridge/scenarios/bridgeSight";
 import { createCallReader, type InboxCall } from "./inboxCalls";
 import type { Withdrawals } from "./withdrawals";
 

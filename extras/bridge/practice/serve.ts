@@ -2,12 +2,13 @@
  * The worker's loop of the practice L1: an Ethereum chain without a table. This loop makes the table's blocks itself, one for
  * each submission. A request makes one too if the newest is a second old, so the time advances only while a client sends requests.
  */
-import { toHex } from "@/lib/base/bytes";
+
 import { openChain } from "@/extras/ethereum/chain/chain";
 import type { TableBlock } from "@/extras/ethereum/chain/types";
 import type { ServeDeps, Served } from "@/extras/ethereum/host/serve";
 import { randomBytes } from "@/extras/ethereum/rpc/params";
 import { createRpc } from "@/extras/ethereum/rpc/rpc";
+import { toHex } from "@/lib/base/bytes";
 
 /** More than two days of blocks while tabs poll without a pause, and about 300 MiB if they are empty. */
 const KEPT_HEIGHTS = 200_000;

@@ -5,13 +5,13 @@
 
 import { encodeData, fromAbi } from "ox/AbiFunction";
 import type { Hex } from "ox/Hex";
-import { doubled } from "@/lib/base/doubled";
 import { isHandover } from "@/extras/bridge/format/output";
 import { type BridgeView, type CertifiedView, stallSeconds } from "@/extras/bridge/format/view";
 import { type Call, checkL1, RpcRefusal } from "@/extras/bridge/l1/call";
 import { type PortalStatus, readStatus } from "@/extras/bridge/l1/read";
 import { PORTAL_ABI, portalAddress, portalDeployment } from "@/extras/bridge/portal/portal";
 import { addressOf, quantity, type Request } from "@/extras/bridge/user/sender";
+import { doubled } from "@/lib/base/doubled";
 import { createDeployer } from "./deployer";
 import { checkEvm } from "./evm";
 import { faultOf, RelayerFault, type RelayerReason } from "./fault";

@@ -1,9 +1,9 @@
 /** The four stories of a table that settles on a Layer 1. Only the Bridge view loads them. */
 import { present } from "@/lib/base/assert";
 import { countOf } from "@/lib/base/words";
-import { type BridgeOrder, type BridgeSight, PAYEE } from "./bridgeSight";
 import type { Act, Scenario, Scene, Step } from "@/lib/scenarios/scenario";
 import { atWork, finalSince, some } from "@/lib/scenarios/sight";
+import { type BridgeOrder, type BridgeSight, PAYEE } from "./bridgeSight";
 
 const ETHER = 10n ** 18n;
 /** The least time that a sentence stays on the page. */

@@ -1,6 +1,6 @@
 import { expect, onTestFinished, test, vi } from "vitest";
-import type { Bytes } from "@/lib/base/bytes";
 import { createTestBridge, secretOf } from "@/extras/bridge/chain/testing/testBridge";
+import type { Bytes } from "@/lib/base/bytes";
 import type { TableLink } from "@/lib/validator/port/execution";
 import { startAgent } from "./agent";
 

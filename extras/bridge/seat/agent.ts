@@ -1,9 +1,9 @@
 /** Runs the seats that share one executor: gets their keys, reads the L1 for all of them, and submits their messages. */
 
-import { toHex } from "@/lib/base/bytes";
 import { type L1Endpoint, NO_OUTPUT } from "@/extras/bridge/format/view";
 import { createStateSigner } from "@/extras/ethereum/certificates/signatures";
 import type { Agent } from "@/extras/ethereum/host/agent";
+import { toHex } from "@/lib/base/bytes";
 import type { TableLink } from "@/lib/validator/port/execution";
 import { keepReading, type ReadingDeps, type Seen } from "./reading";
 import { awaitsLeaver, createSeat, type Seat } from "./seat";

@@ -1,11 +1,11 @@
 /** B3, B4: reads the portal for the seats of one executor, as rarely as a provider's free plan needs. */
 import type { Hex } from "ox/Hex";
-import { messageOf } from "@/lib/base/messageOf";
 import type { BridgeView, L1Endpoint, NewestOutput, PortalReading } from "@/extras/bridge/format/view";
 import { checkL1, httpCall } from "@/extras/bridge/l1/call";
 import { readNewestOutput } from "@/extras/bridge/l1/newest";
 import { createLogReader, type PortalStatus, readPortal, readStatus } from "@/extras/bridge/l1/read";
 import type { AgentChain } from "@/extras/ethereum/host/agent";
+import { messageOf } from "@/lib/base/messageOf";
 import { awaitsLeaver } from "./seat";
 import { createSteadyReading } from "./steady";
 

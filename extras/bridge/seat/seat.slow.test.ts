@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
-import type { Bytes } from "@/lib/base/bytes";
 import { createTestBridge, depositAt, NO_READING, SEATS, signerOf } from "@/extras/bridge/chain/testing/testBridge";
 import { type NewestOutput, NO_OUTPUT, type PortalReading } from "@/extras/bridge/format/view";
 import { bindingOf } from "@/extras/ethereum/executor/testing/testTable";
+import type { Bytes } from "@/lib/base/bytes";
 import { EVM_MAX_TX_BYTES } from "@/lib/protocol/chain/evmParams";
 import { createSeat } from "./seat";
 

@@ -1,7 +1,5 @@
 /** B1: which messages one seat sends, and when it repeats them. It has no clock or socket of its own, so the simulator runs it too. */
 
-import type { Bytes } from "@/lib/base/bytes";
-import { doubled } from "@/lib/base/doubled";
 import { DEPOSITS_AHEAD_MAX, type Deposit, depositHash } from "@/extras/bridge/format/deposit";
 import { type Body, encodeMessage } from "@/extras/bridge/format/messages";
 import { outputDigest } from "@/extras/bridge/format/output";
@@ -14,6 +12,8 @@ import {
   type SeatView,
 } from "@/extras/bridge/format/view";
 import type { StateSigner } from "@/extras/ethereum/certificates/signatures";
+import type { Bytes } from "@/lib/base/bytes";
+import { doubled } from "@/lib/base/doubled";
 import type { StateBinding } from "@/lib/protocol/chain/stateBinding";
 
 export interface Seat {

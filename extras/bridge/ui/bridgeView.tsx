@@ -1,19 +1,19 @@
 "use client";
 /** The Bridge view: the stories, and below them the L1, the portal and the L2. */
 import { useCallback } from "react";
-import { AccountsCard } from "@/extras/ethereum/ui/accountsCard";
-import { Refusal } from "@/extras/ethereum/ui/card";
-import { ONCE, useRead } from "@/extras/ethereum/ui/explorer/useRead";
 import { Badge } from "@/components/ui/badge";
 import { Scroller } from "@/components/ui/scroller";
 import { LoadingOrUpdated } from "@/components/ui/updated";
-import { etherWords } from "@/extras/ethereum/page/etherWords";
 import type { PageBridge } from "@/extras/bridge/page/pageBridge";
 import { useBridge } from "@/extras/bridge/page/useBridge";
 import type { EthereumNode } from "@/extras/ethereum/page/node";
+import { etherWords } from "@/extras/ethereum/page/selectors/etherWords";
 import { useEthereum } from "@/extras/ethereum/page/useEthereum";
 import { useNodeState, useWallet } from "@/extras/ethereum/page/wallet/useWallet";
 import type { StoredAccount } from "@/extras/ethereum/page/wallet/wallet";
+import { AccountsCard } from "@/extras/ethereum/ui/accountsCard";
+import { Refusal } from "@/extras/ethereum/ui/card";
+import { ONCE, useRead } from "@/extras/ethereum/ui/explorer/useRead";
 import { L1Card, L2Card } from "./chainCards";
 import { Exits } from "./exits";
 import { DIGITS } from "./parts";

@@ -2,15 +2,15 @@
 /** The account on each of the two chains, and the forms that move its ether. */
 import { Droplet } from "lucide-react";
 import { type FormEvent, type ReactNode, useState } from "react";
-import { Card, Refusal } from "@/extras/ethereum/ui/card";
 import { Badge } from "@/components/ui/badge";
 import { Button } from "@/components/ui/button";
 import { Input } from "@/components/ui/field";
-import type { BridgeOrder } from "@/extras/bridge/scenarios/bridgeSight";
-import { etherWords, wholeWords } from "@/extras/ethereum/page/etherWords";
 import { partyWords } from "@/extras/bridge/page/inboxWords";
+import type { BridgeOrder } from "@/extras/bridge/scenarios/bridgeSight";
+import { etherWords, wholeWords } from "@/extras/ethereum/page/selectors/etherWords";
 import { readAmount, readRecipient } from "@/extras/ethereum/page/wallet/payment";
 import { useAction } from "@/extras/ethereum/page/wallet/useWallet";
+import { Card, Refusal } from "@/extras/ethereum/ui/card";
 import { Amount, type CardProps, DIGITS, OrderButton, Part, ROW, ROWS } from "./parts";
 
 export function L1Card({ bridge, reading }: CardProps) {

@@ -1,8 +1,8 @@
 "use client";
 /** The notice of a frozen portal, with every way in which the account gets its ether out. */
 import { LogOut } from "lucide-react";
+import { etherWords } from "@/extras/ethereum/page/selectors/etherWords";
 import { EndedNotice } from "@/extras/ethereum/ui/card";
-import { etherWords } from "@/extras/ethereum/page/etherWords";
 import { type CardProps, DIGITS, OrderButton } from "./parts";
 
 /** On a phone, the button that freezes the portal is a screen further down. */

@@ -1,13 +1,13 @@
 "use client";
 /** The parts that the cards of the Bridge view share. */
 import type { ReactNode } from "react";
-import { Refusal } from "@/extras/ethereum/ui/card";
 import { Button, type ButtonProps } from "@/components/ui/button";
 import { cn } from "@/components/ui/cn";
-import { etherWords } from "@/extras/ethereum/page/etherWords";
 import type { PageBridge } from "@/extras/bridge/page/pageBridge";
 import type { Reading } from "@/extras/bridge/page/reading";
+import { etherWords } from "@/extras/ethereum/page/selectors/etherWords";
 import { useAction } from "@/extras/ethereum/page/wallet/useWallet";
+import { Refusal } from "@/extras/ethereum/ui/card";
 
 export interface CardProps {
   readonly bridge: PageBridge;

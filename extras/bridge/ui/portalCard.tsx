@@ -1,14 +1,14 @@
 "use client";
 /** The portal between the two chains: its ether, its inbox with the countdown, and the committee's newest output. */
 import { Check, Snowflake } from "lucide-react";
-import { Card } from "@/extras/ethereum/ui/card";
 import { Face } from "@/components/glyphs/face";
 import { Hash } from "@/components/glyphs/hash";
 import { Badge } from "@/components/ui/badge";
 import { cn } from "@/components/ui/cn";
-import { etherWords, shortHex, wholeWords } from "@/extras/ethereum/page/etherWords";
 import { inboxWords, partyWords } from "@/extras/bridge/page/inboxWords";
 import type { InboxRow } from "@/extras/bridge/page/reading";
+import { etherWords, shortHex, wholeWords } from "@/extras/ethereum/page/selectors/etherWords";
+import { Card } from "@/extras/ethereum/ui/card";
 import { useLiveView } from "@/lib/page/state/useTab";
 import { Amount, type CardProps, DIGITS, OrderButton, Part, ROWS } from "./parts";
 

@@ -4,8 +4,8 @@ import { Play as PlayIcon } from "lucide-react";
 import { Expectations, Narration, Outcome } from "@/components/lab/playPanel";
 import { Button } from "@/components/ui/button";
 import { BRIDGE_STORIES } from "@/extras/bridge/scenarios/bridgeStories";
-import type { Play } from "@/lib/scenarios/play";
 import { useLab, useTab } from "@/lib/page/state/useTab";
+import type { Play } from "@/lib/scenarios/play";
 
 export function Stories() {
   const play = useLab((state) => state.play);

@@ -3,8 +3,8 @@ import { fromPublicKey } from "ox/Address";
 import { fromNumber, type Hex } from "ox/Hex";
 import { getPublicKey, sign } from "ox/Secp256k1";
 import { getSignPayload, serialize } from "ox/TxEnvelopeEip1559";
-import { sleep } from "@/lib/base/sleep";
 import type { Call } from "@/extras/bridge/l1/call";
+import { sleep } from "@/lib/base/sleep";
 
 export interface Request {
   readonly to: Hex;

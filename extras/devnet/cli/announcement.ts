@@ -1,12 +1,13 @@
 /** What a devnet prints when it is ready. */
+
+import { BALANCE_ETHER, DEPOSIT_ETHER } from "@/extras/devnet/ethereum/ethereum";
+import { chainIdOf } from "@/extras/ethereum/chain/chainId";
+import { DEVELOPMENT_ACCOUNTS } from "@/extras/ethereum/development/keys";
 import { withControl } from "@/lib/base/pasted";
 import { countOf } from "@/lib/base/words";
 import { postJson } from "@/lib/cli/shellHints";
-import { chainIdOf } from "@/extras/ethereum/chain/chainId";
-import { DEVELOPMENT_ACCOUNTS } from "@/extras/ethereum/development/keys";
 import { RPC_ALIAS } from "@/lib/server/http/gatewayDoor";
 import { type Interfaces, isEveryInterface, lanAddresses, originOfAddress } from "@/lib/server/http/reach";
-import { BALANCE_ETHER, DEPOSIT_ETHER } from "@/extras/devnet/ethereum/ethereum";
 import type { KeptTable } from "./keptTable";
 
 /** The output of `--json`. */

@@ -4,8 +4,8 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { expect, onTestFinished, test } from "vitest";
-import { ROOT } from "@/lib/cli/tools";
 import { DEVELOPMENT_ACCOUNTS } from "@/extras/ethereum/development/keys";
+import { ROOT } from "@/lib/cli/tools";
 import { startEvmDevnet } from "@/tools/harness/devnet";
 
 const TIMEOUT_MS = 120_000;

@@ -1,13 +1,13 @@
 /** `POST /api/devnet`: passes a page's order to the devnet's validators, if the page has the secret from the link. */
 import { hash, timingSafeEqual } from "node:crypto";
 import type { IncomingMessage } from "node:http";
-import { err, ok, type Result } from "@/lib/base/result";
-import { DATA_POLICY, SECURITY_HEADERS } from "@/lib/server/http/policy";
-import { answerRefusal } from "@/lib/server/http/refusals";
-import type { Handle } from "@/lib/server/front/front";
 import { controlSchema, type Outcome } from "@/extras/devnet/protocol";
+import { err, ok, type Result } from "@/lib/base/result";
 import { parse } from "@/lib/network/signaling/fields";
 import { type Refusal, refuse } from "@/lib/network/signaling/problem";
+import type { Handle } from "@/lib/server/front/front";
+import { DATA_POLICY, SECURITY_HEADERS } from "@/lib/server/http/policy";
+import { answerRefusal } from "@/lib/server/http/refusals";
 import type { Validators } from "./keepValidators";
 import { jsonIn } from "./keptTable";
 

@@ -3,12 +3,12 @@ import { mkdirSync, mkdtempSync, readdirSync, readFileSync, writeFileSync } from
 import { hostname } from "node:os";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
+import { tableOf } from "@/extras/sdk/arguments";
+import { suiteFolder } from "@/lib/base/files/testing/folders";
 import { controlIn } from "@/lib/base/pasted";
 import type { Result } from "@/lib/base/result";
 import { readTable } from "@/lib/cli/tableOptions";
-import { suiteFolder } from "@/lib/base/files/testing/folders";
 import { destinationOf } from "@/lib/page/state/joining/roomCode";
-import { tableOf } from "@/extras/sdk/arguments";
 import { announcementOf, announcementText, exposureWarning } from "./announcement";
 import { openDevnetFolder, validatorFolder } from "./folder";
 import { keptText, readKept } from "./keptTable";

@@ -8,6 +8,11 @@ import { request as httpRequest, type IncomingMessage } from "node:http";
 import { networkInterfaces } from "node:os";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
+import { evmParamsOf, settledParamsOf } from "@/extras/devnet/ethereum/ethereum";
+import { chooseL1, l1UrlOf } from "@/extras/devnet/ethereum/layer1";
+import { requestBlocks } from "@/extras/devnet/ethereum/regularBlocks";
+import { type GatewayKeeper, keepGateway, type Launch, NO_RESPONSE } from "@/extras/gateway/cli/keepGateway";
+import { SHARED_VARIABLE } from "@/extras/gateway/ethereum/sharedExecutor";
 import { withoutSecrets } from "@/lib/base/address";
 import { isLoopback } from "@/lib/base/loopback";
 import { messageOf } from "@/lib/base/messageOf";
@@ -15,36 +20,30 @@ import { OWNED_VARIABLE } from "@/lib/base/owned";
 import { err, ok, type Result } from "@/lib/base/result";
 import { blockedPortWords } from "@/lib/cli/blockedPorts";
 import { giveUp, onUnread, print } from "@/lib/cli/command";
-import { type GatewayKeeper, keepGateway, type Launch, NO_RESPONSE } from "@/extras/gateway/cli/keepGateway";
 import type { Log } from "@/lib/cli/log";
 import { type Listening, listen } from "@/lib/cli/server/listen";
 import { buildIfStale, openPages, type Pages, serve } from "@/lib/cli/server/serve";
 import { shellEnded } from "@/lib/cli/server/shell";
 import { STOP_GRACE_MS } from "@/lib/cli/stopSignals";
-import { RPC_ALIAS } from "@/lib/server/http/gatewayDoor";
+import { parse } from "@/lib/network/signaling/fields";
+import { CONTROL_PATH, createRoomSchema } from "@/lib/network/signaling/messages";
+import { PRESETS, withSealing } from "@/lib/protocol/chain/params";
 import type { Handle } from "@/lib/server/front/front";
+import { RPC_ALIAS } from "@/lib/server/http/gatewayDoor";
 import type { Hub } from "@/lib/server/hub";
 import { theHub } from "@/lib/server/instance";
 import { createRoom } from "@/lib/server/rooms/create";
 import { listTables } from "@/lib/server/rooms/listing";
 import { listenStun } from "@/lib/server/stun/stunSocket";
-import { CONTROL_PATH } from "@/extras/devnet/protocol";
-import { parse } from "@/lib/network/signaling/fields";
-import { createRoomSchema } from "@/lib/network/signaling/messages";
-import { PRESETS, withSealing } from "@/lib/protocol/chain/params";
 import { type Announcement, announcementOf, announcementText, exposureWarning } from "./announcement";
 import { createControl } from "./control";
 import { type EarlyRequests, holdEarlyRequests } from "./earlyRequests";
-import { evmParamsOf, settledParamsOf } from "@/extras/devnet/ethereum/ethereum";
 import { type DevnetFolder, openDevnetFolder } from "./folder";
 import { type FaultKeeper, keepFaults, SPARED_QUERY } from "./keepFaults";
 import { keepValidators, type Validators } from "./keepValidators";
 import type { KeptTable } from "./keptTable";
-import { chooseL1, l1UrlOf } from "@/extras/devnet/ethereum/layer1";
 import { type Environment, readEnvironment, type Wanted } from "./options";
 import { STEP_MS_MAX, until } from "./patience";
-import { requestBlocks } from "@/extras/devnet/ethereum/regularBlocks";
-import { SHARED_VARIABLE } from "@/extras/gateway/ethereum/sharedExecutor";
 
 /** With `--json`, standard output has the announcement and nothing else. */
 export const logOutputOf = ({ json }: Wanted): NodeJS.WriteStream => (json ? process.stderr : process.stdout);
@@ -180,7 +179,11 @@ async function whileReady(
   const { origin } = devnet.listening;
   const rpc = l1UrlOf(devnet.wanted, origin);
   const bridge =
-    table.l1 && (await import("@/extras/devnet/ethereum/bridge")).startBridge({ l1: rpc, l2: origin + RPC_ALIAS + SPARED_QUERY }, devnet.log);
+    table.l1 &&
+    (await import("@/extras/devnet/ethereum/bridge")).startBridge(
+      { l1: rpc, l2: origin + RPC_ALIAS + SPARED_QUERY },
+      devnet.log,
+    );
   try {
     const failed = (fault: unknown) => giveUp(`The devnet cannot start its bridge. ${messageOf(fault)}`);
     const portal = bridge && (await Promise.race([ended, bridge.ready]).catch(failed));

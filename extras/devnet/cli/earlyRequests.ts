@@ -5,12 +5,12 @@
 import type { EventEmitter } from "node:events";
 import { type IncomingMessage, type Server, ServerResponse } from "node:http";
 import { setImmediate } from "node:timers/promises";
+import { CONTROL_PATH } from "@/lib/network/signaling/messages";
+import { type Refusal, refuse } from "@/lib/network/signaling/problem";
+import { refuseHandshake } from "@/lib/server/front/forwardSocket";
 import { isForGateway, isL1Url, withoutRpcAlias } from "@/lib/server/http/gatewayDoor";
 import { answerRefusal } from "@/lib/server/http/refusals";
 import { originForm } from "@/lib/server/http/serverOptions";
-import { refuseHandshake } from "@/lib/server/front/forwardSocket";
-import { CONTROL_PATH } from "@/extras/devnet/protocol";
-import { type Refusal, refuse } from "@/lib/network/signaling/problem";
 import { SPARED_QUERY } from "./keepFaults";
 import { STEP_MS_MAX } from "./patience";
 

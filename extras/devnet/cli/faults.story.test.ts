@@ -5,7 +5,7 @@ import { json } from "node:stream/consumers";
 import { afterEach, describe, expect, test } from "vitest";
 import { WebSocket } from "ws";
 import { controlIn } from "@/lib/base/pasted";
-import { CONTROL_PATH } from "@/extras/devnet/protocol";
+import { CONTROL_PATH } from "@/lib/network/signaling/messages";
 import { shareUntilFailure } from "@/lib/network/testing/sharedServer";
 import { defaultEvm } from "@/lib/protocol/chain/evmParams";
 import { FAULT_MS_MAX } from "@/lib/trace/fault";

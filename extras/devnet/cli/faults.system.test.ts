@@ -2,12 +2,13 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
+import type { Order, Outcome } from "@/extras/devnet/protocol";
+import { PROCESSES } from "@/lib/base/files/processes";
+import { suiteFolder } from "@/lib/base/files/testing/folders";
 import { controlIn } from "@/lib/base/pasted";
 import { CRASHES_MAX } from "@/lib/cli/keepChild";
-import { suiteFolder } from "@/lib/base/files/testing/folders";
-import { CONTROL_PATH, type Order, type Outcome } from "@/extras/devnet/protocol";
+import { CONTROL_PATH } from "@/lib/network/signaling/messages";
 import { FAULT_MS_MAX } from "@/lib/trace/fault";
-import { PROCESSES } from "@/lib/base/files/processes";
 import {
   call,
   client,

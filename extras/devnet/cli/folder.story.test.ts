@@ -5,8 +5,8 @@ import { PassThrough } from "node:stream";
 import { finished } from "node:stream/promises";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { assert } from "@/lib/base/assert";
-import { OWNED_FOLDER_VARIABLE } from "@/lib/base/owned";
 import { removeTreeSync } from "@/lib/base/files/rename";
+import { OWNED_FOLDER_VARIABLE } from "@/lib/base/owned";
 import { openDevnetFolder } from "./folder";
 import { readWanted } from "./options";
 

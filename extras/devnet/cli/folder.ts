@@ -6,17 +6,17 @@
 import { existsSync, mkdtempSync, readdirSync, readFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
+import { l1Conflict } from "@/extras/devnet/ethereum/layer1";
+import { acquireLock } from "@/extras/headless/fileLock";
 import { fileFault } from "@/lib/base/fileFault";
-import { OWNED_FOLDER_VARIABLE } from "@/lib/base/owned";
-import { err, ok, type Result } from "@/lib/base/result";
 import { writeDurablySync } from "@/lib/base/files/durable";
 import { ignoreFolder } from "@/lib/base/files/gitIgnore";
-import { removeFileSync, removeTreeSync } from "@/lib/base/files/rename";
-import { acquireLock } from "@/extras/headless/fileLock";
 import { FILE_MODE, makeFolder } from "@/lib/base/files/privateFiles";
+import { removeFileSync, removeTreeSync } from "@/lib/base/files/rename";
+import { OWNED_FOLDER_VARIABLE } from "@/lib/base/owned";
+import { err, ok, type Result } from "@/lib/base/result";
 import { StorageError } from "@/lib/validator/storage/store";
 import { type KeptTable, keptText, readKept } from "./keptTable";
-import { l1Conflict } from "@/extras/devnet/ethereum/layer1";
 import type { Wanted } from "./options";
 
 export interface DevnetFolder {

@@ -18,11 +18,11 @@ import {
 } from "viem";
 import { generatePrivateKey, privateKeyToAddress } from "viem/accounts";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { DEVELOPMENT_ACCOUNTS } from "@/extras/ethereum/development/keys";
 import { present } from "@/lib/base/assert";
+import { testFolder } from "@/lib/base/files/testing/folders";
 import { copyTree } from "@/lib/cli/copyTree";
 import { ROOT } from "@/lib/cli/tools";
-import { DEVELOPMENT_ACCOUNTS } from "@/extras/ethereum/development/keys";
-import { testFolder } from "@/lib/base/files/testing/folders";
 import { type EvmDevnet, startEvmDevnet } from "@/tools/harness/devnet";
 import { installFoundry } from "@/tools/harness/foundry";
 import type { Announcement } from "./announcement";

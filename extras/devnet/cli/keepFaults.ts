@@ -4,21 +4,18 @@
  */
 
 import { randomUUID } from "node:crypto";
-import { messageOf } from "@/lib/base/messageOf";
-import { err, ok, type Result } from "@/lib/base/result";
-import { createSerialQueue } from "@/lib/base/serialQueue";
-import type { Change, Condition, Faults } from "@/extras/gateway/devnet/faults";
 import type { Order, Outcome } from "@/extras/devnet/protocol";
+import type { Condition, FaultControl, Faults } from "@/extras/gateway/devnet/faults";
+import { messageOf } from "@/lib/base/messageOf";
+import { err, ok } from "@/lib/base/result";
+import { createSerialQueue } from "@/lib/base/serialQueue";
 import { quorum } from "@/lib/protocol/chain/quorum";
 import { FAULT_MS_MAX } from "@/lib/trace/fault";
 import type { Validators } from "./keepValidators";
 import { until } from "./patience";
 
 /** `ask` also ends the devnet's faults with `healAll`. */
-export interface FaultKeeper extends Pick<Validators, "ask"> {
-  condition(): Condition;
-  /** Resolves to all faults when the change is in force. A change that fails leaves no new fault. */
-  change(change: Change): Promise<Result<Faults, string>>;
+export interface FaultKeeper extends FaultControl, Pick<Validators, "ask"> {
   /** A seat whose transactions can become final at present. */
   workingSeat(): number | undefined;
   /** Call when the devnet is ready. Until then the validators must run, also in a stall. */

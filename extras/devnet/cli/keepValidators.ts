@@ -3,13 +3,13 @@
  * rendering a page delays no vote, and because WebRTC's native code can crash.
  */
 import { spawn } from "node:child_process";
+import type { Order, Outcome } from "@/extras/devnet/protocol";
+import type { FromExecutor, ToExecutor } from "@/extras/gateway/ethereum/sharedExecutor";
 import { CRASHES_MAX, keepChild } from "@/lib/cli/keepChild";
 import { commandArgs } from "@/lib/cli/restarts";
 import { createTimedCalls } from "@/lib/cli/timedCalls";
-import type { Order, Outcome } from "@/extras/devnet/protocol";
 import type { NetworkId } from "@/lib/protocol/chain/ids";
 import { type FromValidators, PLAN_VARIABLE, type Plan, type ToValidators } from "./messages";
-import type { FromExecutor, ToExecutor } from "@/extras/gateway/ethereum/sharedExecutor";
 
 export interface Validators {
   /** Resolves once a block is final, or to null if the process has ended before. It has then logged the reason. */

@@ -1,7 +1,7 @@
 /** What one validator of a devnet knows of a transaction. */
 import { MESSAGE_TAG } from "@/extras/bridge/format/messages";
-import { controlIn } from "@/extras/ethereum/chain/controls";
 import type { Outcome } from "@/extras/devnet/protocol";
+import { controlIn } from "@/extras/ethereum/chain/controls";
 import type { TxId } from "@/lib/protocol/chain/ids";
 import type { Controlled } from "@/lib/validator/session/ownSeats";
 

@@ -1,7 +1,7 @@
 /** What a devnet and the child process with its validators tell each other. A response has its request's `id`. */
 import type { Order, Outcome } from "@/extras/devnet/protocol";
-import type { NetworkId } from "@/lib/protocol/chain/ids";
 import type { FromExecutor, ToExecutor } from "@/extras/gateway/ethereum/sharedExecutor";
+import type { NetworkId } from "@/lib/protocol/chain/ids";
 
 /** The environment variable that holds the {@link Plan} as JSON, and marks the child process. */
 export const PLAN_VARIABLE = "ROUNDTABLE_DEVNET_PLAN";

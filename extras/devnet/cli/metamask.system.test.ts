@@ -18,9 +18,9 @@ import {
 } from "viem";
 import { privateKeyToAccount } from "viem/accounts";
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
-import { programArgs, ROOT } from "@/lib/cli/tools";
 import { DEVELOPMENT_ACCOUNTS } from "@/extras/ethereum/development/keys";
-import { walletChain } from "@/extras/ethereum/page/walletChain";
+import { walletChain } from "@/extras/ethereum/page/selectors/walletChain";
+import { programArgs, ROOT } from "@/lib/cli/tools";
 import { type EvmDevnet, startEvmDevnet } from "@/tools/harness/devnet";
 import { installTools, toolsFolder } from "@/tools/harness/installTools";
 import { compileSolidity } from "@/tools/testing/solidity";

@@ -1,18 +1,18 @@
 /** The options and environment variables of `roundtable devnet`. */
 import { hostname as machineName } from "node:os";
+import { DEVNET_CHAIN_ID } from "@/extras/devnet/ethereum/ethereum";
+import { type Faults, parseFaults } from "@/extras/gateway/devnet/faults";
+import { readSettings, type Settings } from "@/extras/gateway/settings";
 import { LOOPBACK_ORIGINS } from "@/lib/base/loopback";
 import { messageOf } from "@/lib/base/messageOf";
 import { err, ok, type Result } from "@/lib/base/result";
 import { type OptionSpec, parseOptions, usage } from "@/lib/cli/arguments";
-import { type Faults, parseFaults } from "@/extras/gateway/devnet/faults";
-import { readSettings, type Settings } from "@/extras/gateway/settings";
-import { listenAddress } from "@/lib/server/http/reach";
 import { defaultRules, EVM_RULES_RANGES, L1_RANGES } from "@/lib/protocol/chain/evmParams";
 import { PRESET_NAMES } from "@/lib/protocol/chain/params";
+import { listenAddress } from "@/lib/server/http/reach";
 import { withoutBrackets } from "@/lib/server/settings/kinds";
 import { readVariables, type Values, variableRows } from "@/lib/server/settings/read";
 import { LOG, SERVER, WEBRTC } from "@/lib/server/settings/variables";
-import { DEVNET_CHAIN_ID } from "@/extras/devnet/ethereum/ethereum";
 
 /** All validators share one thread, and the number of their links grows with the square. */
 export const SEATS_MAX = 16;

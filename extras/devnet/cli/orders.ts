@@ -1,7 +1,9 @@
 /** Carries out a page's orders in the validators of a devnet, and keeps the list of their active faults. */
+
+import type { Order, Outcome } from "@/extras/devnet/protocol";
 import { fromHex } from "@/lib/base/bytes";
 import { createSerialQueue } from "@/lib/base/serialQueue";
-import { type Order, type Outcome, storedRoundOf } from "@/extras/devnet/protocol";
+import { storedRoundOf } from "@/lib/scenarios/driver/rounds";
 import type { ActiveFault } from "@/lib/trace/fault";
 import { parseNamespace, parseSalt, parseTxId } from "@/lib/validator/session/arguments";
 import { createFaults } from "@/lib/validator/session/faults";

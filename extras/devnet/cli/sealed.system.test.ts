@@ -2,12 +2,12 @@
 import { execFile } from "node:child_process";
 import { promisify } from "node:util";
 import { describe, expect, onTestFinished, test } from "vitest";
-import { programArgs, ROOT } from "@/lib/cli/tools";
 import { createClient } from "@/extras/sdk/client";
+import { ROOT, scriptArgs } from "@/lib/cli/tools";
 import { startEvmDevnet } from "@/tools/harness/devnet";
 
 async function run(command: string, args: readonly string[], input = ""): Promise<string[]> {
-  const program = programArgs(`lib/cli/commands/${command}.ts`);
+  const program = scriptArgs(command);
   const running = promisify(execFile)(process.execPath, [...program, ...args], { cwd: ROOT });
   running.child.stdin?.end(input);
   return (await running).stdout.trimEnd().split("\n");

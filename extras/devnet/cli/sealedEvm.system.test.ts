@@ -24,12 +24,12 @@ import {
 import { privateKeyToAccount } from "viem/accounts";
 import { jsonRpc } from "viem/nonce";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { getChain, type SealedOptions, sealedTransport } from "@/extras/sdk/ethereum/viem";
+import { createClient } from "@/extras/sdk/index";
 import { present } from "@/lib/base/assert";
 import { ROOT, toolEntry } from "@/lib/cli/tools";
 import { listenLocally } from "@/lib/network/testing/loopback";
 import { defaultEvm } from "@/lib/protocol/chain/evmParams";
-import { createClient } from "@/extras/sdk/index";
-import { getChain, type SealedOptions, sealedTransport } from "@/extras/sdk/ethereum/viem";
 import { startEvmDevnet } from "@/tools/harness/devnet";
 import { installSdk } from "@/tools/testing/installSdk";
 import type { Announcement } from "./announcement";

@@ -4,23 +4,23 @@
  */
 
 import { setTimeout } from "node:timers/promises";
+import { mineAt } from "@/extras/devnet/ethereum/regularBlocks";
+import type { Outcome } from "@/extras/devnet/protocol";
+import { offerLinks } from "@/extras/gateway/ethereum/sharedExecutor";
+import { sessionLinkOf } from "@/extras/gateway/observerSession";
+import { levelOf } from "@/extras/headless/cli/validator/levels";
+import { lineOf } from "@/extras/headless/cli/validator/lines";
+import { type HeadlessEvent, report } from "@/extras/headless/events";
+import { type Headless, openHeadless } from "@/extras/headless/headless";
+import { reportWaits } from "@/extras/headless/waiting";
+import { PROCESSES } from "@/lib/base/files/processes";
+import { removeTreeSync } from "@/lib/base/files/rename";
 import { onUnread } from "@/lib/cli/command";
 import { joinParent } from "@/lib/cli/keepChild";
 import type { Log } from "@/lib/cli/log";
-import { levelOf } from "@/extras/headless/cli/validator/levels";
-import { lineOf } from "@/extras/headless/cli/validator/lines";
-import { removeTreeSync } from "@/lib/base/files/rename";
-import { sessionLinkOf } from "@/extras/gateway/observerSession";
-import type { Outcome } from "@/extras/devnet/protocol";
-import { type HeadlessEvent, report } from "@/extras/headless/events";
-import { type Headless, openHeadless } from "@/extras/headless/headless";
-import { PROCESSES } from "@/lib/base/files/processes";
-import { reportWaits } from "@/extras/headless/waiting";
 import { validatorFolder } from "./folder";
 import type { FromValidators, Plan, ToValidators } from "./messages";
 import { createOrders } from "./orders";
-import { mineAt } from "@/extras/devnet/ethereum/regularBlocks";
-import { offerLinks } from "@/extras/gateway/ethereum/sharedExecutor";
 
 const NAMES = "Alfa Bravo Charlie Delta Echo Foxtrot Golf Hotel India Juliett Kilo Lima Mike November Oscar Papa".split(
   " ",

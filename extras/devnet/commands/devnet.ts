@@ -2,9 +2,10 @@
  * `npm run devnet`: starts a local network for development, with a web server, validators and a gateway
  * (extras/devnet/cli/devnet.ts). The devnet runs this file a second time, as the child process for its validators.
  */
-import { runCommand } from "@/lib/cli/command";
+
 import { PLAN_VARIABLE } from "@/extras/devnet/cli/messages";
 import { readWanted, USAGE, type Wanted } from "@/extras/devnet/cli/options";
+import { runCommand } from "@/lib/cli/command";
 import { withLog } from "@/lib/cli/log";
 import { followProxy } from "@/lib/cli/proxy";
 import { exemptFromProxy } from "@/lib/cli/proxyAgent";

@@ -7,10 +7,10 @@ import { readStatus } from "@/extras/bridge/l1/read";
 import { startRelayer } from "@/extras/bridge/relayer/relayer";
 import { deposit } from "@/extras/bridge/user/actions";
 import { addressOf, quantity, receiptOf, send } from "@/extras/bridge/user/sender";
-import type { Log } from "@/lib/cli/log";
-import { DEVELOPMENT_ACCOUNTS } from "@/extras/ethereum/development/keys";
-import { DEPOSIT_ETHER } from "./ethereum";
 import { STEP_MS_MAX, until } from "@/extras/devnet/cli/patience";
+import { DEVELOPMENT_ACCOUNTS } from "@/extras/ethereum/development/keys";
+import type { Log } from "@/lib/cli/log";
+import { DEPOSIT_ETHER } from "./ethereum";
 
 const ETHER = 10n ** 18n;
 /** Accounts of their own, so that the ten keep their nonces on both chains. Their keys are as public. */

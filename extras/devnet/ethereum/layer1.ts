@@ -1,9 +1,10 @@
 /** Which L1 a devnet's table settles on. Only a table that has one loads the code of the bridge. */
-import { messageOf } from "@/lib/base/messageOf";
-import { err, ok, type Result } from "@/lib/base/result";
+
 import { PRACTICE_L1 } from "@/extras/bridge/format/view";
 import type { KeptTable } from "@/extras/devnet/cli/keptTable";
 import type { Wanted } from "@/extras/devnet/cli/options";
+import { messageOf } from "@/lib/base/messageOf";
+import { err, ok, type Result } from "@/lib/base/result";
 
 /** Resolves to undefined for a table without an L1, and to an error message if the L1 does not fit. */
 export async function chooseL1({ l1 }: Wanted, kept: KeptTable | null): Promise<Result<KeptTable["l1"], string>> {

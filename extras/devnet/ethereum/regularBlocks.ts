@@ -1,10 +1,11 @@
 /** `--block-ms`: requests Ethereum blocks (E14) at a validator, so that neither a lag nor an outage of the gateway stops them. */
-import { toHex } from "@/lib/base/bytes";
-import { controlPayload } from "@/extras/ethereum/chain/controls";
-import { randomBytes } from "@/extras/ethereum/rpc/params";
-import type { Session } from "@/lib/validator/session/session";
+
 import type { FaultKeeper } from "@/extras/devnet/cli/keepFaults";
 import type { Validators } from "@/extras/devnet/cli/keepValidators";
+import { controlPayload } from "@/extras/ethereum/chain/controls";
+import { randomBytes } from "@/extras/ethereum/rpc/params";
+import { toHex } from "@/lib/base/bytes";
+import type { Session } from "@/lib/validator/session/session";
 
 export function requestBlocks(everyMs: number, validators: Validators, faults: FaultKeeper): void {
   setInterval(() => {

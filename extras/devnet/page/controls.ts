@@ -1,8 +1,8 @@
 /** Extends the fault controls and the lab from this page's validators to those of a devnet. */
 import { present } from "@/lib/base/assert";
 import { toHex } from "@/lib/base/bytes";
-import { partition } from "@/lib/scenarios/partition";
 import type { Stage } from "@/lib/page/state/lab/lab";
+import { partition } from "@/lib/scenarios/partition";
 import { type ActiveFault, FAULT_MS_MAX } from "@/lib/trace/fault";
 import { checkActiveFault, checkFault, parsePayload, parseSeat } from "@/lib/validator/session/arguments";
 import type { Faults } from "@/lib/validator/session/faults";

@@ -3,9 +3,10 @@
  * records each change in the tab's own trace, from which the page draws them like the faults of its own validators.
  */
 
+import { type Order, type Outcome, outcomeSchema, RESTART_MS } from "@/extras/devnet/protocol";
 import { createSerialQueue } from "@/lib/base/serialQueue";
-import { CONTROL_PATH, type Order, type Outcome, outcomeSchema, RESTART_MS } from "@/extras/devnet/protocol";
 import { parse } from "@/lib/network/signaling/fields";
+import { CONTROL_PATH } from "@/lib/network/signaling/messages";
 import { problemSchema } from "@/lib/network/signaling/problem";
 import { faultChanges } from "@/lib/page/state/lab/faultChanges";
 import type { ActiveFault } from "@/lib/trace/fault";

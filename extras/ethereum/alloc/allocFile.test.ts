@@ -1,14 +1,14 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
+import { readWanted } from "@/extras/headless/cli/keys/genesisOptions";
+import { genesisSummary } from "@/extras/headless/cli/keys/genesisSummary";
+import { createGenesisFile, readGenesisFile } from "@/extras/headless/keys/genesisFile";
 import { present } from "@/lib/base/assert";
 import { suiteFolder } from "@/lib/base/files/testing/folders";
 import { allocIn, piecesOf } from "@/lib/protocol/chain/evmAlloc";
 import { identityLine } from "@/lib/protocol/chain/identityLine";
 import { lateChain } from "@/lib/protocol/lightClient/testing/growingChain";
-import { createGenesisFile, readGenesisFile } from "@/extras/headless/keys/genesisFile";
-import { readWanted } from "@/extras/headless/cli/keys/genesisOptions";
-import { genesisSummary } from "@/extras/headless/cli/keys/genesisSummary";
 
 const { validators } = (await lateChain(0, 0)).table.genesis;
 const FOUNDERS = validators.flatMap((each) => ["--validator", `${each.name}=${identityLine(each)}`]);

@@ -4,9 +4,9 @@ import { gunzipSync } from "node:zlib";
 import { JSON_LIMITS, jsonExcess } from "@/lib/base/json";
 import { err, ok, type Result } from "@/lib/base/result";
 import { textOfFile } from "@/lib/base/savedText";
+import { FILE_BYTES_MAX, parseJson, readBounded } from "@/lib/cli/document";
 import { type Alloc, pieceHash, piecesOf } from "@/lib/protocol/chain/evmAlloc";
 import { readAlloc } from "./allocJson";
-import { FILE_BYTES_MAX, parseJson, readBounded } from "@/lib/cli/document";
 import { dumpOfLines, isDump, isDumpLine, readDump } from "./gethDump";
 
 export interface Allocated {

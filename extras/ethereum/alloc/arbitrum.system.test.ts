@@ -2,10 +2,10 @@ import { spawnSync } from "node:child_process";
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
+import sample from "@/extras/headless/keys/samples/settledGenesis.json";
+import { testFolder } from "@/lib/base/files/testing/folders";
 import { EXIT_USAGE } from "@/lib/cli/command";
 import { programArgs } from "@/lib/cli/tools";
-import { testFolder } from "@/lib/base/files/testing/folders";
-import sample from "@/extras/headless/keys/samples/settledGenesis.json";
 
 test("genesis refuses Arbitrum as the L1, and writes no file", () => {
   const folder = testFolder();

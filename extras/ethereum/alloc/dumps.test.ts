@@ -5,12 +5,12 @@ import { gunzipSync } from "node:zlib";
 import { keccak256 } from "ox/Hash";
 import type { Hex } from "ox/Hex";
 import { expect, test } from "vitest";
+import { readWanted } from "@/extras/headless/cli/keys/genesisOptions";
+import { genesisWarnings } from "@/extras/headless/cli/keys/genesisWarnings";
 import { present } from "@/lib/base/assert";
 import { suiteFolder } from "@/lib/base/files/testing/folders";
 import { identityLine } from "@/lib/protocol/chain/identityLine";
 import { lateChain } from "@/lib/protocol/lightClient/testing/growingChain";
-import { readWanted } from "@/extras/headless/cli/keys/genesisOptions";
-import { genesisWarnings } from "@/extras/headless/cli/keys/genesisWarnings";
 
 /** The response of anvil 1.7 with the chain ID 777 and two accounts, after one deployment. */
 const RESPONSE = readFileSync(join(import.meta.dirname, "testing/anvilDumpState.json"), "utf8");

@@ -3,9 +3,9 @@
  * a store open, so each tab takes a free slot and holds its Web Lock until the worker ends.
  */
 import type { Sqlite3Static } from "@sqlite.org/sqlite-wasm";
-import { sleep } from "@/lib/base/sleep";
 import type { Storage } from "@/extras/ethereum/chain/types";
 import { type OnFault, openSqlStorage } from "@/extras/ethereum/host/sqlStorage";
+import { sleep } from "@/lib/base/sleep";
 import { holdLock } from "@/lib/validator/worker/browserSeats";
 import { type StoreMode, storeName } from "./messages";
 import { sqlDatabaseOf } from "./sqlite";

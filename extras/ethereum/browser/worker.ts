@@ -3,16 +3,16 @@
  * exception the page terminates the worker and starts another (extras/ethereum/page/fullNode.ts).
  */
 
-import { messageOf } from "@/lib/base/messageOf";
 import { loadGenesis } from "@/extras/bridge/host/genesis";
-import type { EthereumFault, FromEthereum, ToEthereum } from "./messages";
-import { loadSqlite } from "./sqlite";
-import { openStore, snapshotBytesMax, takeSlot } from "./stores";
 import { createMemoryStorage } from "@/extras/ethereum/chain/memoryStorage";
 import { loadOpenings } from "@/extras/ethereum/chain/opening";
 import { Damage } from "@/extras/ethereum/engine/damage";
 import { loadEngine } from "@/extras/ethereum/engine/engine";
 import { type Served, serveChain } from "@/extras/ethereum/host/serve";
+import { messageOf } from "@/lib/base/messageOf";
+import type { EthereumFault, FromEthereum, ToEthereum } from "./messages";
+import { loadSqlite } from "./sqlite";
+import { openStore, snapshotBytesMax, takeSlot } from "./stores";
 
 const say = (message: FromEthereum): void => self.postMessage(message);
 const fail = (cause: EthereumFault["cause"], fault: unknown): void =>

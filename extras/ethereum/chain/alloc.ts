@@ -1,6 +1,7 @@
 /** E15: finds the pieces of the first state's accounts in the table's blocks. */
-import type { Bytes } from "@/lib/base/bytes";
+
 import type { FirstAccount } from "@/extras/ethereum/engine/types";
+import type { Bytes } from "@/lib/base/bytes";
 import { type Alloc, type AllocAccount, allocIn, isPiece, pieceHash } from "@/lib/protocol/chain/evmAlloc";
 import type { EvmGenesis, TableBlock } from "./types";
 

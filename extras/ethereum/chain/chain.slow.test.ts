@@ -1,8 +1,8 @@
 import { fromNumber, type Hex } from "ox/Hex";
 import { getContractAddress } from "viem";
 import { expect, test } from "vitest";
-import { present } from "@/lib/base/assert";
 import { Damage } from "@/extras/ethereum/engine/damage";
+import { present } from "@/lib/base/assert";
 import { openChain } from "./chain";
 import { createMemoryStorage } from "./memoryStorage";
 import { MARK, NUMBER } from "./records";

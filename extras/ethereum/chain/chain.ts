@@ -1,10 +1,10 @@
 /** Opens the Ethereum chain of a table on a storage. rules.ts names the rules; this file stores and reads their results. */
 import { keccak256 } from "ox/Hash";
 import type { Hex } from "ox/Hex";
+import type { Engine, SignedTransaction } from "@/extras/ethereum/engine/types";
 import { assert } from "@/lib/base/assert";
 import { type Bytes, toHex } from "@/lib/base/bytes";
 import { remember } from "@/lib/base/recent";
-import type { Engine, SignedTransaction } from "@/extras/ethereum/engine/types";
 import { sha256 } from "@/lib/protocol/crypto/hash";
 import { type Origin, PLAIN_ORIGIN } from "./alloc";
 import { createBatch } from "./batch";

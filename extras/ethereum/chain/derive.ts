@@ -3,8 +3,6 @@
  * They change only a draft and the draft's batch; chain.ts writes the batch.
  */
 import type { Hex } from "ox/Hex";
-import { assert, present } from "@/lib/base/assert";
-import type { Bytes } from "@/lib/base/bytes";
 import type {
   AccountOverride,
   BlockContext,
@@ -13,6 +11,8 @@ import type {
   Metering,
   SignedTransaction,
 } from "@/extras/ethereum/engine/types";
+import { assert, present } from "@/lib/base/assert";
+import type { Bytes } from "@/lib/base/bytes";
 import type { EvmParams } from "@/lib/protocol/chain/evmParams";
 import { firstAccountOf, type Origin } from "./alloc";
 import type { Batch } from "./batch";

@@ -1,7 +1,7 @@
 /** The faucet (E9): which requests it grants, and the withdrawals that pay them. It needs no key and no server. */
 import type { Hex } from "ox/Hex";
-import { type Bytes, fromHex, toHex } from "@/lib/base/bytes";
 import type { Withdrawal } from "@/extras/ethereum/engine/types";
+import { type Bytes, fromHex, toHex } from "@/lib/base/bytes";
 
 /** 10 ether. */
 const GRANT_GWEI = 10_000_000_000;

@@ -1,8 +1,8 @@
 /** The keys and records of a chain's storage. docs/specification/evm.md describes them under "Storage format". */
 import type { Hex } from "ox/Hex";
-import { type Bytes, concatBytes, fromHex, toHex } from "@/lib/base/bytes";
 import { Damage } from "@/extras/ethereum/engine/damage";
 import type { Log, SignedTransaction, Withdrawal } from "@/extras/ethereum/engine/types";
+import { type Bytes, concatBytes, fromHex, toHex } from "@/lib/base/bytes";
 import {
   bytesUpTo,
   codec,

@@ -1,9 +1,9 @@
 /** The second rules, on the real engine. */
 import { keccak256, parseGwei, recoverTransactionAddress, serializeTransaction } from "viem";
 import { describe, expect, test } from "vitest";
+import { loadEngine } from "@/extras/ethereum/engine/engine";
 import { present } from "@/lib/base/assert";
 import { type Bytes, fromHex } from "@/lib/base/bytes";
-import { loadEngine } from "@/extras/ethereum/engine/engine";
 import type { EvmParams, EvmRules } from "@/lib/protocol/chain/evmParams";
 import { openChain } from "./chain";
 import { type Control, controlPayload, TIMESTAMP_MAX } from "./controls";

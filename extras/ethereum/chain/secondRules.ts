@@ -2,8 +2,9 @@
  * The second rules of the derivation, for parameters with `evm.rules`: an allowance of work (E11), a clock and empty blocks (E12),
  * one place for each opened transaction (E13), and the controls of a development chain (E14).
  */
-import { assert, present } from "@/lib/base/assert";
+
 import type { Execution } from "@/extras/ethereum/engine/types";
+import { assert, present } from "@/lib/base/assert";
 import type { EvmRules } from "@/lib/protocol/chain/evmParams";
 import { clockAfter } from "./clock";
 import {

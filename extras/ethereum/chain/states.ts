@@ -1,9 +1,9 @@
 /** The states of recent blocks in the storage: reading and adding them. The engine defines their contents. */
 import { keccak256 } from "ox/Hash";
 import type { Hex } from "ox/Hex";
+import type { State, StateChanges } from "@/extras/ethereum/engine/types";
 import { type Bytes, toHex } from "@/lib/base/bytes";
 import { remember } from "@/lib/base/recent";
-import type { State, StateChanges } from "@/extras/ethereum/engine/types";
 import type { Batch, Source } from "./batch";
 import { JOURNAL, NUMBER, STATE_ENTRY, STATE_KEY } from "./records";
 import type { Change, Storage } from "./types";

@@ -1,6 +1,5 @@
 /** The derived chain, as the JSON-RPC methods and the hosts see it. All calls are synchronous. */
 import type { Hex } from "ox/Hex";
-import type { Bytes } from "@/lib/base/bytes";
 import type {
   BlockContext,
   Engine,
@@ -11,6 +10,7 @@ import type {
   Withdrawal,
 } from "@/extras/ethereum/engine/types";
 import type { BridgeView } from "@/extras/ethereum/settlement/view";
+import type { Bytes } from "@/lib/base/bytes";
 import type { EvmParams } from "@/lib/protocol/chain/evmParams";
 import type { Steering } from "./controls";
 import type { FaucetRefusal } from "./faucet";

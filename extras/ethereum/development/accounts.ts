@@ -4,13 +4,13 @@ import { fromString, type Hex } from "ox/Hex";
 import { getSignPayload as messageHash } from "ox/PersonalMessage";
 import { sign } from "ox/Secp256k1";
 import { toHex } from "ox/Signature";
-import { boundedJson, JSON_LIMITS } from "@/lib/base/json";
-import { messageOf } from "@/lib/base/messageOf";
 import { refuseIfEnded } from "@/extras/ethereum/rpc/ended";
 import { refused } from "@/extras/ethereum/rpc/errors";
 import { invalid, type Methods, parseAddress, parseData, parseRecord } from "@/extras/ethereum/rpc/params";
 import type { Extended } from "@/extras/ethereum/rpc/rpc";
 import { typedDataHash, typedDataSchema } from "@/extras/ethereum/signing/typedData";
+import { boundedJson, JSON_LIMITS } from "@/lib/base/json";
+import { messageOf } from "@/lib/base/messageOf";
 import { DEVELOPMENT_ACCOUNTS } from "./keys";
 import { signRequest } from "./signRequest";
 

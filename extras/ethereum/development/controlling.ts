@@ -1,5 +1,5 @@
 /** Submits controls to the table's log (E14), and waits for their outcome. */
-import { toHex } from "@/lib/base/bytes";
+
 import { type BalanceControl, type Control, controlPayload } from "@/extras/ethereum/chain/controls";
 import type { Derived } from "@/extras/ethereum/chain/types";
 import { hasEnded, refuseIfEnded } from "@/extras/ethereum/rpc/ended";
@@ -7,6 +7,7 @@ import { invalidParams, refused, unavailable } from "@/extras/ethereum/rpc/error
 import { randomBytes } from "@/extras/ethereum/rpc/params";
 import { newSalt } from "@/extras/ethereum/rpc/pool";
 import type { Extended } from "@/extras/ethereum/rpc/rpc";
+import { toHex } from "@/lib/base/bytes";
 import { createWaits } from "./waits";
 
 const CONTROL_WAIT_MS = 20_000;

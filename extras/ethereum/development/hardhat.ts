@@ -1,11 +1,11 @@
 /** The methods that Hardhat Ignition and the OpenZeppelin upgrades plugin expect of every node with the chain ID 31337. */
 import { concat, type Hex } from "ox/Hex";
 import { formatEther } from "ox/Value";
-import { present } from "@/lib/base/assert";
 import { allowsBalanceControl } from "@/extras/ethereum/chain/controls";
 import { refused } from "@/extras/ethereum/rpc/errors";
 import { type Methods, parseAddress, parseQuantity, parseState, quantity } from "@/extras/ethereum/rpc/params";
 import type { Extended } from "@/extras/ethereum/rpc/rpc";
+import { present } from "@/lib/base/assert";
 import type { SubmitControl } from "./controlling";
 import { DEVELOPMENT_ACCOUNTS } from "./keys";
 import { signRequest } from "./signRequest";

@@ -3,7 +3,6 @@ import { keccak256 } from "ox/Hash";
 import { concat, type Hex } from "ox/Hex";
 import { fromHex as encodeRlp } from "ox/Rlp";
 import { sign } from "ox/Secp256k1";
-import { present } from "@/lib/base/assert";
 import { rlpInteger as integer } from "@/extras/ethereum/chain/header";
 import { parseCall } from "@/extras/ethereum/rpc/callFields";
 import { invalidParams, refused } from "@/extras/ethereum/rpc/errors";
@@ -11,6 +10,7 @@ import { SUGGESTED_TIP } from "@/extras/ethereum/rpc/fees";
 import { TRANSACTION_GAS_MAX } from "@/extras/ethereum/rpc/limits";
 import { isAbsent, parseCount, parseQuantity, parseRecord } from "@/extras/ethereum/rpc/params";
 import type { Extended } from "@/extras/ethereum/rpc/rpc";
+import { present } from "@/lib/base/assert";
 
 type Item = Hex | readonly Item[];
 

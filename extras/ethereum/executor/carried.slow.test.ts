@@ -1,6 +1,5 @@
 import { fromNumber, type Hex } from "ox/Hex";
 import { expect, test } from "vitest";
-import { present } from "@/lib/base/assert";
 import { faucetRequest } from "@/extras/ethereum/chain/faucet";
 import { createMemoryStorage } from "@/extras/ethereum/chain/memoryStorage";
 import { ACCOUNTS, GENESIS_TIME_MS, secondRules, sign, testGenesis } from "@/extras/ethereum/chain/testing/testChain";
@@ -8,6 +7,7 @@ import type { EvmGenesis } from "@/extras/ethereum/chain/types";
 import { carriedRemainder, carriedState } from "@/extras/ethereum/snapshot/carried";
 import { cutRemainder } from "@/extras/ethereum/snapshot/remainder";
 import { install, readCertified } from "@/extras/ethereum/snapshot/store";
+import { present } from "@/lib/base/assert";
 import { createTestTable } from "./testing/testTable";
 
 const [alice, bob] = ACCOUNTS;

@@ -1,10 +1,11 @@
 /** E17: signs the due states of an open chain, counts the votes of the seats, and stores the newest certified state. */
-import { doubled } from "@/lib/base/doubled";
+
 import { type Certificate, STATE_PERIOD_MS, stateDigest } from "@/extras/ethereum/certificates/format";
 import { votesOfSeats } from "@/extras/ethereum/certificates/signatures";
 import type { OpenChain } from "@/extras/ethereum/chain/chain";
 import { cutRemainder } from "@/extras/ethereum/snapshot/remainder";
 import { certifiedRow, readCertified } from "@/extras/ethereum/snapshot/store";
+import { doubled } from "@/lib/base/doubled";
 import { faultsMax, quorum } from "@/lib/protocol/chain/quorum";
 import { type Context, checkVotes, send } from "./context";
 import { type Due, type OwnState, type OwnStates, ownStateOf, STATES_MAX, trim, wholeStates } from "./ownStates";

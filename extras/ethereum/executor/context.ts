@@ -1,7 +1,7 @@
 /** What all parts of an executor share, and how they limit the work that a peer can cause. */
 import type { Hex } from "ox/Hex";
-import { remember } from "@/lib/base/recent";
 import type { Vote } from "@/extras/ethereum/certificates/format";
+import { remember } from "@/lib/base/recent";
 import type { StateBinding } from "@/lib/protocol/chain/stateBinding";
 import { type PeerMessage, peerMessageCodec } from "./messages";
 import type { ExecutorDeps, Facts } from "./types";

@@ -1,11 +1,11 @@
 /** E18: fetches the pieces of one state from several peers, and leaves a peer that sends false, slow or no pieces. */
 
-import type { Bytes } from "@/lib/base/bytes";
-import { doubled } from "@/lib/base/doubled";
 import type { Certificate } from "@/extras/ethereum/certificates/format";
 import { isPieceOf, PIECES_PER_REQUEST_MAX, RESPONSE_BYTES, type Wanted } from "@/extras/ethereum/snapshot/pieces";
 import { beginLoading, hasPieces, readPiece, writePieces } from "@/extras/ethereum/snapshot/store";
 import { createWalk, type Walk } from "@/extras/ethereum/snapshot/walk";
+import type { Bytes } from "@/lib/base/bytes";
+import { doubled } from "@/lib/base/doubled";
 import { ban, type Context, isShunned, send } from "./context";
 import type { MessageOf } from "./messages";
 import { sizeOf } from "./serving";

@@ -1,9 +1,9 @@
 /** Recovers the signer of a vote with the engine's precompile, which is several times faster than JavaScript. */
 import type { Hex } from "ox/Hex";
-import { toHex } from "@/lib/base/bytes";
 import type { Recover } from "@/extras/ethereum/certificates/signatures";
 import { EMPTY_ROOT } from "@/extras/ethereum/chain/header";
 import type { BlockContext, Engine, State } from "@/extras/ethereum/engine/types";
+import { toHex } from "@/lib/base/bytes";
 
 const NO_STATE: State = { root: EMPTY_ROOT, reader: { get: () => undefined } };
 const ECRECOVER: Hex = `0x${"1".padStart(40, "0")}`;

@@ -1,12 +1,12 @@
 import { numberToHex } from "viem";
 import { describe, expect, test } from "vitest";
-import { present } from "@/lib/base/assert";
-import { toHex } from "@/lib/base/bytes";
 import { chainIdOf } from "@/extras/ethereum/chain/chainId";
 import { ACCOUNTS, secondRules, sign, testGenesis } from "@/extras/ethereum/chain/testing/testChain";
 import type { StorageTable, TableBlock } from "@/extras/ethereum/chain/types";
 import { loadEngine } from "@/extras/ethereum/engine/engine";
 import type { Engine } from "@/extras/ethereum/engine/types";
+import { present } from "@/lib/base/assert";
+import { toHex } from "@/lib/base/bytes";
 import type { EvmParams } from "@/lib/protocol/chain/evmParams";
 import { type PeerMessage, peerMessageCodec } from "./messages";
 import { createTestTable, seatKeyOf, type TestNode } from "./testing/testTable";

@@ -2,9 +2,10 @@
  * The executor: runs a table's Ethereum chain on one node. This file takes its inputs and executes blocks. phases.ts decides
  * between executing and loading a snapshot, and certifier.ts signs.
  */
+
+import type { FedBlock } from "@/extras/ethereum/chain/tableBlock";
 import { unreachable } from "@/lib/base/assert";
 import type { Bytes } from "@/lib/base/bytes";
-import type { FedBlock } from "@/extras/ethereum/chain/tableBlock";
 import { type Certifier, certificateOf, offerOf, onVotes } from "./certifier";
 import { ban, charge, isShunned, NO_FACTS, send } from "./context";
 import { onPieces } from "./download";

@@ -1,8 +1,9 @@
 /** E18: finds a state that an honest seat has signed, and moves to a newer one if the peers release it during the download. */
-import { doubled } from "@/lib/base/doubled";
+
 import { type Certificate, STATE_PERIOD_MS, stateDigest } from "@/extras/ethereum/certificates/format";
 import { votesOfSeats } from "@/extras/ethereum/certificates/signatures";
 import { carriedState } from "@/extras/ethereum/snapshot/carried";
+import { doubled } from "@/lib/base/doubled";
 import { faultsMax, quorum } from "@/lib/protocol/chain/quorum";
 import { type Context, checkVotes, send } from "./context";
 import { type Download, flush, newSource, pumpDownload, type Sources, startDownload } from "./download";

@@ -1,7 +1,8 @@
 /** E18: what the executors of two peers tell each other. Validators carry these bytes without reading them. */
-import type { Bytes } from "@/lib/base/bytes";
+
 import { type Certificate, certificatePart } from "@/extras/ethereum/certificates/format";
 import { PIECE_BYTES_MAX, PIECE_KEY_BYTES_MAX, PIECES_PER_REQUEST_MAX } from "@/extras/ethereum/snapshot/pieces";
+import type { Bytes } from "@/lib/base/bytes";
 import { bytesUpTo, codec, listUpTo, literal, struct, u32, u64, union } from "@/lib/protocol/chain/codec";
 
 export type PeerMessage =

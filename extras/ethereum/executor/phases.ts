@@ -1,11 +1,12 @@
 /** E18, E19: whether an executor runs its chain or loads a snapshot, and how it gets from one to the other. */
-import { unreachable } from "@/lib/base/assert";
+
 import { votesOfSeats } from "@/extras/ethereum/certificates/signatures";
 import { collectAlloc, type Origin } from "@/extras/ethereum/chain/alloc";
 import { needsOrigin, openChain } from "@/extras/ethereum/chain/chain";
 import type { OpenBlocks } from "@/extras/ethereum/chain/opening";
 import { isEmpty } from "@/extras/ethereum/chain/storedTip";
 import { abandon, beginLoading, install, isLoading } from "@/extras/ethereum/snapshot/store";
+import { unreachable } from "@/lib/base/assert";
 import { quorum } from "@/lib/protocol/chain/quorum";
 import { hasStateCertificates } from "@/lib/protocol/chain/stateBinding";
 import { type Certifier, createCertifier, pumpCertifier } from "./certifier";

@@ -1,7 +1,8 @@
 /** E18: answers requests for pieces. Peers take turns, and all of them together get a bounded share of the node's time. */
-import { type Bytes, toHex } from "@/lib/base/bytes";
+
 import { isStored, PIECES_PER_REQUEST_MAX, RESPONSE_BYTES } from "@/extras/ethereum/snapshot/pieces";
 import { readPiece } from "@/extras/ethereum/snapshot/store";
+import { type Bytes, toHex } from "@/lib/base/bytes";
 import { type Context, send } from "./context";
 import type { MessageOf } from "./messages";
 import type { OwnStates } from "./ownStates";

@@ -1,9 +1,9 @@
 import { expect, test } from "vitest";
-import { fromHex } from "@/lib/base/bytes";
 import { faucetRequest } from "@/extras/ethereum/chain/faucet";
 import { createMemoryStorage } from "@/extras/ethereum/chain/memoryStorage";
 import { ACCOUNTS } from "@/extras/ethereum/chain/testing/testChain";
 import { STORAGE_TABLES } from "@/extras/ethereum/chain/types";
+import { fromHex } from "@/lib/base/bytes";
 import stored from "./testing/snapshotStorage.json";
 import { createTestTable } from "./testing/testTable";
 

@@ -1,5 +1,5 @@
 /** The executor as its hosts see it: a worker (extras/ethereum/host/serve.ts) or the simulator. It has no clock, timer or key of its own. */
-import type { Bytes } from "@/lib/base/bytes";
+
 import type { Certificate, SignedState } from "@/extras/ethereum/certificates/format";
 import type { CheckVote, StateSigner } from "@/extras/ethereum/certificates/signatures";
 import type { OpenBlocks } from "@/extras/ethereum/chain/opening";
@@ -7,8 +7,9 @@ import type { FedBlock } from "@/extras/ethereum/chain/tableBlock";
 import type { Derived, EvmChain, EvmGenesis, Storage } from "@/extras/ethereum/chain/types";
 import type { Engine } from "@/extras/ethereum/engine/types";
 import type { BridgeView } from "@/extras/ethereum/settlement/view";
-import type { ExecutionProgress, TableFacts } from "@/lib/validator/port/execution";
+import type { Bytes } from "@/lib/base/bytes";
 import type { StateBinding } from "@/lib/protocol/chain/stateBinding";
+import type { ExecutionProgress, TableFacts } from "@/lib/validator/port/execution";
 
 /** How a node starts, and what it keeps. */
 export interface Policy {

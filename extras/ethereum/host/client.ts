@@ -1,7 +1,8 @@
 /** The table's end of one run of a chain's worker: feeds the worker, passes requests on, and serves what the worker asks. */
+
+import type { ExecutorStatus } from "@/extras/ethereum/executor/types";
 import { unreachable } from "@/lib/base/assert";
 import { createCalls } from "@/lib/base/calls";
-import type { ExecutorStatus } from "@/extras/ethereum/executor/types";
 import type { TableLink } from "@/lib/validator/port/execution";
 import type { Agent, AgentChain } from "./agent";
 import { createFeed, type OpenSource } from "./feed";

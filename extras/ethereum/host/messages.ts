@@ -1,8 +1,9 @@
 /** What the worker of a chain (serve.ts) and its client (client.ts) tell each other. A response has its request's `id`. */
-import type { Bytes } from "@/lib/base/bytes";
+
 import type { FedBlock } from "@/extras/ethereum/chain/tableBlock";
 import type { EvmHeader } from "@/extras/ethereum/chain/types";
 import type { ExecutorStatus, Facts } from "@/extras/ethereum/executor/types";
+import type { Bytes } from "@/lib/base/bytes";
 import type { StateBinding } from "@/lib/protocol/chain/stateBinding";
 
 export type EthereumHead = Pick<EvmHeader, "number" | "hash" | "stateRoot" | "tableHeight">;

@@ -1,8 +1,9 @@
 /** The JSON-RPC server of a worker, for as long as one chain is open. */
-import { unreachable } from "@/lib/base/assert";
-import { createCalls } from "@/lib/base/calls";
+
 import type { EvmChain, EvmHeader } from "@/extras/ethereum/chain/types";
 import { createRpc, type Rpc, type RpcDeps } from "@/extras/ethereum/rpc/rpc";
+import { unreachable } from "@/lib/base/assert";
+import { createCalls } from "@/lib/base/calls";
 import type { EthereumHead, FromWorker, ToWorker } from "./messages";
 
 type Connection = ReturnType<Rpc["connect"]>;

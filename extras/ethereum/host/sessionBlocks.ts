@@ -2,15 +2,16 @@
  * A validator's final blocks for the worker of its Ethereum chain, in a tab or in a process. The validator has verified the
  * blocks, and fetches those that it has not backfilled yet when they are read.
  */
-import { present } from "@/lib/base/assert";
+
 import { type FedBlock, type NextSet, needsNextSet, tableBlockOf } from "@/extras/ethereum/chain/tableBlock";
 import type { EvmGenesis } from "@/extras/ethereum/chain/types";
-import type { NodeResponse, Question } from "@/lib/validator/port/port";
+import { present } from "@/lib/base/assert";
 import { configOf, withSet } from "@/lib/protocol/chain/genesis";
 import type { StoredBlock } from "@/lib/protocol/chain/proof";
 import { setOfStep } from "@/lib/protocol/chain/seatStep";
 import type { SignedGenesis } from "@/lib/protocol/chain/signedGenesis";
 import type { TraceEvent } from "@/lib/trace/trace";
+import type { NodeResponse, Question } from "@/lib/validator/port/port";
 import type { BlockSource, Supply } from "./feed";
 
 /** The part of a `Session` that supplies blocks. That type needs a page's globals, which this folder does not have. */

@@ -2,11 +2,12 @@
  * A chain's storage in SQLite, with a database table for each `StorageTable`. Each value has a checksum that also covers its
  * table and key, so that damage stops the node instead of changing a response or a state root.
  */
-import { type Bytes, toHex } from "@/lib/base/bytes";
+
 import { EVM_STORAGE_VERSION, MARK, NUMBER } from "@/extras/ethereum/chain/records";
 import { missingAddresses } from "@/extras/ethereum/chain/states";
 import { type Change, STORAGE_TABLES, type Storage, type StorageTable } from "@/extras/ethereum/chain/types";
 import { Damage } from "@/extras/ethereum/engine/damage";
+import { type Bytes, toHex } from "@/lib/base/bytes";
 import { guard, unguard } from "@/lib/validator/storage/checksum";
 
 /** A connection in WAL mode: libsql in Node.js, or SQLite in WebAssembly. A blob is read as a plain `Uint8Array`. */

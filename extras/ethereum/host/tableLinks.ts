@@ -1,6 +1,7 @@
 /** Connects one executor to all validators that share it: those of a page, of a process or of a devnet. */
 import type { Hex } from "ox/Hex";
 import type { Bytes } from "@/lib/base/bytes";
+import type { StateBinding } from "@/lib/protocol/chain/stateBinding";
 import {
   type ExecutionProgress,
   isSameProgress,
@@ -8,7 +9,6 @@ import {
   type TableFacts,
   type TableLink,
 } from "@/lib/validator/port/execution";
-import type { StateBinding } from "@/lib/protocol/chain/stateBinding";
 import { PEER_MESSAGES_PER_RECEIPT, type ToWorker } from "./messages";
 
 interface Attached {

@@ -5,8 +5,8 @@ import { sign } from "ox/Secp256k1";
 import { toHex } from "ox/Signature";
 import { getSignPayload, serialize } from "ox/TxEnvelopeEip1559";
 import * as z from "zod/mini";
-import { createSerialQueue } from "@/lib/base/serialQueue";
 import { isWithdrawal, whyUnpayable } from "@/extras/bridge/format/unpayable";
+import { createSerialQueue } from "@/lib/base/serialQueue";
 import { PROVIDER_CODES, ProviderError } from "./providerError";
 import { ask, hexField, quantity, quantityField, type Requester } from "./wallet/responses";
 

@@ -1,9 +1,9 @@
 /** A tab's full node of the table's Ethereum chain, as components see it. This file has only types. */
 
 import type { StoreApi } from "zustand/vanilla";
+import type { PageBridge } from "@/extras/bridge/page/pageBridge";
 import type { ExecutorStatus } from "@/extras/ethereum/executor/types";
 import type { EthereumHead } from "@/extras/ethereum/host/messages";
-import type { PageBridge } from "@/extras/bridge/page/pageBridge";
 import type { EthereumProvider } from "@/lib/validator/port/ethereum";
 import type { AccountChoice } from "./wallet/keyring";
 import type { Wallet } from "./wallet/wallet";

@@ -1,6 +1,7 @@
 /** The validators of a page, which share one Ethereum node: the tab's own, and its practice validators. */
-import { createListeners } from "@/lib/base/listeners";
+
 import type { WorkerClient } from "@/extras/ethereum/host/client";
+import { createListeners } from "@/lib/base/listeners";
 import { sayMistake } from "@/lib/network/signaling/isolate";
 import { type ExecutionProgress, isSameProgress } from "@/lib/validator/port/execution";
 import type { Session } from "@/lib/validator/session/session";

@@ -4,8 +4,8 @@
  * tabs have every block.
  */
 import type { StoreApi } from "zustand/vanilla";
-import { remember } from "@/lib/base/recent";
 import type { EthereumHead } from "@/extras/ethereum/host/messages";
+import { remember } from "@/lib/base/recent";
 import type { PageMessages, Received } from "@/lib/network/links/pageMessages";
 import { ROOM_SESSIONS_MAX, type SessionId } from "@/lib/network/signaling/fields";
 import type { Timers } from "@/lib/page/state/browser/timers";

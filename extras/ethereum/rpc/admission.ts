@@ -1,8 +1,9 @@
 /** The checks of a new transaction that need no state, with geth's error texts. pool.ts checks nonce and balance. */
-import type { Bytes } from "@/lib/base/bytes";
+
 import type { EvmChain } from "@/extras/ethereum/chain/types";
 import { isDeposit } from "@/extras/ethereum/engine/deposit";
 import type { SignedTransaction } from "@/extras/ethereum/engine/types";
+import type { Bytes } from "@/lib/base/bytes";
 import { refused } from "./errors";
 import { TRANSACTION_BYTES_MAX, TRANSACTION_GAS_MAX } from "./limits";
 import { decodeFields, type Fields } from "./transaction";

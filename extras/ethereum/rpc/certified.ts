@@ -1,10 +1,11 @@
 /** The methods that give a client the newest certified state (E17) and its snapshot (E18), which the client checks, and the state of the bridge. */
-import { present } from "@/lib/base/assert";
+
 import { certificateCodec } from "@/extras/ethereum/certificates/format";
 import { encodeHeader, FIXED_HEADER } from "@/extras/ethereum/chain/header";
 import type { EvmChain } from "@/extras/ethereum/chain/types";
 import type { Executor } from "@/extras/ethereum/executor/types";
 import { PIECES_PER_REQUEST_MAX } from "@/extras/ethereum/snapshot/pieces";
+import { present } from "@/lib/base/assert";
 import { bytesOf, hexOf, type Methods, parseCount, parseData, parseList, quantity } from "./params";
 
 export type CertifiedStates = Pick<Executor, "certificate" | "pieces">;

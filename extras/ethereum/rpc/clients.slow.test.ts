@@ -9,8 +9,8 @@ import {
   serializeTransaction,
 } from "viem";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { present } from "@/lib/base/assert";
 import { ACCOUNTS } from "@/extras/ethereum/chain/testing/testChain";
+import { present } from "@/lib/base/assert";
 import { createTestServer, STORE_ABI, STORE_CODE } from "./testing/testServer";
 
 const [alice, bob] = ACCOUNTS;

@@ -1,9 +1,9 @@
 /** The consensus encodings of blocks, receipts and unsigned transactions. */
 import type { Hex } from "ox/Hex";
-import { type Bytes, toHex } from "@/lib/base/bytes";
 import { encodeHeader, FIXED_HEADER, rlpInteger } from "@/extras/ethereum/chain/header";
 import type { EvmTransaction } from "@/extras/ethereum/chain/types";
 import type { Withdrawal } from "@/extras/ethereum/engine/types";
+import { type Bytes, toHex } from "@/lib/base/bytes";
 import type { CallRequest } from "./callFields";
 import { bloomOf } from "./format";
 

@@ -1,8 +1,8 @@
 /** The methods from which clients choose their fees. */
 import type { Hex } from "ox/Hex";
-import { remember } from "@/lib/base/recent";
 import type { EvmBlock, EvmChain } from "@/extras/ethereum/chain/types";
 import { isDeposit } from "@/extras/ethereum/engine/deposit";
+import { remember } from "@/lib/base/recent";
 import { refused, timedOut } from "./errors";
 import { FEE_BLOCKS_MAX, FEE_PERCENTILES_MAX, SEARCH_MS_MAX } from "./limits";
 import { invalid, type Methods, parseBlockNumber, parseCount, parseList, quantity } from "./params";

@@ -2,11 +2,11 @@
 import * as ContractAddress from "ox/ContractAddress";
 import * as Hash from "ox/Hash";
 import type { Hex } from "ox/Hex";
-import { assert } from "@/lib/base/assert";
-import { remember } from "@/lib/base/recent";
 import { FIXED_HEADER } from "@/extras/ethereum/chain/header";
 import type { EvmBlock, EvmHeader, EvmTransaction } from "@/extras/ethereum/chain/types";
 import type { Log, SignedTransaction } from "@/extras/ethereum/engine/types";
+import { assert } from "@/lib/base/assert";
+import { remember } from "@/lib/base/recent";
 import { hexOf, quantity } from "./params";
 import { decodeFields, effectiveGasPrice } from "./transaction";
 

@@ -1,8 +1,8 @@
 /** `roundtable_requestFunds`: submits a request to the faucet (E9), and waits for the derivation's decision. */
 import type { Hex } from "ox/Hex";
-import { messageOf } from "@/lib/base/messageOf";
 import { type FaucetRefusal, faucetRequest, GRANT_WINDOW_MS, GRANTS_MAX } from "@/extras/ethereum/chain/faucet";
 import type { Derived } from "@/extras/ethereum/chain/types";
+import { messageOf } from "@/lib/base/messageOf";
 import { CODES, RpcError, refused } from "./errors";
 import { FUNDS_WAIT_MS } from "./limits";
 import { type Methods, parseAddress, quantity } from "./params";

@@ -1,8 +1,8 @@
 /** The transactions that the pool holds, by hash and by sender. */
 import type { Hex } from "ox/Hex";
-import { assert } from "@/lib/base/assert";
 import type { EvmChain } from "@/extras/ethereum/chain/types";
 import type { Account, SignedTransaction } from "@/extras/ethereum/engine/types";
+import { assert } from "@/lib/base/assert";
 import { refused } from "./errors";
 import { POOL_BYTES_MAX, POOL_TRANSACTIONS_MAX, SENDER_TRANSACTIONS_MAX } from "./limits";
 import type { Fields } from "./transaction";

@@ -1,8 +1,8 @@
 /** Parses the parameters of requests. Each function throws an `RpcError`, and returns hexadecimal in lower case. */
 import type { Hex } from "ox/Hex";
-import { type Bytes, fromHex, toHex } from "@/lib/base/bytes";
 import type { EvmChain, EvmHeader } from "@/extras/ethereum/chain/types";
 import type { State } from "@/extras/ethereum/engine/types";
+import { type Bytes, fromHex, toHex } from "@/lib/base/bytes";
 import { invalidParams, pruned, refused } from "./errors";
 
 /** Methods by name. A method returns its result, or a promise of it. */

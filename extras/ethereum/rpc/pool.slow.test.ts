@@ -1,8 +1,8 @@
 import { parseEther, parseGwei } from "viem";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
+import { ACCOUNTS, sign } from "@/extras/ethereum/chain/testing/testChain";
 import { present } from "@/lib/base/assert";
 import type { Bytes } from "@/lib/base/bytes";
-import { ACCOUNTS, sign } from "@/extras/ethereum/chain/testing/testChain";
 import { checkEntry, createHeld, entryOf } from "./held";
 import * as limits from "./limits";
 import { hexOf } from "./params";

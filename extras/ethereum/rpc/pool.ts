@@ -3,10 +3,10 @@
  * can never be. The work of one turn of the event loop becomes one write and then one submission per client.
  */
 import type { Hex } from "ox/Hex";
-import type { Bytes } from "@/lib/base/bytes";
-import { messageOf } from "@/lib/base/messageOf";
 import type { Derived, EvmChain, Storage } from "@/extras/ethereum/chain/types";
 import type { SignedTransaction } from "@/extras/ethereum/engine/types";
+import type { Bytes } from "@/lib/base/bytes";
+import { messageOf } from "@/lib/base/messageOf";
 import { admit, SKIP_TEXTS } from "./admission";
 import { ended, hasEnded, refuseIfEnded } from "./ended";
 import { CODES, RpcError, refused } from "./errors";

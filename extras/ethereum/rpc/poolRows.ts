@@ -2,10 +2,11 @@
  * The pool's transactions in the storage table `pending`. Transactions that arrive together share a row, because a row costs
  * more than its bytes, and they usually leave together too.
  */
-import type { Bytes } from "@/lib/base/bytes";
+
 import { NUMBER, POOL_ROW, type Pooled } from "@/extras/ethereum/chain/records";
 import type { Change, Storage } from "@/extras/ethereum/chain/types";
 import { Damage } from "@/extras/ethereum/engine/damage";
+import type { Bytes } from "@/lib/base/bytes";
 import { type Entry, entryOf } from "./held";
 import { POOL_TRANSACTIONS_MAX } from "./limits";
 import { hexOf } from "./params";

@@ -1,7 +1,7 @@
 /** The methods that read blocks, transactions and accounts. */
 import type { Hex } from "ox/Hex";
-import { VERSION } from "@/lib/base/version";
 import type { EvmChain } from "@/extras/ethereum/chain/types";
+import { VERSION } from "@/lib/base/version";
 import { invalidParams } from "./errors";
 import { formatBlock, formatReceipt, formatReceipts, formatTransaction, type Place, transactionAt } from "./format";
 import { READ_SLOTS_MAX } from "./limits";

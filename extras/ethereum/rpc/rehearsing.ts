@@ -1,5 +1,5 @@
 /** What traces, access lists and simulations share: their limits, and states that exist only in memory. */
-import { type Bytes, toHex } from "@/lib/base/bytes";
+
 import type {
   BlockContext,
   Engine,
@@ -10,6 +10,7 @@ import type {
   State,
   Trace,
 } from "@/extras/ethereum/engine/types";
+import { type Bytes, toHex } from "@/lib/base/bytes";
 import { CODES, overLimit, RpcError } from "./errors";
 import { RECORDED_BYTES_MAX, REHEARSAL_MS_MAX } from "./limits";
 

@@ -1,7 +1,8 @@
 /** The JSON-RPC server of the derived chain. It knows no transport: a host passes it the text of each request. */
-import { sleep } from "@/lib/base/sleep";
+
 import type { Derived } from "@/extras/ethereum/chain/types";
 import { Damage } from "@/extras/ethereum/engine/damage";
+import { sleep } from "@/lib/base/sleep";
 import { callMethods } from "./calls";
 import { catchingUp, needsNewestBlock } from "./catchingUp";
 import { type CertifiedStates, certifiedMethods } from "./certified";

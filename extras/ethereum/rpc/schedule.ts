@@ -5,8 +5,8 @@
  */
 
 import type { Hex } from "ox/Hex";
-import { doubled } from "@/lib/base/doubled";
 import type { Derived } from "@/extras/ethereum/chain/types";
+import { doubled } from "@/lib/base/doubled";
 import { SKIP_TEXTS } from "./admission";
 import type { Entry, Held } from "./held";
 import {

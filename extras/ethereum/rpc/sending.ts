@@ -1,8 +1,8 @@
 /** The methods that send a transaction, and the requests that wait for their receipt (EIP-7966). */
 import { keccak256 } from "ox/Hash";
 import type { Hex } from "ox/Hex";
-import { messageOf } from "@/lib/base/messageOf";
 import type { EvmBlock } from "@/extras/ethereum/chain/types";
+import { messageOf } from "@/lib/base/messageOf";
 import { CODES, RpcError, refused } from "./errors";
 import { formatReceipt, type Place } from "./format";
 import { SYNC_WAIT_MS_DEFAULT, SYNC_WAIT_MS_MAX } from "./limits";

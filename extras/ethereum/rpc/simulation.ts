@@ -1,7 +1,6 @@
 /** `eth_simulateV1`: builds blocks of unsigned calls on top of a block, in memory. Each call sees the earlier calls' changes. */
 import { keccak256 } from "ox/Hash";
 import { type Hex, padLeft } from "ox/Hex";
-import { present } from "@/lib/base/assert";
 import { baseFeeAfter, encodeHeader, FIXED_HEADER } from "@/extras/ethereum/chain/header";
 import type { EvmBlock, EvmChain, EvmHeader, EvmTransaction } from "@/extras/ethereum/chain/types";
 import type {
@@ -15,6 +14,7 @@ import type {
   State,
   Trace,
 } from "@/extras/ethereum/engine/types";
+import { present } from "@/lib/base/assert";
 import { type CallRequest, callIn } from "./callFields";
 import { reasonText, revertError } from "./calls";
 import { encodeBlock, encodeReceipts, encodeUnsigned, encodeWithdrawal } from "./encodings";

@@ -1,7 +1,7 @@
 /** geth's tracers: what each one needs the engine to record, and the JSON that it makes of a trace. */
 import type { Hex } from "ox/Hex";
-import { present } from "@/lib/base/assert";
 import type { Frame, Recording, Snapshot, Step, Touched, Trace } from "@/extras/ethereum/engine/types";
+import { present } from "@/lib/base/assert";
 import { revertReason } from "./calls";
 import { invalidParams, refused } from "./errors";
 import { TRACED_SLOTS_MAX } from "./limits";

@@ -1,8 +1,8 @@
 /** The methods `debug_trace…`. A trace of an included transaction executes its block again, from the parent's state. */
 import type { Hex } from "ox/Hex";
-import { assert, present } from "@/lib/base/assert";
 import type { EvmBlock, EvmChain } from "@/extras/ethereum/chain/types";
 import type { Action, State } from "@/extras/ethereum/engine/types";
+import { assert, present } from "@/lib/base/assert";
 import { callIn, parseCall } from "./callFields";
 import { reasonText } from "./calls";
 import { refused } from "./errors";

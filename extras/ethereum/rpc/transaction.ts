@@ -1,7 +1,7 @@
 /** Reads the fields of a transaction. Only the engine decides whether an encoding is canonical and validly signed. */
 import type { Hex } from "ox/Hex";
-import { type Bytes, toHex } from "@/lib/base/bytes";
 import { DEPOSIT_TYPE } from "@/extras/ethereum/engine/deposit";
+import { type Bytes, toHex } from "@/lib/base/bytes";
 import { refused } from "./errors";
 
 export interface Fields {

@@ -1,7 +1,7 @@
 /** extras/sdk/ethereum/verifying tests that a witness suffices for its call. */
 import { expect, test } from "vitest";
-import { toHex } from "@/lib/base/bytes";
 import { createTestChain } from "@/extras/ethereum/chain/testing/testChain";
+import { toHex } from "@/lib/base/bytes";
 import { addressOf } from "./testing/contracts";
 import { witnessMethods } from "./witness";
 

@@ -1,7 +1,7 @@
 /** `roundtable_getWitness`: the trie nodes and the code that a call reads, so that a client can run the call itself. */
 import type { Hex } from "ox/Hex";
-import { type Bytes, toHex } from "@/lib/base/bytes";
 import type { EvmChain } from "@/extras/ethereum/chain/types";
+import { type Bytes, toHex } from "@/lib/base/bytes";
 import { parseCall } from "./callFields";
 import { callAt } from "./calls";
 import { CODES, RpcError } from "./errors";

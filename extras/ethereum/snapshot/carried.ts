@@ -1,9 +1,10 @@
 /** E21: a chain that a new table has taken over. Its genesis names the state at table height 0, which needs no votes. */
-import type { Bytes } from "@/lib/base/bytes";
+
 import type { Certificate } from "@/extras/ethereum/certificates/format";
 import { LEAD_MS_MAX } from "@/extras/ethereum/chain/clock";
 import { startPacing } from "@/extras/ethereum/chain/secondRules";
 import type { EvmGenesis } from "@/extras/ethereum/chain/types";
+import type { Bytes } from "@/lib/base/bytes";
 import type { EvmRules } from "@/lib/protocol/chain/evmParams";
 import { REMAINDER } from "./remainder";
 

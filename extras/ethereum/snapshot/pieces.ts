@@ -2,9 +2,9 @@
 import { keccak256 } from "ox/Hash";
 import type { Hex } from "ox/Hex";
 import { toBytes as decodeRlp } from "ox/Rlp";
-import { type Bytes, concatBytes, equalBytes, fromHex } from "@/lib/base/bytes";
 import { EMPTY_ROOT } from "@/extras/ethereum/chain/header";
 import { STATE_KEY } from "@/extras/ethereum/chain/records";
+import { type Bytes, concatBytes, equalBytes, fromHex } from "@/lib/base/bytes";
 import { HASH_BYTES, sha256 } from "@/lib/protocol/crypto/hash";
 
 /** A part of the remainder has this size. Contract code has at most half of it. */

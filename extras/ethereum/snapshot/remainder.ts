@@ -1,10 +1,10 @@
 /** E16: all that the derivation needs besides the trie, and the pieces into which it is cut. */
 import type { Hex } from "ox/Hex";
-import { present } from "@/lib/base/assert";
-import { type Bytes, concatBytes, toHex } from "@/lib/base/bytes";
 import { QUEUE_LENGTH_MAX, type Tip } from "@/extras/ethereum/chain/derive";
 import { AMENDED, BODY, FAUCET, HEADER, OPENED, PACING, QUEUED, record } from "@/extras/ethereum/chain/records";
 import type { EvmBody, EvmChain, EvmHeader, Pacing } from "@/extras/ethereum/chain/types";
+import { present } from "@/lib/base/assert";
+import { type Bytes, concatBytes, toHex } from "@/lib/base/bytes";
 import { bytesUpTo, listUpTo, nullable, type Part, struct } from "@/lib/protocol/chain/codec";
 import { sha256 } from "@/lib/protocol/crypto/hash";
 import { keyOf, PIECE, PIECE_BYTES_MAX } from "./pieces";

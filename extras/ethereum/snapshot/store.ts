@@ -2,8 +2,7 @@
  * Snapshots in a chain's storage. While the mark `loading` is set, the storage holds no chain, but only checked pieces that
  * the next attempt can use. The pool's transactions outlast all of this.
  */
-import { present } from "@/lib/base/assert";
-import { type Bytes, equalBytes } from "@/lib/base/bytes";
+
 import { type Certificate, certificatePart } from "@/extras/ethereum/certificates/format";
 import { createBatch } from "@/extras/ethereum/chain/batch";
 import { addBlock } from "@/extras/ethereum/chain/derive";
@@ -12,6 +11,8 @@ import { hashesInPage, pageKey } from "@/extras/ethereum/chain/opened";
 import { MARK, NUMBER, openedKey, record, STATE_ENTRY } from "@/extras/ethereum/chain/records";
 import { setFirstTip } from "@/extras/ethereum/chain/storedTip";
 import type { Change, Storage, StorageTable } from "@/extras/ethereum/chain/types";
+import { present } from "@/lib/base/assert";
+import { type Bytes, equalBytes } from "@/lib/base/bytes";
 import { bytesUpTo, flag, struct } from "@/lib/protocol/chain/codec";
 import { isStored } from "./pieces";
 import { REMAINDER } from "./remainder";

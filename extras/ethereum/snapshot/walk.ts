@@ -1,8 +1,9 @@
 /** E18: finds all pieces of a signed state, from its two roots down, and checks each. It does not care where they come from. */
-import { present } from "@/lib/base/assert";
-import { type Bytes, concatBytes, toHex } from "@/lib/base/bytes";
+
 import type { SignedState } from "@/extras/ethereum/certificates/format";
 import { pageKey } from "@/extras/ethereum/chain/opened";
+import { present } from "@/lib/base/assert";
+import { type Bytes, concatBytes, toHex } from "@/lib/base/bytes";
 import { HASH_BYTES } from "@/lib/protocol/crypto/hash";
 import { childrenOf, isPieceOf, keyOf, PIECE, type Wanted } from "./pieces";
 import { REMAINDER, slicesOf } from "./remainder";

@@ -1,10 +1,11 @@
 /** E21: how a snapshot file and the genesis of the table that takes it over belong together. */
-import { present } from "@/lib/base/assert";
-import type { Bytes } from "@/lib/base/bytes";
+
 import { carriedRemainder, carriedState } from "@/extras/ethereum/snapshot/carried";
 import { cutRemainder, REMAINDER } from "@/extras/ethereum/snapshot/remainder";
 import type { Certified } from "@/extras/ethereum/snapshot/store";
 import { evmGenesisOf } from "@/extras/ethereum/thread/plan";
+import { present } from "@/lib/base/assert";
+import type { Bytes } from "@/lib/base/bytes";
 import type { Genesis } from "@/lib/protocol/chain/genesis";
 import type { Params } from "@/lib/protocol/chain/params";
 import { SnapshotError } from "./error";

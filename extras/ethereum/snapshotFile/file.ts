@@ -4,15 +4,20 @@
  */
 import { readSync } from "node:fs";
 import { setImmediate } from "node:timers/promises";
-import { type Bytes, concatBytes, equalBytes, toHex } from "@/lib/base/bytes";
 import { type Certificate, certificatePart } from "@/extras/ethereum/certificates/format";
-import { PIECE_BYTES_MAX, PIECE_KEY_BYTES_MAX, PIECES_PER_REQUEST_MAX, type Wanted } from "@/extras/ethereum/snapshot/pieces";
+import {
+  PIECE_BYTES_MAX,
+  PIECE_KEY_BYTES_MAX,
+  PIECES_PER_REQUEST_MAX,
+  type Wanted,
+} from "@/extras/ethereum/snapshot/pieces";
 import { createWalk, type Walk } from "@/extras/ethereum/snapshot/walk";
-import { seatStepsPart } from "@/extras/gateway/archive/anchors";
+import { type Bytes, concatBytes, equalBytes, toHex } from "@/lib/base/bytes";
 import { bytesUpTo, codec, listUpTo, type Part, struct, u32 } from "@/lib/protocol/chain/codec";
 import { type Header, headerPart } from "@/lib/protocol/chain/header";
 import { pack, unpack } from "@/lib/protocol/chain/packing";
 import type { SeatStep } from "@/lib/protocol/chain/proof";
+import { seatStepsPart } from "@/lib/protocol/chain/seatStep";
 import { type SignedGenesis, signedGenesisPart } from "@/lib/protocol/chain/signedGenesis";
 import { ascii } from "@/lib/protocol/crypto/hash";
 import { SnapshotError } from "./error";

@@ -4,8 +4,8 @@
  */
 import { existsSync, readdirSync, rmdirSync } from "node:fs";
 import { join } from "node:path";
-import { removeFileSync, renameWithRetrySync } from "@/lib/base/files/rename";
 import { makeFolder } from "@/lib/base/files/privateFiles";
+import { removeFileSync, renameWithRetrySync } from "@/lib/base/files/rename";
 
 /**
  * Moves the chain, unless a gateway has used it or the node has its own.

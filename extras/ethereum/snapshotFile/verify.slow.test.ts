@@ -11,17 +11,17 @@ import {
 import { dirname, join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { expect, test } from "vitest";
+import type { Certificate } from "@/extras/ethereum/certificates/format";
+import { openChainFile } from "@/extras/ethereum/thread/chainFile";
+import { takeRestoredChains } from "@/extras/gateway/cli/gatewayFolder";
+import { restoreSnapshot } from "@/extras/gateway/ethereum/snapshot/restore";
+import { openFolder } from "@/extras/headless/folder";
 import { present } from "@/lib/base/assert";
 import { concatBytes } from "@/lib/base/bytes";
-import { takeRestoredChains } from "@/extras/gateway/cli/gatewayFolder";
-import type { Certificate } from "@/extras/ethereum/certificates/format";
 import { suiteFolder } from "@/lib/base/files/testing/folders";
-import { openChainFile } from "@/extras/ethereum/thread/chainFile";
 import { readIdentity } from "@/lib/protocol/chain/checkpoint";
-import { openFolder } from "@/extras/headless/folder";
 import { SnapshotError } from "./error";
 import { encodeHead, readHead, type SnapshotHead } from "./file";
-import { restoreSnapshot } from "@/extras/headless/ethereum/restore";
 import { verifySnapshot } from "./verify";
 
 /** Of a chain that release 1.1.0 founded, and that an amendment has given the second rules. */

@@ -1,9 +1,9 @@
 /** Verifies a snapshot file without a server: the genesis, each change of the validator set, the certificate and each piece. */
 import { closeSync, openSync } from "node:fs";
-import { err, ok, type Result } from "@/lib/base/result";
 import { stateDigest } from "@/extras/ethereum/certificates/format";
 import { createVoteCheck, votesOfSeats } from "@/extras/ethereum/certificates/signatures";
 import type { Walk } from "@/extras/ethereum/snapshot/walk";
+import { err, ok, type Result } from "@/lib/base/result";
 import type { LinkIdentity } from "@/lib/protocol/chain/checkpoint";
 import type { ChainConfig } from "@/lib/protocol/chain/genesis";
 import { blockIdOf } from "@/lib/protocol/chain/header";

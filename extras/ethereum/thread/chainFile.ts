@@ -1,8 +1,8 @@
 /** The SQLite file of a chain, through libsql. */
 import { dirname } from "node:path";
 import type { SqlDatabase } from "@/extras/ethereum/host/sqlStorage";
-import { sqliteFileAt } from "@/lib/base/files/sqliteFile";
 import { makeFile, makeFolder } from "@/lib/base/files/privateFiles";
+import { sqliteFileAt } from "@/lib/base/files/sqliteFile";
 
 const BUSY_MS = 2_000;
 const SETTINGS = ["journal_mode = WAL", "cache_size = -32768", "fullfsync = ON"];

@@ -3,10 +3,11 @@ import type { EvmGenesis } from "@/extras/ethereum/chain/types";
 import type { Holds } from "@/extras/ethereum/development/holds";
 import type { Policy } from "@/extras/ethereum/executor/types";
 import type { FromWorker, ToWorker } from "@/extras/ethereum/host/messages";
-import type { Settings } from "@/extras/gateway/settings";
 import type { Interlock } from "./interlock";
 
-export interface WorkerPlan extends Partial<Pick<Settings, "devnet">> {
+export interface WorkerPlan {
+  /** Set for a development node: how it logs each Ethereum transaction. */
+  readonly devnet?: "text" | "json" | "quiet" | undefined;
   readonly genesis: EvmGenesis;
   readonly policy: Policy;
   readonly holds?: Holds | undefined;

@@ -3,10 +3,10 @@
  * Recovery needs no state, and is the largest part of a transfer's time. The thread starts with the first such batch.
  */
 import type { MessagePort } from "node:worker_threads";
-import { type Bytes, fromHex, toHex } from "@/lib/base/bytes";
-import { createCalls } from "@/lib/base/calls";
 import type { Engine, SignedTransaction } from "@/extras/ethereum/engine/types";
 import { BATCH_REQUESTS_MAX, TRANSACTION_BYTES_MAX } from "@/extras/ethereum/rpc/limits";
+import { type Bytes, fromHex, toHex } from "@/lib/base/bytes";
+import { createCalls } from "@/lib/base/calls";
 
 /** By the transaction's bytes in hexadecimal. */
 type Senders = ReadonlyMap<string, Omit<SignedTransaction, "raw">>;

@@ -5,7 +5,7 @@ import { useState } from "react";
 import { useViewId } from "@/components/shell/address";
 import { Button } from "@/components/ui/button";
 import { cn } from "@/components/ui/cn";
-import { etherWords, SHORT_DIGITS, unitsWords, wholeWords } from "@/extras/ethereum/page/etherWords";
+import { etherWords, SHORT_DIGITS, unitsWords, wholeWords } from "@/extras/ethereum/page/selectors/etherWords";
 import { useChainFact, useHasL1 } from "@/extras/ethereum/page/useEthereum";
 import { SAMPLE_SUPPLY, sampleDeployment } from "@/extras/ethereum/page/wallet/token";
 import { useAction } from "@/extras/ethereum/page/wallet/useWallet";

@@ -3,8 +3,8 @@
 import { type ReactNode, useRef } from "react";
 import { Badge } from "@/components/ui/badge";
 import { Button } from "@/components/ui/button";
-import { etherWords, SHORT_DIGITS } from "@/extras/ethereum/page/etherWords";
 import type { EthereumNode } from "@/extras/ethereum/page/node";
+import { etherWords, SHORT_DIGITS } from "@/extras/ethereum/page/selectors/etherWords";
 import type { AccountChoice } from "@/extras/ethereum/page/wallet/keyring";
 import type { StoredAccount, WalletState } from "@/extras/ethereum/page/wallet/wallet";
 import { useTabState } from "@/lib/page/state/useTab";

@@ -3,8 +3,8 @@
 import { Hash } from "@/components/glyphs/hash";
 import { Row, Rows } from "@/components/inspect/rows";
 import { Badge } from "@/components/ui/badge";
-import { quorumWords } from "@/extras/ethereum/page/certifiedWords";
 import type { EthereumNode } from "@/extras/ethereum/page/node";
+import { quorumWords } from "@/extras/ethereum/page/selectors/certifiedWords";
 import { useNodeState } from "@/extras/ethereum/page/wallet/useWallet";
 import { useTabState } from "@/lib/page/state/useTab";
 import { Card } from "./card";

@@ -7,9 +7,14 @@ import { useViewId } from "@/components/shell/address";
 import { Badge } from "@/components/ui/badge";
 import { Button } from "@/components/ui/button";
 import { cn } from "@/components/ui/cn";
-import { certifiedSummary, differingWords, type Signers, snapshotWords } from "@/extras/ethereum/page/certifiedWords";
-import { rootSummary } from "@/extras/ethereum/page/rootWords";
 import type { EthereumNode, EthereumPeer, EthereumState } from "@/extras/ethereum/page/node";
+import {
+  certifiedSummary,
+  differingWords,
+  type Signers,
+  snapshotWords,
+} from "@/extras/ethereum/page/selectors/certifiedWords";
+import { rootSummary } from "@/extras/ethereum/page/selectors/rootWords";
 import { useNodeState } from "@/extras/ethereum/page/wallet/useWallet";
 import { identityOf, inviteUrl } from "@/lib/page/state/joining/invite";
 import { useTab, useTabState } from "@/lib/page/state/useTab";

@@ -4,7 +4,7 @@ import { Send } from "lucide-react";
 import { type FormEvent, useState } from "react";
 import { Button } from "@/components/ui/button";
 import { Field, Input } from "@/components/ui/field";
-import { shortHex, unitsWords } from "@/extras/ethereum/page/etherWords";
+import { shortHex, unitsWords } from "@/extras/ethereum/page/selectors/etherWords";
 import { useChainFact } from "@/extras/ethereum/page/useEthereum";
 import { assetOf, readAmount, readRecipient } from "@/extras/ethereum/page/wallet/payment";
 import { type Token, tokenTransfer } from "@/extras/ethereum/page/wallet/token";

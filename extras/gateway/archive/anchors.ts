@@ -4,18 +4,11 @@
  * and clients need (P30), with the parameters of an amended table (P40).
  */
 import type { Bytes } from "@/lib/base/bytes";
-import { certificateParts } from "@/lib/protocol/chain/certificate";
-import { codec, listUpTo } from "@/lib/protocol/chain/codec";
+import { codec } from "@/lib/protocol/chain/codec";
 import type { Height } from "@/lib/protocol/chain/ids";
 import type { SeatStep } from "@/lib/protocol/chain/proof";
-import { seatStepPart } from "@/lib/protocol/chain/seatStep";
-import { SEATS_MAX } from "@/lib/protocol/chain/validatorSet";
+import { seatStepsPart } from "@/lib/protocol/chain/seatStep";
 import { bytesOf, type Database, intact } from "./database";
-
-/** The most that the length of a list can encode. */
-const STEPS_MAX = 2 ** 32 - 1;
-
-export const seatStepsPart = listUpTo(STEPS_MAX, seatStepPart(certificateParts(SEATS_MAX).finality));
 
 const stepsCodec = codec("changes of the validator set", seatStepsPart);
 

@@ -5,9 +5,9 @@
  */
 import { existsSync } from "node:fs";
 import { resolve } from "node:path";
-import { fromHex } from "@/lib/base/bytes";
 import type { DatabaseStatus } from "@/extras/postgres/client/health";
 import { TIMING } from "@/extras/postgres/client/postgres";
+import { fromHex } from "@/lib/base/bytes";
 import { networkIdOf } from "@/lib/protocol/chain/genesis";
 import type { NetworkId } from "@/lib/protocol/chain/ids";
 import { type SignedGenesis, signedGenesisCodec } from "@/lib/protocol/chain/signedGenesis";

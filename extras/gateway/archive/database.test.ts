@@ -2,8 +2,8 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import Sqlite from "libsql";
 import { expect, onTestFinished, test } from "vitest";
-import { testFolder } from "@/lib/base/files/testing/folders";
 import { TIMING } from "@/extras/postgres/client/postgres";
+import { testFolder } from "@/lib/base/files/testing/folders";
 import { type Database, openSqlite, query } from "./database";
 import { createInventory } from "./inventory";
 

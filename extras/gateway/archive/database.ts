@@ -4,12 +4,18 @@
  */
 
 import { type ColumnDataType, CompiledQuery, Kysely, type SqliteDatabase, SqliteDialect, sql } from "kysely";
-import type { Bytes } from "@/lib/base/bytes";
-import type { Result } from "@/lib/base/result";
-import { type Access, type SqliteFile, sqliteFileAt } from "@/lib/base/files/sqliteFile";
 import { codeIn, messageIn } from "@/extras/postgres/client/faults";
 import { DatabaseFault, type DatabaseHealth, type DatabaseStatus, type Trouble } from "@/extras/postgres/client/health";
-import { createHealth, openPostgres, type Schema, type Timing, untilAvailable } from "@/extras/postgres/client/postgres";
+import {
+  createHealth,
+  openPostgres,
+  type Schema,
+  type Timing,
+  untilAvailable,
+} from "@/extras/postgres/client/postgres";
+import type { Bytes } from "@/lib/base/bytes";
+import { type Access, type SqliteFile, sqliteFileAt } from "@/lib/base/files/sqliteFile";
+import type { Result } from "@/lib/base/result";
 import { refuseNewer } from "@/lib/validator/storage/format";
 
 /** Bytes as a driver returns them: libsql gives buffers, pg views of one. */

@@ -1,6 +1,7 @@
 /** Finds out how far the database has a table's chain without a hole, and reads what appending to that chain needs. */
-import { type Bytes, fromHex } from "@/lib/base/bytes";
+
 import { DatabaseFault } from "@/extras/postgres/client/health";
+import { type Bytes, fromHex } from "@/lib/base/bytes";
 import type { ChainConfig } from "@/lib/protocol/chain/genesis";
 import type { Height } from "@/lib/protocol/chain/ids";
 import type { Log } from "@/lib/validator/machine/state/log";

@@ -5,7 +5,6 @@ import { join } from "node:path";
 import { sql } from "kysely";
 import Sqlite from "libsql";
 import { afterAll, beforeAll, beforeEach, describe, expect, onTestFinished, test, vi } from "vitest";
-import { present } from "@/lib/base/assert";
 import { createFollower } from "@/extras/gateway/follower";
 import { DatabaseFault } from "@/extras/postgres/client/health";
 import {
@@ -16,6 +15,7 @@ import {
   startPostgres,
   urlAt,
 } from "@/extras/postgres/testing/postgres";
+import { present } from "@/lib/base/assert";
 import { createVerifier } from "@/lib/protocol/crypto/verifier";
 import { type GrowingChain, growingChain } from "@/lib/protocol/lightClient/testing/growingChain";
 import { txOf } from "@/lib/protocol/lightClient/testing/realChain";

@@ -4,8 +4,8 @@
  * unless its gateway renews it: if that gateway is lost, clients learn that they have to submit again.
  */
 import { sql } from "kysely";
-import { fromHex, toHex } from "@/lib/base/bytes";
 import { createBatches } from "@/extras/postgres/client/batches";
+import { fromHex, toHex } from "@/lib/base/bytes";
 import type { NetworkId, TxId } from "@/lib/protocol/chain/ids";
 import { bytesOf, type Database, type Stored } from "./database";
 

@@ -1,10 +1,10 @@
 /** Upgrading the schema of a real Postgres. */
 import { readFileSync } from "node:fs";
 import { expect, onTestFinished, test } from "vitest";
-import { present } from "@/lib/base/assert";
 import { openPostgres } from "@/extras/postgres/client/postgres";
 import { ROOM_SCHEMA } from "@/extras/postgres/rooms/tables";
 import { PATIENT, POSTGRES_FOLDER, runSql, startPostgres } from "@/extras/postgres/testing/postgres";
+import { present } from "@/lib/base/assert";
 import type { NetworkId } from "@/lib/protocol/chain/ids";
 import { openArchive } from "./archive";
 

@@ -1,9 +1,9 @@
 /** P30: what the gateway says of a table whose validators have changed, checked as a light client does. */
 import { expect, onTestFinished, test } from "vitest";
-import { testFolder } from "@/lib/base/files/testing/folders";
 import { receiptOf } from "@/extras/gateway/receipt";
 import { startOf } from "@/extras/gateway/testing/lateGateway";
 import { PATIENT } from "@/extras/postgres/testing/postgres";
+import { testFolder } from "@/lib/base/files/testing/folders";
 import { CHANGES_NAMESPACE } from "@/lib/protocol/chain/seatChange";
 import { createVerifier } from "@/lib/protocol/crypto/verifier";
 import { receiptFromJson, verifyReceipt } from "@/lib/protocol/lightClient/receipt";

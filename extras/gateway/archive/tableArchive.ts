@@ -5,9 +5,10 @@
  * The tip may be ahead of a SQLite file by a backlog (backlog.ts). Reads see the backlog, because they write it first or
  * search it. If that write fails, the tip moves back, and the follower appends the blocks again and meets the fault itself.
  */
+
+import { DatabaseFault } from "@/extras/postgres/client/health";
 import { fromHex } from "@/lib/base/bytes";
 import { createSerialQueue, type SerialQueue } from "@/lib/base/serialQueue";
-import { DatabaseFault } from "@/extras/postgres/client/health";
 import { isPrunable } from "@/lib/protocol/chain/features";
 import type { ChainConfig } from "@/lib/protocol/chain/genesis";
 import { genesisBlockId, type Height, type TxId } from "@/lib/protocol/chain/ids";

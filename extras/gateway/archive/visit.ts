@@ -5,9 +5,9 @@
  */
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import type { Access } from "@/lib/base/files/sqliteFile";
 import { DatabaseFault } from "@/extras/postgres/client/health";
 import { TIMING } from "@/extras/postgres/client/postgres";
+import type { Access } from "@/lib/base/files/sqliteFile";
 import { ARCHIVE_FILE } from "./archive";
 import { openSqlite, type StorageOptions } from "./database";
 import { createInventory, type Inventory } from "./inventory";

@@ -1,10 +1,11 @@
 /** Connects a devnet's gateway with the process that keeps the faults. */
-import { createCalls } from "@/lib/base/calls";
-import type { Result } from "@/lib/base/result";
-import type { ParentLink } from "@/lib/cli/keepChild";
+
 import { unavailable } from "@/extras/ethereum/rpc/errors";
 import { createFailing, type Failing } from "@/extras/gateway/devnet/failing";
 import { CONDITION_VARIABLE, type Faults } from "@/extras/gateway/devnet/faults";
+import { createCalls } from "@/lib/base/calls";
+import type { Result } from "@/lib/base/result";
+import type { ParentLink } from "@/lib/cli/keepChild";
 import type { FromGateway, ToGateway } from "./messages";
 
 /** Undefined unless the parent is a devnet. */

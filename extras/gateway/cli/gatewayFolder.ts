@@ -8,9 +8,9 @@
 import { existsSync, readdirSync, readFileSync, realpathSync, writeFileSync } from "node:fs";
 import { basename, join, resolve } from "node:path";
 import { takeRestored } from "@/extras/ethereum/snapshotFile/restored";
-import { ignoreFolder } from "@/lib/base/files/gitIgnore";
 import { tablesIn } from "@/extras/gateway/tableFolder";
 import { acquireLock, type FileLock } from "@/extras/headless/fileLock";
+import { ignoreFolder } from "@/lib/base/files/gitIgnore";
 import { makeFolder } from "@/lib/base/files/privateFiles";
 import { StorageError } from "@/lib/validator/storage/store";
 

@@ -5,17 +5,16 @@
  */
 import { type ChildProcess, spawn } from "node:child_process";
 import { existsSync } from "node:fs";
-import type { FaultKeeper } from "@/extras/devnet/cli/keepFaults";
+import { CONDITION_VARIABLE, type Condition, type FaultControl } from "@/extras/gateway/devnet/faults";
+import type { Directory } from "@/extras/gateway/directory";
+import { diskState } from "@/extras/gateway/disk";
 import type { FromExecutor, ToExecutor } from "@/extras/gateway/ethereum/sharedExecutor";
+import { holderOf, type Settings } from "@/extras/gateway/settings";
 import { CRASHES_MAX, keepChild } from "@/lib/cli/keepChild";
 import { commandArgs } from "@/lib/cli/restarts";
 import { createTimedCalls } from "@/lib/cli/timedCalls";
-import { CONDITION_VARIABLE, type Condition } from "@/extras/gateway/devnet/faults";
-import type { Directory } from "@/extras/gateway/directory";
-import { diskState } from "@/extras/gateway/disk";
-import { holderOf, type Settings } from "@/extras/gateway/settings";
-import type { GatewayDoor, GatewayPlace } from "@/lib/server/http/gatewayDoor";
 import { type Refusal, refuse } from "@/lib/network/signaling/problem";
+import type { GatewayDoor, GatewayPlace } from "@/lib/server/http/gatewayDoor";
 import { createLoans } from "./loans";
 import type { FromGateway, ToGateway } from "./messages";
 
@@ -33,7 +32,7 @@ export interface GatewayKeeper extends GatewayDoor {
 export interface Launch {
   readonly env: NodeJS.ProcessEnv;
   readonly output: NodeJS.WriteStream;
-  readonly faults?: Pick<FaultKeeper, "condition" | "change">;
+  readonly faults?: FaultControl;
   readonly onExecutor?: (message: FromExecutor) => void;
 }
 

@@ -7,12 +7,12 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from "vitest";
 import { headOf } from "@/extras/gateway/testing/sockets";
-import { CLIENT_HEADER } from "@/lib/server/http/gatewayDoor";
-import { FRONT_OPTIONS } from "@/lib/server/http/serverOptions";
+import { listenLocally } from "@/lib/network/testing/loopback";
 import { createFront } from "@/lib/server/front/front";
 import { CALLS_BEFORE_LOAN } from "@/lib/server/front/lender";
+import { CLIENT_HEADER } from "@/lib/server/http/gatewayDoor";
+import { FRONT_OPTIONS } from "@/lib/server/http/serverOptions";
 import { startServer } from "@/lib/server/testing/serverFixtures";
-import { listenLocally } from "@/lib/network/testing/loopback";
 import { type GatewayKeeper, keepGateway } from "./keepGateway";
 
 const PATIENCE = { timeout: 60_000, interval: 5 };

@@ -1,12 +1,12 @@
 /** Carries lent connections over the IPC channel between the web server and its gateway (lib/server/http/lending.ts). */
 import type { Socket } from "node:net";
-import type { KeptChild, ParentLink } from "@/lib/cli/keepChild";
 import type { Gateway } from "@/extras/gateway/gateway";
 import type { Lender } from "@/extras/gateway/server/borrower";
-import type { LoanEvent } from "@/lib/server/http/gatewayDoor";
-import { markLocal } from "@/lib/server/http/local";
+import type { KeptChild, ParentLink } from "@/lib/cli/keepChild";
 import { handOn } from "@/lib/server/front/forward";
 import { forwardSocket } from "@/lib/server/front/forwardSocket";
+import type { LoanEvent } from "@/lib/server/http/gatewayDoor";
+import { markLocal } from "@/lib/server/http/local";
 import type { FromGateway, ToGateway } from "./messages";
 
 export interface Loans {

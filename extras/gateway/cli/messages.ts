@@ -1,11 +1,11 @@
 /** The IPC messages between the web server and its gateway process. A response has its request's `id`. */
 
-import type { Result } from "@/lib/base/result";
-import type { FromExecutor, ToExecutor } from "@/extras/gateway/ethereum/sharedExecutor";
 import type { Change, Condition, Faults } from "@/extras/gateway/devnet/faults";
-import type { LoanEvent } from "@/lib/server/http/gatewayDoor";
+import type { FromExecutor, ToExecutor } from "@/extras/gateway/ethereum/sharedExecutor";
+import type { Result } from "@/lib/base/result";
 import type { ListedTable } from "@/lib/network/signaling/listedTable";
 import type { Refusal } from "@/lib/network/signaling/problem";
+import type { LoanEvent } from "@/lib/server/http/gatewayDoor";
 
 export type ToGateway =
   | { readonly type: "condition"; readonly condition: Condition }

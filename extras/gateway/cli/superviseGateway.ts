@@ -3,9 +3,9 @@
  * keepGateway.ts.
  */
 
+import { supervise } from "@/extras/headless/cli/supervise";
 import { onUnread } from "@/lib/cli/command";
 import { onStopSignal } from "@/lib/cli/stopSignals";
-import { supervise } from "@/extras/headless/cli/supervise";
 
 /** Sent by the child once it is listening and has printed its URL. */
 export interface Listening {

@@ -4,8 +4,8 @@ import { join } from "node:path";
 import type { StoredTable } from "@/extras/gateway/archive/inventory";
 import type { Stores } from "@/extras/gateway/deletion";
 import { foldersByNetwork } from "@/extras/gateway/tableFolder";
-import type { NetworkId } from "@/lib/protocol/chain/ids";
 import { codeOf } from "@/lib/base/files/processes";
+import type { NetworkId } from "@/lib/protocol/chain/ids";
 
 export interface SizedTable extends StoredTable {
   readonly archiveBytes: number;

@@ -4,12 +4,12 @@ import { readdirSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { promisify } from "node:util";
 import { expect, onTestFinished, test } from "vitest";
-import { copyTree } from "@/lib/cli/copyTree";
-import { programArgs } from "@/lib/cli/tools";
 import { backUp, omissionsOf } from "@/extras/gateway/backup";
 import { startSite } from "@/extras/gateway/testing/testSite";
 import { type Headless, openHeadless } from "@/extras/headless/headless";
 import { openSqliteEngine } from "@/extras/headless/seats/sqliteEngine";
+import { copyTree } from "@/lib/cli/copyTree";
+import { programArgs } from "@/lib/cli/tools";
 
 const WAIT = { timeout: 60_000 };
 const WINDOW = 1_024;
@@ -44,7 +44,12 @@ test("a gateway restored from a backup older than the deduplication window catch
   await expect.poll(() => lost.ask(`${table}/head`), WAIT).toMatchObject({ header: { logSize: 3 * WINDOW + 1 } });
 
   const [data, copy] = [join(site.home, "gateway"), join(site.home, "monday's copy")];
-  await promisify(execFile)(process.execPath, [...programArgs("extras/gateway/commands/backup.ts"), copy, "--data", data]);
+  await promisify(execFile)(process.execPath, [
+    ...programArgs("extras/gateway/commands/backup.ts"),
+    copy,
+    "--data",
+    data,
+  ]);
   await lost.close();
   rmSync(data, { recursive: true });
   await finalize(ada, 2 * WINDOW);

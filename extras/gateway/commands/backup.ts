@@ -1,11 +1,11 @@
 /** `roundtable backup FOLDER` copies a gateway's data folder, also while the gateway runs. */
 import { parseArgs } from "node:util";
+import { backUp, omissionsOf } from "@/extras/gateway/backup";
 import { err, ok, type Result } from "@/lib/base/result";
 import { countOf } from "@/lib/base/words";
 import { attemptParse } from "@/lib/cli/arguments";
 import { runCommand } from "@/lib/cli/command";
 import { helpText } from "@/lib/cli/help";
-import { backUp, omissionsOf } from "@/extras/gateway/backup";
 
 const DATA = ".data/gateway";
 

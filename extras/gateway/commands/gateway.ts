@@ -6,26 +6,37 @@
  */
 
 import { setTimeout } from "node:timers/promises";
-import { fileFault } from "@/lib/base/fileFault";
-import { messageOf } from "@/lib/base/messageOf";
-import { err, ok, type Result } from "@/lib/base/result";
-import { type OptionSpec, optionRows, parseOptions } from "@/lib/cli/arguments";
-import { awaitingSpace } from "@/extras/headless/cli/awaitSpace";
-import { EXIT_USAGE, giveUp, onUnread, runCommand } from "@/lib/cli/command";
-import { receiveLinks, SHARED_VARIABLE } from "@/extras/gateway/ethereum/sharedExecutor";
 import { devnetFaults } from "@/extras/gateway/cli/devnetFaults";
 import { readGatewayKey } from "@/extras/gateway/cli/gatewayKey";
 import { takeLoans } from "@/extras/gateway/cli/loans";
 import type { FromGateway, ToGateway } from "@/extras/gateway/cli/messages";
 import { type Listening, superviseGateway } from "@/extras/gateway/cli/superviseGateway";
+import type { Directory } from "@/extras/gateway/directory";
+import { receiveLinks, SHARED_VARIABLE } from "@/extras/gateway/ethereum/sharedExecutor";
+import type { Gateway, GatewayOptions } from "@/extras/gateway/gateway";
+import { readSettings, type Settings } from "@/extras/gateway/settings";
+import type { PeerAddresses } from "@/extras/headless/addresses";
+import { awaitingSpace } from "@/extras/headless/cli/awaitSpace";
+import { PEER_OPTIONS, readPeerAddresses } from "@/extras/headless/cli/peerOptions";
+import { EARLIER_RUNS, isSupervisor, joinSupervisor } from "@/extras/headless/cli/supervise";
+import { levelOf } from "@/extras/headless/cli/validator/levels";
+import { lineOf } from "@/extras/headless/cli/validator/lines";
+import { type HeadlessEvent, REFUSED } from "@/extras/headless/events";
+import { createServerFetch } from "@/extras/headless/serverFetch";
+import { DatabaseFault } from "@/extras/postgres/client/health";
+import { fileFault } from "@/lib/base/fileFault";
+import { codeOf } from "@/lib/base/files/processes";
+import { messageOf } from "@/lib/base/messageOf";
+import { err, ok, type Result } from "@/lib/base/result";
+import { type OptionSpec, optionRows, parseOptions } from "@/lib/cli/arguments";
+import { EXIT_USAGE, giveUp, onUnread, runCommand } from "@/lib/cli/command";
 import { helpText } from "@/lib/cli/help";
 import { joinParent, type ParentLink } from "@/lib/cli/keepChild";
-import { PASSPHRASE_VARIABLES } from "@/lib/cli/passphrase";
 import { type Log, withLog } from "@/lib/cli/log";
-import { PEER_OPTIONS, readPeerAddresses } from "@/extras/headless/cli/peerOptions";
+import { PASSPHRASE_VARIABLES } from "@/lib/cli/passphrase";
+import { exemptFromProxy } from "@/lib/cli/proxyAgent";
 import { withVariable } from "@/lib/cli/shellHints";
 import { onStopSignal, STOP_GRACE_MS } from "@/lib/cli/stopSignals";
-import { EARLIER_RUNS, isSupervisor, joinSupervisor } from "@/extras/headless/cli/supervise";
 import {
   ALLOW_UNKNOWN,
   NO_NETWORK_ID,
@@ -37,20 +48,9 @@ import {
 } from "@/lib/cli/tableOptions";
 import { createTimedCalls } from "@/lib/cli/timedCalls";
 import { typed } from "@/lib/cli/tools";
-import { levelOf } from "@/extras/headless/cli/validator/levels";
-import { lineOf } from "@/extras/headless/cli/validator/lines";
-import type { Directory } from "@/extras/gateway/directory";
-import type { Gateway, GatewayOptions } from "@/extras/gateway/gateway";
-import { readSettings, type Settings } from "@/extras/gateway/settings";
-import { DatabaseFault } from "@/extras/postgres/client/health";
 import type { LinkIdentity } from "@/lib/protocol/chain/checkpoint";
 import { readVariables, variableRows } from "@/lib/server/settings/read";
 import { GATEWAY, LOG, SERVER, SUPERVISE, WEBRTC } from "@/lib/server/settings/variables";
-import type { PeerAddresses } from "@/extras/headless/addresses";
-import { type HeadlessEvent, REFUSED } from "@/extras/headless/events";
-import { codeOf } from "@/lib/base/files/processes";
-import { exemptFromProxy } from "@/lib/cli/proxyAgent";
-import { createServerFetch } from "@/extras/headless/serverFetch";
 
 const OPTIONS = {
   room: {

@@ -3,20 +3,20 @@
  * It also copies a validator's chain for a gateway.
  */
 import { parseArgs } from "node:util";
+import { type Snapshot, verifySnapshot } from "@/extras/ethereum/snapshotFile/verify";
+import { type CopyWanted, copyChain } from "@/extras/gateway/ethereum/snapshot/copy";
+import { laterWarning } from "@/extras/gateway/ethereum/snapshot/later";
+import { type Restored, restoreSnapshot } from "@/extras/gateway/ethereum/snapshot/restore";
+import { type Written, writeSnapshot } from "@/extras/gateway/ethereum/snapshot/write";
+import { readGenesisFile } from "@/extras/headless/keys/genesisFile";
+import { clientOptionsOf, KEY_VARIABLE } from "@/extras/sdk/cli/options";
+import { connect, TIMEOUT_MS } from "@/extras/sdk/connection";
 import { err, ok, type Result } from "@/lib/base/result";
 import { countOf } from "@/lib/base/words";
 import { attemptParse } from "@/lib/cli/arguments";
-import { clientOptionsOf, KEY_VARIABLE } from "@/extras/sdk/cli/options";
 import { interrupted, runCommand } from "@/lib/cli/command";
 import { helpText } from "@/lib/cli/help";
-import { type CopyWanted, copyChain } from "@/extras/gateway/ethereum/snapshot/copy";
-import { laterWarning } from "@/extras/gateway/ethereum/snapshot/later";
-import { type Restored, restoreSnapshot } from "@/extras/headless/ethereum/restore";
-import { type Snapshot, verifySnapshot } from "@/extras/ethereum/snapshotFile/verify";
-import { type Written, writeSnapshot } from "@/extras/gateway/ethereum/snapshot/write";
 import { ALLOW_UNKNOWN, readNetwork, readTable } from "@/lib/cli/tableOptions";
-import { connect, TIMEOUT_MS } from "@/extras/sdk/connection";
-import { readGenesisFile } from "@/extras/headless/keys/genesisFile";
 
 const DATA = ".data/gateway";
 

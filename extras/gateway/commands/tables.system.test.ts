@@ -2,9 +2,6 @@
 import { existsSync, readdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from "vitest";
-import { fromHex } from "@/lib/base/bytes";
-import { runNode } from "@/lib/cli/testing/runNode";
-import { programArgs } from "@/lib/cli/tools";
 import { openArchive } from "@/extras/gateway/archive/archive";
 import { openShared, openSqlite, query } from "@/extras/gateway/archive/database";
 import { eraseTable } from "@/extras/gateway/deletion";
@@ -18,6 +15,9 @@ import {
   startPostgres,
   urlAt,
 } from "@/extras/postgres/testing/postgres";
+import { fromHex } from "@/lib/base/bytes";
+import { runNode } from "@/lib/cli/testing/runNode";
+import { programArgs } from "@/lib/cli/tools";
 import type { NetworkId } from "@/lib/protocol/chain/ids";
 
 const WAIT = { timeout: 30_000, interval: 200 };

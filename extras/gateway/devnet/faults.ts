@@ -2,6 +2,7 @@
 import type { Parties } from "@/extras/ethereum/development/holds";
 import { invalidParams } from "@/extras/ethereum/rpc/errors";
 import { invalid, isRecord, parseAddress } from "@/extras/ethereum/rpc/params";
+import type { Result } from "@/lib/base/result";
 
 const OUTAGES = ["refuse", "hang", "lose-response", 429, 503] as const;
 export type Outage = (typeof OUTAGES)[number];
@@ -73,4 +74,11 @@ function parseParties(value: unknown): Parties {
   if (entries.length === 0 || entries.some(([name]) => name !== "from" && name !== "to"))
     throw invalid("censor", '{ "from": address } or { "to": address }');
   return Object.fromEntries(entries.map(([name, address]) => [name, parseAddress(address, name)]));
+}
+
+/** What a devnet offers the web server's side of its gateway. */
+export interface FaultControl {
+  condition(): Condition;
+  /** Resolves to all faults when the change is in force. A change that fails leaves no new fault. */
+  change(change: Change): Promise<Result<Faults, string>>;
 }

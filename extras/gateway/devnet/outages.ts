@@ -1,7 +1,7 @@
 /** What an outage of a devnet does to requests and connections. */
 import type { IncomingMessage, ServerResponse } from "node:http";
-import { createListeners } from "@/lib/base/listeners";
 import { type ApiRefusal, refuse } from "@/extras/gateway/problems";
+import { createListeners } from "@/lib/base/listeners";
 import { CLIENT_HEADER } from "@/lib/server/http/gatewayDoor";
 import type { Outage } from "./faults";
 

@@ -1,10 +1,10 @@
 import { expect, onTestFinished, test } from "vitest";
-import { present } from "@/lib/base/assert";
-import { createListeners } from "@/lib/base/listeners";
 import { type FedBlock, tableBlockOf } from "@/extras/ethereum/chain/tableBlock";
 import { createFeed } from "@/extras/ethereum/host/feed";
 import type { ArchivableBlock } from "@/extras/gateway/archive/archive";
 import { startLateGateway } from "@/extras/gateway/testing/lateGateway";
+import { present } from "@/lib/base/assert";
+import { createListeners } from "@/lib/base/listeners";
 import { ANSWERS_NAMESPACE, ENVELOPE_TAG } from "@/lib/protocol/chain/envelopeTags";
 import { defaultEvm, EVM_MAX_TX_BYTES } from "@/lib/protocol/chain/evmParams";
 import { DEDUP_WINDOW_RANGE } from "@/lib/protocol/chain/params";

@@ -1,9 +1,9 @@
 /** Bounds the Ethereum chains of one gateway. Behind a web server, every visitor can create a table with a chain. */
 
 import type { AgentHost } from "@/extras/bridge/host/lazyAgent";
+import type { WorkerPlan } from "@/extras/ethereum/thread/messages";
 import type { Settings } from "@/extras/gateway/settings";
 import { forStrangers } from "@/lib/server/http/strangers";
-import type { WorkerPlan } from "@/extras/ethereum/thread/messages";
 
 export interface Capacity {
   /** The most chains that run at the same time. */

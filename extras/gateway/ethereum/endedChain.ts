@@ -1,13 +1,14 @@
 /** Refuses transactions for an Ethereum chain whose portal is frozen. The table would order them, but nothing would execute. */
+
+import type { TableArchive } from "@/extras/gateway/archive/archive";
+import { type ApiRefusal, refuse } from "@/extras/gateway/problems";
+import type { GivenTransaction } from "@/extras/gateway/submissions";
+import type { Outcome, Submission } from "@/extras/gateway/tableSubmit";
 import { present } from "@/lib/base/assert";
 import { err, ok } from "@/lib/base/result";
 import { CHAIN_ENDED } from "@/lib/protocol/chain/chainEnded";
 import { TRANSACTION_VERSION, txIdsOf } from "@/lib/protocol/chain/transaction";
-import type { TableArchive } from "@/extras/gateway/archive/archive";
 import type { EvmHost } from "./host";
-import { type ApiRefusal, refuse } from "@/extras/gateway/problems";
-import type { GivenTransaction } from "@/extras/gateway/submissions";
-import type { Outcome, Submission } from "@/extras/gateway/tableSubmit";
 
 type Txs = readonly GivenTransaction[];
 

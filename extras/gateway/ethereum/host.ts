@@ -4,25 +4,25 @@
  */
 
 import { setImmediate as nextTurn } from "node:timers/promises";
-import { messageOf } from "@/lib/base/messageOf";
 import type { ExecutorStatus } from "@/extras/ethereum/executor/types";
 import { createRestartLoop, KEEP_TRYING, type RestartLoop, type RestartPlan } from "@/extras/ethereum/host/restartLoop";
 import { catchingUp, needsNewestBlock } from "@/extras/ethereum/rpc/catchingUp";
 import { overLimit, type RpcError, unavailable } from "@/extras/ethereum/rpc/errors";
 import { refuseAll, requestsIn } from "@/extras/ethereum/rpc/jsonRpc";
+import type { WorkerPlan } from "@/extras/ethereum/thread/messages";
+import { chainFileIn, evmGenesisOf } from "@/extras/ethereum/thread/plan";
 import type { TableArchive } from "@/extras/gateway/archive/archive";
 import type { SessionLink } from "@/extras/gateway/observerSession";
 import { CATCH_UP_MS, createPace, type Pace } from "@/extras/gateway/pace";
-import { hasStateCertificates } from "@/lib/protocol/chain/stateBinding";
+import { createStateLog } from "@/extras/headless/ethereum/signals";
+import { type Ending, startThread, type Thread } from "@/extras/headless/ethereum/thread";
 import type { HeadlessEvent } from "@/extras/headless/events";
+import { messageOf } from "@/lib/base/messageOf";
+import { hasStateCertificates } from "@/lib/protocol/chain/stateBinding";
 import { type Capacity, type Runner, WAITING_MS } from "./capacity";
 import type { HostedTable } from "./hostedTable";
 import { linksOf } from "./links";
-import type { WorkerPlan } from "@/extras/ethereum/thread/messages";
-import { chainFileIn, evmGenesisOf } from "@/extras/ethereum/thread/plan";
-import { createStateLog } from "@/extras/headless/ethereum/signals";
 import { tableServices } from "./tableServices";
-import { type Ending, startThread, type Thread } from "@/extras/headless/ethereum/thread";
 
 export interface EvmHost {
   /** Does nothing if the table has no `evm`, or the worker is running, waits for its restart or finds no free place. */

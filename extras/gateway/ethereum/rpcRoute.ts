@@ -1,14 +1,11 @@
 /** The JSON-RPC endpoints of tables with the parameter `evm`, and of the Layer 1. Like submissions, they are served without the router. */
 import type { IncomingMessage } from "node:http";
 import { type OpenAPIHono, z } from "@hono/zod-openapi";
-import { err, ok, type Result } from "@/lib/base/result";
 import { overLimit } from "@/extras/ethereum/rpc/errors";
 import { refuseAll } from "@/extras/ethereum/rpc/jsonRpc";
 import { REQUEST_BYTES_MAX } from "@/extras/ethereum/rpc/limits";
 import { answerFaultMethods, hasFaultMethod, hasSubmission } from "@/extras/gateway/devnet/methods";
-import type { EvmHost } from "./host";
 import { type ApiRefusal, refuse } from "@/extras/gateway/problems";
-import { RPC_COST, rpcTableIn } from "@/lib/server/http/gatewayDoor";
 import type { Access } from "@/extras/gateway/server/access";
 import { type AppDeps, admit } from "@/extras/gateway/server/admission";
 import { describeEndpoint } from "@/extras/gateway/server/describe";
@@ -20,6 +17,9 @@ import { parametersIn, tableParam } from "@/extras/gateway/server/parameters";
 import { reachTable } from "@/extras/gateway/server/reach";
 import { mayCauseFaults } from "@/extras/gateway/server/sites";
 import { type Exchange, receiveBody } from "@/extras/gateway/server/uploads";
+import { err, ok, type Result } from "@/lib/base/result";
+import { RPC_COST, rpcTableIn } from "@/lib/server/http/gatewayDoor";
+import type { EvmHost } from "./host";
 
 export const RPC_PATH = "/tables/:table/rpc";
 export const L1_PATH = "/l1";

@@ -2,23 +2,23 @@
 import type { IncomingMessage } from "node:http";
 import type { Duplex } from "node:stream";
 import { type WebSocket, WebSocketServer } from "ws";
-import { err } from "@/lib/base/result";
 import { overLimit, refused, unavailable } from "@/extras/ethereum/rpc/errors";
 import { refuseAll } from "@/extras/ethereum/rpc/jsonRpc";
 import { REQUEST_BYTES_MAX } from "@/extras/ethereum/rpc/limits";
 import { withFaults } from "@/extras/gateway/devnet/methods";
 import { outageRefusal } from "@/extras/gateway/devnet/outages";
-import type { EvmHost } from "./host";
 import { type ApiRefusal, refuse } from "@/extras/gateway/problems";
+import { type AppDeps, faultRefusal } from "@/extras/gateway/server/admission";
+import { problemReply } from "@/extras/gateway/server/endpoint";
+import { clientOf } from "@/extras/gateway/server/limits";
+import { mayCauseFaults } from "@/extras/gateway/server/sites";
+import { err } from "@/lib/base/result";
 import { RPC_COST } from "@/lib/server/http/gatewayDoor";
 import { waitUpTo } from "@/lib/server/http/openResponses";
 import { refuseSocket } from "@/lib/server/http/rawSocket";
 import { repeatAfterReading } from "@/lib/server/http/timeouts";
-import { type AppDeps, faultRefusal } from "@/extras/gateway/server/admission";
-import { problemReply } from "@/extras/gateway/server/endpoint";
-import { clientOf } from "@/extras/gateway/server/limits";
+import type { EvmHost } from "./host";
 import { type ReachedRpc, reachRpc } from "./rpcRoute";
-import { mayCauseFaults } from "@/extras/gateway/server/sites";
 
 /** A client that has not answered a ping after this time is disconnected. */
 const PING_MS = 20_000;

@@ -2,15 +2,16 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
+import { validatorFolder } from "@/extras/devnet/cli/folder";
+import type { Order } from "@/extras/devnet/protocol";
 import { peerMessageCodec } from "@/extras/ethereum/executor/messages";
 import { sessionLinkOf } from "@/extras/gateway/observerSession";
-import { CONTROL_PATH, type Order } from "@/extras/devnet/protocol";
 import { openHeadless } from "@/extras/headless/headless";
+import { CONTROL_PATH } from "@/lib/network/signaling/messages";
 import { createRpcClient, post } from "@/tools/bench/evm/client";
 import type { Certified } from "@/tools/bench/evm/nodes";
 import { type EvmDevnet, startEvmDevnet } from "@/tools/harness/devnet";
 import { openWorkspace, type Workspace } from "@/tools/harness/workspace";
-import { validatorFolder } from "@/extras/devnet/cli/folder";
 
 const PATIENCE = { timeout: 60_000, interval: 200 };
 

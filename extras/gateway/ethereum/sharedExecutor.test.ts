@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
-import { linksOf, NO_FACTS } from "./links";
 import { NO_LINK } from "@/extras/gateway/testing/noLink";
 import { createTableLink } from "@/lib/validator/session/tableLink";
+import { linksOf, NO_FACTS } from "./links";
 import { offerLinks, receiveLinks, type ToExecutor } from "./sharedExecutor";
 
 test("E17: a devnet's shared EVM executor gets a validator's peer list and peer messages, but no update for each new block", () => {

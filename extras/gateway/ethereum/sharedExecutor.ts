@@ -2,13 +2,14 @@
  * Lets a devnet's validators share the executor of its gateway (E17), so that the devnet executes each block once. These are
  * the two ends of the validators' links. The parent process passes the messages on, and drops them while a child is down.
  */
+
+import type { SessionLink } from "@/extras/gateway/observerSession";
 import type { Bytes } from "@/lib/base/bytes";
 import { createListeners } from "@/lib/base/listeners";
 import { createTimedCalls } from "@/lib/cli/timedCalls";
-import { NO_FACTS } from "./links";
-import type { SessionLink } from "@/extras/gateway/observerSession";
-import type { TableFacts } from "@/lib/validator/port/execution";
 import type { StateBinding } from "@/lib/protocol/chain/stateBinding";
+import type { TableFacts } from "@/lib/validator/port/execution";
+import { NO_FACTS } from "./links";
 
 /** The gateway's environment variable with the devnet's room code and its number of validators, as `code/number`. */
 export const SHARED_VARIABLE = "ROUNDTABLE_DEVNET_TABLE";

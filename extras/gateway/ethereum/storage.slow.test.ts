@@ -9,9 +9,9 @@ import { ACCOUNTS, createTestChain, GENESIS_TIME_MS, sign } from "@/extras/ether
 import { STORAGE_TABLES, type Storage } from "@/extras/ethereum/chain/types";
 import { openSqlStorage, type SqlDatabase } from "@/extras/ethereum/host/sqlStorage";
 import { openPoolRows } from "@/extras/ethereum/rpc/poolRows";
-import { testFolder } from "@/lib/base/files/testing/folders";
 import { openChainFile } from "@/extras/ethereum/thread/chainFile";
 import { setAside } from "@/extras/ethereum/thread/damage";
+import { testFolder } from "@/lib/base/files/testing/folders";
 
 // The package's entry for Node.js names a file that the package lacks. Its build for browsers needs only `fetch`.
 const MODULE = new URL("../../../node_modules/@sqlite.org/sqlite-wasm/sqlite-wasm/jswasm/sqlite3.mjs", import.meta.url);
@@ -26,7 +26,8 @@ const pay = (nonce: number) => sign(alice, { nonce, to: bob.address, value: 1n }
 const bytes = (...values: number[]) => new Uint8Array(values);
 const ignore = (): void => {};
 const rowsOf = (storage: Storage) => STORAGE_TABLES.map((table) => storage.entries(table, bytes(), bytes(255), 999));
-const fixture = (name: string) => readFileSync(new URL(`../../evm/host/testing/${name}.sql`, import.meta.url), "utf8");
+const fixture = (name: string) =>
+  readFileSync(new URL(`../../ethereum/host/testing/${name}.sql`, import.meta.url), "utf8");
 
 function gatewayFile() {
   const folder = testFolder();

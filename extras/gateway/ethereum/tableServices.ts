@@ -2,10 +2,10 @@
 import type { EvmGenesis } from "@/extras/ethereum/chain/types";
 import type { TableArchive } from "@/extras/gateway/archive/archive";
 import { receiptOf } from "@/extras/gateway/receipt";
+import type { ThreadDeps } from "@/extras/headless/ethereum/thread";
 import type { TxId } from "@/lib/protocol/chain/ids";
 import { archiveSource } from "./archiveSource";
 import type { HostedTable } from "./hostedTable";
-import type { ThreadDeps } from "@/extras/headless/ethereum/thread";
 
 export const tableServices = (
   table: HostedTable,

@@ -1,5 +1,5 @@
 /** The rules that come before and after every endpoint: which requests are admitted, and how a fault is answered. */
-import { err, type Result } from "@/lib/base/result";
+
 import type { Failing } from "@/extras/gateway/devnet/failing";
 import type { L1Service } from "@/extras/gateway/ethereum/l1/types";
 import type { Metrics } from "@/extras/gateway/metrics";
@@ -7,9 +7,10 @@ import { type ApiRefusal, refuse } from "@/extras/gateway/problems";
 import { databaseRefusal } from "@/extras/gateway/responses";
 import type { Settings } from "@/extras/gateway/settings";
 import type { Tables } from "@/extras/gateway/tables";
+import { DatabaseFault } from "@/extras/postgres/client/health";
+import { err, type Result } from "@/lib/base/result";
 import { rpcTableIn } from "@/lib/server/http/gatewayDoor";
 import { logRefusedSite } from "@/lib/server/http/refusedSites";
-import { DatabaseFault } from "@/extras/postgres/client/health";
 import type { Caller, Limits, RequestHead } from "./limits";
 import { siteRefusal } from "./sites";
 

@@ -5,15 +5,15 @@ import { connect } from "node:net";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
-import { listen } from "./server";
 import { startTestGateway, type TestGateway } from "@/extras/gateway/testing/testGateway";
-import { FRONT_OPTIONS } from "@/lib/server/http/serverOptions";
+import { listenLocally } from "@/lib/network/testing/loopback";
 import { API_BUCKET } from "@/lib/server/costs";
 import { createFront } from "@/lib/server/front/front";
+import { FRONT_OPTIONS } from "@/lib/server/http/serverOptions";
 import { startServer } from "@/lib/server/testing/serverFixtures";
-import { listenLocally } from "@/lib/network/testing/loopback";
 import { ADDRESS_RATE } from "./limits";
 import type { GatewayServer } from "./server";
+import { listen } from "./server";
 
 const PASS = "a-pass-of-this-test";
 const KEY = "0123456789abcdef";

@@ -1,11 +1,11 @@
 /** Describes the endpoints in OpenAPI, with what a generator of clients needs: names, statuses, and the ways to send a key. */
 import { type OpenAPIHono, type RouteConfig, z } from "@hono/zod-openapi";
-import { toHex } from "@/lib/base/bytes";
-import { VERSION } from "@/lib/base/version";
 import { codesWith } from "@/extras/gateway/problems";
 import { problemSchema } from "@/extras/gateway/schemas";
-import { KEY_HEADER } from "@/lib/server/http/credential";
+import { toHex } from "@/lib/base/bytes";
+import { VERSION } from "@/lib/base/version";
 import { ANSWERS_NAMESPACE, ENVELOPE_TAG } from "@/lib/protocol/chain/envelopeTags";
+import { KEY_HEADER } from "@/lib/server/http/credential";
 
 export interface Description<T extends z.ZodRawShape, A extends z.ZodType> {
   /** The operation ID, which generated clients use as the name of a function. */

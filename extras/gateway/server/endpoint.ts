@@ -4,8 +4,8 @@
  */
 import { type OpenAPIHono, z } from "@hono/zod-openapi";
 import type { Context } from "hono";
-import type { Result } from "@/lib/base/result";
 import { type ApiRefusal, problemOf } from "@/extras/gateway/problems";
+import type { Result } from "@/lib/base/result";
 import { headersOf } from "@/lib/network/signaling/problem";
 import { type Description, describeEndpoint } from "./describe";
 import { parametersIn } from "./parameters";

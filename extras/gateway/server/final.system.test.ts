@@ -2,7 +2,6 @@
 
 import type { z } from "@hono/zod-openapi";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { fromHex } from "@/lib/base/bytes";
 import {
   type BlockJson,
   blockSchema,
@@ -17,6 +16,7 @@ import {
 } from "@/extras/gateway/schemas";
 import { certificateIn, headerIn, transactionIn } from "@/extras/gateway/testing/protocolValues";
 import { startTestGateway, type TestGateway } from "@/extras/gateway/testing/testGateway";
+import { fromHex } from "@/lib/base/bytes";
 import { blockIdOf } from "@/lib/protocol/chain/header";
 import type { TxId } from "@/lib/protocol/chain/ids";
 import { entryHash, type NamespaceEntry, namespaceEntry } from "@/lib/protocol/chain/namespaces";

@@ -1,7 +1,6 @@
 /** The endpoints that read final blocks. They answer from the archive, with proofs (extras/gateway/responses.ts). */
 import type { OpenAPIHono, z } from "@hono/zod-openapi";
 import type { Context } from "hono";
-import { err, ok, type Result } from "@/lib/base/result";
 import type { TableArchive } from "@/extras/gateway/archive/archive";
 import { namespaceBlocks } from "@/extras/gateway/namespaces";
 import { type ApiRefusal, refuse } from "@/extras/gateway/problems";
@@ -21,6 +20,7 @@ import {
 } from "@/extras/gateway/schemas";
 import type { GatewayTable } from "@/extras/gateway/table";
 import { isNetworkId, type Tables, tableNamed } from "@/extras/gateway/tables";
+import { err, ok, type Result } from "@/lib/base/result";
 import type { TxId } from "@/lib/protocol/chain/ids";
 import type { Json } from "@/lib/protocol/lightClient/json";
 import type { Description } from "./describe";

@@ -5,9 +5,9 @@
 
 import type { IncomingHttpHeaders, ServerResponse } from "node:http";
 import type { Context } from "hono";
-import { err, ok, type Result } from "@/lib/base/result";
 import { type ApiRefusal, refuse } from "@/extras/gateway/problems";
 import { holderOf, type Settings } from "@/extras/gateway/settings";
+import { err, ok, type Result } from "@/lib/base/result";
 import { type BucketSize, createBuckets } from "@/lib/server/http/buckets";
 import { credentialOf } from "@/lib/server/http/credential";
 import { addressKey, clientAddress } from "@/lib/server/http/door";

@@ -1,9 +1,9 @@
 /** Reads what a request asks for: parameters of its path and query, and JSON. Refusals say what was got and wanted. */
 import { z } from "@hono/zod-openapi";
-import { codeIn, hashIn, numberIn } from "@/lib/base/pasted";
-import { err, ok, type Result } from "@/lib/base/result";
 import { type ApiRefusal, refuse } from "@/extras/gateway/problems";
 import { HEIGHT_MAX, NAMESPACE_MAX } from "@/extras/gateway/schemas";
+import { codeIn, hashIn, numberIn } from "@/lib/base/pasted";
+import { err, ok, type Result } from "@/lib/base/result";
 
 /** A whole number in digits. */
 export const wholeParam = (min: number, max: number) =>

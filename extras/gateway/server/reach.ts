@@ -3,9 +3,9 @@
  * client's access is checked (access.ts). Every path below a table passes through here.
  */
 import type { MiddlewareHandler } from "hono";
-import { err, ok, type Result } from "@/lib/base/result";
 import type { ApiRefusal } from "@/extras/gateway/problems";
 import type { Need } from "@/extras/gateway/tables";
+import { err, ok, type Result } from "@/lib/base/result";
 import { type Access, accessOf } from "./access";
 import type { AppDeps } from "./admission";
 import { problem } from "./endpoint";

@@ -2,8 +2,8 @@
 import { describe, expect, onTestFinished, test } from "vitest";
 import { batchResponseSchema, problemSchema, streamedBlockSchema, submittedSchema } from "@/extras/gateway/schemas";
 import { startTestGateway, type TestGateway } from "@/extras/gateway/testing/testGateway";
-import { shareUntilFailure } from "@/lib/network/testing/sharedServer";
 import { readEvents } from "@/extras/headless/sse";
+import { shareUntilFailure } from "@/lib/network/testing/sharedServer";
 import { ADDRESS_RATE } from "./limits";
 
 const KEY = "0123456789abcdef";

@@ -3,6 +3,8 @@ import { once } from "node:events";
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
 import { getRequestListener } from "@hono/node-server";
+import { L1_PATH, RPC_PATH, replyToL1, replyToRpc } from "@/extras/gateway/ethereum/rpcRoute";
+import { createRpcSockets, STOPPING_REFUSAL } from "@/extras/gateway/ethereum/rpcSockets";
 import { refuse } from "@/extras/gateway/problems";
 import { deferContinue } from "@/lib/server/http/body";
 import { isL1Url, isRpcUrl, rpcTableIn } from "@/lib/server/http/gatewayDoor";
@@ -19,8 +21,6 @@ import { createApp } from "./app";
 import { type Borrower, createBorrower } from "./borrower";
 import { BASE_PATH, problemReply } from "./endpoint";
 import { createGatewayHostCheck } from "./hostCheck";
-import { L1_PATH, RPC_PATH, replyToL1, replyToRpc } from "@/extras/gateway/ethereum/rpcRoute";
-import { createRpcSockets, STOPPING_REFUSAL } from "@/extras/gateway/ethereum/rpcSockets";
 import { targetOf } from "./submitRoutes";
 import { type DirectRoute, replyToSubmit, serveDirectly } from "./submitting";
 

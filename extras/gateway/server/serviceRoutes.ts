@@ -1,7 +1,5 @@
 /** The endpoints about the gateway itself, and what its observers know that nothing proves. */
 import { type OpenAPIHono, z } from "@hono/zod-openapi";
-import { err, ok } from "@/lib/base/result";
-import { VERSION } from "@/lib/base/version";
 import { diskState } from "@/extras/gateway/disk";
 import {
   BATCH_MAX,
@@ -15,9 +13,11 @@ import {
 import type { GatewayTable } from "@/extras/gateway/table";
 import { refusalOf, unobservedRefusal } from "@/extras/gateway/tableRefusals";
 import { readyRefusal, type Tables, tableNamed } from "@/extras/gateway/tables";
-import { withDisk } from "@/lib/server/http/diskHealth";
 import { healthOf } from "@/extras/postgres/client/health";
+import { err, ok } from "@/lib/base/result";
+import { VERSION } from "@/lib/base/version";
 import { toJson } from "@/lib/protocol/lightClient/json";
+import { withDisk } from "@/lib/server/http/diskHealth";
 import type { AppDeps } from "./admission";
 import { answered, json, mount, problem } from "./endpoint";
 import { ADDRESS_RATE, KEY_FACTOR, type Limits, STREAMS_MAX, STREAMS_PER_ADDRESS_MAX } from "./limits";

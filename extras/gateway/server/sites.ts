@@ -3,9 +3,9 @@
  * names get CORS headers. Requests from other sites are refused before they have an effect (CSRF).
  */
 
-import { LOOPBACK_ORIGINS } from "@/lib/base/loopback";
 import { type ApiRefusal, refuse } from "@/extras/gateway/problems";
 import type { Settings } from "@/extras/gateway/settings";
+import { LOOPBACK_ORIGINS } from "@/lib/base/loopback";
 import { KEY_HEADER } from "@/lib/server/http/credential";
 import { originFaultIn } from "@/lib/server/http/door";
 import { isRpcUrl } from "@/lib/server/http/gatewayDoor";

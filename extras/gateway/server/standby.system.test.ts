@@ -2,11 +2,11 @@
 import { join } from "node:path";
 import Sqlite from "libsql";
 import { expect, test } from "vitest";
-import { assert } from "@/lib/base/assert";
-import { testFolder } from "@/lib/base/files/testing/folders";
 import { ARCHIVE_FILE } from "@/extras/gateway/archive/archive";
 import { openGateway } from "@/extras/gateway/gateway";
 import { readSettings } from "@/extras/gateway/settings";
+import { assert } from "@/lib/base/assert";
+import { testFolder } from "@/lib/base/files/testing/folders";
 import { freePorts } from "@/lib/network/testing/freePorts";
 
 test("a gateway that cannot open its archive yet is live but not ready, and then serves on the same port", async () => {

@@ -1,13 +1,13 @@
 /** Answers on the gateway's port while the archive cannot be opened, so that a full disk does not fail the liveness check. */
 import { createServer, type Server } from "node:http";
-import { VERSION } from "@/lib/base/version";
 import { diskState } from "@/extras/gateway/disk";
 import { databaseRefusal } from "@/extras/gateway/responses";
 import type { Settings } from "@/extras/gateway/settings";
+import { type DatabaseStatus, databaseMetrics, healthOf } from "@/extras/postgres/client/health";
+import { VERSION } from "@/lib/base/version";
 import { withDisk } from "@/lib/server/http/diskHealth";
 import { answerRefusal } from "@/lib/server/http/refusals";
 import { FRONT_OPTIONS } from "@/lib/server/http/serverOptions";
-import { type DatabaseStatus, databaseMetrics, healthOf } from "@/extras/postgres/client/health";
 import { BASE_PATH, jsonReply, problemReply, type Reply, UNCACHED } from "./endpoint";
 import { createGatewayHostCheck } from "./hostCheck";
 

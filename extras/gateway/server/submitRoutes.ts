@@ -3,15 +3,15 @@
  * directly on Node's request and response, so they are only described to the router (app.ts).
  */
 import { type OpenAPIHono, z } from "@hono/zod-openapi";
-import { present } from "@/lib/base/assert";
-import { decoded } from "@/lib/base/pasted";
-import { remember } from "@/lib/base/recent";
-import type { Result } from "@/lib/base/result";
 import type { TableArchive } from "@/extras/gateway/archive/archive";
 import { type ApiRefusal, problemOf } from "@/extras/gateway/problems";
 import { receiptOf } from "@/extras/gateway/receipt";
 import { BATCH_MAX, batchResponseSchema, submissionSchema, submittedSchema } from "@/extras/gateway/schemas";
 import type { Submitted } from "@/extras/gateway/tableSubmit";
+import { present } from "@/lib/base/assert";
+import { decoded } from "@/lib/base/pasted";
+import { remember } from "@/lib/base/recent";
+import type { Result } from "@/lib/base/result";
 import type { TxPlace } from "@/lib/validator/records/blocks";
 import { describeEndpoint } from "./describe";
 import { BASE_PATH, jsonReply, problemReply, type Reply } from "./endpoint";

@@ -6,12 +6,12 @@
 import { once } from "node:events";
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { setImmediate as nextTurn } from "node:timers/promises";
-import { present } from "@/lib/base/assert";
-import { err, ok } from "@/lib/base/result";
 import { untilFinal } from "@/extras/gateway/finality";
 import { refuse } from "@/extras/gateway/problems";
 import type { GivenTransaction } from "@/extras/gateway/submissions";
 import type { Outcome, Submission } from "@/extras/gateway/tableSubmit";
+import { present } from "@/lib/base/assert";
+import { err, ok } from "@/lib/base/result";
 import { discardBody, isUnread } from "@/lib/server/http/body";
 import { FREE } from "@/lib/server/http/budget";
 import { type AppDeps, admit, faultRefusal } from "./admission";

@@ -1,11 +1,11 @@
 /** The endpoints that tell what has become of a transaction. */
 import { type OpenAPIHono, z } from "@hono/zod-openapi";
-import { err } from "@/lib/base/result";
 import { behindRefusal } from "@/extras/gateway/readiness";
 import { receiptOf } from "@/extras/gateway/receipt";
 import { receiptSchema, transactionStateSchema } from "@/extras/gateway/schemas";
 import { type State, stateOf } from "@/extras/gateway/state";
 import type { Tables } from "@/extras/gateway/tables";
+import { err } from "@/lib/base/result";
 import type { TxId } from "@/lib/protocol/chain/ids";
 import { answered, json, mount, problem } from "./endpoint";
 import { type StartedTable, startedTable } from "./finalRoutes";

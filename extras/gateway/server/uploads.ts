@@ -1,10 +1,10 @@
 /** Reads the body of a submission within the memory of its client, and keeps only the transactions that it contains. */
 import type { IncomingMessage, ServerResponse } from "node:http";
-import { fromHex } from "@/lib/base/bytes";
-import { err, ok, type Result } from "@/lib/base/result";
 import { type ApiRefusal, refuse } from "@/extras/gateway/problems";
 import { BATCH_MAX, batchSchema, type Submission, submissionSchema } from "@/extras/gateway/schemas";
 import { type GivenTransaction, isSubmission, transactionOf } from "@/extras/gateway/submissions";
+import { fromHex } from "@/lib/base/bytes";
+import { err, ok, type Result } from "@/lib/base/result";
 import { allowBody, BROKEN_OFF, encodingFault, jsonIn, readBody, tooLarge } from "@/lib/server/http/body";
 import type { Lease } from "@/lib/server/http/budget";
 import { readerOn } from "./limits";

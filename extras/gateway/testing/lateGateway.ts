@@ -7,8 +7,6 @@
 import { mkdtempSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { present } from "@/lib/base/assert";
-import { removeTreeSync } from "@/lib/base/files/rename";
 import { openArchive } from "@/extras/gateway/archive/archive";
 import { createCapacity } from "@/extras/gateway/ethereum/capacity";
 import { createMetrics } from "@/extras/gateway/metrics";
@@ -17,7 +15,8 @@ import { createLimits } from "@/extras/gateway/server/limits";
 import { listen } from "@/extras/gateway/server/server";
 import { readSettings } from "@/extras/gateway/settings";
 import { createTable, type GatewayTable } from "@/extras/gateway/table";
-import type { NodeResponse, Question, SubmitResponse } from "@/lib/validator/port/port";
+import { present } from "@/lib/base/assert";
+import { removeTreeSync } from "@/lib/base/files/rename";
 import type { KeptStart } from "@/lib/protocol/chain/proof";
 import { reject } from "@/lib/protocol/chain/rejection";
 import { txIdOf } from "@/lib/protocol/chain/transaction";
@@ -26,6 +25,7 @@ import { wideLog } from "@/lib/protocol/merkle/testing/wideLog";
 import { openTiles } from "@/lib/protocol/merkle/tiles";
 import { BEFORE_ALL } from "@/lib/trace/reduce";
 import type { TxStatus } from "@/lib/trace/trace";
+import type { NodeResponse, Question, SubmitResponse } from "@/lib/validator/port/port";
 import { createWatchers, type Watchers } from "@/lib/validator/session/watchers";
 import { NO_LINK } from "./noLink";
 

@@ -1,6 +1,7 @@
 /** Test support: protocol values from the gateway's JSON, for the checks of lib/protocol/lightClient. */
-import { fromHex } from "@/lib/base/bytes";
+
 import type { CertificateJson, HeaderJson, TransactionJson } from "@/extras/gateway/schemas";
+import { fromHex } from "@/lib/base/bytes";
 import type { FinalityCertificate } from "@/lib/protocol/chain/certificate";
 import type { Header } from "@/lib/protocol/chain/header";
 import type { Transaction } from "@/lib/protocol/chain/transaction";

@@ -5,12 +5,12 @@ import { createLimits } from "@/extras/gateway/server/limits";
 import { createMemory, MEMORY_LIMITS, type Memory } from "@/extras/gateway/server/memory";
 import { listen } from "@/extras/gateway/server/server";
 import { holderOf } from "@/extras/gateway/settings";
-import { FRONT_OPTIONS } from "@/lib/server/http/serverOptions";
+import { listenLocally } from "@/lib/network/testing/loopback";
 import { answerApi } from "@/lib/server/front/api";
 import { createFront } from "@/lib/server/front/front";
+import { FRONT_OPTIONS } from "@/lib/server/http/serverOptions";
 import { createRoutes } from "@/lib/server/routes";
 import { startServer } from "@/lib/server/testing/serverFixtures";
-import { listenLocally } from "@/lib/network/testing/loopback";
 import type { TestGateway } from "./testGateway";
 
 export const WAYS = ["gateway", "web server"] as const;

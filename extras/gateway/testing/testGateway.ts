@@ -6,8 +6,6 @@
 import { mkdtempSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { err } from "@/lib/base/result";
-import { removeTreeSync } from "@/lib/base/files/rename";
 import { type Archive, openArchive } from "@/extras/gateway/archive/archive";
 import { createCapacity } from "@/extras/gateway/ethereum/capacity";
 import { createMetrics } from "@/extras/gateway/metrics";
@@ -18,6 +16,8 @@ import { listen } from "@/extras/gateway/server/server";
 import { readSettings } from "@/extras/gateway/settings";
 import { createTable, type GatewayTable } from "@/extras/gateway/table";
 import { QUICK } from "@/extras/postgres/testing/postgres";
+import { removeTreeSync } from "@/lib/base/files/rename";
+import { err } from "@/lib/base/result";
 import type { TxId } from "@/lib/protocol/chain/ids";
 import { AWAY_MS, DEDUP_WINDOW, type Params, UNBOUNDED_LOG_SIZE } from "@/lib/protocol/chain/params";
 import type { TraceEvent } from "@/lib/trace/trace";

@@ -11,18 +11,18 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type Gateway, openGateway } from "@/extras/gateway/gateway";
 import { readSettings } from "@/extras/gateway/settings";
-import { FRONT_OPTIONS } from "@/lib/server/http/serverOptions";
-import { answerApi } from "@/lib/server/front/api";
-import { createFront } from "@/lib/server/front/front";
-import { createHub, type Hub, sweep } from "@/lib/server/hub";
-import { listTables } from "@/lib/server/rooms/listing";
-import { createRoutes } from "@/lib/server/routes";
-import { type ApiClient, clientOf } from "@/lib/server/testing/serverFixtures";
+import { type Headless, openHeadless } from "@/extras/headless/headless";
 import { createSignalChecks } from "@/lib/network/signaling/checks";
 import { readIceServers } from "@/lib/network/signaling/ice";
 import type { Params } from "@/lib/protocol/chain/params";
+import { answerApi } from "@/lib/server/front/api";
+import { createFront } from "@/lib/server/front/front";
+import { FRONT_OPTIONS } from "@/lib/server/http/serverOptions";
+import { createHub, type Hub, sweep } from "@/lib/server/hub";
+import { listTables } from "@/lib/server/rooms/listing";
+import { createRoutes } from "@/lib/server/routes";
 import type { Environment } from "@/lib/server/settings/read";
-import { type Headless, openHeadless } from "@/extras/headless/headless";
+import { type ApiClient, clientOf } from "@/lib/server/testing/serverFixtures";
 
 export interface TestSite {
   /** Holds the folders of gateways and validators, by their names. */

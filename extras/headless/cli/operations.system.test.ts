@@ -5,11 +5,11 @@ import { once } from "node:events";
 import { existsSync, readFileSync } from "node:fs";
 import { type AddressInfo, createServer } from "node:net";
 import { afterAll, afterEach, describe, expect, test, vi } from "vitest";
+import { serveSignaling } from "@/lib/cli/testing/signalingServer";
 import { freePorts } from "@/lib/network/testing/freePorts";
 import { startPeer, UNSUPERVISED } from "@/tools/harness/peers";
 import { openWorkspace } from "@/tools/harness/workspace";
 import { checkHealth } from "./health";
-import { serveSignaling } from "@/lib/cli/testing/signalingServer";
 
 const PATIENCE = { timeout: 60_000 };
 

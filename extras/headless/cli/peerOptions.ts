@@ -1,15 +1,10 @@
 /** The options with which headless validators and gateways find each other without the web server, and without WebRTC. */
+
+import { ADDRESSES_MAX, type Address, type PeerAddresses, PORT_MIN, parseAddress } from "@/extras/headless/addresses";
 import { err, ok, type Result } from "@/lib/base/result";
+import type { OptionSpec, Options } from "@/lib/cli/arguments";
 import { readVariables } from "@/lib/server/settings/read";
 import { WEBRTC } from "@/lib/server/settings/variables";
-import {
-  ADDRESSES_MAX,
-  type Address,
-  type PeerAddresses,
-  PORT_MIN,
-  parseAddress,
-} from "@/extras/headless/addresses";
-import type { OptionSpec, Options } from "@/lib/cli/arguments";
 
 export const PEER_OPTIONS = {
   listen: {

@@ -1,17 +1,17 @@
 /** P42: a table turns readers on, lists and revokes keys, and removes a member. Real sessions, processes, folders and TCP. */
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
-import { assert, present } from "@/lib/base/assert";
-import { streamId } from "@/lib/server/testing/serverFixtures";
-import { ROOM_OBSERVERS_MAX } from "@/lib/network/signaling/fields";
-import { createPerson } from "@/lib/network/signaling/testing/fixtures";
 import { type Headless, type HeadlessOptions, openHeadless } from "@/extras/headless/headless";
 import { createKeyFile } from "@/extras/headless/keys/keyFile";
 import { createServerFetch } from "@/extras/headless/serverFetch";
+import { assert, present } from "@/lib/base/assert";
+import { serveSignaling } from "@/lib/cli/testing/signalingServer";
+import { ROOM_OBSERVERS_MAX } from "@/lib/network/signaling/fields";
+import { createPerson } from "@/lib/network/signaling/testing/fixtures";
+import { streamId } from "@/lib/server/testing/serverFixtures";
 import type { Seats } from "@/lib/validator/session/seatsApi";
 import { startPeer } from "@/tools/harness/peers";
 import { openWorkspace, type Workspace } from "@/tools/harness/workspace";
-import { serveSignaling } from "@/lib/cli/testing/signalingServer";
 
 const PATIENCE = { timeout: 90_000, interval: 200 };
 const authorization = `Basic ${btoa("ada:lemons")}`;

@@ -3,12 +3,12 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { createPublicClient, createWalletClient, http } from "viem";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { assert } from "@/lib/base/assert";
 import { ACCOUNTS } from "@/extras/ethereum/chain/testing/testChain";
 import { restoreTable, STORED_TABLES } from "@/extras/gateway/testing/storedTables";
 import { startSite } from "@/extras/gateway/testing/testSite";
-import { createClient } from "@/extras/sdk/index";
 import { type Headless, openHeadless } from "@/extras/headless/headless";
+import { createClient } from "@/extras/sdk/index";
+import { assert } from "@/lib/base/assert";
 import { startPeer, UNSUPERVISED } from "@/tools/harness/peers";
 import { openWorkspace } from "@/tools/harness/workspace";
 

@@ -6,9 +6,9 @@ import { afterAll, describe, expect, test, vi } from "vitest";
 import { openHeadless } from "@/extras/headless/headless";
 import { createKeyFile } from "@/extras/headless/keys/keyFile";
 import { createServerFetch } from "@/extras/headless/serverFetch";
+import { serveSignaling } from "@/lib/cli/testing/signalingServer";
 import { finalIds, startPeer, UNSUPERVISED } from "@/tools/harness/peers";
 import { openWorkspace } from "@/tools/harness/workspace";
-import { serveSignaling } from "@/lib/cli/testing/signalingServer";
 
 // The observer in this process plays a modified node, which skips the local check. The child processes are unmodified.
 vi.mock("@/lib/validator/machine/state/submitters", async (original) => ({

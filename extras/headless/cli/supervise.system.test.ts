@@ -4,10 +4,10 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, afterEach, describe, expect, test, vi } from "vitest";
 import { PROCESSES } from "@/lib/base/files/processes";
-import { startPeer } from "@/tools/harness/peers";
-import { openWorkspace } from "@/tools/harness/workspace";
 import { createRestarts } from "@/lib/cli/restarts";
 import { serveSignaling } from "@/lib/cli/testing/signalingServer";
+import { startPeer } from "@/tools/harness/peers";
+import { openWorkspace } from "@/tools/harness/workspace";
 
 /** Starting a process takes a second, or many where others do the same. */
 const PATIENCE = { timeout: 60_000 };

@@ -4,11 +4,11 @@
  */
 import { spawn } from "node:child_process";
 import { ok, type Result } from "@/lib/base/result";
-import { readVariables } from "@/lib/server/settings/read";
-import { SUPERVISE } from "@/lib/server/settings/variables";
 import { EXIT_USAGE } from "@/lib/cli/command";
 import { CRASHES_MAX, joinParent, keepChild, type ParentLink } from "@/lib/cli/keepChild";
 import { commandArgs, type RestartedCommand } from "@/lib/cli/restarts";
+import { readVariables } from "@/lib/server/settings/read";
+import { SUPERVISE } from "@/lib/server/settings/variables";
 
 /** In a supervised child, the number of earlier runs; null in any other process. */
 export const EARLIER_RUNS: number | null =

@@ -1,11 +1,11 @@
 /** E17: the links of two executors, over whole sessions and TCP. */
 import { join } from "node:path";
 import { afterAll, expect, onTestFinished, test } from "vitest";
+import { openHeadless } from "@/extras/headless/headless";
 import { assert } from "@/lib/base/assert";
-import type { TableFacts } from "@/lib/validator/port/execution";
 import { defaultEvm } from "@/lib/protocol/chain/evmParams";
 import { EXECUTOR_BYTES_MAX } from "@/lib/protocol/wire/limits";
-import { openHeadless } from "@/extras/headless/headless";
+import type { TableFacts } from "@/lib/validator/port/execution";
 import { tableLinkOf } from "@/lib/validator/session/tableLink";
 import { serveApi } from "@/tools/harness/apiServer";
 import { createTable } from "@/tools/harness/tables";

@@ -1,10 +1,10 @@
 /** Real processes restart without the web server. e2e/chaos/withoutServer.spec.ts has the long version. */
 
 import { expect, onTestFinished, test, vi } from "vitest";
+import { serveSignaling } from "@/lib/cli/testing/signalingServer";
 import { finalIds } from "@/tools/harness/peers";
 import { createPeerProcesses } from "@/tools/harness/processTable";
 import { openWorkspace } from "@/tools/harness/workspace";
-import { serveSignaling } from "@/lib/cli/testing/signalingServer";
 
 const PATIENCE = { timeout: 60_000 };
 

@@ -1,11 +1,11 @@
 /** A newcomer gets a seat without the server, and the changed table restarts without it. Real sessions, folders and TCP. */
 import { join } from "node:path";
 import { afterAll, expect, test, vi } from "vitest";
-import { assert } from "@/lib/base/assert";
-import { suiteFolder } from "@/lib/base/files/testing/folders";
 import { type Headless, type HeadlessOptions, openHeadless } from "@/extras/headless/headless";
 import { openPeersFile } from "@/extras/headless/peersFile";
 import { createServerFetch } from "@/extras/headless/serverFetch";
+import { assert } from "@/lib/base/assert";
+import { suiteFolder } from "@/lib/base/files/testing/folders";
 import { serveSignaling } from "@/lib/cli/testing/signalingServer";
 
 const PATIENCE = { timeout: 60_000 };

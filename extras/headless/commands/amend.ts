@@ -1,11 +1,11 @@
 /** `roundtable amend`: asks a validator that runs on this machine to approve an amendment (P40, P41). */
 import { parseArgs } from "node:util";
-import { err, ok, type Result } from "@/lib/base/result";
-import { attemptParse } from "@/lib/cli/arguments";
-import { runCommand } from "@/lib/cli/command";
 import { type Control, finish, isAtTerminal, move, refuse, send } from "@/extras/headless/cli/control/client";
 import { motionsLines, paramsLines } from "@/extras/headless/cli/control/listing";
 import type { SeatsRequest } from "@/extras/headless/cli/control/seats";
+import { err, ok, type Result } from "@/lib/base/result";
+import { attemptParse } from "@/lib/cli/arguments";
+import { runCommand } from "@/lib/cli/command";
 import { helpText } from "@/lib/cli/help";
 import { AMENDABLE, AMENDED_KEYS_MAX } from "@/lib/protocol/chain/amendment";
 import { readAmendment, readAssignments } from "@/lib/validator/session/amendments";

@@ -1,20 +1,15 @@
 /** `roundtable genesis FILE` writes the genesis file of a table with known validators (P36), or checks one. */
 
-import { err, ok, type Result } from "@/lib/base/result";
 import { ARBITRUM_CHAIN_IDS, NOT_ON_ARBITRUM } from "@/extras/bridge/format/view";
-import { EXIT_USAGE, runCommand } from "@/lib/cli/command";
+import { carryingOver, inheritedParams } from "@/extras/ethereum/snapshotFile/carry";
+import { type Snapshot, verifySnapshot } from "@/extras/ethereum/snapshotFile/verify";
 import { readWanted, USAGE, type Wanted } from "@/extras/headless/cli/keys/genesisOptions";
 import { genesisSummary } from "@/extras/headless/cli/keys/genesisSummary";
 import { genesisWarnings, lossOf } from "@/extras/headless/cli/keys/genesisWarnings";
-import { carryingOver, inheritedParams } from "@/extras/ethereum/snapshotFile/carry";
-import { type Snapshot, verifySnapshot } from "@/extras/ethereum/snapshotFile/verify";
+import { createGenesisFile, type GenesisFile, genesisJson, readGenesisFile } from "@/extras/headless/keys/genesisFile";
+import { err, ok, type Result } from "@/lib/base/result";
+import { EXIT_USAGE, runCommand } from "@/lib/cli/command";
 import { withOwnCode } from "@/lib/server/rooms/ownCode";
-import {
-  createGenesisFile,
-  type GenesisFile,
-  genesisJson,
-  readGenesisFile,
-} from "@/extras/headless/keys/genesisFile";
 
 process.exitCode = await runCommand({ usage: USAGE, read: readWanted, run });
 

@@ -2,8 +2,9 @@
  * `roundtable health`: checks the command that runs on this machine with the same environment variables. It is the
  * container's health check. Exit codes: 0 healthy, 1 not healthy.
  */
-import { runWith } from "@/lib/cli/command";
+
 import { checkHealth } from "@/extras/headless/cli/health";
+import { runWith } from "@/lib/cli/command";
 import { readEnvFiles } from "@/lib/cli/server/envFiles";
 
 const ENVIRONMENT = [

@@ -3,8 +3,8 @@ import { spawnSync } from "node:child_process";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { programArgs, ROOT } from "@/lib/cli/tools";
 import { suiteFolder } from "@/lib/base/files/testing/folders";
+import { programArgs, ROOT } from "@/lib/cli/tools";
 
 const home = suiteFolder();
 

@@ -2,19 +2,25 @@
 
 import { existsSync } from "node:fs";
 import { parseArgs } from "node:util";
+import { volumeRefusal } from "@/extras/headless/cli/volume";
+import {
+  createKeyFile,
+  encryptKeyFile,
+  isEncrypted,
+  openKeyFile,
+  readPublicIdentity,
+} from "@/extras/headless/keys/keyFile";
 import { fileFault } from "@/lib/base/fileFault";
+import { ignoreFile } from "@/lib/base/files/gitIgnore";
 import { err, ok, type Result } from "@/lib/base/result";
 import { attemptParse } from "@/lib/cli/arguments";
 import { runCommand } from "@/lib/cli/command";
 import { helpText } from "@/lib/cli/help";
-import { isConfigured, openKeyFile, PASSPHRASE_VARIABLES, readNewPassphrase } from "@/lib/cli/passphrase";
+import { isConfigured, PASSPHRASE_VARIABLES, readNewPassphrase } from "@/lib/cli/passphrase";
 import { typed } from "@/lib/cli/tools";
-import { volumeRefusal } from "@/extras/headless/cli/volume";
-import { ignoreFile } from "@/lib/base/files/gitIgnore";
 import { identityLine, type PublicIdentity } from "@/lib/protocol/chain/identityLine";
 import { variableRows } from "@/lib/server/settings/read";
 import { VOLUME } from "@/lib/server/settings/variables";
-import { createKeyFile, encryptKeyFile, isEncrypted, readPublicIdentity } from "@/extras/headless/keys/keyFile";
 
 const USAGE = helpText("keys", "new|show|encrypt FILE [options]", [
   ["new FILE", "write a new key file and print its public identity; an existing file is never overwritten"],

@@ -1,9 +1,6 @@
 /** `roundtable revive`: asks a validator that runs on this machine to take part in the revival of a stuck table (P43). */
 import { setTimeout as sleep } from "node:timers/promises";
 import { parseArgs } from "node:util";
-import { err, ok, type Result } from "@/lib/base/result";
-import { attemptParse } from "@/lib/cli/arguments";
-import { runCommand } from "@/lib/cli/command";
 import {
   type Control,
   commit,
@@ -19,6 +16,9 @@ import {
 import { revivalLines } from "@/extras/headless/cli/control/listing";
 import type { SeatsRequest, SeatsState } from "@/extras/headless/cli/control/seats";
 import { readValidator } from "@/extras/headless/cli/control/validatorArgument";
+import { err, ok, type Result } from "@/lib/base/result";
+import { attemptParse } from "@/lib/cli/arguments";
+import { runCommand } from "@/lib/cli/command";
 import { helpText } from "@/lib/cli/help";
 
 const USAGE = helpText(

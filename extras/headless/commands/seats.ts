@@ -1,9 +1,6 @@
 /** `roundtable seats`: lists and changes the validator set (P31) through a validator process that runs on this machine. */
 
 import { parseArgs } from "node:util";
-import { err, ok, type Result } from "@/lib/base/result";
-import { attemptParse } from "@/lib/cli/arguments";
-import { runCommand } from "@/lib/cli/command";
 import {
   awaitHandover,
   type Control,
@@ -18,6 +15,9 @@ import {
 import { heldUpLines } from "@/extras/headless/cli/control/heldUp";
 import { seatsLines } from "@/extras/headless/cli/control/listing";
 import type { SeatsRequest } from "@/extras/headless/cli/control/seats";
+import { err, ok, type Result } from "@/lib/base/result";
+import { attemptParse } from "@/lib/cli/arguments";
+import { runCommand } from "@/lib/cli/command";
 import { helpText } from "@/lib/cli/help";
 import { readSigningKey } from "@/lib/protocol/chain/identityLine";
 

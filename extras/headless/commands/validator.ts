@@ -5,16 +5,7 @@
  */
 
 import { setTimeout } from "node:timers/promises";
-import { messageOf } from "@/lib/base/messageOf";
-import { countOf } from "@/lib/base/words";
-import { withDoubts } from "@/extras/sdk/cli/doubts";
-import { giveUp, onUnread, runCommand } from "@/lib/cli/command";
-import { linesOf } from "@/lib/cli/lines";
-import { type Log, withLog } from "@/lib/cli/log";
-import { type SaltedLine, withSalts } from "@/lib/cli/salts";
-import { onStopSignal } from "@/lib/cli/stopSignals";
 import { EARLIER_RUNS, isSupervisor } from "@/extras/headless/cli/supervise";
-import { NO_NETWORK_ID } from "@/lib/cli/tableOptions";
 import { readIdentity } from "@/extras/headless/cli/validator/known";
 import { levelOf } from "@/extras/headless/cli/validator/levels";
 import { lineOf } from "@/extras/headless/cli/validator/lines";
@@ -25,6 +16,15 @@ import { serveSupervisor, superviseSeat } from "@/extras/headless/cli/validator/
 import { volumeRefusal } from "@/extras/headless/cli/volume";
 import type { HeadlessEvent } from "@/extras/headless/events";
 import { isBound } from "@/extras/headless/keys/binding";
+import { withDoubts } from "@/extras/sdk/cli/doubts";
+import { messageOf } from "@/lib/base/messageOf";
+import { countOf } from "@/lib/base/words";
+import { giveUp, onUnread, runCommand } from "@/lib/cli/command";
+import { linesOf } from "@/lib/cli/lines";
+import { type Log, withLog } from "@/lib/cli/log";
+import { type SaltedLine, withSalts } from "@/lib/cli/salts";
+import { onStopSignal } from "@/lib/cli/stopSignals";
+import { NO_NETWORK_ID } from "@/lib/cli/tableOptions";
 
 /** Roughly one block interval, after which the mempool may have room again. */
 const RETRY_MS = 100;

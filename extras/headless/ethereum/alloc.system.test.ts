@@ -3,11 +3,11 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { createPublicClient, type Hex, http, pad, toHex } from "viem";
 import { expect, onTestFinished, test } from "vitest";
+import { createKeyFile } from "@/extras/headless/keys/keyFile";
 import { serveSignaling } from "@/lib/cli/testing/signalingServer";
 import { programArgs } from "@/lib/cli/tools";
 import { freePorts } from "@/lib/network/testing/freePorts";
 import { identityLine } from "@/lib/protocol/chain/identityLine";
-import { createKeyFile } from "@/extras/headless/keys/keyFile";
 import { createPeerProcesses } from "@/tools/harness/processTable";
 import { openWorkspace } from "@/tools/harness/workspace";
 

@@ -1,12 +1,12 @@
 /** E15: a validator with a genesis file submits the pieces of the Ethereum chain's first state. */
 import { setTimeout } from "node:timers/promises";
+import type { Wanted } from "@/extras/headless/cli/validator/options";
+import { LATER, refusalOf } from "@/extras/headless/cli/validator/submitLines";
+import type { HeadlessEvent } from "@/extras/headless/events";
 import { piecesOf } from "@/lib/protocol/chain/evmAlloc";
 import { networkIdOf } from "@/lib/protocol/chain/genesis";
 import { TRANSACTION_VERSION, type Transaction, txIdOf } from "@/lib/protocol/chain/transaction";
-import type { HeadlessEvent } from "@/extras/headless/events";
 import type { Session } from "@/lib/validator/session/session";
-import type { Wanted } from "@/extras/headless/cli/validator/options";
-import { LATER, refusalOf } from "@/extras/headless/cli/validator/submitLines";
 
 const RETRY_MS = 250;
 

@@ -1,16 +1,16 @@
 import { join } from "node:path";
 import { expect, test } from "vitest";
+import { readWanted } from "@/extras/headless/cli/keys/genesisOptions";
+import { genesisSummary } from "@/extras/headless/cli/keys/genesisSummary";
+import { genesisWarnings } from "@/extras/headless/cli/keys/genesisWarnings";
+import { createGenesisFile, readGenesisFile } from "@/extras/headless/keys/genesisFile";
 import { present } from "@/lib/base/assert";
 import { testFolder } from "@/lib/base/files/testing/folders";
 import { defaultEvm, EVM_MAX_TX_BYTES } from "@/lib/protocol/chain/evmParams";
 import { identityLine } from "@/lib/protocol/chain/identityLine";
 import { PRESET_NAMES } from "@/lib/protocol/chain/params";
 import { lateChain } from "@/lib/protocol/lightClient/testing/growingChain";
-import { createGenesisFile, readGenesisFile } from "@/extras/headless/keys/genesisFile";
 import { evmRows } from "./evmOptions";
-import { readWanted } from "@/extras/headless/cli/keys/genesisOptions";
-import { genesisSummary } from "@/extras/headless/cli/keys/genesisSummary";
-import { genesisWarnings } from "@/extras/headless/cli/keys/genesisWarnings";
 
 const { validators } = (await lateChain(0, 0)).table.genesis;
 const FOUNDERS = validators.flatMap((each) => ["--validator", `${each.name}=${identityLine(each)}`]);

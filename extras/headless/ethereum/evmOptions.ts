@@ -1,11 +1,11 @@
 /** The options of `roundtable genesis` that give a table an Ethereum chain. */
 import { checksum } from "ox/Address";
 import { formatEther, fromEther } from "ox/Value";
+import { SECOND_RULES_CONTRACTS } from "@/extras/ethereum/chain/rules";
+import { SYSTEM_CONTRACTS } from "@/extras/ethereum/engine/systemContracts";
 import { toHex } from "@/lib/base/bytes";
 import { err, ok, type Result } from "@/lib/base/result";
 import { countOf } from "@/lib/base/words";
-import { SECOND_RULES_CONTRACTS } from "@/extras/ethereum/chain/rules";
-import { SYSTEM_CONTRACTS } from "@/extras/ethereum/engine/systemContracts";
 import { type Alloc, supplyOf } from "@/lib/protocol/chain/evmAlloc";
 import {
   type CarriedFrom,

@@ -1,8 +1,8 @@
 /** E17 to E19 with real processes: two validators that prune, one of which loses its Ethereum state. */
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { expect, onTestFinished, test } from "vitest";
-import { serveSignaling } from "@/lib/cli/testing/signalingServer";
 import { chainFileIn } from "@/extras/ethereum/thread/plan";
+import { serveSignaling } from "@/lib/cli/testing/signalingServer";
 import { freePorts } from "@/lib/network/testing/freePorts";
 import { defaultEvm, EVM_MAX_TX_BYTES } from "@/lib/protocol/chain/evmParams";
 import { startPeer, UNSUPERVISED } from "@/tools/harness/peers";

@@ -4,11 +4,7 @@
  */
 
 import { join } from "node:path";
-import { present } from "@/lib/base/assert";
-import { fileFault } from "@/lib/base/fileFault";
-import { messageOf } from "@/lib/base/messageOf";
 import type { L1Endpoint, NewestOutput } from "@/extras/bridge/format/view";
-import { takeRestored } from "@/extras/ethereum/snapshotFile/restored";
 import type { EvmGenesis } from "@/extras/ethereum/chain/types";
 import type { ExecutorStatus } from "@/extras/ethereum/executor/types";
 import {
@@ -19,16 +15,20 @@ import {
   type RestartPolicy,
 } from "@/extras/ethereum/host/restartLoop";
 import { sessionBlocks } from "@/extras/ethereum/host/sessionBlocks";
+import { takeRestored } from "@/extras/ethereum/snapshotFile/restored";
 import { chainFileIn, evmGenesisOf } from "@/extras/ethereum/thread/plan";
-import { createStateLog } from "./signals";
-import { type Ending, startThread, type Thread } from "./thread";
-import type { TableLink } from "@/lib/validator/port/execution";
-import { hasStateCertificates } from "@/lib/protocol/chain/stateBinding";
 import type { HeadlessEvent } from "@/extras/headless/events";
+import { present } from "@/lib/base/assert";
+import { fileFault } from "@/lib/base/fileFault";
+import { messageOf } from "@/lib/base/messageOf";
+import { hasStateCertificates } from "@/lib/protocol/chain/stateBinding";
+import type { TableLink } from "@/lib/validator/port/execution";
 import type { Session } from "@/lib/validator/session/session";
 import { paramsIn } from "@/lib/validator/session/state";
 import { createAwaitedOutput } from "./awaitedOutput";
 import { createLagClock, inBatches } from "./executionPace";
+import { createStateLog } from "./signals";
+import { type Ending, startThread, type Thread } from "./thread";
 
 export interface ExecutionDeps {
   readonly session: Session;

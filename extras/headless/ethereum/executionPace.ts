@@ -1,7 +1,8 @@
 /** How often a validator's executor gets blocks, and how far it trails the table. */
-import { sleep } from "@/lib/base/sleep";
+
 import type { BlockSource } from "@/extras/ethereum/host/feed";
 import type { SessionBlocks } from "@/extras/ethereum/host/sessionBlocks";
+import { sleep } from "@/lib/base/sleep";
 
 /** An eighth of the period of states (E16), so a certificate is hardly later. */
 const BATCH_MS = 250;

@@ -1,15 +1,16 @@
 /** A validator's endpoint of the Layer 1 (B3): its options, and the check that it fits the table. */
+
+import { type L1Endpoint, PRACTICE_L1 } from "@/extras/bridge/format/view";
+import type { HeadlessEvent } from "@/extras/headless/events";
+import type { HeadlessOptions } from "@/extras/headless/headless";
 import { numberIn } from "@/lib/base/pasted";
 import { err, ok, type Result } from "@/lib/base/result";
-import { type L1Endpoint, PRACTICE_L1 } from "@/extras/bridge/format/view";
 import type { OptionSpec, Options } from "@/lib/cli/arguments";
 import type { HelpRow } from "@/lib/cli/help";
 import type { L1Params } from "@/lib/protocol/chain/evmParams";
 import type { Params } from "@/lib/protocol/chain/params";
 import { readVariables } from "@/lib/server/settings/read";
 import { GATEWAY } from "@/lib/server/settings/variables";
-import type { HeadlessEvent } from "@/extras/headless/events";
-import type { HeadlessOptions } from "@/extras/headless/headless";
 import type { Session } from "@/lib/validator/session/session";
 import { paramsIn } from "@/lib/validator/session/state";
 

@@ -1,8 +1,8 @@
 /** What an operator sees of the executor of an Ethereum chain, at a gateway and at a validator: gauges and log events. */
 import type { ExecutorStatus } from "@/extras/ethereum/executor/types";
-import type { View } from "@/lib/trace/view";
 import { seatWords } from "@/extras/headless/attendance";
 import type { HeadlessEvent } from "@/extras/headless/events";
+import type { View } from "@/lib/trace/view";
 
 /** Each gauge's name without the prefix, its help text, and its value, which is undefined while it is not known. */
 export const STATE_GAUGES: readonly (readonly [

@@ -5,7 +5,13 @@ import { type AgentHost, lazyAgent } from "@/extras/bridge/host/lazyAgent";
 import { DAMAGE_CODE } from "@/extras/ethereum/engine/damage";
 import { type ClientDeps, createWorkerClient, type WorkerClient } from "@/extras/ethereum/host/client";
 import { createInterlock, terminate } from "@/extras/ethereum/thread/interlock";
-import { EXIT_FULL, type FromThread, type ToThread, type WorkerData, type WorkerPlan } from "@/extras/ethereum/thread/messages";
+import {
+  EXIT_FULL,
+  type FromThread,
+  type ToThread,
+  type WorkerData,
+  type WorkerPlan,
+} from "@/extras/ethereum/thread/messages";
 import { spawnWorker } from "@/extras/ethereum/thread/spawn";
 
 export interface ThreadDeps extends Omit<ClientDeps, "tell" | "openAgent">, AgentHost {

@@ -4,7 +4,6 @@
  */
 import { setPriority } from "node:os";
 import { parentPort, workerData } from "node:worker_threads";
-import { present } from "@/lib/base/assert";
 import { loadGenesis } from "@/extras/bridge/host/genesis";
 import { loadOpenings } from "@/extras/ethereum/chain/opening";
 import type { Storage } from "@/extras/ethereum/chain/types";
@@ -19,6 +18,7 @@ import { EXIT_FULL, type FromThread, type ToThread, type WorkerData } from "@/ex
 import { createNotifier } from "@/extras/ethereum/thread/notifier";
 import { createRecovery, serveRecovery } from "@/extras/ethereum/thread/recovery";
 import { spawnWorker } from "@/extras/ethereum/thread/spawn";
+import { present } from "@/lib/base/assert";
 
 const port = present(parentPort, "the port of a worker thread");
 const say = (message: FromThread): void => port.postMessage(message);

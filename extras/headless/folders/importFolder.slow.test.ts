@@ -2,9 +2,9 @@
 import * as fs from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { beforeEach, describe, expect, test, vi } from "vitest";
-import { testFolder } from "@/lib/base/files/testing/folders";
 import { openSqliteSeat, type SqliteStore } from "@/extras/headless/seats/sqliteSeat";
 import { end } from "@/extras/headless/testing/end";
+import { testFolder } from "@/lib/base/files/testing/folders";
 import type { WriteBatch } from "@/lib/validator/records/writes";
 import { differs, sampleHistory } from "@/lib/validator/storage/testing/sampleHistory";
 import { attestation } from "@/lib/validator/storage/testing/samples";

@@ -6,12 +6,12 @@
 
 import { existsSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
+import { type IdentityRecord, identityRecord } from "@/extras/headless/seats/identityRecord";
+import { fillNew, identityPut, renameDurably } from "@/extras/headless/seats/sqliteSeat";
 import type { Bytes } from "@/lib/base/bytes";
 import { syncFolder } from "@/lib/base/files/durable";
 import { removeTree } from "@/lib/base/files/rename";
 import { taggedHash } from "@/lib/protocol/crypto/hash";
-import { type IdentityRecord, identityRecord } from "@/extras/headless/seats/identityRecord";
-import { fillNew, identityPut, renameDurably } from "@/extras/headless/seats/sqliteSeat";
 import { unguard } from "@/lib/validator/storage/checksum";
 import { type Change, TABLES } from "@/lib/validator/storage/engine";
 import { readLog } from "./segments";

@@ -4,8 +4,8 @@
  */
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import type { Bytes } from "@/lib/base/bytes";
 import { FLOOR_LOST } from "@/extras/headless/seats/sqliteSeat";
+import type { Bytes } from "@/lib/base/bytes";
 import { unguard } from "@/lib/validator/storage/checksum";
 import type { Change, Reader } from "@/lib/validator/storage/engine";
 import { onwards } from "@/lib/validator/storage/keys";

@@ -5,18 +5,18 @@
 import { existsSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import * as z from "zod/mini";
+import type { SeatFolder } from "@/extras/headless/folder";
 import { fileFault } from "@/lib/base/fileFault";
-import { err, ok, type Result } from "@/lib/base/result";
 import { writeDurably } from "@/lib/base/files/durable";
+import { FILE_MODE } from "@/lib/base/files/privateFiles";
+import { err, ok, type Result } from "@/lib/base/result";
+import { BINDING_FORMAT, documentText, readDocument } from "@/lib/cli/document";
 import { networkField, parse, roomField } from "@/lib/network/signaling/fields";
 import { identityLine } from "@/lib/protocol/chain/identityLine";
 import type { NetworkId } from "@/lib/protocol/chain/ids";
-import type { SeatFolder } from "@/extras/headless/folder";
-import { FILE_MODE } from "@/lib/base/files/privateFiles";
 import { rememberedSeat } from "@/lib/validator/session/seatMemory";
 import { StorageError } from "@/lib/validator/storage/store";
 import type { Seats } from "@/lib/validator/worker/seats";
-import { BINDING_FORMAT, documentText, readDocument } from "@/lib/cli/document";
 import type { KeyPair } from "./keyFile";
 
 export interface FolderUse {

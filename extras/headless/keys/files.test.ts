@@ -11,16 +11,16 @@ import {
 } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
-import { err, ok, type Result } from "@/lib/base/result";
+import { openFolder } from "@/extras/headless/folder";
+import { exposureOf } from "@/lib/base/files/privateFiles";
 import { suiteFolder } from "@/lib/base/files/testing/folders";
+import { err, ok, type Result } from "@/lib/base/result";
+import { replaceDocument } from "@/lib/cli/document";
 import { networkIdOf } from "@/lib/protocol/chain/genesis";
 import { identityLine, parseIdentity } from "@/lib/protocol/chain/identityLine";
 import type { NetworkId } from "@/lib/protocol/chain/ids";
-import { openFolder } from "@/extras/headless/folder";
-import { exposureOf } from "@/lib/base/files/privateFiles";
 import { openIdentity, publicKeysOf } from "@/lib/validator/worker/identity";
 import { type FolderUse, withKeyFile } from "./binding";
-import { replaceDocument } from "@/lib/cli/document";
 import { createGenesisFile, readGenesisFile } from "./genesisFile";
 import { createKeyFile, encryptKeyFile, generateKeyPair, readKeyFile, readPublicIdentity } from "./keyFile";
 

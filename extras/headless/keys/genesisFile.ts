@@ -3,7 +3,9 @@
  * also states the network ID, which serves as its checksum.
  */
 import * as z from "zod/mini";
+import { allocJson, readAlloc } from "@/extras/ethereum/alloc/allocJson";
 import { err, ok, type Result } from "@/lib/base/result";
+import { createDocument, GENESIS_FORMAT, readDocument } from "@/lib/cli/document";
 import { evmField } from "@/lib/network/signaling/evmField";
 import { keyField, nameField, networkField, parse, roomField } from "@/lib/network/signaling/fields";
 import { type Alloc, pieceHash, piecesOf } from "@/lib/protocol/chain/evmAlloc";
@@ -12,8 +14,6 @@ import { identityLine, parseIdentity } from "@/lib/protocol/chain/identityLine";
 import { type Params, SUBMITTERS_MAX, unboundedParams } from "@/lib/protocol/chain/params";
 import type { PinnedGenesis } from "@/lib/protocol/chain/pinned";
 import { SEATS_MAX, type Validator } from "@/lib/protocol/chain/validatorSet";
-import { allocJson, readAlloc } from "@/extras/ethereum/alloc/allocJson";
-import { createDocument, GENESIS_FORMAT, readDocument } from "@/lib/cli/document";
 
 export interface GenesisFile extends PinnedGenesis {
   /** Present if the genesis lists the pieces of these accounts (E15). */

@@ -7,14 +7,15 @@ import { createCipheriv, createDecipheriv, randomBytes, scrypt } from "node:cryp
 import type { Stats } from "node:fs";
 import * as z from "zod/mini";
 import { type Bytes, concatBytes, fromHex, isHex, toHex } from "@/lib/base/bytes";
+import { exposureOf, FILE_MODE } from "@/lib/base/files/privateFiles";
 import { err, ok, type Result } from "@/lib/base/result";
+import { createDocument, KEY_FORMAT, readDocument, replaceDocument } from "@/lib/cli/document";
+import { MISREAD, NOT_UTF8, readPassphraseOf, withoutLineEnd } from "@/lib/cli/passphrase";
 import { parse } from "@/lib/network/signaling/fields";
 import { identityLine, type PublicIdentity, parseIdentity } from "@/lib/protocol/chain/identityLine";
 import type { PublicKey } from "@/lib/protocol/chain/ids";
 import { vrfKey, vrfKeygen } from "@/lib/protocol/crypto/ecvrf";
 import { publicKeyOf } from "@/lib/protocol/crypto/ed25519";
-import { exposureOf, FILE_MODE } from "@/lib/base/files/privateFiles";
-import { createDocument, KEY_FORMAT, readDocument, replaceDocument } from "@/lib/cli/document";
 
 /** The content of a key file. A submitter uses only `signingKey` and `secretKey`. */
 export interface KeyPair extends PublicIdentity {
@@ -32,12 +33,6 @@ const TAG_BYTES = 16;
 const COST = { N: 2 ** 17, r: 8, p: 1 } as const;
 /** A file may name a higher cost than ours, up to 1 GiB of memory. */
 const COSTS = [2 ** 14, 2 ** 15, 2 ** 16, 2 ** 17, 2 ** 18, 2 ** 19, 2 ** 20] as const;
-/**
- * Decoders replace every byte that is not UTF-8 with U+FFFD, so different passphrases in a Windows code page become the
- * same text. UTF-16 without a byte order mark leaves control characters.
- */
-export const MISREAD = /\uFFFD|[^\P{Cc}\t\r\n]/u;
-export const NOT_UTF8 = "is not UTF-8 text";
 
 /** The error does not quote the value, which may be a secret. */
 const hex = (bytes: number) =>
@@ -96,9 +91,6 @@ async function contentOf(keys: KeyPair, passphrase: string | null): Promise<Resu
   if (line === "") return err("the new passphrase is empty");
   return ok({ ...head, encrypted: await encrypt(secret, line, head.identity) });
 }
-
-/** A secret store often passes on the line end of the file from which a secret was made. */
-export const withoutLineEnd = (passphrase: string): string => passphrase.replace(/[\r\n]+$/, "");
 
 /**
  * Reads the secret keys. An error is a sentence that names the file and the cause.
@@ -218,4 +210,13 @@ const derive = (passphrase: string, salt: Uint8Array, cost: Pick<Encrypted, "N" 
     scrypt(passphrase.normalize("NFKC"), salt, 32, { ...cost, maxmem: 256 * cost.N * cost.r }, (fault, key) =>
       fault === null ? resolve(key) : reject(fault),
     ),
+  );
+
+/** Reads the secret keys of a key file, with its passphrase if it has one, and prints the warnings about the file. */
+export const openKeyFile = (path: string): Promise<Result<KeyPair, string>> =>
+  readKeyFile(
+    path,
+    () => readPassphraseOf(path),
+    // biome-ignore lint/suspicious/noConsole: only commands open a key file in this way.
+    (sentence) => console.warn(`warning: ${sentence}`),
   );

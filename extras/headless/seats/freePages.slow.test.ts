@@ -3,8 +3,8 @@ import { copyFileSync, readFileSync, statSync, truncateSync, writeFileSync } fro
 import { join } from "node:path";
 import Sqlite from "libsql";
 import { expect, test, vi } from "vitest";
-import { testFolder } from "@/lib/base/files/testing/folders";
 import { end } from "@/extras/headless/testing/end";
+import { testFolder } from "@/lib/base/files/testing/folders";
 import type { Change } from "@/lib/validator/storage/engine";
 import { openSqliteEngine, type SqliteEngine } from "./sqliteEngine";
 import { isWalDamaged } from "./walDamage";

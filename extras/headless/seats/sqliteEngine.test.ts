@@ -2,8 +2,8 @@
 import * as fs from "node:fs/promises";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { testFolder } from "@/lib/base/files/testing/folders";
 import { end } from "@/extras/headless/testing/end";
+import { testFolder } from "@/lib/base/files/testing/folders";
 import type { Change } from "@/lib/validator/storage/engine";
 import { openSqliteEngine, type SqliteEngine } from "./sqliteEngine";
 

@@ -5,8 +5,8 @@
 import { existsSync } from "node:fs";
 import { dirname } from "node:path";
 import { syncFolder } from "@/lib/base/files/durable";
-import { removeFile, renameWithRetry } from "@/lib/base/files/rename";
 import { makeFile } from "@/lib/base/files/privateFiles";
+import { removeFile, renameWithRetry } from "@/lib/base/files/rename";
 import { FIRST_MARKS, retiredIdentity } from "@/lib/validator/storage/birth";
 import type { Birth } from "@/lib/validator/storage/boot";
 import { unflip } from "@/lib/validator/storage/checksum";

@@ -1,10 +1,11 @@
 /** Test support: the options with which headless validators join a fast table of these founders. */
-import { assert } from "@/lib/base/assert";
+
 import { readWanted } from "@/extras/headless/cli/keys/genesisOptions";
-import { withOwnCode } from "@/lib/server/rooms/ownCode";
+import type { KeyPair } from "@/extras/headless/keys/keyFile";
+import { assert } from "@/lib/base/assert";
 import { networkIdOf } from "@/lib/protocol/chain/genesis";
 import { identityLine } from "@/lib/protocol/chain/identityLine";
-import type { KeyPair } from "@/extras/headless/keys/keyFile";
+import { withOwnCode } from "@/lib/server/rooms/ownCode";
 
 export async function pinnedTable(keys: Readonly<Record<string, KeyPair>>) {
   const founders = Object.entries(keys).map(([name, key]) => `--validator=${name}=${identityLine(key)}`);

@@ -4,9 +4,9 @@ import { Mark } from "@/components/theme/mark";
 import { ThemeToggle } from "@/components/theme/themeToggle";
 import { Input } from "@/components/ui/field";
 import { NeedsScripts } from "@/components/ui/needsScripts";
+import type { Chapter, Entry, Page } from "@/extras/manual/manual";
 import { VERSION } from "@/lib/base/version";
 import { HOME } from "@/lib/server/published/addresses";
-import type { Chapter, Entry, Page } from "@/extras/manual/manual";
 
 interface FrameProps {
   readonly chapters: readonly Chapter[];

@@ -2,10 +2,10 @@
 import type { MarkedToken, Token, Tokens } from "marked";
 import { createElement, Fragment, type ReactNode } from "react";
 import { CopyButton } from "@/components/ui/copyButton";
-import { targetOf } from "@/lib/server/published/addresses";
 import { diagramOf } from "@/extras/manual/diagram";
 import { highlight } from "@/extras/manual/highlight";
 import { known, type Page } from "@/extras/manual/manual";
+import { targetOf } from "@/lib/server/published/addresses";
 import { Drawing } from "./drawing";
 
 export const Markdown = ({ page }: { readonly page: Page }) => drawAll(page.tokens, page);

@@ -1,6 +1,7 @@
 /** The results of a search in the manual. */
-import { countOf } from "@/lib/base/words";
+
 import { MATCHES_MAX, type Match } from "@/extras/manual/search";
+import { countOf } from "@/lib/base/words";
 
 export function Matches({ matches }: { readonly matches: readonly Match[] }) {
   const count = matches.length;

@@ -1,8 +1,8 @@
 /** What time does to a shared room, as one of its servers sees it. */
 import { expect, test } from "vitest";
-import { newEntry } from "@/lib/server/rooms/entry";
 import { PRESENCE_MS, ROOM_IDLE_MS } from "@/lib/network/signaling/members";
 import { come, draftOf, leave, played, room, START_MS, sessionOf } from "@/lib/network/signaling/testing/roomFixtures";
+import { newEntry } from "@/lib/server/rooms/entry";
 import { dueIn } from "./attendance";
 import { type HeldRoom, heldRoomOf, stateRowOf } from "./heldRoom";
 

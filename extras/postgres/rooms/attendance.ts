@@ -3,11 +3,12 @@
  * to any server (signs.ts). The first server to notice that a member has timed out removes it, and the other servers
  * read the removal from the room's log.
  */
-import { type EntryInput, owns, type StreamKey } from "@/lib/server/rooms/entry";
-import type { Listeners } from "@/lib/server/rooms/rooms";
+
 import type { RoomCode, SessionId } from "@/lib/network/signaling/fields";
 import { PRESENCE_MS } from "@/lib/network/signaling/members";
 import { dueMs } from "@/lib/network/signaling/room";
+import { type EntryInput, owns, type StreamKey } from "@/lib/server/rooms/entry";
+import type { Listeners } from "@/lib/server/rooms/rooms";
 import type { RoomClock } from "./clock";
 import type { HeldRoom } from "./heldRoom";
 import type { Replica } from "./replica";

@@ -1,13 +1,13 @@
 /** A dial message that one server has acknowledged reaches its recipient at another server, whatever that server has missed. */
 import pg from "pg";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test, vi } from "vitest";
+import { POSTGRES_FOLDER, type Postgres, startPostgres } from "@/extras/postgres/testing/postgres";
+import type { RoomCode, StreamId } from "@/lib/network/signaling/fields";
+import { createPerson, type Person } from "@/lib/network/signaling/testing/fixtures";
 import { RING_EVENTS_MAX } from "@/lib/server/streams/ring";
 import { STREAM_IDLE_MS } from "@/lib/server/streams/streams";
 import { streamId } from "@/lib/server/testing/serverFixtures";
 import { type SharedServer, startSharedServer } from "@/lib/server/testing/sharedServer";
-import type { RoomCode, StreamId } from "@/lib/network/signaling/fields";
-import { createPerson, type Person } from "@/lib/network/signaling/testing/fixtures";
-import { POSTGRES_FOLDER, type Postgres, startPostgres } from "@/extras/postgres/testing/postgres";
 import { OVERLAP_MS } from "./backlog";
 import { createRoomLog, type RoomLog } from "./roomLog";
 import type { SharedRooms } from "./sharedRooms";

@@ -1,8 +1,9 @@
 /** Reads the dial messages that a browser has missed from the database. A browser ignores those that it gets twice. */
-import type { EntryInput, RoomEntry, StreamKey } from "@/lib/server/rooms/entry";
-import type { Listeners } from "@/lib/server/rooms/rooms";
+
 import type { ServerEvent } from "@/lib/network/signaling/events";
 import type { RoomCode } from "@/lib/network/signaling/fields";
+import type { EntryInput, RoomEntry, StreamKey } from "@/lib/server/rooms/entry";
+import type { Listeners } from "@/lib/server/rooms/rooms";
 import { UNUSED_MS } from "./attendance";
 import type { RoomClock } from "./clock";
 import type { RoomLog } from "./roomLog";

@@ -1,10 +1,8 @@
 /** Opens the database that several servers share, and keeps this server's in-memory copy up to date. */
 
-import { DatabaseFault, type DatabaseStatus } from "@/extras/postgres/client/health";
+import { DatabaseFault, databaseMetrics, healthOf } from "@/extras/postgres/client/health";
 import { openPostgres, type Postgres, TIMING, type Timing, untilAvailable } from "@/extras/postgres/client/postgres";
-import type { RelayNews } from "@/lib/server/hub";
-import type { MomentStore } from "@/lib/server/moments/moments";
-import type { Remotes } from "@/lib/server/remotes";
+import type { SharedDatabase } from "@/lib/server/instance";
 import type { Listeners, OnChange, Rooms } from "@/lib/server/rooms/rooms";
 import { createRoomClock, type RoomClock } from "./clock";
 import { createEcho } from "./echo";
@@ -17,15 +15,6 @@ import { createSharedRemotes, REMOTES_CHANNEL, type SharedRemotes } from "./shar
 import { createSharedRooms } from "./sharedRooms";
 import { createSigns, notifySigns, SIGNS_CHANNEL } from "./signs";
 import { ROOM_SCHEMA, type RoomTables } from "./tables";
-
-export interface SharedDatabase {
-  openRooms(onChange: OnChange, listeners: Listeners): Rooms;
-  readonly moments: MomentStore;
-  readonly remotes: Remotes;
-  readonly relayNews: RelayNews;
-  readonly status: DatabaseStatus;
-  close(): Promise<void>;
-}
 
 /**
  * Only the first server to read the clock sees that the database has reverted. The others find out by rereading their
@@ -80,7 +69,7 @@ export async function connectDatabase(
     moments: createSharedMoments(database),
     remotes,
     relayNews,
-    status: health,
+    status: { health: () => healthOf(health), metrics: () => databaseMetrics(health) },
     async close() {
       attended?.close();
       await postgres.close();

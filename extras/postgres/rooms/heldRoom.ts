@@ -3,9 +3,9 @@
  * are read. All servers apply the same inputs in the same order, and so reach the same state.
  */
 import { createSerialQueue, type SerialQueue } from "@/lib/base/serialQueue";
+import type { SessionId } from "@/lib/network/signaling/fields";
 import { type EntryStep, entryStep, type RoomEntry } from "@/lib/server/rooms/entry";
 import { entryFromJson, entryToJson, inputFromJson } from "@/lib/server/rooms/storedRoom";
-import type { SessionId } from "@/lib/network/signaling/fields";
 import type { InputRow, StateRow } from "./roomLog";
 
 export interface HeldRoom {

@@ -2,8 +2,8 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { HostConfig } from "@/extras/postgres/client/authentication";
 import { type Connection, connect } from "@/extras/postgres/client/dial";
-import type { StreamKey } from "@/lib/server/rooms/entry";
 import type { RoomCode } from "@/lib/network/signaling/fields";
+import type { StreamKey } from "@/lib/server/rooms/entry";
 import type { Place } from "./roomLog";
 
 export interface NewInput extends Place {

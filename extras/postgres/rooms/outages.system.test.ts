@@ -1,12 +1,5 @@
 /** Web servers over a real Postgres that loses data or notifications: they say so, and their tables go on. */
 import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from "vitest";
-import { createHub } from "@/lib/server/hub";
-import { createRoutes } from "@/lib/server/routes";
-import { type ApiClient, clientOf, streamId } from "@/lib/server/testing/serverFixtures";
-import { createSignalChecks } from "@/lib/network/signaling/checks";
-import { readIceServers } from "@/lib/network/signaling/ice";
-import type { RoomSnapshot } from "@/lib/network/signaling/messages";
-import { createPerson } from "@/lib/network/signaling/testing/fixtures";
 import { startRelay } from "@/extras/postgres/testing/databaseRelay";
 import {
   newDatabase,
@@ -18,6 +11,13 @@ import {
   startPostgres,
   urlAt,
 } from "@/extras/postgres/testing/postgres";
+import { createSignalChecks } from "@/lib/network/signaling/checks";
+import { readIceServers } from "@/lib/network/signaling/ice";
+import type { RoomSnapshot } from "@/lib/network/signaling/messages";
+import { createPerson } from "@/lib/network/signaling/testing/fixtures";
+import { createHub } from "@/lib/server/hub";
+import { createRoutes } from "@/lib/server/routes";
+import { type ApiClient, clientOf, streamId } from "@/lib/server/testing/serverFixtures";
 import { connectDatabase } from "./connect";
 
 const SOON = { timeout: 20_000, interval: 50 };

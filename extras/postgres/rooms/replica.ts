@@ -2,11 +2,12 @@
  * The shared rooms that this server holds in memory, and how it applies what other servers have written. A failover or a
  * restore can take the database back in time, so every read also checks that the database still has the room's last input.
  */
-import type { RoomEntry } from "@/lib/server/rooms/entry";
-import type { OnChange } from "@/lib/server/rooms/rooms";
+
 import type { ServerEvent } from "@/lib/network/signaling/events";
 import type { RoomCode } from "@/lib/network/signaling/fields";
 import { snapshotOf } from "@/lib/network/signaling/state";
+import type { RoomEntry } from "@/lib/server/rooms/entry";
+import type { OnChange } from "@/lib/server/rooms/rooms";
 import type { RoomClock } from "./clock";
 import { advance, type HeldRoom, heldRoomOf, replay, stateRowOf } from "./heldRoom";
 import type { InputRow, RoomLog, Sequel } from "./roomLog";

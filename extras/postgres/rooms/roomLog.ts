@@ -1,9 +1,9 @@
 /** Reads and writes the database tables of shared rooms, batching many rooms into one query. */
 import { sql } from "kysely";
-import { present } from "@/lib/base/assert";
 import { createBatches } from "@/extras/postgres/client/batches";
-import type { StreamKey } from "@/lib/server/rooms/entry";
+import { present } from "@/lib/base/assert";
 import type { RoomCode } from "@/lib/network/signaling/fields";
+import type { StreamKey } from "@/lib/server/rooms/entry";
 import { type Database, failed, type RoomTables } from "./tables";
 
 export type InputRow = RoomTables["room_inputs"];

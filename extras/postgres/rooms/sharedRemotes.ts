@@ -2,8 +2,8 @@
  * Relays messages between a presenter's page and phone through the database, because they may reach different servers.
  */
 import { sql } from "kysely";
-import { REMOTE_WAIT_MS, type Remotes } from "@/lib/server/remotes";
 import type { Heard, Side } from "@/lib/network/signaling/remote";
+import { REMOTE_WAIT_MS, type Remotes } from "@/lib/server/remotes";
 import { type Database, failed } from "./tables";
 
 /** The channel on which servers announce the ID of a pairing that has a new message. */

@@ -1,14 +1,14 @@
 /** Two servers over one real database: what one of them answers, the other knows. Real people sign. */
 import pg from "pg";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test, vi } from "vitest";
+import { POSTGRES_FOLDER, type Postgres, runSql, startPostgres, urlAt } from "@/extras/postgres/testing/postgres";
+import type { StreamId } from "@/lib/network/signaling/fields";
+import type { RoomSnapshot, SignalMessage } from "@/lib/network/signaling/messages";
+import { createPerson, type Person } from "@/lib/network/signaling/testing/fixtures";
 import { watchSplits } from "@/lib/server/relay/splits";
 import { keyOf } from "@/lib/server/rooms/entry";
 import { type ApiClient, streamId } from "@/lib/server/testing/serverFixtures";
 import { type SharedServer, startSharedServer } from "@/lib/server/testing/sharedServer";
-import type { StreamId } from "@/lib/network/signaling/fields";
-import type { RoomSnapshot, SignalMessage } from "@/lib/network/signaling/messages";
-import { createPerson, type Person } from "@/lib/network/signaling/testing/fixtures";
-import { POSTGRES_FOLDER, type Postgres, runSql, startPostgres, urlAt } from "@/extras/postgres/testing/postgres";
 import { SIGNS_CHANNEL } from "./signs";
 
 /** What servers do once a second, on a busy machine. */

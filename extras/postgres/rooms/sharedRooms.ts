@@ -1,7 +1,7 @@
 /** Rooms that several servers serve together, through one database. */
 import { err, ok } from "@/lib/base/result";
-import { type Rooms, unknownRoom } from "@/lib/server/rooms/rooms";
 import { refuse } from "@/lib/network/signaling/problem";
+import { type Rooms, unknownRoom } from "@/lib/server/rooms/rooms";
 import { type Attendance, type AttendanceDeps, createAttendance, UNUSED_MS } from "./attendance";
 import { createBacklog, OVERLAP_MS } from "./backlog";
 import { stateRowOf } from "./heldRoom";

@@ -1,7 +1,7 @@
 /** Every server hears every browser, and knows when it may have missed one. */
 import { beforeEach, expect, test } from "vitest";
-import type { StreamKey } from "@/lib/server/rooms/entry";
 import type { SessionId } from "@/lib/network/signaling/fields";
+import type { StreamKey } from "@/lib/server/rooms/entry";
 import { createSigns, type Signs } from "./signs";
 
 const key = (n: number): StreamKey => n.toString(16).padStart(32, "0") as StreamKey;

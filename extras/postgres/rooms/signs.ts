@@ -4,8 +4,8 @@
  * so idle members cause no writes.
  */
 import { sql } from "kysely";
-import type { StreamKey } from "@/lib/server/rooms/entry";
 import type { SessionId } from "@/lib/network/signaling/fields";
+import type { StreamKey } from "@/lib/server/rooms/entry";
 import type { RoomClock } from "./clock";
 import type { Database } from "./tables";
 

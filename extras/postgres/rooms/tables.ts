@@ -3,9 +3,9 @@
  * `room_states` holds a snapshot of each room after some input; later inputs are replayed on top of it.
  */
 import { type Kysely, sql } from "kysely";
-import { messageOf } from "@/lib/base/messageOf";
 import { Unreachable } from "@/extras/postgres/client/health";
 import type { Schema } from "@/extras/postgres/client/postgres";
+import { messageOf } from "@/lib/base/messageOf";
 
 export interface RoomTables {
   readonly room_inputs: {

@@ -3,13 +3,14 @@
  * writes the input under the next sequence number. If another server has taken that number, it reads the new inputs and
  * retries. So no decision rests on a stale state, and every change confirmed to a client is in the database.
  */
-import { err, ok, type Result } from "@/lib/base/result";
+
 import { Unreachable } from "@/extras/postgres/client/health";
+import { err, ok, type Result } from "@/lib/base/result";
+import type { RoomCode } from "@/lib/network/signaling/fields";
+import type { Refusal } from "@/lib/network/signaling/problem";
 import { type EntryInput, entryStep, type RoomEntry } from "@/lib/server/rooms/entry";
 import type { OnChange } from "@/lib/server/rooms/rooms";
 import { inputToJson } from "@/lib/server/rooms/storedRoom";
-import type { RoomCode } from "@/lib/network/signaling/fields";
-import type { Refusal } from "@/lib/network/signaling/problem";
 import type { RoomClock } from "./clock";
 import { advance, type HeldRoom, stateRowOf } from "./heldRoom";
 import type { InputRow, RoomLog } from "./roomLog";

@@ -1,10 +1,10 @@
 /** `roundtable export-sandbox FOLDER` writes the sandbox as static files. */
 import { join } from "node:path";
 import { parseArgs } from "node:util";
+import { exportSandbox, SINGLE_FILE } from "@/extras/sandbox/cli/sandboxExport";
 import { err, ok, type Result } from "@/lib/base/result";
 import { attemptParse } from "@/lib/cli/arguments";
 import { buildWithOffers, OFFERED } from "@/lib/cli/build/offers";
-import { exportSandbox, SINGLE_FILE } from "@/extras/sandbox/cli/sandboxExport";
 import { runCommand } from "@/lib/cli/command";
 import { helpText } from "@/lib/cli/help";
 import { IS_PACKAGE, ROOT } from "@/lib/cli/tools";

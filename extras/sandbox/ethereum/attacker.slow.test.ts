@@ -4,18 +4,18 @@
  * the run. The envelopes use the simulator's symbolic keys; the signatures and the execution of Ethereum are real.
  */
 import { expect, test } from "vitest";
-import { present } from "@/lib/base/assert";
 import { sealAt } from "@/extras/sandbox/envelopes";
-import { gainIn, isSandwiched, replayOf } from "./poolTrades";
 import { swapDials } from "@/extras/simulator/campaigns/swaps";
 import { submitTo } from "@/extras/simulator/hosts/load";
 import { advance } from "@/extras/simulator/run";
 import { createWorld } from "@/extras/simulator/world/build";
 import { integer, pick, randomStream } from "@/extras/simulator/world/random";
-import type { PoolEntry, PoolLog } from "@/lib/validator/port/pool";
+import { present } from "@/lib/base/assert";
 import { defaultEvm, defaultRules, type EvmParams } from "@/lib/protocol/chain/evmParams";
 import { txIdOf } from "@/lib/protocol/chain/transaction";
+import type { PoolEntry, PoolLog } from "@/lib/validator/port/pool";
 import { loadDapp } from "./dapp";
+import { gainIn, isSandwiched, replayOf } from "./poolTrades";
 
 const SEED = 1;
 const SWAPS = 200;

@@ -4,9 +4,9 @@
  * swap. It then lets the base fee fall, and orders the swap again inside a sandwich, which only E13 prevents.
  */
 import { padLeft } from "ox/Hex";
-import type { Bytes } from "@/lib/base/bytes";
 import { faucetRequest } from "@/extras/ethereum/chain/faucet";
 import type { EvmChain } from "@/extras/ethereum/chain/types";
+import type { Bytes } from "@/lib/base/bytes";
 import { ENVELOPE_TAG, hasTag } from "@/lib/protocol/chain/envelopeTags";
 import { TRANSACTION_VERSION, type Transaction } from "@/lib/protocol/chain/transaction";
 import { type Follower, isCaughtUp } from "./follower";

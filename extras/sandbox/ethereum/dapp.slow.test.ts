@@ -1,6 +1,5 @@
 /** The Lab's sandwich on the Ethereum chain, and what it rests on: the contracts, the derivation and the replay of a run. */
 import { expect, test } from "vitest";
-import { present } from "@/lib/base/assert";
 import { openChain } from "@/extras/ethereum/chain/chain";
 import { createMemoryStorage } from "@/extras/ethereum/chain/memoryStorage";
 import { loadOpening } from "@/extras/ethereum/chain/opening";
@@ -9,14 +8,15 @@ import { loadEngine } from "@/extras/ethereum/engine/engine";
 import { createSandbox, perform, poolOf } from "@/extras/sandbox/table";
 import { playScenario } from "@/extras/sandbox/testing/playScenario";
 import { openInstant, seek } from "@/extras/sandbox/timeline";
-import { ethereumSandwich } from "./ethereumSandwich";
 import { finalsIn } from "@/extras/simulator/hosts/finals";
+import { present } from "@/lib/base/assert";
+import { defaultEvm } from "@/lib/protocol/chain/evmParams";
 import { SETTINGS } from "@/lib/validator/port/sandbox";
 import { formatInstant, parseInstant } from "@/lib/validator/port/sandboxLink";
-import { defaultEvm } from "@/lib/protocol/chain/evmParams";
 import { compileSolidity } from "@/tools/testing/solidity";
 import BYTECODE from "./bytecode.json" with { type: "json" };
 import { loadDapp } from "./dapp";
+import { ethereumSandwich } from "./ethereumSandwich";
 import { follow, genesisOf } from "./follower";
 
 const plays = new Map<number, ReturnType<typeof playScenario>>();

@@ -5,9 +5,9 @@
 import { loadEngine } from "@/extras/ethereum/engine/engine";
 import { submitTo } from "@/extras/simulator/hosts/load";
 import type { Host, World } from "@/extras/simulator/world/world";
-import { type PoolLog, type PoolOrder, SLIPPAGE_PERCENT } from "@/lib/validator/port/pool";
 import { defaultEvm, type EvmParams, sortedEvm } from "@/lib/protocol/chain/evmParams";
 import type { Transaction } from "@/lib/protocol/chain/transaction";
+import { type PoolLog, type PoolOrder, SLIPPAGE_PERCENT } from "@/lib/validator/port/pool";
 import { attack, carrying } from "./attacker";
 import { type Follower, follow, logOf } from "./follower";
 import { ATTACKER, buy, deployment, ETHER, nonceOf, OWNER, quote, signed, VISITOR } from "./pool";

@@ -1,10 +1,10 @@
 /** The sandwich on the Ethereum chain, by a proposer that has a sealed swap skipped in order to replay it (E13). */
 import { present } from "@/lib/base/assert";
-import { type PoolEntry, type PoolOrder, SLIPPAGE_PERCENT } from "@/lib/validator/port/pool";
 import { isTimeToSwap, liar, turnDishonest, visitor } from "@/lib/scenarios/frontRunner";
-import { around, burnedBefore, exhibitOf, figure, gainIn, isSandwiched, isSurrounded, replayOf } from "./poolTrades";
 import type { Act, Exhibit, Scenario, Scene } from "@/lib/scenarios/scenario";
 import { agree, always, isSafe, name } from "@/lib/scenarios/sight";
+import { type PoolEntry, type PoolOrder, SLIPPAGE_PERCENT } from "@/lib/validator/port/pool";
+import { around, burnedBefore, exhibitOf, figure, gainIn, isSandwiched, isSurrounded, replayOf } from "./poolTrades";
 
 const ETHER = 10;
 const UNSEALED: PoolOrder = { milliEther: 1000 * ETHER, feeCapPercent: 120, sealed: false };

@@ -1,8 +1,6 @@
 /** The Ethereum node of one simulated host. It derives the chain from the host's final blocks, and logs the pool's trades. */
 import { keccak256 } from "ox/Hash";
 import type { Hex } from "ox/Hex";
-import { present } from "@/lib/base/assert";
-import type { Bytes } from "@/lib/base/bytes";
 import { openChain } from "@/extras/ethereum/chain/chain";
 import { createMemoryStorage } from "@/extras/ethereum/chain/memoryStorage";
 import { tableBlockOf } from "@/extras/ethereum/chain/tableBlock";
@@ -11,8 +9,10 @@ import type { Engine } from "@/extras/ethereum/engine/types";
 import { lookAt } from "@/extras/sandbox/envelopes";
 import { finalIn } from "@/extras/simulator/hosts/finals";
 import type { Host, World } from "@/extras/simulator/world/world";
-import type { PoolEntry, PoolLog } from "@/lib/validator/port/pool";
+import { present } from "@/lib/base/assert";
+import type { Bytes } from "@/lib/base/bytes";
 import type { BlockId, TxId } from "@/lib/protocol/chain/ids";
+import type { PoolEntry, PoolLog } from "@/lib/validator/port/pool";
 import type { FinalBlock } from "@/lib/validator/records/blocks";
 import { ETHER, GWEI, intentOf, quote, type Reserves, reservesOf, swappedIn, VISITOR } from "./pool";
 

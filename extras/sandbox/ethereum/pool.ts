@@ -6,9 +6,9 @@ import { keccak256 } from "ox/Hash";
 import { concat, fromBytes, fromString, type Hex, slice, toBytes } from "ox/Hex";
 import { getPublicKey, sign } from "ox/Secp256k1";
 import { deserialize, getSignPayload, type Serialized, serialize } from "ox/TxEnvelopeEip1559";
-import type { Bytes } from "@/lib/base/bytes";
 import type { EvmChain } from "@/extras/ethereum/chain/types";
 import type { Log } from "@/extras/ethereum/engine/types";
+import type { Bytes } from "@/lib/base/bytes";
 import BYTECODE from "./bytecode.json" with { type: "json" };
 
 export const ETHER = 10n ** 18n;

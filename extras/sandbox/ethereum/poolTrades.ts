@@ -1,6 +1,7 @@
 /** Finds attacks in the log of a sandbox's pool, and presents them. The scenario and the measurement judge a swap alike. */
-import type { PoolEntry } from "@/lib/validator/port/pool";
+
 import type { Exhibit } from "@/lib/scenarios/scenario";
+import type { PoolEntry } from "@/lib/validator/port/pool";
 
 type Entries = readonly PoolEntry[];
 

@@ -6,9 +6,9 @@
 import { useStore } from "zustand";
 import { createStore, type StoreApi } from "zustand/vanilla";
 import { hasFailed, nextToSilence, type Silence, silenceOf, silenceStage } from "@/lib/page/selectors/silence";
+import type { Fault } from "@/lib/trace/fault";
 import { paymentOf } from "@/lib/validator/port/samplePayments";
 import { SETTINGS, type Settings } from "@/lib/validator/port/sandbox";
-import type { Fault } from "@/lib/trace/fault";
 import { openSandboxTab, type SandboxTab } from "./sandboxTab";
 
 export interface LivingState {

@@ -4,6 +4,8 @@
  */
 import { createStore, type StoreApi } from "zustand/vanilla";
 import { createCalls } from "@/lib/base/calls";
+import type { Seat, TxId } from "@/lib/protocol/chain/ids";
+import type { BlockDetail } from "@/lib/protocol/chain/proof";
 import type { NodeResponse, Question } from "@/lib/validator/port/port";
 import type {
   BuyCommand,
@@ -17,8 +19,6 @@ import type {
   Submitted,
   ToSandbox,
 } from "@/lib/validator/port/sandbox";
-import type { Seat, TxId } from "@/lib/protocol/chain/ids";
-import type { BlockDetail } from "@/lib/protocol/chain/proof";
 import { NodeError } from "@/lib/validator/session/node";
 
 export interface SandboxState {

@@ -6,12 +6,12 @@
 import { toHex } from "@/lib/base/bytes";
 import { createListeners } from "@/lib/base/listeners";
 import { sayMistake } from "@/lib/network/signaling/isolate";
-import type { EnvelopeReader } from "@/lib/validator/port/envelopes";
-import type { NodeResponse, Question } from "@/lib/validator/port/port";
-import { isSealable } from "@/lib/validator/port/sandbox";
 import { isCatchingUp } from "@/lib/trace/phase";
 import { passTime } from "@/lib/trace/reduceCatchUp";
 import type { TraceEvent } from "@/lib/trace/trace";
+import type { EnvelopeReader } from "@/lib/validator/port/envelopes";
+import type { NodeResponse, Question } from "@/lib/validator/port/port";
+import { isSealable } from "@/lib/validator/port/sandbox";
 import { type NodeClient, NodeError } from "@/lib/validator/session/node";
 import { NO_SEAT_COMMANDS } from "@/lib/validator/session/seatCommands";
 import type { Session } from "@/lib/validator/session/session";

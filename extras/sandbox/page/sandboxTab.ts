@@ -1,6 +1,5 @@
 /** The page's state for a sandbox. It has the interface of a live table, so that every view can display both. */
 
-import { LISTED_SCENARIOS } from "@/lib/scenarios/groups";
 import { lacksGpu } from "@/lib/page/state/browser/gpu";
 import { watched } from "@/lib/page/state/browser/outdated";
 import { createDisplayedView } from "@/lib/page/state/display/displayedView";
@@ -15,6 +14,7 @@ import { performOnMarket } from "@/lib/page/state/lab/marketActs";
 import { NO_PRACTICE } from "@/lib/page/state/lab/practice";
 import type { Tab } from "@/lib/page/state/tab";
 import { createSubmissions, submitted } from "@/lib/page/state/transactions/submissions";
+import { LISTED_SCENARIOS } from "@/lib/scenarios/groups";
 import { isPaying } from "@/lib/validator/port/sandbox";
 import type { Opened } from "@/lib/validator/port/sandboxLink";
 import { createApi } from "@/lib/validator/session/api";

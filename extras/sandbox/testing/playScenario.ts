@@ -1,6 +1,5 @@
 /** Test support: plays a whole scenario in a sandbox, which takes less than a second. */
 
-import { present } from "@/lib/base/assert";
 import { lookAt } from "@/extras/sandbox/envelopes";
 import type { Dapp } from "@/extras/sandbox/ethereum/dapp";
 import {
@@ -15,14 +14,21 @@ import {
   seatedViews,
   wallMs,
 } from "@/extras/sandbox/table";
+import { finalsIn } from "@/extras/simulator/hosts/finals";
+import { present } from "@/lib/base/assert";
+import type { TxId } from "@/lib/protocol/chain/ids";
+import { PRESETS } from "@/lib/protocol/chain/params";
 import { abort, advance as advancePlay, beginPlay, type Play, type Sight, withResult } from "@/lib/scenarios/play";
 import { type Act, type MarketAct, type Scenario, unmet } from "@/lib/scenarios/scenario";
 import { readingOf } from "@/lib/scenarios/swaps";
-import { finalsIn } from "@/extras/simulator/hosts/finals";
 import { MARKET_NAMESPACE, swapText } from "@/lib/validator/market/market";
-import { type BuyCommand, type Command, SETTINGS, type Settings, type SubmitCommand } from "@/lib/validator/port/sandbox";
-import type { TxId } from "@/lib/protocol/chain/ids";
-import { PRESETS } from "@/lib/protocol/chain/params";
+import {
+  type BuyCommand,
+  type Command,
+  SETTINGS,
+  type Settings,
+  type SubmitCommand,
+} from "@/lib/validator/port/sandbox";
 
 /** The smallest table that the scenario allows, with at least four seats if possible. */
 function settingsFor({ needs }: Scenario, seed: number): Settings {

@@ -14,9 +14,9 @@ import { Mark } from "@/components/theme/mark";
 import { Button } from "@/components/ui/button";
 import { cn } from "@/components/ui/cn";
 import { loadToasts } from "@/components/ui/toaster";
+import type { Sandbox } from "@/extras/sandbox/page/sandboxClient";
 import { useWalk } from "@/lib/page/state/history/useWalk";
 import { isEdgeCase } from "@/lib/page/state/lab/edgeCases";
-import type { Sandbox } from "@/extras/sandbox/page/sandboxClient";
 import { useLab, useSandboxState, useTab, useView } from "@/lib/page/state/useTab";
 import { Problems, RunButton } from "./clockBar";
 

@@ -2,8 +2,8 @@
 /** Displays the current event of a sandbox, and goes to any other. */
 import { useCallback, useEffect, useRef } from "react";
 import { Button } from "@/components/ui/button";
-import { numberIn } from "@/lib/base/pasted";
 import type { Sandbox, SandboxState } from "@/extras/sandbox/page/sandboxClient";
+import { numberIn } from "@/lib/base/pasted";
 import { useSandboxState } from "@/lib/page/state/useTab";
 
 export interface RewindProps {

@@ -2,10 +2,10 @@
 /** Opens a sandbox at a moment, and starts a scenario if one is named. */
 import { useState } from "react";
 import { REDUCED_MOTION } from "@/components/motion/useMotionLevel";
-import { listedOf } from "@/lib/scenarios/groups";
-import { onceShown, watchSight } from "@/lib/page/state/browser/visibility";
 import type { SandboxTab } from "@/extras/sandbox/page/sandboxTab";
+import { onceShown, watchSight } from "@/lib/page/state/browser/visibility";
 import { useAsync } from "@/lib/page/state/useAsync";
+import { listedOf } from "@/lib/scenarios/groups";
 import type { Standing } from "@/lib/validator/port/sandbox";
 import type { Opened } from "@/lib/validator/port/sandboxLink";
 

@@ -1,8 +1,9 @@
 /** The lines that `follow` prints for a block: one for each transaction in log order, or one for the whole block. */
-import { toHex } from "@/lib/base/bytes";
-import { payloadLine, payloadText } from "@/lib/trace/selectors/payload";
-import { ANSWER_TAG, ANSWERS_NAMESPACE, hasTag } from "@/lib/protocol/chain/envelopeTags";
+
 import type { Block, Transaction, VoidEntry } from "@/extras/sdk/values";
+import { toHex } from "@/lib/base/bytes";
+import { ANSWER_TAG, ANSWERS_NAMESPACE, hasTag } from "@/lib/protocol/chain/envelopeTags";
+import { payloadLine, payloadText } from "@/lib/trace/selectors/payload";
 
 type Entry = (Transaction & { readonly id: string }) | VoidEntry;
 

@@ -1,11 +1,12 @@
 /** P34 for `verify`: checks that a proof belongs to the chain that contains the checkpoint in a table's link. */
+
+import { createClient } from "@/extras/sdk/client";
+import { RoundtableError } from "@/extras/sdk/error";
 import { type Checkpoint, identityText } from "@/lib/protocol/chain/checkpoint";
 import { networkIdOf } from "@/lib/protocol/chain/genesis";
 import { blockIdOf } from "@/lib/protocol/chain/header";
 import { standingOf } from "@/lib/protocol/lightClient/checkpoint";
 import { entryOf, type ProofFile } from "@/lib/protocol/lightClient/proofFile";
-import { createClient } from "@/extras/sdk/client";
-import { RoundtableError } from "@/extras/sdk/error";
 import { createPatience } from "./patience";
 
 const TIMEOUT_MS = 10_000;

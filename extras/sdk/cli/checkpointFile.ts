@@ -1,20 +1,20 @@
 /** The file of `follow --checkpoint`: the SDK's checkpoint as JSON. A file that cannot be used is never overwritten. */
 import { existsSync, lstatSync, readdirSync, realpathSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
-import { fileFault } from "@/lib/base/fileFault";
-import { err, ok, type Result } from "@/lib/base/result";
-import { createWhole } from "@/lib/cli/wholeFile";
-import { createFlushed } from "@/lib/base/files/durable";
-import { removeFileSync } from "@/lib/base/files/rename";
-import { blockIdOf } from "@/lib/protocol/chain/header";
-import { headerForm } from "@/lib/protocol/lightClient/chainForms";
 import type { CheckpointStore } from "@/extras/sdk/api";
 import { checkpointOf } from "@/extras/sdk/arguments";
 import { RoundtableError } from "@/extras/sdk/error";
 import { read } from "@/extras/sdk/responses";
 import type { Checkpoint } from "@/extras/sdk/values";
-import { documentText, readJsonFile, replaceDocument } from "@/lib/cli/document";
+import { fileFault } from "@/lib/base/fileFault";
+import { createFlushed } from "@/lib/base/files/durable";
 import { FILE_MODE } from "@/lib/base/files/privateFiles";
+import { removeFileSync } from "@/lib/base/files/rename";
+import { err, ok, type Result } from "@/lib/base/result";
+import { documentText, readJsonFile, replaceDocument } from "@/lib/cli/document";
+import { createWhole } from "@/lib/cli/wholeFile";
+import { blockIdOf } from "@/lib/protocol/chain/header";
+import { headerForm } from "@/lib/protocol/lightClient/chainForms";
 
 export class CheckpointFileError extends Error {}
 

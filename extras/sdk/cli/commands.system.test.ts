@@ -1,12 +1,12 @@
 /** `submit` and `follow` as they are used in a pipe: what they print and how they end. */
 import { afterAll, beforeAll, expect, test } from "vitest";
+import { createTestGateway } from "@/extras/sdk/testing/gateway";
 import { serveGateway, withoutWaits } from "@/extras/sdk/testing/gatewayServer";
 import { runNode } from "@/lib/cli/testing/runNode";
-import { programArgs } from "@/lib/cli/tools";
+import { scriptArgs } from "@/lib/cli/tools";
 import { txIdOf } from "@/lib/protocol/chain/transaction";
 import { growingChain } from "@/lib/protocol/lightClient/testing/growingChain";
 import { txOf } from "@/lib/protocol/lightClient/testing/realChain";
-import { createTestGateway } from "@/extras/sdk/testing/gateway";
 
 const chain = await growingChain();
 await chain.add([txOf("pay ada 5", 7), txOf("two\nlines\u202e", 1)]);
@@ -23,7 +23,7 @@ afterAll(() => served.stop());
 
 async function run(command: string, args: readonly string[], input = "") {
   const own = args.includes("--room") ? [] : ["--room", `${served.url}/r/7QK4MZ2X#${chain.table.networkId}`];
-  const ended = await runNode([...programArgs(`lib/cli/commands/${command}.ts`), ...own, ...args], { input });
+  const ended = await runNode([...scriptArgs(command), ...own, ...args], { input });
   return { ...ended, err: withoutWaits(ended.err) };
 }
 

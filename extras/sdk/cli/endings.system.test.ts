@@ -3,13 +3,13 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { closeSync, existsSync, openSync } from "node:fs";
 import { expect, test, vi } from "vitest";
-import { serveGateway, withoutWaits } from "@/extras/sdk/testing/gatewayServer";
-import { programArgs, ROOT } from "@/lib/cli/tools";
-import { growingChain } from "@/lib/protocol/lightClient/testing/growingChain";
-import { txOf } from "@/lib/protocol/lightClient/testing/realChain";
 import { createTestGateway } from "@/extras/sdk/testing/gateway";
+import { serveGateway, withoutWaits } from "@/extras/sdk/testing/gatewayServer";
 import { problem } from "@/extras/sdk/testing/responses";
 import { answersOf, envelopeOf, sealingChain } from "@/extras/sdk/testing/sealingChain";
+import { ROOT, scriptArgs } from "@/lib/cli/tools";
+import { growingChain } from "@/lib/protocol/lightClient/testing/growingChain";
+import { txOf } from "@/lib/protocol/lightClient/testing/realChain";
 
 const isWindows = process.platform === "win32";
 const numbered = (count: number): string => Array.from({ length: count }, (_, i) => `line ${i}\n`).join("");
@@ -25,7 +25,7 @@ async function table(making = growingChain()) {
   function start(command: string, args: readonly string[], files: { stdin?: string; stdout?: string } = {}) {
     const stdio = [files.stdin && openSync(files.stdin, "r"), files.stdout && openSync(files.stdout, "w")];
     const link = `${served.url}/r/7QK4MZ2X#${chain.table.networkId}`;
-    const all = [...programArgs(`lib/cli/commands/${command}.ts`), "--room", link, ...args];
+    const all = [...scriptArgs(command), "--room", link, ...args];
     const child = spawn(process.execPath, all, { cwd: ROOT, stdio: stdio.map((file) => file || "pipe") });
     for (const file of stdio) if (file) closeSync(file);
     const said = { out: "", err: "" };

@@ -2,16 +2,16 @@
 
 import { join } from "node:path";
 import { afterEach, expect, onTestFinished, test, vi } from "vitest";
-import { toHex } from "@/lib/base/bytes";
-import { OLDEST_PEER, VERSION } from "@/lib/base/version";
 import { startSite } from "@/extras/gateway/testing/testSite";
-import { streamId } from "@/lib/server/testing/serverFixtures";
-import { GENESIS_HEADER, RELEASE_HEADER } from "@/lib/network/signaling/presence";
-import { createPerson } from "@/lib/network/signaling/testing/fixtures";
-import { createClient } from "@/extras/sdk/client";
 import { report } from "@/extras/headless/events";
 import { openHeadless } from "@/extras/headless/headless";
 import { createServerFetch } from "@/extras/headless/serverFetch";
+import { createClient } from "@/extras/sdk/client";
+import { toHex } from "@/lib/base/bytes";
+import { OLDEST_PEER, VERSION } from "@/lib/base/version";
+import { GENESIS_HEADER, RELEASE_HEADER } from "@/lib/network/signaling/presence";
+import { createPerson } from "@/lib/network/signaling/testing/fixtures";
+import { streamId } from "@/lib/server/testing/serverFixtures";
 
 const [known, later] = ["dedupWindow", "futureParam"];
 const hexOf = (name: string): string => toHex(new TextEncoder().encode(name));

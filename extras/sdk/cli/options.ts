@@ -1,5 +1,8 @@
 /** Creates the SDK client with which a command reads from a table or submits to it. */
 
+import type { Client, ClientOptions } from "@/extras/sdk/api";
+import { createClient } from "@/extras/sdk/client";
+import { RoundtableError } from "@/extras/sdk/error";
 import { withoutPassword } from "@/lib/base/address";
 import { addressIn, serverIn } from "@/lib/base/pasted";
 import { err, ok, type Result } from "@/lib/base/result";
@@ -7,9 +10,6 @@ import { attemptParse, type Options } from "@/lib/cli/arguments";
 import type { HelpRow } from "@/lib/cli/help";
 import { ALLOW_UNKNOWN, NO_NETWORK_ID, readClientTable, type TABLE_OPTIONS } from "@/lib/cli/tableOptions";
 import { identityText } from "@/lib/protocol/chain/checkpoint";
-import type { Client, ClientOptions } from "@/extras/sdk/api";
-import { createClient } from "@/extras/sdk/client";
-import { RoundtableError } from "@/extras/sdk/error";
 
 /** How long a command keeps retrying while the server is down. */
 export const PATIENCE_MS = 10 * 60_000;

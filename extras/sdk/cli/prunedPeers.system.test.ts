@@ -2,8 +2,8 @@
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { startSite } from "@/extras/gateway/testing/testSite";
-import { createClient } from "@/extras/sdk/client";
 import { openHeadless } from "@/extras/headless/headless";
+import { createClient } from "@/extras/sdk/client";
 
 test("if the only validator has pruned old blocks, a new gateway starts at a later block and serves proofs from there on", async () => {
   const site = await startSite();

@@ -1,13 +1,13 @@
 /** Sealed transactions through the real gateway and validators, and the lines that `follow` prints for them. */
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
-import { present } from "@/lib/base/assert";
-import { toHex } from "@/lib/base/bytes";
 import { startTestGateway, type TestGateway } from "@/extras/gateway/testing/testGateway";
-import { ANSWER_TAG, ANSWERS_NAMESPACE, ENVELOPE_TAG } from "@/lib/protocol/chain/envelopeTags";
-import { AWAY_MS, UNBOUNDED_LOG_SIZE } from "@/lib/protocol/chain/params";
 import type { Client } from "@/extras/sdk/api";
 import { createClient } from "@/extras/sdk/client";
 import type { Block } from "@/extras/sdk/values";
+import { present } from "@/lib/base/assert";
+import { toHex } from "@/lib/base/bytes";
+import { ANSWER_TAG, ANSWERS_NAMESPACE, ENVELOPE_TAG } from "@/lib/protocol/chain/envelopeTags";
+import { AWAY_MS, UNBOUNDED_LOG_SIZE } from "@/lib/protocol/chain/params";
 import { blockLines } from "./blockLines";
 import { createOpenedPlaces, submitAllSealed } from "./sealed";
 

@@ -5,14 +5,14 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { expect, onTestFinished, test } from "vitest";
-import { serveGateway } from "@/extras/sdk/testing/gatewayServer";
-import { programArgs, ROOT } from "@/lib/cli/tools";
-import { testFolder } from "@/lib/base/files/testing/folders";
-import type { GrowingChain } from "@/lib/protocol/lightClient/testing/growingChain";
-import { txOf } from "@/lib/protocol/lightClient/testing/realChain";
 import { createTestGateway } from "@/extras/sdk/testing/gateway";
+import { serveGateway } from "@/extras/sdk/testing/gatewayServer";
 import { problem } from "@/extras/sdk/testing/responses";
 import { addAnswered, envelopeOf, sealingChain } from "@/extras/sdk/testing/sealingChain";
+import { testFolder } from "@/lib/base/files/testing/folders";
+import { programArgs, ROOT } from "@/lib/cli/tools";
+import type { GrowingChain } from "@/lib/protocol/lightClient/testing/growingChain";
+import { txOf } from "@/lib/protocol/lightClient/testing/realChain";
 
 async function table(texts: readonly string[], given?: GrowingChain) {
   const chain = given ?? (await sealingChain());

@@ -1,10 +1,14 @@
 /** A log that starts just below 2^32 entries and crosses it, through the archive, the HTTP server, the SDK and commands. */
 import { afterAll, expect, test } from "vitest";
+import { startLateGateway } from "@/extras/gateway/testing/lateGateway";
+import type { WatchOptions } from "@/extras/sdk/api";
+import { createClient } from "@/extras/sdk/client";
+import { verifyReceipt } from "@/extras/sdk/receipt";
+import type { Block, Checkpoint } from "@/extras/sdk/values";
 import { present } from "@/lib/base/assert";
 import { fromHex } from "@/lib/base/bytes";
 import { runNode } from "@/lib/cli/testing/runNode";
-import { programArgs } from "@/lib/cli/tools";
-import { startLateGateway } from "@/extras/gateway/testing/lateGateway";
+import { scriptArgs } from "@/lib/cli/tools";
 import { createVerifier } from "@/lib/protocol/crypto/verifier";
 import { verifyBlock } from "@/lib/protocol/lightClient/block";
 import { bundleFromText, bundleToText } from "@/lib/protocol/lightClient/bundle";
@@ -14,10 +18,6 @@ import { receiptFromText } from "@/lib/protocol/lightClient/receipt";
 import { lateChain, leavesOf } from "@/lib/protocol/lightClient/testing/growingChain";
 import { txOf } from "@/lib/protocol/lightClient/testing/realChain";
 import { wideLog } from "@/lib/protocol/merkle/testing/wideLog";
-import type { WatchOptions } from "@/extras/sdk/api";
-import { createClient } from "@/extras/sdk/client";
-import { verifyReceipt } from "@/extras/sdk/receipt";
-import type { Block, Checkpoint } from "@/extras/sdk/values";
 
 const START = 2 ** 32 - 12;
 /** The chain has one block before the archive's first, which changes the validator set. */
@@ -69,7 +69,7 @@ await gateway.table.archived(last.header.height);
 const blocks = chain.blocks.slice(1).map(({ header, blockId, txIds, body }) => ({ header, blockId, txIds, body }));
 
 const run = (command: string, args: readonly string[], input = "") =>
-  runNode([...programArgs(`lib/cli/commands/${command}.ts`), ...args], { input });
+  runNode([...scriptArgs(command), ...args], { input });
 
 test("the client verifies fetched and streamed blocks before and after the chain reaches 2^32 transactions", async () => {
   expect([before.header.logSize, crossing.header.logSize]).toEqual([2 ** 32 - 6, 2 ** 32 + 4]);

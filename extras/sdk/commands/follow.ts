@@ -1,22 +1,22 @@
 /** `npm run follow -- --room <code>`: prints each final transaction or block on a line, in the order of the log. */
 import { setTimeout } from "node:timers/promises";
-import { messageOf } from "@/lib/base/messageOf";
-import { attemptParse, type Options } from "@/lib/cli/arguments";
+import type { Client, ClientOptions } from "@/extras/sdk/api";
+import { tableOf } from "@/extras/sdk/arguments";
 import { blockLines, wholeBlockLine } from "@/extras/sdk/cli/blockLines";
 import { CheckpointFileError, openCheckpointFile } from "@/extras/sdk/cli/checkpointFile";
 import { clientOptionsOf, KEY_VARIABLE, newestHeight, PATIENCE_MS } from "@/extras/sdk/cli/options";
 import { createPatience } from "@/extras/sdk/cli/patience";
 import { createProgress } from "@/extras/sdk/cli/progress";
 import { beyondHead, explainSilence, SILENCE_MS } from "@/extras/sdk/cli/silence";
-import { EXIT_UNREAD, EXIT_USAGE, exitSoon, interrupted, onUnread, print, runWith } from "@/lib/cli/command";
-import { TABLE_OPTIONS } from "@/lib/cli/tableOptions";
-import { ANSWERS_NAMESPACE } from "@/lib/protocol/chain/envelopeTags";
-import type { Client, ClientOptions } from "@/extras/sdk/api";
-import { tableOf } from "@/extras/sdk/arguments";
 import { createClient } from "@/extras/sdk/client";
 import { RoundtableError } from "@/extras/sdk/error";
 import { persist } from "@/extras/sdk/retry";
 import type { Block } from "@/extras/sdk/values";
+import { messageOf } from "@/lib/base/messageOf";
+import { attemptParse, type Options } from "@/lib/cli/arguments";
+import { EXIT_UNREAD, EXIT_USAGE, exitSoon, interrupted, onUnread, print, runWith } from "@/lib/cli/command";
+import { TABLE_OPTIONS } from "@/lib/cli/tableOptions";
+import { ANSWERS_NAMESPACE } from "@/lib/protocol/chain/envelopeTags";
 
 /** sysexits.h EX_DATAERR and EX_NOINPUT. */
 const EXIT_FALSE_DATA = 65;

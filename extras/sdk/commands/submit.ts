@@ -4,9 +4,7 @@
  * That does not hold with `--sealed`, because every envelope is a new transaction.
  */
 import { fstatSync } from "node:fs";
-import { messageOf } from "@/lib/base/messageOf";
-import { countOf } from "@/lib/base/words";
-import type { Options } from "@/lib/cli/arguments";
+import type { Client } from "@/extras/sdk/api";
 import { createBacklog } from "@/extras/sdk/cli/backlog";
 import { createConfirm, type Placed } from "@/extras/sdk/cli/confirm";
 import { withDoubts } from "@/extras/sdk/cli/doubts";
@@ -15,13 +13,15 @@ import { createPatience } from "@/extras/sdk/cli/patience";
 import { createProgress } from "@/extras/sdk/cli/progress";
 import { submitAllSealed } from "@/extras/sdk/cli/sealed";
 import { LINE_BYTES_MAX, submitAll } from "@/extras/sdk/cli/submitAll";
+import { RoundtableError } from "@/extras/sdk/error";
+import { messageOf } from "@/lib/base/messageOf";
+import { countOf } from "@/lib/base/words";
+import type { Options } from "@/lib/cli/arguments";
 import { EXIT_UNREAD, EXIT_USAGE, exitSoon, interrupted, onUnread, print, runWith } from "@/lib/cli/command";
 import { linesOf } from "@/lib/cli/lines";
 import { withSalts } from "@/lib/cli/salts";
 import { TABLE_OPTIONS } from "@/lib/cli/tableOptions";
 import { ANSWERS_NAMESPACE } from "@/lib/protocol/chain/envelopeTags";
-import type { Client } from "@/extras/sdk/api";
-import { RoundtableError } from "@/extras/sdk/error";
 
 const OPTIONS = {
   ...TABLE_OPTIONS,

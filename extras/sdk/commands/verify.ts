@@ -8,19 +8,19 @@
 import { closeSync, openSync, readSync } from "node:fs";
 import { isatty } from "node:tty";
 import { parseArgs } from "node:util";
+import { safeLine } from "@/extras/ethereum/page/explorer/decode";
+import { checkpointFault } from "@/extras/sdk/cli/checkpoint";
+import { KEY_VARIABLE } from "@/extras/sdk/cli/options";
 import { fileFault } from "@/lib/base/fileFault";
+import { codeOf } from "@/lib/base/files/processes";
 import { boundedJson, JSON_LIMITS } from "@/lib/base/json";
 import { messageOf } from "@/lib/base/messageOf";
 import { serverIn } from "@/lib/base/pasted";
 import { err, ok, type Result } from "@/lib/base/result";
 import { textOfFile } from "@/lib/base/savedText";
-import { checkpointFault } from "@/extras/sdk/cli/checkpoint";
-import { KEY_VARIABLE } from "@/extras/sdk/cli/options";
 import { onUnread, runCommand } from "@/lib/cli/command";
 import { helpText } from "@/lib/cli/help";
 import { ALLOW_UNKNOWN, readNetwork } from "@/lib/cli/tableOptions";
-import { safeLine } from "@/extras/ethereum/page/explorer/decode";
-import { decodePayload } from "@/lib/trace/selectors/payload";
 import type { LinkIdentity } from "@/lib/protocol/chain/checkpoint";
 import { networkIdOf } from "@/lib/protocol/chain/genesis";
 import { createVerifier } from "@/lib/protocol/crypto/verifier";
@@ -32,7 +32,7 @@ import {
   provesEnvelope,
   verifyProof,
 } from "@/lib/protocol/lightClient/proofFile";
-import { codeOf } from "@/lib/base/files/processes";
+import { decodePayload } from "@/lib/trace/selectors/payload";
 
 const USAGE = helpText(
   "verify",

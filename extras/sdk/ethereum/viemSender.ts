@@ -16,12 +16,12 @@ import {
   recoverTransactionAddress,
   type TransactionSerialized,
 } from "viem";
-import { doubled } from "@/lib/base/doubled";
-import { CHAIN_ENDED } from "@/lib/protocol/chain/chainEnded";
 import { untilAborted } from "@/extras/sdk/abort";
 import type { Client } from "@/extras/sdk/api";
 import { RoundtableError } from "@/extras/sdk/error";
 import { hasCode, pauseOrAbort } from "@/extras/sdk/retry";
+import { doubled } from "@/lib/base/doubled";
+import { CHAIN_ENDED } from "@/lib/protocol/chain/chainEnded";
 import { evmOf } from "./viemEndpoint";
 
 type Rpc = EIP1193RequestFn<

@@ -1,10 +1,5 @@
 /** Sealing and opening against a gateway whose responses the test controls. */
 import { expect, test, vi } from "vitest";
-import { present } from "@/lib/base/assert";
-import { ANSWERS_NAMESPACE, ENVELOPE_TAG } from "@/lib/protocol/chain/envelopeTags";
-import { txIdOf } from "@/lib/protocol/chain/transaction";
-import { type GrowingChain, growingChain } from "@/lib/protocol/lightClient/testing/growingChain";
-import { txOf } from "@/lib/protocol/lightClient/testing/realChain";
 import type { Client, ClientOptions } from "@/extras/sdk/api";
 import { createClient } from "@/extras/sdk/client";
 import { codeOf, textsOf } from "@/extras/sdk/testing/calls";
@@ -12,6 +7,11 @@ import { createTestGateway } from "@/extras/sdk/testing/gateway";
 import type { TestResponse } from "@/extras/sdk/testing/responses";
 import { addAnswered, answersOf, envelopeOf, sealingChain } from "@/extras/sdk/testing/sealingChain";
 import type { Block } from "@/extras/sdk/values";
+import { present } from "@/lib/base/assert";
+import { ANSWERS_NAMESPACE, ENVELOPE_TAG } from "@/lib/protocol/chain/envelopeTags";
+import { txIdOf } from "@/lib/protocol/chain/transaction";
+import { type GrowingChain, growingChain } from "@/lib/protocol/lightClient/testing/growingChain";
+import { txOf } from "@/lib/protocol/lightClient/testing/realChain";
 
 function serve(chain: GrowingChain, options: Partial<ClientOptions> = {}) {
   const gateway = createTestGateway(chain);

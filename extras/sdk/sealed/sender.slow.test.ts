@@ -3,9 +3,6 @@
  * test ends its client's polling, which would otherwise set timers in the next test.
  */
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
-import { present } from "@/lib/base/assert";
-import { txIdOf } from "@/lib/protocol/chain/transaction";
-import { txOf } from "@/lib/protocol/lightClient/testing/realChain";
 import type { Client, ClientOptions } from "@/extras/sdk/api";
 import { createClient } from "@/extras/sdk/client";
 import { verifyReceipt } from "@/extras/sdk/receipt";
@@ -14,6 +11,9 @@ import { createTestGateway } from "@/extras/sdk/testing/gateway";
 import { problem } from "@/extras/sdk/testing/responses";
 import { addAnswered, sealingChain } from "@/extras/sdk/testing/sealingChain";
 import type { Submitted } from "@/extras/sdk/values";
+import { present } from "@/lib/base/assert";
+import { txIdOf } from "@/lib/protocol/chain/transaction";
+import { txOf } from "@/lib/protocol/lightClient/testing/realChain";
 
 beforeEach(() => void vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout", "Date"] }));
 afterEach(() => {

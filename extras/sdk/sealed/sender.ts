@@ -3,13 +3,7 @@
  * is void, so the sender follows each envelope until it is final, and seals the payload again in that case. New payloads
  * wait meanwhile, so that they do not overtake the replacements.
  */
-import { remember } from "@/lib/base/recent";
-import { CHAIN_ENDED } from "@/lib/protocol/chain/chainEnded";
-import { ANSWERS_NAMESPACE } from "@/lib/protocol/chain/envelopeTags";
-import type { ChainConfig } from "@/lib/protocol/chain/genesis";
-import type { Header } from "@/lib/protocol/chain/header";
-import { type Transaction, txIdOf } from "@/lib/protocol/chain/transaction";
-import { lastSet } from "@/lib/protocol/lightClient/sets";
+
 import { throwIfAborted } from "@/extras/sdk/abort";
 import { readNamespace } from "@/extras/sdk/blocks";
 import type { Calls } from "@/extras/sdk/calls";
@@ -21,6 +15,13 @@ import { hasCode, pause, waitAfter } from "@/extras/sdk/retry";
 import { type SubmitDeps, submitOne } from "@/extras/sdk/submit";
 import type { Transport } from "@/extras/sdk/transport";
 import type { Submitted } from "@/extras/sdk/values";
+import { remember } from "@/lib/base/recent";
+import { CHAIN_ENDED } from "@/lib/protocol/chain/chainEnded";
+import { ANSWERS_NAMESPACE } from "@/lib/protocol/chain/envelopeTags";
+import type { ChainConfig } from "@/lib/protocol/chain/genesis";
+import type { Header } from "@/lib/protocol/chain/header";
+import { type Transaction, txIdOf } from "@/lib/protocol/chain/transaction";
+import { lastSet } from "@/lib/protocol/lightClient/sets";
 import { loadEnvelopes } from "./load";
 
 export interface Sender {

@@ -1,10 +1,10 @@
 import { expect, test, vi } from "vitest";
-import { ANSWER_HEIGHTS_MAX } from "@/lib/protocol/chain/envelopeTags";
-import { receiptToText } from "@/lib/protocol/lightClient/receipt";
-import { receiptOf } from "@/lib/protocol/lightClient/testing/receipts";
 import { createClient } from "@/extras/sdk/client";
 import { createTestGateway } from "@/extras/sdk/testing/gateway";
 import { answersOf, envelopeOf, sealingChain } from "@/extras/sdk/testing/sealingChain";
+import { ANSWER_HEIGHTS_MAX } from "@/lib/protocol/chain/envelopeTags";
+import { receiptToText } from "@/lib/protocol/lightClient/receipt";
+import { receiptOf } from "@/lib/protocol/lightClient/testing/receipts";
 
 test("the valid receipt of an answer's late copy proves no opening, and is not kept for a later call", async () => {
   const chain = await sealingChain();

@@ -1,10 +1,10 @@
 /** The way of a sealed transaction through the SDK. The slow tests beside this file have the ways to fail. */
 import { expect, test, vi } from "vitest";
-import { txOf } from "@/lib/protocol/lightClient/testing/realChain";
 import { createClient } from "@/extras/sdk/client";
 import { verifyReceipt } from "@/extras/sdk/receipt";
 import { createTestGateway } from "@/extras/sdk/testing/gateway";
 import { addAnswered, answersOf, envelopeOf, sealingChain } from "@/extras/sdk/testing/sealingChain";
+import { txOf } from "@/lib/protocol/lightClient/testing/realChain";
 
 test("a sealed payload is hidden from the gateway, and comes back with a receipt that proves it", async () => {
   const chain = await sealingChain();

@@ -1,15 +1,16 @@
 /** Waits until an envelope is opened or void, and builds the receipt that proves the opened payload. */
-import { present } from "@/lib/base/assert";
-import { blockIdOf, type Header } from "@/lib/protocol/chain/header";
-import type { Receipt as Proof } from "@/lib/protocol/chain/proof";
-import { checkOpening, openedReceiptToText } from "@/lib/protocol/lightClient/openedReceipt";
-import { receiptFromText } from "@/lib/protocol/lightClient/receipt";
+
 import type { Client } from "@/extras/sdk/api";
 import type { BlocksDeps } from "@/extras/sdk/blocks";
 import { RoundtableError } from "@/extras/sdk/error";
 import { malformed, notProven } from "@/extras/sdk/refusals";
 import { hasCode } from "@/extras/sdk/retry";
 import type { Block, Opening, Receipt } from "@/extras/sdk/values";
+import { present } from "@/lib/base/assert";
+import { blockIdOf, type Header } from "@/lib/protocol/chain/header";
+import type { Receipt as Proof } from "@/lib/protocol/chain/proof";
+import { checkOpening, openedReceiptToText } from "@/lib/protocol/lightClient/openedReceipt";
+import { receiptFromText } from "@/lib/protocol/lightClient/receipt";
 import { hasEnvelope, openingsOf, pollAnswers, readAnswers } from "./opening";
 import type { Sender } from "./sender";
 import { createSharedReads } from "./sharedReads";

@@ -3,13 +3,14 @@
  * stream has brought the answers. That stream starts with the first envelope, and ends when envelopes stop coming.
  * While the watch reads pages, it reads the answers in pages too.
  */
-import { ANSWERS_NAMESPACE } from "@/lib/protocol/chain/envelopeTags";
+
 import { onAbort } from "@/extras/sdk/abort";
 import { type BlocksDeps, readNamespace } from "@/extras/sdk/blocks";
 import { pageOrNone } from "@/extras/sdk/catchUp";
 import { LIST_MAX } from "@/extras/sdk/responses";
 import type { Block } from "@/extras/sdk/values";
 import { type Watch, watch } from "@/extras/sdk/watch";
+import { ANSWERS_NAMESPACE } from "@/lib/protocol/chain/envelopeTags";
 import { ANSWERS_PAGE, type AnswersAt, openBlock } from "./opening";
 
 type Open = () => Promise<BlocksDeps>;

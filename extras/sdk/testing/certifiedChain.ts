@@ -1,17 +1,17 @@
 /** Test support: the real JSON-RPC server behind `fetch`, on a table whose keys the test has. Its responses can be falsified. */
 import { BaseError, createPublicClient } from "viem";
-import { present } from "@/lib/base/assert";
-import { toHex } from "@/lib/base/bytes";
 import { certificateCodec, type SignedState, stateDigest } from "@/extras/ethereum/certificates/format";
 import { createStateSigner } from "@/extras/ethereum/certificates/signatures";
 import { encodeHeader, FIXED_HEADER } from "@/extras/ethereum/chain/header";
 import { secondRules } from "@/extras/ethereum/chain/testing/testChain";
 import { hexOf } from "@/extras/ethereum/rpc/params";
 import { serverWithContracts, word } from "@/extras/ethereum/rpc/testing/contracts";
+import { type VerifyingOptions, verifyingTransport } from "@/extras/sdk/ethereum/viem";
+import { present } from "@/lib/base/assert";
+import { toHex } from "@/lib/base/bytes";
 import { defaultEvm, type EvmParams } from "@/lib/protocol/chain/evmParams";
 import { bindingBytes } from "@/lib/protocol/chain/stateBinding";
 import { growingChain } from "@/lib/protocol/lightClient/testing/growingChain";
-import { type VerifyingOptions, verifyingTransport } from "@/extras/sdk/ethereum/viem";
 import { createTestGateway } from "./gateway";
 import type { TestResponse } from "./responses";
 

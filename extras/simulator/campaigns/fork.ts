@@ -3,13 +3,14 @@
  * honest validators forms a quorum with one twin of each pair. The run must fork, and the oracle must report the fork.
  * When the halves are connected, the honest validators must detect the fork and name the faulty seats (P24).
  */
-import { AssertionError } from "@/lib/base/assert";
+
 import { stop } from "@/extras/simulator/faults/failures";
 import { Violation } from "@/extras/simulator/oracle/state";
 import { advance } from "@/extras/simulator/run";
 import { createWorld } from "@/extras/simulator/world/build";
 import { put } from "@/extras/simulator/world/heap";
 import type { World } from "@/extras/simulator/world/world";
+import { AssertionError } from "@/lib/base/assert";
 import type { Seat } from "@/lib/protocol/chain/ids";
 import { forkOf } from "./twins";
 

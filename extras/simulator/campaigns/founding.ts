@@ -4,13 +4,14 @@
  * validators run the real lobby on in-memory stores, and restart. All validators that start must start the same
  * network, and none may start with an attempt lower than one it has acknowledged.
  */
-import { type Bytes, toHex } from "@/lib/base/bytes";
+
 import { emptyDisk } from "@/extras/simulator/hosts/disk";
 import { fail, Violation } from "@/extras/simulator/oracle/state";
 import type { Broken } from "@/extras/simulator/run";
 import { EPOCH_MS } from "@/extras/simulator/world/clock";
 import { drawerOf, SYMBOLIC, signerOf } from "@/extras/simulator/world/keys";
 import { chance, integer, pick, type Random, randomStream } from "@/extras/simulator/world/random";
+import { type Bytes, toHex } from "@/lib/base/bytes";
 import { type Genesis, networkIdOf } from "@/lib/protocol/chain/genesis";
 import { PRESETS } from "@/lib/protocol/chain/params";
 import type { SignedGenesis } from "@/lib/protocol/chain/signedGenesis";

@@ -3,7 +3,7 @@
  * own swaps around every swap that it can read. Each victim trades in a market of its own, so its fair price is known.
  * The oracle checks these runs like any other.
  */
-import { present } from "@/lib/base/assert";
+
 import { noise, wellFormed } from "@/extras/simulator/faults/envelopeMakers";
 import { version3 } from "@/extras/simulator/faults/windowSwarm";
 import { submitTo } from "@/extras/simulator/hosts/load";
@@ -13,9 +13,17 @@ import { createWorld } from "@/extras/simulator/world/build";
 import { calmDials, type Dials } from "@/extras/simulator/world/dials";
 import { exponential, integer, pick, randomStream } from "@/extras/simulator/world/random";
 import type { World } from "@/extras/simulator/world/world";
-import { FIRST_RESERVES, MARKET_NAMESPACE, proceedsOf, swapIn, swapPayload, tradesOf } from "@/lib/validator/market/market";
-import { sandwichAt } from "@/lib/validator/market/sandwich";
+import { present } from "@/lib/base/assert";
 import { PRESETS, withSealing } from "@/lib/protocol/chain/params";
+import {
+  FIRST_RESERVES,
+  MARKET_NAMESPACE,
+  proceedsOf,
+  swapIn,
+  swapPayload,
+  tradesOf,
+} from "@/lib/validator/market/market";
+import { sandwichAt } from "@/lib/validator/market/sandwich";
 
 export interface SwapCase {
   readonly isSealed: boolean;

@@ -1,9 +1,10 @@
 /** Draws a run about signed states (E16 to E20): a run of `--windows`, on a table with an Ethereum chain. */
-import { present } from "@/lib/base/assert";
+
 import { withPeople } from "@/extras/simulator/faults/seatingSwarm";
 import { windowDials } from "@/extras/simulator/faults/windowSwarm";
 import { calmDials, type Dials } from "@/extras/simulator/world/dials";
 import { chance, pick, type Random, randomStream } from "@/extras/simulator/world/random";
+import { present } from "@/lib/base/assert";
 import { SEALED_MAX_DEFAULT, SEALED_SEATS_MIN } from "@/lib/protocol/chain/params";
 import { evmParamsOf } from "./traffic";
 

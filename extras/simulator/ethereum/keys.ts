@@ -3,10 +3,10 @@
  * verifies no signature: it looks up what was signed.
  */
 import type { Hex } from "ox/Hex";
-import { type Bytes, fromHex, toHex } from "@/lib/base/bytes";
 import type { Vote } from "@/extras/ethereum/certificates/format";
 import { type CheckVote, createVoteCheck, type StateSigner } from "@/extras/ethereum/certificates/signatures";
 import { cryptoOf, expand, signerOf } from "@/extras/simulator/world/keys";
+import { type Bytes, fromHex, toHex } from "@/lib/base/bytes";
 import { bindingBytes, type StateBinding } from "@/lib/protocol/chain/stateBinding";
 
 export type Keys = ReturnType<typeof createKeys>;

@@ -1,6 +1,5 @@
 /** Lying executors. A liar runs the real executor, and this file changes what it sends. */
 import type { Hex } from "ox/Hex";
-import { toHex } from "@/lib/base/bytes";
 import { type SignedState, stateDigest, type Vote } from "@/extras/ethereum/certificates/format";
 import type { StateSigner } from "@/extras/ethereum/certificates/signatures";
 import type { MessageOf, PeerMessage } from "@/extras/ethereum/executor/messages";
@@ -10,6 +9,7 @@ import type { StateLie } from "@/extras/simulator/faults/faultNames";
 import { latestSet } from "@/extras/simulator/oracle/setBooks";
 import { signerOf } from "@/extras/simulator/world/keys";
 import { integer, pick, type Random } from "@/extras/simulator/world/random";
+import { toHex } from "@/lib/base/bytes";
 import type { EvmNode, StateRun, Worker } from "./types";
 
 /** No real state has this block number, so the oracle can tell that a node downloads a forged state. */

@@ -1,6 +1,5 @@
 /** Runs each host's executor, as extras/ethereum/host does: gives it facts, a binding, blocks and messages, and reports its progress. */
-import { present } from "@/lib/base/assert";
-import type { Bytes } from "@/lib/base/bytes";
+
 import type { StateSigner } from "@/extras/ethereum/certificates/signatures";
 import { type FedBlock, tableBlockOf } from "@/extras/ethereum/chain/tableBlock";
 import type { Storage } from "@/extras/ethereum/chain/types";
@@ -20,6 +19,8 @@ import { instantOf } from "@/extras/simulator/world/clock";
 import { put } from "@/extras/simulator/world/heap";
 import { chance, pick } from "@/extras/simulator/world/random";
 import { mark } from "@/extras/simulator/world/world";
+import { present } from "@/lib/base/assert";
+import type { Bytes } from "@/lib/base/bytes";
 import { peersBySession, tableFactsOf } from "@/lib/validator/runtime/tableFacts";
 import { offerOfFormer, withLies } from "./lies";
 import { judgeDerived, judgeOpened, judgeSent, judgeStatus, noteDurable, replay } from "./oracle";

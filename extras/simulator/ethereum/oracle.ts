@@ -3,8 +3,6 @@
  * snapshot or opener. It has its own quorums and validator sets, and knows every key.
  */
 
-import { present } from "@/lib/base/assert";
-import type { Bytes } from "@/lib/base/bytes";
 import { type Certificate, type SignedState, stateDigest } from "@/extras/ethereum/certificates/format";
 import type { Derived, EvmChain } from "@/extras/ethereum/chain/types";
 import { type PeerMessage, peerMessageCodec } from "@/extras/ethereum/executor/messages";
@@ -19,6 +17,8 @@ import { latestSet, paramsAt, setAt } from "@/extras/simulator/oracle/setBooks";
 import { fail, type SetBook } from "@/extras/simulator/oracle/state";
 import { signerOf } from "@/extras/simulator/world/keys";
 import { count, mark } from "@/extras/simulator/world/world";
+import { present } from "@/lib/base/assert";
+import type { Bytes } from "@/lib/base/bytes";
 import { FORGED_NUMBER } from "./lies";
 import type { EvmNode, StateRun, Worker } from "./types";
 

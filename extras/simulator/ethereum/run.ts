@@ -2,7 +2,7 @@
  * A run about signed states (E16 to E19): every host also runs the real executor on the real engine. Only campaigns
  * import this folder, so a sandbox does not load the engine.
  */
-import { present } from "@/lib/base/assert";
+
 import { openChain } from "@/extras/ethereum/chain/chain";
 import { createMemoryStorage } from "@/extras/ethereum/chain/memoryStorage";
 import { loadOpenings } from "@/extras/ethereum/chain/opening";
@@ -21,6 +21,7 @@ import { primitivesOf } from "@/extras/simulator/world/primitives";
 import { chance, integer, pick, shuffled } from "@/extras/simulator/world/random";
 import { streamOf } from "@/extras/simulator/world/streams";
 import type { Host, World } from "@/extras/simulator/world/world";
+import { present } from "@/lib/base/assert";
 import { statesOf } from "./dials";
 import { createKeys } from "./keys";
 import { onCrash, tend, withWorker } from "./nodes";

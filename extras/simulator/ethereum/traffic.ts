@@ -4,14 +4,14 @@ import { fromCreate } from "ox/ContractAddress";
 import { concat, fromNumber, type Hex } from "ox/Hex";
 import { getPublicKey, sign } from "ox/Secp256k1";
 import { getSignPayload, serialize } from "ox/TxEnvelopeEip1559";
-import { present } from "@/lib/base/assert";
-import { type Bytes, fromHex } from "@/lib/base/bytes";
-import { remember } from "@/lib/base/recent";
 import { faucetRequest } from "@/extras/ethereum/chain/faucet";
 import { noise, wellFormed } from "@/extras/simulator/faults/envelopeMakers";
 import { submitTo } from "@/extras/simulator/hosts/load";
 import { chance, integer, pick, type Random, randomStream } from "@/extras/simulator/world/random";
 import { streamOf } from "@/extras/simulator/world/streams";
+import { present } from "@/lib/base/assert";
+import { type Bytes, fromHex } from "@/lib/base/bytes";
+import { remember } from "@/lib/base/recent";
 import { defaultEvm, defaultRules, type EvmParams, sortedEvm } from "@/lib/protocol/chain/evmParams";
 import type { StateRun } from "./types";
 

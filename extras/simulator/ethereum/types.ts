@@ -1,5 +1,5 @@
 /** The state of a run about signed states. Unlike a world, it is not plain data: it holds real executors. */
-import type { Bytes } from "@/lib/base/bytes";
+
 import type { Certificate, SignedState } from "@/extras/ethereum/certificates/format";
 import type { StateSigner } from "@/extras/ethereum/certificates/signatures";
 import type { EvmBlock, EvmChain, EvmHeader } from "@/extras/ethereum/chain/types";
@@ -7,6 +7,7 @@ import type { Executor, ExecutorDeps, Policy } from "@/extras/ethereum/executor/
 import type { StateLie } from "@/extras/simulator/faults/faultNames";
 import type { Random } from "@/extras/simulator/world/random";
 import type { Host, World } from "@/extras/simulator/world/world";
+import type { Bytes } from "@/lib/base/bytes";
 import type { Keys } from "./keys";
 import type { LossyStorage } from "./storage";
 

@@ -3,7 +3,7 @@
  * signature check. A seat with the behaviour "alter fields" does so to its own messages. In a run with the dial `boundaries`,
  * liars and a faulty observer also send such messages unasked, at moments when the receiver's state changes.
  */
-import type { Bytes } from "@/lib/base/bytes";
+
 import { throughWire, wireFor } from "@/extras/simulator/network/wire";
 import { noteForgedGossip } from "@/extras/simulator/oracle/forgedGossip";
 import { observe } from "@/extras/simulator/oracle/oracle";
@@ -13,6 +13,7 @@ import { cryptoOf, signerOf } from "@/extras/simulator/world/keys";
 import { chance, pick, type Random } from "@/extras/simulator/world/random";
 import { streamOf } from "@/extras/simulator/world/streams";
 import { count, type Host, isTwin, type World } from "@/extras/simulator/world/world";
+import type { Bytes } from "@/lib/base/bytes";
 import { blockIdOf } from "@/lib/protocol/chain/header";
 import { approvalBytes, changeIdOf, changeIn, changeTransaction, consentBytes } from "@/lib/protocol/chain/seatChange";
 import { type SignedMessage, signedBytes } from "@/lib/protocol/chain/votes";

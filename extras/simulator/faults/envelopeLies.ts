@@ -3,11 +3,12 @@
  * envelope, hoping that honest validators publish the victim's shares, or it breaks the limits of P20. It also lies in
  * its answers (P38).
  */
-import { present } from "@/lib/base/assert";
+
 import { primitivesOf } from "@/extras/simulator/world/primitives";
 import { chance, pick, type Random, randomStream } from "@/extras/simulator/world/random";
 import { streamOf } from "@/extras/simulator/world/streams";
 import { type Host, isTwin, type World } from "@/extras/simulator/world/world";
+import { present } from "@/lib/base/assert";
 import type { Transaction } from "@/lib/protocol/chain/transaction";
 import type { UnsignedAnswer } from "@/lib/protocol/envelope/answer";
 import { envelopeIn, envelopePayload } from "@/lib/protocol/envelope/format";

@@ -1,12 +1,13 @@
 /** Makes the envelopes of simulated clients (P37): well-formed ones, and malformed ones of every kind. */
-import { present } from "@/lib/base/assert";
-import type { Bytes } from "@/lib/base/bytes";
-import { fromHex } from "@/lib/base/bytes";
+
 import { noteSealed, sealTableOf } from "@/extras/simulator/oracle/envelopes";
 import { expand } from "@/extras/simulator/world/keys";
 import { primitivesOf } from "@/extras/simulator/world/primitives";
 import { integer, pick, type Random, shuffled } from "@/extras/simulator/world/random";
 import type { World } from "@/extras/simulator/world/world";
+import { present } from "@/lib/base/assert";
+import type { Bytes } from "@/lib/base/bytes";
+import { fromHex } from "@/lib/base/bytes";
 import { ENVELOPE_TAG } from "@/lib/protocol/chain/envelopeTags";
 import type { Transaction } from "@/lib/protocol/chain/transaction";
 import { type Plain, seal } from "@/lib/protocol/envelope/envelope";

@@ -2,7 +2,7 @@
  * Faulty observers: peers without a seat that follow the chain and send whatever may delay the others. Unlike the faults of
  * the network, they do not stop when the network heals.
  */
-import type { Bytes } from "@/lib/base/bytes";
+
 import { dispatch } from "@/extras/simulator/hosts/host";
 import { peerOf, send } from "@/extras/simulator/network/network";
 import { quorumOf } from "@/extras/simulator/oracle/ownCodec";
@@ -12,6 +12,7 @@ import { cryptoOf, identityOf, signerOf } from "@/extras/simulator/world/keys";
 import { exponential, integer, pick, type Random } from "@/extras/simulator/world/random";
 import { streamOf } from "@/extras/simulator/world/streams";
 import { type Host, isCorrect, mark, type World } from "@/extras/simulator/world/world";
+import type { Bytes } from "@/lib/base/bytes";
 import type { FinalityCertificate } from "@/lib/protocol/chain/certificate";
 import { idOf, type TxId } from "@/lib/protocol/chain/ids";
 import { changeIdOf, changeTransaction, consentBytes, NO_CONSENT } from "@/lib/protocol/chain/seatChange";

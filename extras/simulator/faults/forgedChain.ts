@@ -1,5 +1,5 @@
 /** P34: builds the disk of a chain that leaves the real chain at an old height, and that former validators have signed. */
-import { present } from "@/lib/base/assert";
+
 import { genesisDisk } from "@/extras/simulator/hosts/disk";
 import { quorumOf } from "@/extras/simulator/oracle/ownCodec";
 import { latestSet } from "@/extras/simulator/oracle/setBooks";
@@ -7,6 +7,7 @@ import type { SetBook } from "@/extras/simulator/oracle/state";
 import { cryptoOf, identityOf, keyIndexOf, signerOf } from "@/extras/simulator/world/keys";
 import { chance, integer, pick, type Random } from "@/extras/simulator/world/random";
 import type { World } from "@/extras/simulator/world/world";
+import { present } from "@/lib/base/assert";
 import { type ChainConfig, withSet } from "@/lib/protocol/chain/genesis";
 import { blockIdOf, type Header } from "@/lib/protocol/chain/header";
 import type { Height } from "@/lib/protocol/chain/ids";

@@ -2,13 +2,14 @@
  * P34: the forger is an observer whose disk has a forged chain (forgedChain.ts). It talks only to the host that joins from a
  * checkpoint. It answers late, and mixes its chain with the real one, which is public.
  */
-import { present } from "@/lib/base/assert";
+
 import { type Response, serve } from "@/extras/simulator/hosts/history";
 import { indexOfPeer, peerOf, send } from "@/extras/simulator/network/network";
 import { latestSet } from "@/extras/simulator/oracle/setBooks";
 import { chance, integer, pick, type Random } from "@/extras/simulator/world/random";
 import { streamOf } from "@/extras/simulator/world/streams";
 import { type Host, isCorrect, type World } from "@/extras/simulator/world/world";
+import { present } from "@/lib/base/assert";
 import type { Height } from "@/lib/protocol/chain/ids";
 import { openTiles } from "@/lib/protocol/merkle/tiles";
 import type { Anchor, WireMessage } from "@/lib/protocol/wire/message";

@@ -1,6 +1,5 @@
 /** P38: runs the runtime's procedures for answering envelopes with a simulated host's keys and disk. */
-import { present } from "@/lib/base/assert";
-import type { Bytes } from "@/lib/base/bytes";
+
 import { drawFault, injectFault } from "@/extras/simulator/faults/draws";
 import { answersInPlaceOf } from "@/extras/simulator/faults/envelopeLies";
 import { noteSigned } from "@/extras/simulator/oracle/answers";
@@ -11,6 +10,8 @@ import { primitivesOf, sealingTierOf } from "@/extras/simulator/world/primitives
 import { integer } from "@/extras/simulator/world/random";
 import { streamOf } from "@/extras/simulator/world/streams";
 import { type Host, mark, type World } from "@/extras/simulator/world/world";
+import { present } from "@/lib/base/assert";
+import type { Bytes } from "@/lib/base/bytes";
 import { answerBytes, answerIn, answerTransaction } from "@/lib/protocol/envelope/answer";
 import type { AnsweringEffect, AnsweringInput } from "@/lib/validator/machine/state/answeringState";
 import { type Answerer, performAnswering } from "@/lib/validator/runtime/answering";

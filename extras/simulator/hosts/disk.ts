@@ -3,7 +3,6 @@
  * those under way. A disk that loses more, or is rolled back or wiped, makes its seat a faulty one (P17).
  */
 
-import { unreachable } from "@/lib/base/assert";
 import { injectFault } from "@/extras/simulator/faults/draws";
 import { observe } from "@/extras/simulator/oracle/oracle";
 import { releasePromises } from "@/extras/simulator/oracle/pool";
@@ -13,6 +12,7 @@ import type { Weakness } from "@/extras/simulator/world/dials";
 import { integer, pick } from "@/extras/simulator/world/random";
 import { streamOf } from "@/extras/simulator/world/streams";
 import { type Host, mark, type World } from "@/extras/simulator/world/world";
+import { unreachable } from "@/lib/base/assert";
 import type { TxId } from "@/lib/protocol/chain/ids";
 import type { Slot } from "@/lib/protocol/chain/votes";
 import type { NodeEffect } from "@/lib/validator/machine/state/effect";

@@ -3,11 +3,11 @@
  * fetcher's store calls, and client reads. It runs the runtime's own procedures on the host's simulated disk.
  */
 
-import { present } from "@/lib/base/assert";
 import { judgeFetched } from "@/extras/simulator/oracle/history";
 import { put } from "@/extras/simulator/world/heap";
 import { cryptoOf } from "@/extras/simulator/world/keys";
 import { type Host, mark, type World } from "@/extras/simulator/world/world";
+import { present } from "@/lib/base/assert";
 import type { Height } from "@/lib/protocol/chain/ids";
 import type { Anchor, Headers, Outline, Range } from "@/lib/protocol/wire/message";
 import type { HistoryInput, HistoryIo, HistoryResult } from "@/lib/validator/machine/state/historyState";

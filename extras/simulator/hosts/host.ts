@@ -4,8 +4,6 @@
  * liars.
  */
 
-import { AssertionError, present } from "@/lib/base/assert";
-import type { Bytes } from "@/lib/base/bytes";
 import { lieAcrossChange } from "@/extras/simulator/faults/acrossChange";
 import { atBoundary, sendBoundaries } from "@/extras/simulator/faults/boundaryLiar";
 import { atWindowEdge } from "@/extras/simulator/faults/edgeProposals";
@@ -36,6 +34,8 @@ import { sealingTierOf } from "@/extras/simulator/world/primitives";
 import { integer, unit } from "@/extras/simulator/world/random";
 import { streamOf } from "@/extras/simulator/world/streams";
 import { count, type Host, type IncarnationEvent, mark, type World } from "@/extras/simulator/world/world";
+import { AssertionError, present } from "@/lib/base/assert";
+import type { Bytes } from "@/lib/base/bytes";
 import { tileKey } from "@/lib/protocol/merkle/tiles";
 import { type Forge, forgedMessage, type ImmediateAct, type Liar } from "@/lib/validator/faults/behaviour";
 import { misbehave } from "@/lib/validator/faults/catalogue";

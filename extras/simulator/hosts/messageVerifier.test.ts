@@ -1,9 +1,9 @@
 /** P33: a simulated validator acts on the verdicts of a real one. */
 import { expect, test } from "vitest";
-import { present } from "@/lib/base/assert";
 import { advance } from "@/extras/simulator/run";
 import { createWorld } from "@/extras/simulator/world/build";
 import { calmDials } from "@/extras/simulator/world/dials";
+import { present } from "@/lib/base/assert";
 import type { FinalityCertificate } from "@/lib/protocol/chain/certificate";
 import { PRESETS } from "@/lib/protocol/chain/params";
 import type { WireMessage } from "@/lib/protocol/wire/message";

@@ -2,14 +2,15 @@
  * Verifies messages before a simulated validator gets them. It takes the steps of lib/validator/runtime/inbound.ts, and calls the
  * same functions for each decision. Also signs with the host's key.
  */
-import { present } from "@/lib/base/assert";
-import { type Bytes, fromHex } from "@/lib/base/bytes";
-import type { PeerId } from "@/lib/base/peer";
+
 import { observe } from "@/extras/simulator/oracle/oracle";
 import { recordHandled, recordMessage, recordNote } from "@/extras/simulator/traces/recording";
 import { instantOf } from "@/extras/simulator/world/clock";
 import { cryptoOf, drawerOf, signerOf } from "@/extras/simulator/world/keys";
 import { type Host, mark, type World } from "@/extras/simulator/world/world";
+import { present } from "@/lib/base/assert";
+import { type Bytes, fromHex } from "@/lib/base/bytes";
+import type { PeerId } from "@/lib/base/peer";
 import { checksOf, mintVerified } from "@/lib/protocol/chain/checks";
 import type { ConsensusMessage, Verified } from "@/lib/protocol/chain/messages";
 import {

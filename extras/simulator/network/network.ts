@@ -3,13 +3,14 @@
  * data channels are reliable and ordered, but the protocol must not depend on that. links.ts decides which hosts are
  * linked.
  */
-import type { PeerId } from "@/lib/base/peer";
+
 import { drawFault } from "@/extras/simulator/faults/draws";
 import { withFalseRanges } from "@/extras/simulator/faults/falseRanges";
 import { type DelayKind, siteOf } from "@/extras/simulator/world/dials";
 import { put } from "@/extras/simulator/world/heap";
 import { exponential, logNormal, pareto, type Random, unit } from "@/extras/simulator/world/random";
 import { count, type Host, type Link, type World } from "@/extras/simulator/world/world";
+import type { PeerId } from "@/lib/base/peer";
 import { priorityOf, type WireMessage } from "@/lib/protocol/wire/message";
 import { enqueue, takesUplink } from "./uplink";
 import { byteSizeOf, throughWire } from "./wire";

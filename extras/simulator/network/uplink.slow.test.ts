@@ -1,11 +1,11 @@
 /** P19, S38: a table on thin uplinks, in virtual time. The gateway shares the uplink of the first validator. */
 import { expect, test } from "vitest";
-import { present } from "@/lib/base/assert";
 import { submitTo } from "@/extras/simulator/hosts/load";
 import { createWorld } from "@/extras/simulator/world/build";
 import { calmDials } from "@/extras/simulator/world/dials";
 import { happen } from "@/extras/simulator/world/events";
 import { peekMs, take } from "@/extras/simulator/world/heap";
+import { present } from "@/lib/base/assert";
 import { PRESETS, unboundedParams } from "@/lib/protocol/chain/params";
 
 /** 10 Mbit/s, in bytes per millisecond. */

@@ -1,7 +1,8 @@
 /** Encodes and decodes messages between hosts, and estimates their size. */
-import { AssertionError } from "@/lib/base/assert";
+
 import { Violation } from "@/extras/simulator/oracle/state";
 import { count, type Host, mark, type World } from "@/extras/simulator/world/world";
+import { AssertionError } from "@/lib/base/assert";
 import type { ChainConfig } from "@/lib/protocol/chain/genesis";
 import { type Wire, wireOf } from "@/lib/protocol/wire/codec";
 import { MESSAGE_BYTES_MAX } from "@/lib/protocol/wire/limits";

@@ -1,9 +1,10 @@
 /** S32: a correct node sends nothing of the chain to a peer that may not read (P42). */
-import type { PeerId } from "@/lib/base/peer";
+
 import { provenKeyOf } from "@/extras/simulator/hosts/submitters";
 import { indexOfPeer } from "@/extras/simulator/network/network";
 import { signerOf } from "@/extras/simulator/world/keys";
 import { type Host, mark, type World } from "@/extras/simulator/world/world";
+import type { PeerId } from "@/lib/base/peer";
 import type { Height } from "@/lib/protocol/chain/ids";
 import type { WireMessage } from "@/lib/protocol/wire/message";
 import { latestSet, setOf } from "./setBooks";

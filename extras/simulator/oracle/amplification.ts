@@ -1,8 +1,9 @@
 /** S37: no peer can make a correct host flood its other peers, or use up the host's message allowance there (P23). */
-import { fullBucket, spend, type TokenRate } from "@/lib/base/tokenBucket";
+
 import { indexOfPeer } from "@/extras/simulator/network/network";
 import { instantOf } from "@/extras/simulator/world/clock";
 import { type Delivery, type Host, isCorrect, mark, type World } from "@/extras/simulator/world/world";
+import { fullBucket, spend, type TokenRate } from "@/lib/base/tokenBucket";
 import type { NodeEffect } from "@/lib/validator/machine/state/effect";
 import { fail, hostBook } from "./state";
 

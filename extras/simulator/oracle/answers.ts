@@ -5,8 +5,9 @@
  * no more for one block than a validator can need. S19: a validator keeps a block until its own shares and the answers of
  * a quorum are final.
  */
-import { toHex } from "@/lib/base/bytes";
+
 import { type Host, isCorrect, mark, type World } from "@/extras/simulator/world/world";
+import { toHex } from "@/lib/base/bytes";
 import type { Height, TxId } from "@/lib/protocol/chain/ids";
 import { type Transaction, txIdsOf } from "@/lib/protocol/chain/transaction";
 import type { OpenerBlock } from "@/lib/protocol/envelope/opener";

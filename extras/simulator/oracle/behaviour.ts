@@ -4,8 +4,8 @@
  * ends idle mode (P14), and that the Status of a recovering peer does not count towards a recovery (P17).
  */
 
-import type { PeerId } from "@/lib/base/peer";
 import { type Host, mark, type World } from "@/extras/simulator/world/world";
+import type { PeerId } from "@/lib/base/peer";
 import type { Status } from "@/lib/protocol/chain/status";
 import type { NodeEffect, NodeInput } from "@/lib/validator/machine/state/effect";
 import { setOf } from "./setBooks";

@@ -2,9 +2,10 @@
  * S4: a certificate has signatures of a quorum of distinct members over exactly its content. S6: no round is both
  * nullified and final. S1: no round has certificates for two blocks.
  */
-import { fromHex, toHex } from "@/lib/base/bytes";
+
 import { cryptoOf, signerOf } from "@/extras/simulator/world/keys";
 import { mark, type World } from "@/extras/simulator/world/world";
+import { fromHex, toHex } from "@/lib/base/bytes";
 import type { Certificate } from "@/lib/protocol/chain/certificate";
 import { bitsIn, quorumOf, votedBytes } from "./ownCodec";
 import { faultyAt, keyAt, sizeAt } from "./setBooks";

@@ -3,10 +3,10 @@
  * proposer is the one of the oracle's own draw, and its time and log are valid. window.ts checks repeated IDs.
  */
 
-import { toHex } from "@/lib/base/bytes";
 import { finalIn } from "@/extras/simulator/hosts/finals";
 import { EPOCH_MS } from "@/extras/simulator/world/clock";
 import { count, type Host, isCorrect, mark, type World } from "@/extras/simulator/world/world";
+import { toHex } from "@/lib/base/bytes";
 import type { Header } from "@/lib/protocol/chain/header";
 import type { BlockId, TxId } from "@/lib/protocol/chain/ids";
 import type { NodeNote } from "@/lib/validator/machine/state/effect";

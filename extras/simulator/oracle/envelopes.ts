@@ -7,9 +7,10 @@
  * S3: a block has at most `sealedMax` envelopes, and none if it changes the set. A validator attests a change only if its
  * own shares are final, or are in that block.
  */
-import { type Bytes, equalBytes, toHex } from "@/lib/base/bytes";
+
 import { identityOf } from "@/extras/simulator/world/keys";
 import { type Host, mark, type World } from "@/extras/simulator/world/world";
+import { type Bytes, equalBytes, toHex } from "@/lib/base/bytes";
 import type { SetHash, TxId } from "@/lib/protocol/chain/ids";
 import { type Transaction, txIdOf } from "@/lib/protocol/chain/transaction";
 import type { SlotMessage, Unsigned } from "@/lib/protocol/chain/votes";

@@ -1,9 +1,9 @@
 import { expect, test } from "vitest";
-import { present } from "@/lib/base/assert";
 import { play } from "@/extras/simulator/run";
 import { createWorld } from "@/extras/simulator/world/build";
 import { calmDials } from "@/extras/simulator/world/dials";
 import { signerOf } from "@/extras/simulator/world/keys";
+import { present } from "@/lib/base/assert";
 import { PRESETS } from "@/lib/protocol/chain/params";
 import { judgeKnowledge } from "./evidence";
 

@@ -4,10 +4,10 @@
  * evidence.
  */
 
-import type { PeerId } from "@/lib/base/peer";
 import { indexOfPeer } from "@/extras/simulator/network/network";
 import { keyIndexOf, signerOf } from "@/extras/simulator/world/keys";
 import { type Host, isCorrect, mark, type World } from "@/extras/simulator/world/world";
+import type { PeerId } from "@/lib/base/peer";
 import type { Evidence } from "@/lib/protocol/chain/evidence";
 import { isChanging } from "@/lib/protocol/chain/genesis";
 import type { Height, Seat } from "@/lib/protocol/chain/ids";

@@ -1,8 +1,8 @@
 /** S8, S16: altered gossip exempts only the transactions that it lies about. */
 import { expect, test } from "vitest";
-import { present } from "@/lib/base/assert";
 import { createWorld } from "@/extras/simulator/world/build";
 import { calmDials } from "@/extras/simulator/world/dials";
+import { present } from "@/lib/base/assert";
 import { PRESETS } from "@/lib/protocol/chain/params";
 import { txIdOf } from "@/lib/protocol/chain/transaction";
 import type { TransactionsMessage } from "@/lib/protocol/wire/message";

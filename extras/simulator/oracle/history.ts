@@ -3,9 +3,10 @@
  * log equals the final log. L7: after healing, no block stays missing, damaged or unprovable at a correct host while a
  * correct peer can serve that block.
  */
-import { equalBytes, fromHex } from "@/lib/base/bytes";
+
 import { cryptoOf, signerOf } from "@/extras/simulator/world/keys";
 import { type Host, isCorrect, mark, type World } from "@/extras/simulator/world/world";
+import { equalBytes, fromHex } from "@/lib/base/bytes";
 import type { Height, TxId } from "@/lib/protocol/chain/ids";
 import { txIdsOf } from "@/lib/protocol/chain/transaction";
 import type { FinalBlock } from "@/lib/validator/records/blocks";

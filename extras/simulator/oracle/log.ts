@@ -2,8 +2,9 @@
  * S7: the log roots in headers equal those of a naive implementation, and so do the proofs made from stored tiles.
  * Proofs hold for their transaction and no other, and earlier logs are consistent with later ones (P21).
  */
-import { type Bytes, equalBytes, toHex } from "@/lib/base/bytes";
+
 import { type Host, isCorrect, type World } from "@/extras/simulator/world/world";
+import { type Bytes, equalBytes, toHex } from "@/lib/base/bytes";
 import { assembleProof, planConsistency, planInclusion } from "@/lib/protocol/merkle/proof";
 import { readNode, tileOf } from "@/lib/protocol/merkle/tiles";
 import { verifyConsistency, verifyInclusion } from "@/lib/protocol/merkle/verify";

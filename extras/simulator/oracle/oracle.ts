@@ -5,8 +5,8 @@
  * its own file in this folder.
  */
 
-import type { PeerId } from "@/lib/base/peer";
 import { type Host, isCorrect, mark, type World } from "@/extras/simulator/world/world";
+import type { PeerId } from "@/lib/base/peer";
 import type { Rejection } from "@/lib/protocol/chain/rejection";
 import type { SlotMessage } from "@/lib/protocol/chain/votes";
 import type { StandDownReason } from "@/lib/protocol/consensus/effect";

@@ -2,9 +2,10 @@
  * The oracle's own implementation of quorums, encodings and the draw. It shares no code with lib/protocol/chain or
  * lib/protocol/consensus, so that a mistake there does not hide here.
  */
-import { type Bytes, concatBytes, fromHex, toHex } from "@/lib/base/bytes";
+
 import { cryptoOf, drawerOf } from "@/extras/simulator/world/keys";
 import type { World } from "@/extras/simulator/world/world";
+import { type Bytes, concatBytes, fromHex, toHex } from "@/lib/base/bytes";
 import type { Header } from "@/lib/protocol/chain/header";
 import type { Height, Round, Seat } from "@/lib/protocol/chain/ids";
 import { ascii, sha256 } from "@/lib/protocol/crypto/hash";

@@ -1,10 +1,10 @@
 /** If a validator fails one of its own assertions, the result of the run is still the same on every machine (S12). */
 import { expect, test, vi } from "vitest";
-import { AssertionError } from "@/lib/base/assert";
 import { run } from "@/extras/simulator/run";
 import { replay, traceOfFailure } from "@/extras/simulator/traces/traceFile";
 import { calmDials } from "@/extras/simulator/world/dials";
 import type { happen } from "@/extras/simulator/world/events";
+import { AssertionError } from "@/lib/base/assert";
 import { PRESETS } from "@/lib/protocol/chain/params";
 
 vi.mock("@/extras/simulator/world/events", async (original) => {

@@ -1,9 +1,9 @@
 /** S8: what the oracle demands of a host's disk when the host answers a submission. */
 import { expect, test } from "vitest";
-import { present } from "@/lib/base/assert";
 import { play } from "@/extras/simulator/run";
 import { createWorld } from "@/extras/simulator/world/build";
 import { calmDials } from "@/extras/simulator/world/dials";
+import { present } from "@/lib/base/assert";
 import type { TxId } from "@/lib/protocol/chain/ids";
 import { PRESETS } from "@/lib/protocol/chain/params";
 import { type Rejection, reject } from "@/lib/protocol/chain/rejection";

@@ -2,9 +2,10 @@
  * L6: a correct observer can prove every block to a client. It stores a valid finality certificate of the block, or of a
  * descendant that the same validator set decided, and the headers in between: at most 16, as in a receipt (P22, P30).
  */
-import { fromHex, toHex } from "@/lib/base/bytes";
+
 import { cryptoOf, signerOf } from "@/extras/simulator/world/keys";
 import { type Host, isCorrect, type World } from "@/extras/simulator/world/world";
+import { fromHex, toHex } from "@/lib/base/bytes";
 import type { Height } from "@/lib/protocol/chain/ids";
 import type { FinalBlock } from "@/lib/validator/records/blocks";
 import { idOfHeader, quorumOf, RECEIPT_HEADERS_MAX, votedBytes } from "./ownCodec";

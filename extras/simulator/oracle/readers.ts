@@ -5,10 +5,11 @@
  * void. This holds for readers that start at any height, and get any subset of the answers in any order.
  * L9: after healing, every envelope is resolved without waiting for the limit of 256 heights.
  */
-import { type Bytes, equalBytes } from "@/lib/base/bytes";
+
 import { primitivesOf } from "@/extras/simulator/world/primitives";
 import { chance, integer, pick, type Random, randomStream, shuffled } from "@/extras/simulator/world/random";
 import { count, mark, type World } from "@/extras/simulator/world/world";
+import { type Bytes, equalBytes } from "@/lib/base/bytes";
 import type { Height, TxId } from "@/lib/protocol/chain/ids";
 import type { Transaction } from "@/lib/protocol/chain/transaction";
 import {

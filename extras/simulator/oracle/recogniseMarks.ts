@@ -1,6 +1,7 @@
 /** Recognises the coverage goals of marks.ts in a host's notes, inputs and effects. */
-import { present } from "@/lib/base/assert";
+
 import { count, type Host, mark, type World } from "@/extras/simulator/world/world";
+import { present } from "@/lib/base/assert";
 import type { NodeEffect, NodeInput, NodeNote } from "@/lib/validator/machine/state/effect";
 import { slotKey } from "@/lib/validator/storage/keys";
 import type { Mark } from "./marks";

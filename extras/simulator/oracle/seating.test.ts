@@ -1,10 +1,10 @@
 /** S14: the vouches that the oracle credits to two tabs on one store. */
 import { expect, test } from "vitest";
-import { present } from "@/lib/base/assert";
 import { play } from "@/extras/simulator/run";
 import { createWorld } from "@/extras/simulator/world/build";
 import { calmDials } from "@/extras/simulator/world/dials";
 import { signerOf } from "@/extras/simulator/world/keys";
+import { present } from "@/lib/base/assert";
 import { PRESETS } from "@/lib/protocol/chain/params";
 import { noteDecision, noteSharedVouches, scopesOf } from "./seating";
 

@@ -5,9 +5,9 @@
  * a height whose set does not include it. S30: every host uses the parameters of that set, and the block before it stamps them.
  */
 
-import { toHex } from "@/lib/base/bytes";
 import { cryptoOf, isSimKey, keyIndexOf, signerOf } from "@/extras/simulator/world/keys";
 import { count, type Host, mark, type World } from "@/extras/simulator/world/world";
+import { toHex } from "@/lib/base/bytes";
 import type { ChainConfig } from "@/lib/protocol/chain/genesis";
 import type { Header } from "@/lib/protocol/chain/header";
 import type { Height, PublicKey } from "@/lib/protocol/chain/ids";

@@ -2,10 +2,11 @@
  * Records a run for the page to replay: the trace events of every host (lib/trace/trace), and the faults. Recording is
  * optional, because it takes longer than the run itself. The result is plain data.
  */
-import { present } from "@/lib/base/assert";
+
 import { byteSizeOf } from "@/extras/simulator/network/wire";
 import { instantOf } from "@/extras/simulator/world/clock";
 import type { Host, World } from "@/extras/simulator/world/world";
+import { present } from "@/lib/base/assert";
 import { forgetsOldIds } from "@/lib/protocol/chain/features";
 import { DEDUP_WINDOW_RANGE, type Params } from "@/lib/protocol/chain/params";
 import { listenersNeeded } from "@/lib/protocol/consensus/recovery/memory";

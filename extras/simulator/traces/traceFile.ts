@@ -3,13 +3,13 @@
  * its events (traceLines.ts). This module does no file I/O.
  */
 
+import { type Minimised, minimise } from "@/extras/simulator/campaigns/minimise";
+import { type RunResult, run } from "@/extras/simulator/run";
+import { calmDials, type Dials } from "@/extras/simulator/world/dials";
 import { toHex } from "@/lib/base/bytes";
 import { boundedJson, JSON_LIMITS, JsonOverLimit } from "@/lib/base/json";
 import { canonicalText } from "@/lib/base/plainText";
 import { err, ok, type Result } from "@/lib/base/result";
-import { type Minimised, minimise } from "@/extras/simulator/campaigns/minimise";
-import { type RunResult, run } from "@/extras/simulator/run";
-import { calmDials, type Dials } from "@/extras/simulator/world/dials";
 import { PRESETS } from "@/lib/protocol/chain/params";
 import { RULES_VERSION } from "@/lib/trace/rules";
 import { TRACE_VERSION, type TraceHeader, type TraceLine } from "./traceLines";

@@ -1,6 +1,5 @@
 /** Processes one event of the simulated world. */
 
-import { unreachable } from "@/lib/base/assert";
 import { breakLinks, clog, split } from "@/extras/simulator/faults/disturbances";
 import { sendJunk } from "@/extras/simulator/faults/envelopeJunk";
 import { flood, sendEnvelope } from "@/extras/simulator/faults/envelopeSenders";
@@ -35,6 +34,7 @@ import { runUplinks } from "@/extras/simulator/network/uplink";
 import { judgeAmplification } from "@/extras/simulator/oracle/amplification";
 import { countForgedGossip } from "@/extras/simulator/oracle/forgedGossip";
 import { recordLink } from "@/extras/simulator/traces/recording";
+import { unreachable } from "@/lib/base/assert";
 import { seatOf } from "@/lib/protocol/chain/genesis";
 import { isLarge } from "@/lib/protocol/chain/traffic";
 import { isIntroduction } from "@/lib/protocol/wire/message";

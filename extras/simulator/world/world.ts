@@ -3,12 +3,12 @@
  * world can be copied (copy.ts), and therefore rewound and forked. events.ts processes one event at a time.
  */
 
-import type { Bytes } from "@/lib/base/bytes";
-import type { PeerId } from "@/lib/base/peer";
 import type { FaultName, ObserverFault } from "@/extras/simulator/faults/faultNames";
 import type { Mark } from "@/extras/simulator/oracle/marks";
 import type { Oracle } from "@/extras/simulator/oracle/state";
 import type { Recording } from "@/extras/simulator/traces/traceLines";
+import type { Bytes } from "@/lib/base/bytes";
+import type { PeerId } from "@/lib/base/peer";
 import type { Fork } from "@/lib/protocol/chain/certificate";
 import type { Checkpoint } from "@/lib/protocol/chain/checkpoint";
 import type { ChainConfig } from "@/lib/protocol/chain/genesis";

@@ -6,8 +6,8 @@
 import { createHash } from "node:crypto";
 import { existsSync, readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { join, relative, resolve, sep } from "node:path";
-import { IS_PACKAGE, NO_ENV_FILES, QUIET_ENV, ROOT, run, toolEntry } from "@/lib/cli/tools";
 import { removeFileSync } from "@/lib/base/files/rename";
+import { IS_PACKAGE, NO_ENV_FILES, QUIET_ENV, ROOT, run, toolEntry } from "@/lib/cli/tools";
 import { addEarlierParts, keepParts } from "./parts";
 import { copyReleasedManual } from "./releasedManual";
 
@@ -18,6 +18,7 @@ const STAMP = join(NEXT, "roundtable-sources");
 const SOURCES = [
   "app",
   "components",
+  "extras",
   "lib",
   "public",
   "tools/build",

@@ -10,11 +10,11 @@ import { join } from "node:path";
 import { promisify } from "node:util";
 import { Parser } from "tar";
 import { afterAll, expect, test } from "vitest";
+import { suiteFolder } from "@/lib/base/files/testing/folders";
 import { installCommands, npxCommand } from "@/lib/base/npmCommands";
 import { launcherOf } from "@/lib/cli/launcher";
-import { suiteFolder } from "@/lib/base/files/testing/folders";
-import { type Offers, offerPackages, type PackageName, packagePath } from "@/lib/server/front/packages";
 import { listenLocally } from "@/lib/network/testing/loopback";
+import { type Offers, offerPackages, type PackageName, packagePath } from "@/lib/server/front/packages";
 import { type Contents, LIST, readOffers } from "./offers";
 
 const home = suiteFolder();

@@ -4,8 +4,8 @@
  */
 import { existsSync, mkdirSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
-import { copyTree } from "@/lib/cli/copyTree";
 import { removeTreeSync } from "@/lib/base/files/rename";
+import { copyTree } from "@/lib/cli/copyTree";
 
 /** How many builds' files are served, including the current build. Each takes about 4 MB. */
 export const BUILDS_MAX = 4;

@@ -5,8 +5,8 @@
 import { spawnSync } from "node:child_process";
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { VERSION } from "@/lib/base/version";
 import { writeDurablySync } from "@/lib/base/files/durable";
+import { VERSION } from "@/lib/base/version";
 import { MANUAL_PATHS, type ManualFiles, readManualFiles } from "@/lib/server/published/files";
 
 export const COPY = ".released-manual.json";

@@ -5,11 +5,11 @@ import type { AddressInfo } from "node:net";
 import { isLoopback } from "@/lib/base/loopback";
 import { NO_PLUG_AND_PLAY } from "@/lib/base/npmCommands";
 import { err, ok, type Result } from "@/lib/base/result";
+import { exemptFromProxy } from "@/lib/cli/proxyAgent";
 import { withVariable } from "@/lib/cli/shellHints";
 import { typed } from "@/lib/cli/tools";
 import { isEveryInterface, originOfAddress } from "@/lib/server/http/reach";
 import { DEVELOPMENT_OPTIONS, FRONT_OPTIONS } from "@/lib/server/http/serverOptions";
-import { exemptFromProxy } from "@/lib/cli/proxyAgent";
 import { isTakenLocally } from "./localPort";
 
 export interface Listening {

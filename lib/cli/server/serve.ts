@@ -5,14 +5,14 @@ import { resolve } from "node:path";
 import { buildBundle, isBundleFresh } from "@/lib/cli/build/bundle";
 import { openOffers, publishedManual } from "@/lib/cli/build/offers";
 import { IS_PACKAGE, NO_ENV_FILES, ROOT } from "@/lib/cli/tools";
-import { trackResponses, waitUpTo } from "@/lib/server/http/openResponses";
 import { answerApi, isForApi } from "@/lib/server/front/api";
 import { type AnswerFile, createFiles } from "@/lib/server/front/files";
 import { createFront, type FrontDeps, type Handle } from "@/lib/server/front/front";
 import { offerPackages } from "@/lib/server/front/packages";
+import { trackResponses, waitUpTo } from "@/lib/server/http/openResponses";
 import { routes } from "@/lib/server/instance";
-import { closeReader } from "@/lib/server/streams/stream";
 import { setManualSource } from "@/lib/server/published/files";
+import { closeReader } from "@/lib/server/streams/stream";
 import { answerNotYet, type Listening } from "./listen";
 import { hidingAddedFiles } from "./publicFiles";
 

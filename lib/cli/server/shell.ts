@@ -4,8 +4,8 @@
  */
 import { once } from "node:events";
 import { setInterval } from "node:timers/promises";
-import { OWNED_VARIABLE } from "@/lib/base/owned";
 import { PROCESSES } from "@/lib/base/files/processes";
+import { OWNED_VARIABLE } from "@/lib/base/owned";
 
 /** The shell in which npm runs this process; undefined if npm did not start it. */
 const SHELL_PID = process.env.npm_lifecycle_event === undefined ? undefined : process.ppid;

@@ -1,10 +1,11 @@
 /** A command that uses each of the product's HTTP clients for each origin in its arguments, and prints the outcomes as JSON. */
+
+import { httpCall } from "@/extras/bridge/l1/call";
+import { createServerFetch } from "@/extras/headless/serverFetch";
+import { exchange } from "@/extras/sdk/http";
 import { messageOf } from "@/lib/base/messageOf";
 import { ok } from "@/lib/base/result";
-import { httpCall } from "@/extras/bridge/l1/call";
 import { runCommand } from "@/lib/cli/command";
-import { exchange } from "@/extras/sdk/http";
-import { createServerFetch } from "@/extras/headless/serverFetch";
 
 const CLIENTS: Record<string, (origin: string) => Promise<unknown>> = {
   l1: (origin) => httpCall(origin)("eth_chainId"),

@@ -5,13 +5,13 @@ import { Readable } from "node:stream";
 import { text } from "node:stream/consumers";
 import { pipeline } from "node:stream/promises";
 import type { ReadableStream } from "node:stream/web";
-import { createHub } from "@/lib/server/hub";
-import { createRoutes } from "@/lib/server/routes";
-import { type ApiClient, clientOf } from "@/lib/server/testing/serverFixtures";
 import { createSignalChecks } from "@/lib/network/signaling/checks";
 import { readIceServers } from "@/lib/network/signaling/ice";
 import { GENESIS_HEADER } from "@/lib/network/signaling/presence";
 import { freePorts } from "@/lib/network/testing/freePorts";
+import { createHub } from "@/lib/server/hub";
+import { createRoutes } from "@/lib/server/routes";
+import { type ApiClient, clientOf } from "@/lib/server/testing/serverFixtures";
 
 export interface SignalingServer extends Pick<ApiClient, "room" | "join"> {
   readonly url: string;

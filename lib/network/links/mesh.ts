@@ -5,9 +5,9 @@
 import { unreachable } from "@/lib/base/assert";
 import type { Bytes } from "@/lib/base/bytes";
 import { createListeners } from "@/lib/base/listeners";
+import type { NodeToMesh } from "@/lib/network/meshPort";
 import type { SessionId } from "@/lib/network/signaling/fields";
 import { sayMistake } from "@/lib/network/signaling/isolate";
-import type { NodeToMesh } from "@/lib/network/meshPort";
 import type { PeersDeps } from "./peerSet";
 import { createPeers, type Peers } from "./peers";
 import type { MeshEvent } from "./ports";

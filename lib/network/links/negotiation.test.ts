@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { ANSWER_MS } from "@/lib/network/signaling/signalingOutbox";
 import { PULSE_MS } from "@/lib/network/meshPort";
+import { ANSWER_MS } from "@/lib/network/signaling/signalingOutbox";
 import { CONNECT_MS, createNegotiation } from "./negotiation";
 import { encryptedBody } from "./sdp";
 

@@ -4,8 +4,9 @@
  * connection takes a good part of a second of processor time. Whoever refuses a connection does not answer either. There
  * are no timers: timeouts are checked in `tick`.
  */
-import { ANSWER_MS } from "@/lib/network/signaling/signalingOutbox";
+
 import { PULSE_MS } from "@/lib/network/meshPort";
+import { ANSWER_MS } from "@/lib/network/signaling/signalingOutbox";
 import type { LinkDownCode } from "@/lib/trace/linkFacts";
 import type { Role } from "./handshake";
 import type { Link } from "./ports";

@@ -5,8 +5,8 @@
  */
 import { assert } from "@/lib/base/assert";
 import type { Bytes } from "@/lib/base/bytes";
-import type { SessionId } from "@/lib/network/signaling/fields";
 import type { LinkDownReason, Traffic } from "@/lib/network/meshPort";
+import type { SessionId } from "@/lib/network/signaling/fields";
 import type { LinkDownCode, LinkStats } from "@/lib/trace/linkFacts";
 import type { DataPath, OpenData } from "./dataPath";
 import { BUFFER_HIGH_BYTES, decodeFrame, encodeFrame, type Frame, NONCE_BYTES } from "./frames";

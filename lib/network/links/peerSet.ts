@@ -5,9 +5,9 @@
 import type { Bytes } from "@/lib/base/bytes";
 import type { PeerId } from "@/lib/base/peer";
 import { fullBucket, type TokenBucket } from "@/lib/base/tokenBucket";
+import type { Readers } from "@/lib/network/meshPort";
 import type { SessionId } from "@/lib/network/signaling/fields";
 import type { Presence } from "@/lib/network/signaling/presence";
-import type { Readers } from "@/lib/network/meshPort";
 import type { PublicKey } from "@/lib/protocol/chain/ids";
 import type { SubmitterProof } from "@/lib/protocol/chain/submitter";
 import type { ChannelHalf } from "@/lib/protocol/crypto/encryptedChannel";

@@ -5,8 +5,8 @@
  */
 import type { Bytes } from "@/lib/base/bytes";
 import type { PeerId } from "@/lib/base/peer";
-import type { SessionId } from "@/lib/network/signaling/fields";
 import type { LinkDownReason, PeersTraffic, Readers } from "@/lib/network/meshPort";
+import type { SessionId } from "@/lib/network/signaling/fields";
 import type { PublicKey } from "@/lib/protocol/chain/ids";
 import type { LinkStats } from "@/lib/trace/linkFacts";
 import { admitUnknownPeer, announceOn, forgetEarly, onDialMessage, poke, tellAddresses, type Verdict } from "./calls";

@@ -3,10 +3,10 @@
  * signaling, keys, clock, entropy; and the events it emits. The protocol between mesh and worker is lib/network/meshPort.ts.
  */
 import type { Bytes } from "@/lib/base/bytes";
+import type { DataChannel, LinkDownReason, MeshToNode } from "@/lib/network/meshPort";
 import type { DialMessage, DialMessageKind } from "@/lib/network/signaling/dialMessage";
 import type { SessionId } from "@/lib/network/signaling/fields";
 import type { Presence } from "@/lib/network/signaling/presence";
-import type { DataChannel, LinkDownReason, MeshToNode } from "@/lib/network/meshPort";
 import type { NetworkId, PublicKey } from "@/lib/protocol/chain/ids";
 import type { CheckedSignal, LinkSignalKind } from "./sdp";
 

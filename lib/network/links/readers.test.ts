@@ -1,8 +1,8 @@
 /** P42: who gets links on a table with readers. */
 import { expect, test } from "vitest";
 import type { Bytes } from "@/lib/base/bytes";
-import { ROOM_OBSERVERS_MAX } from "@/lib/network/signaling/fields";
 import type { Readers } from "@/lib/network/meshPort";
+import { ROOM_OBSERVERS_MAX } from "@/lib/network/signaling/fields";
 import { GRACE_MS, TURNED_AWAY_MS } from "./readers";
 import {
   createMemoryTable,

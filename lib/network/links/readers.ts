@@ -4,8 +4,8 @@
  */
 import { fromHex, toHex } from "@/lib/base/bytes";
 import { dropOldest } from "@/lib/base/recent";
-import { ROOM_SESSIONS_MAX } from "@/lib/network/signaling/fields";
 import type { Readers } from "@/lib/network/meshPort";
+import { ROOM_SESSIONS_MAX } from "@/lib/network/signaling/fields";
 import type { PublicKey } from "@/lib/protocol/chain/ids";
 import { quorum } from "@/lib/protocol/chain/quorum";
 import { type SubmitterProof, submitterBytes } from "@/lib/protocol/chain/submitter";

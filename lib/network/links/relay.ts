@@ -3,7 +3,6 @@
  * reading them. Messages of one task go as one batch, with their buffers transferred.
  */
 import type { PeerId } from "@/lib/base/peer";
-import { isolate } from "@/lib/network/signaling/isolate";
 import {
   CREDIT_BYTES_MIN,
   createBatcher,
@@ -11,6 +10,7 @@ import {
   type MeshBatchPort,
   type MeshToNode,
 } from "@/lib/network/meshPort";
+import { isolate } from "@/lib/network/signaling/isolate";
 import type { Mesh } from "./mesh";
 import type { MeshEvent } from "./ports";
 

@@ -4,9 +4,9 @@
  * table, and stop the table by falling asleep. A neighbour passes on what it cannot read, and does so for seats only.
  */
 import { type Bytes, concatBytes, fromHex, toHex } from "@/lib/base/bytes";
+import { PULSE_MS } from "@/lib/network/meshPort";
 import type { SessionId } from "@/lib/network/signaling/fields";
 import { ROUTE } from "@/lib/network/signaling/relayPacket";
-import { PULSE_MS } from "@/lib/network/meshPort";
 import { createEncryptedLink, type EncryptedLink, type Ways } from "./encryptedLink";
 import { introductionOf } from "./introductions";
 import { type Connection, connectionsTo, isLinked, isSeat, isSound, liveConnections, type PeerSet } from "./peerSet";

@@ -206,3 +206,8 @@ export interface AliveResponse {
 /** Encodes a value for sending; a decoded genesis or record becomes its canonical encoding. */
 export const toJson = <S extends z.core.$ZodType>(schema: S, value: z.core.output<S>): z.core.input<S> =>
   z.encode(schema, value);
+
+/** The endpoint through which pages and tests control a devnet. Other servers do not have it. */
+export const CONTROL_PATH = "/api/devnet";
+/** Room for the largest transaction that any table accepts, 256 KiB, as hexadecimal digits. */
+export const CONTROL_BYTES_MAX = 640 * 1024;

@@ -7,9 +7,9 @@ import type { TxId } from "@/lib/protocol/chain/ids";
 import type { Params } from "@/lib/protocol/chain/params";
 import { changeIn } from "@/lib/protocol/chain/seatChange";
 import type { Transaction } from "@/lib/protocol/chain/transaction";
+import { lineOf, payloadText } from "@/lib/trace/selectors/payload";
 import type { View } from "@/lib/trace/view";
 import { sealingAt, sealingLabel } from "./envelopeWords";
-import { lineOf, payloadText } from "@/lib/trace/selectors/payload";
 
 /** The most places that a row has. */
 const ROW_PLACES = 10;

@@ -3,12 +3,12 @@
 import { countOf } from "@/lib/base/words";
 import { REASON } from "@/lib/protocol/chain/votes";
 import { changesBetween } from "@/lib/trace/paramChanges";
-import type { TraceEvent, TxStatus } from "@/lib/trace/trace";
-import type { View } from "@/lib/trace/view";
-import { changeLine } from "./amendmentWords";
 import { faultWords, HEALED_WORDS } from "@/lib/trace/selectors/faultWords";
 import { shortHash } from "@/lib/trace/selectors/hashes";
 import { calledIn } from "@/lib/trace/selectors/names";
+import type { TraceEvent, TxStatus } from "@/lib/trace/trace";
+import type { View } from "@/lib/trace/view";
+import { changeLine } from "./amendmentWords";
 import { isExpired } from "./txWords";
 
 export type EventSign =

@@ -1,9 +1,9 @@
 import { expect, test } from "vitest";
 import { present } from "@/lib/base/assert";
 import { hexId } from "@/lib/protocol/chain/testing/samples";
+import { failureOf } from "@/lib/trace/selectors/failure";
 import { block, counted, drawn, entered, heard, proposed, viewOf } from "@/lib/trace/testing/samples";
 import type { TraceFact } from "@/lib/trace/trace";
-import { failureOf } from "@/lib/trace/selectors/failure";
 import { failureStory, unseenFailureWords } from "./failureStory";
 
 const givenUp = (reason: 1 | 2 | 5) => [

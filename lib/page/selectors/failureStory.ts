@@ -2,11 +2,11 @@
 
 import { countOf } from "@/lib/base/words";
 import { hasTimedOut, presentRound } from "@/lib/trace/phase";
-import type { View } from "@/lib/trace/view";
 import { failureOf } from "@/lib/trace/selectors/failure";
 import { atStart } from "@/lib/trace/selectors/names";
 import { asOf } from "@/lib/trace/selectors/pastSeats";
 import { lastFailed, seatName, skippedAt } from "@/lib/trace/selectors/rounds";
+import type { View } from "@/lib/trace/view";
 
 export interface FailureStory {
   readonly height: number;

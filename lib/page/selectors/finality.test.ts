@@ -1,6 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { STARTED_MS } from "@/lib/protocol/chain/testing/samples";
 import { currentRound, phaseOf } from "@/lib/trace/phase";
+import { linkOf, seatSummaries } from "@/lib/trace/selectors/seatSummary";
 import {
   attestedByQuorum,
   block,
@@ -12,7 +13,6 @@ import {
   viewOf,
 } from "@/lib/trace/testing/samples";
 import { blockWords, tryWords } from "./finality";
-import { linkOf, seatSummaries } from "@/lib/trace/selectors/seatSummary";
 
 describe("a block's finality", () => {
   test("names its try in one form", () => {

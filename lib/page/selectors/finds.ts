@@ -4,8 +4,8 @@
  */
 import { hexIn, numberIn } from "@/lib/base/pasted";
 import type { TxId } from "@/lib/protocol/chain/ids";
-import type { View } from "@/lib/trace/view";
 import { nameParts } from "@/lib/trace/selectors/names";
+import type { View } from "@/lib/trace/view";
 import { matcherOf } from "./textMatch";
 
 export type SearchResult =

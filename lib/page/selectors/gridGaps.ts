@@ -2,10 +2,11 @@
  * Explains the cells of the Rounds grid in which a vote is missing. A quorum needs only some of the votes, so a missing
  * vote may be not needed, or part of a gap in which its validator had stopped. If this tab cannot tell, the cell stays empty.
  */
-import type { View } from "@/lib/trace/view";
+
 import { failureOf } from "@/lib/trace/selectors/failure";
-import type { GridRow } from "./gridRows";
 import { failedRounds } from "@/lib/trace/selectors/rounds";
+import type { View } from "@/lib/trace/view";
+import type { GridRow } from "./gridRows";
 import type { Column, Mark } from "./roundsGrid";
 
 /** The heights `from` to `to`, both inclusive. */

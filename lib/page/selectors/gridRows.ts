@@ -1,7 +1,14 @@
 /** The rows of the Rounds grid: each validator, and since when it has not voted. */
+
+import {
+  LINK_WORDS,
+  type SeatSummary,
+  type ServerPresence,
+  seatSummaries,
+  takesPart,
+} from "@/lib/trace/selectors/seatSummary";
 import type { View } from "@/lib/trace/view";
 import { lastVoteOf, missedSince, stoppedSince } from "./roundsGrid";
-import { LINK_WORDS, type SeatSummary, type ServerPresence, seatSummaries, takesPart } from "@/lib/trace/selectors/seatSummary";
 
 interface Control {
   readonly seat: number;

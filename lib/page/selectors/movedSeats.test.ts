@@ -1,11 +1,11 @@
 import { expect, test } from "vitest";
 import { keyOf } from "@/lib/protocol/chain/testing/samples";
 import { createHistory } from "@/lib/trace/history";
+import { seatSummaries } from "@/lib/trace/selectors/seatSummary";
 import { block, counted, entered, tableOf, viewOf } from "@/lib/trace/testing/samples";
 import { numbered } from "@/lib/trace/testing/testFacts";
 import type { TraceFact } from "@/lib/trace/trace";
 import { missedSince, stoppedSince } from "./roundsGrid";
-import { seatSummaries } from "@/lib/trace/selectors/seatSummary";
 import { silencesOf } from "./silences";
 import { timelineOf } from "./timeline";
 

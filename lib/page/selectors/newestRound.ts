@@ -1,7 +1,7 @@
 /** The round that Freeze holds. */
 import { currentRound, hasTimedOut } from "@/lib/trace/phase";
-import type { View } from "@/lib/trace/view";
 import { lastFailed } from "@/lib/trace/selectors/rounds";
+import type { View } from "@/lib/trace/view";
 
 /**
  * A round that cannot end, or else the newest finished round. The steps of a failed round include the round that replaced it, so a

@@ -2,10 +2,10 @@
 import { countOf } from "@/lib/base/words";
 import type { Withheld } from "@/lib/trace/fault";
 import { currentRound } from "@/lib/trace/phase";
-import type { RoundView, View, VoteView } from "@/lib/trace/view";
 import { asOf } from "@/lib/trace/selectors/pastSeats";
-import type { Stage } from "./roundSteps";
 import { seatName, tallyOf } from "@/lib/trace/selectors/rounds";
+import type { RoundView, View, VoteView } from "@/lib/trace/view";
+import type { Stage } from "./roundSteps";
 
 export interface OwnPart {
   readonly text: string;

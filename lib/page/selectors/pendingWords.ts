@@ -1,7 +1,7 @@
 /** What the Mempool view says of the block after the last one in the store. */
 import { isCatchingUp, presentRound } from "@/lib/trace/phase";
-import type { View } from "@/lib/trace/view";
 import { tallyOf } from "@/lib/trace/selectors/rounds";
+import type { View } from "@/lib/trace/view";
 
 export function pendingWords(view: View): string {
   // The newest blocks stand beside it: the table has decided it long ago.

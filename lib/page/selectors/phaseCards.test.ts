@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
+import { shownRound } from "@/lib/trace/selectors/shownRound";
 import { block, counted, drawn, entered, proposed, viewOf } from "@/lib/trace/testing/samples";
 import type { TraceFact } from "@/lib/trace/trace";
 import { phaseCards } from "./phaseCards";
-import { shownRound } from "@/lib/trace/selectors/shownRound";
 
 function cardsAfter(lingers: boolean, ...facts: TraceFact[]) {
   const view = viewOf([entered(), drawn(2), ...facts]);

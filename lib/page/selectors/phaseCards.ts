@@ -1,10 +1,10 @@
 /** What the five cards of the Learn view say. They describe the same round as the sentences above them. */
 import { mayMissDraw, type Phase, skippedNow } from "@/lib/trace/phase";
-import type { View, VoteView } from "@/lib/trace/view";
 import { failureOf } from "@/lib/trace/selectors/failure";
 import { asOf } from "@/lib/trace/selectors/pastSeats";
 import { isFailure, seatName, tallyOf } from "@/lib/trace/selectors/rounds";
 import { roundsBefore, type ShownRound } from "@/lib/trace/selectors/shownRound";
+import type { View, VoteView } from "@/lib/trace/view";
 
 export interface PhaseCards {
   /** Where the shown round stands; null if it has failed, is skipped or is unknown. */

@@ -1,7 +1,14 @@
 /** The validators that are voting, and whether the table has a quorum, as far as this tab can tell. */
 import { currentRound, hasLeft, hasOnlyOldNews, hasTimedOut, presentUnknown } from "@/lib/trace/phase";
+import {
+  isShort,
+  linkOf,
+  onlineOf,
+  type SeatLink,
+  type ServerPresence,
+  takesPart,
+} from "@/lib/trace/selectors/seatSummary";
 import type { View } from "@/lib/trace/view";
-import { isShort, linkOf, onlineOf, type SeatLink, type ServerPresence, takesPart } from "@/lib/trace/selectors/seatSummary";
 
 export interface Attendance extends ServerPresence {
   readonly view: View;

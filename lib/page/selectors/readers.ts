@@ -1,8 +1,8 @@
 /** P42: which keys may read a table with readers, and which peers ask to. */
 import type { PublicKey } from "@/lib/protocol/chain/ids";
-import type { View } from "@/lib/trace/view";
 import { nameParts } from "@/lib/trace/selectors/names";
 import type { ServerPresence } from "@/lib/trace/selectors/seatSummary";
+import type { View } from "@/lib/trace/view";
 
 export function isListedReader({ table }: Pick<View, "table">, key: PublicKey | null | undefined): boolean {
   const { readers, submitters = [] } = table?.params ?? {};

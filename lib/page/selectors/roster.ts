@@ -4,9 +4,15 @@
  */
 import { countOf } from "@/lib/base/words";
 import { hasLeft, hasOnlyOldNews, isCatchingUp, presentRound } from "@/lib/trace/phase";
+import {
+  LINK_WORDS,
+  type SeatSummary,
+  type ServerPresence,
+  seatSummaries,
+  THROUGH_SERVER_WORDS,
+} from "@/lib/trace/selectors/seatSummary";
 import type { View } from "@/lib/trace/view";
 import type { Voting } from "./quorum";
-import { LINK_WORDS, type SeatSummary, type ServerPresence, seatSummaries, THROUGH_SERVER_WORDS } from "@/lib/trace/selectors/seatSummary";
 
 export interface SeatRow {
   readonly seat: number;

@@ -2,15 +2,15 @@
 import { countOf, withSeat } from "@/lib/base/words";
 import type { ActiveFault } from "@/lib/trace/fault";
 import { currentRound, hasTimedOut } from "@/lib/trace/phase";
-import type { TraceEvent } from "@/lib/trace/trace";
-import type { RoundView, View, VoteView } from "@/lib/trace/view";
 import { failureOf } from "@/lib/trace/selectors/failure";
 import { atStart } from "@/lib/trace/selectors/names";
 import { asOf } from "@/lib/trace/selectors/pastSeats";
 import type { Topic } from "@/lib/trace/selectors/reasons";
+import { isFailure, letterOf, seatName, sidesOf, someNames, tallyOf } from "@/lib/trace/selectors/rounds";
+import type { TraceEvent } from "@/lib/trace/trace";
+import type { RoundView, View, VoteView } from "@/lib/trace/view";
 import { eventsOf, type RoundEvents } from "./roundEvents";
 import { fateWords, type NamedTx, paymentName } from "./roundPayment";
-import { isFailure, letterOf, seatName, sidesOf, someNames, tallyOf } from "@/lib/trace/selectors/rounds";
 
 /** How far a round has come. Steps of two traces that have the same number show the same stage. */
 export const STAGES = { begin: 0, draw: 1, proposal: 2, attestations: 3, failure: 3, end: 4, final: 5 } as const;

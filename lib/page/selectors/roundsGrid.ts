@@ -1,12 +1,12 @@
 /** The Rounds grid: what this tab saw each validator do in each recent round. An empty cell means only that it saw nothing. */
 import { REASON } from "@/lib/protocol/chain/votes";
 import { presentRound } from "@/lib/trace/phase";
-import type { BlockSummary } from "@/lib/trace/trace";
-import type { RoundView, View, VoteView } from "@/lib/trace/view";
 import { failureOf, refusalOf } from "@/lib/trace/selectors/failure";
-import { COLUMNS_MAX } from "./gridPlan";
 import { asOf } from "@/lib/trace/selectors/pastSeats";
 import { failedRounds, letterOf, type Side, sidesOf } from "@/lib/trace/selectors/rounds";
+import type { BlockSummary } from "@/lib/trace/trace";
+import type { RoundView, View, VoteView } from "@/lib/trace/view";
+import { COLUMNS_MAX } from "./gridPlan";
 
 export type Mark =
   | ("commit" | "propose" | "attest" | "finality" | "skip")

@@ -1,12 +1,12 @@
 import { describe, expect, test } from "vitest";
 import type { PublicKey } from "@/lib/protocol/chain/ids";
 import { hexId, STARTED_MS } from "@/lib/protocol/chain/testing/samples";
+import { asOf } from "@/lib/trace/selectors/pastSeats";
+import { seatName } from "@/lib/trace/selectors/rounds";
 import { counted, entered, peerUp, tableOf, viewOf } from "@/lib/trace/testing/samples";
 import type { TraceFact } from "@/lib/trace/trace";
 import type { View } from "@/lib/trace/view";
-import { asOf } from "@/lib/trace/selectors/pastSeats";
 import { votingOf } from "./quorum";
-import { seatName } from "@/lib/trace/selectors/rounds";
 import { seatNews } from "./seatNews";
 
 const MINUTE_MS = 60_000;

@@ -7,12 +7,12 @@ import { quorum } from "@/lib/protocol/chain/quorum";
 import { vouchersNeeded } from "@/lib/protocol/chain/seatChange";
 import { SEATS_MAX } from "@/lib/protocol/chain/validatorSet";
 import { hasOnlyOldNews } from "@/lib/trace/phase";
-import type { View } from "@/lib/trace/view";
 import { nameParts } from "@/lib/trace/selectors/names";
-import { linksOf, quorumOf, type Voting, votingOf, votingWords } from "./quorum";
-import { accessSeekers, isListedReader } from "./readers";
 import { listWords, seatName } from "@/lib/trace/selectors/rounds";
 import { onlineOf, type ServerPresence } from "@/lib/trace/selectors/seatSummary";
+import type { View } from "@/lib/trace/view";
+import { linksOf, quorumOf, type Voting, votingOf, votingWords } from "./quorum";
+import { accessSeekers, isListedReader } from "./readers";
 
 export interface SeatNews {
   /** Tells one piece of news from the next, so that it can be dismissed. */

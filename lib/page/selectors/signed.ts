@@ -1,12 +1,12 @@
 /** What one validator has signed in one round, in words. */
 import { drawModulus } from "@/lib/protocol/chain/delegation";
-import type { View, VoteView } from "@/lib/trace/view";
-import { REASON_WORDS } from "./eventWords";
 import { earlyWords, refusalOf } from "@/lib/trace/selectors/failure";
 import { ends, shortHash } from "@/lib/trace/selectors/hashes";
 import { atStart } from "@/lib/trace/selectors/names";
 import { asOf } from "@/lib/trace/selectors/pastSeats";
 import { seatName } from "@/lib/trace/selectors/rounds";
+import type { View, VoteView } from "@/lib/trace/view";
+import { REASON_WORDS } from "./eventWords";
 import { type Column, type Mark, seatAt } from "./roundsGrid";
 
 export interface Statement {

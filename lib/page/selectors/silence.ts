@@ -1,8 +1,8 @@
 /** What becomes of a validator's silence: the round that needs it fails, and a later one decides. */
 import { currentRound, type Phase } from "@/lib/trace/phase";
-import type { RoundView, View } from "@/lib/trace/view";
 import { failureOf } from "@/lib/trace/selectors/failure";
 import { failedRounds, seatName } from "@/lib/trace/selectors/rounds";
+import type { RoundView, View } from "@/lib/trace/view";
 
 /** A seat that was silenced, and the round at that time. */
 export interface Silence {

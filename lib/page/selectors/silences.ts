@@ -1,10 +1,10 @@
 /** The rounds that failed of late, and whose silence it was. */
 import { countOf } from "@/lib/base/words";
 import { movedSeat } from "@/lib/trace/seating";
-import type { RoundView, View } from "@/lib/trace/view";
 import { failureOf } from "@/lib/trace/selectors/failure";
 import { asOf } from "@/lib/trace/selectors/pastSeats";
 import { failedRounds, isFailure, seatName } from "@/lib/trace/selectors/rounds";
+import type { RoundView, View } from "@/lib/trace/view";
 
 export interface Silences {
   /** Rounds of the newest blocks and of the current height, the current round not counted. */

@@ -3,10 +3,10 @@
  * intervals in which a seat was offline or faulty. Positions on the screen are computed in timelinePlan.ts.
  */
 import { movedSeat, seatOfKey, tableAfter } from "@/lib/trace/seating";
+import { calledIn } from "@/lib/trace/selectors/names";
 import type { TraceEvent } from "@/lib/trace/trace";
 import type { View } from "@/lib/trace/view";
 import type { EventSign } from "./eventWords";
-import { calledIn } from "@/lib/trace/selectors/names";
 import { createSeatFaults, type SeatFaults } from "./seatFaults";
 import { whyFailed } from "./whyFailed";
 

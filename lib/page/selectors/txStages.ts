@@ -1,7 +1,7 @@
 /** The stages of a transaction on its way into the chain, with the times at which this tab saw them. */
 import type { TxId } from "@/lib/protocol/chain/ids";
-import type { TraceEvent } from "@/lib/trace/trace";
 import { calledIn } from "@/lib/trace/selectors/names";
+import type { TraceEvent } from "@/lib/trace/trace";
 
 export interface TxStage {
   readonly name: "known" | "proposed" | "attested" | "final";

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { block, counted, entered, viewOf } from "@/lib/trace/testing/samples";
 import { shownRound } from "@/lib/trace/selectors/shownRound";
+import { block, counted, entered, viewOf } from "@/lib/trace/testing/samples";
 import { voteRows } from "./voteRows";
 
 test.each<[string, Parameters<typeof viewOf>[0], string[]]>([

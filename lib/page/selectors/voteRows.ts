@@ -1,7 +1,8 @@
 /** The two rows of votes that a tile shows: attestations, and the votes that end the round. */
-import type { View, VoteView } from "@/lib/trace/view";
+
 import { type Tally, tallyOf } from "@/lib/trace/selectors/rounds";
 import type { ShownRound } from "@/lib/trace/selectors/shownRound";
+import type { View, VoteView } from "@/lib/trace/view";
 
 interface VoteRow {
   readonly kind: "attest" | "finality" | "failed";

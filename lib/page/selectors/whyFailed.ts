@@ -1,13 +1,13 @@
 /** The steps of a failed round for the Timeline, which has events and no view of that round. */
 import { BEFORE_ALL, emptyView, reduceAll } from "@/lib/trace/reduce";
-import type { TraceEvent } from "@/lib/trace/trace";
-import type { View } from "@/lib/trace/view";
 import { type Failure, failureOf } from "@/lib/trace/selectors/failure";
 import { faultWords } from "@/lib/trace/selectors/faultWords";
 import { atStart } from "@/lib/trace/selectors/names";
+import { listWords, seatName } from "@/lib/trace/selectors/rounds";
+import type { TraceEvent } from "@/lib/trace/trace";
+import type { View } from "@/lib/trace/view";
 import { eventsOf } from "./roundEvents";
 import { beginning, failing, type Told } from "./roundSteps";
-import { listWords, seatName } from "@/lib/trace/selectors/rounds";
 import { createSeatFaults } from "./seatFaults";
 
 export interface Why extends Pick<Failure, "reason" | "seat" | "words"> {

@@ -15,10 +15,9 @@ import {
   useSyncExternalStore,
 } from "react";
 import { useStore } from "zustand";
+import type { Sandbox, SandboxState } from "@/extras/sandbox/page/sandboxClient";
 import { present } from "@/lib/base/assert";
 import { untilUpdateMs } from "@/lib/page/selectors/renderInterval";
-import { nextChangeMs } from "@/lib/trace/selectors/rounds";
-import { type SeatSummary, seatSummaries } from "@/lib/trace/selectors/seatSummary";
 import { pageTimers } from "@/lib/page/state/browser/timers";
 import type { DisplayedState } from "@/lib/page/state/display/displayedView";
 import { shared } from "@/lib/page/state/display/sharing";
@@ -26,11 +25,12 @@ import { withLiveActions } from "@/lib/page/state/history/liveActions";
 import type { PlayerState } from "@/lib/page/state/history/player";
 import type { LabState } from "@/lib/page/state/lab/lab";
 import type { LoadState } from "@/lib/page/state/lab/load";
-import type { Sandbox, SandboxState } from "@/extras/sandbox/page/sandboxClient";
 import { ownTransactions } from "@/lib/page/state/transactions/ownTransactions";
 import type { Submission } from "@/lib/page/state/transactions/submissions";
 import { type Phase, phaseOf } from "@/lib/trace/phase";
 import type { Proof } from "@/lib/trace/proof";
+import { nextChangeMs } from "@/lib/trace/selectors/rounds";
+import { type SeatSummary, seatSummaries } from "@/lib/trace/selectors/seatSummary";
 import type { TraceEvent } from "@/lib/trace/trace";
 import type { View } from "@/lib/trace/view";
 import type { TabState } from "@/lib/validator/session/state";

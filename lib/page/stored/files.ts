@@ -1,6 +1,7 @@
 /** The journals and Ethereum chains in the browser's private file system. */
-import type { Bytes } from "@/lib/base/bytes";
+
 import { networkOfStore } from "@/extras/ethereum/browser/messages";
+import type { Bytes } from "@/lib/base/bytes";
 import { JOURNAL_FOLDER, seatOfFile } from "@/lib/validator/storage/journal/browserFiles";
 import { readSeatName, type SeatName } from "@/lib/validator/storage/seats";
 

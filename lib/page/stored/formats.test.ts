@@ -1,8 +1,8 @@
 /** Items of local and session storage, and a shared moment, exactly as a release wrote them. Add a row for a new format, and never edit one. */
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
-import { memoryStorage } from "@/lib/base/testing/memoryStorage";
 import { openKeyring } from "@/extras/ethereum/page/wallet/keyring";
+import { memoryStorage } from "@/lib/base/testing/memoryStorage";
 import { createSamples } from "@/lib/page/state/four/samples";
 import { openMoment } from "@/lib/page/state/history/momentLink";
 import { recentTables } from "@/lib/page/state/joining/recentTables";

@@ -2,9 +2,10 @@
  * Finds everything that this browser stores, by table. The list of visited tables is only one source: a table that is not
  * on that list is found by its databases, files and items.
  */
+
+import { contractPrefix, itemsWith, keyPrefix, seatStorePrefix } from "@/extras/ethereum/page/storedKeys";
 import { sleep } from "@/lib/base/sleep";
 import { localMemory } from "@/lib/page/state/browser/storages";
-import { contractPrefix, itemsWith, keyPrefix, seatStorePrefix } from "@/extras/ethereum/page/storedKeys";
 import { type RecentTable, recentTables } from "@/lib/page/state/joining/recentTables";
 import { PRACTICE_PREFIX } from "@/lib/page/state/lab/practiceMemory";
 import { listSeats, type SeatName } from "@/lib/validator/storage/seats";

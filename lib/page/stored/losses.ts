@@ -1,7 +1,8 @@
 /** Names the keys that are lost with a table, and what they control. Reads only storage, because the table is not running. */
-import { countOf } from "@/lib/base/words";
-import { etherWords, SHORT_DIGITS } from "@/extras/ethereum/page/etherWords";
+
+import { etherWords, SHORT_DIGITS } from "@/extras/ethereum/page/selectors/etherWords";
 import { keyPrefix } from "@/extras/ethereum/page/storedKeys";
+import { countOf } from "@/lib/base/words";
 import type { StoredTable } from "./inventory";
 
 /** One text for each loss. Empty if no key in this browser controls anything. */

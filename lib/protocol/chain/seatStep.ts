@@ -1,5 +1,6 @@
 /** P30, P40: the set that a step leads to, and the encoding of a step. */
 import type { FinalityCertificate } from "./certificate";
+import { certificateParts } from "./certificate";
 import { listUpTo, type Part, struct } from "./codec";
 import { type Header, headerPart } from "./header";
 import type { NetworkId } from "./ids";
@@ -49,3 +50,8 @@ export function seatStepPart(certificate: Part<FinalityCertificate>): Part<SeatS
     },
   };
 }
+
+/** The most that the length of a list can encode. */
+const STEPS_MAX = 2 ** 32 - 1;
+
+export const seatStepsPart = listUpTo(STEPS_MAX, seatStepPart(certificateParts(SEATS_MAX).finality));

@@ -1,11 +1,11 @@
 /** `failRound` with `during`, on one devnet of four whose bridge and whose requests for blocks submit transactions of their own. */
 import { afterAll, expect, test } from "vitest";
-import { present } from "@/lib/base/assert";
-import { createClient } from "@/extras/sdk/index";
-import { currentRound } from "@/lib/trace/phase";
-import type { View } from "@/lib/trace/view";
 import { callRpc } from "@/extras/devnet/control";
 import { type EvmDevnet, launchDevnet } from "@/extras/devnet/devnet";
+import { createClient } from "@/extras/sdk/index";
+import { present } from "@/lib/base/assert";
+import { currentRound } from "@/lib/trace/phase";
+import type { View } from "@/lib/trace/view";
 import { failDuring, TIMEOUT_MS } from "./failDuring";
 import type { Omitted } from "./roundFaults";
 import { sleep } from "./sleep";

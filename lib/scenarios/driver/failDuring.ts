@@ -4,15 +4,15 @@
  */
 import { present } from "@/lib/base/assert";
 import { messageOf } from "@/lib/base/messageOf";
-import { explain, plain } from "@/lib/trace/selectors/explain";
 import { currentRound } from "@/lib/trace/phase";
+import { explain, plain } from "@/lib/trace/selectors/explain";
 import type { View } from "@/lib/trace/view";
-import { routineChecks } from "@/extras/devnet/control";
 import { createRoundFaults, type Omitted, placeOf, type RoundFaults } from "./roundFaults";
 import { type Round, roundsIn } from "./rounds";
 import type { Running } from "./running";
 import { sleep } from "./sleep";
 import type { Validator } from "./validator";
+import { routineChecks } from "./validator";
 
 export interface FailRoundOptions {
   /** Submits a transaction, for example by a click. It may also wait until that transaction is final. */

@@ -2,14 +2,14 @@
 
 import { present } from "@/lib/base/assert";
 import { toHex } from "@/lib/base/bytes";
-import type { StoredRound } from "@/extras/devnet/protocol";
-import { failureOf } from "@/lib/trace/selectors/failure";
-import { asOf } from "@/lib/trace/selectors/pastSeats";
-import { seatName } from "@/lib/trace/selectors/rounds";
 import { committerOf } from "@/lib/protocol/chain/delegation";
+import type { BlockDetail } from "@/lib/protocol/chain/proof";
 import { NULLIFY_REASONS, type NullifyReason } from "@/lib/protocol/chain/votes";
 import { vrfProofToHash } from "@/lib/protocol/crypto/ecvrf";
 import { currentRound } from "@/lib/trace/phase";
+import { failureOf } from "@/lib/trace/selectors/failure";
+import { asOf } from "@/lib/trace/selectors/pastSeats";
+import { seatName } from "@/lib/trace/selectors/rounds";
 import type { FailedRoundView, View } from "@/lib/trace/view";
 import { sleep } from "./sleep";
 
@@ -122,3 +122,23 @@ function named(view: View, it: FailedRoundView, outcome: Round["outcome"]): Roun
 
 const namesOf = (view: View, seats: readonly number[]): string[] =>
   [...new Set(seats)].sort((a, b) => a - b).map((seat) => seatName(view, seat));
+
+/** What a stored block says about the round that has finalized it. */
+export interface StoredRound {
+  readonly round: number;
+  /** Empty for a block that is final by descent (P22). */
+  readonly signers: readonly number[];
+  readonly proposedRound: number;
+  readonly proposer: number;
+  readonly commitmentProof: readonly number[];
+}
+
+/** Playwright runs this function in a tab too, so it refers to nothing outside itself. */
+export const storedRoundOf = (block: BlockDetail | null): StoredRound | null =>
+  block && {
+    round: (block.certificate ?? block.header).round,
+    signers: block.certificate?.signers ?? [],
+    proposedRound: block.header.round,
+    proposer: block.header.proposer,
+    commitmentProof: [...block.header.commitmentProof],
+  };

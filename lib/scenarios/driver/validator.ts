@@ -107,3 +107,6 @@ export async function injectAll(
     await Promise.allSettled(injected.map(([validator, active]) => validator.heal(active)));
   return Promise.all(injections);
 }
+
+/** For a devnet's validator, tells whether the devnet has made a transaction itself. */
+export const routineChecks = new WeakMap<Validator, (id: string) => Promise<boolean>>();

@@ -3,9 +3,9 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { sleep } from "@/lib/base/sleep";
+import { closeServer, listenLocally } from "@/lib/network/testing/loopback";
 import { createRoutes, type Routes } from "@/lib/server/routes";
 import { startServer } from "@/lib/server/testing/serverFixtures";
-import { closeServer, listenLocally } from "@/lib/network/testing/loopback";
 import { answerApi } from "./api";
 
 let routes: Routes;

@@ -5,10 +5,10 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { buffer } from "node:stream/consumers";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { listenLocally } from "@/lib/network/testing/loopback";
 import { FILE_POLICY } from "@/lib/server/http/policy";
 import { FRONT_OPTIONS } from "@/lib/server/http/serverOptions";
 import { startServer } from "@/lib/server/testing/serverFixtures";
-import { listenLocally } from "@/lib/network/testing/loopback";
 import { createFiles } from "./files";
 import { createFront } from "./front";
 

@@ -2,9 +2,9 @@
 
 import { type IncomingMessage, request as send } from "node:http";
 import { type Duplex, pipeline } from "node:stream";
+import { headersOf, problemOf, type Refusal } from "@/lib/network/signaling/problem";
 import { CLIENT_HEADER, GATEWAY_DOWN, type GatewayPlace } from "@/lib/server/http/gatewayDoor";
 import { headOf, refuseSocket } from "@/lib/server/http/rawSocket";
-import { headersOf, problemOf, type Refusal } from "@/lib/network/signaling/problem";
 import { withoutHops } from "./forward";
 
 /** The gateway may first have to start the table's observer. */

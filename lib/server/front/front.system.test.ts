@@ -13,14 +13,14 @@ import { connect, type Socket } from "node:net";
 import { buffer } from "node:stream/consumers";
 import { pipeline } from "node:stream/promises";
 import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from "vitest";
-import { FRONT_OPTIONS } from "@/lib/server/http/serverOptions";
-import { API_BUCKET, ENDPOINT_COST, FAULT_BUCKET } from "@/lib/server/costs";
-import { createRoutes, type Routes } from "@/lib/server/routes";
-import { RAW_REQUESTS } from "@/lib/server/testing/rawRequests";
-import { startServer } from "@/lib/server/testing/serverFixtures";
 import { parse } from "@/lib/network/signaling/fields";
 import { problemSchema } from "@/lib/network/signaling/problem";
 import { closeServer, listenLocally } from "@/lib/network/testing/loopback";
+import { API_BUCKET, ENDPOINT_COST, FAULT_BUCKET } from "@/lib/server/costs";
+import { FRONT_OPTIONS } from "@/lib/server/http/serverOptions";
+import { createRoutes, type Routes } from "@/lib/server/routes";
+import { RAW_REQUESTS } from "@/lib/server/testing/rawRequests";
+import { startServer } from "@/lib/server/testing/serverFixtures";
 import { createFront, type FrontDeps, type Handle } from "./front";
 
 interface Running {

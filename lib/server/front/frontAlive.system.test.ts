@@ -1,11 +1,11 @@
 /** Browsers that say that they are there: the front answers them itself, and they need not wait for others. */
 import { createServer, type Server } from "node:http";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { FRONT_OPTIONS } from "@/lib/server/http/serverOptions";
+import { closeServer, listenLocally } from "@/lib/network/testing/loopback";
 import { API_BUCKET } from "@/lib/server/costs";
+import { FRONT_OPTIONS } from "@/lib/server/http/serverOptions";
 import { createRoutes } from "@/lib/server/routes";
 import { startServer, streamId } from "@/lib/server/testing/serverFixtures";
-import { closeServer, listenLocally } from "@/lib/network/testing/loopback";
 import { answerApi } from "./api";
 import { createFront } from "./front";
 

@@ -1,16 +1,9 @@
 /** Which addresses pass, what they cost, and from which bucket: what Next would read otherwise does not get through. */
 import { beforeEach, describe, expect, test } from "vitest";
-import { createBuckets } from "@/lib/server/http/buckets";
-import {
-  API_BUCKET,
-  ENDPOINT_COST,
-  FAULT_BUCKET,
-  OTHER_PATH_COST,
-  PAGE_BUCKET,
-  RELAY_COST,
-} from "@/lib/server/costs";
-import { startServer } from "@/lib/server/testing/serverFixtures";
 import { BODY_BYTES_MAX } from "@/lib/network/signaling/messages";
+import { API_BUCKET, ENDPOINT_COST, FAULT_BUCKET, OTHER_PATH_COST, PAGE_BUCKET, RELAY_COST } from "@/lib/server/costs";
+import { createBuckets } from "@/lib/server/http/buckets";
+import { startServer } from "@/lib/server/testing/serverFixtures";
 import { createGate, type Gate } from "./gate";
 
 let gate: Gate;

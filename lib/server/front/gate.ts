@@ -4,13 +4,13 @@
  */
 
 import { err, ok, type Result } from "@/lib/base/result";
-import { tooLarge } from "@/lib/server/http/body";
-import { type Buckets, createBuckets } from "@/lib/server/http/buckets";
-import { eventsCost, FAULT_BUCKET, FILE_BUCKET, PAGE_BUCKET } from "@/lib/server/costs";
-import { charge, type Hub } from "@/lib/server/hub";
-import { ROUTES } from "@/lib/server/routes";
 import { pollOf } from "@/lib/network/signaling/polls";
 import { type Refusal, refuse } from "@/lib/network/signaling/problem";
+import { eventsCost, FAULT_BUCKET, FILE_BUCKET, PAGE_BUCKET } from "@/lib/server/costs";
+import { tooLarge } from "@/lib/server/http/body";
+import { type Buckets, createBuckets } from "@/lib/server/http/buckets";
+import { charge, type Hub } from "@/lib/server/hub";
+import { ROUTES } from "@/lib/server/routes";
 import { bodyBytesMax, kindOf } from "./paths";
 
 export interface Asked {

@@ -2,9 +2,9 @@
  * Pages and files allow only GET and HEAD. Next would render a page for any method, and respond with 500 for a file.
  */
 import type { IncomingMessage, ServerResponse } from "node:http";
+import { refuse } from "@/lib/network/signaling/problem";
 import { SECURITY_HEADERS } from "@/lib/server/http/policy";
 import { answerRefusal } from "@/lib/server/http/refusals";
-import { refuse } from "@/lib/network/signaling/problem";
 import { MISSING_ICON } from "./paths";
 
 /** Next responds with 500 where these headers call for 412 or 416. Its files are small, so the whole file is sent. */

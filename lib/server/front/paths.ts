@@ -1,11 +1,11 @@
 /** Classifies a request by its path, for the limits of the front: the kind of resource, its cost and its body size. */
-import { isRpcUrl, RPC_COST } from "@/lib/server/http/gatewayDoor";
-import { ENDPOINT_COST, OTHER_PATH_COST, RELAY_COST } from "@/lib/server/costs";
-import { endpointAt, ROUTES } from "@/lib/server/routes";
-import { CONTROL_BYTES_MAX, CONTROL_PATH } from "@/extras/devnet/protocol";
-import { BODY_BYTES_MAX } from "@/lib/network/signaling/messages";
+
+import { BODY_BYTES_MAX, CONTROL_BYTES_MAX, CONTROL_PATH } from "@/lib/network/signaling/messages";
 import { MOMENT_BYTES_MAX } from "@/lib/network/signaling/moment";
 import { relayRoomIn } from "@/lib/network/signaling/relayPacket";
+import { ENDPOINT_COST, OTHER_PATH_COST, RELAY_COST } from "@/lib/server/costs";
+import { isRpcUrl, RPC_COST } from "@/lib/server/http/gatewayDoor";
+import { endpointAt, ROUTES } from "@/lib/server/routes";
 
 /** The maximum body size for a path, in bytes. */
 export function bodyBytesMax(path: string): number {

@@ -1,12 +1,12 @@
 /** Bounds the memory that the web server holds for slow clients: bodies that are arriving, and moments being sent. */
 import type { IncomingMessage, ServerResponse } from "node:http";
+import { BODY_BYTES_MAX } from "@/lib/network/signaling/messages";
+import { MOMENT_BYTES_MAX } from "@/lib/network/signaling/moment";
 import { allowBody, readBody } from "@/lib/server/http/body";
 import { createBudget } from "@/lib/server/http/budget";
 import { afterEarlierResponses } from "@/lib/server/http/pipelined";
 import { answerRefusal, answerTooBusy } from "@/lib/server/http/refusals";
 import { endpointAt } from "@/lib/server/routes";
-import { BODY_BYTES_MAX } from "@/lib/network/signaling/messages";
-import { MOMENT_BYTES_MAX } from "@/lib/network/signaling/moment";
 import { bodyBytesMax } from "./paths";
 
 export interface Transfers {

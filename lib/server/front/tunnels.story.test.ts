@@ -4,14 +4,14 @@ import { createServer, request } from "node:http";
 import { json } from "node:stream/consumers";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { WebSocket } from "ws";
-import { FRONT_OPTIONS } from "@/lib/server/http/serverOptions";
-import { createRoutes } from "@/lib/server/routes";
-import { startServer, streamId } from "@/lib/server/testing/serverFixtures";
 import { GENESIS_HEADER } from "@/lib/network/signaling/presence";
 import { relayPath } from "@/lib/network/signaling/relayPacket";
 import { createPerson } from "@/lib/network/signaling/testing/fixtures";
 import { listenLocally } from "@/lib/network/testing/loopback";
 import { openTunnel, type TunnelOptions } from "@/lib/network/testing/tunnel";
+import { FRONT_OPTIONS } from "@/lib/server/http/serverOptions";
+import { createRoutes } from "@/lib/server/routes";
+import { startServer, streamId } from "@/lib/server/testing/serverFixtures";
 import { answerApi } from "./api";
 import { createFront } from "./front";
 

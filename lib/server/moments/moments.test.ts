@@ -3,9 +3,9 @@ import { chmodSync, readdirSync, utimesSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { beforeEach, expect, test } from "vitest";
 import { testFolder } from "@/lib/base/files/testing/folders";
-import { START_MS, startServer } from "@/lib/server/testing/serverFixtures";
 import { parse } from "@/lib/network/signaling/fields";
 import { MOMENT_BYTES_MAX, MOMENT_KEPT_MS, sharedMomentSchema } from "@/lib/network/signaling/moment";
+import { START_MS, startServer } from "@/lib/server/testing/serverFixtures";
 import { momentFiles } from "./momentFiles";
 import { createMoments, MOMENT_SAFE_MS } from "./moments";
 

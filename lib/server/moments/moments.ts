@@ -3,10 +3,10 @@
  * `POST /api/moments` stores a moment, and `GET /api/moments/:id` returns it.
  */
 import { err, ok, type Result } from "@/lib/base/result";
-import { createBuckets } from "@/lib/server/http/buckets";
-import { MOMENT_BUCKET } from "@/lib/server/costs";
 import { MOMENT_KEPT_MS, type SharedMoment } from "@/lib/network/signaling/moment";
 import { type Refusal, refuse } from "@/lib/network/signaling/problem";
+import { MOMENT_BUCKET } from "@/lib/server/costs";
+import { createBuckets } from "@/lib/server/http/buckets";
 
 export interface Moments {
   /**

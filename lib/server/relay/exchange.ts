@@ -6,9 +6,9 @@
 import type { Duplex } from "node:stream";
 import type { WebSocket } from "ws";
 import { fullBucket, spend, type TokenBucket, tokensAt } from "@/lib/base/tokenBucket";
-import type { Buckets } from "@/lib/server/http/buckets";
 import type { RoomCode, SessionId } from "@/lib/network/signaling/fields";
 import { PACKET_HEADER_BYTES, PEER_BYTES, ROUTE } from "@/lib/network/signaling/relayPacket";
+import type { Buckets } from "@/lib/server/http/buckets";
 import { createInbox, type Inbox } from "./inbox";
 import type { RelayLimits } from "./limits";
 import type { RelayCounts } from "./metrics";

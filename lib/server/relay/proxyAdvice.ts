@@ -1,7 +1,8 @@
 /** Notices the ways in which a proxy can break the relay, and logs the remedy. */
-import { createBuckets } from "@/lib/server/http/buckets";
+
 import type { RoomCode } from "@/lib/network/signaling/fields";
 import { type Refusal, refuse } from "@/lib/network/signaling/problem";
+import { createBuckets } from "@/lib/server/http/buckets";
 
 /** For each kind of warning. */
 const WARNINGS = { burst: 1, perSecond: 1 / 600, keysMax: 3 };

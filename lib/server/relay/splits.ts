@@ -5,9 +5,9 @@
  * has not restarted, the balancer is at fault.
  */
 import { remember } from "@/lib/base/recent";
+import type { RoomCode } from "@/lib/network/signaling/fields";
 import { createBuckets } from "@/lib/server/http/buckets";
 import type { Hub } from "@/lib/server/hub";
-import type { RoomCode } from "@/lib/network/signaling/fields";
 
 /** For each room. */
 const ANNOUNCEMENTS = { burst: 1, perSecond: 1 / 10, keysMax: 10_000 };

@@ -1,8 +1,8 @@
 /** A browser says with one request that its tabs are there, at all their tables. */
 import { beforeAll, beforeEach, expect, test } from "vitest";
-import { type Server, startServer, streamId } from "@/lib/server/testing/serverFixtures";
 import type { AliveResponse } from "@/lib/network/signaling/messages";
 import { createPerson, type Person } from "@/lib/network/signaling/testing/fixtures";
+import { type Server, startServer, streamId } from "@/lib/server/testing/serverFixtures";
 
 let server: Server;
 let ada: Person;

@@ -4,15 +4,15 @@
  */
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { err, ok, type Result } from "@/lib/base/result";
+import { parse } from "@/lib/network/signaling/fields";
+import { type AliveResponse, aliveSchema } from "@/lib/network/signaling/messages";
+import type { Refusal } from "@/lib/network/signaling/problem";
+import { ENDPOINT_COST } from "@/lib/server/costs";
 import { jsonIn } from "@/lib/server/http/body";
 import { refuseOtherSites, requestWith } from "@/lib/server/http/door";
 import { DATA_POLICY, SECURITY_HEADERS } from "@/lib/server/http/policy";
 import { answerRefusal } from "@/lib/server/http/refusals";
-import { ENDPOINT_COST } from "@/lib/server/costs";
 import { bill, type Hub } from "@/lib/server/hub";
-import { parse } from "@/lib/network/signaling/fields";
-import { type AliveResponse, aliveSchema } from "@/lib/network/signaling/messages";
-import type { Refusal } from "@/lib/network/signaling/problem";
 import { keyOf } from "./entry";
 import { unreached } from "./rooms";
 

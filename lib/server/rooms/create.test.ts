@@ -1,8 +1,8 @@
 /** The kind of table that `POST /api/rooms` creates. */
 import { expect, test } from "vitest";
-import { startServer } from "@/lib/server/testing/serverFixtures";
 import type { RoomSnapshot } from "@/lib/network/signaling/messages";
 import { defaultEvm, EVM_MAX_TX_BYTES } from "@/lib/protocol/chain/evmParams";
+import { startServer } from "@/lib/server/testing/serverFixtures";
 
 const { rules, ...evm } = defaultEvm();
 

@@ -1,6 +1,5 @@
 /** `POST /api/rooms` creates a room, and `GET /api/rooms/:code` returns its snapshot. */
 import { err, ok, type Result } from "@/lib/base/result";
-import type { Hub } from "@/lib/server/hub";
 import { OPEN_ATTEMPT_FIRST } from "@/lib/network/signaling/listedTable";
 import type { Created, CreateRoom, RoomSnapshot } from "@/lib/network/signaling/messages";
 import { type Refusal, refuse } from "@/lib/network/signaling/problem";
@@ -8,6 +7,7 @@ import { newRoom, snapshotOf } from "@/lib/network/signaling/state";
 import { defaultRules, type EvmParams, PORTAL_VERSION } from "@/lib/protocol/chain/evmParams";
 import { driftFault } from "@/lib/protocol/chain/harm";
 import { type Params, PRESETS, paramsFault, unboundedParams } from "@/lib/protocol/chain/params";
+import type { Hub } from "@/lib/server/hub";
 import { newEntry } from "./entry";
 import { codeFrom, defaultName } from "./ownCode";
 import { unknownRoom } from "./rooms";

@@ -1,12 +1,12 @@
 /** Who gets in, who is bound to which stream, and how a room survives a server that forgot it (P25). */
 import { beforeAll, beforeEach, describe, expect, test } from "vitest";
-import { type Server, START_MS, startServer, streamId } from "@/lib/server/testing/serverFixtures";
 import type { SessionId } from "@/lib/network/signaling/fields";
 import type { Presence } from "@/lib/network/signaling/presence";
 import { createPerson, foundTable, type Person } from "@/lib/network/signaling/testing/fixtures";
 import type { NetworkId } from "@/lib/protocol/chain/ids";
 import { PRESETS } from "@/lib/protocol/chain/params";
 import type { SignedGenesis } from "@/lib/protocol/chain/signedGenesis";
+import { type Server, START_MS, startServer, streamId } from "@/lib/server/testing/serverFixtures";
 import { CLOCK_AHEAD_MAX_MS } from "./join";
 
 let server: Server;

@@ -5,9 +5,6 @@
 
 import { networkInterfaces } from "node:os";
 import { err, ok, type Result } from "@/lib/base/result";
-import type { Asked } from "@/lib/server/http/reach";
-import { chargeSession, type Hub } from "@/lib/server/hub";
-import { stunUrls } from "@/lib/server/stun/stunUrls";
 import type { ProvenRecord } from "@/lib/network/signaling/checks";
 import { STREAM_SESSIONS_MAX } from "@/lib/network/signaling/fields";
 import type { IceServers } from "@/lib/network/signaling/ice";
@@ -17,6 +14,9 @@ import type { Presence } from "@/lib/network/signaling/presence";
 import { type Refusal, refuse } from "@/lib/network/signaling/problem";
 import { roomOfRecord, seatOfPresence, snapshotOf } from "@/lib/network/signaling/state";
 import type { Verified } from "@/lib/protocol/chain/messages";
+import type { Asked } from "@/lib/server/http/reach";
+import { chargeSession, type Hub } from "@/lib/server/hub";
+import { stunUrls } from "@/lib/server/stun/stunUrls";
 import { keyOf, newEntry } from "./entry";
 import { listTables } from "./listing";
 import { pinRoom } from "./pin";

@@ -4,13 +4,13 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { testFolder } from "@/lib/base/files/testing/folders";
-import roomWithOffer from "@/lib/server/testing/roomWithOffer.json";
-import { START_MS, startServer, streamId } from "@/lib/server/testing/serverFixtures";
 import { createSignalChecks } from "@/lib/network/signaling/checks";
 import { ROOM_SEATS_MAX } from "@/lib/network/signaling/fields";
 import { OFFERS_MAX, type Offer, offersSchema } from "@/lib/network/signaling/offer";
 import { createPerson, foundTable, type Person } from "@/lib/network/signaling/testing/fixtures";
 import { PRESETS, unboundedParams } from "@/lib/protocol/chain/params";
+import roomWithOffer from "@/lib/server/testing/roomWithOffer.json";
+import { START_MS, startServer, streamId } from "@/lib/server/testing/serverFixtures";
 import { createRoomFiles } from "./roomFiles";
 import { inputFromJson, inputToJson } from "./storedRoom";
 

@@ -3,7 +3,7 @@
  * until the table has started, so the room also returns after the server has closed or lost it. A genesis that owns its room
  * code (ownCode.ts) takes the room from any other table.
  */
-import { bill, type Hub } from "@/lib/server/hub";
+
 import { isRoomOf, pinnedRoom } from "@/lib/network/signaling/pinning";
 import type { Presence } from "@/lib/network/signaling/presence";
 import { type Refusal, refuse } from "@/lib/network/signaling/problem";
@@ -11,6 +11,7 @@ import { openChainConfig, seatOf, UNBOUNDED_LOG_VERSION } from "@/lib/protocol/c
 import type { NetworkId } from "@/lib/protocol/chain/ids";
 import type { Verified } from "@/lib/protocol/chain/messages";
 import type { PinnedGenesis } from "@/lib/protocol/chain/pinned";
+import { bill, type Hub } from "@/lib/server/hub";
 import { newEntry, type RoomEntry } from "./entry";
 import { ownsCode } from "./ownCode";
 import { unknownRoom } from "./rooms";

@@ -3,11 +3,11 @@ import { readdirSync, utimesSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { beforeEach, expect, test } from "vitest";
 import { testFolder } from "@/lib/base/files/testing/folders";
-import hostedLobby from "@/lib/server/testing/hostedLobby.json";
-import { type Server, startServer, streamId } from "@/lib/server/testing/serverFixtures";
 import type { Created, Draft, RoomSnapshot, SignalMessage, SignalResponse } from "@/lib/network/signaling/messages";
 import { createPerson, type Person } from "@/lib/network/signaling/testing/fixtures";
 import { defaultEvm, EVM_MAX_TX_BYTES } from "@/lib/protocol/chain/evmParams";
+import hostedLobby from "@/lib/server/testing/hostedLobby.json";
+import { type Server, startServer, streamId } from "@/lib/server/testing/serverFixtures";
 import { createRoomFiles, moveRoomFiles } from "./roomFiles";
 
 const STREAM = streamId(1);

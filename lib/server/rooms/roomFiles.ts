@@ -5,10 +5,10 @@
 
 import { chmodSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync } from "node:fs";
 import { join } from "node:path";
-import { err, ok, type Result } from "@/lib/base/result";
 import { writeAndFlushLater } from "@/lib/base/files/durable";
 import { ignoreFolder } from "@/lib/base/files/gitIgnore";
 import { removeFileSync, renameWithRetrySync } from "@/lib/base/files/rename";
+import { err, ok, type Result } from "@/lib/base/result";
 import {
   attemptField,
   networkField,

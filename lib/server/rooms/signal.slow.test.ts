@@ -1,17 +1,11 @@
 /** Messages of the people in a room: forwarded, counted, or refused one by one. */
 import { beforeAll, beforeEach, describe, expect, test } from "vitest";
-import { API_BUCKET, ENDPOINT_COST } from "@/lib/server/costs";
-import {
-  type Listener,
-  type Server,
-  START_MS,
-  startServer,
-  streamId,
-} from "@/lib/server/testing/serverFixtures";
 import { bytesOf } from "@/lib/network/signaling/fields";
 import { REPORTS_LINKS_HEADER } from "@/lib/network/signaling/links";
 import type { Created, SignalMessage, SignalResponse } from "@/lib/network/signaling/messages";
 import { createPerson, type Person } from "@/lib/network/signaling/testing/fixtures";
+import { API_BUCKET, ENDPOINT_COST } from "@/lib/server/costs";
+import { type Listener, type Server, START_MS, startServer, streamId } from "@/lib/server/testing/serverFixtures";
 import { keyOf } from "./entry";
 import { DIAL_MESSAGE_AGE_MAX_MS } from "./signal";
 

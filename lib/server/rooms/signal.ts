@@ -6,13 +6,13 @@
 import { timingSafeEqual } from "node:crypto";
 import { unreachable } from "@/lib/base/assert";
 import { err, ok, type Result } from "@/lib/base/result";
-import { bill, chargeSession, type Hub } from "@/lib/server/hub";
 import type { DialMessage } from "@/lib/network/signaling/dialMessage";
 import type { RoomCode, SessionId } from "@/lib/network/signaling/fields";
 import type { Signal, SignalMessage, SignalResponse } from "@/lib/network/signaling/messages";
 import { type ProblemCode, problemOf, type Refusal, refuse } from "@/lib/network/signaling/problem";
 import { longestSeated } from "@/lib/network/signaling/starter";
 import { linkageOf } from "@/lib/network/signaling/state";
+import { bill, chargeSession, type Hub } from "@/lib/server/hub";
 import { type EntryInput, keyOf, owns, type RoomEntry, type StreamKey } from "./entry";
 import { clockFault } from "./join";
 import { unknownRoom } from "./rooms";

@@ -4,8 +4,8 @@
  */
 import * as z from "zod/mini";
 import { err, ok, type Result } from "@/lib/base/result";
-import { readHsts } from "@/lib/server/http/hsts";
 import { readIceServers } from "@/lib/network/signaling/ice";
+import { readHsts } from "@/lib/server/http/hsts";
 import {
   apiKeys,
   host,

@@ -1,5 +1,8 @@
 /** The stream: every event once and in order while it can be, a snapshot where it can't, and no reader left behind. */
 import { beforeAll, beforeEach, describe, expect, test } from "vitest";
+import type { StreamId } from "@/lib/network/signaling/fields";
+import type { Poll } from "@/lib/network/signaling/polls";
+import { createPerson, type Person } from "@/lib/network/signaling/testing/fixtures";
 import {
   type Listener,
   listenerOf,
@@ -8,9 +11,6 @@ import {
   startServer,
   streamId,
 } from "@/lib/server/testing/serverFixtures";
-import type { StreamId } from "@/lib/network/signaling/fields";
-import type { Poll } from "@/lib/network/signaling/polls";
-import { createPerson, type Person } from "@/lib/network/signaling/testing/fixtures";
 import { RING_EVENTS_MAX } from "./ring";
 import { EVENTS_KEPT_MS, STREAM_IDLE_MS, STREAMS_PER_ADDRESS_MAX } from "./streams";
 

@@ -7,10 +7,10 @@
  * ends after its first events (lib/network/signaling/polls.ts).
  */
 
-import { STUCK_MS } from "@/lib/server/http/serverOptions";
-import type { StreamKey } from "@/lib/server/rooms/entry";
 import type { StreamId } from "@/lib/network/signaling/fields";
 import type { Poll } from "@/lib/network/signaling/polls";
+import { STUCK_MS } from "@/lib/server/http/serverOptions";
+import type { StreamKey } from "@/lib/server/rooms/entry";
 import type { Ring } from "./ring";
 
 /**

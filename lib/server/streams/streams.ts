@@ -4,10 +4,10 @@
  */
 
 import { err, ok, type Result } from "@/lib/base/result";
-import { forStrangers } from "@/lib/server/http/strangers";
-import { keyOf, type RoomEntry, type StreamKey } from "@/lib/server/rooms/entry";
 import type { RoomCode, SessionId, StreamId } from "@/lib/network/signaling/fields";
 import { type Refusal, refuse } from "@/lib/network/signaling/problem";
+import { forStrangers } from "@/lib/server/http/strangers";
+import { keyOf, type RoomEntry, type StreamKey } from "@/lib/server/rooms/entry";
 import { createRing, type RingPool } from "./ring";
 import { createStream, type Stream } from "./stream";
 

@@ -1,11 +1,5 @@
 /** A server without a network: the real routes over a hub whose clock is ours, and a reader of its event streams. */
 
-import type { Endpoint } from "@/lib/server/costs";
-import { createHub, type Hub, sweep } from "@/lib/server/hub";
-import { momentFiles } from "@/lib/server/moments/momentFiles";
-import { createMoments } from "@/lib/server/moments/moments";
-import type { RoomFiles } from "@/lib/server/rooms/roomFiles";
-import { createRoutes, ROUTES, type Routes } from "@/lib/server/routes";
 import { createSignalChecks } from "@/lib/network/signaling/checks";
 import { type ServerEvent, serverEventSchema } from "@/lib/network/signaling/events";
 import { parse, type RoomCode, recordField, type StreamId } from "@/lib/network/signaling/fields";
@@ -19,6 +13,12 @@ import {
 } from "@/lib/network/signaling/messages";
 import { GENESIS_HEADER, type Presence } from "@/lib/network/signaling/presence";
 import type { SignedGenesis } from "@/lib/protocol/chain/signedGenesis";
+import type { Endpoint } from "@/lib/server/costs";
+import { createHub, type Hub, sweep } from "@/lib/server/hub";
+import { momentFiles } from "@/lib/server/moments/momentFiles";
+import { createMoments } from "@/lib/server/moments/moments";
+import type { RoomFiles } from "@/lib/server/rooms/roomFiles";
+import { createRoutes, ROUTES, type Routes } from "@/lib/server/routes";
 
 export const START_MS = 1_700_000_000_000;
 const ORIGIN = "http://table.example";

@@ -1,10 +1,11 @@
 /** A signaling server in the test's process, which shares its rooms through a real database. */
-import { createHub, type Hub, sweep } from "@/lib/server/hub";
-import { createMoments } from "@/lib/server/moments/moments";
-import { createRoutes } from "@/lib/server/routes";
+
 import { connectDatabase } from "@/extras/postgres/rooms/connect";
 import { createSignalChecks } from "@/lib/network/signaling/checks";
 import { readIceServers } from "@/lib/network/signaling/ice";
+import { createHub, type Hub, sweep } from "@/lib/server/hub";
+import { createMoments } from "@/lib/server/moments/moments";
+import { createRoutes } from "@/lib/server/routes";
 import { type ApiClient, clientOf } from "./serverFixtures";
 
 export interface SharedServer extends ApiClient {

@@ -3,8 +3,7 @@
  * tab; whether a seat without a link is present is known only from the server.
  */
 
-import type { Presence } from "@/lib/network/signaling/presence";
-import type { BlockId } from "@/lib/protocol/chain/ids";
+import type { BlockId, PublicKey } from "@/lib/protocol/chain/ids";
 import { hasOnlyOldNews, isStandingStill, presentRound } from "@/lib/trace/phase";
 import { LINKING_MS } from "@/lib/trace/reduceCatchUp";
 import { movedSeat } from "@/lib/trace/seating";
@@ -67,9 +66,17 @@ export const LINK_WORDS: Readonly<Record<SeatLink, string>> = {
 
 export const THROUGH_SERVER_WORDS = "through the server";
 
+/** What a tab has told the server about itself (lib/network/signaling/presence.ts). */
+interface Member {
+  readonly name: string;
+  readonly seatKey: PublicKey | null;
+  readonly session: string;
+  readonly issuedAtMs: number;
+}
+
 /** What a tab knows of the seats besides its view, mostly from the server. */
 export interface ServerPresence {
-  readonly members: readonly Presence[];
+  readonly members: readonly Member[];
   readonly online: boolean | null;
   readonly serverWay?: { readonly sessions: readonly string[] };
   /** The seats that this page can pause. It knows their state before any round shows it. */
@@ -158,7 +165,7 @@ const isSettling = ({ beganAt, at }: View): boolean => beganAt !== null && at - 
  * Whether a seat has just told the server that it is here, as a tab does that was reloaded. The time is by its own clock;
  * where the two clocks differ by more, a seat without a link counts as cut off at once.
  */
-const hasJustJoined = ({ at }: View, { issuedAtMs }: Presence): boolean => Math.abs(at - issuedAtMs) < LINKING_MS;
+const hasJustJoined = ({ at }: View, { issuedAtMs }: Member): boolean => Math.abs(at - issuedAtMs) < LINKING_MS;
 
 /** Whether a seat is online, as far as this tab can tell. */
 export const isHere = (link: SeatLink): boolean => link === "self" || link === "linked" || link === "present";

@@ -1,10 +1,10 @@
 import { expect, test } from "vitest";
+import { phaseCards } from "@/lib/page/selectors/phaseCards";
 import { PRESETS } from "@/lib/protocol/chain/params";
 import { STARTED_MS } from "@/lib/protocol/chain/testing/samples";
 import { block, counted, drawn, entered, peerUp, proposed, viewOf } from "@/lib/trace/testing/samples";
 import type { TraceFact } from "@/lib/trace/trace";
 import { explain, headline, plain } from "./explain";
-import { phaseCards } from "@/lib/page/selectors/phaseCards";
 import { lingerMs, shownRound } from "./shownRound";
 
 function shownAt(ms: number, steps: readonly TraceFact[]) {

@@ -4,8 +4,6 @@
  * sign, and makes the validator build another.
  */
 import { toHex } from "@/lib/base/bytes";
-import { MARKET_NAMESPACE, type Swap, swapIn, swapPayload } from "@/lib/validator/market/market";
-import { sandwichAround } from "@/lib/validator/market/sandwich";
 import { TRANSACTION_VERSION, type Transaction, transactionFault, txIdOf } from "@/lib/protocol/chain/transaction";
 import { deadlineMs } from "@/lib/protocol/consensus/clock";
 import { type Assembled, assembled } from "@/lib/protocol/gossip/assembly";
@@ -16,6 +14,8 @@ import { createAnswering } from "@/lib/validator/machine/state/answeringState";
 import type { Context } from "@/lib/validator/machine/state/context";
 import type { NodeEffect } from "@/lib/validator/machine/state/effect";
 import type { Build } from "@/lib/validator/machine/state/state";
+import { MARKET_NAMESPACE, type Swap, swapIn, swapPayload } from "@/lib/validator/market/market";
+import { sandwichAround } from "@/lib/validator/market/sandwich";
 import type { Behaviour, Liar } from "./behaviour";
 
 /** The share of the deadline that a late proposer uses. The rest must suffice to fetch and attest the block. */

@@ -4,6 +4,7 @@
  */
 
 import type { Bytes } from "@/lib/base/bytes";
+import type { Port } from "@/lib/network/meshPort";
 import type { Checkpoint } from "@/lib/protocol/chain/checkpoint";
 import type { Accusation } from "@/lib/protocol/chain/evidence";
 import type { Genesis } from "@/lib/protocol/chain/genesis";
@@ -26,7 +27,6 @@ import type { ActiveFault, Fault, FaultFact } from "@/lib/trace/fault";
 import type { AgendaView, ObserverReason, RequestView, TraceEvent, TxStatus } from "@/lib/trace/trace";
 import type { View } from "@/lib/trace/view";
 import type { ExecutionProgress, TableFacts } from "./execution";
-import type { Port } from "@/lib/network/meshPort";
 
 /**
  * Genesis version 3: how much history a node keeps (P22). Absent, it keeps everything. A pruning node keeps the newest

@@ -1,7 +1,6 @@
 /** E19: how the state machine treats the reports of its executor, and which facts the executor gets. */
 import { describe, expect, test } from "vitest";
 import { present } from "@/lib/base/assert";
-import type { ToExecutor } from "@/lib/validator/port/port";
 import { defaultEvm } from "@/lib/protocol/chain/evmParams";
 import { PRESETS, unboundedParams } from "@/lib/protocol/chain/params";
 import { hashOf } from "@/lib/protocol/chain/testing/samples";
@@ -15,6 +14,7 @@ import {
   type TestNode,
   type TestNodeOptions,
 } from "@/lib/validator/machine/testing/testNode";
+import type { ToExecutor } from "@/lib/validator/port/port";
 import { createExecutorPort } from "./executorPort";
 import { tableFactsOf } from "./tableFacts";
 

@@ -1,12 +1,12 @@
 /** E17: what the executor of the Ethereum chain asks of a validator. Without state certificates, the calls do nothing. */
 import { type Bytes, fromHex } from "@/lib/base/bytes";
-import { progressOf, type TableLink } from "@/lib/validator/port/execution";
-import type { Submission, SubmitTerms } from "@/lib/validator/port/port";
 import { isEvmAddress } from "@/lib/protocol/chain/evmParams";
 import { bindingBytes, type StateBinding } from "@/lib/protocol/chain/stateBinding";
 import { ascii } from "@/lib/protocol/crypto/hash";
 import { expand, extract } from "@/lib/protocol/crypto/hkdf";
 import { EXECUTOR_BYTES_MAX } from "@/lib/protocol/wire/limits";
+import { progressOf, type TableLink } from "@/lib/validator/port/execution";
+import type { Submission, SubmitTerms } from "@/lib/validator/port/port";
 import { dispatch, perform } from "./perform";
 import { peersBySession } from "./tableFacts";
 import type { ValidatorRuntime } from "./validatorRuntime";

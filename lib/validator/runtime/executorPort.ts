@@ -2,8 +2,8 @@
 import type { Bytes } from "@/lib/base/bytes";
 import type { PeerId } from "@/lib/base/peer";
 import { fullBucket, spend, type TokenBucket, type TokenRate, tokensAt } from "@/lib/base/tokenBucket";
-import type { ToExecutor } from "@/lib/validator/port/port";
 import type { Neighbour, NodeState } from "@/lib/validator/machine/state/state";
+import type { ToExecutor } from "@/lib/validator/port/port";
 import { tableFactsOf } from "./tableFacts";
 import type { Clock } from "./timers";
 

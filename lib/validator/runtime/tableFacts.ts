@@ -1,9 +1,9 @@
 /** What a node tells the executor of its Ethereum chain about the table. The simulator uses it too. */
 import type { PeerId } from "@/lib/base/peer";
-import type { TableFacts } from "@/lib/validator/port/execution";
 import type { Height } from "@/lib/protocol/chain/ids";
 import { mayRead } from "@/lib/validator/machine/state/readers";
 import type { NodeState } from "@/lib/validator/machine/state/state";
+import type { TableFacts } from "@/lib/validator/port/execution";
 
 export function tableFactsOf(node: NodeState): TableFacts {
   const { height, logSize, timestampMs } = node.core.tip;

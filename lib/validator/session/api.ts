@@ -5,14 +5,14 @@
  * `npm run docs` copies the docstrings into docs/reference/window-roundtable.md.
  */
 
-import type { EthereumProvider } from "@/lib/validator/port/ethereum";
-import { EVENTS_PER_RESPONSE_MAX } from "@/lib/validator/port/port";
 import { CHAIN_ENDED } from "@/lib/protocol/chain/chainEnded";
 import type { Height, TxId } from "@/lib/protocol/chain/ids";
 import type { BlockDetail } from "@/lib/protocol/chain/proof";
 import type { RecentTransactions } from "@/lib/trace/recent";
 import type { TraceEvent, TxStatus } from "@/lib/trace/trace";
 import type { View } from "@/lib/trace/view";
+import type { EthereumProvider } from "@/lib/validator/port/ethereum";
+import { EVENTS_PER_RESPONSE_MAX } from "@/lib/validator/port/port";
 import {
   checkHandler,
   parseEventType,

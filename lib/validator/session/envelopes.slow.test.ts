@@ -1,6 +1,5 @@
 import { expect, onTestFinished, test, vi } from "vitest";
 import { present } from "@/lib/base/assert";
-import type { EnvelopeStatus } from "@/lib/validator/port/envelopes";
 import { ANSWERS_NAMESPACE } from "@/lib/protocol/chain/envelopeTags";
 import type { TxId } from "@/lib/protocol/chain/ids";
 import { PRESETS } from "@/lib/protocol/chain/params";
@@ -8,6 +7,7 @@ import { attemptAfter } from "@/lib/protocol/chain/pinned";
 import { hashOf } from "@/lib/protocol/chain/testing/samples";
 import { TRANSACTION_VERSION } from "@/lib/protocol/chain/transaction";
 import { nextTask } from "@/lib/trace/nextTask";
+import type { EnvelopeStatus } from "@/lib/validator/port/envelopes";
 import { openingOf, sealFor } from "./envelopes";
 import { ownEnvelopesOf } from "./ownEnvelopes";
 import { createChain } from "./testing/sealingSession";

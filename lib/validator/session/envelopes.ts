@@ -2,11 +2,12 @@
  * Sealed transactions of one tab: seals a payload, and follows an envelope until it is opened or void. The cryptography
  * (envelopeReader.ts) is loaded at the first use, so that a page's first scripts do not contain it.
  */
-import type { EnvelopeReader, EnvelopeStatus } from "@/lib/validator/port/envelopes";
+
 import type { Height, TxId } from "@/lib/protocol/chain/ids";
 import type { Transaction } from "@/lib/protocol/chain/transaction";
 import type { Plain } from "@/lib/protocol/envelope/envelope";
 import type { Opening } from "@/lib/protocol/envelope/opener";
+import type { EnvelopeReader, EnvelopeStatus } from "@/lib/validator/port/envelopes";
 import { NodeError } from "./node";
 import type { Session } from "./session";
 

@@ -12,12 +12,12 @@ import { createPageMessages, type PageMessages } from "@/lib/network/links/pageM
 import type { Greeter } from "@/lib/network/links/ports";
 import { handOver, relay } from "@/lib/network/links/relay";
 import { createSights, type Sights } from "@/lib/network/links/sights";
+import { batchPort, type MeshBatchPort, type Port } from "@/lib/network/meshPort";
 import type { SignalChecks } from "@/lib/network/signaling/checks";
 import { ROOM_SEATS_MAX, type SessionId } from "@/lib/network/signaling/fields";
 import type { IceServers } from "@/lib/network/signaling/ice";
 import type { Presence } from "@/lib/network/signaling/presence";
 import type { SignalingClient } from "@/lib/network/signaling/signaling";
-import { batchPort, type MeshBatchPort, type Port } from "@/lib/network/meshPort";
 import type { NetworkId, PublicKey } from "@/lib/protocol/chain/ids";
 import type { SubmitterProof } from "@/lib/protocol/chain/submitter";
 import type { SigningKey } from "@/lib/protocol/crypto/signer";

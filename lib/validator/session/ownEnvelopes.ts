@@ -6,12 +6,12 @@
 import { createStore, type StoreApi } from "zustand/vanilla";
 import { messageOf } from "@/lib/base/messageOf";
 import { remember } from "@/lib/base/recent";
-import type { EnvelopeStatus } from "@/lib/validator/port/envelopes";
 import type { TxId } from "@/lib/protocol/chain/ids";
 import type { Transaction } from "@/lib/protocol/chain/transaction";
 import type { Plain } from "@/lib/protocol/envelope/envelope";
 import type { Opening } from "@/lib/protocol/envelope/opener";
 import { TRACKED_TXS_MAX } from "@/lib/trace/view";
+import type { EnvelopeStatus } from "@/lib/validator/port/envelopes";
 import { openingOf, type SealingSession, sealFor, sealWhenCurrent } from "./envelopes";
 
 export interface OwnEnvelope {

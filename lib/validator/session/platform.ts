@@ -5,8 +5,8 @@
 import type { Bytes } from "@/lib/base/bytes";
 import type { WebRtc } from "@/lib/network/links/link";
 import type { OpenWires, RelaySocket } from "@/lib/network/links/ports";
-import { browserStreams, createOpenStream, type OpenStream } from "@/lib/network/signaling/signalingStream";
 import type { Port } from "@/lib/network/meshPort";
+import { browserStreams, createOpenStream, type OpenStream } from "@/lib/network/signaling/signalingStream";
 import type { LinkCipher } from "@/lib/protocol/crypto/encryptedChannel";
 import type { WorkerLike } from "./node";
 

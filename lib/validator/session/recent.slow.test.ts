@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { toHex } from "@/lib/base/bytes";
-import type { Question } from "@/lib/validator/port/port";
 import { TRANSACTION_VERSION } from "@/lib/protocol/chain/transaction";
+import type { Question } from "@/lib/validator/port/port";
 import { sealFor } from "./envelopes";
 import type { NodeClient } from "./node";
 import { recentTransactions } from "./recent";

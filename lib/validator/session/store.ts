@@ -3,9 +3,9 @@
  * arrive together cause one update.
  */
 import { createStore, type StoreApi } from "zustand/vanilla";
-import type { FromNode } from "@/lib/validator/port/port";
 import { reduceAll } from "@/lib/trace/reduce";
 import type { TraceEvent } from "@/lib/trace/trace";
+import type { FromNode } from "@/lib/validator/port/port";
 import type { TabState } from "./state";
 
 export type TabStore = StoreApi<TabState>;

@@ -3,8 +3,8 @@
  * and never more than two that the page has not acknowledged. A page that lags gets a snapshot instead of a backlog.
  */
 
-import type { FromNode } from "@/lib/validator/port/port";
 import type { TraceEvent } from "@/lib/trace/trace";
+import type { FromNode } from "@/lib/validator/port/port";
 import type { Tracer } from "@/lib/validator/recording/tracer";
 import type { Clock } from "@/lib/validator/runtime/timers";
 import { type Defer, gather } from "./gather";

@@ -1,12 +1,12 @@
 /** Reads from the validator's state what a health check or an operator needs and the view does not have. */
 
-import type { Duties } from "@/lib/validator/port/port";
 import { seatOf } from "@/lib/protocol/chain/genesis";
 import type { Seat } from "@/lib/protocol/chain/ids";
 import { canVoteUnseated, handoverObstacle } from "@/lib/validator/machine/execution/handover";
 import { FEATURES } from "@/lib/validator/machine/features";
 import type { NodeState } from "@/lib/validator/machine/state/state";
 import { whyNotPruning } from "@/lib/validator/machine/sync/prune";
+import type { Duties } from "@/lib/validator/port/port";
 
 export function dutiesOf(node: NodeState): Duties {
   const { answering, core, sets, signingKey, table } = node;

@@ -5,7 +5,6 @@
 
 import { equalBytes } from "@/lib/base/bytes";
 import type { Port } from "@/lib/network/meshPort";
-import type { Asked, FromNode, ToNode } from "@/lib/validator/port/port";
 import { checkpointFault } from "@/lib/protocol/chain/checkpoint";
 import { type ChainConfig, openChainConfig } from "@/lib/protocol/chain/genesis";
 import type { BlockId } from "@/lib/protocol/chain/ids";
@@ -17,6 +16,7 @@ import { ascii } from "@/lib/protocol/crypto/hash";
 import { createVerifier, type Verifier } from "@/lib/protocol/crypto/verifier";
 import type { ActiveFault, Delay } from "@/lib/trace/fault";
 import { emptyView } from "@/lib/trace/reduce";
+import type { Asked, FromNode, ToNode } from "@/lib/validator/port/port";
 import { createTracer, type Tracer } from "@/lib/validator/recording/tracer";
 import { createMessageVerifier } from "@/lib/validator/runtime/messageVerifier";
 import type { Clock } from "@/lib/validator/runtime/timers";

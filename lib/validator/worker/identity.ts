@@ -4,13 +4,13 @@
  * signers (P16). Where stores are kept is up to seats.ts.
  */
 import { type Bytes, fromHex, toHex } from "@/lib/base/bytes";
-import type { Wish } from "@/lib/validator/port/port";
 import type { PublicKey } from "@/lib/protocol/chain/ids";
 import type { Validator } from "@/lib/protocol/chain/validatorSet";
 import { vrfKey, vrfKeygen } from "@/lib/protocol/crypto/ecvrf";
 import { publicKeyOf } from "@/lib/protocol/crypto/ed25519";
 import { generateSigningKey, openSigningKey, type SigningKey } from "@/lib/protocol/crypto/signer";
 import type { ObserverReason } from "@/lib/trace/trace";
+import type { Wish } from "@/lib/validator/port/port";
 import type { SeatKeys } from "@/lib/validator/runtime/messageVerifier";
 import { isKeyRefused } from "@/lib/validator/storage/keyRefusal";
 import { createMemoryStore } from "@/lib/validator/storage/memory";

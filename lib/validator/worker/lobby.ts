@@ -7,12 +7,12 @@
 import type { Bytes } from "@/lib/base/bytes";
 import { err, ok, type Result } from "@/lib/base/result";
 import { createSerialQueue } from "@/lib/base/serialQueue";
-import type { ToNode } from "@/lib/validator/port/port";
 import { type ChainConfig, type Genesis, openChainConfig, seatOf } from "@/lib/protocol/chain/genesis";
 import type { NetworkId, PublicKey } from "@/lib/protocol/chain/ids";
 import { ignore, type Rejection, reject } from "@/lib/protocol/chain/rejection";
 import { acknowledgementBytes, openSignedGenesis, type SignedGenesis } from "@/lib/protocol/chain/signedGenesis";
 import type { Verifier } from "@/lib/protocol/crypto/verifier";
+import type { ToNode } from "@/lib/validator/port/port";
 import type { WriteBatch } from "@/lib/validator/records/writes";
 import { StorageError, type Store } from "@/lib/validator/storage/store";
 import { pinnedDraftFault } from "./founding";

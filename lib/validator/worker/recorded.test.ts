@@ -1,10 +1,10 @@
 /** A whole worker alone at its table: deciding its exported recording again gives the same, whatever happened to it. */
 import { afterEach, assert, expect, test } from "vitest";
 import { toHex } from "@/lib/base/bytes";
-import type { FromNode, NodeResponse, Question, ToNode } from "@/lib/validator/port/port";
 import { CHANGING_SET_VERSION, type Genesis } from "@/lib/protocol/chain/genesis";
 import type { PublicKey } from "@/lib/protocol/chain/ids";
 import { AWAY_MS, PRESETS } from "@/lib/protocol/chain/params";
+import type { FromNode, NodeResponse, Question, ToNode } from "@/lib/validator/port/port";
 import { checkTrace } from "@/lib/validator/recording/checkTrace";
 import { realClock } from "@/lib/validator/runtime/testing/testNetwork";
 import { createMemoryStore } from "@/lib/validator/storage/memory";

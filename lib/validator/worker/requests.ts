@@ -1,7 +1,8 @@
 /** P41: passes the user's requests to the validator, and responds when they are durable. */
-import type { NodeResponse, Question } from "@/lib/validator/port/port";
+
 import type { RequestView } from "@/lib/trace/trace";
 import { requestFault } from "@/lib/validator/machine/requests/requests";
+import type { NodeResponse, Question } from "@/lib/validator/port/port";
 import { agendaViewOf } from "@/lib/validator/recording/agenda";
 import type { Runner } from "@/lib/validator/runtime/runner";
 

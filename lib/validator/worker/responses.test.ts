@@ -1,11 +1,11 @@
 import { expect, test } from "vitest";
 import { present } from "@/lib/base/assert";
 import { err } from "@/lib/base/result";
-import type { Question } from "@/lib/validator/port/port";
 import type { TxId } from "@/lib/protocol/chain/ids";
 import { PRESETS, unboundedParams } from "@/lib/protocol/chain/params";
 import { KEEP_WINDOW } from "@/lib/validator/machine/state/joinState";
 import { idIn, txOf } from "@/lib/validator/machine/testing/testChain";
+import type { Question } from "@/lib/validator/port/port";
 import { createAgedChain } from "@/lib/validator/runtime/testing/agedChain";
 import { createTestNetwork, finalHeight, type TestHost } from "@/lib/validator/runtime/testing/testNetwork";
 import { StorageError } from "@/lib/validator/storage/store";

@@ -1,7 +1,6 @@
 /** Answers the page's questions from the store and the running validator. */
 
 import { unreachable } from "@/lib/base/assert";
-import { EVENTS_PER_RESPONSE_MAX, type NodeResponse, type Question } from "@/lib/validator/port/port";
 import { isEnvelope } from "@/lib/protocol/chain/envelopeTags";
 import type { BlockId, TxId } from "@/lib/protocol/chain/ids";
 import { windowStart } from "@/lib/protocol/chain/params";
@@ -16,6 +15,7 @@ import { acceptedSize, isStranded, STRANDED } from "@/lib/validator/machine/stat
 import type { NodeState } from "@/lib/validator/machine/state/state";
 import { isUnsendable, UNSENDABLE } from "@/lib/validator/machine/state/submitters";
 import { withUnstored } from "@/lib/validator/machine/state/unstored";
+import { EVENTS_PER_RESPONSE_MAX, type NodeResponse, type Question } from "@/lib/validator/port/port";
 import { writeRecording } from "@/lib/validator/recording/replay";
 import type { Tracer } from "@/lib/validator/recording/tracer";
 import { contentOf } from "@/lib/validator/runtime/content";

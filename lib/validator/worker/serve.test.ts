@@ -1,8 +1,8 @@
 /** What a page is told when its seat does not open. */
 import { expect, test } from "vitest";
 import { sleep } from "@/lib/base/sleep";
-import type { FromNode } from "@/lib/validator/port/port";
 import type { PublicKey } from "@/lib/protocol/chain/ids";
+import type { FromNode } from "@/lib/validator/port/port";
 import { StorageError } from "@/lib/validator/storage/store";
 import type { Seats } from "./seats";
 import { serveHost } from "./serve";

@@ -2,7 +2,6 @@
 
 import { assert } from "@/lib/base/assert";
 import { toHex } from "@/lib/base/bytes";
-import type { Keep, ToExecutor } from "@/lib/validator/port/port";
 import type { Checkpoint } from "@/lib/protocol/chain/checkpoint";
 import { type ChainConfig, isChanging } from "@/lib/protocol/chain/genesis";
 import type { PublicKey } from "@/lib/protocol/chain/ids";
@@ -14,6 +13,7 @@ import { type Boot, bootNode } from "@/lib/validator/machine/boot";
 import { KEEP_EVERYTHING, KEEP_WINDOW, type Retention } from "@/lib/validator/machine/state/joinState";
 import { hasRecoverableSeat } from "@/lib/validator/machine/state/sets";
 import type { NodeState } from "@/lib/validator/machine/state/state";
+import type { Keep, ToExecutor } from "@/lib/validator/port/port";
 import { createRecorder } from "@/lib/validator/recording/recorder";
 import type { Tracer } from "@/lib/validator/recording/tracer";
 import type { Watch } from "@/lib/validator/recording/watch";

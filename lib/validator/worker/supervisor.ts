@@ -5,8 +5,6 @@
 
 import { messageOf } from "@/lib/base/messageOf";
 import { createSerialQueue, type SerialQueue } from "@/lib/base/serialQueue";
-import type { ExecutionProgress } from "@/lib/validator/port/execution";
-import type { FromNode, Keep } from "@/lib/validator/port/port";
 import type { Fork } from "@/lib/protocol/chain/certificate";
 import type { Checkpoint } from "@/lib/protocol/chain/checkpoint";
 import { type ChainConfig, isChanging, seatOf } from "@/lib/protocol/chain/genesis";
@@ -17,6 +15,8 @@ import type { ActiveFault, Delay } from "@/lib/trace/fault";
 import type { Mode, TraceFact } from "@/lib/trace/trace";
 import { createFaultInjector, type FaultInjector } from "@/lib/validator/faults/faultInjector";
 import { foundingSet, presentTable } from "@/lib/validator/machine/boot";
+import type { ExecutionProgress } from "@/lib/validator/port/execution";
+import type { FromNode, Keep } from "@/lib/validator/port/port";
 import { haltedFact, historyOf, keptFacts, setsFact, tableViewOf } from "@/lib/validator/recording/describe";
 import type { Tracer } from "@/lib/validator/recording/tracer";
 import type { MessageVerifier } from "@/lib/validator/runtime/messageVerifier";

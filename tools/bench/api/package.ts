@@ -2,9 +2,9 @@
 import { existsSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
+import type { Client, ClientOptions } from "@/extras/sdk/api";
 import type { OptionSpec } from "@/lib/cli/arguments";
 import { buildWithOffers, OFFERED, SDK_FOLDER } from "@/lib/cli/build/offers";
-import type { Client, ClientOptions } from "@/extras/sdk/api";
 
 export const PACKAGE_OPTION = {
   type: "text",

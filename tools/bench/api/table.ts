@@ -2,8 +2,8 @@
 
 import { randomBytes } from "node:crypto";
 import { setTimeout as pause } from "node:timers/promises";
-import { present } from "@/lib/base/assert";
 import type { Client } from "@/extras/sdk/api";
+import { present } from "@/lib/base/assert";
 import { OUTAGE_SETTLES_MS, type Sites } from "@/tools/bench/sites";
 import { freePort } from "@/tools/harness/ports";
 import { responds } from "@/tools/harness/process";

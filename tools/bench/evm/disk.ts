@@ -4,9 +4,9 @@
  */
 import { readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
-import { present } from "@/lib/base/assert";
 import { DEVNET_CHAIN_ID } from "@/extras/devnet/ethereum/ethereum";
 import { openSqliteSeat } from "@/extras/headless/seats/sqliteSeat";
+import { present } from "@/lib/base/assert";
 import { withWorkspace } from "@/tools/harness/workspace";
 import { certifiedHead, createPruningTable, startGateway } from "./nodes";
 import { checkBalances, signSetup } from "./token";

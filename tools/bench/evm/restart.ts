@@ -3,10 +3,10 @@
 import { createHash } from "node:crypto";
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { copyTree } from "@/lib/cli/copyTree";
-import { ROOT } from "@/lib/cli/tools";
 import { EVM_STORAGE_VERSION } from "@/extras/ethereum/chain/records";
 import { removeTreeSync } from "@/lib/base/files/rename";
+import { copyTree } from "@/lib/cli/copyTree";
+import { ROOT } from "@/lib/cli/tools";
 import { defaultEvm } from "@/lib/protocol/chain/evmParams";
 import { RULES_VERSION } from "@/lib/trace/rules";
 import { withWorkspace } from "@/tools/harness/workspace";

@@ -4,14 +4,14 @@
  */
 import { join } from "node:path";
 import { numberToHex, parseGwei } from "viem";
-import { present } from "@/lib/base/assert";
-import { fromHex } from "@/lib/base/bytes";
 import { DEVNET_CHAIN_ID } from "@/extras/devnet/ethereum/ethereum";
 import { ACCOUNTS, secondRules, tableBlock, testGenesis } from "@/extras/ethereum/chain/testing/testChain";
 import type { TableBlock } from "@/extras/ethereum/chain/types";
 import { createTestTable } from "@/extras/ethereum/executor/testing/testTable";
 import { openSqlStorage } from "@/extras/ethereum/host/sqlStorage";
 import { type ChainFile, openChainFile } from "@/extras/ethereum/thread/chainFile";
+import { present } from "@/lib/base/assert";
+import { fromHex } from "@/lib/base/bytes";
 import { withWorkspace } from "@/tools/harness/workspace";
 import { WORK_PER_SECOND } from "./nodes";
 import { sign } from "./signer";

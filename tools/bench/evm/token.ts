@@ -1,9 +1,9 @@
 /** The load: the ten development accounts take turns in sending the token of examples/dapp to 1,000 other addresses. */
 import { join } from "node:path";
 import { concat, getContractAddress, type Hex, numberToHex, pad, parseGwei } from "viem";
+import { DEVELOPMENT_ACCOUNTS } from "@/extras/ethereum/development/keys";
 import { present } from "@/lib/base/assert";
 import { ROOT } from "@/lib/cli/tools";
-import { DEVELOPMENT_ACCOUNTS } from "@/extras/ethereum/development/keys";
 import { compileSolidity } from "@/tools/testing/solidity";
 import type { RpcClient } from "./client";
 import { type Signed, sign } from "./signer";

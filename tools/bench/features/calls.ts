@@ -1,6 +1,6 @@
 /** Runs a command or an HTTP request to its end. Both fail unless they succeed, so that no refusal is timed. */
 import { randomBytes } from "node:crypto";
-import { programArgs } from "@/lib/cli/tools";
+import { scriptArgs } from "@/lib/cli/tools";
 import { startProcess } from "@/tools/harness/process";
 
 /** Without an API key, the rate limit of one address would set the times. */
@@ -9,7 +9,7 @@ export const SERVER_ENV = { API_KEYS: `bench=${KEY}`, LOG_LEVEL: "warn" };
 
 /** Resolves to the lines of the standard output. */
 export async function command(name: string, args: readonly string[], input = ""): Promise<readonly string[]> {
-  const program = [...programArgs(`lib/cli/commands/${name}.ts`), ...args];
+  const program = [...scriptArgs(name), ...args];
   const env = { ROUNDTABLE_KEY: KEY, DATABASE_URL: "" };
   const { child, ended, out, err } = startProcess(process.execPath, program, { env, stderr: "keep" });
   child.stdin?.end(input);

@@ -2,9 +2,9 @@
 import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import { type Hex, numberToHex } from "viem";
-import { present } from "@/lib/base/assert";
 import { OWED_BLOCKS_MAX } from "@/extras/ethereum/chain/controls";
 import { DEVELOPMENT_ACCOUNTS } from "@/extras/ethereum/development/keys";
+import { present } from "@/lib/base/assert";
 import type { RpcClient } from "@/tools/bench/evm/client";
 import { withDevnet } from "@/tools/bench/evm/nodes";
 import type { Signed } from "@/tools/bench/evm/signer";

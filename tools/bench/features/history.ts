@@ -1,12 +1,12 @@
 /** Reads of a generated chain from a gateway's archive, through HTTP, the SDK and the commands. */
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
-import { present } from "@/lib/base/assert";
 import { openArchive } from "@/extras/gateway/archive/archive";
 import { tableFolder } from "@/extras/gateway/tableFolder";
-import { DEDUP_WINDOW, UNBOUNDED_LOG_SIZE } from "@/lib/protocol/chain/params";
 import type { Client } from "@/extras/sdk/api";
 import { createClient } from "@/extras/sdk/client";
+import { present } from "@/lib/base/assert";
+import { DEDUP_WINDOW, UNBOUNDED_LOG_SIZE } from "@/lib/protocol/chain/params";
 import { createChainWriter, foundWorld } from "@/tools/bench/chain/signedChain";
 import { startGateway } from "@/tools/bench/evm/nodes";
 import { serveApi } from "@/tools/harness/apiServer";

@@ -1,12 +1,12 @@
 /** Measures what a flood in one namespace costs the other clients of the same gateway, and consensus. */
 import { randomBytes } from "node:crypto";
 import { setTimeout as pause } from "node:timers/promises";
+import type { Client } from "@/extras/sdk/api";
 import type { NetworkId, SetHash } from "@/lib/protocol/chain/ids";
 import { TRANSACTION_VERSION } from "@/lib/protocol/chain/transaction";
 import type { Validator } from "@/lib/protocol/chain/validatorSet";
 import { seal } from "@/lib/protocol/envelope/envelope";
 import { loadPrimitives } from "@/lib/protocol/envelope/primitives";
-import type { Client } from "@/extras/sdk/api";
 import { percentile } from "@/tools/bench/statistics";
 import { NAMESPACE, startReader, withDevnet } from "./devnet";
 import type { FloodFigures, FloodPhase } from "./results";

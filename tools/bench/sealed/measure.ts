@@ -1,7 +1,7 @@
 /** Measures sealed and unsealed traffic on devnets, from the SDK's call to the verified payload in `watchNamespace`. */
 import { setImmediate as nextTurn, setTimeout as pause } from "node:timers/promises";
-import { present } from "@/lib/base/assert";
 import type { Client } from "@/extras/sdk/api";
+import { present } from "@/lib/base/assert";
 import { percentile } from "@/tools/bench/statistics";
 import { NAMESPACE, startReader, withDevnet } from "./devnet";
 import type { SealedFigures } from "./results";

@@ -1,8 +1,8 @@
 /** P19, P35, P44: latencies in virtual time, which are the same on every machine. One delay between sites is 50 ms. */
 import { expect, test } from "vitest";
-import { present } from "@/lib/base/assert";
 import { createWorld } from "@/extras/simulator/world/build";
 import { calmDials } from "@/extras/simulator/world/dials";
+import { present } from "@/lib/base/assert";
 import { PRESETS } from "@/lib/protocol/chain/params";
 import { SITUATIONS, simulateDegraded } from "./degraded";
 import { advance, createWatch, WARM_MS } from "./simulate";

@@ -1,9 +1,10 @@
 /** Simulates tables that are not ideal, with a constant delay between sites, and measures the latency at a gateway. */
-import { present } from "@/lib/base/assert";
+
 import { stop } from "@/extras/simulator/faults/failures";
 import { createWorld } from "@/extras/simulator/world/build";
 import { calmDials, type Dials } from "@/extras/simulator/world/dials";
 import { integer, randomStream } from "@/extras/simulator/world/random";
+import { present } from "@/lib/base/assert";
 import { PRESETS } from "@/lib/protocol/chain/params";
 import { percentiles } from "@/tools/bench/statistics";
 import { advance, createWatch, WARM_MS } from "./simulate";

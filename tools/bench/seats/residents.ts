@@ -3,11 +3,11 @@
  * run validator`, with its own folder, keys and links. The parent process sends requests by IPC and ends this process.
  */
 import { setTimeout as pause } from "node:timers/promises";
-import { ok } from "@/lib/base/result";
-import type { WebRtc } from "@/lib/network/links/link";
 import { openHeadless } from "@/extras/headless/headless";
 import { loadWebRtc } from "@/extras/headless/webrtc";
 import { listenForWires } from "@/extras/headless/wires";
+import { ok } from "@/lib/base/result";
+import type { WebRtc } from "@/lib/network/links/link";
 import type { SessionApi } from "@/lib/validator/session/api";
 import type { Asked, Chain, Look, Wanted } from "./house";
 import { countSends, countWires, type Sends } from "./sends";

@@ -1,7 +1,8 @@
 /** Counts the messages and bytes that validators send over WebRTC data channels or TCP. */
+
+import type { listenForWires, WirePort } from "@/extras/headless/wires";
 import { ok } from "@/lib/base/result";
 import type { WebRtc } from "@/lib/network/links/link";
-import type { listenForWires, WirePort } from "@/extras/headless/wires";
 
 export interface Sends {
   messages: number;

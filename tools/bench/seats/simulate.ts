@@ -2,13 +2,14 @@
  * Simulates a fault-free table with internet-like delays, and measures latency and the traffic per validator.
  * Computation takes no simulated time, so the result is the same on every machine.
  */
-import { present } from "@/lib/base/assert";
+
 import { dispatch } from "@/extras/simulator/hosts/host";
 import { createWorld } from "@/extras/simulator/world/build";
 import { calmDials, type Dials } from "@/extras/simulator/world/dials";
 import { happen } from "@/extras/simulator/world/events";
 import { peekMs, take } from "@/extras/simulator/world/heap";
 import type { SimEvent, World } from "@/extras/simulator/world/world";
+import { present } from "@/lib/base/assert";
 import { PRESETS } from "@/lib/protocol/chain/params";
 import { txIdOf } from "@/lib/protocol/chain/transaction";
 import { wireOf } from "@/lib/protocol/wire/codec";

@@ -1,6 +1,7 @@
 /** Draws situations from a seed, to cover the combinations that nobody has written down. */
-import { present } from "@/lib/base/assert";
+
 import { randomStream, shuffled } from "@/extras/simulator/world/random";
+import { present } from "@/lib/base/assert";
 import { PRESETS } from "@/lib/protocol/chain/params";
 import { apart, bringBack, healEverywhere, injectEverywhere, loadForBlocks, takeAway } from "./actions";
 import type { Situation } from "./situations";

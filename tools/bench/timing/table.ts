@@ -1,5 +1,5 @@
 /** A simulated table that a script disturbs and submits to. It records the latency of each transaction, and every block. */
-import { present } from "@/lib/base/assert";
+
 import { dispatch } from "@/extras/simulator/hosts/host";
 import { createWorld } from "@/extras/simulator/world/build";
 import { calmDials, type DelayKind, type Dials } from "@/extras/simulator/world/dials";
@@ -7,6 +7,7 @@ import { happen } from "@/extras/simulator/world/events";
 import { peekMs, take } from "@/extras/simulator/world/heap";
 import { integer, randomStream } from "@/extras/simulator/world/random";
 import type { Host } from "@/extras/simulator/world/world";
+import { present } from "@/lib/base/assert";
 import type { Seat, TxId } from "@/lib/protocol/chain/ids";
 import { PRESETS, type Preset, unboundedParams } from "@/lib/protocol/chain/params";
 import { txIdOf } from "@/lib/protocol/chain/transaction";

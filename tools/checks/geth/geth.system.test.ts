@@ -1,12 +1,12 @@
 /** An independent check of the Ethereum chain: stock geth executes its blocks, and must answer requests alike. */
 import { isDeepStrictEqual } from "node:util";
 import { expect, test } from "vitest";
-import { assert, present } from "@/lib/base/assert";
 import { faucetRequest } from "@/extras/ethereum/chain/faucet";
 import { ACCOUNTS, GENESIS_TIME_MS, tableBlock } from "@/extras/ethereum/chain/testing/testChain";
 import type { EvmChain } from "@/extras/ethereum/chain/types";
 import { hexOf, quantity } from "@/extras/ethereum/rpc/params";
 import { createTestServer, requestOf } from "@/extras/ethereum/rpc/testing/testServer";
+import { assert, present } from "@/lib/base/assert";
 import { defaultRules } from "@/lib/protocol/chain/evmParams";
 import { compareResponses } from "./compare";
 import { findGeth, startGeth } from "./node";

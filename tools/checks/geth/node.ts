@@ -8,13 +8,13 @@ import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { promisify } from "node:util";
 import { expect, onTestFinished } from "vitest";
-import { endWithUs } from "@/lib/cli/children";
 import { startOf } from "@/extras/ethereum/chain/rules";
 import type { EvmBlock, EvmChain } from "@/extras/ethereum/chain/types";
 import { SYSTEM_CONTRACTS } from "@/extras/ethereum/engine/systemContracts";
 import { formatBlock } from "@/extras/ethereum/rpc/format";
 import { hexOf, quantity } from "@/extras/ethereum/rpc/params";
 import { requestOf } from "@/extras/ethereum/rpc/testing/testServer";
+import { endWithUs } from "@/lib/cli/children";
 import { cacheFolder, fillOnce } from "@/tools/harness/cache";
 
 /** `.ci/install` reads this line. */

@@ -1,11 +1,11 @@
 /** Seeded random transactions of all kinds. Each one comes with the statement whether the chain must include it. */
 import { concat, getContractAddress, type Hex, parseEther, parseGwei, toFunctionSelector } from "viem";
 import { privateKeyToAccount } from "viem/accounts";
-import { assert } from "@/lib/base/assert";
-import type { Bytes } from "@/lib/base/bytes";
 import { ACCOUNTS, sign } from "@/extras/ethereum/chain/testing/testChain";
 import type { EvmChain } from "@/extras/ethereum/chain/types";
 import { SYSTEM_CONTRACTS } from "@/extras/ethereum/engine/systemContracts";
+import { assert } from "@/lib/base/assert";
+import type { Bytes } from "@/lib/base/bytes";
 import { addressOf, CONTRACTS, MORTAL, precompileInputs, words } from "./programs";
 
 export function randomOf(seed: number) {

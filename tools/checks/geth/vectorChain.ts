@@ -20,12 +20,12 @@ import {
 } from "viem";
 import { privateKeyToAccount } from "viem/accounts";
 import { recoverAuthorizationAddress } from "viem/utils";
-import { present } from "@/lib/base/assert";
 import { ACCOUNTS, GENESIS_TIME_MS, sign, tableBlock } from "@/extras/ethereum/chain/testing/testChain";
 import type { EvmBlock } from "@/extras/ethereum/chain/types";
 import { SYSTEM_CONTRACTS } from "@/extras/ethereum/engine/systemContracts";
 import { bytesOf, hexOf, quantity } from "@/extras/ethereum/rpc/params";
 import { createTestServer } from "@/extras/ethereum/rpc/testing/testServer";
+import { present } from "@/lib/base/assert";
 import { defaultRules } from "@/lib/protocol/chain/evmParams";
 
 type Alloc = Record<string, { readonly balance: Hex; readonly code?: Hex }>;

@@ -1,4 +1,6 @@
 /** The inputs of the test vectors. Where an edit would also break a signature, a quorum signs again, so one check fails. */
+
+import { answerTo, inNamespace, type TestResponse } from "@/extras/sdk/testing/responses";
 import { present } from "@/lib/base/assert";
 import { toHex } from "@/lib/base/bytes";
 import { networkIdOf } from "@/lib/protocol/chain/genesis";
@@ -15,7 +17,6 @@ import { receiptToText, stepsJson } from "@/lib/protocol/lightClient/receipt";
 import type { GrowingChain } from "@/lib/protocol/lightClient/testing/growingChain";
 import { txOf } from "@/lib/protocol/lightClient/testing/realChain";
 import { receiptOf } from "@/lib/protocol/lightClient/testing/receipts";
-import { answerTo, inNamespace, type TestResponse } from "@/extras/sdk/testing/responses";
 import { acknowledged, cofactoredSignature, founderSignature, unreduced } from "./chains";
 
 export interface Input {

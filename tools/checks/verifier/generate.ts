@@ -1,4 +1,6 @@
 /** The text of docs/vectors/verifier.json. Results come from the chains that were built, and not from a verifier. */
+
+import type { TestResponse } from "@/extras/sdk/testing/responses";
 import { present } from "@/lib/base/assert";
 import { toHex } from "@/lib/base/bytes";
 import { headerCodec } from "@/lib/protocol/chain/header";
@@ -10,7 +12,6 @@ import { signedBytes } from "@/lib/protocol/chain/votes";
 import { toJson } from "@/lib/protocol/lightClient/json";
 import { stepsJson } from "@/lib/protocol/lightClient/receipt";
 import type { GrowingChain } from "@/lib/protocol/lightClient/testing/growingChain";
-import type { TestResponse } from "@/extras/sdk/testing/responses";
 import { casesOf, type Input, nameOf } from "./cases";
 import { vectorChain } from "./chains";
 

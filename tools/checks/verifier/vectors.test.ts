@@ -2,12 +2,12 @@
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { headersSchema, namespaceBlocksSchema, receiptSchema, seatsSchema } from "@/extras/gateway/schemas";
-import { createVerifier } from "@/lib/protocol/crypto/verifier";
 import { readHeaders, readNamespace } from "@/extras/sdk/blocks";
 import { verifyReceipt } from "@/extras/sdk/receipt";
 import { openTable } from "@/extras/sdk/table";
 import type { TestResponse } from "@/extras/sdk/testing/responses";
 import type { Transport } from "@/extras/sdk/transport";
+import { createVerifier } from "@/lib/protocol/crypto/verifier";
 import type { Case } from "./cases";
 import { generateVectors } from "./generate";
 

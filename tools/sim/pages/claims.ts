@@ -1,21 +1,22 @@
 /** Compares what the real selectors make of one node's trace with the truth. The rules are in docs/internals/simulator.md. */
+
+import type { RoundFailed } from "@/extras/headless/failedRounds";
 import { quorumOf } from "@/extras/simulator/oracle/ownCodec";
 import { keyAt, seatAt, sizeAt } from "@/extras/simulator/oracle/setBooks";
 import type { World } from "@/extras/simulator/world/world";
-import { failureOf } from "@/lib/trace/selectors/failure";
 import { gapsAroundMissedTurns, withAbsences, withStopped } from "@/lib/page/selectors/gridGaps";
 import { type GridRow, gridRows } from "@/lib/page/selectors/gridRows";
-import { asOf } from "@/lib/trace/selectors/pastSeats";
 import { votingOf } from "@/lib/page/selectors/quorum";
 import { type Column, gridColumns } from "@/lib/page/selectors/roundsGrid";
-import { seatSummaries } from "@/lib/trace/selectors/seatSummary";
-import { shownRound } from "@/lib/trace/selectors/shownRound";
 import { timelineOf } from "@/lib/page/selectors/timeline";
 import { voteRows } from "@/lib/page/selectors/voteRows";
 import { noticesOf } from "@/lib/page/state/notices/notices";
+import { failureOf } from "@/lib/trace/selectors/failure";
+import { asOf } from "@/lib/trace/selectors/pastSeats";
+import { seatSummaries } from "@/lib/trace/selectors/seatSummary";
+import { shownRound } from "@/lib/trace/selectors/shownRound";
 import type { TraceEvent } from "@/lib/trace/trace";
 import type { View } from "@/lib/trace/view";
-import type { RoundFailed } from "@/extras/headless/failedRounds";
 import type { TabState } from "@/lib/validator/session/state";
 import type { Heard } from "./heard";
 import { falsePresent, type Witness } from "./present";

@@ -2,6 +2,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { basename, resolve } from "node:path";
 import { expect, test } from "vitest";
+import { readSources } from "@/tools/testing/sources";
 import { EXEMPT } from "./exempt";
 
 const sourcesIn = (folder: string) =>
@@ -12,8 +13,9 @@ const sourcesIn = (folder: string) =>
 const inFile = (file: string, names: string) => (names.match(/\w+/g) ?? []).map((name) => `${file}: ${name}`);
 
 /** Constants begin with a capital letter. */
-const SELECTORS = ["selectors", "state/notices"]
-  .flatMap((folder) => sourcesIn(`../../../lib/page/${folder}`))
+const SELECTORS = readSources()
+  .filter(({ path }) => /^(?!tools).*\/(selectors|state\/notices)\/\w+\.ts$/.test(path))
+  .map(({ path, text }) => [basename(path, ".ts"), text] as const)
   .flatMap(([file, text]) =>
     Array.from(
       text.matchAll(/^export (?:async )?(?:function\*?|const) ([a-z]\w*)/gm),
@@ -23,8 +25,8 @@ const SELECTORS = ["selectors", "state/notices"]
 
 /** The linter refuses an unused import. */
 const CHECKED = sourcesIn(".").flatMap(([, text]) =>
-  [...text.matchAll(/^import \{([^}]*)\} from "@\/lib\/page\/[\w/]*\/(\w+)"/gm)].flatMap(([, names = "", file = ""]) =>
-    inFile(file, names),
+  [...text.matchAll(/^import \{([^}]*)\} from "@\/[\w/]*\/(?:selectors|notices)\/(\w+)"/gm)].flatMap(
+    ([, names = "", file = ""]) => inFile(file, names),
   ),
 );
 

@@ -1,10 +1,11 @@
 /** What one node has received from each key. Rules 4 and 9 need it to tell a false claim from one that the node cannot know. */
-import type { PeerId } from "@/lib/base/peer";
+
+import type { Known } from "@/extras/headless/failedRounds";
 import { indexOfPeer } from "@/extras/simulator/network/network";
 import { keyAt } from "@/extras/simulator/oracle/setBooks";
 import type { World } from "@/extras/simulator/world/world";
+import type { PeerId } from "@/lib/base/peer";
 import type { TraceEvent } from "@/lib/trace/trace";
-import type { Known } from "@/extras/headless/failedRounds";
 
 export interface Heard {
   /** By key: the greatest height at which the node has received its vote, counted or not. */

@@ -2,11 +2,12 @@
  * Whether a node is behind, by what really happened to it. No node can know of blocks of which no word has reached it, so
  * a lag counts only if the proof has arrived, read or not, or if the node has just returned.
  */
-import type { PeerId } from "@/lib/base/peer";
+
 import { indexOfPeer } from "@/extras/simulator/network/network";
 import { faultyMax } from "@/extras/simulator/oracle/ownCodec";
 import { sizeAt } from "@/extras/simulator/oracle/setBooks";
 import { type Delivery, type Host, isCorrect, type World } from "@/extras/simulator/world/world";
+import type { PeerId } from "@/lib/base/peer";
 import type { EventOf, TraceEvent } from "@/lib/trace/trace";
 import type { View } from "@/lib/trace/view";
 

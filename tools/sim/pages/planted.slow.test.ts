@@ -1,8 +1,8 @@
 /** The page oracle accepts "since #h" for a validator whose votes do not arrive, but still finds a wrong height. */
 import { expect, test, vi } from "vitest";
 import { dialsFor } from "@/extras/simulator/campaigns/campaign";
-import { failureOf } from "@/lib/trace/selectors/failure";
 import { missedSince, stoppedSince } from "@/lib/page/selectors/roundsGrid";
+import { failureOf } from "@/lib/trace/selectors/failure";
 import { runWithPages } from "./runs";
 
 vi.mock("@/lib/page/selectors/roundsGrid", { spy: true });

@@ -1,5 +1,5 @@
 /** Runs in which a slow validator returns from a pause, a freeze or a restart. The swarm's absences are too short for the page. */
-import { present } from "@/lib/base/assert";
+
 import { crash, pauseFor } from "@/extras/simulator/faults/failures";
 import { dispatch } from "@/extras/simulator/hosts/host";
 import { advance } from "@/extras/simulator/run";
@@ -8,6 +8,7 @@ import { calmDials } from "@/extras/simulator/world/dials";
 import { put } from "@/extras/simulator/world/heap";
 import { chance, integer, pick, randomStream } from "@/extras/simulator/world/random";
 import type { Host, World } from "@/extras/simulator/world/world";
+import { present } from "@/lib/base/assert";
 import { type Params, PRESETS, unboundedParams } from "@/lib/protocol/chain/params";
 import { awaitCalm, stateOf, verdictOf, watchPages } from "./watch";
 

@@ -1,5 +1,5 @@
 /** The runs of `npm run sim -- --pages`: the usual ones, with the pages of their honest nodes checked too. */
-import { present } from "@/lib/base/assert";
+
 import { type Part, runPart, type Tally } from "@/extras/simulator/campaigns/campaign";
 import { forkOf } from "@/extras/simulator/campaigns/twins";
 import { finalIn } from "@/extras/simulator/hosts/finals";
@@ -10,6 +10,7 @@ import type { Dials } from "@/extras/simulator/world/dials";
 import { happen } from "@/extras/simulator/world/events";
 import { peekMs, take } from "@/extras/simulator/world/heap";
 import type { Delivery } from "@/extras/simulator/world/world";
+import { present } from "@/lib/base/assert";
 import { isIntroduction } from "@/lib/protocol/wire/message";
 import { haltedFact } from "@/lib/validator/recording/describe";
 import { returnWithPages } from "./returns";

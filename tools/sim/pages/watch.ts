@@ -1,4 +1,6 @@
 /** Keeps a page for every honest node of a run, and collects its false claims (claims.ts) and its lasting warnings. */
+
+import { failedRound, type Known, learn, nothingKnown } from "@/extras/headless/failedRounds";
 import { follows } from "@/extras/simulator/oracle/access";
 import { faultyAt } from "@/extras/simulator/oracle/setBooks";
 import { advance, type Broken } from "@/extras/simulator/run";
@@ -6,16 +8,15 @@ import { instantOf } from "@/extras/simulator/world/clock";
 import { signerOf } from "@/extras/simulator/world/keys";
 import { count, type Host, isCorrect, type World } from "@/extras/simulator/world/world";
 import { memberOf } from "@/lib/network/signaling/testing/samples";
-import { seatName } from "@/lib/trace/selectors/rounds";
-import { isHere, seatSummaries } from "@/lib/trace/selectors/seatSummary";
 import { noticesOf } from "@/lib/page/state/notices/notices";
 import { REASON } from "@/lib/protocol/chain/votes";
 import { presentUnknown } from "@/lib/trace/phase";
 import { BEFORE_ALL, reduce, reduceAll } from "@/lib/trace/reduce";
 import { passTime } from "@/lib/trace/reduceCatchUp";
+import { seatName } from "@/lib/trace/selectors/rounds";
+import { isHere, seatSummaries } from "@/lib/trace/selectors/seatSummary";
 import type { TraceEvent } from "@/lib/trace/trace";
 import type { View } from "@/lib/trace/view";
-import { failedRound, type Known, learn, nothingKnown } from "@/extras/headless/failedRounds";
 import { initialState, type TabState } from "@/lib/validator/session/state";
 import { type Excerpt, falseClaims, falseLogs } from "./claims";
 import { asFrozen } from "./freeze";

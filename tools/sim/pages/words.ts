@@ -1,18 +1,18 @@
 /** Rules 2, 3 and 5 for the selectors that put a round into words, and for the list of validators. */
 import type { World } from "@/extras/simulator/world/world";
-import { drawSentences, shownDraw } from "@/lib/trace/selectors/drawWords";
-import { explain, explainOutcome, headline, type Part } from "@/lib/trace/selectors/explain";
 import { failureStory } from "@/lib/page/selectors/failureStory";
 import { ownRole } from "@/lib/page/selectors/ownRole";
-import { asOf } from "@/lib/trace/selectors/pastSeats";
 import { phaseCards } from "@/lib/page/selectors/phaseCards";
 import { rosterOf } from "@/lib/page/selectors/roster";
-import { missingVoteWords, seatName } from "@/lib/trace/selectors/rounds";
 import type { Column } from "@/lib/page/selectors/roundsGrid";
-import type { ShownRound } from "@/lib/trace/selectors/shownRound";
 import { statementsOf } from "@/lib/page/selectors/signed";
 import { silencesOf } from "@/lib/page/selectors/silences";
 import { phaseOf } from "@/lib/trace/phase";
+import { drawSentences, shownDraw } from "@/lib/trace/selectors/drawWords";
+import { explain, explainOutcome, headline, type Part } from "@/lib/trace/selectors/explain";
+import { asOf } from "@/lib/trace/selectors/pastSeats";
+import { missingVoteWords, seatName } from "@/lib/trace/selectors/rounds";
+import type { ShownRound } from "@/lib/trace/selectors/shownRound";
 import type { View } from "@/lib/trace/view";
 import type { TabState } from "@/lib/validator/session/state";
 import { type Claims, hasCast, hasVotedAt, isFaulty, leadersOf, shownKey } from "./truth";

@@ -1,7 +1,5 @@
 /** A chain with a Layer 1 on the real engine, whose seats send exactly the messages that a test names. */
 import type { Hex } from "ox/Hex";
-import { present } from "@/lib/base/assert";
-import { type Bytes, toHex } from "@/lib/base/bytes";
 import { withSettlement } from "@/extras/bridge/chain/settlement";
 import type { Deposit } from "@/extras/bridge/format/deposit";
 import { encodeMessage } from "@/extras/bridge/format/messages";
@@ -15,6 +13,8 @@ import { ACCOUNTS, secondRules, tableBlock, testGenesis } from "@/extras/ethereu
 import type { TableBlock } from "@/extras/ethereum/chain/types";
 import { loadEngine } from "@/extras/ethereum/engine/engine";
 import { bindingOf, seatKeyOf } from "@/extras/ethereum/executor/testing/testTable";
+import { present } from "@/lib/base/assert";
+import { type Bytes, toHex } from "@/lib/base/bytes";
 import type { EvmRules } from "@/lib/protocol/chain/evmParams";
 import { taggedHash } from "@/lib/protocol/crypto/hash";
 

@@ -1,9 +1,9 @@
 /** `roundtable devnet` without the build of the page, which takes a minute and which programs do not need. */
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
-import { runCommand } from "@/lib/cli/command";
 import { logOutputOf, runDevnet } from "@/extras/devnet/cli/devnet";
 import { readWanted, USAGE, type Wanted } from "@/extras/devnet/cli/options";
+import { runCommand } from "@/lib/cli/command";
 import { type Log, withLog } from "@/lib/cli/log";
 import { ROOT } from "@/lib/cli/tools";
 

@@ -1,13 +1,14 @@
 /** A table of four seats with real keys, which seals payloads and answers for them. All of it is deterministic. */
-import { present } from "@/lib/base/assert";
-import type { Bytes } from "@/lib/base/bytes";
-import { toHex } from "@/lib/base/bytes";
+
 import { openChain } from "@/extras/ethereum/chain/chain";
 import { createMemoryStorage } from "@/extras/ethereum/chain/memoryStorage";
 import { loadOpening } from "@/extras/ethereum/chain/opening";
 import { type FedBlock, tableBlockOf } from "@/extras/ethereum/chain/tableBlock";
 import type { TableBlock } from "@/extras/ethereum/chain/types";
 import { loadEngine } from "@/extras/ethereum/engine/engine";
+import { present } from "@/lib/base/assert";
+import type { Bytes } from "@/lib/base/bytes";
+import { toHex } from "@/lib/base/bytes";
 import type { EvmParams } from "@/lib/protocol/chain/evmParams";
 import { withSet } from "@/lib/protocol/chain/genesis";
 import type { BlockId, PublicKey, Seed } from "@/lib/protocol/chain/ids";

@@ -2,12 +2,12 @@
 import type { Hex } from "ox/Hex";
 import { parseEther, parseGwei, type TransactionSerializable } from "viem";
 import { privateKeyToAccount } from "viem/accounts";
-import { type Bytes, fromHex, toHex } from "@/lib/base/bytes";
 import { openChain } from "@/extras/ethereum/chain/chain";
 import { chainIdOf } from "@/extras/ethereum/chain/chainId";
 import { createMemoryStorage } from "@/extras/ethereum/chain/memoryStorage";
 import type { Derived, EvmGenesis, TableBlock } from "@/extras/ethereum/chain/types";
 import { loadEngine } from "@/extras/ethereum/engine/engine";
+import { type Bytes, fromHex, toHex } from "@/lib/base/bytes";
 import { defaultRules, type EvmParams, type EvmRules } from "@/lib/protocol/chain/evmParams";
 import { ascii, taggedHash } from "@/lib/protocol/crypto/hash";
 

@@ -2,10 +2,10 @@
 import { getCreateAddress, Transaction, type TransactionLike, Wallet } from "ethers";
 import { fromHex } from "ox/Bytes";
 import { fromBytes, fromNumber, type Hex } from "ox/Hex";
-import { present } from "@/lib/base/assert";
-import type { Bytes } from "@/lib/base/bytes";
 import { loadEngine } from "@/extras/ethereum/engine/engine";
 import type { BlockContext, Call, Execution, State } from "@/extras/ethereum/engine/types";
+import { present } from "@/lib/base/assert";
+import type { Bytes } from "@/lib/base/bytes";
 
 export const engine = await loadEngine();
 export const word = (value: number | bigint): Hex => fromNumber(value, { size: 32 });

@@ -1,10 +1,10 @@
 /** Compiles the module and calls its exports. `npm run wasm` builds module.json from the Rust sources in this folder. */
 import { fromBytes } from "ox/Hex";
+import { Damage } from "@/extras/ethereum/engine/damage";
+import type { Engine, Rehearsal, StateReader } from "@/extras/ethereum/engine/types";
 import { fromBase64 } from "@/lib/base/base64";
 import { nodeZlib } from "@/lib/base/builtins";
 import type { Bytes } from "@/lib/base/bytes";
-import { Damage } from "@/extras/ethereum/engine/damage";
-import type { Engine, Rehearsal, StateReader } from "@/extras/ethereum/engine/types";
 import { type Field, type FieldReader, LENGTH_BYTES, readFields, writeFields } from "./fields";
 import built from "./module.json" with { type: "json" };
 

@@ -1,5 +1,5 @@
 /** Real executors with real keys around a list of final blocks. Time is virtual, and a message takes none. */
-import { type Bytes, toHex } from "@/lib/base/bytes";
+
 import { createStateSigner, createVoteCheck } from "@/extras/ethereum/certificates/signatures";
 import { createMemoryStorage } from "@/extras/ethereum/chain/memoryStorage";
 import { GENESIS_TIME_MS, secondRules, tableBlock, testGenesis } from "@/extras/ethereum/chain/testing/testChain";
@@ -10,6 +10,7 @@ import { engineRecover } from "@/extras/ethereum/executor/engineRecover";
 import { createExecutor } from "@/extras/ethereum/executor/executor";
 import { type PeerMessage, peerMessageCodec } from "@/extras/ethereum/executor/messages";
 import { type Executor, type Policy, TICK_MS } from "@/extras/ethereum/executor/types";
+import { type Bytes, toHex } from "@/lib/base/bytes";
 import { bindingBytes } from "@/lib/protocol/chain/stateBinding";
 import { publicKeyOf } from "@/lib/protocol/crypto/ed25519";
 import { taggedHash } from "@/lib/protocol/crypto/hash";

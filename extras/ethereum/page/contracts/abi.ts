@@ -3,9 +3,9 @@
 import { keccak256 } from "ox/Hash";
 import { fromString, type Hex } from "ox/Hex";
 import * as z from "zod/mini";
+import { safeLine } from "@/extras/ethereum/page/explorer/decode";
 import { JSON_LIMITS, jsonExcess } from "@/lib/base/json";
 import { err, ok, type Result } from "@/lib/base/result";
-import { safeLine } from "@/extras/ethereum/page/explorer/decode";
 
 export interface Abi {
   /** The JSON without the fields that the page ignores. {@link parseAbi} accepts it again. */

@@ -1,11 +1,11 @@
 /** Reads the file that a compiler has written for one contract: an artifact of Foundry, Hardhat or solc, or a bare ABI. */
 
 import type { Hex } from "ox/Hex";
+import { safeLine } from "@/extras/ethereum/page/explorer/decode";
 import { JSON_LIMITS, jsonExcess } from "@/lib/base/json";
 import { messageOf } from "@/lib/base/messageOf";
 import { err, ok, type Result } from "@/lib/base/result";
 import { textOfFile } from "@/lib/base/savedText";
-import { safeLine } from "@/extras/ethereum/page/explorer/decode";
 import { type Abi, parseAbi } from "./abi";
 
 export interface Artifact {

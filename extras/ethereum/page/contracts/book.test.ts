@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { memoryStorage } from "@/lib/base/testing/memoryStorage";
 import { contractPrefix } from "@/extras/ethereum/page/storedKeys";
+import { memoryStorage } from "@/lib/base/testing/memoryStorage";
 import { type Book, CONTRACTS_MAX, contractAt, hasRoom, isDeployed, openBook } from "./book";
 import { abiOf } from "./testing/abis";
 

@@ -4,11 +4,11 @@
  */
 import type { Hex } from "ox/Hex";
 import * as z from "zod/mini";
-import { createListeners } from "@/lib/base/listeners";
-import { sayMistake } from "@/lib/network/signaling/isolate";
 import { safeLine } from "@/extras/ethereum/page/explorer/decode";
 import { contractPrefix, itemsWith } from "@/extras/ethereum/page/storedKeys";
 import { addressField, wordField } from "@/extras/ethereum/page/wallet/responses";
+import { createListeners } from "@/lib/base/listeners";
+import { sayMistake } from "@/lib/network/signaling/isolate";
 import { type Abi, type Item, parseAbi } from "./abi";
 import { NAME_CHARS_MAX } from "./artifact";
 

@@ -1,12 +1,12 @@
 /** A contract's way from its artifact to its events, against the real JSON-RPC server and chain. */
 import { type Hex, keccak256 } from "viem";
 import { expect, test } from "vitest";
+import { ACCOUNTS, sign } from "@/extras/ethereum/chain/testing/testChain";
+import { createAccount, type TransactionRequest } from "@/extras/ethereum/page/account";
+import { readTransaction } from "@/extras/ethereum/page/explorer/transactions";
+import { createTestServer } from "@/extras/ethereum/rpc/testing/testServer";
 import { present } from "@/lib/base/assert";
 import type { Result } from "@/lib/base/result";
-import { ACCOUNTS, sign } from "@/extras/ethereum/chain/testing/testChain";
-import { createTestServer } from "@/extras/ethereum/rpc/testing/testServer";
-import { readTransaction } from "@/extras/ethereum/page/explorer/transactions";
-import { createAccount, type TransactionRequest } from "@/extras/ethereum/page/account";
 import { compileSolidity } from "@/tools/testing/solidity";
 import type { Callable } from "./abi";
 import { readArtifact } from "./artifact";

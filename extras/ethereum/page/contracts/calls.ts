@@ -1,11 +1,11 @@
 /** What the page asks the node about a visitor's contract, and the transactions that it sends to one. */
 
 import { concat, type Hex } from "ox/Hex";
-import { err, ok, type Result } from "@/lib/base/result";
+import type { TransactionRequest } from "@/extras/ethereum/page/account";
 import { safeLine } from "@/extras/ethereum/page/explorer/decode";
 import { ask, type Provider, requireResponse } from "@/extras/ethereum/page/explorer/rpc";
-import { etherWords } from "@/extras/ethereum/page/etherWords";
-import type { TransactionRequest } from "@/extras/ethereum/page/account";
+import { etherWords } from "@/extras/ethereum/page/selectors/etherWords";
+import { err, ok, type Result } from "@/lib/base/result";
 import type { AbiFunction, Item } from "./abi";
 import { decodeResult, type Shown } from "./codec";
 import { type Encoded, readAddress } from "./inputs";

@@ -5,10 +5,10 @@
 import { type Parameter as CodecParameter, decode, encode } from "ox/AbiParameters";
 import { type Hex, toBytes } from "ox/Hex";
 import { format } from "ox/Value";
-import { present } from "@/lib/base/assert";
 import { addressWords } from "@/extras/ethereum/page/explorer/address";
 import { safeLine } from "@/extras/ethereum/page/explorer/decode";
 import type { Log } from "@/extras/ethereum/page/explorer/rpc";
+import { present } from "@/lib/base/assert";
 import type { Abi, AbiEvent, AbiType, Item, Parameter } from "./abi";
 
 /** A string is its UTF-8 bytes, and a tuple is a list. */

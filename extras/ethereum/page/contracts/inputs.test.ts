@@ -1,8 +1,8 @@
 /** What is typed must encode as viem encodes the meant value, and what is decoded must be accepted as input again. */
 import { encodeAbiParameters, parseAbiParameters } from "viem";
 import { expect, test } from "vitest";
-import { present } from "@/lib/base/assert";
 import { readAmount } from "@/extras/ethereum/page/wallet/payment";
+import { present } from "@/lib/base/assert";
 import { parseAbi } from "./abi";
 import { decodeValues } from "./codec";
 import { readForm } from "./inputs";

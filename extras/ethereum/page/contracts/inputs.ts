@@ -1,11 +1,11 @@
 /** Reads what a user has typed into the form of a function or constructor. No number passes through floating point. */
 import { fromString, type Hex } from "ox/Hex";
 import { format } from "ox/Value";
+import { safeLine } from "@/extras/ethereum/page/explorer/decode";
+import { countWords } from "@/extras/ethereum/page/selectors/etherWords";
+import { readAmount, readRecipient, withDecimalPoint } from "@/extras/ethereum/page/wallet/payment";
 import { visible } from "@/lib/base/pasted";
 import { err, ok, type Result } from "@/lib/base/result";
-import { safeLine } from "@/extras/ethereum/page/explorer/decode";
-import { countWords } from "@/extras/ethereum/page/etherWords";
-import { readAmount, readRecipient, withDecimalPoint } from "@/extras/ethereum/page/wallet/payment";
 import type { AbiType, Callable, Parameter } from "./abi";
 import { encodeValues, hasNames, type Value } from "./codec";
 

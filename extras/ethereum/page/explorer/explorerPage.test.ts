@@ -1,9 +1,9 @@
 import { expect, test } from "vitest";
+import { addressFor, queryIn } from "@/lib/page/state/chain/tableAddress";
 import { sightUrl } from "@/lib/page/state/history/sight";
 import { askedBy } from "@/lib/page/state/joining/invite";
 import { addressOfPath } from "@/lib/page/state/joining/roomCode";
 import { parseExplorerPage } from "./explorerPage";
-import { addressFor, queryIn } from "@/lib/page/state/chain/tableAddress";
 
 const TABLE = "/r/7QK4MZ2X";
 const [HASH, ADDRESS] = [`0x${"5a".repeat(32)}`, `0x${"ab".repeat(20)}`];

@@ -1,6 +1,7 @@
 /** Repeats a read while its result can still change, without taking much of the node's time. */
-import { messageOf } from "@/lib/base/messageOf";
+
 import type { EthereumNode } from "@/extras/ethereum/page/node";
+import { messageOf } from "@/lib/base/messageOf";
 import type { Provider } from "./rpc";
 
 export type Reading<T> =

@@ -2,7 +2,7 @@
 import { keccak256 } from "ox/Hash";
 import { fromBytes, type Hex } from "ox/Hex";
 import { toHex as decodeRlp } from "ox/Rlp";
-import { etherWords, SHORT_DIGITS, shortHex } from "@/extras/ethereum/page/etherWords";
+import { etherWords, SHORT_DIGITS, shortHex } from "@/extras/ethereum/page/selectors/etherWords";
 import { addressWords } from "./address";
 import { readSummary } from "./blocks";
 import { type Decoded, decodeAddress, decodeCall, decodeLog } from "./decode";

@@ -2,13 +2,13 @@
 
 import { encodeFunctionData, erc20Abi, getAddress, type Hex, hexToBytes, keccak256, pad, toHex } from "viem";
 import { expect, test } from "vitest";
-import { present } from "@/lib/base/assert";
 import { withdrawal } from "@/extras/bridge/user/actions";
 import { ACCOUNTS, sign } from "@/extras/ethereum/chain/testing/testChain";
-import { createTestServer, STORE_ABI, STORE_CODE } from "@/extras/ethereum/rpc/testing/testServer";
-import { shortHex } from "@/extras/ethereum/page/etherWords";
 import { PROVIDER_CODES, ProviderError } from "@/extras/ethereum/page/providerError";
+import { shortHex } from "@/extras/ethereum/page/selectors/etherWords";
 import SAMPLE from "@/extras/ethereum/page/wallet/sampleToken.json";
+import { createTestServer, STORE_ABI, STORE_CODE } from "@/extras/ethereum/rpc/testing/testServer";
+import { present } from "@/lib/base/assert";
 import { createHistorySearch, readAccount, SEARCHED_BLOCKS_MAX } from "./accounts";
 import { readBlocks, readDerivedBlocks } from "./blocks";
 import { TRANSFER_TOPIC } from "./decode";

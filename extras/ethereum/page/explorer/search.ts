@@ -1,9 +1,10 @@
 /** What the page's search finds in the Ethereum chain: an address, a whole hash, a block number, or a pasted link. */
+
+import { shortHex } from "@/extras/ethereum/page/selectors/etherWords";
 import { numberIn, tableLinkIn } from "@/lib/base/pasted";
-import { shortHex } from "@/extras/ethereum/page/etherWords";
-import { type ExplorerPage, parseExplorerPage, wholeHexIn } from "./explorerPage";
 import { addressWords } from "./address";
 import { readBlock } from "./blocks";
+import { type ExplorerPage, parseExplorerPage, wholeHexIn } from "./explorerPage";
 import { ask, headOf, type Provider } from "./rpc";
 
 export interface EthereumFind {

@@ -1,6 +1,6 @@
 /** Asks a contract whether it is an ERC-20 token. The contract is untrusted: its gas and its strings are bounded. */
 import type { Hex } from "ox/Hex";
-import { unitsWords, wholeWords } from "@/extras/ethereum/page/etherWords";
+import { unitsWords, wholeWords } from "@/extras/ethereum/page/selectors/etherWords";
 import { cached } from "./cache";
 import { decodeAddress, decodeNumber, decodeString } from "./decode";
 import { ask, type Provider, quantity, requireResponse } from "./rpc";

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { walletChain } from "@/extras/ethereum/page/walletChain";
+import { walletChain } from "@/extras/ethereum/page/selectors/walletChain";
 import { type ExternalWallet, obstacleOf, probeGateway, watchWallets, withKey } from "./externalWallets";
 
 const provider = () => ({ request: async () => null });

@@ -1,6 +1,6 @@
 /** Finds the wallets that are installed in the browser, and the gateway through which they can reach the chain. */
 import * as z from "zod/mini";
-import { isWalletUrl, type WalletChain } from "@/extras/ethereum/page/walletChain";
+import { isWalletUrl, type WalletChain } from "@/extras/ethereum/page/selectors/walletChain";
 import { failureOf, type Requester } from "./responses";
 
 export interface ExternalWallet {

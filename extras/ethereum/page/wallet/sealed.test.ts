@@ -1,10 +1,10 @@
 /** The account's nonces and stages with sealed transactions. The test plays the table; e2e/transact/ethereumSealed.spec.ts has a real one. */
 import type { Hex } from "ox/Hex";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { present } from "@/lib/base/assert";
-import { type Bytes, fromHex } from "@/lib/base/bytes";
 import { ACCOUNTS, sign } from "@/extras/ethereum/chain/testing/testChain";
 import { createTestServer } from "@/extras/ethereum/rpc/testing/testServer";
+import { present } from "@/lib/base/assert";
+import { type Bytes, fromHex } from "@/lib/base/bytes";
 import type { Opening } from "@/lib/protocol/envelope/opener";
 import { createChain } from "@/lib/validator/session/testing/sealingSession";
 import { openKeyring } from "./keyring";

@@ -3,12 +3,12 @@
 import { fromString, type Hex } from "ox/Hex";
 import { getSignPayload as messageHash } from "ox/PersonalMessage";
 import * as z from "zod/mini";
-import { boundedJson, JSON_LIMITS } from "@/lib/base/json";
-import { messageOf } from "@/lib/base/messageOf";
-import { typedDataHash, typedDataSchema } from "@/extras/ethereum/signing/typedData";
 import type { Account } from "@/extras/ethereum/page/account";
 import type { Signer } from "@/extras/ethereum/page/node";
 import { PROVIDER_CODES, ProviderError } from "@/extras/ethereum/page/providerError";
+import { typedDataHash, typedDataSchema } from "@/extras/ethereum/signing/typedData";
+import { boundedJson, JSON_LIMITS } from "@/lib/base/json";
+import { messageOf } from "@/lib/base/messageOf";
 import { addressField, hexField, quantityField } from "./responses";
 
 const optional = <T>(field: z.ZodMiniType<T>) =>

@@ -3,9 +3,9 @@
 
 import { useEffect, useMemo, useState } from "react";
 import { useStore } from "zustand";
-import { sleep } from "@/lib/base/sleep";
-import { type WalletChain, walletChain } from "@/extras/ethereum/page/walletChain";
 import type { EthereumNode, EthereumState } from "@/extras/ethereum/page/node";
+import { type WalletChain, walletChain } from "@/extras/ethereum/page/selectors/walletChain";
+import { sleep } from "@/lib/base/sleep";
 import { returnToLive } from "@/lib/page/state/history/liveActions";
 import { useAsync } from "@/lib/page/state/useAsync";
 import { useTab, useTabState } from "@/lib/page/state/useTab";

@@ -1,11 +1,11 @@
 import { BrowserProvider, verifyTypedData } from "ethers";
 import { createWalletClient, custom, pad, parseEther, toEventSelector, verifyMessage } from "viem";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { sleep } from "@/lib/base/sleep";
-import { memoryStorage } from "@/lib/base/testing/memoryStorage";
-import { createTestServer } from "@/extras/ethereum/rpc/testing/testServer";
 import { createProvider } from "@/extras/ethereum/page/provider";
 import type { LockRequests } from "@/extras/ethereum/page/storedKeys";
+import { createTestServer } from "@/extras/ethereum/rpc/testing/testServer";
+import { sleep } from "@/lib/base/sleep";
+import { memoryStorage } from "@/lib/base/testing/memoryStorage";
 import { compileSolidity } from "@/tools/testing/solidity";
 import { type AccountChoice, type KeyringPlatform, openKeyring } from "./keyring";
 import { assetOf, readAmount, readRecipient, refusalWords } from "./payment";

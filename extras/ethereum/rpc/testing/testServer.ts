@@ -2,10 +2,10 @@
 import type { Hex } from "ox/Hex";
 import { encodeErrorResult, parseAbi, toEventSelector } from "viem";
 import { expect, onTestFinished } from "vitest";
-import { type Bytes, toHex } from "@/lib/base/bytes";
 import { createTestChain, tableBlock } from "@/extras/ethereum/chain/testing/testChain";
 import { hexOf } from "@/extras/ethereum/rpc/params";
 import { createRpc, type RpcDeps } from "@/extras/ethereum/rpc/rpc";
+import { type Bytes, toHex } from "@/lib/base/bytes";
 import type { EvmParams } from "@/lib/protocol/chain/evmParams";
 
 type TestChain = Awaited<ReturnType<typeof createTestChain>>;

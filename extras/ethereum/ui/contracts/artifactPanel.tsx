@@ -2,8 +2,6 @@
 /** An artifact that has been read: the form that deploys it, and the form that attaches its ABI to an address. */
 import { Link2, Rocket, X } from "lucide-react";
 import { type FormEvent, type ReactNode, useState } from "react";
-import type { WalletProps } from "@/extras/ethereum/ui/accountCard";
-import { Refusal } from "@/extras/ethereum/ui/card";
 import { Button } from "@/components/ui/button";
 import { Field, Input } from "@/components/ui/field";
 import type { Artifact } from "@/extras/ethereum/page/contracts/artifact";
@@ -11,8 +9,10 @@ import { CONTRACTS_MAX, errorsOf, hasRoom } from "@/extras/ethereum/page/contrac
 import { deploymentOf, findContract, titleOf } from "@/extras/ethereum/page/contracts/calls";
 import { sendRefusal } from "@/extras/ethereum/page/contracts/reverts";
 import type { Provider } from "@/extras/ethereum/page/explorer/rpc";
-import { countWords } from "@/extras/ethereum/page/etherWords";
+import { countWords } from "@/extras/ethereum/page/selectors/etherWords";
 import { useAction } from "@/extras/ethereum/page/wallet/useWallet";
+import type { WalletProps } from "@/extras/ethereum/ui/accountCard";
+import { Refusal } from "@/extras/ethereum/ui/card";
 import { CallForm, CODE_FIELD } from "./callForm";
 import { useContracts } from "./useContracts";
 

@@ -2,13 +2,13 @@
 /** The form of a function or constructor: a field for each parameter, and one for ether if it is payable. */
 import { type FormEvent, type ReactNode, useState } from "react";
 import { flushSync } from "react-dom";
-import { EndedHint, SELECT, SealSwitch } from "@/extras/ethereum/ui/card";
 import { Button } from "@/components/ui/button";
 import { Field, Input } from "@/components/ui/field";
 import type { AbiType, Callable } from "@/extras/ethereum/page/contracts/abi";
 import { labelOf } from "@/extras/ethereum/page/contracts/codec";
 import { blankForm, type Encoded, exampleOf, readForm } from "@/extras/ethereum/page/contracts/inputs";
 import { useChainFact } from "@/extras/ethereum/page/useEthereum";
+import { EndedHint, SELECT, SealSwitch } from "@/extras/ethereum/ui/card";
 
 /** For a field that takes an address, a number or bytes. */
 export const CODE_FIELD = {

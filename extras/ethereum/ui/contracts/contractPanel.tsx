@@ -1,11 +1,11 @@
 "use client";
 /** One of the visitor's contracts: its deployment while that is under way, and then its functions and events. */
 import { Trash2 } from "lucide-react";
-import { AddressLink } from "@/extras/ethereum/ui/explorer/links";
 import { Button } from "@/components/ui/button";
 import { CopyButton } from "@/components/ui/copyButton";
 import { isDeployed } from "@/extras/ethereum/page/contracts/book";
 import { addressWords } from "@/extras/ethereum/page/explorer/address";
+import { AddressLink } from "@/extras/ethereum/ui/explorer/links";
 import { EventList } from "./eventList";
 import { type ContractProps, FunctionList } from "./functionList";
 import { Outcome } from "./outcome";

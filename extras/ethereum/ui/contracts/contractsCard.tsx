@@ -2,16 +2,16 @@
 /** The visitor's own contracts: the place for an artifact, the list of contracts, and the chosen contract. */
 import { FileJson } from "lucide-react";
 import { type DragEvent, useEffect, useRef, useState } from "react";
-import type { WalletProps } from "@/extras/ethereum/ui/accountCard";
-import { Card, Refusal } from "@/extras/ethereum/ui/card";
 import { Button } from "@/components/ui/button";
 import { cn } from "@/components/ui/cn";
+import { offerArtifact } from "@/extras/ethereum/page/artifactFile";
 import { FILE_MIB_MAX } from "@/extras/ethereum/page/contracts/artifact";
 import { CONTRACTS_MAX, type Contract, isDeployed } from "@/extras/ethereum/page/contracts/book";
 import { addressWords } from "@/extras/ethereum/page/explorer/address";
 import type { Provider } from "@/extras/ethereum/page/explorer/rpc";
-import { shortHex } from "@/extras/ethereum/page/etherWords";
-import { offerArtifact } from "@/extras/ethereum/page/artifactFile";
+import { shortHex } from "@/extras/ethereum/page/selectors/etherWords";
+import type { WalletProps } from "@/extras/ethereum/ui/accountCard";
+import { Card, Refusal } from "@/extras/ethereum/ui/card";
 import { ArtifactPanel } from "./artifactPanel";
 import { ContractPanel } from "./contractPanel";
 import { AddressWatch } from "./outcome";

@@ -1,14 +1,14 @@
 "use client";
 /** A contract's newest events, whichever account has caused them. */
 import { memo, useMemo } from "react";
-import { BlockLink, TransactionLink } from "@/extras/ethereum/ui/explorer/links";
-import { Unread } from "@/extras/ethereum/ui/explorer/parts";
-import { LIVE, useRead } from "@/extras/ethereum/ui/explorer/useRead";
 import { Scroller } from "@/components/ui/scroller";
 import type { Abi } from "@/extras/ethereum/page/contracts/abi";
 import { decodeEvent } from "@/extras/ethereum/page/contracts/codec";
 import { createLogSearch } from "@/extras/ethereum/page/contracts/events";
 import type { Log } from "@/extras/ethereum/page/explorer/rpc";
+import { BlockLink, TransactionLink } from "@/extras/ethereum/ui/explorer/links";
+import { Unread } from "@/extras/ethereum/ui/explorer/parts";
+import { LIVE, useRead } from "@/extras/ethereum/ui/explorer/useRead";
 import { ValueList } from "./valueList";
 
 export function EventList({ address, abi }: { readonly address: `0x${string}`; readonly abi: Abi }) {

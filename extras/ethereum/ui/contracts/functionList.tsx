@@ -2,11 +2,6 @@
 /** A contract's functions, each of which opens into its form and its result. */
 import { ChevronRight, Play, Send } from "lucide-react";
 import { useCallback, useMemo, useState } from "react";
-import type { WalletProps } from "@/extras/ethereum/ui/accountCard";
-import { Refusal } from "@/extras/ethereum/ui/card";
-import { ShownValue } from "@/extras/ethereum/ui/explorer/decoded";
-import { LIST } from "@/extras/ethereum/ui/explorer/parts";
-import { LIVE, useRead } from "@/extras/ethereum/ui/explorer/useRead";
 import { Badge } from "@/components/ui/badge";
 import type { AbiFunction } from "@/extras/ethereum/page/contracts/abi";
 import { type Contract, errorsOf } from "@/extras/ethereum/page/contracts/book";
@@ -15,6 +10,11 @@ import type { Shown } from "@/extras/ethereum/page/contracts/codec";
 import { sendRefusal } from "@/extras/ethereum/page/contracts/reverts";
 import type { Provider } from "@/extras/ethereum/page/explorer/rpc";
 import { useAction } from "@/extras/ethereum/page/wallet/useWallet";
+import type { WalletProps } from "@/extras/ethereum/ui/accountCard";
+import { Refusal } from "@/extras/ethereum/ui/card";
+import { ShownValue } from "@/extras/ethereum/ui/explorer/decoded";
+import { LIST } from "@/extras/ethereum/ui/explorer/parts";
+import { LIVE, useRead } from "@/extras/ethereum/ui/explorer/useRead";
 import { CallForm } from "./callForm";
 import { Outcome } from "./outcome";
 import { useContracts } from "./useContracts";

@@ -1,14 +1,14 @@
 "use client";
 /** What has become of a deployment or a call that the visitor has sent. */
 import { useCallback, useEffect } from "react";
-import { Reason } from "@/extras/ethereum/ui/explorer/execution";
-import { TransactionLink } from "@/extras/ethereum/ui/explorer/links";
-import { useRead } from "@/extras/ethereum/ui/explorer/useRead";
-import { Progress } from "@/extras/ethereum/ui/sentCard";
 import { Badge } from "@/components/ui/badge";
 import type { Provider } from "@/extras/ethereum/page/explorer/rpc";
 import { hasFailed, readTransaction } from "@/extras/ethereum/page/explorer/transactions";
 import type { Sent } from "@/extras/ethereum/page/wallet/stages";
+import { Reason } from "@/extras/ethereum/ui/explorer/execution";
+import { TransactionLink } from "@/extras/ethereum/ui/explorer/links";
+import { useRead } from "@/extras/ethereum/ui/explorer/useRead";
+import { Progress } from "@/extras/ethereum/ui/sentCard";
 import { useBook } from "./useContracts";
 
 type Hex = `0x${string}`;

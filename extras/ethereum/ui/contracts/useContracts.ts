@@ -1,12 +1,12 @@
 "use client";
 /** The hooks through which components reach the visitor's contracts. */
 import { useEffect, useState, useSyncExternalStore } from "react";
-import type { Result } from "@/lib/base/result";
+import { artifactFile, offerArtifact } from "@/extras/ethereum/page/artifactFile";
 import { type Artifact, readArtifact } from "@/extras/ethereum/page/contracts/artifact";
 import { type Book, type Contract, openBook } from "@/extras/ethereum/page/contracts/book";
-import { localMemory } from "@/lib/page/state/browser/storages";
-import { artifactFile, offerArtifact } from "@/extras/ethereum/page/artifactFile";
 import { contractPrefix } from "@/extras/ethereum/page/storedKeys";
+import type { Result } from "@/lib/base/result";
+import { localMemory } from "@/lib/page/state/browser/storages";
 import { useTab, useTabState } from "@/lib/page/state/useTab";
 
 /** The book of the table that the page showed last. */

@@ -1,6 +1,7 @@
 /** The named values of a result or an event. */
-import { ShownValue } from "@/extras/ethereum/ui/explorer/decoded";
+
 import type { Shown } from "@/extras/ethereum/page/contracts/codec";
+import { ShownValue } from "@/extras/ethereum/ui/explorer/decoded";
 
 export const ValueList = ({ values }: { readonly values: readonly Shown[] }) =>
   values.length > 0 && (

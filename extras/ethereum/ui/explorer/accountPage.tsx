@@ -1,7 +1,6 @@
 "use client";
 /** The page of one account: its current state, and what a search through recent blocks finds of it. */
 import { useCallback, useMemo, useState } from "react";
-import { useContracts } from "@/extras/ethereum/ui/contracts/useContracts";
 import { Row, Rows, Section } from "@/components/inspect/rows";
 import { Button } from "@/components/ui/button";
 import { contractAt } from "@/extras/ethereum/page/contracts/book";
@@ -9,7 +8,8 @@ import { type Account, createHistorySearch, readAccount } from "@/extras/ethereu
 import { addressWords } from "@/extras/ethereum/page/explorer/address";
 import type { Provider } from "@/extras/ethereum/page/explorer/rpc";
 import { amountWords, type Token } from "@/extras/ethereum/page/explorer/tokens";
-import { etherWords, shortHex, wholeWords } from "@/extras/ethereum/page/etherWords";
+import { etherWords, shortHex, wholeWords } from "@/extras/ethereum/page/selectors/etherWords";
+import { useContracts } from "@/extras/ethereum/ui/contracts/useContracts";
 import { AddressLink } from "./links";
 import { GrantList, TransactionList, TransferList } from "./lists";
 import { Bytes, Copyable, Title, Unread } from "./parts";

@@ -8,7 +8,7 @@ import { Row, Rows, Section } from "@/components/inspect/rows";
 import { grantsIn } from "@/extras/ethereum/page/explorer/accounts";
 import { readBlock } from "@/extras/ethereum/page/explorer/blocks";
 import { type Block, headOf, type Provider } from "@/extras/ethereum/page/explorer/rpc";
-import { countWords, gasWords, gweiWords } from "@/extras/ethereum/page/etherWords";
+import { countWords, gasWords, gweiWords } from "@/extras/ethereum/page/selectors/etherWords";
 import { useFirstBlock } from "@/extras/ethereum/page/useEthereum";
 import { LINK, PageLink, TableLink } from "./links";
 import { GrantList, TransactionList } from "./lists";

@@ -1,14 +1,14 @@
 "use client";
 /** Decoded calls, logs and token amounts. A token chooses its own symbol, so the symbol always links to the contract. */
 import { useCallback } from "react";
-import { useContracts } from "@/extras/ethereum/ui/contracts/useContracts";
 import { Row, Rows } from "@/components/inspect/rows";
 import { contractAt } from "@/extras/ethereum/page/contracts/book";
 import { decodeEvent, type Shown } from "@/extras/ethereum/page/contracts/codec";
 import { type Argument, type Decoded, decodeLog } from "@/extras/ethereum/page/explorer/decode";
 import type { Log, Provider } from "@/extras/ethereum/page/explorer/rpc";
 import { amountWords, readPoolToken, readToken } from "@/extras/ethereum/page/explorer/tokens";
-import { etherWords } from "@/extras/ethereum/page/etherWords";
+import { etherWords } from "@/extras/ethereum/page/selectors/etherWords";
+import { useContracts } from "@/extras/ethereum/ui/contracts/useContracts";
 import { AddressLink, LINK, PageLink } from "./links";
 import { Bytes } from "./parts";
 import { ONCE, useRead } from "./useRead";

@@ -4,7 +4,7 @@ import { useCallback } from "react";
 import { Section } from "@/components/inspect/rows";
 import { type DerivedBlocks as Derived, readDerivedBlocks } from "@/extras/ethereum/page/explorer/blocks";
 import type { Provider } from "@/extras/ethereum/page/explorer/rpc";
-import { countWords } from "@/extras/ethereum/page/etherWords";
+import { countWords } from "@/extras/ethereum/page/selectors/etherWords";
 import { BlockLines } from "./blocksPage";
 import { useRead } from "./useRead";
 

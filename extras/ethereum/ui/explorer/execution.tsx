@@ -1,7 +1,6 @@
 "use client";
 /** What happened inside an executed transaction: why it has failed, and the calls that it has made. */
 import { useCallback } from "react";
-import { useContracts } from "@/extras/ethereum/ui/contracts/useContracts";
 import { Missing } from "@/components/inspect/missing";
 import { Section } from "@/components/inspect/rows";
 import { Badge } from "@/components/ui/badge";
@@ -10,7 +9,8 @@ import { causeWords, readCause } from "@/extras/ethereum/page/contracts/reverts"
 import { decodeCall } from "@/extras/ethereum/page/explorer/decode";
 import type { Provider, Receipt, Transaction } from "@/extras/ethereum/page/explorer/rpc";
 import { type Call, readTrace } from "@/extras/ethereum/page/explorer/traces";
-import { countWords, etherWords, SHORT_DIGITS, wholeWords } from "@/extras/ethereum/page/etherWords";
+import { countWords, etherWords, SHORT_DIGITS, wholeWords } from "@/extras/ethereum/page/selectors/etherWords";
+import { useContracts } from "@/extras/ethereum/ui/contracts/useContracts";
 import { AddressLink } from "./links";
 import { Bytes, Paged } from "./parts";
 import { ONCE, useRead } from "./useRead";

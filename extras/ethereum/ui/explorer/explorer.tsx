@@ -3,7 +3,6 @@
 import { ArrowLeft, Search } from "lucide-react";
 import { useEffect, useRef } from "react";
 import { usePathUrl } from "@/components/chain/chainAddress";
-import { useExplorerPage } from "./useExplorerPage";
 import { useForOthers } from "@/components/shell/origins";
 import { useShell } from "@/components/shell/shellState";
 import { Button } from "@/components/ui/button";
@@ -16,6 +15,7 @@ import { BlocksPage } from "./blocksPage";
 import { PageLink } from "./links";
 import { OlderBlocks } from "./olderBlocks";
 import { TransactionPage } from "./transactionPage";
+import { useExplorerPage } from "./useExplorerPage";
 
 const HOME = formatExplorerPage(NEWEST_BLOCKS);
 

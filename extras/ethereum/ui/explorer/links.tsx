@@ -2,12 +2,12 @@
 /** Links to the explorer's pages and to the table's chain. A click opens them in this page; a new tab only watches. */
 import type { ComponentProps, MouseEvent } from "react";
 import { useChainPage, usePathUrl, usePlaceUrl } from "@/components/chain/chainAddress";
-import { useExplorerPage } from "./useExplorerPage";
 import { cn } from "@/components/ui/cn";
 import { addressWords } from "@/extras/ethereum/page/explorer/address";
-import { shortHex } from "@/extras/ethereum/page/etherWords";
 import { type ExplorerPage, formatExplorerPage } from "@/extras/ethereum/page/explorer/explorerPage";
+import { shortHex } from "@/extras/ethereum/page/selectors/etherWords";
 import type { Place } from "@/lib/page/state/chain/tableAddress";
+import { useExplorerPage } from "./useExplorerPage";
 
 type Hex = `0x${string}`;
 type AnchorProps = Omit<ComponentProps<"a">, "href" | "onClick">;

@@ -2,7 +2,6 @@
 /** The lists of transactions, token transfers and faucet grants. Each row has one line, or two where space is narrow. */
 import { ArrowRight } from "lucide-react";
 import { type ReactNode, useCallback } from "react";
-import { useContracts } from "@/extras/ethereum/ui/contracts/useContracts";
 import { Section } from "@/components/inspect/rows";
 import { Badge } from "@/components/ui/badge";
 import { cn } from "@/components/ui/cn";
@@ -12,8 +11,9 @@ import type { Grant, Transfer } from "@/extras/ethereum/page/explorer/accounts";
 import { paymentOf } from "@/extras/ethereum/page/explorer/payments";
 import type { Provider } from "@/extras/ethereum/page/explorer/rpc";
 import { actionWords, hasFailed, readTransaction } from "@/extras/ethereum/page/explorer/transactions";
-import { countWords, etherWords, SHORT_DIGITS } from "@/extras/ethereum/page/etherWords";
+import { countWords, etherWords, SHORT_DIGITS } from "@/extras/ethereum/page/selectors/etherWords";
 import { useIsUndone } from "@/extras/ethereum/page/useEthereum";
+import { useContracts } from "@/extras/ethereum/ui/contracts/useContracts";
 import { TokenAmount } from "./decoded";
 import { AddressLink, BlockLink, TransactionLink } from "./links";
 import { Paged } from "./parts";

@@ -1,7 +1,7 @@
 "use client";
 /** Says that this tab lacks old Ethereum blocks, and offers to execute them if the table's blocks still exist. */
 import { Button } from "@/components/ui/button";
-import { countWords } from "@/extras/ethereum/page/etherWords";
+import { countWords } from "@/extras/ethereum/page/selectors/etherWords";
 import { useEthereum, useFirstBlock } from "@/extras/ethereum/page/useEthereum";
 import { useTabState } from "@/lib/page/state/useTab";
 

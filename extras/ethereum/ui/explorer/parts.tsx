@@ -7,10 +7,10 @@ import { Button } from "@/components/ui/button";
 import { CopyButton } from "@/components/ui/copyButton";
 import { Scroller } from "@/components/ui/scroller";
 import { Skeleton } from "@/components/ui/skeleton";
-import type { Reading } from "@/extras/ethereum/page/explorer/follow";
-import { dateWords, utcWords } from "@/lib/page/selectors/clockWords";
-import { countWords, wholeWords } from "@/extras/ethereum/page/etherWords";
 import type { ExplorerPage } from "@/extras/ethereum/page/explorer/explorerPage";
+import type { Reading } from "@/extras/ethereum/page/explorer/follow";
+import { countWords, wholeWords } from "@/extras/ethereum/page/selectors/etherWords";
+import { dateWords, utcWords } from "@/lib/page/selectors/clockWords";
 import { PageLink } from "./links";
 
 export const LIST = "flex flex-col divide-y divide-line border-line border-y text-sm";

@@ -1,7 +1,6 @@
 "use client";
 /** The page of one Ethereum transaction: its outcome, its input, its logs, and the table's transaction that carried it. */
 import { useCallback } from "react";
-import { useContracts } from "@/extras/ethereum/ui/contracts/useContracts";
 import { Missing } from "@/components/inspect/missing";
 import { Row, Rows, Section } from "@/components/inspect/rows";
 import { Badge } from "@/components/ui/badge";
@@ -18,9 +17,17 @@ import {
   readTransaction,
   typeWords,
 } from "@/extras/ethereum/page/explorer/transactions";
-import { countWords, etherWords, gasWords, gweiWords, shortHex, wholeWords } from "@/extras/ethereum/page/etherWords";
-import { shortHash } from "@/lib/trace/selectors/hashes";
+import {
+  countWords,
+  etherWords,
+  gasWords,
+  gweiWords,
+  shortHex,
+  wholeWords,
+} from "@/extras/ethereum/page/selectors/etherWords";
 import { useFirstBlock, useIsUndone } from "@/extras/ethereum/page/useEthereum";
+import { useContracts } from "@/extras/ethereum/ui/contracts/useContracts";
+import { shortHash } from "@/lib/trace/selectors/hashes";
 import { Arguments, LogItem, ShownRows } from "./decoded";
 import { Calls, Reason } from "./execution";
 import { AddressLink, BlockLink, TableLink } from "./links";

@@ -2,9 +2,9 @@
 import { readdirSync } from "node:fs";
 import { createServer, type ServerResponse } from "node:http";
 import { expect, onTestFinished, test } from "vitest";
-import { testFolder } from "@/lib/base/files/testing/folders";
 import { openGateway } from "@/extras/gateway/gateway";
 import { readSettings } from "@/extras/gateway/settings";
+import { testFolder } from "@/lib/base/files/testing/folders";
 import { listenLocally } from "@/lib/network/testing/loopback";
 
 const ALICE = `0x${"a1".repeat(20)}`;

@@ -4,17 +4,17 @@ import { join } from "node:path";
 import { createPublicClient, createWalletClient, type Hex, http } from "viem";
 import { privateKeyToAccount } from "viem/accounts";
 import { expect, onTestFinished, test } from "vitest";
-import { serveSignaling } from "@/lib/cli/testing/signalingServer";
-import { programArgs } from "@/lib/cli/tools";
 import { DEVELOPMENT_ACCOUNTS } from "@/extras/ethereum/development/keys";
-import { freePorts } from "@/lib/network/testing/freePorts";
-import { identityLine } from "@/lib/protocol/chain/identityLine";
+import { seedValidator } from "@/extras/ethereum/snapshotFile/install";
+import { verifySnapshot } from "@/extras/ethereum/snapshotFile/verify";
 import { readGenesisFile } from "@/extras/headless/keys/genesisFile";
 import { createKeyFile } from "@/extras/headless/keys/keyFile";
+import { serveSignaling } from "@/lib/cli/testing/signalingServer";
+import { scriptArgs } from "@/lib/cli/tools";
+import { freePorts } from "@/lib/network/testing/freePorts";
+import { identityLine } from "@/lib/protocol/chain/identityLine";
 import { createPeerProcesses } from "@/tools/harness/processTable";
 import { openWorkspace } from "@/tools/harness/workspace";
-import { seedValidator } from "@/extras/headless/ethereum/restore";
-import { verifySnapshot } from "@/extras/ethereum/snapshotFile/verify";
 
 const SAMPLE = join(import.meta.dirname, "testing/version1.snapshot");
 /** The sample's chain began with the first rules, so its ID is above 2³¹. */
@@ -31,7 +31,7 @@ test("an Ethereum chain that is moved to a new table by snapshot, twice, keeps i
   onTestFinished(() => workspace.close().then(server.stop));
   const pathOf = (name: string) => join(workspace.folder, name);
   const run = (name: string, ...args: readonly string[]) =>
-    workspace.start(process.execPath, [...programArgs(`lib/cli/commands/${name}.ts`), ...args]).ended;
+    workspace.start(process.execPath, [...scriptArgs(name), ...args]).ended;
   const processes = createPeerProcesses(workspace);
   const [port = 0] = await freePorts(1);
 

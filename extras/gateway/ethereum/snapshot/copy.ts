@@ -9,14 +9,14 @@ import { MARK, NETWORK_ID, PROGRESS } from "@/extras/ethereum/chain/records";
 import { isEmpty } from "@/extras/ethereum/chain/storedTip";
 import { openSqlStorage } from "@/extras/ethereum/host/sqlStorage";
 import { isLoading } from "@/extras/ethereum/snapshot/store";
+import { SnapshotError } from "@/extras/ethereum/snapshotFile/error";
 import { openChainFile } from "@/extras/ethereum/thread/chainFile";
 import { chainFileIn } from "@/extras/ethereum/thread/plan";
-import { sqliteFileAt } from "@/lib/base/files/sqliteFile";
 import { acquireLock } from "@/extras/headless/fileLock";
 import { makeFile, makeFolder } from "@/lib/base/files/privateFiles";
-import { StorageError } from "@/lib/validator/storage/store";
-import { SnapshotError } from "@/extras/ethereum/snapshotFile/error";
+import { sqliteFileAt } from "@/lib/base/files/sqliteFile";
 import { createWhole } from "@/lib/cli/wholeFile";
+import { StorageError } from "@/lib/validator/storage/store";
 
 export interface CopyWanted {
   /** The validator's data folder. */

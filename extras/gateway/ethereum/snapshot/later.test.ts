@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
-import { present } from "@/lib/base/assert";
-import { read } from "@/extras/sdk/responses";
 import type { Ask } from "@/extras/sdk/ethereum/verifying/gateway";
+import { read } from "@/extras/sdk/responses";
+import { present } from "@/lib/base/assert";
 import { laterThan, laterWarning } from "./later";
 
 /** A gateway whose only transaction is in block 12. */

@@ -1,7 +1,8 @@
 /** Finds the final Ethereum transactions that a gateway has executed after a certified block. The gateway's word is unproven. */
+
+import { type Ask, dataForm, quantityForm } from "@/extras/sdk/ethereum/verifying/gateway";
 import { countOf } from "@/lib/base/words";
 import { type Form, fields, list } from "@/lib/protocol/lightClient/forms";
-import { type Ask, dataForm, quantityForm } from "@/extras/sdk/ethereum/verifying/gateway";
 
 export interface Later {
   /** The gateway's newest Ethereum block. */

@@ -1,11 +1,12 @@
 /** Finds the folder in which the node that owns a data folder reads a table's Ethereum chain. */
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { basename, dirname, join, resolve } from "node:path";
-import { readKept } from "@/extras/devnet/cli/keptTable";
+import { SnapshotError } from "@/extras/ethereum/snapshotFile/error";
 import { serverFoldersIn } from "@/extras/gateway/cli/gatewayFolder";
 import { tableFolder } from "@/extras/gateway/tableFolder";
+import { textOfFile } from "@/lib/base/savedText";
 import { type Genesis, networkIdOf } from "@/lib/protocol/chain/genesis";
-import { SnapshotError } from "@/extras/ethereum/snapshotFile/error";
+import { parseSaved } from "@/lib/protocol/lightClient/savedJson";
 
 export interface Place {
   readonly folder: string;
@@ -16,6 +17,7 @@ export interface Place {
 }
 
 const DEVNET_FILE = "devnet.json";
+const DEVNET_BYTES_MAX = 64 * 1024;
 
 /** @throws SnapshotError if no node would read the chain from this data folder */
 export function placeIn(data: string, genesis: Genesis): Place {
@@ -43,9 +45,9 @@ export function placeIn(data: string, genesis: Genesis): Place {
 }
 
 function ofDevnet(data: string, genesis: Genesis): Place {
-  const kept = readKept(readFileSync(join(data, DEVNET_FILE)));
+  const kept = parseSaved(textOfFile(readFileSync(join(data, DEVNET_FILE))), DEVNET_BYTES_MAX, "a devnet's table");
   if (!kept.ok) throw new SnapshotError(`${join(data, DEVNET_FILE)} cannot be read: ${kept.error}.`);
-  if (kept.value.networkId !== networkIdOf(genesis))
+  if (Object(kept.value).networkId !== networkIdOf(genesis))
     throw new SnapshotError(`The devnet in ${data} has another network than the snapshot's.`);
   return ofGateway(join(data, "gateway"), genesis, `the devnet of ${data}`, join(data, "devnet.lock"));
 }

@@ -5,21 +5,21 @@ import { certificateCodec, type SignedState } from "@/extras/ethereum/certificat
 import { bytesOf, hexOf } from "@/extras/ethereum/rpc/params";
 import { PIECES_PER_REQUEST_MAX } from "@/extras/ethereum/snapshot/pieces";
 import { createWalk } from "@/extras/ethereum/snapshot/walk";
-import type { SeatStep } from "@/lib/protocol/chain/proof";
-import { hasStateCertificates } from "@/lib/protocol/chain/stateBinding";
-import { fields, list, orNull } from "@/lib/protocol/lightClient/forms";
+import { SnapshotError } from "@/extras/ethereum/snapshotFile/error";
+import { encodeHead, encodePieces } from "@/extras/ethereum/snapshotFile/file";
+import { type Snapshot, type VerifiedHead, verifyHead } from "@/extras/ethereum/snapshotFile/verify";
 import type { Connection } from "@/extras/sdk/connection";
 import { createCurrentSet } from "@/extras/sdk/currentSet";
+import { type Ask, createAsk, dataForm, quantityForm } from "@/extras/sdk/ethereum/verifying/gateway";
 import { notProven, stale } from "@/extras/sdk/refusals";
 import { headersForm, read, seatsForm, tableForm } from "@/extras/sdk/responses";
 import { whileStale } from "@/extras/sdk/retry";
 import type { OpenTable } from "@/extras/sdk/table";
-import { type Ask, createAsk, dataForm, quantityForm } from "@/extras/sdk/ethereum/verifying/gateway";
-import { SnapshotError } from "@/extras/ethereum/snapshotFile/error";
-import { encodeHead, encodePieces } from "@/extras/ethereum/snapshotFile/file";
-import { type Later, laterThan, newestBlock } from "./later";
-import { type Snapshot, type VerifiedHead, verifyHead } from "@/extras/ethereum/snapshotFile/verify";
 import { createWhole } from "@/lib/cli/wholeFile";
+import type { SeatStep } from "@/lib/protocol/chain/proof";
+import { hasStateCertificates } from "@/lib/protocol/chain/stateBinding";
+import { fields, list, orNull } from "@/lib/protocol/lightClient/forms";
+import { type Later, laterThan, newestBlock } from "./later";
 
 /** A running table certifies its state every two seconds (E16). */
 const CERTIFICATE_WAIT = { tries: 12, pauseMs: 500 };

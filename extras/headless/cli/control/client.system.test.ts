@@ -1,6 +1,6 @@
 import { expect, onTestFinished, test } from "vitest";
-import { VERSION } from "@/lib/base/version";
 import { testFolder } from "@/lib/base/files/testing/folders";
+import { VERSION } from "@/lib/base/version";
 import { move } from "./client";
 import { serveControl } from "./socket";
 

@@ -1,10 +1,10 @@
 /** P40 to P43 as operators use them: the commands `amend`, `seats` and `revive` on real validator processes. */
 import { rmSync } from "node:fs";
 import { afterAll, beforeEach, expect, test } from "vitest";
-import { present } from "@/lib/base/assert";
 import { checkHealth } from "@/extras/headless/cli/health";
+import { present } from "@/lib/base/assert";
 import { serveSignaling } from "@/lib/cli/testing/signalingServer";
-import { programArgs } from "@/lib/cli/tools";
+import { scriptArgs } from "@/lib/cli/tools";
 import { freePorts } from "@/lib/network/testing/freePorts";
 import { type Peer, startPeer, UNSUPERVISED } from "@/tools/harness/peers";
 import { responds, textOf } from "@/tools/harness/process";
@@ -171,11 +171,7 @@ async function start(name: string, ...flags: readonly string[]) {
 async function run(line: string) {
   const [command = "", ...args] = line.split(" ");
   const launch = { cwd: workspace.folder, stderr: "keep" } as const;
-  const { child, ended, out, err } = workspace.start(
-    process.execPath,
-    [...programArgs(`lib/cli/commands/${command}.ts`), ...args],
-    launch,
-  );
+  const { child, ended, out, err } = workspace.start(process.execPath, [...scriptArgs(command), ...args], launch);
   child.stdin?.end();
   return { code: await ended, said: textOf([...out, ...err]) };
 }

@@ -1,6 +1,7 @@
 /** Tells an operator why a change of the validator set gets no approvals, and why the validator does not prune. */
-import { quorum } from "@/lib/protocol/chain/quorum";
+
 import { missingWords } from "@/extras/headless/attendance";
+import { quorum } from "@/lib/protocol/chain/quorum";
 import type { SeatsState } from "./seats";
 
 export const heldUpLines = (state: Pick<SeatsState, "seats" | "missing" | "bridge" | "waits">): readonly string[] => [

@@ -1,10 +1,10 @@
 /** P43: which revivals `roundtable revive` refuses without --accept-loss. */
 import { expect, test } from "vitest";
-import { present } from "@/lib/base/assert";
 import { NO_OUTPUT } from "@/extras/bridge/format/view";
-import type { Execution } from "@/extras/headless/ethereum/execution";
 import type { Vitals } from "@/extras/headless/cli/validator/readiness";
 import { IN_CONFLICT, STUCK } from "@/extras/headless/cli/validator/testing";
+import type { Execution } from "@/extras/headless/ethereum/execution";
+import { present } from "@/lib/base/assert";
 import type { EvmParams } from "@/lib/protocol/chain/evmParams";
 import { planRevival } from "./requests";
 

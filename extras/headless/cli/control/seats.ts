@@ -1,12 +1,12 @@
 /** The validator's side of the commands `seats`, `amend` and `revive`: responds to a request of the control socket. */
 import * as z from "zod/mini";
-import { messageOf } from "@/lib/base/messageOf";
+import type { Missing } from "@/extras/headless/attendance";
 import { missingIn, type Unready, type Vitals, whyNotReady } from "@/extras/headless/cli/validator/readiness";
+import type { Headless } from "@/extras/headless/headless";
+import { messageOf } from "@/lib/base/messageOf";
 import { keyField, parse, seatField } from "@/lib/network/signaling/fields";
 import { identityOf, inviteUrl } from "@/lib/page/state/joining/invite";
 import type { PublicKey, Seat } from "@/lib/protocol/chain/ids";
-import type { Missing } from "@/extras/headless/attendance";
-import type { Headless } from "@/extras/headless/headless";
 import { NodeError } from "@/lib/validator/session/node";
 import { requestWords } from "@/lib/validator/session/requestWords";
 import { planHandOver, planVouch, type SeatList, seatListOf, tableOf } from "@/lib/validator/session/seatsApi";

@@ -1,12 +1,14 @@
 /** The options of `roundtable genesis`, and the genesis that they describe. */
 
 import { parseArgs } from "node:util";
+import { type Allocated, readAllocFile } from "@/extras/ethereum/alloc/allocFile";
+import { EVM_PARAMETERS, readFunding, withEvmFields } from "@/extras/headless/ethereum/evmOptions";
+import { type GenesisFile, readParams } from "@/extras/headless/keys/genesisFile";
 import { numberIn } from "@/lib/base/pasted";
 import { err, ok, type Result } from "@/lib/base/result";
 import { attemptParse } from "@/lib/cli/arguments";
 import { helpText } from "@/lib/cli/help";
 import { ALLOW_UNKNOWN, readNetwork } from "@/lib/cli/tableOptions";
-import { defaultName, NO_CODE } from "@/lib/server/rooms/ownCode";
 import type { LinkIdentity } from "@/lib/protocol/chain/checkpoint";
 import { supplyOf } from "@/lib/protocol/chain/evmAlloc";
 import {
@@ -23,9 +25,7 @@ import { parseIdentity, readSigningKey } from "@/lib/protocol/chain/identityLine
 import { nameFault, tidyName } from "@/lib/protocol/chain/names";
 import { EVM_DEDUP_WINDOW, type Params, PRESET_NAMES, PRESETS, unboundedParams } from "@/lib/protocol/chain/params";
 import type { Validator } from "@/lib/protocol/chain/validatorSet";
-import { type GenesisFile, readParams } from "@/extras/headless/keys/genesisFile";
-import { type Allocated, readAllocFile } from "@/extras/ethereum/alloc/allocFile";
-import { EVM_PARAMETERS, readFunding, withEvmFields } from "@/extras/headless/ethereum/evmOptions";
+import { defaultName, NO_CODE } from "@/lib/server/rooms/ownCode";
 
 /** A freeze is permanent, so operators get a week to repair their table or its relayer. */
 const L1_DEADLINE_SECONDS = 7 * 86_400;

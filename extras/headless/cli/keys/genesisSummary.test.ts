@@ -1,13 +1,11 @@
 import { fileURLToPath } from "node:url";
 import { expect, test } from "vitest";
-import { defaultEvm } from "@/lib/protocol/chain/evmParams";
 import { genesisJson, readGenesisFile } from "@/extras/headless/keys/genesisFile";
+import { defaultEvm } from "@/lib/protocol/chain/evmParams";
 import { genesisSummary } from "./genesisSummary";
 
 test("the printed summary of a genesis file shows every validator and parameter in the file", () => {
-  const read = readGenesisFile(
-    fileURLToPath(new URL("../../keys/samples/genesis.json", import.meta.url)),
-  );
+  const read = readGenesisFile(fileURLToPath(new URL("../../keys/samples/genesis.json", import.meta.url)));
   if (!read.ok) throw new Error(read.error);
   const { genesis } = read.value;
   const pinned = { api: false, genesis: { ...genesis, params: { ...genesis.params, evm: defaultEvm() } } };

@@ -1,10 +1,11 @@
 /** The lines that show all of a genesis (P36). Operators compare them before they start. */
-import { countOf } from "@/lib/base/words";
+
 import { chainIdOf } from "@/extras/ethereum/chain/chainId";
+import { allocRows, evmRows } from "@/extras/headless/ethereum/evmOptions";
+import { type GenesisFile, genesisJson } from "@/extras/headless/keys/genesisFile";
+import { countOf } from "@/lib/base/words";
 import { faultsMax, quorum } from "@/lib/protocol/chain/quorum";
 import { canRecover } from "@/lib/protocol/consensus/recovery/memory";
-import { type GenesisFile, genesisJson } from "@/extras/headless/keys/genesisFile";
-import { allocRows, evmRows } from "@/extras/headless/ethereum/evmOptions";
 
 export function genesisSummary(pinned: GenesisFile): readonly string[] {
   const { networkId, roomCode, name, genesisTime, api, validators, params } = genesisJson(pinned);

@@ -1,15 +1,15 @@
 /** What the founders must know about a genesis file, and would overlook in its summary. */
 import { checksum } from "ox/Address";
-import { countOf } from "@/lib/base/words";
 import { PRACTICE_L1 } from "@/extras/bridge/format/view";
-import type { Snapshot } from "@/extras/ethereum/snapshotFile/verify";
+import type { Allocated } from "@/extras/ethereum/alloc/allocFile";
 import { chainIdOf } from "@/extras/ethereum/chain/chainId";
 import { DEVELOPMENT_ACCOUNTS } from "@/extras/ethereum/development/keys";
+import type { Snapshot } from "@/extras/ethereum/snapshotFile/verify";
+import type { GenesisFile } from "@/extras/headless/keys/genesisFile";
+import { countOf } from "@/lib/base/words";
 import { EVM_RULES_RANGES, type EvmParams } from "@/lib/protocol/chain/evmParams";
 import { networkIdOf } from "@/lib/protocol/chain/genesis";
 import { harmIn } from "@/lib/protocol/chain/harm";
-import type { GenesisFile } from "@/extras/headless/keys/genesisFile";
-import type { Allocated } from "@/extras/ethereum/alloc/allocFile";
 
 /** Accounts whose keys stand in the manuals of development tools. */
 const PUBLIC_ACCOUNTS = [

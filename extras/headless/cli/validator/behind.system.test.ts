@@ -1,12 +1,12 @@
 /** B4 with real processes: what `/ready` and the metrics say of a validator that is behind its portal. */
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { present } from "@/lib/base/assert";
 import { readStatus } from "@/extras/bridge/l1/read";
 import { startRelayer } from "@/extras/bridge/relayer/relayer";
 import { deposit } from "@/extras/bridge/user/actions";
 import { transact } from "@/extras/bridge/user/sender";
 import { DEVELOPMENT_ACCOUNTS } from "@/extras/ethereum/development/keys";
+import { present } from "@/lib/base/assert";
 import { freePorts } from "@/lib/network/testing/freePorts";
 import { startPeer, UNSUPERVISED } from "@/tools/harness/peers";
 import { ETHER, PATIENCE, startSettledTable } from "@/tools/harness/settledTable";

@@ -3,17 +3,17 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { type Hex, parseEther } from "viem";
 import { beforeAll, expect, onTestFinished, test } from "vitest";
-import { present } from "@/lib/base/assert";
 import type { BridgeView } from "@/extras/bridge/format/view";
 import { httpCall } from "@/extras/bridge/l1/call";
 import { deposit, finalization, proof, withdrawal, withdrawalsIn } from "@/extras/bridge/user/actions";
 import { quantity, transact } from "@/extras/bridge/user/sender";
-import { serveSignaling } from "@/lib/cli/testing/signalingServer";
-import { programArgs } from "@/lib/cli/tools";
 import { DEVELOPMENT_ACCOUNTS } from "@/extras/ethereum/development/keys";
+import { createKeyFile } from "@/extras/headless/keys/keyFile";
+import { present } from "@/lib/base/assert";
+import { serveSignaling } from "@/lib/cli/testing/signalingServer";
+import { scriptArgs } from "@/lib/cli/tools";
 import { freePorts } from "@/lib/network/testing/freePorts";
 import { identityLine } from "@/lib/protocol/chain/identityLine";
-import { createKeyFile } from "@/extras/headless/keys/keyFile";
 import { installAnvil, withAnvil } from "@/tools/bench/evm/nodes";
 import { type Peer, startPeer, UNSUPERVISED } from "@/tools/harness/peers";
 import { responds, textOf } from "@/tools/harness/process";
@@ -190,7 +190,7 @@ async function openOperator(l1Url: string) {
   async function run(line: string, env = {}) {
     const [command = "", ...args] = line.split(" ");
     const launch = { cwd: workspace.folder, stderr: "keep", env: { ...UNSUPERVISED, ...env } } as const;
-    const program = programArgs(`lib/cli/commands/${command}.ts`);
+    const program = scriptArgs(command);
     const { ended, out, err } = workspace.start(process.execPath, [...program, ...args], launch);
     return { code: await ended, said: textOf([...out, ...err]) };
   }

@@ -1,8 +1,8 @@
 /** What a crash falls between: a block is stored and not reported, or reported and not stored. */
 import { expect, test } from "vitest";
+import type { HeadlessEvent } from "@/extras/headless/events";
 import type { BlockId } from "@/lib/protocol/chain/ids";
 import { emptyView } from "@/lib/trace/reduce";
-import type { HeadlessEvent } from "@/extras/headless/events";
 import { finalOf, sampleChain } from "@/lib/validator/storage/testing/samples";
 import { createContinuity, fillingGap } from "./continuity";
 

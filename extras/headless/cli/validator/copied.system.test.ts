@@ -1,14 +1,14 @@
 /** P26: two running processes with one key. Real sessions, folders and TCP. */
 import { join } from "node:path";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { assert } from "@/lib/base/assert";
-import { pinnedTable } from "@/extras/headless/testing/pinnedTable";
-import { serveSignaling } from "@/lib/cli/testing/signalingServer";
-import { testFolder } from "@/lib/base/files/testing/folders";
 import { parseAddress } from "@/extras/headless/addresses";
 import { type HeadlessEvent, report } from "@/extras/headless/events";
 import { type Headless, openHeadless } from "@/extras/headless/headless";
 import { generateKeyPair } from "@/extras/headless/keys/keyFile";
+import { pinnedTable } from "@/extras/headless/testing/pinnedTable";
+import { assert } from "@/lib/base/assert";
+import { testFolder } from "@/lib/base/files/testing/folders";
+import { serveSignaling } from "@/lib/cli/testing/signalingServer";
 
 const PATIENCE = { timeout: 60_000 };
 

@@ -5,11 +5,11 @@
  */
 import { existsSync, realpathSync, statSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { countOf } from "@/lib/base/words";
 import { chainFileIn } from "@/extras/ethereum/thread/plan";
-import { networkIdOf } from "@/lib/protocol/chain/genesis";
 import type { HeadlessEvent } from "@/extras/headless/events";
 import { FILE_MODE } from "@/lib/base/files/privateFiles";
+import { countOf } from "@/lib/base/words";
+import { networkIdOf } from "@/lib/protocol/chain/genesis";
 import type { TabStore } from "@/lib/validator/session/store";
 import type { Wanted } from "./options";
 

@@ -2,15 +2,15 @@
 import { readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { assert, present } from "@/lib/base/assert";
-import { pinnedTable } from "@/extras/headless/testing/pinnedTable";
-import { serveSignaling } from "@/lib/cli/testing/signalingServer";
-import { testFolder } from "@/lib/base/files/testing/folders";
-import type { FinalityCertificate } from "@/lib/protocol/chain/certificate";
-import type { BlockId } from "@/lib/protocol/chain/ids";
 import type { HeadlessEvent } from "@/extras/headless/events";
 import { openHeadless } from "@/extras/headless/headless";
 import { generateKeyPair } from "@/extras/headless/keys/keyFile";
+import { pinnedTable } from "@/extras/headless/testing/pinnedTable";
+import { assert, present } from "@/lib/base/assert";
+import { testFolder } from "@/lib/base/files/testing/folders";
+import { serveSignaling } from "@/lib/cli/testing/signalingServer";
+import type { FinalityCertificate } from "@/lib/protocol/chain/certificate";
+import type { BlockId } from "@/lib/protocol/chain/ids";
 import type { Store } from "@/lib/validator/storage/store";
 import { runSeat } from "./seat";
 

@@ -1,8 +1,8 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { testFolder } from "@/lib/base/files/testing/folders";
 import type { HeadlessEvent } from "@/extras/headless/events";
+import { testFolder } from "@/lib/base/files/testing/folders";
 import { haltRefusal, notingHalt } from "./halted";
 
 const HALT = { event: "failed", code: "halted", detail: "two final blocks at height 7" } as const;

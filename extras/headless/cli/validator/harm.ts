@@ -1,7 +1,8 @@
 /** P40: a table can have a harmful value from its history, or from the server's API. */
+
+import type { HeadlessEvent } from "@/extras/headless/events";
 import { harmIn } from "@/lib/protocol/chain/harm";
 import type { Params } from "@/lib/protocol/chain/params";
-import type { HeadlessEvent } from "@/extras/headless/events";
 
 /** Warns when the validator becomes ready, because until then it may not know of an amendment that has corrected the value. */
 export function harmWarning(event: HeadlessEvent, params: Params | undefined): HeadlessEvent | null {

@@ -1,11 +1,12 @@
 /** The options `--keep` and `--keep-for`, and the warnings for a validator that does not keep what they ask for (P22). */
+
+import type { HeadlessEvent } from "@/extras/headless/events";
+import type { HeadlessOptions } from "@/extras/headless/headless";
 import { err, ok, type Result } from "@/lib/base/result";
 import type { OptionSpec } from "@/lib/cli/arguments";
 import { isAmendable, isPrunable } from "@/lib/protocol/chain/features";
 import type { Params } from "@/lib/protocol/chain/params";
 import { hasStateCertificates } from "@/lib/protocol/chain/stateBinding";
-import type { HeadlessEvent } from "@/extras/headless/events";
-import type { HeadlessOptions } from "@/extras/headless/headless";
 
 type Keep = HeadlessOptions["keep"];
 

@@ -1,17 +1,18 @@
 /** The options of a validator with a key file and a genesis file (P36), and the checks that they belong together. */
+
+import type { HeadlessOptions } from "@/extras/headless/headless";
+import { isBound } from "@/extras/headless/keys/binding";
+import { readGenesisFile } from "@/extras/headless/keys/genesisFile";
+import type { KeyPair } from "@/extras/headless/keys/keyFile";
+import { openKeyFile } from "@/extras/headless/keys/keyFile";
 import { serverIn } from "@/lib/base/pasted";
 import { err, ok, type Result } from "@/lib/base/result";
 import type { OptionSpec } from "@/lib/cli/arguments";
-import { openKeyFile } from "@/lib/cli/passphrase";
 import { readTable, type TableWanted } from "@/lib/cli/tableOptions";
 import type { Alloc } from "@/lib/protocol/chain/evmAlloc";
 import { networkIdOf } from "@/lib/protocol/chain/genesis";
 import { identityLine } from "@/lib/protocol/chain/identityLine";
 import type { PinnedGenesis } from "@/lib/protocol/chain/pinned";
-import type { HeadlessOptions } from "@/extras/headless/headless";
-import { isBound } from "@/extras/headless/keys/binding";
-import { readGenesisFile } from "@/extras/headless/keys/genesisFile";
-import type { KeyPair } from "@/extras/headless/keys/keyFile";
 
 export const KNOWN_OPTIONS = {
   genesis: { type: "text", what: "genesis file of the table; the validator signs no other genesis", default: "" },

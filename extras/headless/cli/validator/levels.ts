@@ -1,6 +1,7 @@
 /** The log level of each event of a headless validator or of a gateway's observer. */
-import type { LogLevel } from "@/lib/cli/log";
+
 import type { HeadlessEvent } from "@/extras/headless/events";
+import type { LogLevel } from "@/lib/cli/log";
 
 const LEVELS: Partial<Record<HeadlessEvent["event"], LogLevel>> = {
   failed: "error",

@@ -1,9 +1,10 @@
 /** Formats a headless validator's events as human-readable lines. */
-import { unreachable } from "@/lib/base/assert";
-import { countOf, mibWords } from "@/lib/base/words";
+
 import { missingWords, seatWords } from "@/extras/headless/attendance";
 import type { HeadlessEvent } from "@/extras/headless/events";
 import type { Member } from "@/extras/headless/failedRounds";
+import { unreachable } from "@/lib/base/assert";
+import { countOf, mibWords } from "@/lib/base/words";
 import { changeWords } from "@/lib/validator/session/amendments";
 
 export function lineOf(event: HeadlessEvent): string {

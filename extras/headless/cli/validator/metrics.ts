@@ -1,14 +1,14 @@
 /** A headless validator's metrics for Prometheus. Gauges are read from the validator's view at each request. */
 
 import { Counter, collectDefaultMetrics, Gauge, Registry } from "prom-client";
-import { VERSION } from "@/lib/base/version";
+import { connectedSeats } from "@/extras/headless/attendance";
 import { DIFFERS_GAUGE, differingSeats, STATE_GAUGES } from "@/extras/headless/ethereum/signals";
+import type { HeadlessEvent } from "@/extras/headless/events";
+import { VERSION } from "@/lib/base/version";
 import { DELAY_GAUGES } from "@/lib/trace/delayGauges";
 import { seatDelays } from "@/lib/trace/lateness";
 import { silentSeats } from "@/lib/trace/phase";
 import type { View } from "@/lib/trace/view";
-import { connectedSeats } from "@/extras/headless/attendance";
-import type { HeadlessEvent } from "@/extras/headless/events";
 import { clockAheadMs, isDiskFull, missingIn, REASONS, stuckIn, type Vitals, whyNotReady } from "./readiness";
 
 export interface ValidatorMetrics {

@@ -1,9 +1,9 @@
 /** The HTTP server of a headless validator: /metrics, /health and /ready. It only reads. */
 
 import { ok, type Result } from "@/lib/base/result";
+import type { MonitorAddress } from "@/lib/cli/monitorAddress";
 import { type Answer, type MonitorServer, serveMonitor } from "@/lib/cli/monitorServer";
 import { createValidatorMetrics, type ValidatorMetrics } from "./metrics";
-import type { MonitorAddress } from "@/lib/cli/monitorAddress";
 import { missingIn, type Unready, type Vitals, whyNotReady, whyUnhealthy } from "./readiness";
 
 export type Monitor = MonitorServer & Pick<ValidatorMetrics, "count">;

@@ -1,12 +1,12 @@
 /** The log names the validators that an event concerns. */
 import { expect, test } from "vitest";
+import { report } from "@/extras/headless/events";
 import { OLDEST_PEER, VERSION } from "@/lib/base/version";
 import type { BlockId, PublicKey } from "@/lib/protocol/chain/ids";
 import { hexId } from "@/lib/protocol/chain/testing/samples";
 import { drawn, entered, peerUp, proposed, tableOf, viewOf } from "@/lib/trace/testing/samples";
 import type { TraceFact } from "@/lib/trace/trace";
 import { EMPTY_AGENDA } from "@/lib/trace/view";
-import { report } from "@/extras/headless/events";
 import type { Session } from "@/lib/validator/session/session";
 import { lineOf } from "./lines";
 

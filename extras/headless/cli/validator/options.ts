@@ -1,18 +1,18 @@
 /** The options of `npm run validator`: table, server, data folder and name. */
 
-import { err, ok, type Result } from "@/lib/base/result";
 import type { L1Endpoint } from "@/extras/bridge/format/view";
+import { PEER_OPTIONS, readPeerAddresses } from "@/extras/headless/cli/peerOptions";
+import { L1_OPTIONS, L1_VARIABLE, missingL1, readL1 } from "@/extras/headless/ethereum/l1";
+import type { HeadlessOptions } from "@/extras/headless/headless";
+import { err, ok, type Result } from "@/lib/base/result";
 import { type OptionSpec, type Options, parseOptions, usage } from "@/lib/cli/arguments";
 import { PASSPHRASE_VARIABLES } from "@/lib/cli/passphrase";
-import { PEER_OPTIONS, readPeerAddresses } from "@/extras/headless/cli/peerOptions";
 import { ALLOW_UNKNOWN, requireNetwork, TABLE_OPTIONS } from "@/lib/cli/tableOptions";
 import { nameFault, tidyName } from "@/lib/protocol/chain/names";
 import { variableRows } from "@/lib/server/settings/read";
 import { LOG, MONITOR, SUPERVISE, VOLUME, WEBRTC } from "@/lib/server/settings/variables";
-import type { HeadlessOptions } from "@/extras/headless/headless";
 import { KEEP_OPTIONS, readKeep } from "./keep";
 import { KNOWN_OPTIONS, type KnownTable, readKnownTable } from "./known";
-import { L1_OPTIONS, L1_VARIABLE, missingL1, readL1 } from "@/extras/headless/ethereum/l1";
 
 const OPTIONS = {
   room: { type: "text", what: "room code or link of the table (required without --genesis)", default: "" },

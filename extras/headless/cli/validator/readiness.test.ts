@@ -1,9 +1,9 @@
 import { expect, test } from "vitest";
 import type { BridgeView } from "@/extras/bridge/format/view";
+import { missingWords } from "@/extras/headless/attendance";
 import { block, counted, entered, IDLE, peerUp, tableOf, viewOf } from "@/lib/trace/testing/samples";
 import type { Mode, TraceFact } from "@/lib/trace/trace";
 import { EMPTY_SEAT } from "@/lib/trace/view";
-import { missingWords } from "@/extras/headless/attendance";
 import { clockAheadMs, isDiskFull, missingIn, NO_VITALS, type Vitals, whyNotReady, whyUnhealthy } from "./readiness";
 import { DUTIES, executing, IN_CONFLICT, STUCK, vitalsAfter } from "./testing";
 

@@ -2,17 +2,18 @@
  * Decides whether a headless validator is alive, and whether it is ready. A ready process does every one of its jobs, at
  * the table's newest block. `/ready`, the metrics, the log and `roundtable seats list` all use this one list of reasons.
  */
-import { countOf } from "@/lib/base/words";
+
 import { portalConflict, stallSeconds } from "@/extras/bridge/format/view";
-import type { Duties } from "@/lib/validator/port/port";
+import { connectedSeats, type Missing, missingOf } from "@/extras/headless/attendance";
+import type { Execution } from "@/extras/headless/ethereum/execution";
+import { countOf } from "@/lib/base/words";
 import type { PublicKey } from "@/lib/protocol/chain/ids";
 import { logLevel } from "@/lib/protocol/chain/logCapacity";
 import { BEFORE_ALL } from "@/lib/trace/reduce";
 import type { Mode, ObserverReason, StuckView, TableView } from "@/lib/trace/trace";
 import type { View } from "@/lib/trace/view";
-import { connectedSeats, type Missing, missingOf } from "@/extras/headless/attendance";
+import type { Duties } from "@/lib/validator/port/port";
 import { stuckWords } from "@/lib/validator/session/requestWords";
-import type { Execution } from "@/extras/headless/ethereum/execution";
 
 /** The facts about a running validator (vitals.ts collects them). */
 export interface Vitals {

@@ -2,18 +2,18 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { assert } from "@/lib/base/assert";
-import { readWanted } from "@/extras/headless/cli/keys/genesisOptions";
-import { serveSignaling } from "@/lib/cli/testing/signalingServer";
-import { testFolder } from "@/lib/base/files/testing/folders";
-import { withOwnCode } from "@/lib/server/rooms/ownCode";
-import { networkIdOf } from "@/lib/protocol/chain/genesis";
-import { identityLine } from "@/lib/protocol/chain/identityLine";
 import { parseAddress } from "@/extras/headless/addresses";
+import { readWanted } from "@/extras/headless/cli/keys/genesisOptions";
 import type { HeadlessEvent } from "@/extras/headless/events";
 import { openHeadless } from "@/extras/headless/headless";
 import { generateKeyPair } from "@/extras/headless/keys/keyFile";
 import { createServerFetch } from "@/extras/headless/serverFetch";
+import { assert } from "@/lib/base/assert";
+import { testFolder } from "@/lib/base/files/testing/folders";
+import { serveSignaling } from "@/lib/cli/testing/signalingServer";
+import { networkIdOf } from "@/lib/protocol/chain/genesis";
+import { identityLine } from "@/lib/protocol/chain/identityLine";
+import { withOwnCode } from "@/lib/server/rooms/ownCode";
 import { runSeat } from "./seat";
 
 const PATIENCE = { timeout: 60_000 };

@@ -1,31 +1,31 @@
 /** Runs the validator of `npm run validator`, in the process that owns its store and its links. */
 
-import { fileFault } from "@/lib/base/fileFault";
-import { err, ok, type Result } from "@/lib/base/result";
-import { countOf } from "@/lib/base/words";
 import { awaitingSpace } from "@/extras/headless/cli/awaitSpace";
 import { respondTo } from "@/extras/headless/cli/control/seats";
 import { serveControl } from "@/extras/headless/cli/control/socket";
 import { EARLIER_RUNS } from "@/extras/headless/cli/supervise";
-import type { Height } from "@/lib/protocol/chain/ids";
+import { submitAlloc } from "@/extras/headless/ethereum/alloc";
+import { keepExecutor } from "@/extras/headless/ethereum/execution";
+import { checkEndpoint } from "@/extras/headless/ethereum/l1";
 import { type HeadlessEvent, report } from "@/extras/headless/events";
 import { exportForks } from "@/extras/headless/forkFile";
 import { type Headless, openHeadless } from "@/extras/headless/headless";
 import { createServerFetch } from "@/extras/headless/serverFetch";
 import { reportWaits } from "@/extras/headless/waiting";
+import { fileFault } from "@/lib/base/fileFault";
+import { err, ok, type Result } from "@/lib/base/result";
+import { countOf } from "@/lib/base/words";
+import { readMonitorAddress } from "@/lib/cli/monitorAddress";
+import type { Height } from "@/lib/protocol/chain/ids";
 import { paramsIn } from "@/lib/validator/session/state";
 import { tableLinkOf } from "@/lib/validator/session/tableLink";
-import { submitAlloc } from "@/extras/headless/ethereum/alloc";
 import { fillingGap } from "./continuity";
 import { ignoringAbsentServer } from "./defaultServer";
-import { keepExecutor } from "@/extras/headless/ethereum/execution";
 import { checkFounding } from "./founded";
 import { haltRefusal, notingHalt } from "./halted";
 import { harmWarning } from "./harm";
 import { keepWarning } from "./keep";
-import { checkEndpoint } from "@/extras/headless/ethereum/l1";
 import type { Monitor } from "./monitor";
-import { readMonitorAddress } from "@/lib/cli/monitorAddress";
 import type { Wanted } from "./options";
 import { NO_VITALS, type Vitals } from "./readiness";
 import { type LineDeps, notStarted } from "./submitLines";
@@ -159,7 +159,7 @@ async function seedIfWanted(
   const stopping = new AbortController();
   void ending.then(() => stopping.abort());
   let steps = 0;
-  const { seedValidator } = await import("@/extras/headless/ethereum/restore");
+  const { seedValidator } = await import("@/extras/ethereum/snapshotFile/install");
   try {
     await seedValidator(from, folder, genesis.genesis, () => {
       stopping.signal.throwIfAborted();

@@ -1,10 +1,10 @@
 /** Every line is answered, and none is lost while the pool is full. */
 import { setImmediate } from "node:timers/promises";
 import { expect, test } from "vitest";
+import type { HeadlessEvent } from "@/extras/headless/events";
 import type { SaltedLine as Line } from "@/lib/cli/salts";
 import type { TxId } from "@/lib/protocol/chain/ids";
 import { LANE_LIMITS } from "@/lib/protocol/mempool/pool";
-import type { HeadlessEvent } from "@/extras/headless/events";
 import { NodeError } from "@/lib/validator/session/node";
 import { LINE_BYTES_MAX, submitLines } from "./submitLines";
 

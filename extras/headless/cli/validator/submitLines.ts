@@ -3,10 +3,10 @@
  * running or its mempool is full, reading pauses, so no line is dropped.
  */
 
+import type { HeadlessEvent } from "@/extras/headless/events";
 import { messageOf } from "@/lib/base/messageOf";
 import type { SaltedLine } from "@/lib/cli/salts";
 import type { TxId } from "@/lib/protocol/chain/ids";
-import type { HeadlessEvent } from "@/extras/headless/events";
 import { NodeError } from "@/lib/validator/session/node";
 
 export interface Accepted {

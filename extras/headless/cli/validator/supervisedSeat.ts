@@ -4,10 +4,10 @@
  * also keeps the keys of a key file, and sends them to each child, so that a restart needs no passphrase.
  */
 
-import { createCalls } from "@/lib/base/calls";
 import { EARLIER_RUNS, joinSupervisor, supervise } from "@/extras/headless/cli/supervise";
 import type { HeadlessEvent } from "@/extras/headless/events";
 import type { KeyPair } from "@/extras/headless/keys/keyFile";
+import { createCalls } from "@/lib/base/calls";
 import { NodeError } from "@/lib/validator/session/node";
 import { createContinuity } from "./continuity";
 import type { Restart, Seat } from "./seat";

@@ -1,10 +1,10 @@
 /** The vitals of Ada, a healthy validator in seat 0 of four, for the tests of her signals. */
 import type { BridgeView } from "@/extras/bridge/format/view";
 import type { ExecutorStatus } from "@/extras/ethereum/executor/types";
+import type { Execution } from "@/extras/headless/ethereum/execution";
 import { block, entered, peerUp, viewOf } from "@/lib/trace/testing/samples";
 import type { TraceFact } from "@/lib/trace/trace";
 import { EMPTY_AGENDA, type View } from "@/lib/trace/view";
-import type { Execution } from "@/extras/headless/ethereum/execution";
 import { NO_VITALS, type Vitals } from "./readiness";
 
 export const DUTIES = { answersLateBlocks: 0, isReplaced: false, accused: [], waits: [] };

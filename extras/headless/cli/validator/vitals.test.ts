@@ -1,8 +1,8 @@
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import type { BridgeView, NewestOutput } from "@/extras/bridge/format/view";
+import { reportWaits } from "@/extras/headless/waiting";
 import { BEFORE_ALL } from "@/lib/trace/reduce";
 import { block, tableOf } from "@/lib/trace/testing/samples";
-import { reportWaits } from "@/extras/headless/waiting";
 import type { Session } from "@/lib/validator/session/session";
 import { initialState } from "@/lib/validator/session/state";
 import { lineOf } from "./lines";

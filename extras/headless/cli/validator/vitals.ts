@@ -1,9 +1,10 @@
 /** Collects the facts from which readiness.ts decides, and reports when the decision changes. */
-import type { Duties } from "@/lib/validator/port/port";
+
+import { createLossWatch } from "@/extras/headless/ethereum/lostBlocks";
 import type { HeadlessEvent } from "@/extras/headless/events";
 import { awaitsFounding } from "@/extras/headless/waiting";
+import type { Duties } from "@/lib/validator/port/port";
 import type { Session } from "@/lib/validator/session/session";
-import { createLossWatch } from "@/extras/headless/ethereum/lostBlocks";
 import { missingIn, stuckAtPresent, stuckIn, type Vitals, whyNotReady } from "./readiness";
 
 export interface VitalsWatch {

@@ -2,14 +2,14 @@
 import { keccak256 } from "ox/Hash";
 import type { Hex } from "ox/Hex";
 import { toHex as decodeRlp, fromHex as encodeRlp } from "ox/Rlp";
-import { present } from "@/lib/base/assert";
 import { completeHeader, EMPTY_BODY, EMPTY_ROOT } from "@/extras/ethereum/chain/header";
 import type { EvmBlock, EvmBody, EvmTransaction } from "@/extras/ethereum/chain/types";
 import { isDeposit } from "@/extras/ethereum/engine/deposit";
 import type { SignedTransaction } from "@/extras/ethereum/engine/types";
 import { bytesOf, quantity } from "@/extras/ethereum/rpc/params";
-import { list, orNull } from "@/lib/protocol/lightClient/forms";
 import { notProven, unverifiable } from "@/extras/sdk/refusals";
+import { present } from "@/lib/base/assert";
+import { list, orNull } from "@/lib/protocol/lightClient/forms";
 import { type Ask, dataForm } from "./gateway";
 import { expectValue, integerOf, type ProvenBlock } from "./proofs";
 

@@ -11,11 +11,11 @@ import {
 } from "@/extras/ethereum/certificates/format";
 import { createVoteCheck, votesOfSeats } from "@/extras/ethereum/certificates/signatures";
 import { bytesOf, quantity } from "@/extras/ethereum/rpc/params";
-import type { ChainConfig } from "@/lib/protocol/chain/genesis";
-import { fields, orNull } from "@/lib/protocol/lightClient/forms";
 import { type CurrentSetDeps, createCurrentSet, defaultAgeMs } from "@/extras/sdk/currentSet";
 import type { RoundtableError } from "@/extras/sdk/error";
 import { notProven, stale } from "@/extras/sdk/refusals";
+import type { ChainConfig } from "@/lib/protocol/chain/genesis";
+import { fields, orNull } from "@/lib/protocol/lightClient/forms";
 import { type Ask, dataForm, quantityForm } from "./gateway";
 import { type ProvenBlock, proveHeader } from "./proofs";
 

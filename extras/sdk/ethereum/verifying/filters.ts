@@ -1,11 +1,11 @@
 /** Filters for logs and blocks. Each is a cursor in this process, so the gateway cannot skip or repeat a block. */
 import type { Hex } from "ox/Hex";
-import { remember } from "@/lib/base/recent";
-import { createSerialQueue } from "@/lib/base/serialQueue";
 import { refused } from "@/extras/ethereum/rpc/errors";
 import { FILTERS_MAX } from "@/extras/ethereum/rpc/limits";
 import { type LogTerms, parseLogTerms } from "@/extras/ethereum/rpc/logs";
 import { hexOf, isAbsent, isLatest, parseRecord, randomBytes } from "@/extras/ethereum/rpc/params";
+import { remember } from "@/lib/base/recent";
+import { createSerialQueue } from "@/lib/base/serialQueue";
 import { FILTER_NOT_FOUND, OWN_FILTER } from "./filterIds";
 import { type History, numberOf } from "./history";
 import { getLogs, searchLogs } from "./logs";

@@ -1,12 +1,12 @@
 /** JSON-RPC requests for proofs. A gateway's error is unproven, so its code and data never reach viem. */
 import type { Hex } from "ox/Hex";
 import { CODES } from "@/extras/ethereum/rpc/errors";
-import { type Form, list, refuseForm } from "@/lib/protocol/lightClient/forms";
 import type { Connection } from "@/extras/sdk/connection";
 import { RoundtableError } from "@/extras/sdk/error";
 import { stale, unverifiable } from "@/extras/sdk/refusals";
 import { read } from "@/extras/sdk/responses";
 import { persist } from "@/extras/sdk/retry";
+import { type Form, list, refuseForm } from "@/lib/protocol/lightClient/forms";
 
 /** Retries while that may help, and checks only the form of the result. @throws RoundtableError */
 export type Ask = <T>(form: Form<T>, method: string, ...params: readonly unknown[]) => Promise<T>;

@@ -9,10 +9,10 @@ import { CODES } from "@/extras/ethereum/rpc/errors";
 import { hexOf } from "@/extras/ethereum/rpc/params";
 import { addressOf, PROXY, STORE, setting, word } from "@/extras/ethereum/rpc/testing/contracts";
 import { SET_TOPIC, STORE_ABI } from "@/extras/ethereum/rpc/testing/testServer";
-import { defaultEvm } from "@/lib/protocol/chain/evmParams";
+import { verifyingTransport } from "@/extras/sdk/ethereum/viem";
 import { certifiedChain, failureOf, flipped } from "@/extras/sdk/testing/certifiedChain";
 import type { TestResponse } from "@/extras/sdk/testing/responses";
-import { verifyingTransport } from "@/extras/sdk/ethereum/viem";
+import { defaultEvm } from "@/lib/protocol/chain/evmParams";
 import { HISTORY } from "./proofs";
 
 afterEach(() => vi.restoreAllMocks());

@@ -1,11 +1,11 @@
 /** The blocks of the certified chain: a certificate proves the newest header, and hashes lead from there to all older ones. */
 import type { Hex } from "ox/Hex";
-import { present } from "@/lib/base/assert";
-import { remember } from "@/lib/base/recent";
 import type { EvmBlock } from "@/extras/ethereum/chain/types";
 import { isLatest, isRecord, parseHash, parseQuantity, quantity } from "@/extras/ethereum/rpc/params";
-import { fields, orNull } from "@/lib/protocol/lightClient/forms";
 import { unverifiable } from "@/extras/sdk/refusals";
+import { present } from "@/lib/base/assert";
+import { remember } from "@/lib/base/recent";
+import { fields, orNull } from "@/lib/protocol/lightClient/forms";
 import { proveBlock } from "./bodies";
 import type { Certified } from "./certified";
 import { type Ask, type AskEach, dataForm, quantityForm } from "./gateway";

@@ -22,13 +22,13 @@ import {
   parseQuantity,
   quantity,
 } from "@/extras/ethereum/rpc/params";
-import { blockIdOf } from "@/lib/protocol/chain/header";
-import { fields, orNull } from "@/lib/protocol/lightClient/forms";
 import { headersAt } from "@/extras/sdk/ancestors";
 import { notProven } from "@/extras/sdk/refusals";
 import { read } from "@/extras/sdk/responses";
 import { hasCode } from "@/extras/sdk/retry";
 import type { Transport } from "@/extras/sdk/transport";
+import { blockIdOf } from "@/lib/protocol/chain/header";
+import { fields, orNull } from "@/lib/protocol/lightClient/forms";
 import { loadChecks } from "./bodies";
 import { type Ask, dataForm, quantityForm } from "./gateway";
 import type { History } from "./history";

@@ -1,16 +1,16 @@
 /** Runs `eth_call` in this process, on the trie nodes and code of a witness. In the package, it is the file with the engine. */
 import { keccak256 } from "ox/Hash";
 import type { Hex } from "ox/Hex";
-import type { Bytes } from "@/lib/base/bytes";
 import { loadEngine } from "@/extras/ethereum/engine/engine";
 import type { Engine } from "@/extras/ethereum/engine/types";
 import { parseCall } from "@/extras/ethereum/rpc/callFields";
 import { callAt, outputOf } from "@/extras/ethereum/rpc/calls";
 import { bytesOf, hexOf, quantity } from "@/extras/ethereum/rpc/params";
 import { WITNESS_ITEMS_MAX } from "@/extras/ethereum/rpc/witness";
+import { notProven } from "@/extras/sdk/refusals";
+import type { Bytes } from "@/lib/base/bytes";
 import type { EvmRules } from "@/lib/protocol/chain/evmParams";
 import { list } from "@/lib/protocol/lightClient/forms";
-import { notProven } from "@/extras/sdk/refusals";
 import { type Ask, dataForm } from "./gateway";
 import type { ProvenBlock } from "./proofs";
 

@@ -1,16 +1,16 @@
 /** B2: proves the portal's address. It is part of the bridge's state, which a quorum signs with the remainder (E16). */
 import type { Hex } from "ox/Hex";
-import { type Bytes, concatBytes, fromHex, toHex } from "@/lib/base/bytes";
 import { BRIDGE } from "@/extras/bridge/chain/state";
 import type { SignedState } from "@/extras/ethereum/certificates/format";
 import { chainIdOf } from "@/extras/ethereum/chain/chainId";
 import { isPieceOf, keyOf, PIECE } from "@/extras/ethereum/snapshot/pieces";
 import { REMAINDER, slicesOf } from "@/extras/ethereum/snapshot/remainder";
-import { HASH_BYTES } from "@/lib/protocol/crypto/hash";
-import { list } from "@/lib/protocol/lightClient/forms";
 import type { CallOptions, ClientOptions } from "@/extras/sdk/api";
 import { type Connection, connect } from "@/extras/sdk/connection";
 import { noEthereum, notProven } from "@/extras/sdk/refusals";
+import { type Bytes, concatBytes, fromHex, toHex } from "@/lib/base/bytes";
+import { HASH_BYTES } from "@/lib/protocol/crypto/hash";
+import { list } from "@/lib/protocol/lightClient/forms";
 import { followCertificates } from "./certified";
 import { type Ask, createAsk, dataForm } from "./gateway";
 

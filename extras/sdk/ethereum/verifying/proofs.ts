@@ -2,13 +2,13 @@
 import { keccak256 } from "ox/Hash";
 import type { Hex } from "ox/Hex";
 import { toHex as decodeRlp } from "ox/Rlp";
-import { present } from "@/lib/base/assert";
 import { EMPTY_ROOT } from "@/extras/ethereum/chain/header";
 import type { EvmHeader } from "@/extras/ethereum/chain/types";
 import type { Account } from "@/extras/ethereum/engine/types";
 import { quantity } from "@/extras/ethereum/rpc/params";
-import { fields, list } from "@/lib/protocol/lightClient/forms";
 import { notProven, unverifiable } from "@/extras/sdk/refusals";
+import { present } from "@/lib/base/assert";
+import { fields, list } from "@/lib/protocol/lightClient/forms";
 import { type Ask, dataForm, quantityForm } from "./gateway";
 
 /** A block that a certificate names, or an ancestor of such a block. */

@@ -13,11 +13,11 @@ import { expect, onTestFinished, test, vi } from "vitest";
 import { ACCOUNTS } from "@/extras/ethereum/chain/testing/testChain";
 import { addressOf, GET, PROXY, STORE, setting, word } from "@/extras/ethereum/rpc/testing/contracts";
 import { STORE_ABI } from "@/extras/ethereum/rpc/testing/testServer";
-import { defaultEvm } from "@/lib/protocol/chain/evmParams";
+import { getChain, verifyingTransport } from "@/extras/sdk/ethereum/viem";
 import { causeOf, certifiedChain, failureOf, flipped } from "@/extras/sdk/testing/certifiedChain";
 import { createTestGateway } from "@/extras/sdk/testing/gateway";
 import type { TestResponse } from "@/extras/sdk/testing/responses";
-import { getChain, verifyingTransport } from "@/extras/sdk/ethereum/viem";
+import { defaultEvm } from "@/lib/protocol/chain/evmParams";
 
 const ALICE = { address: ACCOUNTS[0].address };
 const STORED = { address: STORE, abi: STORE_ABI, functionName: "get" } as const;

@@ -1,20 +1,20 @@
 /** The oracle of a run about the bridge: S35, S36 and L18. It compares the reference with the modelled Layer 1, and each node with the reference. */
 import { keccak256 } from "ox/Hash";
 import { concat } from "ox/Hex";
-import { present } from "@/lib/base/assert";
-import { equalBytes } from "@/lib/base/bytes";
 import { encodeDeposit } from "@/extras/bridge/format/deposit";
 import { decodeMessage } from "@/extras/bridge/format/messages";
 import type { BridgeView } from "@/extras/bridge/format/view";
 import { PASSER } from "@/extras/bridge/portal/passer";
 import type { EvmBlock, EvmChain } from "@/extras/ethereum/chain/types";
 import { isDeposit } from "@/extras/ethereum/engine/deposit";
+import type { EvmNode } from "@/extras/simulator/ethereum/types";
 import type { Demand } from "@/extras/simulator/oracle/progress";
 import { latestSet, setAt } from "@/extras/simulator/oracle/setBooks";
 import { fail } from "@/extras/simulator/oracle/state";
-import type { EvmNode } from "@/extras/simulator/ethereum/types";
 import { signerOf } from "@/extras/simulator/world/keys";
 import { mark } from "@/extras/simulator/world/world";
+import { present } from "@/lib/base/assert";
+import { equalBytes } from "@/lib/base/bytes";
 import { refusalOf, word } from "./l1";
 import { keyOf } from "./seats";
 import type { BridgeRun } from "./types";

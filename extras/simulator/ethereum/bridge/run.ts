@@ -4,24 +4,24 @@
  */
 
 import { fromBytes } from "ox/Hex";
-import { present } from "@/lib/base/assert";
 import { withSettlement } from "@/extras/bridge/chain/settlement";
 import type { Deposit } from "@/extras/bridge/format/deposit";
 import { PASSER } from "@/extras/bridge/portal/passer";
 import type { CallResult, Engine } from "@/extras/ethereum/engine/types";
+import { statesOf } from "@/extras/simulator/ethereum/dials";
+import { every, playStates, runExecutors } from "@/extras/simulator/ethereum/run";
+import { addressOf, SENDERS } from "@/extras/simulator/ethereum/traffic";
+import type { StateRun } from "@/extras/simulator/ethereum/types";
 import { injectFault } from "@/extras/simulator/faults/draws";
 import { noise } from "@/extras/simulator/faults/envelopeMakers";
 import { faultyMax, quorumOf } from "@/extras/simulator/oracle/ownCodec";
 import { fail } from "@/extras/simulator/oracle/state";
 import { enforce, type RunResult } from "@/extras/simulator/run";
-import { statesOf } from "@/extras/simulator/ethereum/dials";
-import { every, playStates, runExecutors } from "@/extras/simulator/ethereum/run";
-import { addressOf, SENDERS } from "@/extras/simulator/ethereum/traffic";
-import type { StateRun } from "@/extras/simulator/ethereum/types";
 import type { Dials, Topic } from "@/extras/simulator/world/dials";
 import { chance, integer, pick, type Random, randomStream, shuffled } from "@/extras/simulator/world/random";
 import { streamOf } from "@/extras/simulator/world/streams";
 import { mark } from "@/extras/simulator/world/world";
+import { present } from "@/lib/base/assert";
 import { defaultRules, EVM_MAX_TX_BYTES } from "@/lib/protocol/chain/evmParams";
 import { addDeposit, isOverdue, L1_PARAMS, NEW_PORTAL, refusalOf, reorganize, setPortal, word } from "./l1";
 import { judgeNode, judgeReplayed, settlementDemand, viewOf } from "./oracle";

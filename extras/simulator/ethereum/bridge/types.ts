@@ -1,10 +1,10 @@
 /** What a run about the bridge adds to a run about signed states. */
 import type { Hex } from "ox/Hex";
-import type { Bytes } from "@/lib/base/bytes";
 import type { Deposit } from "@/extras/bridge/format/deposit";
 import type { Output } from "@/extras/bridge/format/output";
 import type { StateRun } from "@/extras/simulator/ethereum/types";
 import type { Host } from "@/extras/simulator/world/world";
+import type { Bytes } from "@/lib/base/bytes";
 
 export interface BridgeRun extends StateRun {
   readonly l1: L1;

@@ -14,8 +14,8 @@ import type {
   WireEvents,
   Wires,
 } from "@/lib/network/links/ports";
-import type { SessionId } from "@/lib/network/signaling/fields";
 import { PULSE_MS, type Traffic } from "@/lib/network/meshPort";
+import type { SessionId } from "@/lib/network/signaling/fields";
 import type { PublicKey } from "@/lib/protocol/chain/ids";
 import { type SubmitterProof, submitterBytes } from "@/lib/protocol/chain/submitter";
 import { createChannelHalf } from "@/lib/protocol/crypto/encryptedChannel";

@@ -2,7 +2,6 @@
  * Runs the scenarios of sessionStories.ts over real WebRTC, and some for real WebRTC only; prints one line of JSON for
  * each. link.system.test.ts starts it as a process of its own, because @roamhq/wrtc crashes when a test's worker thread ends.
  */
-// biome-ignore lint/style/noRestrictedImports: tools/layers/layers.ts has no place for a package that only tests use.
 import * as loaded from "@roamhq/wrtc";
 import { assert } from "@/lib/base/assert";
 import { sleep } from "@/lib/base/sleep";

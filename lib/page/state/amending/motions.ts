@@ -1,12 +1,12 @@
 /** P40, P41: pending amendments and removals, and the operator's other requests, as the page shows them. */
 
-import { lineOf } from "@/lib/trace/selectors/payload";
-import { listWords, seatName } from "@/lib/trace/selectors/rounds";
 import { isAmendable } from "@/lib/protocol/chain/features";
 import type { Seat } from "@/lib/protocol/chain/ids";
 import { SEALED_SEATS_MIN, seatCountFault } from "@/lib/protocol/chain/params";
 import type { Motion } from "@/lib/protocol/chain/standing";
 import type { ParamChange } from "@/lib/trace/paramChanges";
+import { lineOf } from "@/lib/trace/selectors/payload";
+import { listWords, seatName } from "@/lib/trace/selectors/rounds";
 import type { TableView } from "@/lib/trace/trace";
 import type { View } from "@/lib/trace/view";
 import { changesOf } from "@/lib/validator/session/amendments";

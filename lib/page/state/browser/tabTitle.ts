@@ -1,7 +1,7 @@
 /** The title of a table's tab, such as "⏸ Fair Badger #93 · Friday demo". */
 
-import { seatName } from "@/lib/trace/selectors/rounds";
 import { isCatchingUp } from "@/lib/trace/phase";
+import { seatName } from "@/lib/trace/selectors/rounds";
 import type { TabState } from "@/lib/validator/session/state";
 
 /** A tab strip shows about this many characters, so the name is shortened to leave room for the height. */

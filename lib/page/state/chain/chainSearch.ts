@@ -4,11 +4,11 @@
  */
 import { sealingLabel } from "@/lib/page/selectors/envelopeWords";
 import { ID_DIGITS, idIn, type SearchResult } from "@/lib/page/selectors/finds";
-import { payloadLine } from "@/lib/trace/selectors/payload";
 import { foldedMatcherOf } from "@/lib/page/selectors/textMatch";
 import type { TxId } from "@/lib/protocol/chain/ids";
 import type { Params } from "@/lib/protocol/chain/params";
 import type { StoredBlock } from "@/lib/protocol/chain/proof";
+import { payloadLine } from "@/lib/trace/selectors/payload";
 import type { TxStatus } from "@/lib/trace/trace";
 import { createReader, type Reader } from "./chainReader";
 import { type ChainTexts, type SearchedBlock, searchedBlock } from "./chainTexts";

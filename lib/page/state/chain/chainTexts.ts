@@ -4,11 +4,11 @@
  */
 
 import { sealingLabel } from "@/lib/page/selectors/envelopeWords";
-import { payloadCopy } from "@/lib/trace/selectors/payload";
 import { folded } from "@/lib/page/selectors/textMatch";
 import type { TxId } from "@/lib/protocol/chain/ids";
 import type { Params } from "@/lib/protocol/chain/params";
 import type { StoredBlock } from "@/lib/protocol/chain/proof";
+import { payloadCopy } from "@/lib/trace/selectors/payload";
 import type { Slices } from "./slices";
 
 /** The searchable content of one block. */

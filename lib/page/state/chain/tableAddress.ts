@@ -3,10 +3,11 @@
  * Ethereum explorer below `/r/<code>/eth`. The page keeps its UI state in a query string, so this module converts between
  * those paths and the query.
  */
+
+import { formatExplorerPage, parseExplorerPage } from "@/extras/ethereum/page/explorer/explorerPage";
 import { hexIn, numberIn, tableLinkIn } from "@/lib/base/pasted";
 import type { SearchResult } from "@/lib/page/selectors/finds";
 import { type ChainPage, formatChainPage, parseChainPage, txPage } from "./chainPage";
-import { formatExplorerPage, parseExplorerPage } from "@/extras/ethereum/page/explorer/explorerPage";
 
 /** A chain page that has its own path. */
 export type Place = Exclude<ChainPage, { type: "file" }>;

@@ -1,7 +1,7 @@
 "use client";
+import { useTab } from "@/lib/page/state/useTab";
 /** The words for how a page reaches each seat. The reader of a recording is not the validator that made it. */
 import { LINK_WORDS } from "@/lib/trace/selectors/seatSummary";
-import { useTab } from "@/lib/page/state/useTab";
 
 const RECORDED: typeof LINK_WORDS = { ...LINK_WORDS, self: "recorder" };
 

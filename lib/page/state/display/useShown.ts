@@ -1,8 +1,8 @@
 "use client";
+import { useDisplayed, useTabState } from "@/lib/page/state/useTab";
 /** Hooks for the round that the ring shows. All read one state, so that no two parts of a frame show different rounds. */
 import { type SeatSummary, seatSummaries } from "@/lib/trace/selectors/seatSummary";
 import { type ShownRound, shownRound } from "@/lib/trace/selectors/shownRound";
-import { useDisplayed, useTabState } from "@/lib/page/state/useTab";
 import type { View } from "@/lib/trace/view";
 
 export const useShown = <T>(selector: (round: ShownRound | undefined, view: View) => T): T =>

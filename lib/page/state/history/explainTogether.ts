@@ -3,10 +3,10 @@
  * for each step, and the moments of a step are consistent (selectors/consistentCut.ts).
  */
 import { type Cut, deliveriesIn, laterOf, withoutUnsent, withSenders } from "@/lib/page/selectors/consistentCut";
-import { atStart } from "@/lib/trace/selectors/names";
 import { type RoundStep, STAGES } from "@/lib/page/selectors/roundSteps";
-import { listWords, seatName } from "@/lib/trace/selectors/rounds";
 import type { History } from "@/lib/trace/history";
+import { atStart } from "@/lib/trace/selectors/names";
+import { listWords, seatName } from "@/lib/trace/selectors/rounds";
 import type { View } from "@/lib/trace/view";
 import {
   type Explained,

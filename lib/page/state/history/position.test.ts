@@ -1,11 +1,11 @@
 /** The recipient of a moment or of an exported trace sees the round, the step and the reason that the sender saw. */
 import { describe, expect, test } from "vitest";
-import { shownRound } from "@/lib/trace/selectors/shownRound";
 import type { Tab } from "@/lib/page/state/tab";
 import type { BlockId } from "@/lib/protocol/chain/ids";
 import { hexId } from "@/lib/protocol/chain/testing/samples";
 import { momentText } from "@/lib/trace/moment";
 import { BEFORE_ALL } from "@/lib/trace/reduce";
+import { shownRound } from "@/lib/trace/selectors/shownRound";
 import { counted, drawn, entered, proposed, tableOf } from "@/lib/trace/testing/samples";
 import type { TraceFact } from "@/lib/trace/trace";
 import { readTraceFile } from "@/lib/trace/traceFile";

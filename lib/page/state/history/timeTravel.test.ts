@@ -1,15 +1,15 @@
 import { describe, expect, test } from "vitest";
+import { createSandboxClient } from "@/extras/sandbox/page/sandboxClient";
+import { createSandboxSession } from "@/extras/sandbox/page/sandboxSession";
 import { sleep } from "@/lib/base/sleep";
 import { eventLine } from "@/lib/page/selectors/eventWords";
 import { createDisplayedView } from "@/lib/page/state/display/displayedView";
-import { createSandboxClient } from "@/extras/sandbox/page/sandboxClient";
-import { createSandboxSession } from "@/extras/sandbox/page/sandboxSession";
-import { type FromSandbox, SETTINGS, type Standing, type ToSandbox } from "@/lib/validator/port/sandbox";
 import { BEFORE_ALL, reduce } from "@/lib/trace/reduce";
 import { block, counted, entered } from "@/lib/trace/testing/samples";
 import { numbered, TEST_TABLE } from "@/lib/trace/testing/testFacts";
 import type { TraceEvent, TraceFact } from "@/lib/trace/trace";
 import type { View } from "@/lib/trace/view";
+import { type FromSandbox, SETTINGS, type Standing, type ToSandbox } from "@/lib/validator/port/sandbox";
 import { NodeError } from "@/lib/validator/session/node";
 import type { Session } from "@/lib/validator/session/session";
 import { initialState, type Self } from "@/lib/validator/session/state";

@@ -4,8 +4,8 @@
  */
 import type { RoomSnapshot } from "@/lib/network/signaling/messages";
 import { HOSTED_HEADER } from "@/lib/network/signaling/starter";
-import { isGivenName, ownName } from "@/lib/trace/selectors/names";
 import { localMemory, sessionMemory } from "@/lib/page/state/browser/storages";
+import { isGivenName, ownName } from "@/lib/trace/selectors/names";
 import { askedBy } from "./invite";
 import { rememberedName } from "./nameHere";
 import { recentTables } from "./recentTables";

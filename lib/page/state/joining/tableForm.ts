@@ -1,8 +1,8 @@
 /** The form for a new table, and its validation. The server validates the request again by the same rules (P1). */
 
+import { PRACTICE_L1 } from "@/extras/bridge/format/view";
 import { numberIn } from "@/lib/base/pasted";
 import { countOf } from "@/lib/base/words";
-import { PRACTICE_L1 } from "@/extras/bridge/format/view";
 import { defaultEvm, EVM_MAX_TX_BYTES, PORTAL_VERSION } from "@/lib/protocol/chain/evmParams";
 import { driftFault } from "@/lib/protocol/chain/harm";
 import { nameFault, tidyName } from "@/lib/protocol/chain/names";

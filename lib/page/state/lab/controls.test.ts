@@ -1,11 +1,11 @@
 /** Two tabs of one browser, which talk over a real BroadcastChannel. */
 import { expect, onTestFinished, test, vi } from "vitest";
 import { createStore } from "zustand/vanilla";
-import { partition } from "@/lib/scenarios/partition";
 import { tabAt } from "@/lib/page/state/testing/testTab";
-import type { Question } from "@/lib/validator/port/port";
 import { hexId } from "@/lib/protocol/chain/testing/samples";
+import { partition } from "@/lib/scenarios/partition";
 import { entered, peerUp, viewOf } from "@/lib/trace/testing/samples";
+import type { Question } from "@/lib/validator/port/port";
 import type { NodeClient } from "@/lib/validator/session/node";
 import type { Self } from "@/lib/validator/session/state";
 import { openControls } from "./controls";

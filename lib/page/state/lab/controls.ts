@@ -1,10 +1,10 @@
 /** Assembles the fault controls and the lab, which act on this browser's validators and on those of a devnet. */
 import type { StoreApi } from "zustand/vanilla";
-import { toHex } from "@/lib/base/bytes";
-import { pageTimers } from "@/lib/page/state/browser/timers";
 import { faultsWithDevnet, stageWithDevnet } from "@/extras/devnet/page/controls";
 import type { Devnet } from "@/extras/devnet/page/devnet";
 import type { EthereumNode } from "@/extras/ethereum/page/node";
+import { toHex } from "@/lib/base/bytes";
+import { pageTimers } from "@/lib/page/state/browser/timers";
 import { channelName } from "@/lib/page/state/neighbours/messages";
 import { type BrowserSeats, openBrowserSeats } from "@/lib/page/state/neighbours/neighbours";
 import { createFaults, type Faults } from "@/lib/validator/session/faults";

@@ -1,12 +1,13 @@
 /** The whitepaper's three edge cases, which the Live view plays as scenarios of the lab. */
+
+import type { SandboxTab } from "@/extras/sandbox/page/sandboxTab";
+import { quorumOf } from "@/lib/page/selectors/quorum";
+import { resumeAll } from "@/lib/page/state/neighbours/pauses";
+import type { Tab } from "@/lib/page/state/tab";
 import { committerSilent } from "@/lib/scenarios/committerSilent";
 import type { Play } from "@/lib/scenarios/play";
 import { proposerSilent } from "@/lib/scenarios/proposerSilent";
 import { shortOfQuorum } from "@/lib/scenarios/shortOfQuorum";
-import { quorumOf } from "@/lib/page/selectors/quorum";
-import { resumeAll } from "@/lib/page/state/neighbours/pauses";
-import type { SandboxTab } from "@/extras/sandbox/page/sandboxTab";
-import type { Tab } from "@/lib/page/state/tab";
 import type { TabState } from "@/lib/validator/session/state";
 
 export const EDGE_CASES = [

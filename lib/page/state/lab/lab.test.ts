@@ -2,10 +2,10 @@
 
 import { expect, test } from "vitest";
 import { createListeners } from "@/lib/base/listeners";
+import { STARTED_MS } from "@/lib/protocol/chain/testing/samples";
 import { SCENARIOS } from "@/lib/scenarios/all";
 import { fork } from "@/lib/scenarios/fork";
 import type { Act, Scenario } from "@/lib/scenarios/scenario";
-import { STARTED_MS } from "@/lib/protocol/chain/testing/samples";
 import { viewOf } from "@/lib/trace/testing/samples";
 import { createLab } from "./lab";
 

@@ -3,8 +3,8 @@
  * page's view.
  */
 
-import type { Act, Sent } from "@/lib/scenarios/scenario";
 import type { PageBridge } from "@/extras/bridge/page/pageBridge";
+import type { Act, Sent } from "@/lib/scenarios/scenario";
 import type { View } from "@/lib/trace/view";
 import type { Faults } from "@/lib/validator/session/faults";
 import type { Controlled, OwnSeats } from "@/lib/validator/session/ownSeats";

@@ -3,8 +3,8 @@
  * displayed: the person decides. Requests are sent as `look` messages.
  */
 import { createStore, type StoreApi } from "zustand/vanilla";
-import { askedToPause } from "@/lib/scenarios/play";
 import type { SessionId } from "@/lib/network/signaling/fields";
+import { askedToPause } from "@/lib/scenarios/play";
 import type { Session } from "@/lib/validator/session/session";
 import type { Lab } from "./lab";
 

@@ -3,8 +3,8 @@
  * person can run a table alone. They are labelled as practice validators and return with their page.
  */
 
-import { practiceName } from "@/lib/trace/selectors/names";
 import type { PublicKey } from "@/lib/protocol/chain/ids";
+import { practiceName } from "@/lib/trace/selectors/names";
 import type { TraceEvent } from "@/lib/trace/trace";
 import type { Session } from "@/lib/validator/session/session";
 import type { TabState } from "@/lib/validator/session/state";

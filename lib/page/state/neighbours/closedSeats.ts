@@ -1,12 +1,12 @@
 /** Finds the validators whose keys are in this browser, and whose tabs are closed. */
 import { storeNameOf } from "@/lib/base/storeNames";
-import { nameParts } from "@/lib/trace/selectors/names";
 import { linksOf } from "@/lib/page/selectors/quorum";
-import { isHere } from "@/lib/trace/selectors/seatSummary";
 import { isEqual } from "@/lib/page/state/display/sharing";
 import { seatQuery } from "@/lib/page/state/joining/seatAddress";
 import { hostIdOf, OBSERVER } from "@/lib/page/state/lab/practice";
 import type { KeptPractice } from "@/lib/page/state/lab/practiceMemory";
+import { nameParts } from "@/lib/trace/selectors/names";
+import { isHere } from "@/lib/trace/selectors/seatSummary";
 import type { ClosedSeat, TabState } from "@/lib/validator/session/state";
 import type { TabStore } from "@/lib/validator/session/store";
 

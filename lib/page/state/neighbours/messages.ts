@@ -2,8 +2,9 @@
  * What the tabs of one browser profile say to each other at a table, over a BroadcastChannel. Such tabs can read each other's
  * keys anyway, so they trust each other. No message of this kind crosses a network.
  */
-import type { Question, ToNode } from "@/lib/validator/port/port";
+
 import type { View } from "@/lib/trace/view";
+import type { Question, ToNode } from "@/lib/validator/port/port";
 import type { Self } from "@/lib/validator/session/state";
 
 /** Tabs of two releases may be open at once, so a changed message needs another name. */

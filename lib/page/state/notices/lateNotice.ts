@@ -1,6 +1,7 @@
 /** Names the proposers that are consistently late. The notice bar and the Validators view show the same words. */
-import { listWords, seatName } from "@/lib/trace/selectors/rounds";
+
 import { seatDelays } from "@/lib/trace/lateness";
+import { listWords, seatName } from "@/lib/trace/selectors/rounds";
 import type { View } from "@/lib/trace/view";
 import type { Notice } from "./notice";
 

@@ -4,11 +4,11 @@
  */
 
 import { countOf } from "@/lib/base/words";
-import { linkOf, onlineOf, takesPart } from "@/lib/trace/selectors/seatSummary";
 import { removalRefusal } from "@/lib/page/state/amending/motions";
 import type { PublicKey } from "@/lib/protocol/chain/ids";
 import { logLevel } from "@/lib/protocol/chain/logCapacity";
 import { hasOnlyOldNews } from "@/lib/trace/phase";
+import { linkOf, onlineOf, takesPart } from "@/lib/trace/selectors/seatSummary";
 import type { View } from "@/lib/trace/view";
 import { canShrink, handOverEffect, successorsOf, withKey } from "@/lib/validator/session/seatChoices";
 import type { TabState } from "@/lib/validator/session/state";

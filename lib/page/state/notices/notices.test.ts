@@ -1,8 +1,8 @@
 import { describe, expect, test } from "vitest";
 import { present } from "@/lib/base/assert";
 import { memberOf } from "@/lib/network/signaling/testing/samples";
-import { seatName } from "@/lib/trace/selectors/rounds";
 import type { BlockId, PublicKey, TxId } from "@/lib/protocol/chain/ids";
+import { seatName } from "@/lib/trace/selectors/rounds";
 import { entered, heard, peerUp, viewOf } from "@/lib/trace/testing/samples";
 import type { Mode } from "@/lib/trace/trace";
 import { initialState, type Self, type TabState } from "@/lib/validator/session/state";

@@ -6,9 +6,9 @@
 import { countOf } from "@/lib/base/words";
 import { linksOf, quorumOf } from "@/lib/page/selectors/quorum";
 import { isListedReader } from "@/lib/page/selectors/readers";
-import type { SeatLink } from "@/lib/trace/selectors/seatSummary";
 import { type LogWarning, logWarningOf } from "@/lib/trace/logWarning";
 import { hasOnlyOldNews, isStandingStill } from "@/lib/trace/phase";
+import type { SeatLink } from "@/lib/trace/selectors/seatSummary";
 import type { View } from "@/lib/trace/view";
 import type { TabState } from "@/lib/validator/session/state";
 import { isPassing } from "@/lib/validator/session/userError";

@@ -1,9 +1,10 @@
 /** The notice of a table without a quorum: which validators are missing, and how the others can go on. */
-import { atStart, nameParts } from "@/lib/trace/selectors/names";
+
 import { linksOf, quorumOf, votingOf, votingWords } from "@/lib/page/selectors/quorum";
+import { isStandingStill } from "@/lib/trace/phase";
+import { atStart, nameParts } from "@/lib/trace/selectors/names";
 import { listWords, seatName } from "@/lib/trace/selectors/rounds";
 import { isHere, isShort, type SeatLink } from "@/lib/trace/selectors/seatSummary";
-import { isStandingStill } from "@/lib/trace/phase";
 import type { View } from "@/lib/trace/view";
 import type { TabState } from "@/lib/validator/session/state";
 import { relayFaultWords } from "@/lib/validator/session/userError";

@@ -1,6 +1,7 @@
 /** The notice of a table whose quorum lacks only validators that this browser can reopen. */
-import { atStart } from "@/lib/trace/selectors/names";
+
 import { linksOf, quorumOf } from "@/lib/page/selectors/quorum";
+import { atStart } from "@/lib/trace/selectors/names";
 import { listWords, seatName } from "@/lib/trace/selectors/rounds";
 import { isHere } from "@/lib/trace/selectors/seatSummary";
 import type { TabState } from "@/lib/validator/session/state";

@@ -1,9 +1,9 @@
 /** A lesson: what one press of the presenter's button does, and what the phone shows. */
 import { expect, test } from "vitest";
 import { sleep } from "@/lib/base/sleep";
-import type { Sight } from "@/lib/scenarios/play";
 import { createLab } from "@/lib/page/state/lab/lab";
 import { tabAt } from "@/lib/page/state/testing/testTab";
+import type { Sight } from "@/lib/scenarios/play";
 import { entered, viewOf } from "@/lib/trace/testing/samples";
 import type { TraceFact } from "@/lib/trace/trace";
 import { moveOn, readScreen, screenOf, tapOf } from "./lesson";

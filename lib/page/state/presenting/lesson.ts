@@ -2,12 +2,13 @@
  * A lesson: the scenarios of the lab that this table can run, one after the other. Each step waits until the presenter
  * moves on.
  */
-import { SCENARIOS } from "@/lib/scenarios/all";
-import type { Scenario } from "@/lib/scenarios/scenario";
+
 import { parse } from "@/lib/network/signaling/fields";
 import { type Screen, screenSchema, type Tap, tapSchema } from "@/lib/network/signaling/remote";
 import type { Walk } from "@/lib/page/state/history/walk";
 import type { Lab } from "@/lib/page/state/lab/lab";
+import { SCENARIOS } from "@/lib/scenarios/all";
+import type { Scenario } from "@/lib/scenarios/scenario";
 
 /** Steps through a held round, continues after a text that waits for the reader, or begins the next scenario when none is running. */
 export function moveOn(lab: Lab, walk: Walk): void {

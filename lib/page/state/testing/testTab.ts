@@ -2,7 +2,6 @@
 
 import { createStore } from "zustand/vanilla";
 import { createPoolMeter } from "@/lib/page/selectors/poolMeter";
-import { lingerMs } from "@/lib/trace/selectors/shownRound";
 import { createDisplayedView } from "@/lib/page/state/display/displayedView";
 import { createPlayer } from "@/lib/page/state/history/player";
 import { createWalk } from "@/lib/page/state/history/walk";
@@ -13,6 +12,7 @@ import type { Tab } from "@/lib/page/state/tab";
 import { createSubmissions, type Submission } from "@/lib/page/state/transactions/submissions";
 import { createHistory } from "@/lib/trace/history";
 import { BEFORE_ALL } from "@/lib/trace/reduce";
+import { lingerMs } from "@/lib/trace/selectors/shownRound";
 import type { TraceEvent } from "@/lib/trace/trace";
 import { createTraceLog } from "@/lib/trace/traceLog";
 import type { View } from "@/lib/trace/view";

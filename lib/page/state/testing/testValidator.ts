@@ -1,13 +1,13 @@
 /** Test support: a session whose validator has a chain of empty blocks, which a test can damage. */
 import { createListeners } from "@/lib/base/listeners";
 import type { Timers } from "@/lib/page/state/browser/timers";
-import type { Question } from "@/lib/validator/port/port";
 import type { StoredBlock } from "@/lib/protocol/chain/proof";
 import { hashOf, sampleHeader, sampleSignedGenesis, seededDraw } from "@/lib/protocol/chain/testing/samples";
 import { final, viewOf } from "@/lib/trace/testing/fixtures";
 import { numbered } from "@/lib/trace/testing/testFacts";
 import type { TraceEvent } from "@/lib/trace/trace";
 import type { View } from "@/lib/trace/view";
+import type { Question } from "@/lib/validator/port/port";
 import { createNodeClient, type WorkerLike } from "@/lib/validator/session/node";
 import type { Session } from "@/lib/validator/session/session";
 import { initialState } from "@/lib/validator/session/state";

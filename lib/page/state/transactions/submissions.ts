@@ -5,8 +5,8 @@
 import { createStore, type StoreApi } from "zustand/vanilla";
 import { err, ok, type Result } from "@/lib/base/result";
 import { HALF_CHARACTER, hasHalfCharacter } from "@/lib/base/text";
-import { lineOf } from "@/lib/trace/selectors/payload";
 import type { Seat, TxId } from "@/lib/protocol/chain/ids";
+import { lineOf } from "@/lib/trace/selectors/payload";
 import type { TraceEvent, TxStatus } from "@/lib/trace/trace";
 import { TRACKED_TXS_MAX, type View } from "@/lib/trace/view";
 import { NodeError } from "@/lib/validator/session/node";

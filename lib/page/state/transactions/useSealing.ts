@@ -8,11 +8,11 @@ import { amendmentLines } from "@/lib/page/selectors/amendmentWords";
 import { ANSWER_LABEL, answerWords, sealingAt } from "@/lib/page/selectors/envelopeWords";
 import { useAsync } from "@/lib/page/state/useAsync";
 import { useDisplayed, useLiveView, useTab } from "@/lib/page/state/useTab";
-import type { EnvelopeStatus } from "@/lib/validator/port/envelopes";
 import { isAnswer, isEnvelope } from "@/lib/protocol/chain/envelopeTags";
 import type { Height, TxId } from "@/lib/protocol/chain/ids";
 import { changeIn } from "@/lib/protocol/chain/seatChange";
 import type { Transaction } from "@/lib/protocol/chain/transaction";
+import type { EnvelopeStatus } from "@/lib/validator/port/envelopes";
 import { type OwnEnvelope, ownEnvelopesOf } from "@/lib/validator/session/ownEnvelopes";
 import { openingOf, sealRefusal } from "./sealing";
 

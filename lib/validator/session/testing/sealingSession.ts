@@ -2,7 +2,6 @@
 import { present } from "@/lib/base/assert";
 import { type Bytes, fromHex, toHex } from "@/lib/base/bytes";
 import { createListeners } from "@/lib/base/listeners";
-import type { NodeResponse, Question } from "@/lib/validator/port/port";
 import { configOf, withSet } from "@/lib/protocol/chain/genesis";
 import type { PublicKey } from "@/lib/protocol/chain/ids";
 import { PRESETS, unboundedParams } from "@/lib/protocol/chain/params";
@@ -14,6 +13,7 @@ import { NOBLE_PRIMITIVES as p } from "@/lib/protocol/envelope/primitives";
 import { blockAt, final } from "@/lib/trace/testing/fixtures";
 import { numbered } from "@/lib/trace/testing/testFacts";
 import type { TraceEvent } from "@/lib/trace/trace";
+import type { NodeResponse, Question } from "@/lib/validator/port/port";
 import type { SealingSession } from "@/lib/validator/session/envelopes";
 import { createNodeClient, type WorkerLike } from "@/lib/validator/session/node";
 import { initialState } from "@/lib/validator/session/state";

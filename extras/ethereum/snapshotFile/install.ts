@@ -1,68 +1,23 @@
 /** Makes the chain file of a gateway or a validator from a snapshot file. The node continues with the table block after the snapshot. */
 import { existsSync } from "node:fs";
 import { setImmediate } from "node:timers/promises";
-import type { Bytes } from "@/lib/base/bytes";
 import { isEmpty } from "@/extras/ethereum/chain/storedTip";
 import { openSqlStorage } from "@/extras/ethereum/host/sqlStorage";
 import { type Certified, install, isLoading, writePieces } from "@/extras/ethereum/snapshot/store";
+import { firstStateOf } from "@/extras/ethereum/snapshotFile/carry";
+import { readPieces } from "@/extras/ethereum/snapshotFile/file";
+import { type Snapshot, type VerifiedHead, withSnapshot } from "@/extras/ethereum/snapshotFile/verify";
 import { openChainFile } from "@/extras/ethereum/thread/chainFile";
 import { chainFileIn } from "@/extras/ethereum/thread/plan";
-import type { LinkIdentity } from "@/lib/protocol/chain/checkpoint";
-import { type Genesis, networkIdOf } from "@/lib/protocol/chain/genesis";
-import { acquireLock } from "@/extras/headless/fileLock";
-import { StorageError } from "@/lib/validator/storage/store";
-import { firstStateOf } from "@/extras/ethereum/snapshotFile/carry";
-import { SnapshotError } from "@/extras/ethereum/snapshotFile/error";
-import { readPieces } from "@/extras/ethereum/snapshotFile/file";
-import { placeIn } from "@/extras/gateway/ethereum/snapshot/place";
-import { type Snapshot, type VerifiedHead, withSnapshot } from "@/extras/ethereum/snapshotFile/verify";
+import type { Bytes } from "@/lib/base/bytes";
 import { createWhole, removeWithLog } from "@/lib/cli/wholeFile";
-
-export interface Restored extends Snapshot {
-  /** The chain's file, and the node that will read it. */
-  readonly restored: { readonly file: string; readonly node: string };
-}
-
-/**
- * @param data the node's data folder
- * @param successor the genesis of a table that has taken this snapshot over (E21)
- * @throws SnapshotError, and the errors of the file system
- */
-export async function restoreSnapshot(
-  path: string,
-  network: LinkIdentity | null,
-  data: string,
-  successor?: Genesis,
-): Promise<Restored> {
-  let restored = { file: "", node: "" };
-  const snapshot = await withSnapshot(path, network, async (file, head) => {
-    const genesis = successor ?? head.table.genesis;
-    const { folder, node, locks } = placeIn(data, genesis);
-    for (const lock of locks) await refuseRunning(lock);
-    restored = { file: chainFileIn(folder, networkIdOf(genesis)), node };
-    if (successor) firstStateOf(successor, head);
-    // A node that found no snapshot among its peers has left such a file.
-    if (existsSync(restored.file) && lacksChain(restored.file)) removeWithLog(restored.file);
-    return createChainFile(folder, file, head, successor);
-  });
-  return { ...snapshot, restored };
-}
-
-/** A running node would not notice the new file. */
-async function refuseRunning(lock: string): Promise<void> {
-  if (!existsSync(lock)) return;
-  const held = await acquireLock(lock).catch((fault) => {
-    if (!(fault instanceof StorageError)) throw fault;
-    throw new SnapshotError(`A running process holds ${lock}. Stop that node before you restore its chain.`);
-  });
-  await held.release();
-}
+import { type Genesis, networkIdOf } from "@/lib/protocol/chain/genesis";
 
 /**
  * E21: gives a validator the first state of its table. Reads the snapshot only if the validator has no chain yet.
  * @param folder the caller has its lock
  * @param onStep called before each write; it may throw to cancel the import
- * @throws as {@link restoreSnapshot}
+ * @throws SnapshotError, and the errors of the file system
  */
 export async function seedValidator(
   path: string,
@@ -81,7 +36,7 @@ export async function seedValidator(
 }
 
 /** False also for a damaged file, which the executor sets aside. */
-function lacksChain(path: string): boolean {
+export function lacksChain(path: string): boolean {
   try {
     const database = openChainFile(path);
     try {
@@ -95,7 +50,7 @@ function lacksChain(path: string): boolean {
   }
 }
 
-function createChainFile(
+export function createChainFile(
   folder: string,
   file: number,
   head: VerifiedHead,

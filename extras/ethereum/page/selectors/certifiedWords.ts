@@ -1,8 +1,8 @@
 /** What the Ethereum view says about state certificates (E17), snapshots (E18) and seats whose state differs (E19). */
 import { countOf, mibWords, withSeat } from "@/lib/base/words";
+import { listWords } from "@/lib/trace/selectors/rounds";
 import { countWords, wholeWords } from "./etherWords";
 import type { RootSummary } from "./rootWords";
-import { listWords } from "@/lib/trace/selectors/rounds";
 
 export interface Signers extends Readonly<Record<"n" | "f" | "q", number>> {
   readonly validators: readonly Readonly<Record<"name" | "signingKey", string>>[];
