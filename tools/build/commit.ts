@@ -10,7 +10,15 @@ export function commitNow(folder = ROOT): string {
   try {
     const git = (...args: readonly string[]): string =>
       execFileSync("git", args, { cwd: folder, encoding: "utf8", stdio: ["ignore", "pipe", "ignore"] }).trim();
-    const changes = git("status", "--porcelain", "--untracked-files=no", "--", ":!bench", ":!*.md", ":!public/shots");
+    const changes = git(
+      "status",
+      "--porcelain",
+      "--untracked-files=no",
+      "--",
+      ":!tools/bench/results",
+      ":!*.md",
+      ":!public/shots",
+    );
     return `${git("rev-parse", "--short", "HEAD")}${changes === "" ? "" : "-dirty"}`;
   } catch {
     return "unknown";

@@ -26,7 +26,7 @@ export function openProgress(folder: string) {
 }
 
 /** The campaign writes to the first two, and runs none of these files. */
-const IGNORED = [":!bench", ":!docs", ":!*.md", ":!*.test.ts", ":!*.test.tsx"];
+const IGNORED = [":!tools/bench/results", ":!docs", ":!*.md", ":!*.test.ts", ":!*.test.tsx"];
 /** An untracked file counts only in these folders, so that a log in the root folder does not. */
 const SOURCES = ["app", "components", "e2e", "extras", "lib", "public", "tools"];
 

@@ -11,7 +11,7 @@ import { checkBalances, signSetup, signTransfers } from "@/tools/bench/evm/token
 import { execute } from "@/tools/bench/evm/transfers";
 import { openWorkspace } from "@/tools/harness/workspace";
 
-const SAMPLE = join(import.meta.dirname, "../snapshot/testing/version1.snapshot");
+const SAMPLE = join(import.meta.dirname, "../../ethereum/snapshotFile/testing/version1.snapshot");
 
 async function snapshot(...args: readonly string[]) {
   const command = [...programArgs("extras/gateway/commands/snapshot.ts"), ...args, "--json"];

@@ -16,7 +16,7 @@ import { identityLine } from "@/lib/protocol/chain/identityLine";
 import { createPeerProcesses } from "@/tools/harness/processTable";
 import { openWorkspace } from "@/tools/harness/workspace";
 
-const SAMPLE = join(import.meta.dirname, "testing/version1.snapshot");
+const SAMPLE = join(import.meta.dirname, "../../../ethereum/snapshotFile/testing/version1.snapshot");
 /** The sample's chain began with the first rules, so its ID is above 2³¹. */
 const CHAIN_ID = 2_866_378_047;
 const PATIENCE = { timeout: 90_000, interval: 250 };
