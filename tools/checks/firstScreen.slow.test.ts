@@ -5,10 +5,10 @@
 
 import { expect, test } from "vitest";
 import { LIVING_SETTINGS, LIVING_SPEED, SILENT, SUBMIT_MS } from "@/extras/sandbox/page/livingTable";
+import { hasFailed, nextToSilence, silenceOf, silenceStage } from "@/extras/sandbox/page/selectors/silence";
 import { advance, createSandbox, perform, type Sandbox } from "@/extras/sandbox/table";
 import { copyOf } from "@/extras/sandbox/timeline";
 import { present } from "@/lib/base/assert";
-import { hasFailed, nextToSilence, silenceOf, silenceStage } from "@/lib/page/selectors/silence";
 import { paymentOf } from "@/lib/validator/port/samplePayments";
 
 const STORY_MS = 30_000 * LIVING_SPEED;

@@ -5,7 +5,13 @@
 
 import { useStore } from "zustand";
 import { createStore, type StoreApi } from "zustand/vanilla";
-import { hasFailed, nextToSilence, type Silence, silenceOf, silenceStage } from "@/lib/page/selectors/silence";
+import {
+  hasFailed,
+  nextToSilence,
+  type Silence,
+  silenceOf,
+  silenceStage,
+} from "@/extras/sandbox/page/selectors/silence";
 import type { Fault } from "@/lib/trace/fault";
 import { paymentOf } from "@/lib/validator/port/samplePayments";
 import { SETTINGS, type Settings } from "@/lib/validator/port/sandbox";

@@ -4,8 +4,8 @@
  */
 import { redirect } from "next/navigation";
 import { originsHere } from "@/app/origins";
+import { Room } from "@/app/r/[code]/room";
 import { NoSuchPage } from "@/components/landing/noSuchPage";
-import { Room } from "@/components/room/room";
 import { addressOfPath } from "@/lib/page/state/joining/roomCode";
 
 interface Props {

@@ -1,6 +1,8 @@
 "use client";
 import dynamic from "next/dynamic";
 import { useEffect, useState } from "react";
+import { DamagedLink } from "@/components/room/damagedLink";
+import { TableAddress } from "@/components/room/tableAddress";
 import { OriginsProvider } from "@/components/shell/origins";
 import { Skeleton } from "@/components/ui/skeleton";
 import { identityIn } from "@/lib/base/pasted";
@@ -16,8 +18,6 @@ import { startEarly } from "@/lib/page/state/joining/validatorWorker";
 import type { Tab } from "@/lib/page/state/tab";
 import { useAsync } from "@/lib/page/state/useAsync";
 import { nextTask } from "@/lib/trace/nextTask";
-import { DamagedLink } from "./damagedLink";
-import { TableAddress } from "./tableAddress";
 
 const isBrowser = typeof window !== "undefined";
 const loadShell = () => import("./joining").then(({ loadViews }) => loadViews());
@@ -30,7 +30,9 @@ const lastSeat =
   isBrowser && matchMedia("(pointer: coarse)").matches ? import("@/lib/page/state/joining/lastSeat") : null;
 
 const Table = dynamic(() => loadShell().then((loaded) => loaded.Table), { ssr: false, loading: () => <Opening /> });
-const LastSeat = dynamic(() => import("./lastSeat").then((loaded) => loaded.LastSeat), { loading: () => <Opening /> });
+const LastSeat = dynamic(() => import("@/components/room/lastSeat").then((loaded) => loaded.LastSeat), {
+  loading: () => <Opening />,
+});
 
 export interface RoomProps {
   readonly code: string;
