@@ -10,12 +10,14 @@ import { HowItWorks } from "@/components/landing/howItWorks";
 import { Programs } from "@/components/landing/programs";
 import { RecentTables } from "@/components/landing/recentTables";
 import { StartForm } from "@/components/landing/startForm";
-import { TableFormProvider } from "@/components/landing/starting";
+import { StartPageProvider } from "@/components/landing/starting";
 import { WithoutTable } from "@/components/landing/withoutTable";
 import { OriginsProvider } from "@/components/shell/origins";
 import { Mark } from "@/components/theme/mark";
 import { ThemeToggle } from "@/components/theme/themeToggle";
 import { NeedsScripts } from "@/components/ui/needsScripts";
+import { bridgeStartExtension } from "@/extras/bridge/ui/startExtension";
+import { ethereumStartExtension } from "@/extras/ethereum/page/startExtension";
 import { LivingPart } from "@/extras/sandbox/ui/startPage/livingPart";
 import { StillRing } from "@/extras/sandbox/ui/startPage/stillRing";
 import { VERSION } from "@/lib/base/version";
@@ -44,7 +46,7 @@ async function Landing() {
         <ThemeToggle />
       </header>
       <main tabIndex={-1} className="flex flex-1 flex-col gap-16 pb-16 outline-none">
-        <TableFormProvider>
+        <StartPageProvider extensions={[ethereumStartExtension, bridgeStartExtension]}>
           <div className="grid grid-cols-[minmax(0,1fr)] items-center gap-x-16 gap-y-8 pt-4 lg:min-h-[calc(100dvh-5rem)] lg:grid-cols-[minmax(0,1fr)_28rem] 2xl:grid-cols-[minmax(0,1fr)_34rem] lg:grid-rows-[1fr_auto_auto_1fr] lg:pt-0">
             <div className="flex flex-col gap-5 lg:row-start-2">
               {/* Its longest word fits a phone whatever the size of letters. */}
@@ -81,7 +83,7 @@ async function Landing() {
               <WithoutTable />
             </div>
           </div>
-        </TableFormProvider>
+        </StartPageProvider>
         <OriginsProvider value={origins}>
           <Programs
             origin={await ownOrigin()}

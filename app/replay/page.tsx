@@ -4,6 +4,8 @@ import { originsHere } from "@/app/origins";
 import { Replay } from "@/components/replay/replay";
 import { OriginsProvider } from "@/components/shell/origins";
 import { NeedsScripts } from "@/components/ui/needsScripts";
+import { sandboxExtension } from "@/extras/sandbox/page/extension";
+import { simulatorExtension } from "@/extras/simulator/page/extension";
 
 export const metadata: Metadata = { title: "Replay" };
 
@@ -11,7 +13,7 @@ export default async function ReplayPage() {
   return (
     <OriginsProvider value={await originsHere()}>
       <NeedsScripts>
-        <Replay />
+        <Replay extensions={[simulatorExtension, sandboxExtension]} />
       </NeedsScripts>
     </OriginsProvider>
   );

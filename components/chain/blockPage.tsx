@@ -7,19 +7,17 @@ import { DrawWords } from "@/components/inspect/drawWords";
 import { Missing } from "@/components/inspect/missing";
 import { Row, Rows, Section } from "@/components/inspect/rows";
 import { CopyButton } from "@/components/ui/copyButton";
-import { later } from "@/components/ui/later";
 import { Moment } from "@/components/ui/moment";
 import { Scroller } from "@/components/ui/scroller";
 import { Skeleton } from "@/components/ui/skeleton";
 import { Tabs } from "@/components/ui/tabs";
-import { useEthereum } from "@/extras/ethereum/page/useEthereum";
 import { countOf } from "@/lib/base/words";
 import { amendedBy } from "@/lib/page/selectors/amendmentWords";
 import { type BlockFacts, factsOf } from "@/lib/page/selectors/blockFacts";
 import { prunedBlockWords } from "@/lib/page/selectors/pruned";
 import type { BlockBook } from "@/lib/page/state/chain/blockBook";
 import type { BlockDetail } from "@/lib/page/state/chain/checking";
-import { useTab, useView } from "@/lib/page/state/useTab";
+import { useParts, useTab, useView } from "@/lib/page/state/useTab";
 import { presentUnknown } from "@/lib/trace/phase";
 import { isOnItsWay } from "@/lib/trace/selectors/catchUp";
 import type { TableView } from "@/lib/trace/trace";
@@ -35,12 +33,6 @@ import { Transactions } from "./transactions";
 import { useBlock } from "./useBlock";
 import { useSimulatedBeta } from "./useSimulatedBeta";
 import { VerifyPanel } from "./verifyPanel";
-
-const DerivedBlocks = later(
-  () => import("@/extras/ethereum/ui/explorer/derivedBlocks").then((it) => it.DerivedBlocks),
-  null,
-  false,
-);
 
 export interface BlockPageProps {
   readonly book: BlockBook;
@@ -169,7 +161,7 @@ function Story({ detail, facts, order }: StoryProps) {
       <BlockRounds detail={detail} />
       <Draw detail={detail} facts={facts} />
       <CertificateRow detail={detail} facts={facts} />
-      <EthereumBlocks height={detail.header.height} />
+      <ExtraPanels height={detail.header.height} />
       <Namespaces detail={detail} />
       <VerifyPanel detail={detail} />
       {!isSandbox && <GrowthPanel detail={detail} />}
@@ -188,8 +180,9 @@ function Amendment({ detail }: { readonly detail: BlockDetail }) {
   );
 }
 
-function EthereumBlocks({ height }: { readonly height: number }) {
-  return useEthereum() === null ? null : <DerivedBlocks height={height} />;
+function ExtraPanels({ height }: { readonly height: number }) {
+  // biome-ignore lint/suspicious/noArrayIndexKey: Each extension keeps its place in the list.
+  return useParts().map(({ BlockPanel }, at) => BlockPanel && <BlockPanel key={at} height={height} />);
 }
 
 function Draw({ detail, facts }: { readonly detail: BlockDetail; readonly facts: BlockFacts }) {

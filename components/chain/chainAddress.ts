@@ -8,16 +8,22 @@ import { useCallback, useEffect, useMemo } from "react";
 import { selection, useSelection, useViewId, view } from "@/components/shell/address";
 import { useForOthers } from "@/components/shell/origins";
 import { useWide } from "@/components/shell/useWide";
-import { formatExplorerPage, parseExplorerPage } from "@/extras/ethereum/page/explorer/explorerPage";
 import { type ChainPage, formatChainPage, parseChainPage, sameChainPage } from "@/lib/page/state/chain/chainPage";
-import { type Place, pathUrl, placeUrl } from "@/lib/page/state/chain/tableAddress";
+import {
+  type ExtraViewId,
+  type Place,
+  pathsOf,
+  pathUrl,
+  placeUrl,
+  type ViewPaths,
+} from "@/lib/page/state/chain/tableAddress";
 import { formatSelection, parseSelection, type Selection } from "@/lib/page/state/display/selection";
 import { sightOf, sightUrl } from "@/lib/page/state/history/sight";
 import { identityOf } from "@/lib/page/state/joining/invite";
 import { useTab } from "@/lib/page/state/useTab";
 
 /**
- * `page` belongs to the Chain view or to the Ethereum explorer. nuqs passes a new value to all hooks of its key without
+ * `page` belongs to the Chain view or to an extension's view. nuqs passes a new value to all hooks of its key without
  * parsing it, so all of them must read it as text.
  */
 const page = parseAsString;
@@ -41,6 +47,16 @@ export function useChainPage(): readonly [ChainPage | null, (next: ChainPage | n
   return [at, open];
 }
 
+/** The query parameter `page`, and a function that opens a page of an extension's view; null: its first page. */
+export function useExtraPage(): readonly [string | null, (view: ExtraViewId, page: string | null) => void] {
+  const [{ v, page: written }, set] = useQueryStates(PLACE);
+  function open(next: ExtraViewId, nextPage: string | null): void {
+    // On a narrow page, the details of a selection would cover the page.
+    if (v !== next || written !== nextPage) void set({ v: next, page: nextPage, sel: null }, { history: "push" });
+  }
+  return [written, open];
+}
+
 /**
  * Puts a block that was selected in another view into the address, so that it stays open when its details are closed.
  */
@@ -58,8 +74,10 @@ function detailsOf(page: ChainPage | null): Selection | null {
 
 /** What the page displays, as another one can be sent it, and a function that displays what another one does. */
 export function useSight(): readonly [string, (sight: string) => void] {
-  const [{ v, page: written, sel }, set] = useQueryStates(PLACE);
-  const at = canonicalPage(written ?? "");
+  const [{ page: written, sel }, set] = useQueryStates(PLACE);
+  const [v] = useViewId();
+  const { extensions } = useTab();
+  const at = canonicalPage(written ?? "", pathsOf(extensions));
   const query = new URLSearchParams({ v });
   if (at !== null) query.set("page", at);
   if (sel !== null) query.set("sel", formatSelection(sel));
@@ -68,27 +86,28 @@ export function useSight(): readonly [string, (sight: string) => void] {
       const shown = new URLSearchParams(sight);
       void set({
         v: view.parse(shown.get("v") ?? ""),
-        page: canonicalPage(shown.get("page") ?? ""),
+        page: canonicalPage(shown.get("page") ?? "", pathsOf(extensions)),
         sel: parseSelection(shown.get("sel") ?? ""),
       });
     },
-    [set],
+    [set, extensions],
   );
   return [sightOf(query), show];
 }
 
-function canonicalPage(text: string): string | null {
-  const [inChain, inExplorer] = [parseChainPage(text), parseExplorerPage(text)];
-  return inChain === null ? inExplorer && formatExplorerPage(inExplorer) : formatChainPage(inChain);
+function canonicalPage(text: string, extra: readonly ViewPaths[]): string | null {
+  const inChain = parseChainPage(text);
+  if (inChain !== null) return formatChainPage(inChain);
+  return extra.map(({ canonical }) => canonical(text)).find((it) => it !== null) ?? null;
 }
 
 /** A link that opens where this page stands, and takes no seat. */
 export function useSightUrl(): () => string {
-  const { roomCode } = useTab();
+  const { roomCode, extensions } = useTab();
   const identity = useIdentity();
   const [sight] = useSight();
   const forOthers = useForOthers();
-  return () => forOthers(sightUrl(window.location.origin, roomCode, identity(), sight));
+  return () => forOthers(sightUrl(window.location.origin, roomCode, identity(), sight, pathsOf(extensions)));
 }
 
 /** Opens a block: in the Chain view its page, elsewhere its details. */
@@ -116,7 +135,7 @@ export function usePlaceUrl(): (place: Place) => string | undefined {
   );
 }
 
-/** Links to paths below the table, such as those of the Ethereum explorer. */
+/** Links to paths below the table, such as the pages of an extension's view. */
 export function usePathUrl(): (path: string) => string {
   const { roomCode } = useTab();
   const identity = useIdentity();

@@ -7,12 +7,10 @@ import { KeyRound, Lock, LockOpen, ScrollText } from "lucide-react";
 import { type ReactNode, useMemo } from "react";
 import { KIND_WORDS, Payload } from "@/components/inspect/payload";
 import { Badge } from "@/components/ui/badge";
-import { later } from "@/components/ui/later";
-import { useEthereum } from "@/extras/ethereum/page/useEthereum";
 import { sharesWords, voidCauseWords } from "@/lib/page/selectors/envelopeWords";
 import type { BlockDetail } from "@/lib/page/state/chain/checking";
 import { type Content, useContent } from "@/lib/page/state/transactions/useSealing";
-import { useTabState } from "@/lib/page/state/useTab";
+import { useParts } from "@/lib/page/state/useTab";
 import { payloadLine } from "@/lib/trace/selectors/payload";
 
 export interface ContentProps {
@@ -28,18 +26,11 @@ export interface ContentLineProps extends ContentProps {
   readonly hasSize?: boolean;
 }
 
-const OrderedLine = later(
-  () => import("@/extras/ethereum/ui/explorer/orderedLine").then((it) => it.OrderedLine),
-  null,
-  false,
-);
-
 export function ContentLine({ id, tx, height, charsMax, hasSize = false }: ContentLineProps) {
   const content = useContent(id, tx, height);
   const payload = payloadOf(content);
   const line = useMemo(() => (payload === null ? null : payloadLine(payload, charsMax)), [payload, charsMax]);
-  const namespace = useTabState(({ record }) => record?.genesis.params.evm?.namespace);
-  const isEthereum = useEthereum() !== null && tx.namespace === namespace;
+  const Line = useParts().find(({ transactions }) => transactions?.namespace === tx.namespace)?.transactions?.Line;
   const plain = (
     <>
       {hasSize && line !== null && content.type === "plain" && <Badge>{KIND_WORDS[line.kind]}</Badge>}
@@ -53,10 +44,10 @@ export function ContentLine({ id, tx, height, charsMax, hasSize = false }: Conte
   return (
     <>
       <ContentBadge content={content} />
-      {isEthereum && payload !== null ? (
-        <OrderedLine id={id} height={height} payload={payload}>
+      {Line !== undefined && payload !== null ? (
+        <Line id={id} height={height} payload={payload}>
           {plain}
-        </OrderedLine>
+        </Line>
       ) : (
         plain
       )}

@@ -1,33 +1,46 @@
 "use client";
 import { useLayoutEffect, useRef, useState } from "react";
 import { cn } from "@/components/ui/cn";
+import { useAsync } from "@/lib/page/state/useAsync";
 /** The Lab view: scenarios that inject faults into this table, and check what must follow. */
 import { useLab, useTab } from "@/lib/page/state/useTab";
-import { GROUPS } from "@/lib/scenarios/groups";
+import { groupsWith } from "@/lib/scenarios/groups";
+import type { Scenario } from "@/lib/scenarios/scenario";
 import { PlayPanel } from "./playPanel";
 import { RefusedNote } from "./refusedNote";
 import { ScenarioCard } from "./scenarioCard";
 
 export function LabView() {
   const play = useLab((state) => (state.isInLive ? null : state.play));
+  const added = useAddedScenarios();
   const [last, setLast] = useState<string | null>(null);
   if (play !== null && play.scenario.id !== last) setLast(play.scenario.id);
   return (
     // A play begins at the top, however far down its card was.
     <div key={String(play === null)} className="min-h-0 flex-1 overflow-y-auto px-4 py-4">
       <div className="mx-auto flex max-w-5xl flex-col gap-4">
-        {play === null ? <Scenarios last={last} /> : <PlayPanel play={play} />}
+        {play === null ? added && <Scenarios last={last} added={added} /> : <PlayPanel play={play} />}
       </div>
     </div>
   );
 }
 
+/** The scenarios of the page's extensions; undefined while they load. The list omits any that fail to load. */
+function useAddedScenarios(): readonly Scenario[] | undefined {
+  const { extensions } = useTab();
+  return useAsync(async () => {
+    const lists = await Promise.all(extensions.map(async (it) => it.scenarios?.().catch(() => []) ?? []));
+    return lists.flat();
+  }, [extensions]);
+}
+
 interface ScenariosProps {
+  readonly added: readonly Scenario[];
   /** The scenario that was played last. */
   readonly last: string | null;
 }
 
-function Scenarios({ last }: ScenariosProps) {
+function Scenarios({ added, last }: ScenariosProps) {
   const { replay, isSandbox } = useTab();
   const part = useRef<HTMLElement>(null);
   // After a play, the keyboard continues from the card that started it.
@@ -37,7 +50,7 @@ function Scenarios({ last }: ScenariosProps) {
   }, [last]);
   return (
     <section ref={part} tabIndex={-1} aria-label="Scenarios" className="flex flex-col gap-4 outline-none">
-      <RefusedNote />
+      <RefusedNote added={added} />
       <h2 className="font-semibold text-lg">What could go wrong</h2>
       <p className="max-w-prose text-muted text-sm">
         {replay === undefined
@@ -47,7 +60,7 @@ function Scenarios({ last }: ScenariosProps) {
           !isSandbox &&
           " Some need practice validators, because a person's own key never signs conflicting messages."}
       </p>
-      {GROUPS.map(({ title, scenarios }) => (
+      {groupsWith(added).map(({ title, scenarios }) => (
         <div key={title} className="mt-2 flex flex-col gap-2">
           <h3 className="font-medium text-muted text-xs uppercase tracking-wide">{title}</h3>
           <ul

@@ -8,9 +8,7 @@ import { RoundsGrid } from "@/components/rounds/roundsGrid";
 import { Badge } from "@/components/ui/badge";
 import { Button } from "@/components/ui/button";
 import { cn } from "@/components/ui/cn";
-import type { SandboxTab } from "@/extras/sandbox/page/sandboxTab";
 import { useWalk } from "@/lib/page/state/history/useWalk";
-import type { Tab } from "@/lib/page/state/tab";
 import { useLab, useLiveView, useTab } from "@/lib/page/state/useTab";
 import type { Play, Verdict } from "@/lib/scenarios/play";
 import { ChainsView } from "./chainsView";
@@ -93,7 +91,7 @@ export function Outcome({ state }: Pick<Play, "state">) {
 
 /** The latest text, or an earlier one after "Back". @param holdsView true beside a picture of the table */
 export function Narration({ play, holdsView = false }: { readonly play: Play; readonly holdsView?: boolean }) {
-  const { lab, sandbox }: Tab & Partial<SandboxTab> = useTab();
+  const { lab, simulation } = useTab();
   const isHalted = useLiveView(({ halt }) => halt !== null);
   const { isAuto, isWaiting } = useLab((state) => ({ isAuto: state.isAuto, isWaiting: state.isWaiting }));
   const [back, setBack] = useState(0);
@@ -126,8 +124,8 @@ export function Narration({ play, holdsView = false }: { readonly play: Play; re
         >
           Next <ChevronRight />
         </Button>
-        {isHalted && sandbox !== undefined && (
-          <Button size="sm" variant="primary" onClick={sandbox.startOver}>
+        {isHalted && simulation !== undefined && (
+          <Button size="sm" variant="primary" onClick={simulation.startOver}>
             <RotateCcw /> Start over
           </Button>
         )}

@@ -6,13 +6,15 @@ import { Button } from "@/components/ui/button";
 import { sandboxTarget } from "@/lib/page/state/four/quarter";
 import { offerFor } from "@/lib/page/state/lab/labOffer";
 import { useLab, useTab } from "@/lib/page/state/useTab";
+import type { Scenario } from "@/lib/scenarios/scenario";
 
-export function RefusedNote() {
+/** @param added the scenarios of the page's extensions */
+export function RefusedNote({ added }: { readonly added: readonly Scenario[] }) {
   const { lab } = useTab();
   const linkTo = useSandboxLink();
   const refused = useLab((state) => state.refused);
   if (refused === null) return null;
-  const offer = offerFor(refused);
+  const offer = offerFor(refused, added);
   return (
     <div role="alert" className="flex flex-wrap items-center gap-3 rounded-lg border border-warn/50 bg-warn/8 p-4">
       <p className="min-w-0 flex-1 break-words text-sm">{refused.why}</p>

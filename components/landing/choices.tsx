@@ -1,5 +1,6 @@
 /** Radio buttons as cards with an explanation, and the choice of a pace that is made of them. */
 import type { ReactNode } from "react";
+import { cn } from "@/components/ui/cn";
 import { PRESET_TEXTS, type PresetText } from "@/lib/page/state/joining/tableForm";
 
 interface PresetFieldProps {
@@ -51,5 +52,31 @@ export const Choice = ({ name, title, text, isWide = false, checked, onChoose }:
     <input type="radio" name={name} checked={checked} onChange={onChoose} className="sr-only" />
     <span className="font-medium text-sm">{title}</span>
     <span className="text-muted text-xs">{text}</span>
+  </label>
+);
+
+export interface SwitchProps {
+  readonly title: string;
+  readonly checked: boolean;
+  readonly onChange: (checked: boolean) => void;
+  /** The explanation. */
+  readonly children: ReactNode;
+  readonly className?: string;
+  readonly disabled?: boolean;
+}
+
+export const Switch = ({ title, checked, onChange, children, className, disabled }: SwitchProps) => (
+  <label className={cn("flex items-start gap-2 text-sm", className)}>
+    <input
+      type="checkbox"
+      checked={checked}
+      disabled={disabled}
+      onChange={({ target }) => onChange(target.checked)}
+      className="mt-1"
+    />
+    <span>
+      <span className="font-medium">{title}</span>
+      <span className="block text-muted text-xs">{children}</span>
+    </span>
   </label>
 );

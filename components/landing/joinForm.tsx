@@ -4,7 +4,9 @@ import { useRouter } from "next/navigation";
 import { type FormEvent, useState, useTransition } from "react";
 import { Button } from "@/components/ui/button";
 import { Field, Input } from "@/components/ui/field";
+import { pathsOf } from "@/lib/page/state/chain/tableAddress";
 import { pastedAddress } from "@/lib/page/state/joining/pastedAddress";
+import { useStartPage } from "./starting";
 
 const isTable = (address: string | null): address is `/r/${string}` => address?.startsWith("/r/") === true;
 
@@ -13,7 +15,7 @@ export function JoinForm() {
   const [typed, setTyped] = useState("");
   const [tried, setTried] = useState(false);
   const [isOpening, startOpening] = useTransition();
-  const where = pastedAddress(typed);
+  const where = pastedAddress(typed, pathsOf(useStartPage().extensions));
   const fault = tried && where === null ? "A code has 8 letters and digits, like 7QK4 MZ2X." : undefined;
 
   function join(event: FormEvent): void {

@@ -1,22 +1,26 @@
 "use client";
 /** Loads the list of stored tables, unless this browser has never stored anything. */
 import { type ReactNode, useEffect, useState } from "react";
-import { itemsWith } from "@/extras/ethereum/page/storedKeys";
-import { databaseNames, localMemory } from "@/lib/page/state/browser/storages";
+import { databaseNames, itemsWith, localMemory } from "@/lib/page/state/browser/storages";
+import { useStartPage } from "./starting";
 
 export function RecentTables() {
   const [list, setList] = useState<ReactNode>(null);
+  const { extensions } = useStartPage();
   useEffect(() => {
     async function load(): Promise<void> {
       if (itemsWith(localMemory(), "roundtable/").length === 0 && (await databaseNames()).length === 0) return;
-      const { StoredTables } = await import("./storedTables");
-      setList(<StoredTables />);
+      const loading = Promise.all(extensions.flatMap(({ stored }) => stored?.() ?? []));
+      const [{ StoredTables }, extras] = await Promise.all([import("./storedTables"), loading]);
+      // The list watches for changes itself.
+      window.removeEventListener("storage", look);
+      setList(<StoredTables extras={extras} />);
     }
     const look = () =>
       void load().catch(() => setList(<p className="text-muted text-sm">Reload to see the tables in this browser.</p>));
     look();
     window.addEventListener("storage", look);
     return () => window.removeEventListener("storage", look);
-  }, []);
+  }, [extensions]);
   return list;
 }

@@ -1,18 +1,17 @@
 "use client";
 /** The form to start a table. The defaults are enough to start one. */
-import { type FormEvent, type ReactNode, useEffect, useState } from "react";
+import type { FormEvent } from "react";
 import { Button } from "@/components/ui/button";
-import { cn } from "@/components/ui/cn";
 import { Field, Input } from "@/components/ui/field";
 import { faultsOf, paceOf, type TableForm } from "@/lib/page/state/joining/tableForm";
-import type { UserError } from "@/lib/validator/session/state";
-import { Choice, ChoiceGroup, PresetField } from "./choices";
+import { Choice, ChoiceGroup, PresetField, Switch, type SwitchProps } from "./choices";
 import { ParamsFields } from "./paramsFields";
 import { SeatsField } from "./seatsField";
-import { loadCreateTable, Refused, unasked, useStart, useTableForm } from "./starting";
+import { Refused, useStart, useStartPage } from "./starting";
 
 export function StartForm() {
-  const { form, change } = useTableForm();
+  const { form, change, extensions } = useStartPage();
+  const SettlementField = extensions.find((it) => it.SettlementField)?.SettlementField;
   const { start, error, fault, button } = useStart("Start this table");
   const faults = faultsOf(form);
   const pace = paceOf(form);
@@ -47,11 +46,13 @@ export function StartForm() {
       <Switch
         title="Ethereum chain"
         checked={form.ethereum}
-        onChange={(ethereum) => change({ ethereum, settles: false })}
+        onChange={(ethereum) => change({ ethereum, settlement: null })}
       >
-        Every tab executes an EVM chain, with {form.settles ? "bridged" : "a faucet for"} test ether.
+        Every tab executes an EVM chain, with {form.settlement ? "bridged" : "a faucet for"} test ether.
       </Switch>
-      {form.ethereum && <SettleSwitch checked={form.settles} onChange={(settles) => change({ settles })} />}
+      {form.ethereum && SettlementField && (
+        <SettlementField chosen={form.settlement} onChange={(settlement) => change({ settlement })} />
+      )}
       {/* A wallet needs the gateway, so on such a table this choice is not folded away. */}
       {form.ethereum && (
         <ApiSwitch form={form} onChange={change} className="-mt-2 ml-5">
@@ -74,29 +75,6 @@ export function StartForm() {
       {error !== null && <Refused error={error} />}
       <Button type="submit" {...button} />
     </form>
-  );
-}
-
-/** Asks the server only when the visitor wants an Ethereum chain, because the request starts the server's practice L1. */
-function SettleSwitch(props: Pick<SwitchProps, "checked" | "onChange">) {
-  const [obstacle, setObstacle] = useState<UserError | null | "asking">("asking");
-  useEffect(() => {
-    void loadCreateTable()
-      .then(({ bridgeObstacle }) => bridgeObstacle(fetch))
-      .catch(unasked)
-      .then(setObstacle);
-  }, []);
-  // Any other obstacle can pass, and the submit asks again.
-  if (obstacle !== "asking" && obstacle?.code === "no-practice-l1")
-    return (
-      <p role="status" title={obstacle.detail} className="-mt-2 ml-5 text-muted text-xs">
-        {obstacle.title}, so the chain cannot have a bridge.
-      </p>
-    );
-  return (
-    <Switch {...props} title="Settle on a Layer 1" disabled={obstacle === "asking"} className="-mt-2 ml-5">
-      Deposit, withdraw and escape through this server's practice L1. This is a committee bridge for test networks.
-    </Switch>
   );
 }
 
@@ -123,32 +101,6 @@ const DelegationField = ({ delegation, onChange }: DelegationFieldProps) => (
       onChoose={() => onChange("whitepaper")}
     />
   </ChoiceGroup>
-);
-
-interface SwitchProps {
-  readonly title: string;
-  readonly checked: boolean;
-  readonly onChange: (checked: boolean) => void;
-  /** The explanation. */
-  readonly children: ReactNode;
-  readonly className?: string;
-  readonly disabled?: boolean;
-}
-
-const Switch = ({ title, checked, onChange, children, className, disabled }: SwitchProps) => (
-  <label className={cn("flex items-start gap-2 text-sm", className)}>
-    <input
-      type="checkbox"
-      checked={checked}
-      disabled={disabled}
-      onChange={({ target }) => onChange(target.checked)}
-      className="mt-1"
-    />
-    <span>
-      <span className="font-medium">{title}</span>
-      <span className="block text-muted text-xs">{children}</span>
-    </span>
-  </label>
 );
 
 interface ApiSwitchProps extends Pick<SwitchProps, "children" | "className"> {

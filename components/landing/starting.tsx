@@ -1,36 +1,48 @@
 "use client";
+/** What the parts of the start page share: its extensions, the options of a new table, and the request that starts it. */
 import { useRouter } from "next/navigation";
 import { createContext, type ReactNode, useContext, useEffect, useState } from "react";
 import type { ButtonProps } from "@/components/ui/button";
 import { err } from "@/lib/base/result";
-/** The options of a new table and the request that starts it, shared by the first screen's button and the form. */
+import type { PageExtension } from "@/lib/page/state/extension";
 import { fourPath, QUARTERS } from "@/lib/page/state/four/fourAddress";
 import { rememberStarter } from "@/lib/page/state/joining/starter";
 import { emptyForm, faultsOf, firstFaultOf, type TableForm } from "@/lib/page/state/joining/tableForm";
 import type { UserError } from "@/lib/validator/session/state";
 
 /** Apart from the page's first scripts, because it includes the parser of the response. */
-export const loadCreateTable = () => import("@/lib/page/state/joining/createTable");
+const loadCreateTable = () => import("@/lib/page/state/joining/createTable");
 /** It is loaded this long after the page, while the server still has it: after an upgrade it may have others. */
 const SETTLED_MS = 5_000;
 
-const Context = createContext({ form: emptyForm, change: (_changes: Partial<TableForm>): void => undefined });
+interface StartPage {
+  readonly extensions: readonly PageExtension[];
+  readonly form: TableForm;
+  change(changes: Partial<TableForm>): void;
+}
 
-export function TableFormProvider({ children }: { readonly children: ReactNode }) {
+const Context = createContext<StartPage>({ extensions: [], form: emptyForm, change: () => undefined });
+
+export function StartPageProvider({
+  extensions,
+  children,
+}: Pick<StartPage, "extensions"> & { readonly children: ReactNode }) {
   const [form, setForm] = useState(emptyForm);
   useEffect(() => {
     const timer = setTimeout(() => void loadCreateTable().catch(() => undefined), SETTLED_MS);
     return () => clearTimeout(timer);
   }, []);
-  return <Context value={{ form, change: (changes) => setForm({ ...form, ...changes }) }}>{children}</Context>;
+  return (
+    <Context value={{ extensions, form, change: (changes) => setForm({ ...form, ...changes }) }}>{children}</Context>
+  );
 }
 
-export const useTableForm = () => useContext(Context);
+export const useStartPage = () => useContext(Context);
 
 /** The state of one button that starts the table. @param isFour true: with four seats, which one page shows side by side */
 export function useStart(label: string, isFour = false) {
   const router = useRouter();
-  const chosen = useTableForm().form;
+  const chosen = useStartPage().form;
   const form = isFour ? { ...chosen, seats: QUARTERS, byInvitation: false } : chosen;
   const [error, setError] = useState<UserError | null>(null);
   const [isAsking, setAsking] = useState(false);
@@ -67,7 +79,7 @@ export function useStart(label: string, isFour = false) {
   return { start: () => void start(), error, fault, button };
 }
 
-export const unasked = (cause: unknown): UserError => ({
+const unasked = (cause: unknown): UserError => ({
   code: "unreachable",
   detail: String(cause),
   title: "The server cannot be reached",

@@ -2,20 +2,22 @@
 /** Every table that this browser stores, and the question before one is deleted. */
 import { useCallback, useEffect, useRef, useState } from "react";
 import { Button } from "@/components/ui/button";
+import type { StoredItems } from "@/lib/page/state/extension";
 import { TABLES_ITEM } from "@/lib/page/state/joining/recentTables";
 import { forget, type Question, questionAbout } from "@/lib/page/stored/forget";
 import { type StoredTable, storedTables } from "@/lib/page/stored/inventory";
 import { StoredLine } from "./storedLine";
 
-export function StoredTables() {
+/** @param extras what the page's extensions store */
+export function StoredTables({ extras }: { readonly extras: readonly StoredItems[] }) {
   const [tables, setTables] = useState<readonly StoredTable[]>([]);
   const list = useRef<HTMLElement>(null);
   const turn = useRef(0);
   const read = useCallback(async () => {
     const own = ++turn.current;
-    const found = await storedTables();
+    const found = await storedTables(extras);
     if (own === turn.current) setTables(found);
-  }, []);
+  }, [extras]);
   useEffect(() => {
     void read();
     // Other tabs change the list, for instance when a table has started.
@@ -41,14 +43,20 @@ export function StoredTables() {
       </h2>
       <ul className="mt-2 divide-y divide-line border-line border-y">
         {tables.map((table) => (
-          <Entry key={table.id} table={table} onGone={onGone} />
+          <Entry key={table.id} table={table} extras={extras} onGone={onGone} />
         ))}
       </ul>
     </section>
   );
 }
 
-function Entry({ table, onGone }: { readonly table: StoredTable; readonly onGone: () => Promise<void> }) {
+interface EntryProps {
+  readonly table: StoredTable;
+  readonly extras: readonly StoredItems[];
+  readonly onGone: () => Promise<void>;
+}
+
+function Entry({ table, extras, onGone }: EntryProps) {
   const [question, setQuestion] = useState<Question | null>(null);
   const [isBusy, setBusy] = useState(false);
   const entry = useRef<HTMLLIElement>(null);
@@ -70,7 +78,10 @@ function Entry({ table, onGone }: { readonly table: StoredTable; readonly onGone
   }
   return (
     <li ref={entry}>
-      <StoredLine table={table} onForget={question === null ? () => void run(() => questionAbout(table.id)) : keep} />
+      <StoredLine
+        table={table}
+        onForget={question === null ? () => void run(() => questionAbout(table.id, extras)) : keep}
+      />
       {question !== null && (
         <div role="alert" className="mb-3 flex flex-col gap-2 rounded-md border border-fail/40 bg-fail/8 p-3 text-sm">
           <p>
@@ -90,7 +101,7 @@ function Entry({ table, onGone }: { readonly table: StoredTable; readonly onGone
               size="sm"
               variant="danger"
               aria-disabled={isBusy}
-              onClick={() => void run(() => forget(table.id, question))}
+              onClick={() => void run(() => forget(table.id, question, extras))}
             >
               {isBusy ? "Deleting…" : `Delete ${question.losses.length > 0 ? "the keys " : ""}and forget`}
             </Button>

@@ -1,6 +1,7 @@
 "use client";
 /** Opens a trace file in the views of a table. An invalid file is reported with the line of the fault. */
 import { useRef, useState } from "react";
+import type { PageExtension } from "@/lib/page/state/extension";
 import { showAsShared } from "@/lib/page/state/history/moment";
 import { readTraceFile, type TraceFile } from "@/lib/trace/traceFile";
 import { DropZone, type FileFault } from "./dropZone";
@@ -12,8 +13,13 @@ interface Opened {
   readonly text: string;
 }
 
-/** @param first a file to begin with */
-export function Replay({ first = null }: { readonly first?: File | null }) {
+interface ReplayProps {
+  readonly extensions: readonly PageExtension[];
+  /** A file to begin with. */
+  readonly first?: File | null;
+}
+
+export function Replay({ extensions, first = null }: ReplayProps) {
   const [opened, setOpened] = useState<Opened | null>(null);
   const [fault, setFault] = useState<FileFault | null>(null);
   const [reading, setReading] = useState<string | null>(null);
@@ -39,6 +45,7 @@ export function Replay({ first = null }: { readonly first?: File | null }) {
   const { name, file, text } = opened;
   return (
     <Showing
+      extensions={extensions}
       file={file}
       text={text}
       opening={<DropZone fault={null} reading={name} />}

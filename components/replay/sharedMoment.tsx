@@ -6,6 +6,7 @@ import { useState } from "react";
 import { Mark } from "@/components/theme/mark";
 import { Button } from "@/components/ui/button";
 import { Loading } from "@/components/ui/loading";
+import type { PageExtension } from "@/lib/page/state/extension";
 import { showAsShared } from "@/lib/page/state/history/moment";
 import { type MomentFault, momentPlatform, openMoment } from "@/lib/page/state/history/momentLink";
 import { parsePosition } from "@/lib/page/state/history/position";
@@ -19,17 +20,32 @@ type State =
   | { readonly type: "open"; readonly file: TraceFile; readonly text: string }
   | { readonly type: "refused"; readonly fault: MomentFault };
 
-export function SharedMoment({ id }: { readonly id: string }) {
+export function SharedMoment({
+  id,
+  extensions,
+}: {
+  readonly id: string;
+  readonly extensions: readonly PageExtension[];
+}) {
   const state: State = useAsync(() => load(id), [id]) ?? { type: "opening" };
   const [dropped, setDropped] = useState<File | null>(null);
-  if (dropped !== null) return <Replay first={dropped} />;
+  if (dropped !== null) return <Replay extensions={extensions} first={dropped} />;
   switch (state.type) {
     case "opening":
       return <Opening />;
     case "refused":
       return <Refused fault={state.fault} />;
     case "open":
-      return <Showing file={state.file} text={state.text} opening={<Opening />} onClose={null} onFile={setDropped} />;
+      return (
+        <Showing
+          extensions={extensions}
+          file={state.file}
+          text={state.text}
+          opening={<Opening />}
+          onClose={null}
+          onFile={setDropped}
+        />
+      );
   }
 }
 

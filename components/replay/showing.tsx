@@ -3,6 +3,7 @@
 import { NuqsAdapter } from "nuqs/adapters/react";
 import { type ReactNode, useEffect, useState } from "react";
 import { Shell } from "@/components/shell/shell";
+import type { PageExtension } from "@/lib/page/state/extension";
 import { forgetShown } from "@/lib/page/state/history/moment";
 import { prove } from "@/lib/page/state/history/prove";
 import { createProof, openReplay } from "@/lib/page/state/history/replay";
@@ -12,6 +13,7 @@ import type { TraceFile } from "@/lib/trace/traceFile";
 import { ReplayControls } from "./replayControls";
 
 export interface ShowingProps {
+  readonly extensions: readonly PageExtension[];
   readonly file: TraceFile;
   /** As it was read. */
   readonly text: string;
@@ -23,18 +25,18 @@ export interface ShowingProps {
 }
 
 /** @throws the error that kept the file from opening, for the page's error boundary */
-export function Showing({ file, text, opening, onClose, onFile }: ShowingProps) {
+export function Showing({ extensions, file, text, opening, onClose, onFile }: ShowingProps) {
   const [proof] = useState(createProof);
   const [perspective, setPerspective] = useState(0);
   const [fault, setFault] = useState<{ readonly reason: unknown } | null>(null);
-  useEffect(() => prove(file, text, (told) => proof.setState(told, true)), [file, text, proof]);
+  useEffect(() => prove(file, text, extensions, (told) => proof.setState(told, true)), [file, text, extensions, proof]);
   const tab = useAsync(
     async ({ onEnd }) => {
-      const opened = await openReplay(window, file, perspective, proof);
+      const opened = await openReplay(window, file, perspective, proof, extensions);
       onEnd(() => opened.close());
       return opened;
     },
-    [file, perspective, proof],
+    [file, perspective, proof, extensions],
     (reason) => setFault({ reason }),
   );
   if (fault !== null) throw fault.reason;

@@ -7,12 +7,13 @@ import {
 } from "nuqs/adapters/custom";
 import { useMemo, useSyncExternalStore } from "react";
 import { createListeners } from "@/lib/base/listeners";
-import { addressFor, queryIn } from "@/lib/page/state/chain/tableAddress";
+import { addressFor, pathsOf, queryIn, type ViewPaths } from "@/lib/page/state/chain/tableAddress";
 /**
  * Lets components read and write the address of a table as a query, also where its path names a block or a transaction
  * (lib/page/state/chain/tableAddress.ts).
  */
 import { quarterHost } from "@/lib/page/state/four/quarter";
+import { useTab } from "@/lib/page/state/useTab";
 
 export const TableAddress = createAdapterProvider(useTableAddress);
 
@@ -26,16 +27,21 @@ function useTableAddress(): Adapter {
   usePathname();
   useSearchParams();
   const address = useSyncExternalStore(subscribe, currentAddress, () => "");
+  const { extensions } = useTab();
+  const adapter = useMemo(() => adapterFor(pathsOf(extensions)), [extensions]);
   // biome-ignore lint/correctness/useExhaustiveDependencies: The query is read from the same address.
-  const searchParams = useMemo(currentQuery, [address]);
-  return {
-    searchParams,
-    pathname: TABLE,
-    updateUrl,
-    getSearchParamsSnapshot: currentQuery,
-    rateLimitFactor: RATE_FACTOR,
-  };
+  const searchParams = useMemo(adapter.getSearchParamsSnapshot, [address]);
+  return { ...adapter, searchParams };
 }
+
+const adapterFor = (paths: readonly ViewPaths[]) =>
+  ({
+    pathname: TABLE,
+    updateUrl: (query, { history }) => updateUrl(query, history, paths),
+    getSearchParamsSnapshot: () =>
+      queryIn(window.location.pathname, new URLSearchParams(window.location.search), paths),
+    rateLimitFactor: RATE_FACTOR,
+  }) satisfies Partial<Adapter>;
 
 const written = createListeners((mistake) => reportError(mistake));
 
@@ -49,14 +55,12 @@ function subscribe(onChange: () => void): () => void {
 }
 
 const currentAddress = (): string => `${window.location.pathname}${window.location.search}`;
-const currentQuery = (): URLSearchParams =>
-  queryIn(window.location.pathname, new URLSearchParams(window.location.search));
 
-const updateUrl: Adapter["updateUrl"] = (query, { history: how }) => {
-  const { pathname, search } = addressFor(window.location.pathname, query);
+function updateUrl(query: URLSearchParams, how: "push" | "replace", paths: readonly ViewPaths[]): void {
+  const { pathname, search } = addressFor(window.location.pathname, query, paths);
   const url = `${pathname}${renderQueryString(search)}${window.location.hash}`;
   // The entries of a frame would belong to the page around it, which Back must leave in one step.
   if (how === "push" && quarterHost() === null) window.history.pushState(null, "", url);
   else window.history.replaceState(null, "", url);
   written.tell();
-};
+}

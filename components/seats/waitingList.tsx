@@ -3,10 +3,9 @@
 import { Section } from "@/components/inspect/rows";
 import { Button } from "@/components/ui/button";
 import { errorToast } from "@/components/ui/toaster";
-import { useChainFact } from "@/extras/ethereum/page/useEthereum";
 import { seatChoices } from "@/lib/page/selectors/seatNews";
 import { useMayChange } from "@/lib/page/state/amending/requests";
-import { useLiveView, useTab, useTabState } from "@/lib/page/state/useTab";
+import { useLiveView, useParts, useTab, useTabState } from "@/lib/page/state/useTab";
 import { nameParts } from "@/lib/trace/selectors/names";
 import { seatName } from "@/lib/trace/selectors/rounds";
 import { isHere, linkOf } from "@/lib/trace/selectors/seatSummary";
@@ -24,10 +23,10 @@ export function WaitingList() {
   const isChanging = useLiveView(({ table }) => canChange(table));
   const standIns = useLiveView((view) => view.standIns);
   const hasReaders = useLiveView(({ table }) => table?.params.readers !== undefined);
-  const settledFrom = useChainFact("settledFrom");
+  const parts = useParts();
   // A validator sees its own reasons above the list (validators/waits.tsx).
-  const isHandingOver = useLiveView(
-    ({ seat, seatedFrom }) => seat === null && settledFrom !== undefined && settledFrom < seatedFrom,
+  const obstacles = useLiveView(({ seat, seatedFrom }) =>
+    seat === null ? parts.flatMap((it) => it.seatObstacle?.(seatedFrom) ?? []) : [],
   );
   // A recording, or a tab that has left, cannot act and does not know who waits now.
   const hasLeft = useTabState(({ left }) => left);
@@ -35,11 +34,7 @@ export function WaitingList() {
   return (
     <div className="px-4">
       <Section title="Waiting for a seat">
-        {isHandingOver && (
-          <p className="mb-2 max-w-prose text-sm">
-            No seat can change until the bridge's former committee has signed its handover to the present validators.
-          </p>
-        )}
+        {obstacles.length > 0 && <p className="mb-2 max-w-prose text-sm">{obstacles.join(" ")}</p>}
         {standIns.length === 0 && (
           <p className="max-w-prose text-muted text-sm">
             {hasReaders

@@ -5,9 +5,16 @@
  */
 import { createParser, parseAsStringLiteral, useQueryState } from "nuqs";
 import { useCallback } from "react";
-import { useHasEthereum, useHasL1 } from "@/extras/ethereum/page/useEthereum";
+import type { ExtraViewId } from "@/lib/page/state/chain/tableAddress";
 import { formatSelection, parseSelection, type Selection, sameSelection } from "@/lib/page/state/display/selection";
-import { type ViewId, viewIdIn } from "./viewIds";
+import { useParts } from "@/lib/page/state/useTab";
+
+/** The names of the views that every table has. */
+const VIEW_IDS = ["live", "timeline", "chain", "pool", "validators", "lab", "events", "learn"] as const;
+export type ViewId = (typeof VIEW_IDS)[number] | ExtraViewId;
+
+/** An address may name a view in either letter case, and with the punctuation of a sentence. The table may lack that view. */
+const viewIdIn = (text: string) => (text.toLowerCase().replace(/[^a-z]/g, "") || null) as ViewId | null;
 
 /** Each view is an entry in the browser's history, so that Back leads to the previous view. A frame adds no entries, because they would
  * belong to the page around it. */
@@ -23,9 +30,9 @@ export const selection = createParser<Selection>({
 /** A table shows the first view in place of a view that it does not offer. */
 export function useViewId(): readonly [ViewId, (id: ViewId) => void] {
   const [id, set] = useQueryState("v", view);
-  const offered: Partial<Record<ViewId, boolean>> = { ethereum: useHasEthereum(), bridge: useHasL1() };
+  const isOffered = [...VIEW_IDS, ...useParts().map((parts) => parts.view?.id)].includes(id);
   return [
-    offered[id] === false ? view.defaultValue : id,
+    isOffered ? id : view.defaultValue,
     useCallback(
       (next: ViewId) => {
         // Opening the current view must not add an entry to the history.

@@ -6,7 +6,7 @@ import { cn } from "@/components/ui/cn";
 import { useTab } from "@/lib/page/state/useTab";
 import { useViewId } from "./address";
 import { useShell } from "./shellState";
-import { THUMB_VIEWS, VIEWS, type ViewEntry } from "./views";
+import { type OfferedView, THUMB_VIEWS } from "./views";
 
 /** Tabs before the submit button. */
 const BEFORE_SUBMIT = 2;
@@ -35,17 +35,14 @@ export function BottomTabs({ className }: { readonly className: string }) {
       {THUMB_VIEWS.slice(BEFORE_SUBMIT).map((view) => (
         <ViewTab key={view.id} view={view} />
       ))}
-      <TabButton label="More" isCurrent={MORE_IDS.has(current)} onClick={() => open("more")}>
+      <TabButton label="More" isCurrent={!THUMB_VIEWS.some(({ id }) => id === current)} onClick={() => open("more")}>
         <Ellipsis className="size-5" />
       </TabButton>
     </nav>
   );
 }
 
-/** Views that are behind "More". */
-const MORE_IDS: ReadonlySet<string> = new Set(VIEWS.filter((view) => !THUMB_VIEWS.includes(view)).map(({ id }) => id));
-
-function ViewTab({ view: { id, label, icon: Icon } }: { readonly view: ViewEntry }) {
+function ViewTab({ view: { id, label, icon: Icon } }: { readonly view: OfferedView }) {
   const [current, go] = useViewId();
   return (
     <TabButton label={label} isCurrent={id === current} onClick={() => go(id)}>

@@ -6,13 +6,12 @@ import { later } from "@/components/ui/later";
 import { Loading } from "@/components/ui/loading";
 import { toast } from "@/components/ui/toaster";
 import { useDroppedFile } from "@/components/ui/useDroppedFile";
-import { beginsLikeArtifact, offerArtifact } from "@/extras/ethereum/page/artifactFile";
-import { useHasEthereum } from "@/extras/ethereum/page/useEthereum";
 /**
- * Handles files that are dropped anywhere else on the page: a proof is verified, a trace is opened on its page, and a
- * contract's artifact in the Ethereum view.
+ * Handles files that are dropped anywhere else on the page: a proof is verified, a trace is opened on its page, and an
+ * extension's file in that extension's view.
  */
 import { textOfFile } from "@/lib/base/savedText";
+import { useParts } from "@/lib/page/state/useTab";
 import { useViewId } from "./address";
 import { Guarded } from "./errorBoundary";
 import { useRoutes } from "./routes";
@@ -26,15 +25,14 @@ export function FileDrop() {
   const [dropped, setDropped] = useState<File | null>(null);
   const replay = useReplayActions();
   const routes = useRoutes();
-  const hasEthereum = useHasEthereum();
+  const parts = useParts();
   const [, openView] = useViewId();
   async function take(file: File): Promise<void> {
-    const kind = await kindOf(file);
-    if (kind === "artifact" && hasEthereum) {
-      offerArtifact(file);
-      return openView("ethereum");
-    }
-    if (kind !== "trace") return setDropped(file);
+    const isNamedTrace = /\.ndjson$/i.test(file.name);
+    const start = isNamedTrace ? "" : await startOf(file);
+    for (const { view, takeFile } of parts) if (view && takeFile?.(file, start)) return openView(view.id);
+    // The check of proofs reports unreadable and unknown files.
+    if (!isNamedTrace && !TRACE_START.test(start)) return setDropped(file);
     if (replay !== null) return replay.open(file);
     if (routes === null)
       return void toast(`${file.name} is a trace`, { description: "The Replay page of a Roundtable server opens it." });
@@ -58,15 +56,13 @@ export function FileDrop() {
   );
 }
 
-/** Recognised by its beginning, even if it was renamed. The check of proofs reports unreadable and unknown files. */
-async function kindOf(file: File): Promise<"trace" | "artifact" | "proof"> {
-  if (/\.ndjson$/i.test(file.name)) return "trace";
-  const start = await file
+/** The header of a tab's trace, or of a simulated run. */
+const TRACE_START = /"roundtable-trace"|"type"\s*:\s*"run"/;
+
+/** A file is recognized by its beginning, even if it was renamed. Empty if the file is unreadable. */
+const startOf = (file: File): Promise<string> =>
+  file
     .slice(0, 1_000)
     .arrayBuffer()
     .then((content) => textOfFile(new Uint8Array(content)))
     .catch(() => "");
-  // Before traces, because a contract can have a function "run".
-  if (beginsLikeArtifact(start)) return "artifact";
-  return /"(roundtable-trace|run)"/.test(start) ? "trace" : "proof";
-}

@@ -157,7 +157,7 @@ const matchesName = ({ group, title }: Command, typed: string): boolean =>
     .every((word) => folded(`${group} ${title}`).includes(word));
 
 function FoundLine({ found }: { readonly found: Find }) {
-  if (found.type === "ethereum") return found.line;
+  if (found.type === "page") return found.line;
   if (found.type === "block") return `Block #${found.height}`;
   if (found.type === "validator") return <FoundSeat {...found} />;
   return (

@@ -10,7 +10,7 @@ import { useTab, useTabState, useView } from "@/lib/page/state/useTab";
 import { useSelection, useViewId } from "./address";
 import { InvitationTo } from "./invitation";
 import { useShell } from "./shellState";
-import { VIEWS } from "./views";
+import { useViews } from "./views";
 
 export function ShareDialog() {
   const { dialog, open } = useShell();
@@ -46,13 +46,14 @@ export function Invitation({ isLarge = false }: { readonly isLarge?: boolean }) 
 function SightLink() {
   const url = useSightUrl();
   const [viewId] = useViewId();
+  const views = useViews();
   const [page] = useChainPage();
   const [selection] = useSelection();
   const what = useView((view) => {
     if (view.table === null) return null;
     const opened = viewId === "chain" && page?.type === "block" ? `Block #${page.height}` : null;
     const selected = selection === null ? opened : titleOf(selection, view);
-    return [VIEWS.find(({ id }) => id === viewId)?.label, selected].filter((it) => it != null).join(", ");
+    return [views.find(({ id }) => id === viewId)?.label, selected].filter((it) => it != null).join(", ");
   });
   if (what === null) return null;
   return (

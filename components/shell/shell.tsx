@@ -12,7 +12,6 @@ import { fetchParts, later, loadedAhead } from "@/components/ui/later";
 import { LoadingAbove } from "@/components/ui/loading";
 import { Sheet } from "@/components/ui/sheet";
 import { loadToasts } from "@/components/ui/toaster";
-import { useHasEthereum } from "@/extras/ethereum/page/useEthereum";
 import { sessionMemory } from "@/lib/page/state/browser/storages";
 import { useIsBeside } from "@/lib/page/state/four/useQuarter";
 import { useWalk } from "@/lib/page/state/history/useWalk";
@@ -41,7 +40,8 @@ import { Shortcuts } from "./shortcuts";
 import { SidePanel } from "./sidePanel";
 import { TopBar } from "./topBar";
 import { useIsTile } from "./useWide";
-import { loadEthereumView, VIEWS } from "./views";
+import type { OfferedView } from "./views";
+import { useViews } from "./views";
 
 const MomentDialog = later(
   () => import("@/components/moment/momentDialog").then((it) => it.MomentDialog),
@@ -125,16 +125,10 @@ function TableBody() {
   const isTile = useIsTile();
   // The ring and the grid get the whole projector. A tile shows no grid, and keeps its row of blocks.
   const isBare = useShell().isPresenting && id === "live" && !isTile;
-  const view = VIEWS.find((it) => it.id === id);
+  const views = useViews();
+  const view = views.find((it) => it.id === id);
   const View = view?.view;
-  useEffect(() => {
-    const timer = setTimeout(() => void fetchParts(), SETTLED_MS);
-    return () => clearTimeout(timer);
-  }, []);
-  const hasEthereum = useHasEthereum();
-  useEffect(() => {
-    if (hasEthereum) loadEthereumView().catch(() => undefined);
-  }, [hasEthereum]);
+  useLoadAhead(views);
   return (
     <>
       <div data-live={id === "live" || undefined} className="flex min-h-0 flex-1">
@@ -178,6 +172,19 @@ function TableBody() {
       </div>
     </>
   );
+}
+
+/** Loads the rest of the page in the background, because the page must keep working without its server. */
+function useLoadAhead(views: readonly OfferedView[]): void {
+  const { extensions } = useTab();
+  useEffect(() => {
+    const scenarios = extensions.flatMap((it) => it.scenarios ?? []);
+    const timer = setTimeout(() => void fetchParts(scenarios), SETTLED_MS);
+    return () => clearTimeout(timer);
+  }, [extensions]);
+  useEffect(() => {
+    for (const { preload } of views) preload?.().catch(() => undefined);
+  }, [views]);
 }
 
 /** What is not affected by an error in a view. */

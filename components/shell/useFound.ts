@@ -1,20 +1,19 @@
 "use client";
 /** What the search field finds, at once and in the chain, and how a result is opened. */
-import { useChainPage } from "@/components/chain/chainAddress";
-import type { EthereumFind } from "@/extras/ethereum/page/explorer/search";
-import { useExplorerPage } from "@/extras/ethereum/ui/explorer/useExplorerPage";
-import { useEthereumFind } from "@/extras/ethereum/ui/useEthereumFind";
+import { useChainPage, useExtraPage } from "@/components/chain/chainAddress";
 import { findsAtOnce, keyOf, merged, type SearchResult } from "@/lib/page/selectors/finds";
 import type { ChainPage } from "@/lib/page/state/chain/chainPage";
 import { placeOfLink } from "@/lib/page/state/chain/tableAddress";
-import { useOwnTransactions, useTab, useView } from "@/lib/page/state/useTab";
+import type { FoundPage } from "@/lib/page/state/extension";
+import { useAsync } from "@/lib/page/state/useAsync";
+import { useOwnTransactions, useParts, useTab, useView } from "@/lib/page/state/useTab";
 import { useSelection } from "./address";
 import { useChainSearch } from "./chainSearch";
 
-export type Find = SearchResult | EthereumFind;
+export type Find = SearchResult | FoundPage;
 
-/** A search has at most one result in the Ethereum chain. */
-export const keyOfFind = (it: Find): string => (it.type === "ethereum" ? it.type : keyOf(it));
+/** A search has at most one result in the view of each extension. */
+export const keyOfFind = (it: Find): string => (it.type === "page" ? it.view : keyOf(it));
 
 export interface Found {
   readonly found: readonly Find[];
@@ -32,24 +31,31 @@ export function useFound(typed: string): Found {
   const atOnce = useView((view) => findsAtOnce(typed, view, own));
   const linked = placeOfLink(typed, roomCode);
   const { found, isDone, at, goOn } = useChainSearch(linked === null ? typed : "");
-  const ethereum = useEthereumFind(typed);
-  const [, openInExplorer] = useExplorerPage();
+  const pages = useFoundPages(typed);
+  const [, openPage] = useExtraPage();
   const [, openInChain] = useChainPage();
   const [selection, select] = useSelection();
   function show(it: Find): void {
-    if (it.type === "ethereum") return openInExplorer(it.page);
+    if (it.type === "page") return openPage(it.view, it.page);
     if (it.type !== "validator") return openInChain(pageOf(it));
     // Selecting the selected seat would deselect it.
     if (selection?.type !== "validator" || selection.seat !== it.seat) select({ type: "validator", seat: it.seat });
   }
   const known = merged(linked === null ? atOnce : [linked]);
   // The search through the table's blocks comes last: it also finds an address in the payloads that contain it.
-  const all = [
-    ...known,
-    ...(ethereum.find === null ? [] : [ethereum.find]),
-    ...merged(known, found).slice(known.length),
-  ];
-  return { found: all, isDone: isDone && ethereum.isDone, at, goOn, show };
+  const all = [...known, ...(pages ?? []), ...merged(known, found).slice(known.length)];
+  return { found: all, isDone: isDone && pages !== null, at, goOn, show };
+}
+
+/** What the extensions find for this text; null while they search. */
+function useFoundPages(text: string): readonly FoundPage[] | null {
+  const parts = useParts();
+  const found = useAsync(async () => {
+    const pages = await Promise.all(parts.map(async ({ search }) => (await search?.(text)) ?? []));
+    return { text, pages: pages.flat() };
+  }, [parts, text]);
+  if (!parts.some(({ search }) => search)) return [];
+  return found?.text === text ? found.pages : null;
 }
 
 const pageOf = (it: Exclude<SearchResult, { type: "validator" }>): ChainPage =>

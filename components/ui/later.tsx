@@ -48,8 +48,12 @@ export function loadedAhead<T>(load: () => Promise<T>): () => Promise<T> {
 /** At once, the parts of four tabs would take a second of the processors that validate. */
 const BETWEEN_PARTS_MS = 300;
 
-/** Loads all remaining parts in the background, one by one. Failures are tried again when the part is needed. */
-export async function fetchParts(): Promise<void> {
+/**
+ * Loads all remaining parts in the background, one by one. Failures are tried again when the part is needed.
+ * @param first further parts, which are loaded before the others
+ */
+export async function fetchParts(first: readonly (() => Promise<unknown>)[] = []): Promise<void> {
+  await Promise.allSettled(first.map((load) => load()));
   for (const fetchPart of known) {
     await sleep(BETWEEN_PARTS_MS);
     await fetchPart().catch(() => undefined);

@@ -6,14 +6,14 @@
 import { expect } from "@playwright/test";
 import { test } from "@/e2e/helpers/actors";
 import { type Outcome, playOnTabs } from "@/e2e/helpers/stage";
-import { LIVE_SCENARIOS } from "@/lib/scenarios/all";
+import { SCENARIOS } from "@/lib/scenarios/all";
 import type { Scenario } from "@/lib/scenarios/scenario";
 
 /** The one that no other test has. ROUNDTABLE_SCENARIOS names others, or all. */
 const USUAL = "carried";
 
 const wanted = (process.env.ROUNDTABLE_SCENARIOS ?? USUAL).split(",");
-const chosen: readonly Scenario[] = LIVE_SCENARIOS.filter(({ id }) => wanted.includes("all") || wanted.includes(id));
+const chosen: readonly Scenario[] = SCENARIOS.filter(({ id }) => wanted.includes("all") || wanted.includes(id));
 const times = Number(process.env.ROUNDTABLE_SCENARIO_TIMES ?? 1);
 
 for (const scenario of chosen)

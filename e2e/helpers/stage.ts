@@ -140,7 +140,7 @@ async function carryOut(places: ReadonlyMap<number, Actor>, act: Act): Promise<S
     await Promise.all([...pages].map((page) => page.evaluate(() => window.roundtable?.faults.healAll())));
     return null;
   }
-  if (act.type === "bridge") throw new Error("only the page plays the stories of the bridge");
+  if (act.type === "extra") throw new Error("only the page plays the stories of the bridge");
   if (act.type === "split") throw new Error("only a sandbox has twins");
   const actor = places.get(act.seat);
   if (actor === undefined) throw new Error(`no tab has seat ${act.seat}`);

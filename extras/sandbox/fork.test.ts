@@ -1,10 +1,11 @@
 /** One liar of four cannot fork a sandbox's chain. Two can, and the honest validators then halt and name them (P24). */
 import { expect, test } from "vitest";
 import { digestOf } from "@/extras/simulator/world/digest";
-import { LIVE_SCENARIOS } from "@/lib/scenarios/all";
+import { SCENARIOS } from "@/lib/scenarios/all";
 import { fork } from "@/lib/scenarios/fork";
-import { GROUPS, LISTED_SCENARIOS } from "@/lib/scenarios/groups";
+import { groupsWith } from "@/lib/scenarios/groups";
 import { formatInstant, parseInstant } from "@/lib/validator/port/sandboxLink";
+import { ADDED_SCENARIOS, SANDBOX_SCENARIOS } from "./scenarios";
 import { playScenario } from "./testing/playScenario";
 import { openInstant } from "./timeline";
 
@@ -42,7 +43,7 @@ test.each([[[]], [[1, 1]], [[3]], [[4]], [[0, 1, 2]], ["01"]])(
 );
 
 test("the lab lists every scenario once, and does not offer the fork scenario on real tabs", () => {
-  const ids = GROUPS.flatMap(({ scenarios }) => scenarios.map(({ id }) => id));
-  expect(ids.toSorted()).toEqual(LISTED_SCENARIOS.map(({ id }) => id).toSorted());
-  expect(LIVE_SCENARIOS).not.toContain(fork);
+  const ids = groupsWith(ADDED_SCENARIOS).flatMap(({ scenarios }) => scenarios.map(({ id }) => id));
+  expect(ids.toSorted()).toEqual(SANDBOX_SCENARIOS.map(({ id }) => id).toSorted());
+  expect(SCENARIOS).not.toContain(fork);
 });

@@ -1,10 +1,10 @@
 /** The scenarios without a liar at other sizes than four, and where the other seats belong to other people. */
 import { expect, test } from "vitest";
-import { LIVE_SCENARIOS, scenarioOf } from "@/lib/scenarios/all";
+import { SCENARIOS, scenarioOf } from "@/lib/scenarios/all";
 import type { Scenario } from "@/lib/scenarios/scenario";
 import { obey, playScenario } from "./testing/playScenario";
 
-const HONEST = LIVE_SCENARIOS.filter(({ needs }) => needs.liars === undefined).map(({ id }) => id);
+const HONEST = SCENARIOS.filter(({ needs }) => needs.liars === undefined).map(({ id }) => id);
 const EDGE_CASES = ["committer-silent", "proposer-silent", "short-of-quorum"];
 
 test.each([

@@ -1,41 +1,39 @@
 /** Every scenario passes on a virtual clock, whatever the seed, within a second. */
 import { describe, expect, test } from "vitest";
 import { digestOf } from "@/extras/simulator/world/digest";
-import { LIVE_SCENARIOS, SCENARIOS, scenarioOf } from "@/lib/scenarios/all";
+import { SCENARIOS, scenarioOf } from "@/lib/scenarios/all";
 import { advance as advancePlay, beginPlay, type Play, type Sight, withResult } from "@/lib/scenarios/play";
 import type { Act, Scenario } from "@/lib/scenarios/scenario";
 import type { View } from "@/lib/trace/view";
 import { SETTINGS } from "@/lib/validator/port/sandbox";
+import { ADDED_SCENARIOS } from "./scenarios";
 import { advance, createSandbox, perform, type Sandbox, wallMs } from "./table";
 import { carryOut, playScenario } from "./testing/playScenario";
 
 const SEEDS = [1, 2];
 
 // The folder `ethereum` plays the remaining scenario.
-describe.each(LIVE_SCENARIOS.map((scenario) => [scenario.id, scenario] as const))(
-  "the lab scenario '%s'",
-  (_, scenario) => {
-    const digests = new Map<number, string>();
+describe.each(SCENARIOS.map((scenario) => [scenario.id, scenario] as const))("the lab scenario '%s'", (_, scenario) => {
+  const digests = new Map<number, string>();
 
-    test.each(SEEDS)("passes with seed %i", (seed) => {
-      const { play, sandbox } = playScenario(scenario, seed);
-      digests.set(seed, digestOf(sandbox.world));
-      expect({ state: play.state, why: play.why, verdicts: play.verdicts }).toEqual({
-        state: "passed",
-        why: null,
-        verdicts: scenario.steps.map(({ expect: expected }) => (expected === undefined ? null : "pass")),
-      });
-      expect(
-        play.said.every((text) => text.length > 0 && !text.includes("undefined") && !text.includes("nobody")),
-      ).toBe(true);
+  test.each(SEEDS)("passes with seed %i", (seed) => {
+    const { play, sandbox } = playScenario(scenario, seed);
+    digests.set(seed, digestOf(sandbox.world));
+    expect({ state: play.state, why: play.why, verdicts: play.verdicts }).toEqual({
+      state: "passed",
+      why: null,
+      verdicts: scenario.steps.map(({ expect: expected }) => (expected === undefined ? null : "pass")),
     });
+    expect(play.said.every((text) => text.length > 0 && !text.includes("undefined") && !text.includes("nobody"))).toBe(
+      true,
+    );
+  });
 
-    test("runs identically twice with the same seed (S12)", () => {
-      const digest = () => digestOf(playScenario(scenario, 1).sandbox.world);
-      expect(digest()).toBe(digests.get(1) ?? digest());
-    });
-  },
-);
+  test("runs identically twice with the same seed (S12)", () => {
+    const digest = () => digestOf(playScenario(scenario, 1).sandbox.world);
+    expect(digest()).toBe(digests.get(1) ?? digest());
+  });
+});
 
 test.each([
   ["committer-silent", "commitment"],
@@ -55,7 +53,7 @@ test.each([
 );
 
 test("there are 17 distinct scenario IDs, and an unknown ID finds no scenario", () => {
-  expect(new Set(SCENARIOS.map(({ id }) => id)).size).toBe(17);
+  expect(new Set([...SCENARIOS, ...ADDED_SCENARIOS].map(({ id }) => id)).size).toBe(17);
   expect(scenarioOf("no such thing")).toBeUndefined();
 });
 

@@ -1,10 +1,10 @@
 /** The scenarios at the start page's pace, where round 0 waits for a silent leader and later rounds do not (P44). */
 import { expect, test } from "vitest";
-import { LIVE_SCENARIOS, scenarioOf } from "@/lib/scenarios/all";
+import { SCENARIOS, scenarioOf } from "@/lib/scenarios/all";
 import type { Scenario } from "@/lib/scenarios/scenario";
 import { obey, playScenario } from "./testing/playScenario";
 
-test.each(LIVE_SCENARIOS)("the lab scenario $id passes at the Steady pace", (scenario) => {
+test.each(SCENARIOS)("the lab scenario $id passes at the Steady pace", (scenario) => {
   const { play } = playScenario(scenario, 1, [], undefined, { preset: "steady" });
   expect({ state: play.state, why: play.why }).toEqual({ state: "passed", why: null });
 });

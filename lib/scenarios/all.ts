@@ -1,6 +1,5 @@
-/** The scenarios that every table's page loads, in the order of a lesson. groups.ts adds the fork. */
+/** The scenarios that real tabs can play, in the order of a lesson. groups.ts adds the fork. */
 
-import { ethereumSandwich } from "@/extras/sandbox/ethereum/ethereumSandwich";
 import { badNetwork } from "./badNetwork";
 import { carried } from "./carried";
 import { committerSilent } from "./committerSilent";
@@ -30,7 +29,6 @@ export const SCENARIOS: readonly Scenario[] = [
   equivocation,
   forgedVrf,
   sandwich,
-  ethereumSandwich,
   duplicate,
   reload,
   badNetwork,
@@ -39,7 +37,8 @@ export const SCENARIOS: readonly Scenario[] = [
   whitepaper,
 ];
 
-/** The scenarios that real tabs can play. */
-export const LIVE_SCENARIOS: readonly Scenario[] = SCENARIOS.filter(({ needs }) => needs.pool !== true);
-
 export const scenarioOf = (id: string): Scenario | undefined => SCENARIOS.find((scenario) => scenario.id === id);
+
+/** Inserts each scenario of an extension after the one that it `follows`. */
+export const withAdded = (own: readonly Scenario[], added: readonly Scenario[]): readonly Scenario[] =>
+  own.flatMap((scenario) => [scenario, ...added.filter(({ follows }) => follows === scenario.id)]);

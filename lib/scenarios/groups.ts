@@ -1,5 +1,5 @@
 /** The scenarios as the Lab view lists them. A table's page loads this file, and with it the fork, only for that view. */
-import { SCENARIOS } from "./all";
+import { SCENARIOS, withAdded } from "./all";
 import { fork } from "./fork";
 import type { Scenario } from "./scenario";
 
@@ -15,12 +15,16 @@ interface Group {
 const FAULTS: Readonly<Record<string, readonly string[]>> = {
   "Silent validators": ["committer-silent", "proposer-silent", "short-of-quorum", "carried"],
   "Bad networks": ["partition", "late-joiner", "bad-network"],
-  Liars: ["equivocation", "forged-vrf", "fork", "sandwich", "ethereum-sandwich"],
+  Liars: ["equivocation", "forged-vrf", "fork", "sandwich"],
 };
 
 const GROUPED = Object.values(FAULTS).flat();
 
-export const GROUPS: readonly Group[] = [
+const GROUPS: readonly Group[] = [
   ...Object.entries(FAULTS).map(([title, ids]) => ({ title, scenarios: ids.flatMap((id) => listedOf(id) ?? []) })),
   { title: "Everyday operation", scenarios: LISTED_SCENARIOS.filter(({ id }) => !GROUPED.includes(id)) },
 ];
+
+/** @param added the scenarios of the page's extensions */
+export const groupsWith = (added: readonly Scenario[]): readonly Group[] =>
+  GROUPS.map(({ title, scenarios }) => ({ title, scenarios: withAdded(scenarios, added) }));

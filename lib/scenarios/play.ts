@@ -12,7 +12,7 @@ import { about } from "./waiting";
 
 export type Verdict = "open" | "pass" | "fail";
 
-export interface Play extends Pick<Scene, "bridgeBefore" | "bridgeFirst" | "firstViews"> {
+export interface Play extends Pick<Scene, "extraBefore" | "extraFirst" | "firstViews"> {
   readonly scenario: Scenario;
   readonly state: "running" | "passed" | "failed" | "aborted";
   /** The index of the present step, and whether its event has come. */
@@ -56,7 +56,7 @@ export interface Advanced {
   readonly acts: readonly Act[];
 }
 
-export function beginPlay(scenario: Scenario, { view, views, nowMs, bridge }: Sight): Play {
+export function beginPlay(scenario: Scenario, { view, views, nowMs, extra }: Sight): Play {
   return {
     scenario,
     state: "running",
@@ -66,8 +66,8 @@ export function beginPlay(scenario: Scenario, { view, views, nowMs, bridge }: Si
     first: view,
     firstViews: views,
     before: view,
-    bridgeFirst: bridge,
-    bridgeBefore: bridge,
+    extraFirst: extra,
+    extraBefore: extra,
     told: [],
     sent: [],
     read: null,
@@ -91,8 +91,8 @@ const PEOPLE_MS = 240_000;
 export function advance(given: Play, sight: Sight): Advanced {
   if (given.state !== "running") return { play: given, acts: [] };
   const looked = lookedFor(given, sight);
-  const { before, first, firstViews, told, sent, read, places, bridgeBefore, bridgeFirst } = looked;
-  const scene: Scene = { ...sight, before, first, firstViews, told, sent, read, places, bridgeBefore, bridgeFirst };
+  const { before, first, firstViews, told, sent, read, places, extraBefore, extraFirst } = looked;
+  const scene: Scene = { ...sight, before, first, firstViews, told, sent, read, places, extraBefore, extraFirst };
   const chains = looked.scenario.chains?.(scene, looked.chains ?? null);
   const play = chains ? { ...looked, chains } : looked;
   const step = play.scenario.steps[play.at];
@@ -118,7 +118,7 @@ function beginStep(play: Play, step: Step, scene: Scene): Advanced {
     begun: true,
     // The expectation compares later views with the one before the act.
     before: scene.view,
-    bridgeBefore: scene.bridge,
+    extraBefore: scene.extra,
     // Some views may be missing when a play starts.
     firstViews: play.at === 0 ? scene.views : play.firstViews,
     sinceMs: scene.nowMs,

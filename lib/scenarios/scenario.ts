@@ -4,7 +4,6 @@
  * files on four real tabs and in the sandbox. Only the fork and a scenario that needs a pool are limited to the sandbox.
  */
 
-import type { BridgeOrder, BridgeSight } from "@/extras/bridge/scenarios/bridgeSight";
 import { countOf } from "@/lib/base/words";
 import type { Fault } from "@/lib/trace/fault";
 import type { TableView } from "@/lib/trace/trace";
@@ -20,8 +19,10 @@ export interface Scenario {
   /** What there is to see, in a sentence or two. */
   readonly sees: string;
   readonly needs: Needs;
+  /** For the scenario of an extension: the ID of the scenario after which the lab lists it. */
+  readonly follows?: string;
   /** A further reason why it cannot be played now, as a sentence; null if there is none. */
-  readonly obstacle?: (sight: Pick<Scene, "view" | "cast" | "liars" | "bridge">) => string | null;
+  readonly obstacle?: (sight: Pick<Scene, "view" | "cast" | "liars" | "extra">) => string | null;
   /** The chains of a split table. Called at each look, with its last result. */
   readonly chains?: (scene: Scene, drawn: Chains | null) => Chains | null;
   readonly steps: readonly Step[];
@@ -130,7 +131,8 @@ export type Act =
   | MarketAct
   | BuyCommand
   | SplitCommand
-  | { readonly type: "bridge"; readonly order: BridgeOrder }
+  /** An order for an extension of the stage. That extension's scenarios define its type. */
+  | { readonly type: "extra"; readonly order: unknown }
   | { readonly type: "inject"; readonly seat: number; readonly fault: Fault }
   | { readonly type: "heal" }
   /** Equal texts are one transaction, wherever they are submitted (P19). */
@@ -156,10 +158,13 @@ export interface Scene {
   readonly views: ReadonlyMap<number, View>;
   /** The pool on the Ethereum chain of a sandbox, as the observer sees it. */
   readonly pool?: PoolLog | null;
-  /** The bridge of a table with a Layer 1: now, when the present step began, and when the play began. */
-  readonly bridge?: BridgeSight | undefined;
-  readonly bridgeBefore?: BridgeSight | undefined;
-  readonly bridgeFirst?: BridgeSight | undefined;
+  /**
+   * What an extension of the stage sees: now, when the present step began, and when the play began. Only that
+   * extension's scenarios read it, and they define its type.
+   */
+  readonly extra?: unknown;
+  readonly extraBefore?: unknown;
+  readonly extraFirst?: unknown;
   /** The observer's view when the present step began, and when the play began. */
   readonly before: View;
   readonly first: View;

@@ -2,12 +2,12 @@
 
 import { expect, test } from "vitest";
 import { loadDapp } from "@/extras/sandbox/ethereum/dapp";
+import { SANDBOX_SCENARIOS } from "@/extras/sandbox/scenarios";
 import { createSandbox, perform, type Sandbox, type Seen, step, watch } from "@/extras/sandbox/table";
 import { playScenario } from "@/extras/sandbox/testing/playScenario";
 import { present } from "@/lib/base/assert";
 import { whyFailed } from "@/lib/page/selectors/whyFailed";
 import { explainRound } from "@/lib/page/state/history/explainRound";
-import { LISTED_SCENARIOS } from "@/lib/scenarios/groups";
 import type { Act } from "@/lib/scenarios/scenario";
 import type { Fault } from "@/lib/trace/fault";
 import { createHistory } from "@/lib/trace/history";
@@ -81,7 +81,7 @@ const MUST_FAIL = [
   "fork",
 ];
 
-test.each(LISTED_SCENARIOS)(
+test.each(SANDBOX_SCENARIOS)(
   "in the lab scenario $id, the UI never blames a failed round on a fault that was not injected",
   async (scenario) => {
     const { play, sandbox } = playScenario(scenario, 1, [], scenario.needs.pool ? await loadDapp() : undefined);

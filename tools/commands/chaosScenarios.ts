@@ -11,14 +11,14 @@ import { upperMedian } from "@/lib/base/statistics";
 import { countOf } from "@/lib/base/words";
 import { runCommand } from "@/lib/cli/command";
 import { QUIET_ENV, ROOT, run, toolEntry } from "@/lib/cli/tools";
-import { LIVE_SCENARIOS } from "@/lib/scenarios/all";
+import { SCENARIOS } from "@/lib/scenarios/all";
 import { helpText } from "@/tools/help";
 
 const REPORT = "test-results/scenarios.json";
 /** An upper limit that catches typing mistakes. */
 const TIMES_MAX = 1_000;
 const USAGE = helpText("chaos scenarios", "[SCENARIO ...] [options]", [
-  ["SCENARIO", `${LIVE_SCENARIOS.map(({ id }) => id).join(", ")} (default: all)`],
+  ["SCENARIO", `${SCENARIOS.map(({ id }) => id).join(", ")} (default: all)`],
   ["--times <n>", `runs per scenario (1 to ${TIMES_MAX}; default: 1)`],
   ["--json", "print the results as JSON"],
 ]);
@@ -67,7 +67,7 @@ function readWanted(args: readonly string[]): Result<Wanted, string> {
   const at = args.indexOf("--times");
   const times = at < 0 ? 1 : Number(args[at + 1]);
   const ids = args.filter((arg, i) => arg !== "--json" && arg !== "--times" && (at < 0 || i !== at + 1));
-  const unknown = ids.filter((id) => !LIVE_SCENARIOS.some((scenario) => scenario.id === id));
+  const unknown = ids.filter((id) => !SCENARIOS.some((scenario) => scenario.id === id));
   if (unknown.length > 0) return err(`Unknown scenario: ${unknown.join(", ")}.`);
   if (!Number.isInteger(times) || times < 1 || times > TIMES_MAX)
     return err(`Invalid --times ${args[at + 1]}: expected an integer from 1 to ${TIMES_MAX}.`);

@@ -3,6 +3,8 @@ import type { Metadata } from "next";
 import { originsHere } from "@/app/origins";
 import { SharedMoment } from "@/components/replay/sharedMoment";
 import { OriginsProvider } from "@/components/shell/origins";
+import { sandboxExtension } from "@/extras/sandbox/page/extension";
+import { simulatorExtension } from "@/extras/simulator/page/extension";
 import { decoded, momentIdIn } from "@/lib/base/pasted";
 
 export const metadata: Metadata = { title: "A shared moment from Roundtable" };
@@ -11,7 +13,7 @@ export default async function MomentPage({ params }: PageProps<"/m/[id]">) {
   const id = decoded((await params).id);
   return (
     <OriginsProvider value={await originsHere()}>
-      <SharedMoment id={momentIdIn(id) ?? id} />
+      <SharedMoment extensions={[simulatorExtension, sandboxExtension]} id={momentIdIn(id) ?? id} />
     </OriginsProvider>
   );
 }

@@ -2,7 +2,6 @@
 import dynamic from "next/dynamic";
 import { useEffect, useState } from "react";
 import { DamagedLink } from "@/components/room/damagedLink";
-import { TableAddress } from "@/components/room/tableAddress";
 import { OriginsProvider } from "@/components/shell/origins";
 import { Skeleton } from "@/components/ui/skeleton";
 import { identityIn } from "@/lib/base/pasted";
@@ -51,11 +50,9 @@ export function Room({ code, origins }: RoomProps) {
   if (names) return <LastSeat {...names} onAnswered={onAnswered} />;
   if (tab === null) return <Opening />;
   return (
-    <TableAddress>
-      <OriginsProvider value={origins}>
-        <Table tab={tab} />
-      </OriginsProvider>
-    </TableAddress>
+    <OriginsProvider value={origins}>
+      <Table tab={tab} />
+    </OriginsProvider>
   );
 }
 
@@ -94,11 +91,11 @@ function useOpenTab(code: string, isAsked: boolean): Tab | null {
   useAsync(
     async ({ signal, onEnd }) => {
       if (!isAsked || validator === null) return;
-      const [{ openTab }, inQuarter] = await Promise.all([validator, guest]);
+      const [{ openTable }, inQuarter] = await Promise.all([validator, guest]);
       // Gives the browser a pause between running the loaded code and opening, which generates keys.
       await nextTask();
       if (signal.aborted) return;
-      const alone = openTab(window, code);
+      const alone = openTable(window, code);
       const opened = inQuarter?.asGuest(window, alone) ?? alone;
       setTab(opened);
       onEnd(() => opened.close());

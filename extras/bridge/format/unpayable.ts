@@ -11,7 +11,7 @@ export interface L2Request {
   readonly data?: unknown;
 }
 
-export const isWithdrawal = ({ to, data }: L2Request): boolean =>
+const isWithdrawal = ({ to, data }: L2Request): boolean =>
   String(to).toLowerCase() === PASSER && WITHDRAWAL.test(String(data).toLowerCase());
 
 /** The reason as a sentence, or null for any other transaction. */
@@ -23,4 +23,14 @@ export function whyUnpayable(request: L2Request, portal: string | null): string 
   return OWNERLESS.test(target)
     ? `No account on the L1 owns ${target}, so the withdrawal's ether would be lost.`
     : null;
+}
+
+/** The same for the account of a tab, whose node knows the portal. */
+export async function whyRefused(
+  request: L2Request,
+  node: { request(call: { method: string }): Promise<unknown> },
+): Promise<string | null> {
+  if (!isWithdrawal(request)) return null;
+  const { portal } = Object(await node.request({ method: "roundtable_getBridge" }));
+  return whyUnpayable(request, typeof portal === "string" ? portal : null);
 }

@@ -3,19 +3,17 @@ import type { Hex } from "ox/Hex";
 import { randomPrivateKey } from "ox/Secp256k1";
 import { createStore, type StoreApi } from "zustand/vanilla";
 import { PRACTICE_L1 } from "@/extras/bridge/format/view";
+import { lazyAgent } from "@/extras/bridge/host/lazyAgent";
 import { type Call, checkL1, httpCall } from "@/extras/bridge/l1/call";
 import { startRelayer } from "@/extras/bridge/relayer/relayer";
 import type { BridgeOrder } from "@/extras/bridge/scenarios/bridgeSight";
 import * as actions from "@/extras/bridge/user/actions";
 import { quantity, type Request, transact } from "@/extras/bridge/user/sender";
+import type { NodeAccount, NodeExtension } from "@/extras/ethereum/page/node";
 import { etherWords, shortHex } from "@/extras/ethereum/page/selectors/etherWords";
-import type { Keyring } from "@/extras/ethereum/page/wallet/keyring";
 import { refusalWords } from "@/extras/ethereum/page/wallet/payment";
-import type { Requester } from "@/extras/ethereum/page/wallet/responses";
-import type { Wallet } from "@/extras/ethereum/page/wallet/wallet";
 import { present } from "@/lib/base/assert";
 import { createSerialQueue } from "@/lib/base/serialQueue";
-import type { Timers } from "@/lib/page/state/browser/timers";
 import { createReader, type Reading } from "./reading";
 import { trackWithdrawals } from "./withdrawals";
 
@@ -42,18 +40,9 @@ export interface BridgeState {
   readonly relayFault: string | null;
 }
 
-interface BridgeDeps extends Timers {
-  readonly provider: Requester;
-  readonly wallet: Wallet;
+interface BridgeDeps extends NodeAccount {
   readonly l1Url: string;
   readonly l1ChainId: number;
-  readonly keyring: Keyring;
-  /** The numbers of the oldest and the newest block of the tab's node. */
-  readonly firstBlock: () => number;
-  readonly head: () => number | undefined;
-  hasEnded(): boolean;
-  /** A stopped table reports no freeze, so the bridge does. @param endedAt the L2 block of the last output, if it is known */
-  onFrozen(endedAt?: number): void;
 }
 
 const PAUSE_MS = 400;
@@ -61,7 +50,25 @@ const WANTED_MS = 2_000;
 /** The relayer asks the faucet below this balance. An output costs far less. */
 const RELAYER_WEI_MIN = 10n ** 17n;
 
-export function openBridge(deps: BridgeDeps): PageBridge {
+/** Gives a tab's node the agent of its seats, and opens a bridge for each of its accounts. */
+export function extendNode(
+  l1ChainId: number,
+  onOpened: (bridge: PageBridge, account: NodeAccount) => void,
+): NodeExtension {
+  const l1Url = window.location.origin + PRACTICE_L1.path;
+  // The practice L1 never reorganizes. On any other, only the finalized block is safe.
+  const l1 = { url: l1Url, depth: l1ChainId === PRACTICE_L1.chainId ? 0 : null };
+  return {
+    openAgent: (chain) => lazyAgent({ l1 }, chain),
+    openAccount(account) {
+      const bridge = openBridge({ ...account, l1Url, l1ChainId });
+      onOpened(bridge, account);
+      return bridge.close;
+    },
+  };
+}
+
+function openBridge(deps: BridgeDeps): PageBridge {
   const { keyring, after } = deps;
   const isPractice = deps.l1ChainId === PRACTICE_L1.chainId;
   const l1 = l1At(deps.l1Url);

@@ -21,10 +21,13 @@ interface Beat extends Pick<Step, "say" | "act" | "plusMs"> {
   readonly holds: (bridge: Readings, scene: Scene) => boolean;
 }
 
+/** ui/extension.tsx puts the bridge's sight on the stage. */
+const sightIn = (extra: Scene["extra"]) => extra as BridgeSight | undefined;
+
 const readings = (scene: Scene): Readings => ({
-  now: present(scene.bridge, "a bridge"),
-  before: present(scene.bridgeBefore, "a bridge"),
-  first: present(scene.bridgeFirst, "a bridge"),
+  now: present(sightIn(scene.extra), "a bridge"),
+  before: present(sightIn(scene.extraBefore), "a bridge"),
+  first: present(sightIn(scene.extraFirst), "a bridge"),
 });
 
 const stepsOf = (...beats: readonly Beat[]): readonly Step[] =>
@@ -36,7 +39,7 @@ const stepsOf = (...beats: readonly Beat[]): readonly Step[] =>
     ...rest,
   }));
 
-const ordered = (order: BridgeOrder): readonly Act[] => [{ type: "bridge", order }];
+const ordered = (order: BridgeOrder): readonly Act[] => [{ type: "extra", order }];
 const tableOf = ({ view }: Pick<Scene, "view">) => present(view.table, "a table");
 const quorumOf = (scene: Scene): string => `${tableOf(scene).q} of ${countOf(tableOf(scene).n, "seat")}`;
 /** The fewest seats that leave the others below a quorum (P2). */
@@ -59,7 +62,7 @@ const deposit: Scenario = {
   title: "Deposit",
   sees: "Ether is locked on the L1, and arrives once a quorum has reported it.",
   needs: { seats: [1, 64], cast: 0 },
-  obstacle: ({ bridge }) => obstacleOf(bridge, 0n),
+  obstacle: ({ extra }) => obstacleOf(sightIn(extra), 0n),
   steps: stepsOf(
     {
       say: () => "You start with test ether on the L1, from its faucet.",
@@ -96,7 +99,7 @@ const withdraw: Scenario = {
   title: "Withdraw",
   sees: "The committee signs the state, and a Merkle proof unlocks the ether.",
   needs: { seats: [1, 64], cast: 0 },
-  obstacle: ({ bridge }) => obstacleOf(bridge, ETHER),
+  obstacle: ({ extra }) => obstacleOf(sightIn(extra), ETHER),
   steps: stepsOf(
     {
       say: () => "You send 0.5 ETH to the message passer on the L2, which records your withdrawal.",
@@ -146,7 +149,7 @@ const force: Scenario = {
   obstacle: (sight) =>
     sight.cast.length < tableOf(sight).n
       ? "It needs all validators in this page: one honest proposer ends the censorship."
-      : obstacleOf(sight.bridge, ETHER),
+      : obstacleOf(sightIn(sight.extra), ETHER),
   steps: stepsOf(
     {
       say: ({ cast, liars }) =>
@@ -191,9 +194,9 @@ const flee: Scenario = {
   needs: { seats: [1, 64], cast: 1 },
   obstacle(sight) {
     if (sight.cast.length < blocking(sight)) return `It needs ${blocking(sight)} validators in this page.`;
-    if ((sight.bridge?.deadlineSeconds ?? 0) > DEADLINE_SECONDS_MAX)
+    if ((sightIn(sight.extra)?.deadlineSeconds ?? 0) > DEADLINE_SECONDS_MAX)
       return `It needs a deadline of at most ${DEADLINE_SECONDS_MAX} s.`;
-    return obstacleOf(sight.bridge, ETHER);
+    return obstacleOf(sightIn(sight.extra), ETHER);
   },
   steps: stepsOf(
     {

@@ -5,7 +5,7 @@ import { Badge } from "@/components/ui/badge";
 import { Scroller } from "@/components/ui/scroller";
 import { LoadingOrUpdated } from "@/components/ui/updated";
 import type { PageBridge } from "@/extras/bridge/page/pageBridge";
-import { useBridge } from "@/extras/bridge/page/useBridge";
+import { useBridge, usePageBridge } from "@/extras/bridge/page/useBridge";
 import type { EthereumNode } from "@/extras/ethereum/page/node";
 import { etherWords } from "@/extras/ethereum/page/selectors/etherWords";
 import { useEthereum } from "@/extras/ethereum/page/useEthereum";
@@ -21,8 +21,8 @@ import { PortalCard } from "./portalCard";
 import { Stories } from "./stories";
 
 export function BridgeView() {
-  const node = useEthereum();
-  return node?.bridge ? <Loaded node={node} bridge={node.bridge} /> : <LoadingOrUpdated what="the bridge" />;
+  const [node, bridge] = [useEthereum(), usePageBridge()];
+  return node && bridge ? <Loaded node={node} bridge={bridge} /> : <LoadingOrUpdated what="the bridge" />;
 }
 
 function Loaded({ node, bridge }: { readonly node: EthereumNode; readonly bridge: PageBridge }) {

@@ -3,11 +3,12 @@
  * exception the page terminates the worker and starts another (extras/ethereum/page/fullNode.ts).
  */
 
-import { loadGenesis } from "@/extras/bridge/host/genesis";
 import { createMemoryStorage } from "@/extras/ethereum/chain/memoryStorage";
 import { loadOpenings } from "@/extras/ethereum/chain/opening";
+import type { EvmGenesis, LoadedGenesis } from "@/extras/ethereum/chain/types";
 import { Damage } from "@/extras/ethereum/engine/damage";
 import { loadEngine } from "@/extras/ethereum/engine/engine";
+import type { Engine } from "@/extras/ethereum/engine/types";
 import { type Served, serveChain } from "@/extras/ethereum/host/serve";
 import { messageOf } from "@/lib/base/messageOf";
 import type { EthereumFault, FromEthereum, ToEthereum } from "./messages";
@@ -26,7 +27,11 @@ const fail = (cause: EthereumFault["cause"], fault: unknown): void =>
 let cause: EthereumFault["cause"] = "load";
 let served: Served | undefined;
 
-async function open({ genesis, mode, slot: before, history }: ToEthereum & { type: "open" }): Promise<void> {
+/** Adds the rules of a bridge to the genesis of a chain with a Layer 1. */
+type LoadGenesis = (genesis: EvmGenesis, engine: Engine) => Promise<LoadedGenesis>;
+
+async function open(message: ToEthereum & { type: "open" }, loadGenesis: LoadGenesis): Promise<void> {
+  const { genesis, mode, slot: before, history } = message;
   const [engine, newOpening, slot] = await Promise.all([
     loadEngine(),
     loadOpenings(),
@@ -55,16 +60,19 @@ async function open({ genesis, mode, slot: before, history }: ToEthereum & { typ
   });
 }
 
-self.onmessage = ({ data }: MessageEvent<ToEthereum>) => {
-  try {
-    if (data.type === "open") void open(data);
-    else served?.take(data);
-  } catch (fault) {
-    fail(cause, fault);
-  }
-};
+/** The worker's script calls this once. */
+export function runWorker(loadGenesis: LoadGenesis): void {
+  self.onmessage = ({ data }: MessageEvent<ToEthereum>) => {
+    try {
+      if (data.type === "open") void open(data, loadGenesis);
+      else served?.take(data);
+    } catch (fault) {
+      fail(cause, fault);
+    }
+  };
 
-self.addEventListener("unhandledrejection", (event) => {
-  event.preventDefault();
-  fail(cause, event.reason);
-});
+  self.addEventListener("unhandledrejection", (event) => {
+    event.preventDefault();
+    fail(cause, event.reason);
+  });
+}

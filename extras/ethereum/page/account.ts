@@ -4,8 +4,6 @@ import type { Hex } from "ox/Hex";
 import { sign } from "ox/Secp256k1";
 import { toHex } from "ox/Signature";
 import { getSignPayload, serialize } from "ox/TxEnvelopeEip1559";
-import * as z from "zod/mini";
-import { isWithdrawal, whyUnpayable } from "@/extras/bridge/format/unpayable";
 import { createSerialQueue } from "@/lib/base/serialQueue";
 import { PROVIDER_CODES, ProviderError } from "./providerError";
 import { ask, hexField, quantity, quantityField, type Requester } from "./wallet/responses";
@@ -33,13 +31,21 @@ export interface Account {
   signHash(payload: Hex): Hex;
 }
 
+/** Resolves to the reason why the account must not sign a transaction, as a sentence; null if it may. */
+export type WhyRefused = (request: TransactionRequest, node: Requester) => Promise<string | null>;
+
 interface Key {
   readonly address: Hex;
   readonly privateKey: Hex;
 }
 
 /** @param awaitTurn resolves when the node's pending nonce is the right one for the next transaction */
-export function createAccount(node: Requester, key: Key, awaitTurn: (isSealed: boolean) => Promise<void>): Account {
+export function createAccount(
+  node: Requester,
+  key: Key,
+  awaitTurn: (isSealed: boolean) => Promise<void>,
+  whyRefused?: WhyRefused,
+): Account {
   /** One transaction at a time, so that each gets the nonce after the previous one. */
   const inTurn = createSerialQueue();
   return {
@@ -47,16 +53,13 @@ export function createAccount(node: Requester, key: Key, awaitTurn: (isSealed: b
     send: (request, sendSealed) =>
       inTurn(async () => {
         await awaitTurn(sendSealed !== undefined);
+        const refusal = await whyRefused?.(request, node);
+        if (refusal != null) throw new ProviderError(PROVIDER_CODES.refused, refusal);
         return signAndSend(node, key, request, sendSealed);
       }),
     signHash: (payload) => toHex(sign({ payload, privateKey: key.privateKey })),
   };
 }
-
-const portalField = z.pipe(
-  z.nullable(z.object({ portal: z.nullable(z.string()) })),
-  z.transform((view) => view?.portal ?? null),
-);
 
 async function signAndSend(
   node: Requester,
@@ -66,11 +69,6 @@ async function signAndSend(
 ): Promise<Hex> {
   // A tip does not change the order of transactions, so the default is none.
   const { to = null, value = 0n, data = "0x", maxPriorityFeePerGas = 0n } = request;
-  const unpayable = whyUnpayable(
-    request,
-    isWithdrawal(request) ? await ask(node, portalField, "roundtable_getBridge") : null,
-  );
-  if (unpayable !== null) throw new ProviderError(PROVIDER_CODES.refused, unpayable);
   const number = (method: string, ...params: unknown[]) => ask(node, quantityField, method, ...params);
   // With its nonce, a replacement is estimated before the transaction that it replaces.
   const place = request.nonce === undefined ? {} : { nonce: quantity(request.nonce) };

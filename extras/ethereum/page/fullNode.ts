@@ -20,7 +20,7 @@ import { createStoreMemory, type StoreMemories } from "./storeMemory";
 import { LEFT, type Progress } from "./validatorSource";
 import { type EthereumWorker, type RunDeps, startRun, type WorkerRun } from "./workerRun";
 
-export interface FullNodeDeps extends Pick<RunDeps, "session" | "l1">, Timers, StoreMemories {
+export interface FullNodeDeps extends Pick<RunDeps, "session" | "openAgent">, Timers, StoreMemories {
   readonly genesis: EvmGenesis;
   /** The tab's own validator first. */
   validators(): readonly PageValidator[];
@@ -196,7 +196,7 @@ function start(node: Running, mode: StoreMode): void {
       session,
       genesis,
       validators,
-      l1: deps.l1,
+      openAgent: deps.openAgent,
       onOpened(opened) {
         node.slot = opened ?? node.slot;
         if (opened !== null) node.slots.write(session.store.getState(), opened);

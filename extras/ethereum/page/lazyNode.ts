@@ -1,11 +1,11 @@
-/** Loads the Ethereum node when the genesis turns out to have `evm`. Pages of other tables load only this file. */
+/** Loads the Ethereum node when the genesis turns out to have `evm`. Pages of other tables load only this file of the node. */
 import { createStore, type StoreApi } from "zustand/vanilla";
 import type { EvmGenesis } from "@/extras/ethereum/chain/types";
 import { pageTimers } from "@/lib/page/state/browser/timers";
+import type { OpeningTab } from "@/lib/page/state/extension";
 import type { EthereumProvider } from "@/lib/validator/port/ethereum";
 import { NodeError } from "@/lib/validator/session/node";
-import type { Session } from "@/lib/validator/session/session";
-import type { EthereumNode } from "./node";
+import type { EthereumNode, NodeHost } from "./node";
 
 export interface LazyNode {
   readonly store: StoreApi<EthereumNode | null>;
@@ -18,11 +18,8 @@ export interface LazyNode {
 
 const RELOAD_MS = 5_000;
 
-export function watchForEthereum(
-  page: Window & typeof globalThis,
-  session: Session,
-  practice: () => readonly Session[],
-): LazyNode {
+export function watchForEthereum(tab: OpeningTab, host: NodeHost): LazyNode {
+  const { session } = tab;
   const store = createStore<EthereumNode | null>(() => null);
   let isClosed = false;
   /** Ends whatever is running: the wait for the genesis, the pause before another attempt, or the node. */
@@ -30,8 +27,7 @@ export function watchForEthereum(
 
   async function load(genesis: EvmGenesis | null): Promise<EthereumNode | string> {
     if (genesis === null) return "this table has no Ethereum chain";
-    const bridging = genesis.params.l1 && import("@/extras/bridge/page/pageBridge");
-    const modules = await Promise.all([import("./pageNode"), bridging]).catch(() => null);
+    const modules = await Promise.all([import("./pageNode"), host.loadExtension?.(genesis)]).catch(() => null);
     if (isClosed) return "this tab has left the table";
     if (modules === null) {
       stop = pageTimers.after(RELOAD_MS, () => {
@@ -40,7 +36,7 @@ export function watchForEthereum(
       return "the page could not load the Ethereum node, and will try again";
     }
     const publish = (changed: EthereumNode) => store.setState(changed, true);
-    const node = await modules[0].openPageNode(page, session, practice, genesis, modules[1]?.openBridge, publish);
+    const node = await modules[0].openPageNode(tab, host, genesis, modules[1] ?? {}, publish);
     if (isClosed) {
       node.close();
       return "this tab has left the table";

@@ -1,12 +1,14 @@
 /** A tab's full node of the table's Ethereum chain, as components see it. This file has only types. */
 
 import type { StoreApi } from "zustand/vanilla";
-import type { PageBridge } from "@/extras/bridge/page/pageBridge";
+import type { EvmGenesis } from "@/extras/ethereum/chain/types";
 import type { ExecutorStatus } from "@/extras/ethereum/executor/types";
+import type { Agent, AgentChain } from "@/extras/ethereum/host/agent";
 import type { EthereumHead } from "@/extras/ethereum/host/messages";
+import type { ExtraViewId } from "@/lib/page/state/chain/tableAddress";
 import type { EthereumProvider } from "@/lib/validator/port/ethereum";
-import type { AccountChoice } from "./wallet/keyring";
-import type { Wallet } from "./wallet/wallet";
+import type { AccountChoice, Keyring } from "./wallet/keyring";
+import type { Wallet, WalletDeps } from "./wallet/wallet";
 
 type Hex = `0x${string}`;
 
@@ -16,12 +18,38 @@ export interface EthereumNode {
   readonly provider: EthereumProvider;
   /** The page's account, which also signs for `provider`. */
   readonly wallet: Wallet;
-  /** Makes another account the page's. The tab then publishes a node with another `wallet` and `bridge`. */
+  /** Makes another account the page's. The tab then publishes a node with another `wallet`. */
   chooseAccount(choice: AccountChoice): Promise<void>;
-  /** Only on a table that settles on a Layer 1. */
-  readonly bridge?: PageBridge | undefined;
+  /** The view in which the user deposits and escapes. Only on a table that settles on a Layer 1. */
+  readonly bridgeView?: ExtraViewId | undefined;
   /** Executes the chain again from block 1. Resolves to false, and changes nothing, if the validator lacks old blocks. */
   loadHistory(): Promise<boolean>;
+}
+
+/** What the page's entry point gives to the node. */
+export interface NodeHost {
+  /** Starts a worker that calls `runWorker` (browser/worker.ts). */
+  spawn(): Worker;
+  /** Loaded together with the node's code. After a failure, both are loaded again. */
+  loadExtension?(genesis: EvmGenesis): Promise<NodeExtension>;
+}
+
+/** What a bridge adds to a tab's node. */
+export interface NodeExtension extends Pick<WalletDeps, "whyRefused"> {
+  readonly view?: ExtraViewId;
+  /** Starts the agent of the page's seats, for each run of the worker. */
+  readonly openAgent?: ((chain: AgentChain) => Agent) | undefined;
+  /** Called for each account that the page uses. @returns the function that closes what it has opened */
+  openAccount?(account: NodeAccount): () => void;
+}
+
+export interface NodeAccount extends Pick<WalletDeps, "provider" | "firstBlock" | "head" | "after"> {
+  readonly store: StoreApi<EthereumState>;
+  readonly wallet: Wallet;
+  readonly keyring: Keyring;
+  hasEnded(): boolean;
+  /** A stopped table reports no freeze, so the bridge does. @param endedAt the L2 block of the last output, if it is known */
+  onFrozen(endedAt?: number): void;
 }
 
 export interface Signer {

@@ -1,14 +1,13 @@
 /** Connects the Ethereum node to the real page: its worker, its storage, its account, other tabs, and wallet discovery. */
 
-import { PRACTICE_L1 } from "@/extras/bridge/format/view";
 import type { EvmGenesis } from "@/extras/ethereum/chain/types";
 import { watched } from "@/lib/page/state/browser/outdated";
 import { localMemory, sessionMemory } from "@/lib/page/state/browser/storages";
 import { pageTimers } from "@/lib/page/state/browser/timers";
-import type { Session } from "@/lib/validator/session/session";
+import type { OpeningTab } from "@/lib/page/state/extension";
 import { announceProvider } from "./announce";
 import { openFullNode } from "./fullNode";
-import type { EthereumNode } from "./node";
+import type { EthereumNode, NodeExtension, NodeHost } from "./node";
 import { exchangeRoots } from "./peerRoots";
 import { type AccountChoice, type Keyring, openKeyring } from "./wallet/keyring";
 import { createSealer } from "./wallet/sealer";
@@ -17,11 +16,10 @@ import { createWallet } from "./wallet/wallet";
 
 /** @param publish takes the node again whenever the user has chosen another account */
 export async function openPageNode(
-  page: Window & typeof globalThis,
-  session: Session,
-  practice: () => readonly Session[],
+  { page, session, practice }: OpeningTab,
+  host: NodeHost,
   genesis: EvmGenesis,
-  openBridge: typeof import("@/extras/bridge/page/pageBridge").openBridge | undefined,
+  { view, openAgent, whyRefused, ...extension }: NodeExtension,
   publish: (node: EthereumNode) => void,
 ): Promise<EthereumNode & { close(): void }> {
   const { after } = pageTimers;
@@ -32,10 +30,8 @@ export async function openPageNode(
   const firstKeys = await openKeys();
   const validators = () => [session, ...practice()];
   const memories = { memory: sessionMemory(), lasting: localMemory() };
-  // The practice L1 never reorganizes. On any other, only the finalized block is safe.
-  const isPractice = genesis.params.l1?.chainId === PRACTICE_L1.chainId;
-  const l1 = { url: page.location.origin + PRACTICE_L1.path, depth: isPractice ? 0 : null };
-  const node = openFullNode({ session, validators, genesis, l1, spawn, after, ...memories });
+  const spawn = () => watched(host.spawn());
+  const node = openFullNode({ session, validators, genesis, openAgent, spawn, after, ...memories });
   const firstBlock = () => node.store.getState().firstBlock;
   const head = () => node.store.getState().head?.number;
   const sealer = createSealer(session, genesis.networkId, genesis.params.namespace);
@@ -45,15 +41,14 @@ export async function openPageNode(
   const chain = { provider: node.provider, firstBlock, head, hasEnded, after };
 
   function openAccount(keyring: Keyring) {
-    const wallet = createWallet({ ...chain, keyring, sealer, name });
+    const wallet = createWallet({ ...chain, keyring, sealer, name, whyRefused });
     node.setSigner(signerOf(wallet.account, node.store.getState().chainId));
-    const l1ChainId = genesis.params.l1?.chainId ?? 0;
-    const bridge = openBridge?.({ ...chain, onFrozen, l1Url: l1.url, l1ChainId, wallet, keyring });
+    const closeExtension = extension.openAccount?.({ ...chain, store: node.store, onFrozen, wallet, keyring });
     function close(): void {
-      bridge?.close();
+      closeExtension?.();
       keyring.close();
     }
-    return { wallet, bridge, close };
+    return { wallet, close };
   }
   let [account, isClosed] = [openAccount(firstKeys), false];
   async function chooseAccount(choice: AccountChoice): Promise<void> {
@@ -73,7 +68,7 @@ export async function openPageNode(
   const current = () => ({
     ...node,
     wallet: account.wallet,
-    bridge: account.bridge,
+    bridgeView: view,
     chooseAccount,
     close() {
       isClosed = true;
@@ -82,6 +77,3 @@ export async function openPageNode(
   });
   return current();
 }
-
-const spawn = (): Worker =>
-  watched(new Worker(new URL("../browser/worker.ts", import.meta.url), { type: "module", name: "ethereum" }));

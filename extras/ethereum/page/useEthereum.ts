@@ -2,13 +2,18 @@
 /** Hooks through which components reach the tab's Ethereum node. */
 import { useStore } from "zustand";
 import { createStore } from "zustand/vanilla";
-import { useTab, useTabState } from "@/lib/page/state/useTab";
+import type { PageParts } from "@/lib/page/state/extension";
+import { useParts } from "@/lib/page/state/useTab";
 import type { EthereumNode, EthereumState } from "./node";
 
-const NONE = createStore<EthereumNode | null>(() => null);
+/** What ui/extension.tsx shows once the node's code has loaded. */
+export interface EthereumParts extends PageParts {
+  readonly ethereumNode: EthereumNode;
+}
 
-/** Null until the node's code has loaded, and wherever {@link useHasEthereum} is false. */
-export const useEthereum = (): EthereumNode | null => useStore(useTab().ethereum ?? NONE);
+/** Null until the node's code has loaded. Always null without an Ethereum chain, in the sandbox and in replays. */
+export const useEthereum = (): EthereumNode | null =>
+  useParts().find((parts): parts is EthereumParts => "ethereumNode" in parts)?.ethereumNode ?? null;
 
 type Facts = Pick<EthereumState, "status" | "firstBlock" | "hasEnded" | "endedAt" | "settledFrom">;
 const NO_FACTS = createStore<Facts>(() => ({ status: "starting", firstBlock: 0, hasEnded: false }));
@@ -29,19 +34,4 @@ export function useIsAtEnd(): boolean {
 export function useIsUndone(blockNumber: number | undefined): boolean {
   const endedAt = useChainFact("endedAt");
   return endedAt !== undefined && blockNumber !== undefined && blockNumber > endedAt;
-}
-
-/** True on a live table with the parameter `evm`. False in the sandbox and in replays. */
-export function useHasEthereum(): boolean {
-  const hasEvm = useTabState(({ record }) => record?.genesis.params.evm !== undefined);
-  // A tab that rejoins has no record for a moment, but keeps its node.
-  const hasNode = useEthereum() !== null;
-  return useTab().ethereum !== undefined && (hasEvm || hasNode);
-}
-
-/** True on a live table whose Ethereum chain settles on a Layer 1. */
-export function useHasL1(): boolean {
-  const hasL1 = useTabState(({ record }) => record?.genesis.params.evm?.l1 !== undefined);
-  const hasBridge = useEthereum()?.bridge !== undefined;
-  return useHasEthereum() && (hasL1 || hasBridge);
 }

@@ -1,5 +1,4 @@
 /** One run of a tab's Ethereum worker: starts the worker, and connects it to the validator. */
-import { type AgentHost, lazyAgent } from "@/extras/bridge/host/lazyAgent";
 import type { EthereumFault, FromEthereum, ToEthereum } from "@/extras/ethereum/browser/messages";
 import { type ClientDeps, createWorkerClient, type WorkerClient } from "@/extras/ethereum/host/client";
 import type { BlockSource } from "@/extras/ethereum/host/feed";
@@ -7,6 +6,7 @@ import type { Submitted } from "@/extras/ethereum/host/messages";
 import type { TxId } from "@/lib/protocol/chain/ids";
 import { loadProofWriters } from "@/lib/validator/session/api";
 import { NodeError } from "@/lib/validator/session/node";
+import type { NodeExtension } from "./node";
 import type { PageValidators } from "./pageValidators";
 import { type SourceDeps, validatorSource } from "./validatorSource";
 
@@ -20,7 +20,7 @@ export interface EthereumWorker {
 export interface RunDeps
   extends SourceDeps,
     Pick<ClientDeps, "notify" | "onHead" | "onStatus" | "onClosed">,
-    Pick<AgentHost, "l1"> {
+    Pick<NodeExtension, "openAgent"> {
   readonly validators: Pick<PageValidators, "supplier" | "onSupplier">;
   onOpened(slot: number | null): void;
   /** The caller must close the run. */
@@ -33,7 +33,7 @@ export function startRun(worker: EthereumWorker, open: ToEthereum & { type: "ope
   const client = createWorkerClient({
     ...deps,
     source: (wake) => supplierSource(deps, wake),
-    openAgent: (chain) => lazyAgent(deps, chain),
+    openAgent: (chain) => deps.openAgent?.(chain) ?? { wake() {}, close() {} },
     tell: (message) => worker.postMessage(message),
     submit: (txs, withinMs) => submit(deps.session, txs, withinMs),
     refusal: () => refusal(deps.session),

@@ -6,7 +6,7 @@ import { useViewId } from "@/components/shell/address";
 import { Button } from "@/components/ui/button";
 import { cn } from "@/components/ui/cn";
 import { etherWords, SHORT_DIGITS, unitsWords, wholeWords } from "@/extras/ethereum/page/selectors/etherWords";
-import { useChainFact, useHasL1 } from "@/extras/ethereum/page/useEthereum";
+import { useChainFact, useEthereum } from "@/extras/ethereum/page/useEthereum";
 import { SAMPLE_SUPPLY, sampleDeployment } from "@/extras/ethereum/page/wallet/token";
 import { useAction } from "@/extras/ethereum/page/wallet/useWallet";
 import type { Wallet, WalletState } from "@/extras/ethereum/page/wallet/wallet";
@@ -64,7 +64,7 @@ export function AccountCard({ wallet, state: { balance, tokens } }: WalletProps)
 
 function Actions({ wallet, balance }: { readonly wallet: Wallet; readonly balance: bigint | null }) {
   const hasFaucet = useTabState((tab) => paramsIn(tab)?.evm?.faucet === true);
-  const [hasL1, hasEnded] = [useHasL1(), useChainFact("hasEnded")];
+  const [bridgeView, hasEnded] = [useEthereum()?.bridgeView, useChainFact("hasEnded")];
   const [, go] = useViewId();
   const [funding, deploying] = [useAction(), useAction()];
   const [granted, setGranted] = useState<bigint | null>(null);
@@ -89,8 +89,8 @@ function Actions({ wallet, balance }: { readonly wallet: Wallet; readonly balanc
             <Droplet /> Get funds
           </Button>
         )}
-        {hasL1 && !hasEnded && (
-          <Button variant={balance === 0n ? "primary" : "secondary"} onClick={() => go("bridge")}>
+        {bridgeView && !hasEnded && (
+          <Button variant={balance === 0n ? "primary" : "secondary"} onClick={() => go(bridgeView)}>
             <ArrowLeftRight /> Deposit from the Layer 1
           </Button>
         )}
@@ -102,7 +102,7 @@ function Actions({ wallet, balance }: { readonly wallet: Wallet; readonly balanc
         {funding.isRunning && "Waiting for the table to order the request …"}
         {granted !== null && `The faucet has paid ${etherWords(granted)}.`}
         {!hasFaucet &&
-          !hasL1 &&
+          !bridgeView &&
           balance === 0n &&
           "This chain has no faucet. Send ether to this address from a funded account."}
       </p>

@@ -47,7 +47,7 @@ const ALARM = "mt-3 rounded-md border border-fail/40 bg-fail/8 p-3 text-sm";
 export function NodeLine({ node }: { readonly node: EthereumNode }) {
   const table = useTabState(({ view }) => view.table);
   const [, go] = useViewId();
-  return <StateLine {...useNodeState(node)} table={table} onEscape={() => go("bridge")} />;
+  return <StateLine {...useNodeState(node)} table={table} onEscape={() => node.bridgeView && go(node.bridgeView)} />;
 }
 
 interface LineProps extends EthereumState {

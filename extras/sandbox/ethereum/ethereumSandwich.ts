@@ -72,6 +72,7 @@ export const ethereumSandwich: Scenario = {
   id: "ethereum-sandwich",
   title: "Sandwich attack on the Ethereum chain",
   sees: "The same attack on a real pool contract. The proposer has your sealed swap skipped, reads it, and replays it in a sandwich. The chain refuses the replay.",
+  follows: "sandwich",
   needs: { seats: [4, 16], cast: 2, liars: 1, delegation: "fair", sealing: true, pool: true },
   steps: [
     {

@@ -1,5 +1,6 @@
 /** The page's state for a sandbox. It has the interface of a live table, so that every view can display both. */
 
+import { ADDED_SCENARIOS, SANDBOX_SCENARIOS } from "@/extras/sandbox/scenarios";
 import { lacksGpu } from "@/lib/page/state/browser/gpu";
 import { watched } from "@/lib/page/state/browser/outdated";
 import { createDisplayedView } from "@/lib/page/state/display/displayedView";
@@ -14,7 +15,6 @@ import { performOnMarket } from "@/lib/page/state/lab/marketActs";
 import { NO_PRACTICE } from "@/lib/page/state/lab/practice";
 import type { Tab } from "@/lib/page/state/tab";
 import { createSubmissions, submitted } from "@/lib/page/state/transactions/submissions";
-import { LISTED_SCENARIOS } from "@/lib/scenarios/groups";
 import { isPaying } from "@/lib/validator/port/sandbox";
 import type { Opened } from "@/lib/validator/port/sandboxLink";
 import { createApi } from "@/lib/validator/session/api";
@@ -96,6 +96,8 @@ export function openSandboxTab(page: Window & typeof globalThis, moment: Opened)
     lab,
     isSandbox: true,
     checkSimulated: sandbox.check,
+    simulation: { isStopped: () => sandbox.store.getState().standing?.speed === 0, startOver: sandbox.startOver },
+    extensions: [{ scenarios: async () => ADDED_SCENARIOS }],
     sandbox,
     submit: (text) => submitted(submissions, text, sandbox.nowMs, () => submitAnew(sandbox, seat(), text)),
     close() {
@@ -154,7 +156,7 @@ function createSandboxFaults(sandbox: Sandbox): Faults {
 
 function createSandboxStage(sandbox: Sandbox, session: Session): Stage {
   return {
-    scenarios: LISTED_SCENARIOS,
+    scenarios: SANDBOX_SCENARIOS,
     unfit: () => (sandbox.store.getState().standing?.view.halt ? "The table has halted. Press Start over." : null),
     rouse: () => void sandbox.perform({ type: "rouse" }),
     sight() {
@@ -176,7 +178,7 @@ function createSandboxStage(sandbox: Sandbox, session: Session): Stage {
         return { seat: act.seat, id: txId, duplicate };
       }
       if (act.type === "swap" || act.type === "readSwaps") return performOnMarket(session, act);
-      if (act.type === "bridge") throw new Error("a sandbox has no Layer 1");
+      if (act.type === "extra") throw new Error("a sandbox has no Layer 1");
       await sandbox.perform(act);
       return null;
     },

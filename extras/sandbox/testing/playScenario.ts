@@ -117,7 +117,7 @@ function sightOf(sandbox: Sandbox): Sight {
 }
 
 export function carryOut(sandbox: Sandbox, play: Play, act: Act): Play {
-  if (act.type === "bridge") throw new Error("a sandbox has no Layer 1");
+  if (act.type === "extra") throw new Error("a sandbox has no Layer 1");
   if (act.type === "readSwaps") return readSwaps(sandbox, play, act);
   if (act.type === "submit" || act.type === "buy") return submit(sandbox, play, act);
   if (act.type === "swap") {

@@ -8,7 +8,7 @@ import { CopyButton } from "@/components/ui/copyButton";
 import { Tooltip } from "@/components/ui/tooltip";
 import type { Sandbox } from "@/extras/sandbox/page/sandboxClient";
 import { formatPosition, stepPosition } from "@/lib/page/state/history/position";
-import { useLiveView, useSandboxState, useTab } from "@/lib/page/state/useTab";
+import { useLiveView, useTab } from "@/lib/page/state/useTab";
 import { seatName } from "@/lib/trace/selectors/rounds";
 import { SETTINGS, type Standing } from "@/lib/validator/port/sandbox";
 import { formatInstant, whyNoLink } from "@/lib/validator/port/sandboxLink";
@@ -16,6 +16,7 @@ import { EmbedButton } from "./embedButton";
 import { NetworkMenu } from "./networkMenu";
 import { Rewind } from "./rewind";
 import { SettingsMenu } from "./settingsMenu";
+import { useSandboxState } from "./useSandbox";
 
 export interface ClockBarProps {
   readonly sandbox: Sandbox;

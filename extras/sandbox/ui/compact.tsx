@@ -17,8 +17,9 @@ import { loadToasts } from "@/components/ui/toaster";
 import type { Sandbox } from "@/extras/sandbox/page/sandboxClient";
 import { useWalk } from "@/lib/page/state/history/useWalk";
 import { isEdgeCase } from "@/lib/page/state/lab/edgeCases";
-import { useLab, useSandboxState, useTab, useView } from "@/lib/page/state/useTab";
+import { useLab, useTab, useView } from "@/lib/page/state/useTab";
 import { Problems, RunButton } from "./clockBar";
+import { useSandboxState } from "./useSandbox";
 
 export function Compact({ sandbox }: { readonly sandbox: Sandbox }) {
   const hasTable = useView(({ table }) => table !== null);

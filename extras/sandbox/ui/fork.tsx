@@ -7,11 +7,11 @@ import { useMemo } from "react";
 import { Ring } from "@/components/live/ring";
 import { Button } from "@/components/ui/button";
 import type { Sandbox } from "@/extras/sandbox/page/sandboxClient";
-import { TabProvider, useSandboxState } from "@/lib/page/state/useTab";
+import { TabProvider } from "@/lib/page/state/useTab";
 import { isFailure } from "@/lib/trace/selectors/rounds";
 import type { Standing } from "@/lib/validator/port/sandbox";
 import { Drive, Steps } from "./clockBar";
-import { useSandbox } from "./useSandbox";
+import { useSandbox, useSandboxState } from "./useSandbox";
 
 export interface ForkProps {
   readonly from: Standing;

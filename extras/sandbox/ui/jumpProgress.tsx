@@ -2,7 +2,7 @@
 /** Shows how far a sandbox is on its way to a distant event, and lets the user stop it. */
 import { Button } from "@/components/ui/button";
 import type { Sandbox } from "@/extras/sandbox/page/sandboxClient";
-import { useSandboxState } from "@/lib/page/state/useTab";
+import { useSandboxState } from "./useSandbox";
 
 export function JumpProgress({ sandbox }: { readonly sandbox: Sandbox }) {
   const progress = useSandboxState(sandbox, ({ standing }) =>

@@ -8,8 +8,8 @@ import { Button } from "@/components/ui/button";
 import { Popover } from "@/components/ui/popover";
 import { Slider } from "@/components/ui/slider";
 import type { Sandbox } from "@/extras/sandbox/page/sandboxClient";
-import { useSandboxState } from "@/lib/page/state/useTab";
 import { LOSS_PERCENT_MAX, type Network, SETTINGS } from "@/lib/validator/port/sandbox";
+import { useSandboxState } from "./useSandbox";
 
 /** Longer than the way round the earth. */
 const SLIDER_MS_MAX = 1_000;

@@ -4,7 +4,7 @@ import { useCallback, useEffect, useRef } from "react";
 import { Button } from "@/components/ui/button";
 import type { Sandbox, SandboxState } from "@/extras/sandbox/page/sandboxClient";
 import { numberIn } from "@/lib/base/pasted";
-import { useSandboxState } from "@/lib/page/state/useTab";
+import { useSandboxState } from "./useSandbox";
 
 export interface RewindProps {
   readonly sandbox: Sandbox;

@@ -1,11 +1,14 @@
 "use client";
 /** Opens a sandbox at a moment, and starts a scenario if one is named. */
 import { useState } from "react";
+import { useStore } from "zustand";
 import { REDUCED_MOTION } from "@/components/motion/useMotionLevel";
+import type { Sandbox, SandboxState } from "@/extras/sandbox/page/sandboxClient";
 import type { SandboxTab } from "@/extras/sandbox/page/sandboxTab";
+import { SANDBOX_SCENARIOS } from "@/extras/sandbox/scenarios";
 import { onceShown, watchSight } from "@/lib/page/state/browser/visibility";
 import { useAsync } from "@/lib/page/state/useAsync";
-import { listedOf } from "@/lib/scenarios/groups";
+import { useShared } from "@/lib/page/state/useTab";
 import type { Standing } from "@/lib/validator/port/sandbox";
 import type { Opened } from "@/lib/validator/port/sandboxLink";
 
@@ -39,7 +42,7 @@ export function useSandbox(moment: Opening | null, run: string | null, isCompact
       stops.push(watchSight(document.documentElement, sandbox.see), opened.lab.follow(sandbox));
       if (moment.original !== undefined) sandbox.align(moment.original);
       const isStill = isCompact && window.matchMedia(REDUCED_MOTION).matches;
-      const hasScenario = listedOf(run ?? "") !== undefined;
+      const hasScenario = isListed(run);
       const start = (): void => {
         const isUntouched = (sandbox.store.getState().standing?.instant.events ?? 0) <= moment.instant.events;
         if (!isStill && isUntouched) sandbox.run(1);
@@ -57,13 +60,19 @@ export function useSandbox(moment: Opening | null, run: string | null, isCompact
   return tab;
 }
 
+/** The state of a sandbox. */
+export const useSandboxState = <T>(sandbox: Sandbox, selector: (state: SandboxState) => T): T =>
+  useStore(sandbox.store, useShared(selector));
+
 /** Final blocks before the scenario starts. */
 const BLOCKS_BEFORE_START = 2;
+
+const isListed = (id: string | null): boolean => SANDBOX_SCENARIOS.some((scenario) => scenario.id === id);
 
 /** For an unknown scenario the Lab view explains why it cannot run. */
 function beginPlay({ sandbox, lab }: SandboxTab, id: string | null): void {
   if (id === null) return;
-  if (listedOf(id) === undefined) return void lab.run(id);
+  if (!isListed(id)) return void lab.run(id);
   const stop = sandbox.store.subscribe(({ standing }) => {
     if (standing?.goal !== null || standing.view.tip.height < BLOCKS_BEFORE_START) return;
     stop();

@@ -4,10 +4,7 @@
  */
 
 import type { StoreApi } from "zustand/vanilla";
-import { openDevnet } from "@/extras/devnet/page/devnet";
-import { takeSecret } from "@/extras/devnet/page/secret";
-import { watchForEthereum } from "@/extras/ethereum/page/lazyNode";
-import type { EthereumNode } from "@/extras/ethereum/page/node";
+import { createStore } from "zustand/vanilla";
 import type { Result } from "@/lib/base/result";
 import type { PoolMeter } from "@/lib/page/selectors/poolMeter";
 import { replaceAddress } from "@/lib/page/state/browser/address";
@@ -65,6 +62,7 @@ import { rememberedSeat } from "@/lib/validator/session/seatMemory";
 import type { Session } from "@/lib/validator/session/session";
 import type { TabState, UserError } from "@/lib/validator/session/state";
 import type { TabStore } from "@/lib/validator/session/store";
+import type { OpeningTab, PageExtension, PageParts } from "./extension";
 
 /** An opened recording. */
 export interface Replay {
@@ -105,15 +103,21 @@ export interface Tab {
   readonly checkSimulated?: (block: BlockDetail) => Promise<Checked>;
   /** Set if a recording is displayed instead of a table. */
   readonly replay?: Replay;
-  /** The tab's Ethereum node, or null while it has none. Absent in a sandbox and in a replay. */
-  readonly ethereum?: StoreApi<EthereumNode | null>;
+  /** Set in a sandbox. `isStopped` is true while its clock stands still. */
+  readonly simulation?: { isStopped(): boolean; startOver(): void };
+  readonly extensions: readonly PageExtension[];
+  /** What the extensions add to the page at present. Absent in a sandbox and in a replay. */
+  readonly parts?: StoreApi<readonly PageParts[]>;
   /** Submits a text as a transaction. A random salt makes equal texts different transactions (P19). */
   submit(text: string): Promise<Result<Accepted, UserError>>;
   close(): void;
 }
 
-export function openTab(page: Window & typeof globalThis, roomCode: string): Tab & { readonly payments: Payments } {
-  const secret = takeSecret(page, sessionMemory(), roomCode);
+export function openTab(
+  page: Window & typeof globalThis,
+  roomCode: string,
+  extensions: readonly PageExtension[],
+): Tab & { readonly payments: Payments } {
   const { watch, another, keyStart } = wishesOf(page, roomCode);
   const name = another ? friendlyName(Math.random) : ownName(localMemory(), Math.random);
   const session = openSession(page, roomCode, { name, watch, another, keyStart, practice: false });
@@ -132,18 +136,14 @@ export function openTab(page: Window & typeof globalThis, roomCode: string): Tab
   );
   const load = createLoad({ submit: submitTo(session), ...loadClock(page) });
   const payments = createPayments(session.store, submitTo(session, noSalt), clock, quarterHost()?.paysAfter);
-  const devnet = secret === null ? null : openDevnet({ ...clock, fetch: page.fetch.bind(page) }, session, secret);
   const starter = starterOf(roomCode);
-  const ethereum = watchForEthereum(page, session, practice.sessions);
-  const {
-    pageFaults,
-    close: closeControls,
-    ...controls
-  } = openControls(page, session, practice, devnet, ethereum.store);
+  const { opened, parts } = openExtensions(extensions, { page, session, practice: practice.sessions });
+  const { pageFaults, close: closeControls, ...controls } = openControls(page, session, practice, opened);
+  const ethereum = opened.find((it) => it.ethereum !== undefined)?.ethereum;
   const exportTrace = () => traceTextOf({ ...timeTravel, session, roomCode, displayed });
-  page.roundtable = { ...createApi(session, pageFaults, ethereum.provider, ethereum.hasEnded), exportTrace };
+  page.roundtable = { ...createApi(session, pageFaults, ethereum?.provider, ethereum?.hasEnded), exportTrace };
   const stops = [
-    ethereum.close,
+    ...opened.map(({ close }) => close),
     holdFailures(controls.lab, timeTravel.walk),
     closeControls,
     answerScans(session),
@@ -175,14 +175,14 @@ export function openTab(page: Window & typeof globalThis, roomCode: string): Tab
     practice,
     ...controls,
     isSandbox: false,
-    ethereum: ethereum.store,
+    extensions,
+    parts,
     load,
     payments,
     meter: timeTravel.meter,
     submit: (text) => sendText({ session, submissions }, text),
     close() {
       controls.lab.clear();
-      devnet?.close();
       practice.close();
       load.stop();
       payments.set(false);
@@ -192,6 +192,12 @@ export function openTab(page: Window & typeof globalThis, roomCode: string): Tab
       session.leave();
     },
   };
+}
+
+function openExtensions(extensions: readonly PageExtension[], tab: Omit<OpeningTab, "show">) {
+  const parts = createStore<readonly PageParts[]>(() => extensions.map(() => ({})));
+  const showAt = (at: number) => (shown: PageParts) => parts.setState((all) => all.with(at, shown), true);
+  return { parts, opened: extensions.flatMap((it, at) => it.open?.({ ...tab, show: showAt(at) }) ?? []) };
 }
 
 /** Watches for browser and device conditions that affect the tab. Returns a stop function for each watcher. */

@@ -15,7 +15,7 @@ import {
   useSyncExternalStore,
 } from "react";
 import { useStore } from "zustand";
-import type { Sandbox, SandboxState } from "@/extras/sandbox/page/sandboxClient";
+import { createStore } from "zustand/vanilla";
 import { present } from "@/lib/base/assert";
 import { untilUpdateMs } from "@/lib/page/selectors/renderInterval";
 import { pageTimers } from "@/lib/page/state/browser/timers";
@@ -34,6 +34,7 @@ import { type SeatSummary, seatSummaries } from "@/lib/trace/selectors/seatSumma
 import type { TraceEvent } from "@/lib/trace/trace";
 import type { View } from "@/lib/trace/view";
 import type { TabState } from "@/lib/validator/session/state";
+import type { PageParts } from "./extension";
 import type { Replay, Tab } from "./tab";
 
 const Context = createContext<Tab | null>(null);
@@ -68,7 +69,7 @@ export const useDisplayed = <T>(selector: (displayed: DisplayedState) => T): T =
  * A selector whose result keeps its identity while it is equal. React may call it several times for one state; each
  * state is read once.
  */
-function useShared<S, T>(selector: (state: S) => T): (state: S) => T {
+export function useShared<S, T>(selector: (state: S) => T): (state: S) => T {
   const last = useRef<{ readonly value: T } | null>(null);
   let read: { readonly state: S; readonly value: T } | null = null;
   return (state) => {
@@ -123,9 +124,10 @@ export function useActiveSession(): number {
   return useSyncExternalStore(log.subscribe, log.session, firstSession);
 }
 
-/** The state of a sandbox. */
-export const useSandboxState = <T>(sandbox: Sandbox, selector: (state: SandboxState) => T): T =>
-  useStore(sandbox.store, useShared(selector));
+const NO_PARTS = createStore<readonly PageParts[]>(() => []);
+
+/** What the extensions add to the page at present: one entry for each extension. */
+export const useParts = (): readonly PageParts[] => useStore(useTab().parts ?? NO_PARTS);
 
 /** The state of the lab. */
 export const useLab = <T>(selector: (state: LabState) => T): T => useStore(useTab().lab.store, useShared(selector));

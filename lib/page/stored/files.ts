@@ -1,7 +1,7 @@
-/** The journals and Ethereum chains in the browser's private file system. */
+/** The journals, and the chains of extensions, in the browser's private file system. */
 
-import { networkOfStore } from "@/extras/ethereum/browser/messages";
 import type { Bytes } from "@/lib/base/bytes";
+import type { StoredItems } from "@/lib/page/state/extension";
 import { JOURNAL_FOLDER, seatOfFile } from "@/lib/validator/storage/journal/browserFiles";
 import { readSeatName, type SeatName } from "@/lib/validator/storage/seats";
 
@@ -11,12 +11,12 @@ export interface StoredFile {
 }
 
 /** Empty where the browser has no such file system, as on plain http. */
-export async function listFiles() {
+export async function listFiles(extras: readonly StoredItems[]) {
   const journals: (StoredFile & { readonly seat: SeatName })[] = [];
   const chains: (StoredFile & { readonly networkId: string })[] = [];
   const root = await navigator.storage?.getDirectory?.().catch(() => undefined);
   for (const file of await filesIn(root)) {
-    const networkId = networkOfStore(file.entry.name);
+    const networkId = extras.map((it) => it.networkOfFile(file.entry.name)).find((id) => id !== undefined);
     if (networkId !== undefined) chains.push({ ...file, networkId });
   }
   for (const file of await filesIn(await root?.getDirectoryHandle(JOURNAL_FOLDER).catch(() => undefined))) {

@@ -1,6 +1,7 @@
 /** Deletes all that this browser stores of one table, after a question. No other code deletes a seat or an account. */
 import { messageOf } from "@/lib/base/messageOf";
 import { localMemory } from "@/lib/page/state/browser/storages";
+import type { StoredItems } from "@/lib/page/state/extension";
 import { forgetTable } from "@/lib/page/state/joining/recentTables";
 import { seatQuery } from "@/lib/page/state/joining/seatAddress";
 import { forgetStarter } from "@/lib/page/state/joining/starter";
@@ -19,9 +20,9 @@ export interface Question {
 }
 
 /** Null if the table is gone. */
-export async function questionAbout(id: string): Promise<Question | null> {
-  const table = await find(id);
-  return table === undefined ? null : { losses: lossesOf(table, localMemory()), obstacle: null };
+export async function questionAbout(id: string, extras: readonly StoredItems[]): Promise<Question | null> {
+  const table = await find(id, extras);
+  return table === undefined ? null : { losses: lossesOf(table, localMemory(), extras), obstacle: null };
 }
 
 /** The workers of a page that has just closed can live for two more seconds. */
@@ -30,19 +31,25 @@ const RUNNING = "Nothing was deleted, because this table is open in another tab 
 const CHANGED = "Nothing was deleted, because this list has just changed. Check it again.";
 
 /** @param answered the question to which the user has agreed @returns null if the table is gone, or else the next question */
-export const forget = (id: string, answered: Question): Promise<Question | null> => forgetHolding([], id, answered);
+export const forget = (id: string, answered: Question, extras: readonly StoredItems[]): Promise<Question | null> =>
+  forgetHolding([], id, answered, extras);
 
 /** Reads the inventory again after each wait for locks, because a tab may have opened the table or stored a key meanwhile. */
-async function forgetHolding(held: readonly string[], id: string, answered: Question): Promise<Question | null> {
-  const table = await find(id);
+async function forgetHolding(
+  held: readonly string[],
+  id: string,
+  answered: Question,
+  extras: readonly StoredItems[],
+): Promise<Question | null> {
+  const table = await find(id, extras);
   if (table === undefined) return null;
-  const losses = lossesOf(table, localMemory());
+  const losses = lossesOf(table, localMemory(), extras);
   const wanted = locksOf(table).filter((name) => !held.includes(name));
   const { hold } = browserSeats(navigator.locks, undefined);
   const releases = await Promise.all(wanted.map((name) => hold(name, CLOSING_MS)));
   try {
     if (releases.includes(null)) return { losses, obstacle: RUNNING };
-    if (wanted.length > 0) return await forgetHolding([...held, ...wanted], id, answered);
+    if (wanted.length > 0) return await forgetHolding([...held, ...wanted], id, answered, extras);
     if (losses.some((loss) => !answered.losses.includes(loss))) return { losses, obstacle: CHANGED };
     await erase(table);
     return null;
@@ -60,7 +67,8 @@ const locksOf = ({ seats, chains, items }: StoredTable): readonly string[] => [
   ...items,
 ];
 
-const find = async (id: string) => (await storedTables()).find((table) => table.id === id);
+const find = async (id: string, extras: readonly StoredItems[]) =>
+  (await storedTables(extras)).find((table) => table.id === id);
 
 /** The tab may close after any step. The inventory then still finds the rest, and what names the table goes last. */
 async function erase({ code, ownsCode, seats, journals, chains, items }: StoredTable): Promise<void> {

@@ -3,9 +3,9 @@
  * on that list is found by its databases, files and items.
  */
 
-import { contractPrefix, itemsWith, keyPrefix, seatStorePrefix } from "@/extras/ethereum/page/storedKeys";
 import { sleep } from "@/lib/base/sleep";
-import { localMemory } from "@/lib/page/state/browser/storages";
+import { itemsWith, localMemory } from "@/lib/page/state/browser/storages";
+import type { StoredItems } from "@/lib/page/state/extension";
 import { type RecentTable, recentTables } from "@/lib/page/state/joining/recentTables";
 import { PRACTICE_PREFIX } from "@/lib/page/state/lab/practiceMemory";
 import { listSeats, type SeatName } from "@/lib/validator/storage/seats";
@@ -15,7 +15,7 @@ import { contentsOf, listFiles, type StoredFile } from "./files";
 export interface StoredTable extends Omit<RecentTable, "code"> {
   /** Never passes to another table with the same room code, because an open question refers to it. */
   readonly id: string;
-  /** Null if only Ethereum data is left, which is stored by network ID. */
+  /** Null if only the data of an extension is left, which is stored by network ID. */
   readonly code: string | null;
   /** False for an earlier table whose room code a later table has. What is stored by code alone belongs to the later one. */
   readonly ownsCode: boolean;
@@ -30,8 +30,8 @@ export interface StoredTable extends Omit<RecentTable, "code"> {
 const SURVEY_MS = 5_000;
 
 /** Newest first. `seenAtMs` is 0 if no time is known. */
-export async function storedTables(): Promise<readonly StoredTable[]> {
-  const { journals, chains } = await listFiles();
+export async function storedTables(extras: readonly StoredItems[]): Promise<readonly StoredTable[]> {
+  const { journals, chains } = await listFiles(extras);
   const seats = await surveySeats(journals);
   const tables: StoredTable[] = [];
 
@@ -62,9 +62,9 @@ export async function storedTables(): Promise<readonly StoredTable[]> {
   for (const file of chains) tableOf({ networkId: file.networkId }).chains.push(file);
   for (const item of itemsWith(localMemory(), "roundtable/").toSorted()) {
     const [, , owner = "", key = ""] = item.split("/");
+    const networkId = extras.map((it) => it.networkOfItem(item)).find((id) => id !== undefined);
     if (item.startsWith(PRACTICE_PREFIX)) tableOfSeat(owner, key).items.push(item);
-    else if ([keyPrefix, contractPrefix, seatStorePrefix].some((prefix) => item.startsWith(prefix(owner))))
-      tableOf({ networkId: owner }).items.push(item);
+    else if (networkId !== undefined) tableOf({ networkId }).items.push(item);
   }
   return tables.toSorted((a, b) => b.seenAtMs - a.seenAtMs);
 }

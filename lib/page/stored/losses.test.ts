@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { storedItems } from "@/extras/ethereum/page/storedKeys";
 import type { PublicKey } from "@/lib/protocol/chain/ids";
 import { lossesOf } from "./losses";
 
@@ -19,7 +20,7 @@ test.each([
   ['{"balance":"much"}', "Its balance is unknown."],
   ["{damaged", "Its balance is unknown."],
 ])("the question names the account that is stored as %s", (item, funds) => {
-  expect(lossesOf(TABLE, { getItem: () => item })).toEqual([
+  expect(lossesOf(TABLE, { getItem: () => item }, [storedItems])).toEqual([
     `The Ethereum account 0xAda will be lost, with any ether that it has. ${funds}`,
   ]);
 });
@@ -33,12 +34,12 @@ test.each([
   ["practice", "nothing", []],
 ] as const)("the question about a key that was made for a %s and holds %s", (purpose, holds, losses) => {
   const seat = { ...KEY, purpose, holds };
-  expect(lossesOf({ ...TABLE, seats: [seat], items: [] }, null)).toEqual(losses);
+  expect(lossesOf({ ...TABLE, seats: [seat], items: [] }, null, [])).toEqual(losses);
 });
 
 test("before the table starts, a key in its lobby counts as a validator", () => {
   const seats = [{ ...KEY, purpose: "seat", holds: "lobby" } as const];
-  expect(lossesOf({ networkId: null, seats, items: [] }, null)).toEqual([
+  expect(lossesOf({ networkId: null, seats, items: [] }, null, [])).toEqual([
     "1 validator will be deleted, and can never vote again.",
   ]);
 });

@@ -6,7 +6,11 @@ import { redirect } from "next/navigation";
 import { originsHere } from "@/app/origins";
 import { Room } from "@/app/r/[code]/room";
 import { NoSuchPage } from "@/components/landing/noSuchPage";
+import { explorerPaths } from "@/extras/ethereum/page/explorer/explorerPage";
 import { addressOfPath } from "@/lib/page/state/joining/roomCode";
+
+/** The `paths` of the extensions in ../joining.ts. */
+const PATHS = [explorerPaths];
 
 interface Props {
   readonly params: Promise<{ readonly code: string; readonly place?: readonly string[] }>;
@@ -17,11 +21,11 @@ export default async function RoomPage({ params, searchParams }: Props) {
   const { code, place = [] } = await params;
   const parts = [code, ...place];
   const query = queryOf(await searchParams);
-  const address = addressOfPath(parts, query);
+  const address = addressOfPath(parts, query, PATHS);
   // Not by `notFound`: Next renders that without the layout, and so without the nonce that lets scripts load.
   if (address === null) return <NoSuchPage />;
   // A code may be typed in several spellings; they are redirected to one address.
-  if (addressOfPath(parts) !== `/r/${parts.join("/")}`) redirect(address);
+  if (addressOfPath(parts, "", PATHS) !== `/r/${parts.join("/")}`) redirect(address);
   return <Room code={code} origins={await originsHere()} />;
 }
 

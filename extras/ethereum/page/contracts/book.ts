@@ -5,10 +5,11 @@
 import type { Hex } from "ox/Hex";
 import * as z from "zod/mini";
 import { safeLine } from "@/extras/ethereum/page/explorer/decode";
-import { contractPrefix, itemsWith } from "@/extras/ethereum/page/storedKeys";
+import { contractPrefix } from "@/extras/ethereum/page/storedKeys";
 import { addressField, wordField } from "@/extras/ethereum/page/wallet/responses";
 import { createListeners } from "@/lib/base/listeners";
 import { sayMistake } from "@/lib/network/signaling/isolate";
+import { itemsWith } from "@/lib/page/state/browser/storages";
 import { type Abi, type Item, parseAbi } from "./abi";
 import { NAME_CHARS_MAX } from "./artifact";
 

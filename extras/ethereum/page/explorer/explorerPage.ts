@@ -3,6 +3,7 @@
  * this module to read its URL; the rest of the explorer is loaded only on tables with an Ethereum chain.
  */
 import { hexIn, numberIn } from "@/lib/base/pasted";
+import type { ExtraViewId, ViewPaths } from "@/lib/page/state/chain/tableAddress";
 
 type Hex = `0x${string}`;
 
@@ -15,10 +16,24 @@ export type ExplorerPage =
 
 export const NEWEST_BLOCKS: ExplorerPage = { type: "blocks", from: null };
 
+export const ETHEREUM_VIEW = "ethereum" as ExtraViewId;
+
+export const explorerPaths: ViewPaths = {
+  view: ETHEREUM_VIEW,
+  canonical(path) {
+    const page = parseExplorerPage(path);
+    return page && formatExplorerPage(page);
+  },
+};
+
 export function formatExplorerPage(page: ExplorerPage): string {
   if (page.type !== "blocks") return `eth/${page.type}/${String(page.id).toLowerCase()}`;
   return page.from === null ? "eth/blocks" : `eth/blocks/${page.from}`;
 }
+
+/** The query parameter `page`. The explorer's first page needs none. */
+export const pageParameter = (page: ExplorerPage): string | null =>
+  page.type === "blocks" && page.from === null ? null : formatExplorerPage(page);
 
 /** Null if the path names no page. The user may have typed it. */
 export function parseExplorerPage(path: string): ExplorerPage | null {

@@ -8,7 +8,6 @@ import { type ExplorerPage, parseExplorerPage, wholeHexIn } from "./explorerPage
 import { ask, headOf, type Provider } from "./rpc";
 
 export interface EthereumFind {
-  readonly type: "ethereum";
   readonly page: ExplorerPage;
   readonly line: string;
 }
@@ -20,7 +19,7 @@ const LABEL = /^\W*(?:(?:ethereum|transaction|tx|block|hash|address|account|cont
 export async function findInEthereum(provider: Provider, text: string, code: string): Promise<EthereumFind | null> {
   const link = /\/r\//i.test(text) ? tableLinkIn(text) : null;
   const page = link?.code === code ? parseExplorerPage(link.place ?? "") : await pageFor(provider, text);
-  return page && { type: "ethereum", page, line: lineFor(page) };
+  return page && { page, line: lineFor(page) };
 }
 
 async function pageFor(provider: Provider, text: string): Promise<ExplorerPage | null> {

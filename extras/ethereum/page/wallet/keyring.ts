@@ -7,7 +7,8 @@ import { checksum, fromPublicKey } from "ox/Address";
 import type { Hex } from "ox/Hex";
 import { getPublicKey, randomPrivateKey } from "ox/Secp256k1";
 import * as z from "zod/mini";
-import { itemsWith, keyPrefix, type LockRequests } from "@/extras/ethereum/page/storedKeys";
+import { keyPrefix, type LockRequests } from "@/extras/ethereum/page/storedKeys";
+import { itemsWith } from "@/lib/page/state/browser/storages";
 import { hexField, hexQuantity, wordField } from "./responses";
 
 /** Of secp256k1 (SEC 2, 2.4.1). */

@@ -4,6 +4,7 @@ import { keccak256 } from "ox/Hash";
 import type { Hex } from "ox/Hex";
 import * as z from "zod/mini";
 import { createStore, type StoreApi } from "zustand/vanilla";
+import type { WhyRefused } from "@/extras/ethereum/page/account";
 import { type Account, createAccount, type TransactionRequest } from "@/extras/ethereum/page/account";
 import { PROVIDER_CODES, ProviderError } from "@/extras/ethereum/page/providerError";
 import { present } from "@/lib/base/assert";
@@ -59,6 +60,7 @@ export interface WalletDeps {
   readonly firstBlock: () => number;
   /** True once the chain executes no further transaction. */
   readonly hasEnded?: () => boolean;
+  readonly whyRefused?: WhyRefused | undefined;
   readonly keyring: Keyring;
   /** Null for a wallet that never seals. */
   readonly sealer: Sealer | null;
@@ -79,11 +81,16 @@ export function createWallet(deps: WalletDeps): Wallet {
   const { provider, head, firstBlock, keyring, sealer, name, after } = deps;
   const readStage = (sent: Sent) => stageOf(provider, sealer, sent, firstBlock);
   const lastSealed = () => list.read().find((it) => it.envelope !== undefined);
-  const account: Account = createAccount(provider, keyring.own, async (isSealed) => {
-    // The node refuses only when the table has reported the freeze, and it never sees a sealed transaction.
-    if (deps.hasEnded?.()) throw new ProviderError(PROVIDER_CODES.refused, CHAIN_ENDED.detail);
-    await awaitTurn({ provider, address: account.address, lastSealed, readStage, after }, isSealed);
-  });
+  const account: Account = createAccount(
+    provider,
+    keyring.own,
+    async (isSealed) => {
+      // The node refuses only when the table has reported the freeze, and it never sees a sealed transaction.
+      if (deps.hasEnded?.()) throw new ProviderError(PROVIDER_CODES.refused, CHAIN_ENDED.detail);
+      await awaitTurn({ provider, address: account.address, lastSealed, readStage, after }, isSealed);
+    },
+    deps.whyRefused,
+  );
   const store: StoreApi<WalletState> = createStore<WalletState>(() => ({
     balance: null,
     tokens: [],

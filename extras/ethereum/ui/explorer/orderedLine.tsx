@@ -1,10 +1,11 @@
 "use client";
 /** For a row of the table's chain: what its Ethereum transaction pays to whom, and the result. */
-import { type ReactNode, useCallback } from "react";
+import { useCallback } from "react";
 import { Badge } from "@/components/ui/badge";
 import { type Ordered, readOrdered } from "@/extras/ethereum/page/explorer/payments";
 import type { Provider } from "@/extras/ethereum/page/explorer/rpc";
 import { useIsAtEnd, useIsUndone } from "@/extras/ethereum/page/useEthereum";
+import type { TransactionLineProps } from "@/lib/page/state/extension";
 import { useRead } from "./useRead";
 
 const RESULTS = {
@@ -17,17 +18,9 @@ const RESULTS = {
   undone: ["warn", "undone"],
 } as const;
 
-interface OrderedProps {
-  readonly id: string;
-  readonly height: number;
-  readonly payload: Uint8Array;
-  /** Shown unless the payload is an Ethereum transaction. */
-  readonly children: ReactNode;
-}
-
 const isFinal = (ordered: Ordered | null) => ordered?.result !== "waiting";
 
-export function OrderedLine({ id, height, payload, children }: OrderedProps) {
+export function OrderedLine({ id, height, payload, children }: TransactionLineProps) {
   const reading = useRead(
     useCallback((provider: Provider) => readOrdered(provider, { id, height, payload }), [id, height, payload]),
     isFinal,

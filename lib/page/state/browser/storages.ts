@@ -40,3 +40,7 @@ export async function databaseNames(): Promise<readonly string[]> {
     return [];
   }
 }
+
+/** The names of the items that begin with this prefix. */
+export const itemsWith = (local: Pick<Storage, "key" | "length"> | null, prefix: string): string[] =>
+  Array.from({ length: local?.length ?? 0 }, (_, at) => local?.key(at) ?? "").filter((name) => name.startsWith(prefix));

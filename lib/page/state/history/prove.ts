@@ -5,6 +5,7 @@
 
 import { countOf } from "@/lib/base/words";
 import { watched } from "@/lib/page/state/browser/outdated";
+import type { PageExtension } from "@/lib/page/state/extension";
 import type { Proof } from "@/lib/trace/proof";
 import { RULES_VERSION } from "@/lib/trace/rules";
 import type { TraceFile } from "@/lib/trace/traceFile";
@@ -24,7 +25,7 @@ type Checked =
   | { readonly ok: false; readonly step: number; readonly detail: string }
   | { readonly ok: false; readonly event: number; readonly detail: string };
 
-/** What extras/simulator/traces/replayWorker.ts answers. */
+/** What the worker of `spawnSimulator` answers. */
 type Rerun =
   | {
       readonly ok: true;
@@ -36,13 +37,19 @@ type Rerun =
   | { readonly ok: false; readonly detail: string };
 
 /** @returns stops it */
-export function prove(file: TraceFile, text: string, tell: (proof: Proof) => void): () => void {
+export function prove(
+  file: TraceFile,
+  text: string,
+  extensions: readonly PageExtension[],
+  tell: (proof: Proof) => void,
+): () => void {
   const report = (proof: Proof): void => tell(underRules(proof, file.of.rules));
   if (file.of.type === "run") {
     const { digest } = file.of;
-    return askOnce<Rerun>(spawnRun(), text, (rerun) => report(proofOfRun(rerun, digest)), report);
+    const worker = extensions.find((it) => it.spawnSimulator)?.spawnSimulator?.();
+    if (worker) return askOnce<Rerun>(watched(worker), text, (rerun) => report(proofOfRun(rerun, digest)), report);
   }
-  if (file.recording.length === 0) {
+  if (file.of.type === "run" || file.recording.length === 0) {
     report({ type: "none" });
     return () => undefined;
   }
@@ -62,13 +69,6 @@ export const underRules = (proof: Proof, recorded = RULES_VERSION): Proof =>
 const spawnReplay = (): Worker =>
   watched(
     new Worker(new URL("../../../validator/worker/replay.ts", import.meta.url), { type: "module", name: "replay" }),
-  );
-const spawnRun = (): Worker =>
-  watched(
-    new Worker(new URL("../../../../extras/simulator/traces/replayWorker.ts", import.meta.url), {
-      type: "module",
-      name: "simulated run",
-    }),
   );
 
 function askOnce<Reply>(

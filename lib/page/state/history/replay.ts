@@ -7,6 +7,7 @@ import { createStore, type StoreApi } from "zustand/vanilla";
 import { err } from "@/lib/base/result";
 import { createPoolMeter } from "@/lib/page/selectors/poolMeter";
 import { createDisplayedView } from "@/lib/page/state/display/displayedView";
+import type { PageExtension } from "@/lib/page/state/extension";
 import { createLab } from "@/lib/page/state/lab/lab";
 import { createLoad } from "@/lib/page/state/lab/load";
 import { NO_PRACTICE } from "@/lib/page/state/lab/practice";
@@ -36,6 +37,7 @@ export async function openReplay(
   file: TraceFile,
   perspective: number,
   proof: StoreApi<Proof>,
+  extensions: readonly PageExtension[] = [],
 ): Promise<Tab> {
   const { base, events } = file.perspectives[perspective] ?? { base: initialState("", "", null).view, events: [] };
   const history = createHistory(null);
@@ -80,6 +82,7 @@ export async function openReplay(
       run: () => NO_CAST,
     },
     isSandbox: false,
+    extensions,
     submit: () => Promise.resolve(err(userErrorOf("left", ABSENT))),
     replay,
     close() {

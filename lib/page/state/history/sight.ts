@@ -1,5 +1,6 @@
 /** The shareable part of what a page displays: the view, the page open in it, and the selection. */
 import type { Presence } from "@/lib/network/signaling/presence";
+import type { ViewPaths } from "@/lib/page/state/chain/tableAddress";
 import { addressFor, isPlace } from "@/lib/page/state/chain/tableAddress";
 import { formatSelection, parseSelection } from "@/lib/page/state/display/selection";
 import type { TabState } from "@/lib/validator/session/state";
@@ -23,8 +24,14 @@ function isShared(sel: string): boolean {
 }
 
 /** A link to what this page displays. Opening it does not take a seat. */
-export function sightUrl(origin: string, code: string, identity: string | null, sight: string): string {
-  const { pathname, search } = addressFor(`/r/${code}`, new URLSearchParams(sight));
+export function sightUrl(
+  origin: string,
+  code: string,
+  identity: string | null,
+  sight: string,
+  extra: readonly ViewPaths[] = [],
+): string {
+  const { pathname, search } = addressFor(`/r/${code}`, new URLSearchParams(sight), extra);
   const words = [isPlace(pathname) ? "" : "watch", `${search}`].filter((word) => word !== "").join("&");
   return `${origin}${pathname}${words === "" ? "" : `?${words}`}${identity === null ? "" : `#${identity}`}`;
 }

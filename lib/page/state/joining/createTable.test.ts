@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { bridgeObstacle, createTable, requestOf } from "./createTable";
+import { createTable, requestOf } from "./createTable";
 import { emptyForm } from "./tableForm";
 
 const answering = (status: number, body: unknown) =>
@@ -52,29 +52,6 @@ describe("creating a table", () => {
   test("returns the room code and the host's secret", async () => {
     const created = { code: "7QK4MZ2X", url: "http://x/r/7QK4MZ2X", starter: "ab".repeat(16) };
     expect(await createTable(answering(201, created), emptyForm)).toEqual({ ok: true, value: created });
-  });
-
-  test.each([
-    ["succeeds if the server's test L1 responds", { result: "0x1" }, true],
-    [
-      "fails if the server's test L1 returns an RPC error",
-      { error: { code: -32601, message: "no such method" } },
-      { code: "no-practice-l1", detail: "no such method" },
-    ],
-    ["fails if the server has no gateway", { detail: "no gateway" }, { code: "no-practice-l1", detail: "no gateway" }],
-  ])("with a bridge %s", async (_, answer, outcome) => {
-    const created = { code: "7QK4MZ2X", url: "http://x/r/7QK4MZ2X", starter: "ab".repeat(16) };
-    const server = (async (path) => Response.json(path === "/api/rooms" ? created : answer)) as typeof fetch;
-    const result = await createTable(server, { ...emptyForm, ethereum: true, settles: true });
-    expect(result).toMatchObject(outcome === true ? { ok: true } : { error: outcome });
-  });
-
-  test("checks whether the server supports a bridge before the form is submitted", async () => {
-    expect(await bridgeObstacle(answering(200, { result: "0x1" }))).toBeNull();
-    expect(await bridgeObstacle(answering(429, {}))).toMatchObject({ code: "busy-l1" });
-    const proxy = (async () => new Response("<html>", { status: 404 })) as typeof fetch;
-    expect(await bridgeObstacle(proxy)).toMatchObject({ code: "no-practice-l1", detail: "got status 404" });
-    expect(await bridgeObstacle(() => Promise.reject(new TypeError("offline")))).toMatchObject({ code: "unreachable" });
   });
 
   test.each<[string, typeof fetch, string]>([

@@ -1,5 +1,6 @@
 /** Where "Join with a code" leads: to a table, or to any other page of Roundtable whose link was pasted. */
 import { addressIn, tableLinkIn, visible } from "@/lib/base/pasted";
+import type { ViewPaths } from "@/lib/page/state/chain/tableAddress";
 import { fourPath, keyStartsIn } from "@/lib/page/state/four/fourAddress";
 import { destinationOf } from "./roomCode";
 
@@ -7,12 +8,12 @@ import { destinationOf } from "./roomCode";
 const PAGE = /(?<!\/)\/(r|four|m|remote|replay|sandbox|docs)(?![\w-])([^\s>]*)/i;
 
 /** An address on this server; null if the text has neither a link nor a code. */
-export function pastedAddress(typed: string): string | null {
+export function pastedAddress(typed: string, extra: readonly ViewPaths[] = []): string | null {
   const text = visible(typed);
   // A server's path prefix may look like a page.
   const [, name = "r", rest = ""] = /\/r\//i.test(text) ? [] : (PAGE.exec(text) ?? []);
   const page = name.toLowerCase();
-  if (page === "r") return destinationOf(text);
+  if (page === "r") return destinationOf(text, extra);
   if (page !== "four") return addressIn(`/${page}${rest}`);
   const link = tableLinkIn(text.replace(/\/four\//i, "/r/"));
   return link && `${fourPath(link.code, keyStartsIn(link.query))}${link.identity && `#${link.identity}`}`;

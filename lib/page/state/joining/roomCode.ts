@@ -1,5 +1,6 @@
 /** Parses a table's code as people type, dictate and paste it. */
 import { controlIn, decoded, tableLinkIn, withControl } from "@/lib/base/pasted";
+import type { ViewPaths } from "@/lib/page/state/chain/tableAddress";
 import { pathIn } from "@/lib/page/state/chain/tableAddress";
 import { askedFor } from "./invite";
 
@@ -8,10 +9,10 @@ import { askedFor } from "./invite";
  * keeps the block or transaction, `?watch`, the network id and a devnet's secret. A damaged id is kept too, because the table's page
  * explains what is wrong with it.
  */
-export function destinationOf(typed: string): `/r/${string}` | null {
+export function destinationOf(typed: string, extra: readonly ViewPaths[] = []): `/r/${string}` | null {
   const link = tableLinkIn(typed);
   if (link === null) return null;
-  const path = pathIn(link.place?.split("/") ?? []);
+  const path = pathIn(link.place?.split("/") ?? [], extra);
   // A link to a block never takes a seat, even if its path is damaged.
   const watches = askedFor(link.query).watch || (path === null && link.place !== undefined);
   const secret = controlIn(typed);
@@ -24,12 +25,18 @@ export function destinationOf(typed: string): `/r/${string}` | null {
  * @param parts the percent-encoded segments after `/r/`
  * @param query the request's query without `?`, which is kept
  */
-export function addressOfPath(parts: readonly string[], query = ""): `/r/${string}` | null {
+export function addressOfPath(
+  parts: readonly string[],
+  query = "",
+  extra: readonly ViewPaths[] = [],
+): `/r/${string}` | null {
   const path = `/r/${decoded(parts.join("/"))}`;
   // A space is either part of the code or height (`7QK4 MZ2X`, `1 000`), or starts the rest of a sentence. Try both.
-  const address = [path.replace(/\s/g, "%20"), path].map(destinationOf).find((found) => {
-    return found !== null && (parts.length === 1 || /^\/r\/\w+\/(block|tx|eth)\//.test(found));
-  });
+  const address = [path.replace(/\s/g, "%20"), path]
+    .map((it) => destinationOf(it, extra))
+    .find((found) => {
+      return found !== null && (parts.length === 1 || /^\/r\/\w+\//.test(found));
+    });
   if (address == null) return null;
   const { pathname, search, hash } = new URL(address, "http://table.invalid");
   const queries = [search.slice(1), query].filter((it) => it !== "").join("&");

@@ -92,13 +92,6 @@ test("P40: the form rejects a clock drift limit of one hour only if the table ha
   expect([faultOf(false), faultOf(true)]).toEqual([undefined, expect.stringContaining("at most 60000")]);
 });
 
-test("a table with an L1 bridge has no faucet, and an L1 deadline longer than its rounds", () => {
-  const evmOf = (preset: "live" | "whitepaper") =>
-    paramsOf({ ...emptyForm, preset, ethereum: true, settles: true }).evm;
-  expect(evmOf("live")).toMatchObject({ faucet: false, l1: { chainId: 900, deadlineSeconds: 60 } });
-  expect(evmOf("whitepaper")?.l1?.deadlineSeconds).toBe(1_800);
-});
-
 test.each<[Partial<TableForm>, RegExp]>([
   [{ name: "x".repeat(500) }, /^Correct “Name”: \w/],
   [{ seats: 0 }, /^Correct “Seats”: From 1 to 64 seats\.$/],

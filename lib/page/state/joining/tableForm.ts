@@ -1,9 +1,9 @@
 /** The form for a new table, and its validation. The server validates the request again by the same rules (P1). */
 
-import { PRACTICE_L1 } from "@/extras/bridge/format/view";
 import { numberIn } from "@/lib/base/pasted";
 import { countOf } from "@/lib/base/words";
-import { defaultEvm, EVM_MAX_TX_BYTES, PORTAL_VERSION } from "@/lib/protocol/chain/evmParams";
+import type { EvmParams } from "@/lib/protocol/chain/evmParams";
+import { defaultEvm, EVM_MAX_TX_BYTES } from "@/lib/protocol/chain/evmParams";
 import { driftFault } from "@/lib/protocol/chain/harm";
 import { nameFault, tidyName } from "@/lib/protocol/chain/names";
 import {
@@ -20,6 +20,7 @@ import {
   withSealing,
 } from "@/lib/protocol/chain/params";
 import { faultsMax, quorum } from "@/lib/protocol/chain/quorum";
+import type { UserError } from "@/lib/validator/session/state";
 
 /** The form makes tables of genesis version 3, which have a deduplication window and no limit on the log. */
 const RANGES = { ...PARAM_RANGES, dedupWindow: DEDUP_WINDOW_RANGE, sealedMax: SEALED_MAX_RANGE };
@@ -43,14 +44,17 @@ export interface TableForm {
   readonly byInvitation: boolean;
   /** Whether the table carries an Ethereum chain, with a faucet and without funded accounts. */
   readonly ethereum: boolean;
-  /** Whether that chain settles on the server's practice L1. It then has no faucet. */
-  readonly settles: boolean;
+  /** Null for a chain that settles nowhere. */
+  readonly settlement: Settlement | null;
 }
 
-/** A visitor can wait this long for a freeze, and a hidden tab, whose timers run once a second, needs far less. */
-const DEADLINE_SECONDS = 60;
-/** A deposit needs about three blocks until an output covers it, so slow rounds need a longer deadline. */
-const DEADLINE_ROUNDS = 15;
+/** Where a new Ethereum chain settles. An extension offers it. */
+export interface Settlement {
+  /** The parameters of the chain that differ from the defaults. */
+  params(roundMs: number): Partial<EvmParams>;
+  /** Why the table cannot settle there now; null if it can. Rejects if the server is unreachable. */
+  obstacle(fetch: typeof globalThis.fetch): Promise<UserError | null>;
+}
 
 /** The protocol's maximum number of seats (P1). */
 const SEAT_CHOICES_MAX = 64;
@@ -78,7 +82,7 @@ export const emptyForm: TableForm = {
   api: false,
   byInvitation: false,
   ethereum: false,
-  settles: false,
+  settlement: null,
 };
 
 export interface PresetText {
@@ -136,16 +140,13 @@ export const PARAM_TEXTS: readonly ParamText[] = [
 
 /** The parameters of the table. A value that is not an integer becomes NaN. */
 export function paramsOf(form: TableForm): Params {
-  const { seats, delegation, overrides, ethereum, settles } = form;
+  const { seats, delegation, overrides, ethereum, settlement } = form;
   const pace = PRESETS[paceOf(form)];
   const typed = Object.entries(overrides).map(([name, text]) => [name, readInteger(text)] as const);
   const roundMs = readInteger(overrides.roundMs ?? "") || pace.roundMs;
-  const deadlineSeconds = Math.max(DEADLINE_SECONDS, Math.ceil((DEADLINE_ROUNDS * roundMs) / 1_000));
-  const bridge = settles && {
-    faucet: false,
-    l1: { chainId: PRACTICE_L1.chainId, deadlineSeconds, portal: PORTAL_VERSION } as const,
-  };
-  const chain = ethereum ? { evm: { ...defaultEvm(), ...bridge }, maxTxBytes: EVM_MAX_TX_BYTES } : {};
+  const chain = ethereum
+    ? { evm: { ...defaultEvm(), ...settlement?.params(roundMs) }, maxTxBytes: EVM_MAX_TX_BYTES }
+    : {};
   const params = { ...unboundedParams({ ...pace, ...chain }), ...Object.fromEntries(typed), delegation };
   return withSealing(params, seats);
 }

@@ -1,6 +1,5 @@
 /** Two tabs of one browser, which talk over a real BroadcastChannel. */
 import { expect, onTestFinished, test, vi } from "vitest";
-import { createStore } from "zustand/vanilla";
 import { tabAt } from "@/lib/page/state/testing/testTab";
 import { hexId } from "@/lib/protocol/chain/testing/samples";
 import { partition } from "@/lib/scenarios/partition";
@@ -19,13 +18,7 @@ function tabOf(seat: number, roomCode = "7QK4MZ2X") {
   const session = { ...tabAt({ view: viewOf([peerUp(1 - seat), entered()], { seat }) }).session, node: () => node };
   session.store.setState({ roomCode, self: { session: hexId(0x50 + seat), purpose: "seat" } as Self });
   const page = new EventTarget();
-  const controls = openControls(
-    page,
-    session,
-    NO_PRACTICE,
-    null,
-    createStore(() => null),
-  );
+  const controls = openControls(page, session, NO_PRACTICE, []);
   onTestFinished(controls.close);
   return { ...controls, page, asked };
 }

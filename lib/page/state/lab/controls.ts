@@ -1,10 +1,6 @@
-/** Assembles the fault controls and the lab, which act on this browser's validators and on those of a devnet. */
-import type { StoreApi } from "zustand/vanilla";
-import { faultsWithDevnet, stageWithDevnet } from "@/extras/devnet/page/controls";
-import type { Devnet } from "@/extras/devnet/page/devnet";
-import type { EthereumNode } from "@/extras/ethereum/page/node";
 import { toHex } from "@/lib/base/bytes";
 import { pageTimers } from "@/lib/page/state/browser/timers";
+import type { OpenExtension } from "@/lib/page/state/extension";
 import { channelName } from "@/lib/page/state/neighbours/messages";
 import { type BrowserSeats, openBrowserSeats } from "@/lib/page/state/neighbours/neighbours";
 import { createFaults, type Faults } from "@/lib/validator/session/faults";
@@ -29,8 +25,7 @@ export function openControls(
   page: EventTarget,
   session: Session,
   practice: Practice,
-  devnet: Devnet | null,
-  ethereum: StoreApi<EthereumNode | null>,
+  extensions: readonly OpenExtension[],
 ): Controls {
   const { after } = pageTimers;
   const browser = openBrowserSeats(session, practice.sessions, {
@@ -39,17 +34,16 @@ export function openControls(
     dateMs: Date.now,
     after,
   });
-  function faultsOf(seats: OwnSeats): Faults {
-    const faults = createFaults(session, seats);
-    return devnet === null ? faults : faultsWithDevnet(faults, devnet);
-  }
+  const faultsOf = (seats: OwnSeats): Faults =>
+    extensions.reduce((own, it) => it.faults?.(own) ?? own, createFaults(session, seats));
   const faults = faultsOf(browser);
   const pageFaults = {
     ...faultsOf(createOwnSeats(session, practice.sessions)),
     list: () => faults.list().filter(({ seat }) => !browser.isNeighbour(seat)),
   };
-  const stage = createLiveStage(session, browser, faults, Date.now, () => ethereum.getState()?.bridge);
-  const lab = createLab(devnet === null ? stage : stageWithDevnet(stage, devnet), after);
+  const ownStage = createLiveStage(session, browser, faults, Date.now);
+  const stage = extensions.reduce((own, it) => it.stage?.(own) ?? own, ownStage);
+  const lab = createLab(stage, after);
   lab.store.subscribe(({ play }) => browser.survey(play?.state === "running"));
   // The other tabs outlive this page. They would keep a scenario's faults for minutes, and send their whole views for good.
   page.addEventListener("pagehide", lab.clear);

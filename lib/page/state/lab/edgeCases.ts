@@ -1,6 +1,5 @@
 /** The whitepaper's three edge cases, which the Live view plays as scenarios of the lab. */
 
-import type { SandboxTab } from "@/extras/sandbox/page/sandboxTab";
 import { quorumOf } from "@/lib/page/selectors/quorum";
 import { resumeAll } from "@/lib/page/state/neighbours/pauses";
 import type { Tab } from "@/lib/page/state/tab";
@@ -45,5 +44,4 @@ export function runEdgeCase(tab: Tab, id: string, keepsPauses = false): string |
 }
 
 /** True for a sandbox whose clock stands still. */
-export const isStopped = (tab: Tab | SandboxTab): boolean =>
-  "sandbox" in tab && tab.sandbox.store.getState().standing?.speed === 0;
+export const isStopped = (tab: Tab): boolean => tab.simulation?.isStopped() === true;

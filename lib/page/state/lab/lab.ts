@@ -8,7 +8,6 @@ import { messageOf } from "@/lib/base/messageOf";
 import { abort, advance, beginPlay, type Play, type Sight, withResult } from "@/lib/scenarios/play";
 import { type Act, type Scenario, type Sent, unmet } from "@/lib/scenarios/scenario";
 import type { Reading } from "@/lib/scenarios/swaps";
-import type { Refused } from "./labOffer";
 import { createPastPlays } from "./pastPlays";
 
 export interface Stage {
@@ -35,6 +34,12 @@ interface Rewindable {
   onRewind(handler: (events: number) => void): () => void;
 }
 
+/** A scenario that was refused. */
+export interface Refused {
+  readonly id: string;
+  readonly why: string;
+}
+
 export interface LabState {
   readonly play: Play | null;
   /** True if the Live view has started the play and shows it. The Lab view then stays on its list. */
@@ -49,6 +54,8 @@ export interface LabState {
 
 export interface Lab {
   readonly store: StoreApi<LabState>;
+  /** The scenarios that `run` knows by their ID. */
+  readonly scenarios: readonly Scenario[];
   /** Why this scenario cannot run here, as a sentence; null if it can. */
   unmet(scenario: Scenario): string | null;
   /**
@@ -84,6 +91,7 @@ export function createLab(stage: Stage, after: After): Lab {
   const { start, stop, follow } = createRunner(stage, store, after);
   return {
     store,
+    scenarios: stage.scenarios ?? [],
     unmet: (scenario) => unmetOn(stage, scenario),
     run(given, options) {
       const begun = beginOn(stage, given);

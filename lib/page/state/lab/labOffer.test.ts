@@ -1,6 +1,6 @@
 /** The alternative that is offered for a scenario that cannot run. */
 import { expect, test } from "vitest";
-import { LISTED_SCENARIOS } from "@/lib/scenarios/groups";
+import { ADDED_SCENARIOS, SANDBOX_SCENARIOS } from "@/extras/sandbox/scenarios";
 import { SETTINGS } from "@/lib/validator/port/sandbox";
 import { parseInstant } from "@/lib/validator/port/sandboxLink";
 import { offerFor, sandboxHref } from "./labOffer";
@@ -11,15 +11,18 @@ test.each([
   ["DUPLICATES", "duplicate"],
   ["", "happy"],
 ])("for the unknown scenario '%s', the lab suggests %s", (id, wanted) => {
-  const offer = offerFor({ id, why: "" });
+  const offer = offerFor({ id, why: "" }, ADDED_SCENARIOS);
   expect(offer.type).toBe("other");
   expect(offer.scenario.id).toBe(wanted);
 });
 
-test.each(LISTED_SCENARIOS.map((scenario) => [scenario.id, scenario] as const))(
+test.each(SANDBOX_SCENARIOS.map((scenario) => [scenario.id, scenario] as const))(
   "the scenario %s has a sandbox link whose settings meet its requirements",
   (id, scenario) => {
-    expect(offerFor({ id, why: "the table is too large" })).toMatchObject({ type: "sandbox", scenario });
+    expect(offerFor({ id, why: "the table is too large" }, ADDED_SCENARIOS)).toMatchObject({
+      type: "sandbox",
+      scenario,
+    });
     const query = new URLSearchParams(sandboxHref(scenario).split("?")[1]);
     const { instant, problems } = parseInstant(query);
     expect(problems).toEqual([]);

@@ -1,12 +1,9 @@
 /** For a scenario that cannot run as asked: the reason, and the nearest one that can. */
-import { LISTED_SCENARIOS, listedOf } from "@/lib/scenarios/groups";
-import type { Scenario } from "@/lib/scenarios/scenario";
 
-/** A scenario that was refused. */
-export interface Refused {
-  readonly id: string;
-  readonly why: string;
-}
+import { withAdded } from "@/lib/scenarios/all";
+import { LISTED_SCENARIOS } from "@/lib/scenarios/groups";
+import type { Scenario } from "@/lib/scenarios/scenario";
+import type { Refused } from "./lab";
 
 export type Offer =
   /** Another scenario, with the most similar name. */
@@ -14,9 +11,11 @@ export type Offer =
   /** The same scenario, in a sandbox made for it. */
   | { readonly type: "sandbox"; readonly scenario: Scenario; readonly href: string };
 
-export function offerFor({ id }: Refused): Offer {
-  const scenario = listedOf(id);
-  if (scenario === undefined) return { type: "other", scenario: nearest(id) };
+/** @param added the scenarios of the page's extensions */
+export function offerFor({ id }: Refused, added: readonly Scenario[]): Offer {
+  const listed = withAdded(LISTED_SCENARIOS, added);
+  const scenario = listed.find((it) => it.id === id);
+  if (scenario === undefined) return { type: "other", scenario: nearest(id, listed) };
   return { type: "sandbox", scenario, href: sandboxHref(scenario) };
 }
 
@@ -29,13 +28,13 @@ export function sandboxHref({ id, needs }: Scenario): string {
 }
 
 /** The scenario whose name shares the most letter pairs with this one. */
-function nearest(id: string): Scenario {
+function nearest(id: string, listed: readonly Scenario[]): Scenario {
   const pairs = pairsOf(id);
   const likeness = (scenario: Scenario): number => {
     const own = pairsOf(`${scenario.id} ${scenario.title}`);
     return [...pairs].filter((pair) => own.has(pair)).length;
   };
-  return LISTED_SCENARIOS.reduce((best, scenario) => (likeness(scenario) > likeness(best) ? scenario : best));
+  return listed.reduce((best, scenario) => (likeness(scenario) > likeness(best) ? scenario : best));
 }
 
 /** A name from an address may be arbitrarily long. */

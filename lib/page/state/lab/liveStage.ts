@@ -3,7 +3,6 @@
  * page's view.
  */
 
-import type { PageBridge } from "@/extras/bridge/page/pageBridge";
 import type { Act, Sent } from "@/lib/scenarios/scenario";
 import type { View } from "@/lib/trace/view";
 import type { Faults } from "@/lib/validator/session/faults";
@@ -16,7 +15,6 @@ export function createLiveStage(
   own: OwnSeats,
   faults: Pick<Faults, "inject" | "healAll">,
   dateMs: () => number,
-  bridge: () => Pick<PageBridge, "sight" | "perform"> | undefined = () => undefined,
 ): Stage {
   async function submit(seat: number, text: string): Promise<Sent> {
     const { txId, duplicate } = await own
@@ -48,7 +46,6 @@ export function createLiveStage(
         // The user's own validator is used last, because faults in it would stop the displayed view.
         cast: [...practice, ...people.toSorted((a, b) => Number(a === view.seat) - Number(b === view.seat))],
         liars: practice,
-        bridge: bridge()?.sight(),
         // Another tab sends its whole view only during a scenario.
         views: new Map(views.filter(([, { table, seq }]) => table !== null && seq > 0)),
       };
@@ -78,9 +75,8 @@ export function createLiveStage(
         }
         case "submit":
           return submit(act.seat, act.text);
-        case "bridge":
-          await bridge()?.perform(act.order);
-          return null;
+        case "extra":
+          throw new Error("no extension of this page takes the order");
         case "buy":
         case "split":
           throw new Error(`only a sandbox can ${act.type}`);

@@ -1,5 +1,5 @@
 /** Remembers which practice validators a page runs. Their keys and votes are in their seats' own databases. */
-import { itemsWith } from "@/extras/ethereum/page/storedKeys";
+import { itemsWith } from "@/lib/page/state/browser/storages";
 import type { PublicKey } from "@/lib/protocol/chain/ids";
 
 export interface KeptPractice {

@@ -7,7 +7,7 @@ import { parse } from "@/lib/network/signaling/fields";
 import { type Screen, screenSchema, type Tap, tapSchema } from "@/lib/network/signaling/remote";
 import type { Walk } from "@/lib/page/state/history/walk";
 import type { Lab } from "@/lib/page/state/lab/lab";
-import { SCENARIOS } from "@/lib/scenarios/all";
+import { SCENARIOS, withAdded } from "@/lib/scenarios/all";
 import type { Scenario } from "@/lib/scenarios/scenario";
 
 /** Steps through a held round, continues after a text that waits for the reader, or begins the next scenario when none is running. */
@@ -50,8 +50,9 @@ export const ENDED: Screen = { title: null, said: "", state: "ended", next: null
 
 function nextOf(lab: Lab): Scenario | undefined {
   const id = lab.store.getState().play?.scenario.id;
-  const at = SCENARIOS.findIndex((scenario) => scenario.id === id);
-  return SCENARIOS.slice(at + 1).find((scenario) => lab.unmet(scenario) === null);
+  const lesson = withAdded(SCENARIOS, lab.scenarios);
+  const at = lesson.findIndex((scenario) => scenario.id === id);
+  return lesson.slice(at + 1).find((scenario) => lab.unmet(scenario) === null);
 }
 
 /** Parses the phone's request. Null if this page does not recognize it. */

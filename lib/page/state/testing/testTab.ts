@@ -91,6 +91,7 @@ export function tabAt({
     meter: createPoolMeter(),
     lab: createLab({ sight: () => null, perform: async () => null, rouse: nothing }, CLOCK.after),
     isSandbox: false,
+    extensions: [],
     ...as,
     submit: gone,
     close: nothing,
