@@ -3,7 +3,7 @@
  * Shown for an error that no page handles itself: the reason, and a way to continue. The page of a table has its own,
  * because it also runs a validator.
  */
-import { Broken } from "@/components/shell/errorBoundary";
+import { Broken } from "@/components/ui/errorBoundary";
 
 export default function PageError({ error }: { readonly error: Error }) {
   return (

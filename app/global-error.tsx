@@ -1,6 +1,6 @@
 "use client";
-import { Broken } from "@/components/shell/errorBoundary";
 import { keptTheme } from "@/components/theme/keptTheme";
+import { Broken } from "@/components/ui/errorBoundary";
 /**
  * Shown for an error in the layout of all pages. Next's default page for it has inline styles, which the content
  * security policy forbids.

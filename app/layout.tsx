@@ -3,7 +3,7 @@
 import type { Metadata, Viewport } from "next";
 import { headers } from "next/headers";
 import type { ReactNode } from "react";
-import { NextRoutes } from "@/components/shell/nextRoutes";
+import { NextRoutes } from "@/components/navigation/nextRoutes";
 import { Providers } from "@/components/theme/providers";
 import { BROWSER_CHECK, ORIGIN_CHECK } from "@/lib/server/http/browserCheck";
 import { FIRST_SCRIPT } from "@/lib/server/http/firstScript";

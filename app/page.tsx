@@ -12,7 +12,7 @@ import { RecentTables } from "@/components/landing/recentTables";
 import { StartForm } from "@/components/landing/startForm";
 import { StartPageProvider } from "@/components/landing/starting";
 import { WithoutTable } from "@/components/landing/withoutTable";
-import { OriginsProvider } from "@/components/shell/origins";
+import { OriginsProvider } from "@/components/navigation/origins";
 import { Mark } from "@/components/theme/mark";
 import { ThemeToggle } from "@/components/theme/themeToggle";
 import { NeedsScripts } from "@/components/ui/needsScripts";

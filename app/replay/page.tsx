@@ -1,8 +1,8 @@
 /** Opens trace files, in the browser only. */
 import type { Metadata } from "next";
 import { originsHere } from "@/app/origins";
+import { OriginsProvider } from "@/components/navigation/origins";
 import { Replay } from "@/components/replay/replay";
-import { OriginsProvider } from "@/components/shell/origins";
 import { NeedsScripts } from "@/components/ui/needsScripts";
 import { sandboxExtension } from "@/extras/sandbox/page/extension";
 import { simulatorExtension } from "@/extras/simulator/page/extension";

@@ -1,7 +1,7 @@
 /** The sandbox: a simulated table on a virtual clock, in this page only. */
 import type { Metadata } from "next";
 import { originsHere } from "@/app/origins";
-import { OriginsProvider } from "@/components/shell/origins";
+import { OriginsProvider } from "@/components/navigation/origins";
 import { SandboxPage } from "@/extras/sandbox/ui/sandboxPage";
 
 export const metadata: Metadata = { title: "Sandbox" };

@@ -1,12 +1,12 @@
 "use client";
 /** What an address leads to whose id was cut: the only transaction that begins so, or a list of them. */
 import { useEffect, useState } from "react";
-import { useChainSearch } from "@/components/shell/chainSearch";
 import { Button } from "@/components/ui/button";
 import { prunedHistoryWords } from "@/lib/page/selectors/pruned";
 import type { ChainPage } from "@/lib/page/state/chain/chainPage";
 import type { BlockDetail } from "@/lib/page/state/chain/checking";
 import { useLiveView, useView } from "@/lib/page/state/useTab";
+import { useChainSearch } from "./useChainSearch";
 
 export interface BeginningPageProps {
   readonly digits: string;

@@ -3,9 +3,12 @@ import { type ReactNode, useState } from "react";
 import { Hash } from "@/components/glyphs/hash";
 /** The page of one block: its content, its rounds, its certificate, and its verification in this tab. */
 import { BlockDetails } from "@/components/inspect/blockDetails";
+import { AmendmentLines } from "@/components/inspect/content";
 import { DrawWords } from "@/components/inspect/drawWords";
 import { Missing } from "@/components/inspect/missing";
+import { LISTED_MAX, OrderList } from "@/components/inspect/orderList";
 import { Row, Rows, Section } from "@/components/inspect/rows";
+import { useBlock } from "@/components/inspect/useBlock";
 import { CopyButton } from "@/components/ui/copyButton";
 import { Moment } from "@/components/ui/moment";
 import { Scroller } from "@/components/ui/scroller";
@@ -23,14 +26,11 @@ import { isOnItsWay } from "@/lib/trace/selectors/catchUp";
 import type { TableView } from "@/lib/trace/trace";
 import { BlockRounds } from "./blockRounds";
 import { CertificateRow } from "./certificateRow";
-import { AmendmentLines } from "./content";
 import { GrowthPanel } from "./growthPanel";
 import { Namespaces } from "./namespaces";
-import { LISTED_MAX, OrderList } from "./orderList";
 import { PlaceLink } from "./placeLink";
 import { Raw } from "./raw";
 import { Transactions } from "./transactions";
-import { useBlock } from "./useBlock";
 import { useSimulatedBeta } from "./useSimulatedBeta";
 import { VerifyPanel } from "./verifyPanel";
 

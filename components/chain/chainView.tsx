@@ -5,20 +5,20 @@
  */
 import { ArrowLeft, FileCheck2 } from "lucide-react";
 import { type DragEvent, type RefObject, useEffect, useMemo, useRef, useState } from "react";
-import { useSelection } from "@/components/shell/address";
-import { useMedia, useWide } from "@/components/shell/useWide";
+import { useBlockBook } from "@/components/inspect/useBlock";
+import { useSelection } from "@/components/navigation/address";
+import { useChainPage, useNamedBlock } from "@/components/navigation/chainAddress";
 import { Button } from "@/components/ui/button";
 import { cn } from "@/components/ui/cn";
+import { useMedia, useWide } from "@/components/ui/useWide";
 import { countOf } from "@/lib/base/words";
 import type { ChainPage } from "@/lib/page/state/chain/chainPage";
 import { useTab, useView } from "@/lib/page/state/useTab";
 import { BeginningPage } from "./beginningPage";
 import { BlockList } from "./blockList";
 import { BlockPage } from "./blockPage";
-import { useChainPage, useNamedBlock } from "./chainAddress";
 import { FileCheck } from "./fileCheck";
 import { TransactionPage } from "./transactionPage";
-import { useBlockBook } from "./useBlock";
 
 export function ChainView() {
   const book = useBlockBook();

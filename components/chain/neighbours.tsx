@@ -1,4 +1,5 @@
 "use client";
+import { ContentLine } from "@/components/inspect/content";
 /** The place of a transaction in the order, between those before and after it in its block. */
 import { Section } from "@/components/inspect/rows";
 import { cn } from "@/components/ui/cn";
@@ -6,7 +7,6 @@ import { countOf } from "@/lib/base/words";
 import type { ChainPage } from "@/lib/page/state/chain/chainPage";
 import type { BlockDetail } from "@/lib/page/state/chain/checking";
 import { shortHash } from "@/lib/trace/selectors/hashes";
-import { ContentLine } from "./content";
 
 export interface NeighboursProps {
   readonly id: BlockDetail["txIds"][number];

@@ -1,9 +1,9 @@
 "use client";
+import { usePlaceUrl } from "@/components/navigation/chainAddress";
 /** Copies the address of a block or a transaction, for somebody else. */
-import { useForOthers } from "@/components/shell/origins";
+import { useForOthers } from "@/components/navigation/origins";
 import { CopyButton } from "@/components/ui/copyButton";
 import type { Place } from "@/lib/page/state/chain/tableAddress";
-import { usePlaceUrl } from "./chainAddress";
 
 export function PlaceLink({ place }: { readonly place: Place }) {
   const url = usePlaceUrl()(place);

@@ -1,9 +1,11 @@
 "use client";
 /** The page of one transaction: its payload, its way into the chain, its place in the order, and its proof. */
 import { ArrowLeft } from "lucide-react";
+import { ContentDetails } from "@/components/inspect/content";
 import { Missing } from "@/components/inspect/missing";
 import { Row, Rows, Section } from "@/components/inspect/rows";
 import { AsTyped } from "@/components/inspect/transactionDetails";
+import { contentIn, useTransaction } from "@/components/inspect/useTransaction";
 import { Button } from "@/components/ui/button";
 import { CopyButton } from "@/components/ui/copyButton";
 import { Scroller } from "@/components/ui/scroller";
@@ -14,12 +16,10 @@ import type { ChainPage } from "@/lib/page/state/chain/chainPage";
 import type { BlockDetail } from "@/lib/page/state/chain/checking";
 import { useDisplayed, useLiveView, useTab } from "@/lib/page/state/useTab";
 import { shortHash } from "@/lib/trace/selectors/hashes";
-import { ContentDetails } from "./content";
 import { Neighbours } from "./neighbours";
 import { PlaceLink } from "./placeLink";
 import { ProofSection } from "./proofSection";
 import { Stages } from "./stages";
-import { contentIn, useTransaction } from "./useTransaction";
 
 export interface TransactionPageProps {
   readonly id: BlockDetail["txIds"][number];

@@ -3,17 +3,17 @@
 import { useVirtualizer } from "@tanstack/react-virtual";
 import { useEffect, useRef, useState } from "react";
 import { type ColumnName, ColumnsMenu } from "@/components/dataGrid/columnsMenu";
+import { ContentDetails, ContentLine, type ContentProps } from "@/components/inspect/content";
 import { Missing } from "@/components/inspect/missing";
-import { useRowPx } from "@/components/shell/useRowPx";
 import { Button } from "@/components/ui/button";
 import { CopyButton } from "@/components/ui/copyButton";
 import { Scroller } from "@/components/ui/scroller";
+import { useRowPx } from "@/components/ui/useRowPx";
 import { countOf } from "@/lib/base/words";
 import type { BlockDetail } from "@/lib/page/state/chain/checking";
 import { useColumnChoice } from "@/lib/page/state/display/columnChoice";
 import { useTab } from "@/lib/page/state/useTab";
 import { shortHash } from "@/lib/trace/selectors/hashes";
-import { ContentDetails, ContentLine, type ContentProps } from "./content";
 
 export interface TransactionsProps {
   readonly detail: BlockDetail;

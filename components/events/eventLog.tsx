@@ -6,10 +6,10 @@
 import { useVirtualizer } from "@tanstack/react-virtual";
 import { ArrowDown } from "lucide-react";
 import { type KeyboardEvent, useCallback, useEffect, useRef, useState } from "react";
-import { useSelection } from "@/components/shell/address";
-import { useRowPx } from "@/components/shell/useRowPx";
-import { useWide } from "@/components/shell/useWide";
+import { useSelection } from "@/components/navigation/address";
 import { Button } from "@/components/ui/button";
+import { useRowPx } from "@/components/ui/useRowPx";
+import { useWide } from "@/components/ui/useWide";
 import { useColumnChoice } from "@/lib/page/state/display/columnChoice";
 import type { Selection } from "@/lib/page/state/display/selection";
 import { usePlayer, useTab } from "@/lib/page/state/useTab";

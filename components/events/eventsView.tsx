@@ -4,8 +4,7 @@ import { Download, FolderOpen, History } from "lucide-react";
 import { parseAsString, useQueryState } from "nuqs";
 import { useCallback, useId, useMemo, useRef, useState } from "react";
 import { ColumnsMenu } from "@/components/dataGrid/columnsMenu";
-import { exportTrace } from "@/components/shell/exportTrace";
-import { useRoutes } from "@/components/shell/routes";
+import { useRoutes } from "@/components/navigation/routes";
 import { Button } from "@/components/ui/button";
 import { Input } from "@/components/ui/field";
 import { countOf } from "@/lib/base/words";
@@ -16,6 +15,7 @@ import { useActiveSession, useTab, useTraceLog, useView } from "@/lib/page/state
 import { nameParts } from "@/lib/trace/selectors/names";
 import { EventLog } from "./eventLog";
 import { EVENT_COLUMNS } from "./eventRow";
+import { exportTrace } from "./exportTrace";
 import { usePlaced } from "./usePlaced";
 
 export function EventsView() {

@@ -1,7 +1,7 @@
 "use client";
 /** The menu and the dialog for injecting faults, loaded when first opened. */
 
-import { Opened } from "@/components/shell/errorBoundary";
+import { Opened } from "@/components/ui/errorBoundary";
 import { later } from "@/components/ui/later";
 import { LoadingAbove } from "@/components/ui/loading";
 import type { SeatMenuProps } from "./seatMenu";

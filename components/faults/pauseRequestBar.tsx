@@ -1,7 +1,7 @@
 "use client";
 /** Another person's edge case needs this validator to pause. Nothing happens without a press. */
 import { Pause, Play } from "lucide-react";
-import { Bar } from "@/components/shell/bar";
+import { Bar } from "@/components/ui/bar";
 import { Button } from "@/components/ui/button";
 import type { PauseRequest } from "@/lib/page/state/lab/pauseRequests";
 import { setOwnPaused } from "@/lib/page/state/neighbours/pauses";

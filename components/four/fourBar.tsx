@@ -2,11 +2,11 @@
 /** The bar above the four quarters, with what concerns the whole table: failures, Freeze, sample payments and the invitation. */
 import { Cable, Snowflake, Unplug, UserPlus } from "lucide-react";
 import { Glyph } from "@/components/glyphs/glyph";
-import { Opened } from "@/components/shell/errorBoundary";
 import { Mark } from "@/components/theme/mark";
 import { ThemeToggle } from "@/components/theme/themeToggle";
 import { Button } from "@/components/ui/button";
 import { cn } from "@/components/ui/cn";
+import { Opened } from "@/components/ui/errorBoundary";
 import { later } from "@/components/ui/later";
 import { LoadingAbove } from "@/components/ui/loading";
 import { Switch } from "@/components/ui/switch";

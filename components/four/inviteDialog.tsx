@@ -1,6 +1,6 @@
 "use client";
 /** The invitation to the table of the four quarters. */
-import { InvitationTo } from "@/components/shell/invitation";
+import { InvitationTo } from "@/components/lobby/invitation";
 import { Dialog } from "@/components/ui/dialog";
 
 interface InviteDialogProps {

@@ -2,8 +2,8 @@
 /** The buttons that a table's top bar has in a quarter of "Four side by side". */
 import { LayoutGrid, Maximize2, SquareArrowOutUpRight, X } from "lucide-react";
 import { useEffect } from "react";
-import { useSelection, useViewId } from "@/components/shell/address";
-import { useShell } from "@/components/shell/shellState";
+import { useSelection, useViewId } from "@/components/navigation/address";
+import { useShell } from "@/components/navigation/shellState";
 import { Button } from "@/components/ui/button";
 import { Tooltip } from "@/components/ui/tooltip";
 import { useEscape } from "@/components/ui/useEscape";

@@ -1,8 +1,8 @@
 "use client";
 /** The bar while the four quarters are held: the step's sentence and its reason, with Back, Next and Go live. */
 import { ChevronLeft, ChevronRight, Radio } from "lucide-react";
-import { RuleLinks } from "@/components/learn/ruleLinks";
 import { whyWords } from "@/components/live/why";
+import { RuleLinks } from "@/components/navigation/ruleLinks";
 import { Button } from "@/components/ui/button";
 import { stepCount } from "@/lib/page/selectors/roundSteps";
 import { type Four, heightOf } from "@/lib/page/state/four/four";

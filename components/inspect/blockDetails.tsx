@@ -1,10 +1,8 @@
 "use client";
-import { useChainPage } from "@/components/chain/chainAddress";
-import { LISTED_MAX, OrderList } from "@/components/chain/orderList";
-import { useBlockBook } from "@/components/chain/useBlock";
 import { Glyph } from "@/components/glyphs/glyph";
 import { Hash } from "@/components/glyphs/hash";
-import { useSelection } from "@/components/shell/address";
+import { useSelection } from "@/components/navigation/address";
+import { useChainPage } from "@/components/navigation/chainAddress";
 import { Button } from "@/components/ui/button";
 import { Moment } from "@/components/ui/moment";
 import { countOf } from "@/lib/base/words";
@@ -19,7 +17,9 @@ import { listWords, seatName } from "@/lib/trace/selectors/rounds";
 import type { BlockSummary } from "@/lib/trace/trace";
 import type { View } from "@/lib/trace/view";
 import { Missing } from "./missing";
+import { LISTED_MAX, OrderList } from "./orderList";
 import { Row, Rows, Section } from "./rows";
+import { useBlockBook } from "./useBlock";
 
 export function BlockDetails({ height }: { readonly height: number }) {
   const view = asOf(useWholeView(), height);

@@ -1,6 +1,6 @@
 "use client";
 /** The details of an event: its fields and bytes, its cause, its effects, and what it changed in the view. */
-import { useSelection } from "@/components/shell/address";
+import { useSelection } from "@/components/navigation/address";
 import { Button } from "@/components/ui/button";
 import { CopyButton } from "@/components/ui/copyButton";
 import { Moment } from "@/components/ui/moment";

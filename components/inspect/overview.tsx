@@ -2,7 +2,7 @@
 /** An overview of the table while nothing is selected: its rounds, validators and latest events. */
 import { useState } from "react";
 import { Glyph } from "@/components/glyphs/glyph";
-import { useSelection } from "@/components/shell/address";
+import { useSelection } from "@/components/navigation/address";
 import { Tabs } from "@/components/ui/tabs";
 import { clockWords } from "@/lib/page/selectors/clockWords";
 import { eventLine, isMainEvent } from "@/lib/page/selectors/eventWords";

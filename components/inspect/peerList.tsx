@@ -1,6 +1,6 @@
 "use client";
 import { Face } from "@/components/glyphs/face";
-import { useSelection } from "@/components/shell/address";
+import { useSelection } from "@/components/navigation/address";
 import { Badge } from "@/components/ui/badge";
 import { cn } from "@/components/ui/cn";
 import { countOf } from "@/lib/base/words";

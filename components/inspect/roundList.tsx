@@ -1,8 +1,8 @@
 "use client";
 /** The rounds of the current height: the failed ones with their reasons, and the current one. */
 import { Glyph } from "@/components/glyphs/glyph";
-import { useSelection } from "@/components/shell/address";
-import { usePhaseSign } from "@/components/shell/phasePill";
+import { useSelection } from "@/components/navigation/address";
+import { usePhaseSign } from "@/components/rounds/phasePill";
 import { countOf } from "@/lib/base/words";
 import { useView } from "@/lib/page/state/useTab";
 import { presentRound } from "@/lib/trace/phase";

@@ -5,7 +5,7 @@
  */
 import type { ReactNode } from "react";
 import { Glyph, type GlyphKind } from "@/components/glyphs/glyph";
-import { useSelection } from "@/components/shell/address";
+import { useSelection } from "@/components/navigation/address";
 import { countOf } from "@/lib/base/words";
 import { phaseTimes, TIMED_PHASES, type TimedPhase } from "@/lib/page/selectors/phaseTimes";
 import { failedWords, silencesOf } from "@/lib/page/selectors/silences";

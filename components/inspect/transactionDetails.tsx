@@ -2,10 +2,8 @@
 /** The details of a transaction: its progress, and its place in the log. */
 import { ShieldCheck } from "lucide-react";
 import { useMemo } from "react";
-import { useChainPage, useOpenBlock } from "@/components/chain/chainAddress";
-import { ContentDetails } from "@/components/chain/content";
-import { contentIn, useTransaction } from "@/components/chain/useTransaction";
-import { Steps } from "@/components/live/tracker";
+import { useChainPage, useOpenBlock } from "@/components/navigation/chainAddress";
+import { Steps } from "@/components/submit/tracker";
 import { Button } from "@/components/ui/button";
 import { CopyButton } from "@/components/ui/copyButton";
 import { prunedHistoryWords } from "@/lib/page/selectors/pruned";
@@ -13,8 +11,10 @@ import { isUncertain, statusWords } from "@/lib/page/selectors/txWords";
 import type { Submission } from "@/lib/page/state/transactions/submissions";
 import { usePooledEnvelopes } from "@/lib/page/state/transactions/useSealing";
 import { useDisplayed, useLiveView, useTab } from "@/lib/page/state/useTab";
+import { ContentDetails } from "./content";
 import { Missing } from "./missing";
 import { Row, Rows, Section } from "./rows";
+import { contentIn, useTransaction } from "./useTransaction";
 
 export function TransactionDetails({ id }: { readonly id: Submission["id"] }) {
   const { status, submission, block } = useTransaction(id);

@@ -2,8 +2,8 @@
 import { Eye, Footprints } from "lucide-react";
 import { Face } from "@/components/glyphs/face";
 import { Hash } from "@/components/glyphs/hash";
-import { usePerspective } from "@/components/shell/perspective";
-import { useShell } from "@/components/shell/shellState";
+import { usePerspective } from "@/components/navigation/perspective";
+import { useShell } from "@/components/navigation/shellState";
 import { Badge } from "@/components/ui/badge";
 import { Button } from "@/components/ui/button";
 import { cn } from "@/components/ui/cn";

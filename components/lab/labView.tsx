@@ -1,12 +1,12 @@
 "use client";
 import { useLayoutEffect, useRef, useState } from "react";
+import { PlayPanel } from "@/components/live/scenario/playPanel";
 import { cn } from "@/components/ui/cn";
 import { useAsync } from "@/lib/page/state/useAsync";
 /** The Lab view: scenarios that inject faults into this table, and check what must follow. */
 import { useLab, useTab } from "@/lib/page/state/useTab";
 import { groupsWith } from "@/lib/scenarios/groups";
 import type { Scenario } from "@/lib/scenarios/scenario";
-import { PlayPanel } from "./playPanel";
 import { RefusedNote } from "./refusedNote";
 import { ScenarioCard } from "./scenarioCard";
 

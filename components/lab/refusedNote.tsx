@@ -1,7 +1,7 @@
 "use client";
 /** Explains why a requested scenario, from a link for instance, cannot run here, and offers one that can. */
 import { Play as PlayIcon } from "lucide-react";
-import { useSandboxLink } from "@/components/shell/routes";
+import { useSandboxLink } from "@/components/navigation/routes";
 import { Button } from "@/components/ui/button";
 import { sandboxTarget } from "@/lib/page/state/four/quarter";
 import { offerFor } from "@/lib/page/state/lab/labOffer";

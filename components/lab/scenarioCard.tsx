@@ -1,7 +1,7 @@
 "use client";
 /** One scenario: what it shows, what it needs, and buttons to start it here or in the sandbox. */
 import { Play as PlayIcon } from "lucide-react";
-import { useSandboxLink } from "@/components/shell/routes";
+import { useSandboxLink } from "@/components/navigation/routes";
 import { Button } from "@/components/ui/button";
 import { useMayChange } from "@/lib/page/state/amending/requests";
 import { sandboxTarget } from "@/lib/page/state/four/quarter";

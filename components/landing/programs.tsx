@@ -1,7 +1,7 @@
 "use client";
 /** How a program uses a table: over HTTP, with the SDK, and as a validator. Each command works as pasted on another machine. */
 import { useSyncExternalStore } from "react";
-import { useOrigins } from "@/components/shell/origins";
+import { useOrigins } from "@/components/navigation/origins";
 import { CopyButton } from "@/components/ui/copyButton";
 import { installCommands, npxCommand } from "@/lib/base/npmCommands";
 

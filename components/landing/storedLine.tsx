@@ -3,8 +3,8 @@
 import { UserPlus, X } from "lucide-react";
 import Link from "next/link";
 import { useEffect, useEffectEvent, useState } from "react";
-import { useMedia } from "@/components/shell/useWide";
 import { Button } from "@/components/ui/button";
+import { useMedia } from "@/components/ui/useWide";
 import { FITS_FOUR, fourPath, seatsToLink } from "@/lib/page/state/four/fourAddress";
 import { inviteUrl } from "@/lib/page/state/joining/invite";
 import { halves } from "@/lib/page/state/joining/roomCode";

@@ -1,8 +1,9 @@
 "use client";
 /** Six questions about the protocol, each with its answer for this table and a button that plays its scenario. */
 import { Play } from "lucide-react";
-import { useViewId } from "@/components/shell/address";
-import { useSandboxLink } from "@/components/shell/routes";
+import { useViewId } from "@/components/navigation/address";
+import { useSandboxLink } from "@/components/navigation/routes";
+import { RuleLinks } from "@/components/navigation/ruleLinks";
 import { Button } from "@/components/ui/button";
 import { useMayChange } from "@/lib/page/state/amending/requests";
 import { sandboxHref } from "@/lib/page/state/lab/labOffer";
@@ -10,7 +11,6 @@ import { useTab, useView } from "@/lib/page/state/useTab";
 import { listedOf } from "@/lib/scenarios/groups";
 import type { Scenario } from "@/lib/scenarios/scenario";
 import { reasonFor, type Topic } from "@/lib/trace/selectors/reasons";
-import { RuleLinks } from "./ruleLinks";
 
 /** A smaller table tolerates no fault, so the answers would show nothing. */
 const SMALLEST = { n: 4, q: 3 };

@@ -3,10 +3,10 @@
 
 import { Glyph } from "@/components/glyphs/glyph";
 import { Tick } from "@/components/glyphs/provenance";
+import { RuleLinks } from "@/components/navigation/ruleLinks";
 import { countOf } from "@/lib/base/words";
 import { useThrottledView } from "@/lib/page/state/display/useThrottledView";
 import type { CheckedView } from "@/lib/trace/view";
-import { RuleLinks } from "./ruleLinks";
 
 const ROWS: readonly (readonly [keyof CheckedView, string, string])[] = [
   ["messages", "messages with valid signatures", "Each is verified before it is processed (P26)."],

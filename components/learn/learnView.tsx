@@ -4,6 +4,7 @@
 
 import { useState } from "react";
 import { Sentence } from "@/components/live/sentence";
+import { RuleLinks } from "@/components/navigation/ruleLinks";
 import { Scroller } from "@/components/ui/scroller";
 import { Segmented } from "@/components/ui/segmented";
 import { GLOSSARY } from "@/lib/page/state/display/glossary";
@@ -12,7 +13,6 @@ import { Checked } from "./checked";
 import { Legend } from "./legend";
 import { PaperTerms } from "./paperTerms";
 import { Phases } from "./phases";
-import { RuleLinks } from "./ruleLinks";
 
 export const LearnView = () => (
   <Scroller label="Learn" className="min-h-0 flex-1 overflow-y-auto p-4">

@@ -1,8 +1,8 @@
 "use client";
 /** The whitepaper's terms, with what the page calls them. */
-import { useRoutes } from "@/components/shell/routes";
+import { useRoutes } from "@/components/navigation/routes";
+import { RuleLinks } from "@/components/navigation/ruleLinks";
 import { PAPER_COMPARISON, PAPER_TERMS } from "@/lib/page/state/display/glossary";
-import { RuleLinks } from "./ruleLinks";
 
 export function PaperTerms() {
   const hasManual = useRoutes() !== null;

@@ -1,7 +1,7 @@
 "use client";
 /** The middle of the ring: height, round and phase. */
 import { Glyph, SIGNS } from "@/components/glyphs/glyph";
-import { useShownSign } from "@/components/shell/phasePill";
+import { useShownSign } from "@/components/rounds/phasePill";
 import { cn } from "@/components/ui/cn";
 import { useShown } from "@/lib/page/state/display/useShown";
 import { useView } from "@/lib/page/state/useTab";

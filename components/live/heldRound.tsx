@@ -3,10 +3,10 @@
 
 import { ChevronLeft, ChevronRight, Radio, ShieldCheck } from "lucide-react";
 import { useEffect } from "react";
-import { useChainPage } from "@/components/chain/chainAddress";
 import { askToVerify } from "@/components/chain/verifyRequest";
 import { Glyph } from "@/components/glyphs/glyph";
-import { useSelection } from "@/components/shell/address";
+import { useSelection } from "@/components/navigation/address";
+import { useChainPage } from "@/components/navigation/chainAddress";
 import { Button } from "@/components/ui/button";
 import { quorumOf } from "@/lib/page/selectors/quorum";
 import { stepCount } from "@/lib/page/selectors/roundSteps";

@@ -1,21 +1,21 @@
 "use client";
 /** What a user can try beside the ring, and what came of it: the edge cases, the held or failed round, and the grid. */
 import type { Ref } from "react";
+import { useShell } from "@/components/navigation/shellState";
 import { RoundsGrid } from "@/components/rounds/roundsGrid";
-import { useShell } from "@/components/shell/shellState";
-import { useIsTile } from "@/components/shell/useWide";
+import { ComposerSwitches } from "@/components/submit/composer";
 import { cn } from "@/components/ui/cn";
 import { later } from "@/components/ui/later";
 import { Loading } from "@/components/ui/loading";
+import { useIsTile } from "@/components/ui/useWide";
 import { useWalk } from "@/lib/page/state/history/useWalk";
 import { isEdgeCase } from "@/lib/page/state/lab/edgeCases";
 import { useLab, useTab, useView } from "@/lib/page/state/useTab";
-import { ComposerSwitches } from "./composer";
 import { EdgeCases } from "./edgeCases";
 import { FailureCard } from "./failureCard";
 
 const Lesson = later(
-  () => import("@/components/present/lesson").then((it) => it.Lesson),
+  () => import("@/components/live/scenario/lesson").then((it) => it.Lesson),
   <Loading what="the lesson" />,
 );
 

@@ -2,9 +2,9 @@
 /** The Live view: the current round, its explanation, and own transactions. */
 import { Circle } from "lucide-react";
 import { type ReactNode, useEffect, useRef } from "react";
-import { Guarded } from "@/components/shell/errorBoundary";
-import { COMPOSER_ID, useShell } from "@/components/shell/shellState";
-import { useIsTile, useWide } from "@/components/shell/useWide";
+import { COMPOSER_ID, useShell } from "@/components/navigation/shellState";
+import { Composer } from "@/components/submit/composer";
+import { Tracker } from "@/components/submit/tracker";
 import { BelowButton } from "@/components/tile/below";
 import { CatchingUp, Paused, Withholds } from "@/components/tile/cards";
 import { HeldPart } from "@/components/tile/heldPart";
@@ -12,21 +12,21 @@ import { useIsInSight } from "@/components/tile/useIsInSight";
 import { Votes } from "@/components/tile/votes";
 import { Button } from "@/components/ui/button";
 import { cn } from "@/components/ui/cn";
+import { Guarded } from "@/components/ui/errorBoundary";
 import { later } from "@/components/ui/later";
 import { Loading } from "@/components/ui/loading";
+import { useIsTile, useWide } from "@/components/ui/useWide";
 import { withholding } from "@/lib/page/selectors/withholding";
 import { useKeptPace } from "@/lib/page/state/display/useKeptPace";
 import { useIsBeside } from "@/lib/page/state/four/useQuarter";
 import { useWalk } from "@/lib/page/state/history/useWalk";
 import { useTab, useTabState, useView } from "@/lib/page/state/useTab";
 import { isCatchingUp } from "@/lib/trace/phase";
-import { Composer } from "./composer";
 import { FailureCard } from "./failureCard";
 import { LivePanel, usePresentedWidth } from "./livePanel";
 import { Ring } from "./ring";
 import { Sentence } from "./sentence";
 import { TallyCaption } from "./tallyCaption";
-import { Tracker } from "./tracker";
 
 const SeatTable = later(() => import("./seatTable").then((it) => it.SeatTable), <Loading what="the list of seats" />);
 

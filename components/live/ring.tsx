@@ -6,7 +6,7 @@
 import { useCallback, useMemo, useRef, useState } from "react";
 import { isCutBetween } from "@/components/faults/links";
 import { SeatMenu, SplitDialog } from "@/components/faults/parts";
-import { useSelection } from "@/components/shell/address";
+import { useSelection } from "@/components/navigation/address";
 import { useLinkWords } from "@/lib/page/state/display/useLinkWords";
 import { useShownSeats } from "@/lib/page/state/display/useShown";
 import { usePausedSeats } from "@/lib/page/state/neighbours/pauses";

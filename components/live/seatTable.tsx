@@ -1,7 +1,7 @@
 "use client";
 import { type DataColumn, DataGrid } from "@/components/dataGrid/dataGrid";
 import { Glyph } from "@/components/glyphs/glyph";
-import { useSelection } from "@/components/shell/address";
+import { useSelection } from "@/components/navigation/address";
 import { REASON_WORDS } from "@/lib/page/selectors/eventWords";
 /** The content of the ring as a table. */
 import { useLinkWords } from "@/lib/page/state/display/useLinkWords";

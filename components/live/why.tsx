@@ -1,6 +1,6 @@
 "use client";
 /** The reason for a rule, below the sentence to which it applies. */
-import { RuleLinks } from "@/components/learn/ruleLinks";
+import { RuleLinks } from "@/components/navigation/ruleLinks";
 import { reasonFor, type Topic } from "@/lib/trace/selectors/reasons";
 
 export function whyWords(topic: Topic, seats: number): string {

@@ -2,9 +2,10 @@
 import { Armchair, Gem, QrCode } from "lucide-react";
 import { useEffect, useState } from "react";
 import { isCrowd, RingFrame } from "@/components/live/ringFrame";
+import { useShell } from "@/components/navigation/shellState";
+import { NameField } from "@/components/seats/nameField";
 import { ActionButton } from "@/components/shell/bars";
 import { Invitation } from "@/components/shell/shareDialog";
-import { useShell } from "@/components/shell/shellState";
 import { Button } from "@/components/ui/button";
 import { cn } from "@/components/ui/cn";
 import { CLOCK_RADIUS, SEAT_RADIUS } from "@/lib/page/ring/ringPlan";
@@ -23,7 +24,6 @@ import { Admission } from "./admission";
 import { JoinSteps } from "./joinSteps";
 import { LobbyActions, openAnotherTab, StartNow } from "./lobbyActions";
 import { LobbySeatNode } from "./lobbySeat";
-import { NameField } from "./nameField";
 import { Welcome } from "./welcome";
 
 export function Lobby() {

@@ -1,11 +1,11 @@
 "use client";
 /** Asks a guest for a name, and then names the seat. The tab holds its seat meanwhile, so a program need not type. */
 import { useState } from "react";
+import { NameField, useNaming } from "@/components/seats/nameField";
+import { NameQuestion } from "@/components/seats/nameQuestion";
 import type { Lobby } from "@/lib/page/state/joining/lobby";
 import { useTabState } from "@/lib/page/state/useTab";
 import { isGivenName } from "@/lib/trace/selectors/names";
-import { NameField, useNaming } from "./nameField";
-import { NameQuestion } from "./nameQuestion";
 
 export function Welcome({ lobby }: { readonly lobby: Lobby }) {
   const name = useTabState((state) => state.name);

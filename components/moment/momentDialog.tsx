@@ -5,7 +5,7 @@
  */
 import { Download, LoaderCircle, LockKeyhole, Send } from "lucide-react";
 import { useEffect, useRef, useState } from "react";
-import { useOrigins } from "@/components/shell/origins";
+import { useOrigins } from "@/components/navigation/origins";
 import { Button } from "@/components/ui/button";
 import { CopyButton } from "@/components/ui/copyButton";
 import { Dialog } from "@/components/ui/dialog";

@@ -4,8 +4,8 @@
 import { ArrowUp } from "lucide-react";
 import { type FormEvent, useId, useState } from "react";
 import { Section } from "@/components/inspect/rows";
-import { SealHint, SealSwitch } from "@/components/live/sealSwitch";
-import { useSubmit } from "@/components/live/useSubmit";
+import { SealHint, SealSwitch } from "@/components/submit/sealSwitch";
+import { useSubmit } from "@/components/submit/useSubmit";
 import { Button } from "@/components/ui/button";
 import { Field, Input, VERBATIM } from "@/components/ui/field";
 import { Segmented } from "@/components/ui/segmented";

@@ -1,8 +1,8 @@
 "use client";
 /** Own transactions, newest first, with their progress. */
 import { Section } from "@/components/inspect/rows";
-import { Steps } from "@/components/live/tracker";
-import { useSelection } from "@/components/shell/address";
+import { useSelection } from "@/components/navigation/address";
+import { Steps } from "@/components/submit/tracker";
 import { useThrottledView } from "@/lib/page/state/display/useThrottledView";
 import { draftRefusal } from "@/lib/page/state/transactions/draft";
 import { ownTransactions } from "@/lib/page/state/transactions/ownTransactions";

@@ -2,7 +2,7 @@
 /** The waiting transactions as squares: area shows the bytes, colour the age, a ring those of this tab. */
 import { Lock } from "lucide-react";
 import type { CSSProperties } from "react";
-import { useSelection } from "@/components/shell/address";
+import { useSelection } from "@/components/navigation/address";
 import { cn } from "@/components/ui/cn";
 import { countOf } from "@/lib/base/words";
 import { useThrottledView } from "@/lib/page/state/display/useThrottledView";

@@ -6,13 +6,13 @@
 import { Smartphone } from "lucide-react";
 import { useEffect, useState } from "react";
 import { QrCode } from "@/components/lobby/qrCode";
-import { useViewId } from "@/components/shell/address";
-import { useOrigins } from "@/components/shell/origins";
-import { useShell } from "@/components/shell/shellState";
-import { useIsTile } from "@/components/shell/useWide";
+import { useViewId } from "@/components/navigation/address";
+import { useOrigins } from "@/components/navigation/origins";
+import { useShell } from "@/components/navigation/shellState";
 import { Button } from "@/components/ui/button";
 import { CopyButton } from "@/components/ui/copyButton";
 import { Dialog } from "@/components/ui/dialog";
+import { useIsTile } from "@/components/ui/useWide";
 import { toHex } from "@/lib/base/bytes";
 import { setPreferences } from "@/lib/page/state/browser/preferences";
 import { pageTimers } from "@/lib/page/state/browser/timers";

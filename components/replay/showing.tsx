@@ -2,6 +2,7 @@
 /** An opened trace file in the views of a table. */
 import { NuqsAdapter } from "nuqs/adapters/react";
 import { type ReactNode, useEffect, useState } from "react";
+import { ReplayControls } from "@/components/playback/replayControls";
 import { Shell } from "@/components/shell/shell";
 import type { PageExtension } from "@/lib/page/state/extension";
 import { forgetShown } from "@/lib/page/state/history/moment";
@@ -10,7 +11,6 @@ import { createProof, openReplay } from "@/lib/page/state/history/replay";
 import { useAsync } from "@/lib/page/state/useAsync";
 import { TabProvider } from "@/lib/page/state/useTab";
 import type { TraceFile } from "@/lib/trace/traceFile";
-import { ReplayControls } from "./replayControls";
 
 export interface ShowingProps {
   readonly extensions: readonly PageExtension[];

@@ -1,5 +1,5 @@
 /** The page of a phone that is about to take the last seat, shown before it joins. */
-import { NameQuestion } from "@/components/lobby/nameQuestion";
+import { NameQuestion } from "@/components/seats/nameQuestion";
 import { Mark } from "@/components/theme/mark";
 import { localMemory } from "@/lib/page/state/browser/storages";
 import type { Names } from "@/lib/page/state/joining/lastSeat";

@@ -1,7 +1,7 @@
 "use client";
 /** The rows and columns that the Rounds grid draws. They stand still while a round is held, or a person aims at one. */
 import { useRef } from "react";
-import { useMedia } from "@/components/shell/useWide";
+import { useMedia } from "@/components/ui/useWide";
 import { type Gap, gapsAroundMissedTurns, withAbsences, withStopped } from "@/lib/page/selectors/gridGaps";
 import { gridPlan } from "@/lib/page/selectors/gridPlan";
 import { type GridRow, gridRows } from "@/lib/page/selectors/gridRows";

@@ -2,7 +2,7 @@
 /** P42: the peers in the room that have a key but may not read, and the two ways in which a validator lets them in. */
 import { Refusal } from "@/components/amendments/parts";
 import { Section } from "@/components/inspect/rows";
-import { useValidatorsTab } from "@/components/shell/address";
+import { useValidatorsTab } from "@/components/navigation/address";
 import { Button } from "@/components/ui/button";
 import { accessSeekers } from "@/lib/page/selectors/readers";
 import { useAsking, useIsOperator } from "@/lib/page/state/amending/requests";

@@ -4,8 +4,8 @@
 
 import { Armchair, ScrollText } from "lucide-react";
 import { useState } from "react";
-import { useValidatorsTab, useViewId } from "@/components/shell/address";
-import { Bar } from "@/components/shell/bar";
+import { useValidatorsTab, useViewId } from "@/components/navigation/address";
+import { Bar } from "@/components/ui/bar";
 import { Button } from "@/components/ui/button";
 import { type SeatNews, seatNews } from "@/lib/page/selectors/seatNews";
 import { useVoting } from "@/lib/page/state/display/useVoting";

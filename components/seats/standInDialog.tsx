@@ -1,11 +1,11 @@
 "use client";
 /** Asks a newcomer for its name, and then requests a seat under that name. */
 import { useEffect } from "react";
-import { useNaming } from "@/components/lobby/nameField";
-import { NameForm } from "@/components/lobby/nameQuestion";
 import { Dialog } from "@/components/ui/dialog";
 import { errorToast } from "@/components/ui/toaster";
 import { useTab, useTabState } from "@/lib/page/state/useTab";
+import { useNaming } from "./nameField";
+import { NameForm } from "./nameQuestion";
 
 export function StandInDialog({ onClose }: { readonly onClose: () => void }) {
   const { session } = useTab();

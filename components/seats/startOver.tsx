@@ -2,9 +2,9 @@
 /** Starting over: the button that creates and offers a new table, its question in the menu, and the offer that others see. */
 import { RotateCcw } from "lucide-react";
 import { useState } from "react";
-import { Bar } from "@/components/shell/bar";
-import { usePerspective } from "@/components/shell/perspective";
-import { useRoutes } from "@/components/shell/routes";
+import { usePerspective } from "@/components/navigation/perspective";
+import { useRoutes } from "@/components/navigation/routes";
+import { Bar } from "@/components/ui/bar";
 import { Button, type ButtonProps } from "@/components/ui/button";
 import { Dialog } from "@/components/ui/dialog";
 import { loadedAhead } from "@/components/ui/later";

@@ -5,6 +5,7 @@ import { Centre } from "@/components/live/centre";
 import { SeatTable } from "@/components/live/seatTable";
 import { Sentence } from "@/components/live/sentence";
 import { TallyCaption } from "@/components/live/tallyCaption";
+import { PhasePill } from "@/components/rounds/phasePill";
 import { HealthLine } from "@/components/validators/healthLine";
 import { votingOf } from "@/lib/page/selectors/quorum";
 import { healthOf, rosterOf } from "@/lib/page/selectors/roster";
@@ -12,7 +13,6 @@ import { STARTED_MS } from "@/lib/protocol/chain/testing/samples";
 import { block, counted, drawn, entered, peerUp, viewOf } from "@/lib/trace/testing/samples";
 import type { Mode } from "@/lib/trace/trace";
 import { PeersChip } from "./chips";
-import { PhasePill } from "./phasePill";
 import { wordsOf } from "./testPage";
 
 describe("the page", () => {

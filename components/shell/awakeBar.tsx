@@ -2,11 +2,11 @@
 /** Keeps the screen of a phone on for its validator, or asks the user to do so. */
 import { Sun } from "lucide-react";
 import { useState } from "react";
+import { Bar } from "@/components/ui/bar";
 import { Button } from "@/components/ui/button";
+import { useMedia } from "@/components/ui/useWide";
 import { useWakeLock } from "@/lib/page/state/browser/wakeLock";
 import { useTab, useTabState } from "@/lib/page/state/useTab";
-import { Bar } from "./bar";
-import { useMedia } from "./useWide";
 
 export function AwakeBar() {
   const state = useWakeLock(useNeedsScreen());

@@ -7,14 +7,19 @@
 import { Info, Pause, Play, Snowflake, TriangleAlert } from "lucide-react";
 import { useLayoutEffect, useRef, useState } from "react";
 import { ReviveDialog } from "@/components/amendments/reviveDialog";
+import { exportTrace } from "@/components/events/exportTrace";
 import { PauseRequestBar } from "@/components/faults/pauseRequestBar";
-import { ReplayBar } from "@/components/replay/replayBar";
+import { useValidatorsTab } from "@/components/navigation/address";
+import { useShell } from "@/components/navigation/shellState";
+import { ReplayBar } from "@/components/playback/replayBar";
 import { SeatNewsBar, useSeatNews } from "@/components/seats/seatNewsBar";
 import { StandInDialog } from "@/components/seats/standInDialog";
 import { OfferBar, StartOverButton } from "@/components/seats/startOver";
+import { Bar, BarStack } from "@/components/ui/bar";
 import { Button } from "@/components/ui/button";
 import { CopyButton } from "@/components/ui/copyButton";
 import { useEscape } from "@/components/ui/useEscape";
+import { useIsTile } from "@/components/ui/useWide";
 import { countOf } from "@/lib/base/words";
 import { useKeyOf } from "@/lib/page/state/browser/preferences";
 import { sessionMemory } from "@/lib/page/state/browser/storages";
@@ -33,17 +38,12 @@ import { useDisplayed, usePlayer, useTab, useTabState } from "@/lib/page/state/u
 import type { Mode } from "@/lib/trace/trace";
 import { rememberedSeat } from "@/lib/validator/session/seatMemory";
 import { keptOut } from "@/lib/validator/session/userError";
-import { useValidatorsTab } from "./address";
 import { AwakeBar } from "./awakeBar";
-import { Bar, BarStack } from "./bar";
-import { exportTrace } from "./exportTrace";
 import { FaultChips } from "./faultChips";
 import { FollowBar } from "./follow";
 import { Leaving } from "./leaving";
 import { LookBars } from "./looks";
-import { useShell } from "./shellState";
 import { ThroughBar } from "./throughBar";
-import { useIsTile } from "./useWide";
 
 export function Bars() {
   const { replay } = useTab();

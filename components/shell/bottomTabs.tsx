@@ -2,10 +2,10 @@
 /** The navigation of a phone: three views, a button to submit, and a menu with everything else. */
 import { Ellipsis, Plus } from "lucide-react";
 import type { ReactNode } from "react";
+import { useViewId } from "@/components/navigation/address";
+import { useShell } from "@/components/navigation/shellState";
 import { cn } from "@/components/ui/cn";
 import { useTab } from "@/lib/page/state/useTab";
-import { useViewId } from "./address";
-import { useShell } from "./shellState";
 import { type OfferedView, THUMB_VIEWS } from "./views";
 
 /** Tabs before the submit button. */

@@ -1,7 +1,12 @@
 "use client";
+
 /** All actions of the page in one table, for the palette, the keyboard and the help. */
 
-import { useSightUrl } from "@/components/chain/chainAddress";
+import { exportTrace } from "@/components/events/exportTrace";
+import { useSelection, useViewId } from "@/components/navigation/address";
+import { useSightUrl } from "@/components/navigation/chainAddress";
+import { useRoutes } from "@/components/navigation/routes";
+import { COMPOSER_ID, type ShellState, useShell } from "@/components/navigation/shellState";
 import { useThemeChoice } from "@/components/theme/useThemeChoice";
 import { copyText } from "@/components/ui/copyText";
 import { toast } from "@/components/ui/toaster";
@@ -14,14 +19,10 @@ import { peopleOf } from "@/lib/page/state/history/sight";
 import { setOwnPaused, usePausable } from "@/lib/page/state/neighbours/pauses";
 import type { Tab } from "@/lib/page/state/tab";
 import { useLiveView, useTab, useTabState, useView } from "@/lib/page/state/useTab";
-import { useSelection, useViewId } from "./address";
 import { type Command, GROUPS } from "./command";
 import { keepTyping } from "./earlyTyping";
-import { exportTrace } from "./exportTrace";
 import { useLiveCommands } from "./liveCommands";
 import { withOwnKeys } from "./ownKeys";
-import { useRoutes } from "./routes";
-import { COMPOSER_ID, type ShellState, useShell } from "./shellState";
 import { modKey } from "./spellings";
 import { useViews } from "./views";
 

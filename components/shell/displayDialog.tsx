@@ -1,6 +1,8 @@
 "use client";
+
 /** The dialog for the user's preferences. */
 
+import { useShell } from "@/components/navigation/shellState";
 import { THEMES, useThemeChoice } from "@/components/theme/useThemeChoice";
 import { Dialog } from "@/components/ui/dialog";
 import { Segmented } from "@/components/ui/segmented";
@@ -8,7 +10,6 @@ import { toast } from "@/components/ui/toaster";
 import { MOTIONS, type Preferences, setPreferences, usePreferences } from "@/lib/page/state/browser/preferences";
 import { localMemory } from "@/lib/page/state/browser/storages";
 import { mayNotify } from "./notifier";
-import { useShell } from "./shellState";
 
 const capital = (word: string): string => word.charAt(0).toUpperCase() + word.slice(1);
 const set = (change: Partial<Preferences>): void => setPreferences(change, localMemory());

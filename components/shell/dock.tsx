@@ -1,4 +1,5 @@
 "use client";
+import { useViewId } from "@/components/navigation/address";
 /**
  * The bottom of every view: the time slider and the chain. In Live and on a phone, the slider appears only while the view is
  * frozen or held. A sandbox has no slider, because its own bar shows the time. In a low window the two share a row.
@@ -10,10 +11,9 @@ import { useMoment } from "@/components/playback/useMoment";
 import { ROW_FRAME } from "@/components/tile/blockRow";
 import { TileBlocks } from "@/components/tile/blocks";
 import { cn } from "@/components/ui/cn";
+import { useIsTile } from "@/components/ui/useWide";
 import { useWalk } from "@/lib/page/state/history/useWalk";
 import { usePlayer, useTab } from "@/lib/page/state/useTab";
-import { useViewId } from "./address";
-import { useIsTile } from "./useWide";
 
 /** @param isDrawn false: only its space is reserved */
 export function Dock({ isDrawn }: { readonly isDrawn: boolean }) {

@@ -5,18 +5,18 @@
  */
 
 import { HeartPulse, X } from "lucide-react";
+import { useViewId } from "@/components/navigation/address";
+import { useShell } from "@/components/navigation/shellState";
+import { BarFrame } from "@/components/ui/bar";
 import { Button } from "@/components/ui/button";
 import { Tooltip } from "@/components/ui/tooltip";
+import { useIsTile } from "@/components/ui/useWide";
 import { isStaged } from "@/lib/page/selectors/withholding";
 import { useIsStepping } from "@/lib/page/state/history/useWalk";
 import { isEdgeCase } from "@/lib/page/state/lab/edgeCases";
 import { useLab, useLiveView, useTab, useView } from "@/lib/page/state/useTab";
 import type { ActiveFault } from "@/lib/trace/fault";
 import { faultWords } from "@/lib/trace/selectors/faultWords";
-import { useViewId } from "./address";
-import { BarFrame } from "./bar";
-import { useShell } from "./shellState";
-import { useIsTile } from "./useWide";
 
 const keyOf = ({ seat, id }: ActiveFault): string => `${seat}/${id}`;
 

@@ -1,7 +1,10 @@
 "use client";
 import { useState } from "react";
-import { useReplayActions } from "@/components/replay/replayControls";
+import { useViewId } from "@/components/navigation/address";
+import { useRoutes } from "@/components/navigation/routes";
+import { useReplayActions } from "@/components/playback/replayControls";
 import { Dialog } from "@/components/ui/dialog";
+import { Guarded } from "@/components/ui/errorBoundary";
 import { later } from "@/components/ui/later";
 import { Loading } from "@/components/ui/loading";
 import { toast } from "@/components/ui/toaster";
@@ -12,9 +15,6 @@ import { useDroppedFile } from "@/components/ui/useDroppedFile";
  */
 import { textOfFile } from "@/lib/base/savedText";
 import { useParts } from "@/lib/page/state/useTab";
-import { useViewId } from "./address";
-import { Guarded } from "./errorBoundary";
-import { useRoutes } from "./routes";
 
 const FileCheck = later(
   () => import("@/components/chain/fileCheck").then((it) => it.FileCheck),

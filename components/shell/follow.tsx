@@ -2,13 +2,13 @@
 /** Following what somebody else at the table opens, and telling those who follow this page. */
 import { Eye } from "lucide-react";
 import { useEffect } from "react";
-import { useSight } from "@/components/chain/chainAddress";
+import { useSight } from "@/components/navigation/chainAddress";
+import { useShell } from "@/components/navigation/shellState";
+import { Bar } from "@/components/ui/bar";
 import { Button } from "@/components/ui/button";
 import { toast } from "@/components/ui/toaster";
 import { isSame, peopleOf } from "@/lib/page/state/history/sight";
 import { useTab, useTabState } from "@/lib/page/state/useTab";
-import { Bar } from "./bar";
-import { useShell } from "./shellState";
 
 /** Well before the other page forgets who follows it. */
 const ASK_AGAIN_MS = 20_000;

@@ -2,10 +2,10 @@
 
 import { describe, expect, test } from "vitest";
 import { TransactionDetails } from "@/components/inspect/transactionDetails";
-import { Composer } from "@/components/live/composer";
-import { Tracker } from "@/components/live/tracker";
 import { Compose } from "@/components/pool/compose";
 import { LoadPanel } from "@/components/pool/loadPanel";
+import { Composer } from "@/components/submit/composer";
+import { Tracker } from "@/components/submit/tracker";
 import { TooltipProvider } from "@/components/ui/tooltip";
 import { STARTED_MS } from "@/lib/protocol/chain/testing/samples";
 import { entered, txId, viewOf } from "@/lib/trace/testing/samples";

@@ -1,6 +1,7 @@
 "use client";
 /** The list of shortcuts, from the same table that runs them. Each key can be changed in its place. */
 import { type KeyboardEvent, useState } from "react";
+import { useShell } from "@/components/navigation/shellState";
 import { Button } from "@/components/ui/button";
 import { Dialog } from "@/components/ui/dialog";
 import { Kbd } from "@/components/ui/kbd";
@@ -9,7 +10,6 @@ import { localMemory } from "@/lib/page/state/browser/storages";
 import type { Command } from "./command";
 import { groupsOf, useCommands } from "./commands";
 import { isChangeable, keyFault } from "./ownKeys";
-import { useShell } from "./shellState";
 
 export function HelpDialog() {
   const { dialog, open } = useShell();

@@ -1,6 +1,8 @@
 "use client";
 import { LogOut } from "lucide-react";
 import { useEffect, useRef, useState } from "react";
+import { useShell } from "@/components/navigation/shellState";
+import { Bar } from "@/components/ui/bar";
 import { Button } from "@/components/ui/button";
 import { Dialog } from "@/components/ui/dialog";
 import { errorToast } from "@/components/ui/toaster";
@@ -13,8 +15,6 @@ import { leaveFor, quarterHost } from "@/lib/page/state/four/quarter";
 import { handOverChoices, isHandingOver, leaveWords, lossOf } from "@/lib/page/state/notices/leaving";
 import { usePayments } from "@/lib/page/state/transactions/usePayments";
 import { useLiveView, useTab, useTabState } from "@/lib/page/state/useTab";
-import { Bar } from "./bar";
-import { useShell } from "./shellState";
 
 export function Leaving() {
   const { session, isSandbox } = useTab();

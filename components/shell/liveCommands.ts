@@ -1,4 +1,5 @@
 "use client";
+import { useSelection, useViewId } from "@/components/navigation/address";
 /** The Live view's buttons as commands. Both are made from the same lists, and call the same functions. */
 import { errorToast, toast } from "@/components/ui/toaster";
 import { useWalk } from "@/lib/page/state/history/useWalk";
@@ -9,7 +10,6 @@ import { useSealChoice } from "@/lib/page/state/transactions/useSealing";
 import { useLab, useLiveView, useTab } from "@/lib/page/state/useTab";
 import { isFailure, seatName } from "@/lib/trace/selectors/rounds";
 import type { View } from "@/lib/trace/view";
-import { useSelection, useViewId } from "./address";
 import type { Command } from "./command";
 
 export function useLiveCommands(): readonly Command[] {

@@ -2,11 +2,11 @@
 /** Announcements for screen readers: at most one sentence a round, and immediately if this validator has stopped. */
 
 import { useEffect, useState } from "react";
+import { useViewId } from "@/components/navigation/address";
 import { countOf } from "@/lib/base/words";
 import { useVoting } from "@/lib/page/state/display/useVoting";
 import { useDisplayed, useLab, useTab, useTabState } from "@/lib/page/state/useTab";
 import { announcement } from "@/lib/trace/selectors/explain";
-import { useViewId } from "./address";
 
 export function LiveRegion() {
   const { displayed, walk } = useTab();

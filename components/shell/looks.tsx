@@ -5,6 +5,9 @@
  */
 import { Eye } from "lucide-react";
 import { useEffect, useState } from "react";
+import { usePerspective } from "@/components/navigation/perspective";
+import { type Looking, useShell } from "@/components/navigation/shellState";
+import { Bar } from "@/components/ui/bar";
 import { Button } from "@/components/ui/button";
 import { loadedAhead } from "@/components/ui/later";
 import { toast } from "@/components/ui/toaster";
@@ -12,9 +15,6 @@ import { formatLook, type Look, parseLook, REFUSED_WORDS } from "@/lib/page/stat
 import { isSame, peopleOf } from "@/lib/page/state/history/sight";
 import type { Tab } from "@/lib/page/state/tab";
 import { useTabState } from "@/lib/page/state/useTab";
-import { Bar } from "./bar";
-import { usePerspective } from "./perspective";
-import { type Looking, useShell } from "./shellState";
 
 /** Where nobody else can be at the table, there is nothing to ask. */
 export function LookBars() {

@@ -1,11 +1,11 @@
 "use client";
+import { useViewId } from "@/components/navigation/address";
+import { useShell } from "@/components/navigation/shellState";
 /** The actions that do not fit into the bar of a phone. */
 import { Button } from "@/components/ui/button";
 import { Sheet } from "@/components/ui/sheet";
-import { useViewId } from "./address";
 import { useCommands } from "./commands";
 import { SelfActions } from "./selfMenu";
-import { useShell } from "./shellState";
 import { THUMB_VIEWS, useViews } from "./views";
 
 export function MoreSheet() {

@@ -2,11 +2,11 @@
 /** Informs a user who is in another tab: by the title, and by notifications of the browser if they are switched on. */
 
 import { useEffect } from "react";
+import { usePerspective } from "@/components/navigation/perspective";
 import { usePreferences } from "@/lib/page/state/browser/preferences";
 import { keepTitle } from "@/lib/page/state/browser/title";
 import { watchNews } from "@/lib/page/state/notices/news";
 import { useTab } from "@/lib/page/state/useTab";
-import { usePerspective } from "./perspective";
 
 export function Notifier() {
   const tab = useTab();

@@ -8,6 +8,9 @@
 import { Command as Cmdk } from "cmdk";
 import { Dialog as Radix } from "radix-ui";
 import { type KeyboardEvent, type ReactNode, useEffect, useState } from "react";
+import { useViewId } from "@/components/navigation/address";
+import { useRoutes } from "@/components/navigation/routes";
+import { useShell } from "@/components/navigation/shellState";
 import { Overlay } from "@/components/ui/dialog";
 import { useFocusReturn } from "@/components/ui/focusReturn";
 import { isComposing, stayOpenIfComposing } from "@/components/ui/isComposing";
@@ -18,12 +21,9 @@ import { folded } from "@/lib/page/selectors/textMatch";
 import { PAPER_COMPARISON, PAPER_TERMS } from "@/lib/page/state/display/glossary";
 import { useLiveView } from "@/lib/page/state/useTab";
 import { shortHash } from "@/lib/trace/selectors/hashes";
-import { useViewId } from "./address";
 import type { Command } from "./command";
 import { groupsOf, openBeside, useCommands } from "./commands";
 import { takeTyped } from "./earlyTyping";
-import { useRoutes } from "./routes";
-import { useShell } from "./shellState";
 import { type Find, keyOfFind, useFound } from "./useFound";
 
 /** The value of the line that searches on, which no id has. */

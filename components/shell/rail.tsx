@@ -1,10 +1,10 @@
 "use client";
 /** The navigation at the left edge of a wide page. */
 import type { ReactNode } from "react";
+import { useViewId } from "@/components/navigation/address";
 import { cn } from "@/components/ui/cn";
 import { Tooltip } from "@/components/ui/tooltip";
 import { usePreferences } from "@/lib/page/state/browser/preferences";
-import { useViewId } from "./address";
 import { useViews } from "./views";
 
 export function Rail() {

@@ -4,13 +4,13 @@ import { ChevronDown, Eye, LogOut } from "lucide-react";
 import { useState } from "react";
 import { Face } from "@/components/glyphs/face";
 import { JoinSteps } from "@/components/lobby/joinSteps";
+import { useShell } from "@/components/navigation/shellState";
 import { Button } from "@/components/ui/button";
 import { cn } from "@/components/ui/cn";
 import { Popover } from "@/components/ui/popover";
 import { useLiveView, useTab, useTabState } from "@/lib/page/state/useTab";
 import type { Mode } from "@/lib/trace/trace";
 import { keptOut } from "@/lib/validator/session/userError";
-import { useShell } from "./shellState";
 
 const MODES: Readonly<Record<Mode["type"], string>> = {
   waiting: "Waiting in the lobby",

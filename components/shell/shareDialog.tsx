@@ -1,15 +1,15 @@
 "use client";
 /** The invitation to this page's table, and the dialog that shares it. */
 import { useMemo } from "react";
-import { useChainPage, useSightUrl } from "@/components/chain/chainAddress";
 import { titleOf } from "@/components/inspect/title";
+import { InvitationTo } from "@/components/lobby/invitation";
+import { useSelection, useViewId } from "@/components/navigation/address";
+import { useChainPage, useSightUrl } from "@/components/navigation/chainAddress";
+import { useShell } from "@/components/navigation/shellState";
 import { CopyButton } from "@/components/ui/copyButton";
 import { Dialog } from "@/components/ui/dialog";
 import { identityOf } from "@/lib/page/state/joining/invite";
 import { useTab, useTabState, useView } from "@/lib/page/state/useTab";
-import { useSelection, useViewId } from "./address";
-import { InvitationTo } from "./invitation";
-import { useShell } from "./shellState";
 import { useViews } from "./views";
 
 export function ShareDialog() {

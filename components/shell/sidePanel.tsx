@@ -7,18 +7,18 @@ import { X } from "lucide-react";
 import { Overview } from "@/components/inspect/overview";
 import { titleOf } from "@/components/inspect/title";
 import { LivePanel, usePresentedWidth } from "@/components/live/livePanel";
+import { useSelection, useViewId } from "@/components/navigation/address";
+import { useShell } from "@/components/navigation/shellState";
 import { Button } from "@/components/ui/button";
 import { cn } from "@/components/ui/cn";
+import { Guarded } from "@/components/ui/errorBoundary";
 import { later } from "@/components/ui/later";
 import { Loading } from "@/components/ui/loading";
 import { Scroller } from "@/components/ui/scroller";
 import { Sheet } from "@/components/ui/sheet";
 import { useEscape } from "@/components/ui/useEscape";
+import { useWide } from "@/components/ui/useWide";
 import { useView } from "@/lib/page/state/useTab";
-import { useSelection, useViewId } from "./address";
-import { Guarded } from "./errorBoundary";
-import { useShell } from "./shellState";
-import { useWide } from "./useWide";
 
 const Details = later(
   () => import("@/components/inspect/details").then((it) => it.Details),

@@ -3,10 +3,10 @@
 import { EllipsisVertical } from "lucide-react";
 import { DropdownMenu } from "radix-ui";
 import { Fragment, useRef } from "react";
+import { useRoutes } from "@/components/navigation/routes";
 import { Button } from "@/components/ui/button";
+import { useIsTile } from "@/components/ui/useWide";
 import { useCommands } from "./commands";
-import { useRoutes } from "./routes";
-import { useIsTile } from "./useWide";
 
 /** The IDs of commands, in groups. */
 const GROUPS = [

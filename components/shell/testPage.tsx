@@ -2,10 +2,10 @@
 import { NuqsTestingAdapter } from "nuqs/adapters/testing";
 import type { ReactNode } from "react";
 import { renderToStaticMarkup } from "react-dom/server";
+import { ShellProvider } from "@/components/navigation/shellState";
 import { TooltipProvider } from "@/components/ui/tooltip";
 import { type Moment, tabAt } from "@/lib/page/state/testing/testTab";
 import { TabProvider } from "@/lib/page/state/useTab";
-import { ShellProvider } from "./shellState";
 
 /** Its text without markup. */
 export const wordsOf = (what: ReactNode, moment: Moment): string =>

@@ -1,12 +1,12 @@
 "use client";
 /** Says through whose eyes the table is seen, if not through the own ones. */
 import { Eye } from "lucide-react";
+import { usePerspective } from "@/components/navigation/perspective";
+import { Bar } from "@/components/ui/bar";
 import { Button } from "@/components/ui/button";
 import { withSeat } from "@/lib/base/words";
 import { useView } from "@/lib/page/state/useTab";
 import { seatName } from "@/lib/trace/selectors/rounds";
-import { Bar } from "./bar";
-import { usePerspective } from "./perspective";
 
 export function ThroughBar() {
   const perspective = usePerspective();

@@ -2,25 +2,25 @@
 import { Pause, Play, Presentation, Search, Share2 } from "lucide-react";
 /** The bar above every view: the table's name, the state of the round, this tab's seat, and general actions. */
 import { QuarterButtons } from "@/components/four/quarterButtons";
+import { useRoutes } from "@/components/navigation/routes";
+import { useShell } from "@/components/navigation/shellState";
 import { PlaybackBar } from "@/components/playback/playbackBar";
+import { PhasePill } from "@/components/rounds/phasePill";
 import { Mark } from "@/components/theme/mark";
 import { RoleBadge } from "@/components/tile/roleBadge";
 import { Button } from "@/components/ui/button";
 import { cn } from "@/components/ui/cn";
 import { Tooltip } from "@/components/ui/tooltip";
+import { useIsTile } from "@/components/ui/useWide";
 import { useKeyOf } from "@/lib/page/state/browser/preferences";
 import { useIsBeside, useIsLed, useIsSplit } from "@/lib/page/state/four/useQuarter";
 import { halves } from "@/lib/page/state/joining/roomCode";
 import { setOwnPaused } from "@/lib/page/state/neighbours/pauses";
 import { useDisplayed, useTab, useTabState, useView } from "@/lib/page/state/useTab";
 import { PeersChip, ServerChip } from "./chips";
-import { PhasePill } from "./phasePill";
-import { useRoutes } from "./routes";
 import { SelfMenu, SelfName } from "./selfMenu";
-import { useShell } from "./shellState";
 import { modKey } from "./spellings";
 import { TableMenu } from "./tableMenu";
-import { useIsTile } from "./useWide";
 
 export function TopBar() {
   const { open } = useShell();

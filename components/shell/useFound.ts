@@ -1,14 +1,14 @@
 "use client";
+import { useChainSearch } from "@/components/chain/useChainSearch";
+import { useSelection } from "@/components/navigation/address";
 /** What the search field finds, at once and in the chain, and how a result is opened. */
-import { useChainPage, useExtraPage } from "@/components/chain/chainAddress";
+import { useChainPage, useExtraPage } from "@/components/navigation/chainAddress";
 import { findsAtOnce, keyOf, merged, type SearchResult } from "@/lib/page/selectors/finds";
 import type { ChainPage } from "@/lib/page/state/chain/chainPage";
 import { placeOfLink } from "@/lib/page/state/chain/tableAddress";
 import type { FoundPage } from "@/lib/page/state/extension";
 import { useAsync } from "@/lib/page/state/useAsync";
 import { useOwnTransactions, useParts, useTab, useView } from "@/lib/page/state/useTab";
-import { useSelection } from "./address";
-import { useChainSearch } from "./chainSearch";
 
 export type Find = SearchResult | FoundPage;
 

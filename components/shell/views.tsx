@@ -7,11 +7,11 @@
 import { Blocks, ChartNoAxesGantt, FlaskConical, GraduationCap, Layers, List, Radio, Users } from "lucide-react";
 import { useMemo } from "react";
 import { LiveView } from "@/components/live/liveView";
+import type { ViewId } from "@/components/navigation/address";
 import { later } from "@/components/ui/later";
 import { Loading } from "@/components/ui/loading";
 import type { ViewEntry } from "@/lib/page/state/extension";
 import { useParts } from "@/lib/page/state/useTab";
-import type { ViewId } from "./address";
 
 export type OfferedView = ViewEntry<ViewId>;
 

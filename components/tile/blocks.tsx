@@ -1,9 +1,9 @@
 "use client";
 /** The row of blocks of this tab's validator. It stands still under the pointer, so that a click hits the right block. */
 import { useRef } from "react";
-import { useBlockHref, useOpenBlock } from "@/components/chain/chainAddress";
 import { useHold } from "@/components/chain/useHold";
-import { useSelection } from "@/components/shell/address";
+import { useSelection } from "@/components/navigation/address";
+import { useBlockHref, useOpenBlock } from "@/components/navigation/chainAddress";
 import { withFirst } from "@/lib/page/selectors/blockTexts";
 import { blockWords } from "@/lib/page/selectors/finality";
 import { ROW_BLOCKS } from "@/lib/page/selectors/rowPlan";

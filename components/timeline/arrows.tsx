@@ -3,7 +3,7 @@
  * Arrows from the cause of the selected event and to its effects. Messages are drawn at the time when this tab sent or
  * received them, because they do not contain the time at which others sent them.
  */
-import { useSelection } from "@/components/shell/address";
+import { useSelection } from "@/components/navigation/address";
 import type { Timeline } from "@/lib/page/selectors/timeline";
 import { columnAt } from "@/lib/page/selectors/timelinePlan";
 import { useTab, useView } from "@/lib/page/state/useTab";

@@ -1,7 +1,7 @@
 "use client";
 /** The rounds as columns, with their names and outcomes. */
 import { Glyph } from "@/components/glyphs/glyph";
-import { useSelection } from "@/components/shell/address";
+import { useSelection } from "@/components/navigation/address";
 import { cn } from "@/components/ui/cn";
 import type { Column, Timeline } from "@/lib/page/selectors/timeline";
 

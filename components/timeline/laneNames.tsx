@@ -1,6 +1,6 @@
 "use client";
 /** The names of the lanes. */
-import { useSelection } from "@/components/shell/address";
+import { useSelection } from "@/components/navigation/address";
 import { cn } from "@/components/ui/cn";
 import { useView } from "@/lib/page/state/useTab";
 import { seatName } from "@/lib/trace/selectors/rounds";

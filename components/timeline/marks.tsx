@@ -2,7 +2,7 @@
 /** The marks of events in the lanes. They have one tab stop; arrow keys move between them. */
 import { type CSSProperties, type KeyboardEvent, useRef } from "react";
 import { Glyph } from "@/components/glyphs/glyph";
-import { useSelection } from "@/components/shell/address";
+import { useSelection } from "@/components/navigation/address";
 import { cn } from "@/components/ui/cn";
 import { eventLine } from "@/lib/page/selectors/eventWords";
 import type { Mark } from "@/lib/page/selectors/timeline";

@@ -2,7 +2,7 @@
 /** The explanation of a failed round, step by step, with links to the events. */
 import { useMemo } from "react";
 import { Glyph } from "@/components/glyphs/glyph";
-import { useSelection } from "@/components/shell/address";
+import { useSelection } from "@/components/navigation/address";
 import { type Why, whyFailed } from "@/lib/page/selectors/whyFailed";
 import { useTab, useView } from "@/lib/page/state/useTab";
 import { asOf } from "@/lib/trace/selectors/pastSeats";

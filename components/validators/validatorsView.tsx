@@ -3,9 +3,9 @@
 import { useMemo } from "react";
 import { AmendmentsPanel } from "@/components/amendments/amendmentsPanel";
 import { DataGrid } from "@/components/dataGrid/dataGrid";
+import { useSelection, useValidatorsTab } from "@/components/navigation/address";
 import { AccessRequests } from "@/components/seats/accessRequests";
 import { WaitingList } from "@/components/seats/waitingList";
-import { useSelection, useValidatorsTab } from "@/components/shell/address";
 import { Tabs } from "@/components/ui/tabs";
 import { healthOf, rosterOf, type SeatRow } from "@/lib/page/selectors/roster";
 import { useColumnChoice } from "@/lib/page/state/display/columnChoice";

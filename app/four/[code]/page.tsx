@@ -3,7 +3,7 @@ import { redirect } from "next/navigation";
 import { originsHere } from "@/app/origins";
 import { FourPage } from "@/components/four/fourPage";
 import { NoSuchPage } from "@/components/landing/noSuchPage";
-import { OriginsProvider } from "@/components/shell/origins";
+import { OriginsProvider } from "@/components/navigation/origins";
 import { codeIn, decoded } from "@/lib/base/pasted";
 import { fourPath, keyStartsIn } from "@/lib/page/state/four/fourAddress";
 

@@ -1,8 +1,8 @@
 /** A shared moment. Its key is in the part of the address that the server does not see, so the browser opens it. */
 import type { Metadata } from "next";
 import { originsHere } from "@/app/origins";
+import { OriginsProvider } from "@/components/navigation/origins";
 import { SharedMoment } from "@/components/replay/sharedMoment";
-import { OriginsProvider } from "@/components/shell/origins";
 import { sandboxExtension } from "@/extras/sandbox/page/extension";
 import { simulatorExtension } from "@/extras/simulator/page/extension";
 import { decoded, momentIdIn } from "@/lib/base/pasted";

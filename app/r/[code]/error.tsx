@@ -1,6 +1,6 @@
 "use client";
 /** Shown for an error outside of all views, which also stops this tab's validator: says so, and how to rejoin. */
-import { Broken } from "@/components/shell/errorBoundary";
+import { Broken } from "@/components/ui/errorBoundary";
 
 export default function RoomError({ error }: { readonly error: Error }) {
   return (

@@ -1,8 +1,8 @@
 "use client";
 import dynamic from "next/dynamic";
 import { useEffect, useState } from "react";
+import { OriginsProvider } from "@/components/navigation/origins";
 import { DamagedLink } from "@/components/room/damagedLink";
-import { OriginsProvider } from "@/components/shell/origins";
 import { Skeleton } from "@/components/ui/skeleton";
 import { identityIn } from "@/lib/base/pasted";
 import { replaceAddress } from "@/lib/page/state/browser/address";

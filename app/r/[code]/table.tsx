@@ -1,7 +1,7 @@
 "use client";
-import { TableAddress } from "@/components/room/tableAddress";
 /** The views of a table, seen through its own validator or another one of this page. */
-import { Perspectives } from "@/components/shell/perspective";
+import { Perspectives } from "@/components/navigation/perspective";
+import { TableAddress } from "@/components/navigation/tableAddress";
 import { Shell } from "@/components/shell/shell";
 import type { Tab } from "@/lib/page/state/tab";
 

@@ -1,7 +1,7 @@
 "use client";
 /** The bridge's four stories, or the one that is playing. The lab plays them. */
 import { Play as PlayIcon } from "lucide-react";
-import { Expectations, Narration, Outcome } from "@/components/lab/playPanel";
+import { Expectations, Narration, Outcome } from "@/components/live/scenario/playPanel";
 import { Button } from "@/components/ui/button";
 import { BRIDGE_STORIES } from "@/extras/bridge/scenarios/bridgeStories";
 import { useLab, useTab } from "@/lib/page/state/useTab";

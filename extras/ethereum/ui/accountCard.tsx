@@ -2,7 +2,7 @@
 /** This tab's account: its address and balances, the faucet, and the deployment of the sample token. */
 import { ArrowLeftRight, Coins, Droplet } from "lucide-react";
 import { useState } from "react";
-import { useViewId } from "@/components/shell/address";
+import { useViewId } from "@/components/navigation/address";
 import { Button } from "@/components/ui/button";
 import { cn } from "@/components/ui/cn";
 import { etherWords, SHORT_DIGITS, unitsWords, wholeWords } from "@/extras/ethereum/page/selectors/etherWords";

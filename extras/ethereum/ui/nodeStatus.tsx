@@ -3,7 +3,7 @@
 import { ExternalLink, LogOut } from "lucide-react";
 import { Hash } from "@/components/glyphs/hash";
 import { Row, Rows } from "@/components/inspect/rows";
-import { useViewId } from "@/components/shell/address";
+import { useViewId } from "@/components/navigation/address";
 import { Badge } from "@/components/ui/badge";
 import { Button } from "@/components/ui/button";
 import { cn } from "@/components/ui/cn";

@@ -3,17 +3,17 @@
 
 import { Maximize2 } from "lucide-react";
 import { useEffect } from "react";
-import { ChainsView } from "@/components/lab/chainsView";
 import { EdgeCases } from "@/components/live/edgeCases";
 import { FailureCard } from "@/components/live/failureCard";
 import { Ring } from "@/components/live/ring";
+import { ChainsView } from "@/components/live/scenario/chainsView";
 import { Sentence } from "@/components/live/sentence";
 import { RoundsGrid } from "@/components/rounds/roundsGrid";
-import { useMedia } from "@/components/shell/useWide";
 import { Mark } from "@/components/theme/mark";
 import { Button } from "@/components/ui/button";
 import { cn } from "@/components/ui/cn";
 import { loadToasts } from "@/components/ui/toaster";
+import { useMedia } from "@/components/ui/useWide";
 import type { Sandbox } from "@/extras/sandbox/page/sandboxClient";
 import { useWalk } from "@/lib/page/state/history/useWalk";
 import { isEdgeCase } from "@/lib/page/state/lab/edgeCases";

@@ -2,7 +2,7 @@
 /** Opens the sandbox that the address describes: its clock controls above the views of a table, or its compact form. */
 import { NuqsAdapter } from "nuqs/adapters/react";
 import { useEffect, useMemo, useState } from "react";
-import { RoutesContext, useRoutes, withTheme } from "@/components/shell/routes";
+import { RoutesContext, useRoutes, withTheme } from "@/components/navigation/routes";
 import { cn } from "@/components/ui/cn";
 import { later } from "@/components/ui/later";
 import { Loading } from "@/components/ui/loading";

@@ -1,7 +1,7 @@
 /** The entry of the sandbox that `roundtable export-sandbox` writes (tools/build/staticSandbox.ts). */
 import { createRoot } from "react-dom/client";
-import { Broken, ErrorBoundary } from "@/components/shell/errorBoundary";
 import { Providers } from "@/components/theme/providers";
+import { Broken, ErrorBoundary } from "@/components/ui/errorBoundary";
 import { present } from "@/lib/base/assert";
 import { SandboxPage } from "./sandboxPage";
 

@@ -2,9 +2,9 @@
 /** The explorer of the Ethereum chain. It takes the width of its parent and the height of its content. */
 import { ArrowLeft, Search } from "lucide-react";
 import { useEffect, useRef } from "react";
-import { usePathUrl } from "@/components/chain/chainAddress";
-import { useForOthers } from "@/components/shell/origins";
-import { useShell } from "@/components/shell/shellState";
+import { usePathUrl } from "@/components/navigation/chainAddress";
+import { useForOthers } from "@/components/navigation/origins";
+import { useShell } from "@/components/navigation/shellState";
 import { Button } from "@/components/ui/button";
 import { cn } from "@/components/ui/cn";
 import { CopyButton } from "@/components/ui/copyButton";

@@ -1,7 +1,7 @@
 "use client";
 /** Links to the explorer's pages and to the table's chain. A click opens them in this page; a new tab only watches. */
 import type { ComponentProps, MouseEvent } from "react";
-import { useChainPage, usePathUrl, usePlaceUrl } from "@/components/chain/chainAddress";
+import { useChainPage, usePathUrl, usePlaceUrl } from "@/components/navigation/chainAddress";
 import { cn } from "@/components/ui/cn";
 import { addressWords } from "@/extras/ethereum/page/explorer/address";
 import { type ExplorerPage, formatExplorerPage } from "@/extras/ethereum/page/explorer/explorerPage";

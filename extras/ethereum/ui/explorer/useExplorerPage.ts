@@ -1,6 +1,6 @@
 "use client";
-import { useExtraPage } from "@/components/chain/chainAddress";
-import { useViewId } from "@/components/shell/address";
+import { useViewId } from "@/components/navigation/address";
+import { useExtraPage } from "@/components/navigation/chainAddress";
 import {
   ETHEREUM_VIEW,
   type ExplorerPage,

@@ -6,7 +6,7 @@ import { AnimationCanvas } from "@/components/live/animationCanvas";
 import { Needle } from "@/components/live/needle";
 import { placeAt, RingFrame } from "@/components/live/ringFrame";
 import { Clock, Gauges } from "@/components/live/roundLayers";
-import { PHASE_SIGNS } from "@/components/shell/phasePill";
+import { PHASE_SIGNS } from "@/components/rounds/phasePill";
 import { cn } from "@/components/ui/cn";
 import { PLAIN_PHASES } from "@/extras/sandbox/page/selectors/silence";
 import { seatPoint } from "@/lib/page/ring/ringPlan";

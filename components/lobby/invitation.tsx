@@ -1,19 +1,19 @@
 "use client";
 /** The invitation to a table: a QR code, links, and the code to read aloud. */
 import { useState } from "react";
+import { useIsLocal, useOrigins } from "@/components/navigation/origins";
 import { cn } from "@/components/ui/cn";
 import { CopyButton } from "@/components/ui/copyButton";
+import { Guarded } from "@/components/ui/errorBoundary";
 import { later } from "@/components/ui/later";
 import { Loading } from "@/components/ui/loading";
 import { inviteUrl } from "@/lib/page/state/joining/invite";
 import { halves } from "@/lib/page/state/joining/roomCode";
-import { Guarded } from "./errorBoundary";
-import { useIsLocal, useOrigins } from "./origins";
 import { PublicAddressField } from "./publicAddressField";
 
 /** The QR encoder is loaded when it is needed. */
 const QrCode = later(
-  () => import("@/components/lobby/qrCode").then((it) => it.QrCode),
+  () => import("./qrCode").then((it) => it.QrCode),
   <Loading what="the QR code" className="h-full" />,
 );
 

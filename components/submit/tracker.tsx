@@ -2,9 +2,9 @@
 /** The progress of the newest own transaction, with the time of each step since it was submitted. */
 import { Glyph, type GlyphKind } from "@/components/glyphs/glyph";
 import { Tick } from "@/components/glyphs/provenance";
-import { useSelection } from "@/components/shell/address";
-import { useIsTile } from "@/components/shell/useWide";
+import { useSelection } from "@/components/navigation/address";
 import { cn } from "@/components/ui/cn";
+import { useIsTile } from "@/components/ui/useWide";
 import { statusWords } from "@/lib/page/selectors/txWords";
 import { type Submission, stepReached, TX_STEPS, type TxStep } from "@/lib/page/state/transactions/submissions";
 import { usePayments } from "@/lib/page/state/transactions/usePayments";

@@ -1,6 +1,6 @@
 "use client";
 /** A text in which each rule's ID, such as P8, links to that rule in the manual. */
-import { useRoutes } from "@/components/shell/routes";
+import { useRoutes } from "./routes";
 
 export function RuleLinks({ text }: { readonly text: string }) {
   // A sandbox in a frame or on a file server has no manual.

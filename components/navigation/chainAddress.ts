@@ -5,9 +5,7 @@
  */
 import { parseAsString, useQueryState, useQueryStates } from "nuqs";
 import { useCallback, useEffect, useMemo } from "react";
-import { selection, useSelection, useViewId, view } from "@/components/shell/address";
-import { useForOthers } from "@/components/shell/origins";
-import { useWide } from "@/components/shell/useWide";
+import { useWide } from "@/components/ui/useWide";
 import { type ChainPage, formatChainPage, parseChainPage, sameChainPage } from "@/lib/page/state/chain/chainPage";
 import {
   type ExtraViewId,
@@ -21,6 +19,8 @@ import { formatSelection, parseSelection, type Selection } from "@/lib/page/stat
 import { sightOf, sightUrl } from "@/lib/page/state/history/sight";
 import { identityOf } from "@/lib/page/state/joining/invite";
 import { useTab } from "@/lib/page/state/useTab";
+import { selection, useSelection, useViewId, view } from "./address";
+import { useForOthers } from "./origins";
 
 /**
  * `page` belongs to the Chain view or to an extension's view. nuqs passes a new value to all hooks of its key without

@@ -2,8 +2,8 @@
 /** A bar above the view: what is the matter, and what can be done about it. */
 import { ChevronDown } from "lucide-react";
 import { createContext, type ReactNode, useContext, useEffect, useLayoutEffect, useRef, useState } from "react";
-import { Button } from "@/components/ui/button";
-import { cn } from "@/components/ui/cn";
+import { Button } from "./button";
+import { cn } from "./cn";
 
 const TONES = {
   fail: "border-fail/40 bg-fail/10 [&_svg]:text-fail",

@@ -4,11 +4,11 @@
  * affect the other parts.
  */
 import { Component, type ReactNode, useEffect } from "react";
-import { Button } from "@/components/ui/button";
-import { CancelOpening } from "@/components/ui/loading";
-import { toast } from "@/components/ui/toaster";
-import { offerReload, Updated } from "@/components/ui/updated";
 import { useIsOutdated } from "@/lib/page/state/browser/outdated";
+import { Button } from "./button";
+import { CancelOpening } from "./loading";
+import { toast } from "./toaster";
+import { offerReload, Updated } from "./updated";
 
 interface Props {
   readonly fallback: (error: Error, retry: () => void) => ReactNode;
