@@ -1,10 +1,11 @@
 "use client";
-import { keptTheme } from "@/components/theme/keptTheme";
-import { Broken } from "@/components/ui/errorBoundary";
 /**
  * Shown for an error in the layout of all pages. Next's default page for it has inline styles, which the content
  * security policy forbids.
  */
+
+import { keptTheme } from "@/components/theme/keptTheme";
+import { Broken } from "@/components/ui/errorBoundary";
 import { GeistMono, GeistSans } from "./fonts";
 import "./globals.css";
 

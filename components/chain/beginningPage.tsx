@@ -4,8 +4,8 @@ import { useEffect, useState } from "react";
 import { Button } from "@/components/ui/button";
 import { prunedHistoryWords } from "@/lib/page/selectors/pruned";
 import type { ChainPage } from "@/lib/page/state/chain/chainPage";
-import type { BlockDetail } from "@/lib/page/state/chain/checking";
 import { useLiveView, useView } from "@/lib/page/state/useTab";
+import type { BlockDetail } from "@/lib/protocol/chain/proof";
 import { useChainSearch } from "./useChainSearch";
 
 export interface BeginningPageProps {

@@ -1,7 +1,8 @@
 "use client";
+/** The page of one block: its content, its rounds, its certificate, and its verification in this tab. */
+
 import { type ReactNode, useState } from "react";
 import { Hash } from "@/components/glyphs/hash";
-/** The page of one block: its content, its rounds, its certificate, and its verification in this tab. */
 import { BlockDetails } from "@/components/inspect/blockDetails";
 import { AmendmentLines } from "@/components/inspect/content";
 import { DrawWords } from "@/components/inspect/drawWords";
@@ -19,8 +20,8 @@ import { amendedBy } from "@/lib/page/selectors/amendmentWords";
 import { type BlockFacts, factsOf } from "@/lib/page/selectors/blockFacts";
 import { prunedBlockWords } from "@/lib/page/selectors/pruned";
 import type { BlockBook } from "@/lib/page/state/chain/blockBook";
-import type { BlockDetail } from "@/lib/page/state/chain/checking";
 import { useParts, useTab, useView } from "@/lib/page/state/useTab";
+import type { BlockDetail } from "@/lib/protocol/chain/proof";
 import { presentUnknown } from "@/lib/trace/phase";
 import { isOnItsWay } from "@/lib/trace/selectors/catchUp";
 import type { TableView } from "@/lib/trace/trace";

@@ -4,8 +4,8 @@ import { Glyph } from "@/components/glyphs/glyph";
 import { Missing } from "@/components/inspect/missing";
 import { Section } from "@/components/inspect/rows";
 import { countOf } from "@/lib/base/words";
-import type { BlockDetail } from "@/lib/page/state/chain/checking";
 import { useWholeView } from "@/lib/page/state/useTab";
+import type { BlockDetail } from "@/lib/protocol/chain/proof";
 import { failureOf } from "@/lib/trace/selectors/failure";
 import type { View } from "@/lib/trace/view";
 

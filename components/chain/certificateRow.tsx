@@ -5,8 +5,8 @@ import { Missing } from "@/components/inspect/missing";
 import { Section } from "@/components/inspect/rows";
 import { cn } from "@/components/ui/cn";
 import type { BlockFacts } from "@/lib/page/selectors/blockFacts";
-import type { BlockDetail } from "@/lib/page/state/chain/checking";
 import { useWholeView } from "@/lib/page/state/useTab";
+import type { BlockDetail } from "@/lib/protocol/chain/proof";
 import { asOf } from "@/lib/trace/selectors/pastSeats";
 import { listWords, seatName } from "@/lib/trace/selectors/rounds";
 

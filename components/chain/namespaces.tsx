@@ -4,8 +4,8 @@ import { Section } from "@/components/inspect/rows";
 import { countOf } from "@/lib/base/words";
 import { isAnswersNamespace, sealingAt } from "@/lib/page/selectors/envelopeWords";
 import { namespacesOf } from "@/lib/page/selectors/namespaces";
-import type { BlockDetail } from "@/lib/page/state/chain/checking";
 import { useLiveView } from "@/lib/page/state/useTab";
+import type { BlockDetail } from "@/lib/protocol/chain/proof";
 
 /** Namespaces that are listed; the rest is counted. */
 const LISTED_MAX = 12;

@@ -1,11 +1,12 @@
 "use client";
-import { ContentLine } from "@/components/inspect/content";
 /** The place of a transaction in the order, between those before and after it in its block. */
+
+import { ContentLine } from "@/components/inspect/content";
 import { Section } from "@/components/inspect/rows";
 import { cn } from "@/components/ui/cn";
 import { countOf } from "@/lib/base/words";
 import type { ChainPage } from "@/lib/page/state/chain/chainPage";
-import type { BlockDetail } from "@/lib/page/state/chain/checking";
+import type { BlockDetail } from "@/lib/protocol/chain/proof";
 import { shortHash } from "@/lib/trace/selectors/hashes";
 
 export interface NeighboursProps {

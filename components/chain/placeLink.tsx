@@ -1,6 +1,7 @@
 "use client";
-import { usePlaceUrl } from "@/components/navigation/chainAddress";
 /** Copies the address of a block or a transaction, for somebody else. */
+
+import { usePlaceUrl } from "@/components/navigation/chainAddress";
 import { useForOthers } from "@/components/navigation/origins";
 import { CopyButton } from "@/components/ui/copyButton";
 import type { Place } from "@/lib/page/state/chain/tableAddress";

@@ -3,7 +3,7 @@
 import { CopyButton } from "@/components/ui/copyButton";
 import { Scroller } from "@/components/ui/scroller";
 import { blockJson, headerHex } from "@/lib/page/selectors/blockFacts";
-import type { BlockDetail } from "@/lib/page/state/chain/checking";
+import type { BlockDetail } from "@/lib/protocol/chain/proof";
 
 /** Displaying thousands of transactions would block the page; copying takes all of them. */
 const DISPLAYED_CHARS_MAX = 50_000;

@@ -5,9 +5,9 @@ import { Section } from "@/components/inspect/rows";
 import { cn } from "@/components/ui/cn";
 import { Moment } from "@/components/ui/moment";
 import { type TxStage, txStages } from "@/lib/page/selectors/txStages";
-import type { BlockDetail } from "@/lib/page/state/chain/checking";
 import type { Submission } from "@/lib/page/state/transactions/submissions";
 import { useTraceLog, useView } from "@/lib/page/state/useTab";
+import type { BlockDetail } from "@/lib/protocol/chain/proof";
 
 export interface StagesProps {
   readonly id: Submission["id"];

@@ -10,9 +10,9 @@ import { CopyButton } from "@/components/ui/copyButton";
 import { Scroller } from "@/components/ui/scroller";
 import { useRowPx } from "@/components/ui/useRowPx";
 import { countOf } from "@/lib/base/words";
-import type { BlockDetail } from "@/lib/page/state/chain/checking";
 import { useColumnChoice } from "@/lib/page/state/display/columnChoice";
 import { useTab } from "@/lib/page/state/useTab";
+import type { BlockDetail } from "@/lib/protocol/chain/proof";
 import { shortHash } from "@/lib/trace/selectors/hashes";
 
 export interface TransactionsProps {

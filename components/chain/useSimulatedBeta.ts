@@ -1,8 +1,8 @@
 "use client";
 /** The random value of a sandbox's block. Only the sandbox can compute it from a simulated VRF proof. */
 import { useEffect, useState } from "react";
-import type { BlockDetail } from "@/lib/page/state/chain/checking";
 import { useTab } from "@/lib/page/state/useTab";
+import type { BlockDetail } from "@/lib/protocol/chain/proof";
 
 /** Undefined at a real table; null until the sandbox has responded. */
 export function useSimulatedBeta(detail: BlockDetail): string | null | undefined {

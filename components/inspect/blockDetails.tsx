@@ -1,4 +1,6 @@
 "use client";
+/** The details of a final block: its certificate, header and transactions. */
+
 import { Glyph } from "@/components/glyphs/glyph";
 import { Hash } from "@/components/glyphs/hash";
 import { useSelection } from "@/components/navigation/address";
@@ -9,7 +11,6 @@ import { countOf } from "@/lib/base/words";
 import { prunedBlockWords } from "@/lib/page/selectors/pruned";
 import { useAsync } from "@/lib/page/state/useAsync";
 import { useTab, useWholeView } from "@/lib/page/state/useTab";
-/** The details of a final block: its certificate, header and transactions. */
 import { presentUnknown } from "@/lib/trace/phase";
 import { isOnItsWay } from "@/lib/trace/selectors/catchUp";
 import { asOf } from "@/lib/trace/selectors/pastSeats";

@@ -7,9 +7,9 @@ import { KeyRound, Lock, LockOpen, ScrollText } from "lucide-react";
 import { type ReactNode, useMemo } from "react";
 import { Badge } from "@/components/ui/badge";
 import { sharesWords, voidCauseWords } from "@/lib/page/selectors/envelopeWords";
-import type { BlockDetail } from "@/lib/page/state/chain/checking";
 import { type Content, useContent } from "@/lib/page/state/transactions/useSealing";
 import { useParts } from "@/lib/page/state/useTab";
+import type { BlockDetail } from "@/lib/protocol/chain/proof";
 import { payloadLine } from "@/lib/trace/selectors/payload";
 import { KIND_WORDS, Payload } from "./payload";
 

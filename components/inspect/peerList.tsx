@@ -1,10 +1,11 @@
 "use client";
+/** The validators and this tab's link to each of them. */
+
 import { Face } from "@/components/glyphs/face";
 import { useSelection } from "@/components/navigation/address";
 import { Badge } from "@/components/ui/badge";
 import { cn } from "@/components/ui/cn";
 import { countOf } from "@/lib/base/words";
-/** The validators and this tab's link to each of them. */
 import { useLinkWords } from "@/lib/page/state/display/useLinkWords";
 import { usePausedSeats } from "@/lib/page/state/neighbours/pauses";
 import { useSeatSummaries, useView } from "@/lib/page/state/useTab";

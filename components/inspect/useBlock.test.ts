@@ -2,7 +2,7 @@
 import { expect, test } from "vitest";
 import { runHook } from "@/components/runHook";
 import { createBlockBook } from "@/lib/page/state/chain/blockBook";
-import type { BlockDetail } from "@/lib/page/state/chain/checking";
+import type { BlockDetail } from "@/lib/protocol/chain/proof";
 import { hexId, sampleHeader, seededDraw } from "@/lib/protocol/chain/testing/samples";
 import { useBlock } from "./useBlock";
 

@@ -5,9 +5,9 @@ import { messageOf } from "@/lib/base/messageOf";
 import { sleep } from "@/lib/base/sleep";
 import { type BlockRow, rowOfDetail, rowOfSummary } from "@/lib/page/selectors/blockFacts";
 import { type BlockBook, createBlockBook } from "@/lib/page/state/chain/blockBook";
-import type { BlockDetail } from "@/lib/page/state/chain/checking";
 import { useAsync } from "@/lib/page/state/useAsync";
 import { useTab, useTabState, useView } from "@/lib/page/state/useTab";
+import type { BlockDetail } from "@/lib/protocol/chain/proof";
 
 export function useBlockBook(): BlockBook {
   const { session, isSandbox } = useTab();

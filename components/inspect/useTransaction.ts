@@ -1,11 +1,11 @@
 "use client";
 /** What this tab knows of a transaction: its status, its block, and its own notes if it was submitted here. */
 import { finalIn } from "@/lib/page/selectors/txWords";
-import type { BlockDetail } from "@/lib/page/state/chain/checking";
 import { wasTrueAt } from "@/lib/page/state/transactions/ownTransactions";
 import type { Submission } from "@/lib/page/state/transactions/submissions";
 import { useAsync } from "@/lib/page/state/useAsync";
 import { useDisplayed, useOwnTransactions, useTab, useView } from "@/lib/page/state/useTab";
+import type { BlockDetail } from "@/lib/protocol/chain/proof";
 import type { TxStatus } from "@/lib/trace/trace";
 import type { ContentProps } from "./content";
 

@@ -1,4 +1,6 @@
 "use client";
+/** The details of a validator: its key, this tab's link to it, and its record. */
+
 import { Eye, Footprints } from "lucide-react";
 import { Face } from "@/components/glyphs/face";
 import { Hash } from "@/components/glyphs/hash";
@@ -9,7 +11,6 @@ import { Button } from "@/components/ui/button";
 import { cn } from "@/components/ui/cn";
 import { CopyButton } from "@/components/ui/copyButton";
 import { bytesWords } from "@/lib/base/words";
-/** The details of a validator: its key, this tab's link to it, and its record. */
 import { useLinkWords } from "@/lib/page/state/display/useLinkWords";
 import { peopleOf } from "@/lib/page/state/history/sight";
 import { usePausedSeats } from "@/lib/page/state/neighbours/pauses";

@@ -1,9 +1,10 @@
 "use client";
+/** The Lab view: scenarios that inject faults into this table, and check what must follow. */
+
 import { useLayoutEffect, useRef, useState } from "react";
 import { PlayPanel } from "@/components/live/scenario/playPanel";
 import { cn } from "@/components/ui/cn";
 import { useAsync } from "@/lib/page/state/useAsync";
-/** The Lab view: scenarios that inject faults into this table, and check what must follow. */
 import { useLab, useTab } from "@/lib/page/state/useTab";
 import { groupsWith } from "@/lib/scenarios/groups";
 import type { Scenario } from "@/lib/scenarios/scenario";

@@ -1,9 +1,10 @@
 "use client";
+/** The content of the ring as a table. */
+
 import { type DataColumn, DataGrid } from "@/components/dataGrid/dataGrid";
 import { Glyph } from "@/components/glyphs/glyph";
 import { useSelection } from "@/components/navigation/address";
 import { REASON_WORDS } from "@/lib/page/selectors/eventWords";
-/** The content of the ring as a table. */
 import { useLinkWords } from "@/lib/page/state/display/useLinkWords";
 import { useShown, useShownSeats } from "@/lib/page/state/display/useShown";
 import { usePausedSeats } from "@/lib/page/state/neighbours/pauses";

@@ -1,10 +1,11 @@
 "use client";
+/** The sentences that explain the shown round: who drew whom, and what the round waits for or how it ended. */
+
 import { Fragment } from "react";
 import { Countdown } from "@/components/motion/passing";
 import { Draw } from "@/components/tile/draw";
 import { Button } from "@/components/ui/button";
 import { cn } from "@/components/ui/cn";
-/** The sentences that explain the shown round: who drew whom, and what the round waits for or how it ended. */
 import { useLinkWords } from "@/lib/page/state/display/useLinkWords";
 import { useShown } from "@/lib/page/state/display/useShown";
 import { useDisplayed, usePhase, useTab, useTabState, useView } from "@/lib/page/state/useTab";

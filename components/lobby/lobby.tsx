@@ -1,18 +1,18 @@
 "use client";
+/** The lobby: the table before it starts, who has which seat, and the ways to invite others and to start. */
+
 import { Armchair, Gem, QrCode } from "lucide-react";
-import { useEffect, useState } from "react";
+import { useEffect, useMemo, useState } from "react";
 import { isCrowd, RingFrame } from "@/components/live/ringFrame";
 import { useShell } from "@/components/navigation/shellState";
+import { ActionButton } from "@/components/notices/actionButton";
 import { NameField } from "@/components/seats/nameField";
-import { ActionButton } from "@/components/shell/bars";
-import { Invitation } from "@/components/shell/shareDialog";
 import { Button } from "@/components/ui/button";
 import { cn } from "@/components/ui/cn";
 import { CLOCK_RADIUS, SEAT_RADIUS } from "@/lib/page/ring/ringPlan";
-/** The lobby: the table before it starts, who has which seat, and the ways to invite others and to start. */
 import { quarterHost } from "@/lib/page/state/four/quarter";
 import type { HostPresence } from "@/lib/page/state/joining/hostPresence";
-import { inviteUrl } from "@/lib/page/state/joining/invite";
+import { identityOf, inviteUrl } from "@/lib/page/state/joining/invite";
 import { type Lobby as LobbyState, lobbyOf, withoutHost } from "@/lib/page/state/joining/lobby";
 import { useHostPresence } from "@/lib/page/state/joining/useHostPresence";
 import { useLobbyRole } from "@/lib/page/state/joining/useLobbyRole";
@@ -21,6 +21,7 @@ import { useLiveView, useTab, useTabState } from "@/lib/page/state/useTab";
 import type { TabState, UserError } from "@/lib/validator/session/state";
 import { keptOut } from "@/lib/validator/session/userError";
 import { Admission } from "./admission";
+import { InvitationTo } from "./invitation";
 import { JoinSteps } from "./joinSteps";
 import { LobbyActions, openAnotherTab, StartNow } from "./lobbyActions";
 import { LobbySeatNode } from "./lobbySeat";
@@ -296,3 +297,12 @@ const ErrorPanel = ({ error }: { readonly error: UserError }) => (
     </div>
   </main>
 );
+
+/** @param isLarge for a projector, where the back row scans the code */
+export function Invitation({ isLarge = false }: { readonly isLarge?: boolean }) {
+  const { roomCode, session } = useTab();
+  const networkId = useTabState((state) => state.networkId);
+  // The link stays as it is while it is displayed, though blocks come.
+  const identity = useMemo(() => identityOf({ ...session.store.getState(), networkId }), [networkId, session]);
+  return <InvitationTo roomCode={roomCode} identity={identity} isLarge={isLarge} />;
+}

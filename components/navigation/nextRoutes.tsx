@@ -1,8 +1,9 @@
 "use client";
+/** Provides the routes of the Next.js app (routes.ts). */
+
 import Link from "next/link";
 import { useRouter } from "next/navigation";
 import { type ReactNode, useMemo } from "react";
-/** Provides the routes of the Next.js app (routes.ts). */
 import { leaveFor, quarterHost } from "@/lib/page/state/four/quarter";
 import { type Routes, RoutesContext } from "./routes";
 

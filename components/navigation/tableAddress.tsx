@@ -1,4 +1,9 @@
 "use client";
+/**
+ * Lets components read and write the address of a table as a query, also where its path names a block or a transaction
+ * (lib/page/state/chain/tableAddress.ts).
+ */
+
 import { usePathname, useSearchParams } from "next/navigation";
 import {
   type unstable_AdapterInterface as Adapter,
@@ -8,10 +13,6 @@ import {
 import { useMemo, useSyncExternalStore } from "react";
 import { createListeners } from "@/lib/base/listeners";
 import { addressFor, pathsOf, queryIn, type ViewPaths } from "@/lib/page/state/chain/tableAddress";
-/**
- * Lets components read and write the address of a table as a query, also where its path names a block or a transaction
- * (lib/page/state/chain/tableAddress.ts).
- */
 import { quarterHost } from "@/lib/page/state/four/quarter";
 import { useTab } from "@/lib/page/state/useTab";
 

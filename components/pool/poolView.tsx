@@ -1,6 +1,7 @@
 "use client";
-import { Scroller } from "@/components/ui/scroller";
 /** The Pool view: waiting transactions, forms to submit some, a load generator, and latency. */
+
+import { Scroller } from "@/components/ui/scroller";
 import { useTab } from "@/lib/page/state/useTab";
 import { Compose } from "./compose";
 import { Figures } from "./figures";

@@ -1,4 +1,6 @@
 "use client";
+/** The field where a trace file is dropped or chosen. */
+
 import { FileWarning, FolderOpen } from "lucide-react";
 import Link from "next/link";
 import { useEffect, useRef, useState } from "react";
@@ -8,7 +10,6 @@ import { cn } from "@/components/ui/cn";
 import { useDroppedFile } from "@/components/ui/useDroppedFile";
 import { messageOf } from "@/lib/base/messageOf";
 import { err, ok } from "@/lib/base/result";
-/** The field where a trace file is dropped or chosen. */
 import { textOfFile } from "@/lib/base/savedText";
 import { FILE_BYTES_MAX } from "@/lib/trace/traceFile";
 

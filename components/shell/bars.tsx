@@ -7,36 +7,28 @@
 import { Info, Pause, Play, Snowflake, TriangleAlert } from "lucide-react";
 import { useLayoutEffect, useRef, useState } from "react";
 import { ReviveDialog } from "@/components/amendments/reviveDialog";
-import { exportTrace } from "@/components/events/exportTrace";
 import { PauseRequestBar } from "@/components/faults/pauseRequestBar";
-import { useValidatorsTab } from "@/components/navigation/address";
 import { useShell } from "@/components/navigation/shellState";
+import { ActionButton } from "@/components/notices/actionButton";
 import { ReplayBar } from "@/components/playback/replayBar";
 import { SeatNewsBar, useSeatNews } from "@/components/seats/seatNewsBar";
 import { StandInDialog } from "@/components/seats/standInDialog";
-import { OfferBar, StartOverButton } from "@/components/seats/startOver";
+import { OfferBar } from "@/components/seats/startOver";
 import { Bar, BarStack } from "@/components/ui/bar";
 import { Button } from "@/components/ui/button";
-import { CopyButton } from "@/components/ui/copyButton";
 import { useEscape } from "@/components/ui/useEscape";
 import { useIsTile } from "@/components/ui/useWide";
 import { countOf } from "@/lib/base/words";
 import { useKeyOf } from "@/lib/page/state/browser/preferences";
-import { sessionMemory } from "@/lib/page/state/browser/storages";
-import { leaveFor } from "@/lib/page/state/four/quarter";
 import { useIsLed, useIsSplit } from "@/lib/page/state/four/useQuarter";
 import { useIsStepping } from "@/lib/page/state/history/useWalk";
 import { openOffer } from "@/lib/page/state/joining/openOffer";
-import { askForSeat } from "@/lib/page/state/joining/secondScan";
-import { resumeAll, setOwnPaused, usePausable, usePauseRequest } from "@/lib/page/state/neighbours/pauses";
-import { reopen } from "@/lib/page/state/neighbours/reopen";
-import type { Notice, NoticeAction, NoticeKind } from "@/lib/page/state/notices/notice";
+import { setOwnPaused, usePausable, usePauseRequest } from "@/lib/page/state/neighbours/pauses";
+import type { Notice, NoticeKind } from "@/lib/page/state/notices/notice";
 import { noticesOf } from "@/lib/page/state/notices/notices";
-import { tabsToReopen } from "@/lib/page/state/notices/reopenNotice";
 import { useDismissed } from "@/lib/page/state/notices/useDismissed";
 import { useDisplayed, usePlayer, useTab, useTabState } from "@/lib/page/state/useTab";
 import type { Mode } from "@/lib/trace/trace";
-import { rememberedSeat } from "@/lib/validator/session/seatMemory";
 import { keptOut } from "@/lib/validator/session/userError";
 import { AwakeBar } from "./awakeBar";
 import { FaultChips } from "./faultChips";
@@ -209,60 +201,5 @@ function NoticeBar({ notice, onDismiss }: { readonly notice: Notice; readonly on
       {also !== undefined && <ActionButton action={also} isSecond />}
       {canDismiss && dismiss}
     </Bar>
-  );
-}
-
-interface ActionButtonProps {
-  readonly action: Exclude<NoticeAction, "dismiss">;
-  readonly isSecond?: boolean;
-}
-
-/** The button of a notice, if there is something to do. */
-export function ActionButton({ action, isSecond = false }: ActionButtonProps) {
-  const tab = useTab();
-  const { open } = useShell();
-  const [, show] = useValidatorsTab();
-  const key = useTabState(({ unlisted }) => unlisted?.key ?? "");
-  const { session, roomCode } = tab;
-  if (action === "none") return null;
-  if (action === "startOver") return <StartOverButton size="sm" variant={isSecond ? "secondary" : "primary"} />;
-  if (action === "copyKey")
-    return (
-      <CopyButton size="sm" text={key} label="Copy the key">
-        Copy the key
-      </CopyButton>
-    );
-  const acts: Readonly<Record<typeof action, readonly [string, () => void]>> = {
-    resume: ["Resume", () => setOwnPaused(tab, false)],
-    resumeAll: ["Resume all", () => resumeAll(tab)],
-    heal: ["Heal everything", () => void tab.faults.healAll()],
-    reopen: ["Reopen", () => reopen(tab, tabsToReopen(session.store.getState()))],
-    rejoin: ["Rejoin", () => void session.rejoin()],
-    retry: ["Try again", () => window.location.reload()],
-    reload: ["Reload", () => window.location.reload()],
-    watch: ["Watch", () => leaveFor(`/r/${roomCode}?watch${window.location.hash}`)],
-    home: ["To the start page", () => leaveFor("/")],
-    // In a new tab, so that this validator resumes as soon as there is space.
-    freeSpace: ["Free space", () => void window.open("/#tables", "_blank", "noopener")],
-    moveSeat: ["Use the seat here", () => askForSeat(roomCode, rememberedSeat(sessionMemory(), roomCode))],
-    standIn: ["Stand in", () => void session.seats.standIn()],
-    chooseName: ["Choose a name", () => open("standIn")],
-    askAccess: ["Ask for access", () => void session.seats.standIn()],
-    revive: ["Revive", () => open("revive")],
-    requests: ["Show the request", () => show("amendments")],
-    sandbox: ["Open the sandbox", () => leaveFor("/sandbox")],
-    share: ["Share the link", () => open("share")],
-    links: ["Show the links", () => show("links")],
-    export: ["Export the evidence", () => void exportTrace(tab)],
-  };
-  const [label, act] = acts[action];
-  return (
-    <Button
-      size="sm"
-      variant={action === "reopen" ? "primary" : action.startsWith("resume") ? "warn" : "secondary"}
-      onClick={act}
-    >
-      {label}
-    </Button>
   );
 }

@@ -1,10 +1,11 @@
 "use client";
-import { useViewId } from "@/components/navigation/address";
 /**
  * The bottom of every view: the time slider and the chain. In Live and on a phone, the slider appears only while the view is
  * frozen or held. A sandbox has no slider, because its own bar shows the time. In a low window the two share a row.
  * The Live view of a tile has a slider only in a replay, so that freezing moves no block.
  */
+
+import { useViewId } from "@/components/navigation/address";
 import { FreezeButton } from "@/components/playback/playbackBar";
 import { Scrubber } from "@/components/playback/scrubber";
 import { useMoment } from "@/components/playback/useMoment";

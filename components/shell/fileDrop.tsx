@@ -1,4 +1,9 @@
 "use client";
+/**
+ * Handles files that are dropped anywhere else on the page: a proof is verified, a trace is opened on its page, and an
+ * extension's file in that extension's view.
+ */
+
 import { useState } from "react";
 import { useViewId } from "@/components/navigation/address";
 import { useRoutes } from "@/components/navigation/routes";
@@ -9,10 +14,6 @@ import { later } from "@/components/ui/later";
 import { Loading } from "@/components/ui/loading";
 import { toast } from "@/components/ui/toaster";
 import { useDroppedFile } from "@/components/ui/useDroppedFile";
-/**
- * Handles files that are dropped anywhere else on the page: a proof is verified, a trace is opened on its page, and an
- * extension's file in that extension's view.
- */
 import { textOfFile } from "@/lib/base/savedText";
 import { useParts } from "@/lib/page/state/useTab";
 

@@ -1,4 +1,9 @@
 "use client";
+/**
+ * Asks before leaving the page abandons pending transactions, and before this validator leaves
+ * the network.
+ */
+
 import { LogOut } from "lucide-react";
 import { useEffect, useRef, useState } from "react";
 import { useShell } from "@/components/navigation/shellState";
@@ -7,10 +12,6 @@ import { Button } from "@/components/ui/button";
 import { Dialog } from "@/components/ui/dialog";
 import { errorToast } from "@/components/ui/toaster";
 import { useMayChange } from "@/lib/page/state/amending/requests";
-/**
- * Asks before leaving the page abandons pending transactions, and before this validator leaves
- * the network.
- */
 import { leaveFor, quarterHost } from "@/lib/page/state/four/quarter";
 import { handOverChoices, isHandingOver, leaveWords, lossOf } from "@/lib/page/state/notices/leaving";
 import { usePayments } from "@/lib/page/state/transactions/usePayments";

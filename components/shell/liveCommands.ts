@@ -1,6 +1,7 @@
 "use client";
-import { useSelection, useViewId } from "@/components/navigation/address";
 /** The Live view's buttons as commands. Both are made from the same lists, and call the same functions. */
+
+import { useSelection, useViewId } from "@/components/navigation/address";
 import { errorToast, toast } from "@/components/ui/toaster";
 import { useWalk } from "@/lib/page/state/history/useWalk";
 import { EDGE_CASES, isEdgeCase, runEdgeCase } from "@/lib/page/state/lab/edgeCases";

@@ -1,7 +1,8 @@
 "use client";
+/** The actions that do not fit into the bar of a phone. */
+
 import { useViewId } from "@/components/navigation/address";
 import { useShell } from "@/components/navigation/shellState";
-/** The actions that do not fit into the bar of a phone. */
 import { Button } from "@/components/ui/button";
 import { Sheet } from "@/components/ui/sheet";
 import { useCommands } from "./commands";

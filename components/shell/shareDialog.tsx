@@ -1,15 +1,12 @@
 "use client";
-/** The invitation to this page's table, and the dialog that shares it. */
-import { useMemo } from "react";
 import { titleOf } from "@/components/inspect/title";
-import { InvitationTo } from "@/components/lobby/invitation";
+import { Invitation } from "@/components/lobby/lobby";
 import { useSelection, useViewId } from "@/components/navigation/address";
 import { useChainPage, useSightUrl } from "@/components/navigation/chainAddress";
 import { useShell } from "@/components/navigation/shellState";
 import { CopyButton } from "@/components/ui/copyButton";
 import { Dialog } from "@/components/ui/dialog";
-import { identityOf } from "@/lib/page/state/joining/invite";
-import { useTab, useTabState, useView } from "@/lib/page/state/useTab";
+import { useTabState, useView } from "@/lib/page/state/useTab";
 import { useViews } from "./views";
 
 export function ShareDialog() {
@@ -31,15 +28,6 @@ export function ShareDialog() {
       <SightLink />
     </Dialog>
   );
-}
-
-/** @param isLarge for a projector, where the back row scans the code */
-export function Invitation({ isLarge = false }: { readonly isLarge?: boolean }) {
-  const { roomCode, session } = useTab();
-  const networkId = useTabState((state) => state.networkId);
-  // The link stays as it is while it is displayed, though blocks come.
-  const identity = useMemo(() => identityOf({ ...session.store.getState(), networkId }), [networkId, session]);
-  return <InvitationTo roomCode={roomCode} identity={identity} isLarge={isLarge} />;
 }
 
 /** Leads others to what this page shows, once there is something to be led to. */

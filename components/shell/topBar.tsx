@@ -1,6 +1,7 @@
 "use client";
-import { Pause, Play, Presentation, Search, Share2 } from "lucide-react";
 /** The bar above every view: the table's name, the state of the round, this tab's seat, and general actions. */
+
+import { Pause, Play, Presentation, Search, Share2 } from "lucide-react";
 import { QuarterButtons } from "@/components/four/quarterButtons";
 import { useRoutes } from "@/components/navigation/routes";
 import { useShell } from "@/components/navigation/shellState";

@@ -1,7 +1,8 @@
 "use client";
+/** What the search field finds, at once and in the chain, and how a result is opened. */
+
 import { useChainSearch } from "@/components/chain/useChainSearch";
 import { useSelection } from "@/components/navigation/address";
-/** What the search field finds, at once and in the chain, and how a result is opened. */
 import { useChainPage, useExtraPage } from "@/components/navigation/chainAddress";
 import { findsAtOnce, keyOf, merged, type SearchResult } from "@/lib/page/selectors/finds";
 import type { ChainPage } from "@/lib/page/state/chain/chainPage";

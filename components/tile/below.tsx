@@ -1,7 +1,8 @@
 "use client";
+/** The link to the part of the Live view that lies below a tile's first screen. */
+
 import { ChevronDown } from "lucide-react";
 import type { RefObject } from "react";
-/** The link to the part of the Live view that lies below a tile's first screen. */
 import { useTab } from "@/lib/page/state/useTab";
 
 export function BelowButton({ panel }: { readonly panel: RefObject<HTMLElement | null> }) {

@@ -6,7 +6,7 @@ import { bridgeExtension } from "@/extras/bridge/ui/extension";
 import { devnetExtension } from "@/extras/devnet/page/extension";
 import { ethereumExtension } from "@/extras/ethereum/ui/extension";
 import { sandboxExtension } from "@/extras/sandbox/page/extension";
-import { openTab } from "@/lib/page/state/tab";
+import { openTab } from "@/lib/page/state/opening/openTab";
 
 export function openTable(page: Window & typeof globalThis, roomCode: string): ReturnType<typeof openTab> {
   const bridge = bridgeExtension();

@@ -1,4 +1,9 @@
 "use client";
+/**
+ * The page of a table: opens its state once and provides it to the views. This module is small, so that it runs early;
+ * the validator's code is loaded first, so joining does not wait for the views.
+ */
+
 import dynamic from "next/dynamic";
 import { useEffect, useState } from "react";
 import { OriginsProvider } from "@/components/navigation/origins";
@@ -6,10 +11,6 @@ import { DamagedLink } from "@/components/room/damagedLink";
 import { Skeleton } from "@/components/ui/skeleton";
 import { identityIn } from "@/lib/base/pasted";
 import { replaceAddress } from "@/lib/page/state/browser/address";
-/**
- * The page of a table: opens its state once and provides it to the views. This module is small, so that it runs early;
- * the validator's code is loaded first, so joining does not wait for the views.
- */
 import { quarterHost } from "@/lib/page/state/four/quarter";
 import { identityFault } from "@/lib/page/state/joining/invite";
 import type { Names } from "@/lib/page/state/joining/lastSeat";

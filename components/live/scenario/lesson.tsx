@@ -1,8 +1,9 @@
 "use client";
+/** The scenario of a presentation, beside the ring. The Lab view also lists its expectations. */
+
 import { Button } from "@/components/ui/button";
 import { useWalk } from "@/lib/page/state/history/useWalk";
 import { useLab, useTab } from "@/lib/page/state/useTab";
-/** The scenario of a presentation, beside the ring. The Lab view also lists its expectations. */
 import { Exhibits } from "./exhibits";
 import { Narration, Outcome } from "./playPanel";
 

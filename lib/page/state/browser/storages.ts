@@ -2,7 +2,6 @@
  * Accessors for browser storage. Each returns null if the storage is missing or forbidden (reading the property then
  * throws).
  */
-import { quarterHost } from "@/lib/page/state/four/quarter";
 import type { TabMemory } from "@/lib/validator/session/platform";
 
 export const localMemory = (): Storage | null => reach(() => window.localStorage);
@@ -10,10 +9,14 @@ export const localMemory = (): Storage | null => reach(() => window.localStorage
 /** The session storage of the browser's tab, which all its frames share. */
 export const sharedSessionMemory = (): Storage | null => reach(() => window.sessionStorage);
 
+/** What this file needs of a frame of "Four side by side" (four/quarter.ts). */
+type QuarterFrame = Element & { readonly quarterHost?: { readonly index: number } };
+
 /** The session storage of this page alone. A quarter is a validator of its own, so its keys have a prefix. */
 export function sessionMemory(): TabMemory | null {
-  const [shared, host] = [sharedSessionMemory(), quarterHost()];
-  if (shared === null || host === null) return shared;
+  const shared = sharedSessionMemory();
+  const host = (globalThis.frameElement as QuarterFrame | null | undefined)?.quarterHost;
+  if (shared === null || host === undefined) return shared;
   const prefix = `quarter/${host.index}/`;
   return {
     getItem: (key) => shared.getItem(prefix + key),

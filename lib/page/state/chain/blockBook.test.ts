@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
+import type { BlockDetail } from "@/lib/protocol/chain/proof";
 import { hexId, sampleHeader, seededDraw } from "@/lib/protocol/chain/testing/samples";
 import { createBlockBook } from "./blockBook";
-import type { BlockDetail } from "./checking";
 
 const detailAt = (height: number): BlockDetail => ({
   header: { ...sampleHeader(seededDraw(height)), height },

@@ -1,7 +1,7 @@
 /** Caches final blocks from the validator's store by height. A final block never changes, so it is requested once. */
 import { remember } from "@/lib/base/recent";
 import { type BlockRow, rowOfDetail } from "@/lib/page/selectors/blockFacts";
-import type { BlockDetail } from "./checking";
+import type { BlockDetail } from "@/lib/protocol/chain/proof";
 
 export interface BlockBook {
   /** Null if the height is beyond the tip. @throws NodeError if the validator cannot answer */

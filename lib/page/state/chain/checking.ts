@@ -32,7 +32,7 @@ import { NodeError } from "@/lib/validator/session/node";
 import { receiptOf } from "@/lib/validator/session/receipts";
 
 /** Re-exported for components, which only pass these values to a check. */
-export type { BlockDetail, InclusionBundle, ProofFile, Receipt };
+export type { InclusionBundle, ProofFile, Receipt };
 export { entryOf, openedPayloadOf, PROOF_FILE_BYTES_MAX, provesEnvelope, tamperedGrowth };
 
 type Tell = (step: CheckStep) => void;

@@ -1,6 +1,7 @@
 "use client";
-import { useTab } from "@/lib/page/state/useTab";
 /** The words for how a page reaches each seat. The reader of a recording is not the validator that made it. */
+
+import { useTab } from "@/lib/page/state/useTab";
 import { LINK_WORDS } from "@/lib/trace/selectors/seatSummary";
 
 const RECORDED: typeof LINK_WORDS = { ...LINK_WORDS, self: "recorder" };

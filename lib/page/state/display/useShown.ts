@@ -1,6 +1,7 @@
 "use client";
-import { useDisplayed, useTabState } from "@/lib/page/state/useTab";
 /** Hooks for the round that the ring shows. All read one state, so that no two parts of a frame show different rounds. */
+
+import { useDisplayed, useTabState } from "@/lib/page/state/useTab";
 import { type SeatSummary, seatSummaries } from "@/lib/trace/selectors/seatSummary";
 import { type ShownRound, shownRound } from "@/lib/trace/selectors/shownRound";
 import type { View } from "@/lib/trace/view";
