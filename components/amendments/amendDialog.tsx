@@ -6,20 +6,12 @@ import { PresetField } from "@/components/landing/choices";
 import { Dialog } from "@/components/ui/dialog";
 import { Field, Input, VERBATIM } from "@/components/ui/field";
 import { Scroller } from "@/components/ui/scroller";
-import {
-  type AmendForm,
-  draftOf,
-  EMPTY_FORM,
-  hasPace,
-  type ParamRow,
-  paramRows,
-  withPace,
-} from "@/lib/page/state/amending/amendForm";
-import { amendmentNotes } from "@/lib/page/state/amending/motions";
-import { useAsking } from "@/lib/page/state/amending/requests";
+import { useAsking } from "@/lib/page/state/actions/requests";
 import { PRESET_TEXTS } from "@/lib/page/state/joining/tableForm";
 import { useLiveView, useTab } from "@/lib/page/state/useTab";
 import type { TableView } from "@/lib/trace/trace";
+import { type AmendForm, draftOf, EMPTY_FORM, hasPace, type ParamRow, paramRows, withPace } from "./amendForm";
+import { amendmentNotes } from "./motions";
 import { Changes, Choice, Confirm, Notes, Refusal, toggled } from "./parts";
 
 export function AmendDialog({ table, onClose }: { readonly table: TableView; readonly onClose: () => void }) {

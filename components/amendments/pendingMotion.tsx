@@ -2,7 +2,6 @@
 /** One pending amendment or removal: what it changes, who has approved it, and what this operator can do. */
 import { Button } from "@/components/ui/button";
 import { countOf } from "@/lib/base/words";
-import type { MotionCard } from "@/lib/page/state/amending/motions";
 import {
   practiceBesides,
   requestAt,
@@ -10,8 +9,9 @@ import {
   useIsOperator,
   useMayChange,
   withdraw,
-} from "@/lib/page/state/amending/requests";
+} from "@/lib/page/state/actions/requests";
 import { useTab } from "@/lib/page/state/useTab";
+import type { MotionCard } from "./motions";
 import { Changes, Expiry, Notes, Refusal } from "./parts";
 
 export function PendingMotion({ card }: { readonly card: MotionCard }) {

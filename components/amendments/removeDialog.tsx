@@ -2,7 +2,7 @@
 /** P41: asks which validator to remove without its consent, and says what that does to the table. */
 import { useState } from "react";
 import { Dialog } from "@/components/ui/dialog";
-import { useAsking } from "@/lib/page/state/amending/requests";
+import { useAsking } from "@/lib/page/state/actions/requests";
 import { useTab, useTabState } from "@/lib/page/state/useTab";
 import { LINK_WORDS, seatSummaries } from "@/lib/trace/selectors/seatSummary";
 import type { TableView } from "@/lib/trace/trace";

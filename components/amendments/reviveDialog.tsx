@@ -3,7 +3,7 @@
 import { useEffect, useState } from "react";
 import { Dialog } from "@/components/ui/dialog";
 import { countOf } from "@/lib/base/words";
-import { practiceBesides, requestAt, useAsking } from "@/lib/page/state/amending/requests";
+import { practiceBesides, requestAt, useAsking } from "@/lib/page/state/actions/requests";
 import { useLiveView, useTab } from "@/lib/page/state/useTab";
 import { seatName } from "@/lib/trace/selectors/rounds";
 import { revivalOutlook } from "@/lib/validator/session/requestWords";

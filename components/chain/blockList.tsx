@@ -6,8 +6,11 @@
  */
 import { ArrowUp, ChevronsUpDown } from "lucide-react";
 import { useRef, useState } from "react";
+import type { BlockLine } from "@/components/chain/selectors/blockLines";
 import { Hash } from "@/components/glyphs/hash";
 import { Tick } from "@/components/glyphs/provenance";
+import type { BlockBook } from "@/components/inspect/blockBook";
+import type { BlockRow } from "@/components/inspect/selectors/blockFacts";
 import { useBlockRow } from "@/components/inspect/useBlock";
 import { useBlockHref } from "@/components/navigation/chainAddress";
 import { Button } from "@/components/ui/button";
@@ -16,10 +19,7 @@ import { Scroller } from "@/components/ui/scroller";
 import { Skeleton } from "@/components/ui/skeleton";
 import { useRowPx } from "@/components/ui/useRowPx";
 import { countOf } from "@/lib/base/words";
-import type { BlockRow } from "@/lib/page/selectors/blockFacts";
-import type { BlockLine } from "@/lib/page/selectors/blockLines";
 import { tryWords } from "@/lib/page/selectors/finality";
-import type { BlockBook } from "@/lib/page/state/chain/blockBook";
 import { useView } from "@/lib/page/state/useTab";
 import { asOf } from "@/lib/trace/selectors/pastSeats";
 import { seatName } from "@/lib/trace/selectors/rounds";

@@ -3,12 +3,14 @@
 
 import { type ReactNode, useState } from "react";
 import { Hash } from "@/components/glyphs/hash";
+import type { BlockBook } from "@/components/inspect/blockBook";
 import { BlockDetails } from "@/components/inspect/blockDetails";
 import { AmendmentLines } from "@/components/inspect/content";
 import { DrawWords } from "@/components/inspect/drawWords";
 import { Missing } from "@/components/inspect/missing";
 import { LISTED_MAX, OrderList } from "@/components/inspect/orderList";
 import { Row, Rows, Section } from "@/components/inspect/rows";
+import { type BlockFacts, factsOf } from "@/components/inspect/selectors/blockFacts";
 import { useBlock } from "@/components/inspect/useBlock";
 import { CopyButton } from "@/components/ui/copyButton";
 import { Moment } from "@/components/ui/moment";
@@ -17,9 +19,7 @@ import { Skeleton } from "@/components/ui/skeleton";
 import { Tabs } from "@/components/ui/tabs";
 import { countOf } from "@/lib/base/words";
 import { amendedBy } from "@/lib/page/selectors/amendmentWords";
-import { type BlockFacts, factsOf } from "@/lib/page/selectors/blockFacts";
 import { prunedBlockWords } from "@/lib/page/selectors/pruned";
-import type { BlockBook } from "@/lib/page/state/chain/blockBook";
 import { useParts, useTab, useView } from "@/lib/page/state/useTab";
 import type { BlockDetail } from "@/lib/protocol/chain/proof";
 import { presentUnknown } from "@/lib/trace/phase";

@@ -3,8 +3,8 @@
 import { Glyph } from "@/components/glyphs/glyph";
 import { Missing } from "@/components/inspect/missing";
 import { Section } from "@/components/inspect/rows";
+import type { BlockFacts } from "@/components/inspect/selectors/blockFacts";
 import { cn } from "@/components/ui/cn";
-import type { BlockFacts } from "@/lib/page/selectors/blockFacts";
 import { useWholeView } from "@/lib/page/state/useTab";
 import type { BlockDetail } from "@/lib/protocol/chain/proof";
 import { asOf } from "@/lib/trace/selectors/pastSeats";

@@ -8,7 +8,7 @@ import { VERBATIM } from "@/components/ui/field";
 import { Scroller } from "@/components/ui/scroller";
 import type { Result } from "@/lib/base/result";
 import { textOfFile } from "@/lib/base/savedText";
-import { PROOF_FILE_BYTES_MAX, type ProofFile, readProof } from "@/lib/page/state/chain/checking";
+import { PROOF_FILE_BYTES_MAX, type ProofFile, readProof } from "./checking";
 import { ProofCheck } from "./proofCheck";
 
 const textOf = (content: ArrayBuffer): string => textOfFile(new Uint8Array(content));

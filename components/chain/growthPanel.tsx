@@ -5,10 +5,10 @@ import { useState } from "react";
 import { Missing } from "@/components/inspect/missing";
 import { Section } from "@/components/inspect/rows";
 import { Button } from "@/components/ui/button";
-import { askGrowth, checkGrowth, tamperedGrowth } from "@/lib/page/state/chain/checking";
 import { useTab, useTabState, useView } from "@/lib/page/state/useTab";
 import type { BlockDetail } from "@/lib/protocol/chain/proof";
 import type { CheckStep } from "@/lib/protocol/lightClient/steps";
+import { askGrowth, checkGrowth, tamperedGrowth } from "./checking";
 import { CheckSteps } from "./checkSteps";
 
 interface Check {

@@ -5,8 +5,8 @@ import { Section } from "@/components/inspect/rows";
 import { Button } from "@/components/ui/button";
 import { cn } from "@/components/ui/cn";
 import { countOf } from "@/lib/base/words";
-import type { InclusionBundle } from "@/lib/page/state/chain/checking";
 import { type Flip, inclusionPath, type PathStep } from "@/lib/protocol/lightClient/inclusion";
+import type { InclusionBundle } from "./checking";
 
 /** Delay between two steps, milliseconds, so that the error is seen to move up. */
 const CLIMB_MS = 90;

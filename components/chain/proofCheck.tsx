@@ -8,17 +8,10 @@ import { Payload } from "@/components/inspect/payload";
 import { Row, Rows, Section } from "@/components/inspect/rows";
 import { Button } from "@/components/ui/button";
 import { countOf } from "@/lib/base/words";
-import {
-  checkProof,
-  entryOf,
-  type InclusionBundle,
-  openedPayloadOf,
-  type ProofFile,
-  provesEnvelope,
-} from "@/lib/page/state/chain/checking";
 import { useAsync } from "@/lib/page/state/useAsync";
 import { useTab, useTabState } from "@/lib/page/state/useTab";
 import type { CheckStep } from "@/lib/protocol/lightClient/steps";
+import { checkProof, entryOf, type InclusionBundle, openedPayloadOf, type ProofFile, provesEnvelope } from "./checking";
 import { CheckSteps, StepList, Verdict } from "./checkSteps";
 import { PathDrawing } from "./pathDrawing";
 

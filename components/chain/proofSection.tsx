@@ -9,17 +9,11 @@ import { Button } from "@/components/ui/button";
 import { Loading } from "@/components/ui/loading";
 import { saveFile } from "@/components/ui/saveFile";
 import type { Result } from "@/lib/base/result";
-import {
-  askReceipt,
-  openedPayloadOf,
-  provesEnvelope,
-  type Receipt,
-  writeReceipt,
-} from "@/lib/page/state/chain/checking";
-import { openingOf } from "@/lib/page/state/transactions/sealing";
+import { openingOf } from "@/lib/page/state/actions/sealing";
 import { useAsync } from "@/lib/page/state/useAsync";
 import { useTab } from "@/lib/page/state/useTab";
 import { shortHash } from "@/lib/trace/selectors/hashes";
+import { askReceipt, openedPayloadOf, provesEnvelope, type Receipt, writeReceipt } from "./checking";
 import { ProofSteps } from "./proofCheck";
 
 export function ProofSection({ id }: { readonly id: string }) {

@@ -1,8 +1,8 @@
 "use client";
+import { blockJson, headerHex } from "@/components/inspect/selectors/blockFacts";
 /** The block for programs: as JSON, and the bytes of its header, whose hash is the block id. */
 import { CopyButton } from "@/components/ui/copyButton";
 import { Scroller } from "@/components/ui/scroller";
-import { blockJson, headerHex } from "@/lib/page/selectors/blockFacts";
 import type { BlockDetail } from "@/lib/protocol/chain/proof";
 
 /** Displaying thousands of transactions would block the page; copying takes all of them. */

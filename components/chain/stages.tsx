@@ -1,10 +1,10 @@
 "use client";
+import { type TxStage, txStages } from "@/components/chain/selectors/txStages";
 /** The stages of a transaction, each with the time at which this tab saw it. */
 import { Glyph, type GlyphKind } from "@/components/glyphs/glyph";
 import { Section } from "@/components/inspect/rows";
 import { cn } from "@/components/ui/cn";
 import { Moment } from "@/components/ui/moment";
-import { type TxStage, txStages } from "@/lib/page/selectors/txStages";
 import type { Submission } from "@/lib/page/state/transactions/submissions";
 import { useTraceLog, useView } from "@/lib/page/state/useTab";
 import type { BlockDetail } from "@/lib/protocol/chain/proof";

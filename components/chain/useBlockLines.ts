@@ -1,9 +1,9 @@
 "use client";
 /** The visible lines of the block list. Older blocks are read and folded when scrolling reaches them. */
 import { type RefObject, useEffect, useState } from "react";
-import { type BlockLine, blockLines, RUN_BLOCKS_MAX } from "@/lib/page/selectors/blockLines";
-import { createReader, type Reader } from "@/lib/page/state/chain/chainReader";
+import { type BlockLine, blockLines, RUN_BLOCKS_MAX } from "@/components/chain/selectors/blockLines";
 import { useTab, useView } from "@/lib/page/state/useTab";
+import { createReader, type Reader } from "./chainReader";
 import { useRowWindow } from "./useRowWindow";
 
 export function useBlockLines(

@@ -4,11 +4,11 @@ import { useState } from "react";
 import { sleep } from "@/lib/base/sleep";
 import { sealingAt } from "@/lib/page/selectors/envelopeWords";
 import type { SearchResult } from "@/lib/page/selectors/finds";
-import { type ChainSource, searchChain } from "@/lib/page/state/chain/chainSearch";
-import { type ChainTexts, createChainTexts } from "@/lib/page/state/chain/chainTexts";
 import { useAsync } from "@/lib/page/state/useAsync";
 import { useTab } from "@/lib/page/state/useTab";
 import type { Session } from "@/lib/validator/session/session";
+import { type ChainSource, searchChain } from "./chainSearch";
+import { type ChainTexts, createChainTexts } from "./chainTexts";
 
 const WHOLE = { above: 0 };
 

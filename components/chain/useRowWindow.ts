@@ -1,7 +1,7 @@
 "use client";
 /** The lines of a long list that are in sight, kept up to date while it is scrolled or changes its size. */
 import { type RefObject, useEffect, useState } from "react";
-import { type RowWindow, rowWindow, type Scrolled } from "@/lib/page/selectors/rowWindow";
+import { type RowWindow, rowWindow, type Scrolled } from "@/components/chain/selectors/rowWindow";
 
 const TOP: Scrolled = { abovePx: 0, sightPx: 0 };
 

@@ -4,11 +4,11 @@
 import { ShieldCheck } from "lucide-react";
 import { useEffect, useId, useRef, useState } from "react";
 import { Button } from "@/components/ui/button";
-import { checkBlock } from "@/lib/page/state/chain/checking";
 import { useTab, useTabState } from "@/lib/page/state/useTab";
 import type { BlockDetail } from "@/lib/protocol/chain/proof";
 import type { CheckStep } from "@/lib/protocol/lightClient/steps";
 import { TAMPERINGS, type Tampering, tampered } from "@/lib/protocol/lightClient/tamper";
+import { checkBlock } from "./checking";
 import { CheckSteps } from "./checkSteps";
 import { takeVerifyRequest } from "./verifyRequest";
 

@@ -2,10 +2,10 @@
 /** One event as one line. */
 import { memo } from "react";
 import type { ColumnName } from "@/components/dataGrid/columnsMenu";
+import { okOf } from "@/components/events/selectors/eventMatch";
 import { Glyph } from "@/components/glyphs/glyph";
 import { cn } from "@/components/ui/cn";
 import { preciseClockWords } from "@/lib/page/selectors/clockWords";
-import { okOf } from "@/lib/page/selectors/eventMatch";
 import { eventLine } from "@/lib/page/selectors/eventWords";
 import type { Selection } from "@/lib/page/state/display/selection";
 import type { TraceEvent } from "@/lib/trace/trace";

@@ -4,18 +4,18 @@ import { Download, FolderOpen, History } from "lucide-react";
 import { parseAsString, useQueryState } from "nuqs";
 import { useCallback, useId, useMemo, useRef, useState } from "react";
 import { ColumnsMenu } from "@/components/dataGrid/columnsMenu";
+import { parseQuery, QUERY_CHARS_MAX, type QueryFault, type Term } from "@/components/events/selectors/eventQuery";
+import { type FoundEvents, findEvents } from "@/components/events/selectors/foundEvents";
 import { useRoutes } from "@/components/navigation/routes";
 import { Button } from "@/components/ui/button";
 import { Input } from "@/components/ui/field";
 import { countOf } from "@/lib/base/words";
-import { parseQuery, QUERY_CHARS_MAX, type QueryFault, type Term } from "@/lib/page/selectors/eventQuery";
-import { type FoundEvents, findEvents } from "@/lib/page/selectors/foundEvents";
-import { type OlderEvents, useOlder } from "@/lib/page/state/history/useOlder";
 import { useActiveSession, useTab, useTraceLog, useView } from "@/lib/page/state/useTab";
 import { nameParts } from "@/lib/trace/selectors/names";
 import { EventLog } from "./eventLog";
 import { EVENT_COLUMNS } from "./eventRow";
 import { exportTrace } from "./exportTrace";
+import { type OlderEvents, useOlder } from "./useOlder";
 import { usePlaced } from "./usePlaced";
 
 export function EventsView() {

@@ -1,9 +1,9 @@
 "use client";
+import type { Term } from "@/components/events/selectors/eventQuery";
 /**
  * Looks up the block of a transaction whose id is searched, because events list only some of a block's transactions.
  */
 import { hashIn } from "@/lib/base/pasted";
-import type { Term } from "@/lib/page/selectors/eventQuery";
 import type { Selection } from "@/lib/page/state/display/selection";
 import { useAsync } from "@/lib/page/state/useAsync";
 import { useTab } from "@/lib/page/state/useTab";

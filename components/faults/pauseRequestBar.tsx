@@ -3,8 +3,8 @@
 import { Pause, Play } from "lucide-react";
 import { Bar } from "@/components/ui/bar";
 import { Button } from "@/components/ui/button";
+import { setOwnPaused } from "@/lib/page/state/actions/pauses";
 import type { PauseRequest } from "@/lib/page/state/lab/pauseRequests";
-import { setOwnPaused } from "@/lib/page/state/neighbours/pauses";
 import { useLiveView, useTab, useTabState } from "@/lib/page/state/useTab";
 
 export function PauseRequestBar({ request: { by, state } }: { readonly request: PauseRequest }) {

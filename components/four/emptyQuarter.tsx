@@ -1,4 +1,6 @@
 "use client";
+import { type Four, shownHeightOf } from "@/components/four/state/four";
+import { useFour, useHeld } from "@/components/four/state/useFour";
 /**
  * A quarter that shows no frame: its validator is closed or runs in a tab, its frame did not load, or it has no recording of the
  * held step. A closed one keeps its blocks, and shows the gaps.
@@ -7,8 +9,6 @@ import { Face } from "@/components/glyphs/face";
 import { BlockRow, ROW_FRAME } from "@/components/tile/blockRow";
 import { Button } from "@/components/ui/button";
 import { lackWords } from "@/lib/page/selectors/blockRow";
-import { type Four, shownHeightOf } from "@/lib/page/state/four/four";
-import { useFour, useHeld } from "@/lib/page/state/four/useFour";
 
 const WORDS = {
   closed: { badge: "closed", text: "Not running.", action: "Reopen" },

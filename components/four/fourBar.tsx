@@ -1,6 +1,10 @@
 "use client";
 /** The bar above the four quarters, with what concerns the whole table: failures, Freeze, sample payments and the invitation. */
 import { Cable, Snowflake, Unplug, UserPlus } from "lucide-react";
+import { type Four, tableOf } from "@/components/four/state/four";
+import type { FourState } from "@/components/four/state/fourState";
+import { halvesOf, isSplit } from "@/components/four/state/split";
+import { useFour, useHeld, useIsPaying } from "@/components/four/state/useFour";
 import { Glyph } from "@/components/glyphs/glyph";
 import { Mark } from "@/components/theme/mark";
 import { ThemeToggle } from "@/components/theme/themeToggle";
@@ -10,10 +14,6 @@ import { Opened } from "@/components/ui/errorBoundary";
 import { later } from "@/components/ui/later";
 import { LoadingAbove } from "@/components/ui/loading";
 import { Switch } from "@/components/ui/switch";
-import { type Four, tableOf } from "@/lib/page/state/four/four";
-import type { FourState } from "@/lib/page/state/four/fourState";
-import { halvesOf, isSplit } from "@/lib/page/state/four/split";
-import { useFour, useHeld, useIsPaying } from "@/lib/page/state/four/useFour";
 import { EDGE_BUTTONS, edgeHint } from "@/lib/page/state/lab/edgeButtons";
 import { StepBar } from "./stepBar";
 

@@ -1,13 +1,13 @@
 "use client";
 /** The page "Four side by side": a bar, and four quarters, each with the table's own page in a frame. */
 import { useEffect, useState } from "react";
+import { type Four, quarterName } from "@/components/four/state/four";
+import { listenForKeys } from "@/components/four/state/keys";
+import { openFour, tablePath } from "@/components/four/state/openFour";
+import { isSplit } from "@/components/four/state/split";
+import { useFour, useHeld } from "@/components/four/state/useFour";
 import { cn } from "@/components/ui/cn";
-import { type Four, quarterName } from "@/lib/page/state/four/four";
-import { listenForKeys } from "@/lib/page/state/four/keys";
-import { openFour, tablePath } from "@/lib/page/state/four/openFour";
 import type { Host, QuarterFrame } from "@/lib/page/state/four/quarter";
-import { isSplit } from "@/lib/page/state/four/split";
-import { useFour, useHeld } from "@/lib/page/state/four/useFour";
 import { useAsync } from "@/lib/page/state/useAsync";
 import { EmptyQuarter } from "./emptyQuarter";
 import { FourBar } from "./fourBar";

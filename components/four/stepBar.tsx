@@ -1,13 +1,13 @@
 "use client";
 /** The bar while the four quarters are held: the step's sentence and its reason, with Back, Next and Go live. */
 import { ChevronLeft, ChevronRight, Radio } from "lucide-react";
+import { type Four, heightOf } from "@/components/four/state/four";
+import type { HeldTogether } from "@/components/four/state/stepper";
+import { useFour } from "@/components/four/state/useFour";
 import { whyWords } from "@/components/live/why";
 import { RuleLinks } from "@/components/navigation/ruleLinks";
 import { Button } from "@/components/ui/button";
 import { stepCount } from "@/lib/page/selectors/roundSteps";
-import { type Four, heightOf } from "@/lib/page/state/four/four";
-import type { HeldTogether } from "@/lib/page/state/four/stepper";
-import { useFour } from "@/lib/page/state/four/useFour";
 
 /** The type grows with the window, so that a projector of any resolution shows the same picture. */
 const BAR =

@@ -7,7 +7,7 @@ import { KeyRound, Lock, LockOpen, ScrollText } from "lucide-react";
 import { type ReactNode, useMemo } from "react";
 import { Badge } from "@/components/ui/badge";
 import { sharesWords, voidCauseWords } from "@/lib/page/selectors/envelopeWords";
-import { type Content, useContent } from "@/lib/page/state/transactions/useSealing";
+import { type Content, useContent } from "@/lib/page/state/hooks/useSealing";
 import { useParts } from "@/lib/page/state/useTab";
 import type { BlockDetail } from "@/lib/protocol/chain/proof";
 import { payloadLine } from "@/lib/trace/selectors/payload";

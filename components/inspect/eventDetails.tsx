@@ -1,4 +1,5 @@
 "use client";
+import { changesOf } from "@/components/inspect/selectors/viewDiff";
 /** The details of an event: its fields and bytes, its cause, its effects, and what it changed in the view. */
 import { useSelection } from "@/components/navigation/address";
 import { Button } from "@/components/ui/button";
@@ -6,7 +7,6 @@ import { CopyButton } from "@/components/ui/copyButton";
 import { Moment } from "@/components/ui/moment";
 import { toHex } from "@/lib/base/bytes";
 import { eventLine } from "@/lib/page/selectors/eventWords";
-import { changesOf } from "@/lib/page/selectors/viewDiff";
 import { useAsync } from "@/lib/page/state/useAsync";
 import { useTab } from "@/lib/page/state/useTab";
 import { MessageBytes } from "./messageBytes";

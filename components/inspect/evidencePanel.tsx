@@ -2,9 +2,9 @@
 /** Two signatures of a seat in one slot, and a file with them that anybody can verify (P18). */
 import { Download } from "lucide-react";
 import { Button } from "@/components/ui/button";
-import { type EvidenceSheet, evidenceFile, evidenceSheets } from "@/lib/page/state/chain/evidence";
 import { useAsync } from "@/lib/page/state/useAsync";
 import { useTab, useView } from "@/lib/page/state/useTab";
+import { type EvidenceSheet, evidenceFile, evidenceSheets } from "./evidence";
 import { Section } from "./rows";
 
 export function EvidencePanel({ seat }: { readonly seat: number }) {

@@ -5,11 +5,11 @@
  */
 import type { ReactNode } from "react";
 import { Glyph, type GlyphKind } from "@/components/glyphs/glyph";
+import { phaseTimes, TIMED_PHASES, type TimedPhase } from "@/components/inspect/selectors/phaseTimes";
+import { failedWords, silencesOf } from "@/components/inspect/selectors/silences";
 import { useSelection } from "@/components/navigation/address";
 import { countOf } from "@/lib/base/words";
-import { phaseTimes, TIMED_PHASES, type TimedPhase } from "@/lib/page/selectors/phaseTimes";
-import { failedWords, silencesOf } from "@/lib/page/selectors/silences";
-import { useThrottledView } from "@/lib/page/state/display/useThrottledView";
+import { useThrottledView } from "@/lib/page/state/hooks/useThrottledView";
 import { useTab } from "@/lib/page/state/useTab";
 import type { View } from "@/lib/trace/view";
 import { Section } from "./rows";

@@ -1,9 +1,9 @@
 /** When a block of the chain is asked for: of a validator that makes blocks meanwhile. */
 import { expect, test } from "vitest";
 import { runHook } from "@/components/runHook";
-import { createBlockBook } from "@/lib/page/state/chain/blockBook";
 import type { BlockDetail } from "@/lib/protocol/chain/proof";
 import { hexId, sampleHeader, seededDraw } from "@/lib/protocol/chain/testing/samples";
+import { createBlockBook } from "./blockBook";
 import { useBlock } from "./useBlock";
 
 const detailAt = (height: number): BlockDetail => ({

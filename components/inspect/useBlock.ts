@@ -1,13 +1,13 @@
 "use client";
 /** Loads final blocks for components. */
 import { useMemo, useState } from "react";
+import { type BlockRow, rowOfDetail, rowOfSummary } from "@/components/inspect/selectors/blockFacts";
 import { messageOf } from "@/lib/base/messageOf";
 import { sleep } from "@/lib/base/sleep";
-import { type BlockRow, rowOfDetail, rowOfSummary } from "@/lib/page/selectors/blockFacts";
-import { type BlockBook, createBlockBook } from "@/lib/page/state/chain/blockBook";
 import { useAsync } from "@/lib/page/state/useAsync";
 import { useTab, useTabState, useView } from "@/lib/page/state/useTab";
 import type { BlockDetail } from "@/lib/protocol/chain/proof";
+import { type BlockBook, createBlockBook } from "./blockBook";
 
 export function useBlockBook(): BlockBook {
   const { session, isSandbox } = useTab();

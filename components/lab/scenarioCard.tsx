@@ -3,7 +3,7 @@
 import { Play as PlayIcon } from "lucide-react";
 import { useSandboxLink } from "@/components/navigation/routes";
 import { Button } from "@/components/ui/button";
-import { useMayChange } from "@/lib/page/state/amending/requests";
+import { useMayChange } from "@/lib/page/state/actions/requests";
 import { sandboxTarget } from "@/lib/page/state/four/quarter";
 import { sandboxHref } from "@/lib/page/state/lab/labOffer";
 import { useTab, useView } from "@/lib/page/state/useTab";

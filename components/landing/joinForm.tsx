@@ -5,7 +5,7 @@ import { type FormEvent, useState, useTransition } from "react";
 import { Button } from "@/components/ui/button";
 import { Field, Input } from "@/components/ui/field";
 import { pathsOf } from "@/lib/page/state/chain/tableAddress";
-import { pastedAddress } from "@/lib/page/state/joining/pastedAddress";
+import { pastedAddress } from "./pastedAddress";
 import { useStartPage } from "./starting";
 
 const isTable = (address: string | null): address is `/r/${string}` => address?.startsWith("/r/") === true;

@@ -5,7 +5,7 @@ import { createContext, type ReactNode, useContext, useEffect, useState } from "
 import type { ButtonProps } from "@/components/ui/button";
 import { err } from "@/lib/base/result";
 import type { PageExtension } from "@/lib/page/state/extension";
-import { fourPath, QUARTERS } from "@/lib/page/state/four/fourAddress";
+import { fourPath, QUARTERS } from "@/lib/page/state/joining/fourAddress";
 import { rememberStarter } from "@/lib/page/state/joining/starter";
 import { emptyForm, faultsOf, firstFaultOf, type TableForm } from "@/lib/page/state/joining/tableForm";
 import type { UserError } from "@/lib/validator/session/state";

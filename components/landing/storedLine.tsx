@@ -3,14 +3,14 @@
 import { UserPlus, X } from "lucide-react";
 import Link from "next/link";
 import { useEffect, useEffectEvent, useState } from "react";
+import type { StoredTable } from "@/components/landing/stored/inventory";
+import { sizeOf } from "@/components/landing/stored/size";
 import { Button } from "@/components/ui/button";
 import { useMedia } from "@/components/ui/useWide";
-import { FITS_FOUR, fourPath, seatsToLink } from "@/lib/page/state/four/fourAddress";
+import { FITS_FOUR, fourPath, seatsToLink } from "@/lib/page/state/joining/fourAddress";
 import { inviteUrl } from "@/lib/page/state/joining/invite";
 import { halves } from "@/lib/page/state/joining/roomCode";
 import { keyStartOf } from "@/lib/page/state/joining/seatAddress";
-import type { StoredTable } from "@/lib/page/stored/inventory";
-import { sizeOf } from "@/lib/page/stored/size";
 
 const LINE = "flex min-w-0 flex-1 flex-wrap items-baseline gap-x-3 py-2.5 [&[href]]:hover:underline";
 

@@ -1,11 +1,11 @@
 "use client";
 /** Every table that this browser stores, and the question before one is deleted. */
 import { useCallback, useEffect, useRef, useState } from "react";
+import { forget, type Question, questionAbout } from "@/components/landing/stored/forget";
+import { type StoredTable, storedTables } from "@/components/landing/stored/inventory";
 import { Button } from "@/components/ui/button";
 import type { StoredItems } from "@/lib/page/state/extension";
 import { TABLES_ITEM } from "@/lib/page/state/joining/recentTables";
-import { forget, type Question, questionAbout } from "@/lib/page/stored/forget";
-import { type StoredTable, storedTables } from "@/lib/page/stored/inventory";
 import { StoredLine } from "./storedLine";
 
 /** @param extras what the page's extensions store */

@@ -5,7 +5,7 @@ import { useViewId } from "@/components/navigation/address";
 import { useSandboxLink } from "@/components/navigation/routes";
 import { RuleLinks } from "@/components/navigation/ruleLinks";
 import { Button } from "@/components/ui/button";
-import { useMayChange } from "@/lib/page/state/amending/requests";
+import { useMayChange } from "@/lib/page/state/actions/requests";
 import { sandboxHref } from "@/lib/page/state/lab/labOffer";
 import { useTab, useView } from "@/lib/page/state/useTab";
 import { listedOf } from "@/lib/scenarios/groups";

@@ -5,7 +5,7 @@ import { Glyph } from "@/components/glyphs/glyph";
 import { Tick } from "@/components/glyphs/provenance";
 import { RuleLinks } from "@/components/navigation/ruleLinks";
 import { countOf } from "@/lib/base/words";
-import { useThrottledView } from "@/lib/page/state/display/useThrottledView";
+import { useThrottledView } from "@/lib/page/state/hooks/useThrottledView";
 import type { CheckedView } from "@/lib/trace/view";
 
 const ROWS: readonly (readonly [keyof CheckedView, string, string])[] = [

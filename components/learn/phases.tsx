@@ -1,9 +1,9 @@
 "use client";
 /** The five steps of a round, with the current one marked. */
 import { Glyph, type GlyphKind } from "@/components/glyphs/glyph";
+import { phaseCards } from "@/components/learn/selectors/phaseCards";
 import { cn } from "@/components/ui/cn";
-import { phaseCards } from "@/lib/page/selectors/phaseCards";
-import { useShown } from "@/lib/page/state/display/useShown";
+import { useShown } from "@/lib/page/state/hooks/useShown";
 import { usePhase } from "@/lib/page/state/useTab";
 import type { Phase } from "@/lib/trace/phase";
 

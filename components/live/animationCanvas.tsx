@@ -1,7 +1,7 @@
 "use client";
 /**
  * The layer of the ring that moves: the hand of the clock, the current phase, and messages. It is painted by a worker
- * (lib/page/ring), which receives only the scene. Browsers that cannot transfer a canvas show the ring without it.
+ * (components/live/animation), which receives only the scene. Browsers that cannot transfer a canvas show the ring without it.
  */
 import { useEffect, useRef } from "react";
 import { useMotionLevel } from "@/components/motion/useMotionLevel";

@@ -1,7 +1,7 @@
 /** The page's side of the worker that paints the ring: canvas, size, colours and scene. */
-import { departuresOf } from "@/lib/page/ring/flights";
-import type { Colors, HandMotion, ToPainter } from "@/lib/page/ring/scene";
-import { sceneOf } from "@/lib/page/ring/sceneOf";
+import { departuresOf } from "@/components/live/animation/flights";
+import type { Colors, HandMotion, ToPainter } from "@/components/live/animation/scene";
+import { sceneOf } from "@/components/live/animation/sceneOf";
 import { RENDER_INTERVAL_MS } from "@/lib/page/selectors/renderInterval";
 import { hasGpu } from "@/lib/page/state/browser/gpu";
 import type { MotionLevel } from "@/lib/page/state/browser/preferences";

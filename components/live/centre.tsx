@@ -3,7 +3,7 @@
 import { Glyph, SIGNS } from "@/components/glyphs/glyph";
 import { useShownSign } from "@/components/rounds/phasePill";
 import { cn } from "@/components/ui/cn";
-import { useShown } from "@/lib/page/state/display/useShown";
+import { useShown } from "@/lib/page/state/hooks/useShown";
 import { useView } from "@/lib/page/state/useTab";
 import { presentUnknown } from "@/lib/trace/phase";
 import { isFailure } from "@/lib/trace/selectors/rounds";

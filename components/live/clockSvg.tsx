@@ -4,10 +4,10 @@
  */
 import type { ReactNode } from "react";
 import { type GlyphKind, SIGNS } from "@/components/glyphs/glyph";
-import { type ArcKind, arcsOf, fractionOf, type Pin, pinsOf } from "@/lib/page/ring/clockFace";
-import { arcPath, CLOCK_BAND, CLOCK_RADIUS, onCircle } from "@/lib/page/ring/ringPlan";
+import { type ArcKind, arcsOf, fractionOf, type Pin, pinsOf } from "@/components/live/animation/clockFace";
 import type { ShownRound } from "@/lib/trace/selectors/shownRound";
 import type { RoundView } from "@/lib/trace/view";
+import { arcPath, CLOCK_BAND, CLOCK_RADIUS, onCircle } from "./ringPlan";
 
 const PIN_RADIUS = 229;
 /** Outermost ring of the failed rounds; earlier ones lie further inside. */

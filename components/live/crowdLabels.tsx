@@ -1,10 +1,10 @@
 /** The labels of a ring that has no room for names: a number at each seat, and the committer and proposer in the corners. */
 import { Glyph } from "@/components/glyphs/glyph";
 import { cn } from "@/components/ui/cn";
-import { onCircle, seatAngle } from "@/lib/page/ring/ringPlan";
 import { isSeatNumber } from "@/lib/trace/selectors/names";
 import type { SeatSummary } from "@/lib/trace/selectors/seatSummary";
 import { placeAt } from "./ringFrame";
+import { onCircle, seatAngle } from "./ringPlan";
 
 const NUMBER_RADIUS = 455;
 

@@ -3,9 +3,9 @@
 import { useId } from "react";
 import { Glyph } from "@/components/glyphs/glyph";
 import { cn } from "@/components/ui/cn";
+import { EDGE_CASES, edgeObstacle, runEdgeCase } from "@/lib/page/state/actions/edgeCases";
+import { usePausable } from "@/lib/page/state/actions/pauses";
 import { edgeHint } from "@/lib/page/state/lab/edgeButtons";
-import { EDGE_CASES, edgeObstacle, runEdgeCase } from "@/lib/page/state/lab/edgeCases";
-import { usePausable } from "@/lib/page/state/neighbours/pauses";
 import { useLab, useTab, useTabState } from "@/lib/page/state/useTab";
 
 export function EdgeCases() {

@@ -1,7 +1,7 @@
 /** Two arcs beside the clock: attestations left, finality votes right, each with a notch at the quorum. */
 
-import { arcPath, onCircle } from "@/lib/page/ring/ringPlan";
 import type { Tally } from "@/lib/trace/selectors/rounds";
+import { arcPath, onCircle } from "./ringPlan";
 
 const RADIUS = 263;
 const BAND = 11;

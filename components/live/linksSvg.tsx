@@ -1,6 +1,7 @@
 /** The links of this tab, which a click cuts or restores, and the two sides of a partition. */
-import { arcPath, chordOf, SEAT_RADIUS, seatAngle } from "@/lib/page/ring/ringPlan";
+
 import { isHere, type SeatLink } from "@/lib/trace/selectors/seatSummary";
+import { arcPath, chordOf, SEAT_RADIUS, seatAngle } from "./ringPlan";
 
 export interface LinksSvgProps {
   readonly links: readonly SeatLink[];

@@ -17,9 +17,8 @@ import { later } from "@/components/ui/later";
 import { Loading } from "@/components/ui/loading";
 import { useIsTile, useWide } from "@/components/ui/useWide";
 import { withholding } from "@/lib/page/selectors/withholding";
-import { useKeptPace } from "@/lib/page/state/display/useKeptPace";
 import { useIsBeside } from "@/lib/page/state/four/useQuarter";
-import { useWalk } from "@/lib/page/state/history/useWalk";
+import { useWalk } from "@/lib/page/state/hooks/useWalk";
 import { useTab, useTabState, useView } from "@/lib/page/state/useTab";
 import { isCatchingUp } from "@/lib/trace/phase";
 import { FailureCard } from "./failureCard";
@@ -27,6 +26,7 @@ import { LivePanel, usePresentedWidth } from "./livePanel";
 import { Ring } from "./ring";
 import { Sentence } from "./sentence";
 import { TallyCaption } from "./tallyCaption";
+import { useKeptPace } from "./useKeptPace";
 
 const SeatTable = later(() => import("./seatTable").then((it) => it.SeatTable), <Loading what="the list of seats" />);
 

@@ -1,6 +1,6 @@
 "use client";
 /** The needle that points at the drawn seat. It jumps there, because on its way it would point at seats that were not drawn. */
-import { useShown } from "@/lib/page/state/display/useShown";
+import { useShown } from "@/lib/page/state/hooks/useShown";
 
 export function Needle() {
   const turns = useShown((round, { table }) => (round?.drawn && table ? round.drawn.proposer / table.n : null));

@@ -1,15 +1,15 @@
 "use client";
 /**
  * The table as a ring: seats in order, with the clock of the round in the middle. Seats and links are
- * buttons; arrow keys move between seats. Geometry and animation are in lib/page/ring.
+ * buttons; arrow keys move between seats. Geometry and animation are in components/live/animation.
  */
 import { useCallback, useMemo, useRef, useState } from "react";
 import { isCutBetween } from "@/components/faults/links";
 import { SeatMenu, SplitDialog } from "@/components/faults/parts";
 import { useSelection } from "@/components/navigation/address";
-import { useLinkWords } from "@/lib/page/state/display/useLinkWords";
-import { useShownSeats } from "@/lib/page/state/display/useShown";
-import { usePausedSeats } from "@/lib/page/state/neighbours/pauses";
+import { usePausedSeats } from "@/lib/page/state/actions/pauses";
+import { useLinkWords } from "@/lib/page/state/hooks/useLinkWords";
+import { useShownSeats } from "@/lib/page/state/hooks/useShown";
 import { useLab, useLiveView, useSeatSummaries, useTab, useView } from "@/lib/page/state/useTab";
 import { isShort } from "@/lib/trace/selectors/seatSummary";
 import { AnimationCanvas } from "./animationCanvas";

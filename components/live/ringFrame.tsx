@@ -1,7 +1,7 @@
 /** The largest square that fits, in which elements are placed by units of the ring. */
 import type { CSSProperties, ReactNode } from "react";
 import { cn } from "@/components/ui/cn";
-import { type Point, RING_UNITS, SEAT_RADIUS } from "@/lib/page/ring/ringPlan";
+import { type Point, RING_UNITS, SEAT_RADIUS } from "./ringPlan";
 
 export const RingFrame = ({
   children,

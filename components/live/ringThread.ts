@@ -3,7 +3,7 @@
  * script.
  */
 
-import type { Canvas } from "@/lib/page/ring/scene";
+import type { Canvas } from "@/components/live/animation/scene";
 import { watched } from "@/lib/page/state/browser/outdated";
 
 let thread: Worker | null = null;
@@ -20,7 +20,7 @@ export function prepareRingThread(): void {
 function ringThread(): Worker {
   if (thread !== null) return thread;
   const worker = watched(
-    new Worker(new URL("../../lib/page/ring/worker.ts", import.meta.url), {
+    new Worker(new URL("./animation/worker.ts", import.meta.url), {
       type: "module",
       name: "ring",
     }),

@@ -1,7 +1,7 @@
 "use client";
 /** The layers of the ring that show a round: its clock, and the tallies of its votes. */
 
-import { useShown } from "@/lib/page/state/display/useShown";
+import { useShown } from "@/lib/page/state/hooks/useShown";
 import { isFailure, tallyOf } from "@/lib/trace/selectors/rounds";
 import { roundsBefore } from "@/lib/trace/selectors/shownRound";
 import { ClockSvg } from "./clockSvg";

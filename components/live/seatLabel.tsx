@@ -1,10 +1,10 @@
 /** The name of a seat on the ring, with its duty in the round or the reason why it takes no part. */
 import { memo } from "react";
 import { cn } from "@/components/ui/cn";
-import { seatAngle } from "@/lib/page/ring/ringPlan";
 import { isSeatNumber } from "@/lib/trace/selectors/names";
 import { LINK_WORDS, type SeatSummary, THROUGH_SERVER_WORDS } from "@/lib/trace/selectors/seatSummary";
 import { isCrowd } from "./ringFrame";
+import { seatAngle } from "./ringPlan";
 
 type SeatLabelProps = Pick<
   SeatSummary,

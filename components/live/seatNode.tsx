@@ -9,9 +9,9 @@ import { Face } from "@/components/glyphs/face";
 import { Glyph, type GlyphKind } from "@/components/glyphs/glyph";
 import { cn } from "@/components/ui/cn";
 import { useContextMenu } from "@/components/ui/useContextMenu";
-import { seatPoint } from "@/lib/page/ring/ringPlan";
 import { LINK_WORDS, type SeatLink, type SeatSummary, seatWords } from "@/lib/trace/selectors/seatSummary";
 import { isCrowd, placeAt, seatSize } from "./ringFrame";
+import { seatPoint } from "./ringPlan";
 import { SeatLabel } from "./seatLabel";
 
 export interface SeatNodeProps {

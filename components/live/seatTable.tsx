@@ -5,9 +5,9 @@ import { type DataColumn, DataGrid } from "@/components/dataGrid/dataGrid";
 import { Glyph } from "@/components/glyphs/glyph";
 import { useSelection } from "@/components/navigation/address";
 import { REASON_WORDS } from "@/lib/page/selectors/eventWords";
-import { useLinkWords } from "@/lib/page/state/display/useLinkWords";
-import { useShown, useShownSeats } from "@/lib/page/state/display/useShown";
-import { usePausedSeats } from "@/lib/page/state/neighbours/pauses";
+import { usePausedSeats } from "@/lib/page/state/actions/pauses";
+import { useLinkWords } from "@/lib/page/state/hooks/useLinkWords";
+import { useShown, useShownSeats } from "@/lib/page/state/hooks/useShown";
 import { type SeatSummary, THROUGH_SERVER_WORDS } from "@/lib/trace/selectors/seatSummary";
 
 export function SeatTable() {

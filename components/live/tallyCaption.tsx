@@ -4,7 +4,7 @@
 import { Glyph } from "@/components/glyphs/glyph";
 import { cn } from "@/components/ui/cn";
 import { countOf } from "@/lib/base/words";
-import { useShown } from "@/lib/page/state/display/useShown";
+import { useShown } from "@/lib/page/state/hooks/useShown";
 import { usePhase } from "@/lib/page/state/useTab";
 import { type Phase, skippedNow } from "@/lib/trace/phase";
 import { missingVoteWords, tallyOf } from "@/lib/trace/selectors/rounds";

@@ -4,18 +4,16 @@
 import { Armchair, Gem, QrCode } from "lucide-react";
 import { useEffect, useMemo, useState } from "react";
 import { isCrowd, RingFrame } from "@/components/live/ringFrame";
+import { CLOCK_RADIUS, SEAT_RADIUS } from "@/components/live/ringPlan";
 import { useShell } from "@/components/navigation/shellState";
 import { ActionButton } from "@/components/notices/actionButton";
 import { NameField } from "@/components/seats/nameField";
 import { Button } from "@/components/ui/button";
 import { cn } from "@/components/ui/cn";
-import { CLOCK_RADIUS, SEAT_RADIUS } from "@/lib/page/ring/ringPlan";
 import { quarterHost } from "@/lib/page/state/four/quarter";
 import type { HostPresence } from "@/lib/page/state/joining/hostPresence";
 import { identityOf, inviteUrl } from "@/lib/page/state/joining/invite";
 import { type Lobby as LobbyState, lobbyOf, withoutHost } from "@/lib/page/state/joining/lobby";
-import { useHostPresence } from "@/lib/page/state/joining/useHostPresence";
-import { useLobbyRole } from "@/lib/page/state/joining/useLobbyRole";
 import { actionFor } from "@/lib/page/state/notices/notice";
 import { useLiveView, useTab, useTabState } from "@/lib/page/state/useTab";
 import type { TabState, UserError } from "@/lib/validator/session/state";
@@ -25,6 +23,8 @@ import { InvitationTo } from "./invitation";
 import { JoinSteps } from "./joinSteps";
 import { LobbyActions, openAnotherTab, StartNow } from "./lobbyActions";
 import { LobbySeatNode } from "./lobbySeat";
+import { useHostPresence } from "./useHostPresence";
+import { useLobbyRole } from "./useLobbyRole";
 import { Welcome } from "./welcome";
 
 export function Lobby() {

@@ -4,11 +4,11 @@ import { Play, SquarePlus, Users } from "lucide-react";
 import { type ReactNode, useState } from "react";
 import { Button } from "@/components/ui/button";
 import { countOf } from "@/lib/base/words";
+import { isTooFewToSeal } from "@/lib/page/state/actions/sealing";
 import { inviteUrl } from "@/lib/page/state/joining/invite";
 import { type Lobby, practiceWords, presentWords } from "@/lib/page/state/joining/lobby";
 import { starterOf } from "@/lib/page/state/joining/starter";
 import { PRACTICE_MAX } from "@/lib/page/state/lab/practice";
-import { isTooFewToSeal } from "@/lib/page/state/transactions/sealing";
 import { useTab, useTabState } from "@/lib/page/state/useTab";
 
 /** In a low window, the buttons shrink with the height, so that all three stay on the first screen. */

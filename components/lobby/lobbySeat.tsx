@@ -3,8 +3,8 @@ import { Plus } from "lucide-react";
 import { Face } from "@/components/glyphs/face";
 import { Tick } from "@/components/glyphs/provenance";
 import { isCrowd, placeAt, seatSize } from "@/components/live/ringFrame";
+import { seatPoint } from "@/components/live/ringPlan";
 import { cn } from "@/components/ui/cn";
-import { seatPoint } from "@/lib/page/ring/ringPlan";
 import type { LobbySeat } from "@/lib/page/state/joining/lobby";
 
 export interface LobbySeatNodeProps {

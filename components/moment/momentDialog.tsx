@@ -10,9 +10,9 @@ import { Button } from "@/components/ui/button";
 import { CopyButton } from "@/components/ui/copyButton";
 import { Dialog } from "@/components/ui/dialog";
 import type { Result } from "@/lib/base/result";
+import { type Moment, momentOf } from "@/lib/page/state/actions/moment";
+import { type MomentFault, type MomentLink, momentPlatform, shareMoment } from "@/lib/page/state/actions/momentLink";
 import { quarterHost } from "@/lib/page/state/four/quarter";
-import { type Moment, momentOf } from "@/lib/page/state/history/moment";
-import { type MomentFault, type MomentLink, momentPlatform, shareMoment } from "@/lib/page/state/history/momentLink";
 import { useTab } from "@/lib/page/state/useTab";
 
 export const MomentDialog = ({ onClose }: { readonly onClose: () => void }) => (

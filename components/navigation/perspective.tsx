@@ -1,9 +1,9 @@
 "use client";
 /** Through which validator of this page its table is seen: the own one, or a practice validator. */
 import { createContext, type ReactNode, useContext, useEffect, useMemo, useState } from "react";
-import { practiceOn, throughSeat } from "@/lib/page/state/lab/throughSeat";
 import type { Tab } from "@/lib/page/state/tab";
 import { TabProvider } from "@/lib/page/state/useTab";
+import { practiceOn, throughSeat } from "./throughSeat";
 
 export interface Perspective {
   /** The page's own table, whoever is looked through. */

@@ -5,15 +5,15 @@ import { useShell } from "@/components/navigation/shellState";
 import { StartOverButton } from "@/components/seats/startOver";
 import { Button } from "@/components/ui/button";
 import { CopyButton } from "@/components/ui/copyButton";
+import { resumeAll, setOwnPaused } from "@/lib/page/state/actions/pauses";
+import { reopen } from "@/lib/page/state/actions/reopen";
 import { sessionMemory } from "@/lib/page/state/browser/storages";
 import { leaveFor } from "@/lib/page/state/four/quarter";
 import { askForSeat } from "@/lib/page/state/joining/secondScan";
-import { resumeAll, setOwnPaused } from "@/lib/page/state/neighbours/pauses";
-import { reopen } from "@/lib/page/state/neighbours/reopen";
 import type { NoticeAction } from "@/lib/page/state/notices/notice";
-import { tabsToReopen } from "@/lib/page/state/notices/reopenNotice";
 import { useTab, useTabState } from "@/lib/page/state/useTab";
 import { rememberedSeat } from "@/lib/validator/session/seatMemory";
+import { tabsToReopen } from "./reopenNotice";
 
 interface ActionButtonProps {
   readonly action: Exclude<NoticeAction, "dismiss">;

@@ -4,7 +4,7 @@ import { parseAsInteger, parseAsString, useQueryStates } from "nuqs";
 import { useEffect, useRef, useState } from "react";
 import { toast } from "@/components/ui/toaster";
 import { formatStep, parsePosition, showPosition, stepPosition } from "@/lib/page/state/history/position";
-import { useWalk } from "@/lib/page/state/history/useWalk";
+import { useWalk } from "@/lib/page/state/hooks/useWalk";
 import type { Tab } from "@/lib/page/state/tab";
 import { useLab, useLastSeq, usePlayer, useTab } from "@/lib/page/state/useTab";
 

@@ -11,6 +11,8 @@ import { Field, Input, VERBATIM } from "@/components/ui/field";
 import { Segmented } from "@/components/ui/segmented";
 import { numberIn } from "@/lib/base/pasted";
 import { countOf } from "@/lib/base/words";
+import { sendSealed } from "@/lib/page/state/actions/sealing";
+import { useSealChoice } from "@/lib/page/state/hooks/useSealing";
 import {
   type Draft,
   draftOf,
@@ -21,8 +23,6 @@ import {
   payloadOf,
   sendDraft,
 } from "@/lib/page/state/transactions/draft";
-import { sendSealed } from "@/lib/page/state/transactions/sealing";
-import { useSealChoice } from "@/lib/page/state/transactions/useSealing";
 import { useLiveView, useTab, useTabState } from "@/lib/page/state/useTab";
 
 const LABELS: Readonly<Record<Format, string>> = { text: "Text", json: "JSON", hex: "Hex" };

@@ -2,7 +2,7 @@
 /** Charts of the last two minutes: submitted, final and waiting transactions, and latency. */
 import { Section } from "@/components/inspect/rows";
 import type { Second } from "@/lib/page/selectors/poolMeter";
-import { useThrottledView } from "@/lib/page/state/display/useThrottledView";
+import { useThrottledView } from "@/lib/page/state/hooks/useThrottledView";
 import { useTab } from "@/lib/page/state/useTab";
 import { Chart } from "./chart";
 import type { Series } from "./plot";

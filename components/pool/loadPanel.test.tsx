@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { wordsOf } from "@/components/shell/testPage";
-import { createLoad } from "@/lib/page/state/lab/load";
+import { createLoad } from "@/lib/page/state/transactions/load";
 import { viewOf } from "@/lib/trace/testing/samples";
 import { LoadPanel } from "./loadPanel";
 

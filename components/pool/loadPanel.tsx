@@ -8,8 +8,8 @@ import { useId } from "react";
 import { Section } from "@/components/inspect/rows";
 import { Countdown } from "@/components/motion/passing";
 import { Button } from "@/components/ui/button";
-import { BURST, LOAD_MS, type LoadState, RATE_MAX, RATE_MIN } from "@/lib/page/state/lab/load";
 import { draftRefusal } from "@/lib/page/state/transactions/draft";
+import { BURST, LOAD_MS, type LoadState, RATE_MAX, RATE_MIN } from "@/lib/page/state/transactions/load";
 import { useLoad, useTab, useTabState } from "@/lib/page/state/useTab";
 
 /** Steps of the slider: fifty per decade. */

@@ -3,7 +3,7 @@
 import { Section } from "@/components/inspect/rows";
 import { useSelection } from "@/components/navigation/address";
 import { Steps } from "@/components/submit/tracker";
-import { useThrottledView } from "@/lib/page/state/display/useThrottledView";
+import { useThrottledView } from "@/lib/page/state/hooks/useThrottledView";
 import { draftRefusal } from "@/lib/page/state/transactions/draft";
 import { ownTransactions } from "@/lib/page/state/transactions/ownTransactions";
 import { useDisplayed, useSubmissions, useTabState } from "@/lib/page/state/useTab";

@@ -3,8 +3,8 @@
 import { memo } from "react";
 import { Glyph } from "@/components/glyphs/glyph";
 import { hashStyle } from "@/components/glyphs/hash";
+import { pendingWords } from "@/components/pool/selectors/pendingWords";
 import { cn } from "@/components/ui/cn";
-import { pendingWords } from "@/lib/page/selectors/pendingWords";
 import { useView } from "@/lib/page/state/useTab";
 import { presentRound } from "@/lib/trace/phase";
 import { shortHash } from "@/lib/trace/selectors/hashes";

@@ -5,8 +5,8 @@ import type { CSSProperties } from "react";
 import { useSelection } from "@/components/navigation/address";
 import { cn } from "@/components/ui/cn";
 import { countOf } from "@/lib/base/words";
-import { useThrottledView } from "@/lib/page/state/display/useThrottledView";
-import { usePooledEnvelopes } from "@/lib/page/state/transactions/useSealing";
+import { usePooledEnvelopes } from "@/lib/page/state/hooks/useSealing";
+import { useThrottledView } from "@/lib/page/state/hooks/useThrottledView";
 import type { PooledTxView } from "@/lib/trace/view";
 import { PendingCube } from "./pendingCube";
 

@@ -5,7 +5,7 @@ import { useEffect, useRef, useState } from "react";
 import { Mark } from "@/components/theme/mark";
 import { Button } from "@/components/ui/button";
 import { pageTimers } from "@/lib/page/state/browser/timers";
-import { openPhone, type Phone as Pairing, PHONE_OPENS } from "@/lib/page/state/presenting/phone";
+import { openPhone, type Phone as Pairing, PHONE_OPENS } from "./phoneState";
 
 export function Phone({ id }: { readonly id: string }) {
   const [{ screen, isReached, isUnheard }, setState] = useState(PHONE_OPENS);

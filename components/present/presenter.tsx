@@ -16,9 +16,9 @@ import { useIsTile } from "@/components/ui/useWide";
 import { toHex } from "@/lib/base/bytes";
 import { setPreferences } from "@/lib/page/state/browser/preferences";
 import { pageTimers } from "@/lib/page/state/browser/timers";
-import { ENDED, moveOn, screenOf, tapOf } from "@/lib/page/state/presenting/lesson";
-import { openRemote } from "@/lib/page/state/presenting/remote";
 import { useTab } from "@/lib/page/state/useTab";
+import { ENDED, moveOn, screenOf, tapOf } from "./lesson";
+import { openRemote } from "./remote";
 
 /** The type grows with the screen, so that every projector shows the same picture. */
 const FONT_SIZE = "max(112.5%, min(1.3vw, 2.3vh))";

@@ -1,8 +1,8 @@
 "use client";
 /** Opens a trace file in the views of a table. An invalid file is reported with the line of the fault. */
 import { useRef, useState } from "react";
+import { showAsShared } from "@/lib/page/state/actions/moment";
 import type { PageExtension } from "@/lib/page/state/extension";
-import { showAsShared } from "@/lib/page/state/history/moment";
 import { readTraceFile, type TraceFile } from "@/lib/trace/traceFile";
 import { DropZone, type FileFault } from "./dropZone";
 import { Showing } from "./showing";

@@ -4,13 +4,13 @@ import { NuqsAdapter } from "nuqs/adapters/react";
 import { type ReactNode, useEffect, useState } from "react";
 import { ReplayControls } from "@/components/playback/replayControls";
 import { Shell } from "@/components/shell/shell";
+import { forgetShown } from "@/lib/page/state/actions/moment";
 import type { PageExtension } from "@/lib/page/state/extension";
-import { forgetShown } from "@/lib/page/state/history/moment";
-import { prove } from "@/lib/page/state/history/prove";
-import { createProof, openReplay } from "@/lib/page/state/history/replay";
 import { useAsync } from "@/lib/page/state/useAsync";
 import { TabProvider } from "@/lib/page/state/useTab";
 import type { TraceFile } from "@/lib/trace/traceFile";
+import { createProof, openReplay } from "./openReplay";
+import { prove } from "./prove";
 
 export interface ShowingProps {
   readonly extensions: readonly PageExtension[];

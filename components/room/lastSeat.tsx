@@ -2,8 +2,8 @@
 import { NameQuestion } from "@/components/seats/nameQuestion";
 import { Mark } from "@/components/theme/mark";
 import { localMemory } from "@/lib/page/state/browser/storages";
-import type { Names } from "@/lib/page/state/joining/lastSeat";
 import { nameFaultWords, rememberName } from "@/lib/trace/selectors/names";
+import type { Names } from "./namesAtLastSeat";
 
 export const LastSeat = ({ given, taken, onAnswered }: Names & { readonly onAnswered: () => void }) => (
   <main className="mx-auto flex max-w-sm flex-col gap-4 px-5 py-8">

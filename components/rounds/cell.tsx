@@ -1,10 +1,10 @@
 "use client";
 /** One cell of the Rounds grid. It renders only when its own marks change. In a held round it opens what was signed. */
 import { memo } from "react";
+import { isVote } from "@/components/rounds/selectors/gridGaps";
 import { cn } from "@/components/ui/cn";
 import { later } from "@/components/ui/later";
 import { Popover } from "@/components/ui/popover";
-import { isVote } from "@/lib/page/selectors/gridGaps";
 import type { GridPlan } from "@/lib/page/selectors/gridPlan";
 import type { Column, Mark } from "@/lib/page/selectors/roundsGrid";
 import { useTab } from "@/lib/page/state/useTab";

@@ -5,14 +5,14 @@
 import { Pause, Play, SquareArrowOutUpRight } from "lucide-react";
 import { memo } from "react";
 import { Face } from "@/components/glyphs/face";
+import type { GridRow } from "@/components/rounds/selectors/gridRows";
 import { cn } from "@/components/ui/cn";
 import { errorToast } from "@/components/ui/toaster";
 import type { GridPlan } from "@/lib/page/selectors/gridPlan";
-import type { GridRow } from "@/lib/page/selectors/gridRows";
 import type { Column } from "@/lib/page/selectors/roundsGrid";
-import { useLinkWords } from "@/lib/page/state/display/useLinkWords";
-import { setPaused } from "@/lib/page/state/neighbours/pauses";
-import { reopen } from "@/lib/page/state/neighbours/reopen";
+import { setPaused } from "@/lib/page/state/actions/pauses";
+import { reopen } from "@/lib/page/state/actions/reopen";
+import { useLinkWords } from "@/lib/page/state/hooks/useLinkWords";
 import { useTab, useTabState } from "@/lib/page/state/useTab";
 import { Cell, TINTS } from "./cell";
 

@@ -2,7 +2,7 @@
 /** The state of the round on one line: `#128 · round 1 · attest`. Its width is fixed. */
 import { Glyph, type GlyphKind } from "@/components/glyphs/glyph";
 import { cn } from "@/components/ui/cn";
-import { useShown } from "@/lib/page/state/display/useShown";
+import { useShown } from "@/lib/page/state/hooks/useShown";
 import { usePhase, useView } from "@/lib/page/state/useTab";
 import { mayMissDraw, type Phase, presentUnknown, skippedNow } from "@/lib/trace/phase";
 import { PHASE_WORDS } from "@/lib/trace/selectors/rounds";

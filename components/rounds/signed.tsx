@@ -1,8 +1,8 @@
 "use client";
 /** What one validator has signed in one round. */
 import { Fragment } from "react";
+import { statementsOf } from "@/components/rounds/selectors/signed";
 import type { Column } from "@/lib/page/selectors/roundsGrid";
-import { statementsOf } from "@/lib/page/selectors/signed";
 import { useLiveView } from "@/lib/page/state/useTab";
 import { Sign } from "./marks";
 

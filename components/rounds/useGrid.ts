@@ -1,10 +1,10 @@
 "use client";
 /** The rows and columns that the Rounds grid draws. They stand still while a round is held, or a person aims at one. */
 import { useRef } from "react";
+import { type Gap, gapsAroundMissedTurns, withAbsences, withStopped } from "@/components/rounds/selectors/gridGaps";
+import { type GridRow, gridRows } from "@/components/rounds/selectors/gridRows";
 import { useMedia } from "@/components/ui/useWide";
-import { type Gap, gapsAroundMissedTurns, withAbsences, withStopped } from "@/lib/page/selectors/gridGaps";
 import { gridPlan } from "@/lib/page/selectors/gridPlan";
-import { type GridRow, gridRows } from "@/lib/page/selectors/gridRows";
 import {
   type Column,
   gridColumns,
@@ -14,8 +14,8 @@ import {
   standingColumns,
   steadyView,
 } from "@/lib/page/selectors/roundsGrid";
-import { useWalk } from "@/lib/page/state/history/useWalk";
-import { usePausable } from "@/lib/page/state/neighbours/pauses";
+import { usePausable } from "@/lib/page/state/actions/pauses";
+import { useWalk } from "@/lib/page/state/hooks/useWalk";
 import type { Tab } from "@/lib/page/state/tab";
 import { useDisplayed, useTab, useTabState } from "@/lib/page/state/useTab";
 import type { View } from "@/lib/trace/view";

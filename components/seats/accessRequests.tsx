@@ -5,7 +5,7 @@ import { Section } from "@/components/inspect/rows";
 import { useValidatorsTab } from "@/components/navigation/address";
 import { Button } from "@/components/ui/button";
 import { accessSeekers } from "@/lib/page/selectors/readers";
-import { useAsking, useIsOperator } from "@/lib/page/state/amending/requests";
+import { useAsking, useIsOperator } from "@/lib/page/state/actions/requests";
 import { useTab, useTabState } from "@/lib/page/state/useTab";
 
 export function AccessRequests() {

@@ -1,8 +1,8 @@
 "use client";
+import type { SeatChoice } from "@/components/seats/selectors/seatNews";
 /** Gives one vouch with every validator of this browser, because they have one user. */
 import { Button, type ButtonProps } from "@/components/ui/button";
 import { errorToast } from "@/components/ui/toaster";
-import type { SeatChoice } from "@/lib/page/selectors/seatNews";
 import { useTab } from "@/lib/page/state/useTab";
 
 export function ChoiceButton({ choice, ...button }: ButtonProps & { readonly choice: SeatChoice }) {

@@ -5,13 +5,13 @@
 import { Armchair, ScrollText } from "lucide-react";
 import { useState } from "react";
 import { useValidatorsTab, useViewId } from "@/components/navigation/address";
+import { type SeatNews, seatNews } from "@/components/seats/selectors/seatNews";
 import { Bar } from "@/components/ui/bar";
 import { Button } from "@/components/ui/button";
-import { type SeatNews, seatNews } from "@/lib/page/selectors/seatNews";
-import { useVoting } from "@/lib/page/state/display/useVoting";
+import { usePausable } from "@/lib/page/state/actions/pauses";
+import { reopen } from "@/lib/page/state/actions/reopen";
 import { useIsBeside } from "@/lib/page/state/four/useQuarter";
-import { usePausable } from "@/lib/page/state/neighbours/pauses";
-import { reopen } from "@/lib/page/state/neighbours/reopen";
+import { useVoting } from "@/lib/page/state/hooks/useVoting";
 import { useDisplayed, useLiveView, useTab, useTabState } from "@/lib/page/state/useTab";
 import { seatName } from "@/lib/trace/selectors/rounds";
 import { ChoiceButton } from "./choiceButton";

@@ -14,7 +14,7 @@ import { rememberName } from "@/lib/page/state/joining/nameHere";
 import { useTab } from "@/lib/page/state/useTab";
 import type { TabState } from "@/lib/validator/session/state";
 
-const loadStartOver = loadedAhead(() => import("@/lib/page/state/joining/startOver"));
+const loadStartOver = loadedAhead(() => import("./newTable"));
 
 /** The page's own session, also while it looks through a practice validator, and a way to take its name to another table. */
 function useMoving() {

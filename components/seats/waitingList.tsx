@@ -1,10 +1,10 @@
 "use client";
 /** Who waits for a seat, with what a validator can do for them; and, for those without a seat, the way to wait for one. */
 import { Section } from "@/components/inspect/rows";
+import { seatChoices } from "@/components/seats/selectors/seatNews";
 import { Button } from "@/components/ui/button";
 import { errorToast } from "@/components/ui/toaster";
-import { seatChoices } from "@/lib/page/selectors/seatNews";
-import { useMayChange } from "@/lib/page/state/amending/requests";
+import { useMayChange } from "@/lib/page/state/actions/requests";
 import { useLiveView, useParts, useTab, useTabState } from "@/lib/page/state/useTab";
 import { nameParts } from "@/lib/trace/selectors/names";
 import { seatName } from "@/lib/trace/selectors/rounds";

@@ -5,8 +5,8 @@ import { useState } from "react";
 import { Bar } from "@/components/ui/bar";
 import { Button } from "@/components/ui/button";
 import { useMedia } from "@/components/ui/useWide";
-import { useWakeLock } from "@/lib/page/state/browser/wakeLock";
 import { useTab, useTabState } from "@/lib/page/state/useTab";
+import { useWakeLock } from "./wakeLock";
 
 export function AwakeBar() {
   const state = useWakeLock(useNeedsScreen());

@@ -4,7 +4,7 @@ import { CloudOff } from "lucide-react";
 import { cn } from "@/components/ui/cn";
 import { Tooltip } from "@/components/ui/tooltip";
 import { votingShare, votingWords } from "@/lib/page/selectors/quorum";
-import { useVoting } from "@/lib/page/state/display/useVoting";
+import { useVoting } from "@/lib/page/state/hooks/useVoting";
 import { useTabState, useView } from "@/lib/page/state/useTab";
 import { isStandingStill } from "@/lib/trace/phase";
 

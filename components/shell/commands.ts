@@ -10,13 +10,13 @@ import { COMPOSER_ID, type ShellState, useShell } from "@/components/navigation/
 import { useThemeChoice } from "@/components/theme/useThemeChoice";
 import { copyText } from "@/components/ui/copyText";
 import { toast } from "@/components/ui/toaster";
-import { useIsOperator } from "@/lib/page/state/amending/requests";
+import { setOwnPaused, usePausable } from "@/lib/page/state/actions/pauses";
+import { useIsOperator } from "@/lib/page/state/actions/requests";
 import { currentPreferences, setPreferences, usePreferences } from "@/lib/page/state/browser/preferences";
 import { localMemory } from "@/lib/page/state/browser/storages";
 import { useIsBeside } from "@/lib/page/state/four/useQuarter";
-import { returnToLive } from "@/lib/page/state/history/liveActions";
 import { peopleOf } from "@/lib/page/state/history/sight";
-import { setOwnPaused, usePausable } from "@/lib/page/state/neighbours/pauses";
+import { returnToLive } from "@/lib/page/state/liveActions";
 import type { Tab } from "@/lib/page/state/tab";
 import { useLiveView, useTab, useTabState, useView } from "@/lib/page/state/useTab";
 import { type Command, GROUPS } from "./command";

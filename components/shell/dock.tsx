@@ -13,7 +13,7 @@ import { ROW_FRAME } from "@/components/tile/blockRow";
 import { TileBlocks } from "@/components/tile/blocks";
 import { cn } from "@/components/ui/cn";
 import { useIsTile } from "@/components/ui/useWide";
-import { useWalk } from "@/lib/page/state/history/useWalk";
+import { useWalk } from "@/lib/page/state/hooks/useWalk";
 import { usePlayer, useTab } from "@/lib/page/state/useTab";
 
 /** @param isDrawn false: only its space is reserved */

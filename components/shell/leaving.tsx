@@ -7,14 +7,14 @@
 import { LogOut } from "lucide-react";
 import { useEffect, useRef, useState } from "react";
 import { useShell } from "@/components/navigation/shellState";
+import { handOverChoices, isHandingOver, leaveWords, lossOf } from "@/components/notices/leaving";
 import { Bar } from "@/components/ui/bar";
 import { Button } from "@/components/ui/button";
 import { Dialog } from "@/components/ui/dialog";
 import { errorToast } from "@/components/ui/toaster";
-import { useMayChange } from "@/lib/page/state/amending/requests";
+import { useMayChange } from "@/lib/page/state/actions/requests";
 import { leaveFor, quarterHost } from "@/lib/page/state/four/quarter";
-import { handOverChoices, isHandingOver, leaveWords, lossOf } from "@/lib/page/state/notices/leaving";
-import { usePayments } from "@/lib/page/state/transactions/usePayments";
+import { usePayments } from "@/lib/page/state/hooks/usePayments";
 import { useLiveView, useTab, useTabState } from "@/lib/page/state/useTab";
 
 export function Leaving() {

@@ -3,11 +3,11 @@
 
 import { useSelection, useViewId } from "@/components/navigation/address";
 import { errorToast, toast } from "@/components/ui/toaster";
-import { useWalk } from "@/lib/page/state/history/useWalk";
-import { EDGE_CASES, isEdgeCase, runEdgeCase } from "@/lib/page/state/lab/edgeCases";
-import { setPaused, usePausable } from "@/lib/page/state/neighbours/pauses";
-import { usePayments } from "@/lib/page/state/transactions/usePayments";
-import { useSealChoice } from "@/lib/page/state/transactions/useSealing";
+import { EDGE_CASES, isEdgeCase, runEdgeCase } from "@/lib/page/state/actions/edgeCases";
+import { setPaused, usePausable } from "@/lib/page/state/actions/pauses";
+import { usePayments } from "@/lib/page/state/hooks/usePayments";
+import { useSealChoice } from "@/lib/page/state/hooks/useSealing";
+import { useWalk } from "@/lib/page/state/hooks/useWalk";
 import { useLab, useLiveView, useTab } from "@/lib/page/state/useTab";
 import { isFailure, seatName } from "@/lib/trace/selectors/rounds";
 import type { View } from "@/lib/trace/view";

@@ -4,7 +4,7 @@
 import { useEffect, useState } from "react";
 import { useViewId } from "@/components/navigation/address";
 import { countOf } from "@/lib/base/words";
-import { useVoting } from "@/lib/page/state/display/useVoting";
+import { useVoting } from "@/lib/page/state/hooks/useVoting";
 import { useDisplayed, useLab, useTab, useTabState } from "@/lib/page/state/useTab";
 import { announcement } from "@/lib/trace/selectors/explain";
 

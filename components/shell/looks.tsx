@@ -135,7 +135,7 @@ function AskedBar({ own }: { readonly own: Tab }) {
 }
 
 const loadMoments = loadedAhead(() =>
-  Promise.all([import("@/lib/page/state/history/moment"), import("@/lib/page/state/history/momentLink")]),
+  Promise.all([import("@/lib/page/state/actions/moment"), import("@/lib/page/state/actions/momentLink")]),
 );
 
 /** Makes the moment; null if that fails. */

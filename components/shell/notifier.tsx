@@ -3,10 +3,10 @@
 
 import { useEffect } from "react";
 import { usePerspective } from "@/components/navigation/perspective";
+import { watchNews } from "@/components/notices/news";
 import { usePreferences } from "@/lib/page/state/browser/preferences";
-import { keepTitle } from "@/lib/page/state/browser/title";
-import { watchNews } from "@/lib/page/state/notices/news";
 import { useTab } from "@/lib/page/state/useTab";
+import { keepTitle } from "./title";
 
 export function Notifier() {
   const tab = useTab();

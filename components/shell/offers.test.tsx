@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
 import { BlockPage } from "@/components/chain/blockPage";
+import { createBlockBook } from "@/components/inspect/blockBook";
 import { PeerList } from "@/components/inspect/peerList";
 import { Sentence } from "@/components/live/sentence";
 import { OwnList } from "@/components/pool/ownList";
@@ -7,7 +8,6 @@ import { PoolView } from "@/components/pool/poolView";
 import { WaitingList } from "@/components/seats/waitingList";
 import { ValidatorsView } from "@/components/validators/validatorsView";
 import { present } from "@/lib/base/assert";
-import { createBlockBook } from "@/lib/page/state/chain/blockBook";
 import { emptyForm, paramsOf } from "@/lib/page/state/joining/tableForm";
 import type { Replay } from "@/lib/page/state/tab";
 import { block, entered, viewOf } from "@/lib/trace/testing/samples";

@@ -2,7 +2,7 @@
 /** The switch "Seal" beside a Submit button, and the line that explains it. */
 import { cn } from "@/components/ui/cn";
 import { Switch } from "@/components/ui/switch";
-import type { SealChoice } from "@/lib/page/state/transactions/useSealing";
+import type { SealChoice } from "@/lib/page/state/hooks/useSealing";
 
 const EXPLANATION = "Seal encrypts a transaction until its place in the order is final.";
 

@@ -4,9 +4,9 @@
  * of the next block, where transactions wait. It needs no session. It has one tab stop; arrow keys move between the blocks.
  */
 import { type ComponentProps, type KeyboardEvent, useLayoutEffect, useRef, useState } from "react";
+import { type RowPart, rowPlan, rowWidths } from "@/components/tile/selectors/rowPlan";
 import { cn } from "@/components/ui/cn";
 import { type RowRoom, rowRoom, TILE_PLACES } from "@/lib/page/selectors/blockRow";
-import { type RowPart, rowPlan, rowWidths } from "@/lib/page/selectors/rowPlan";
 import { isEqual } from "@/lib/page/state/display/sharing";
 import { Between, Block, Gap, Next, type RowBlock, Waiting, type WaitingProps } from "./blockRowPlaces";
 

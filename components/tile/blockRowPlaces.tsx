@@ -4,12 +4,12 @@ import { type CSSProperties, memo } from "react";
 import { BlockLink } from "@/components/chain/blockLink";
 import { SignaturePips, type SignaturePipsProps } from "@/components/chain/signaturePips";
 import { hashStyle } from "@/components/glyphs/hash";
+import type { PlannedBlock } from "@/components/tile/selectors/rowPlan";
 import { cn } from "@/components/ui/cn";
 import { countOf, ordinal } from "@/lib/base/words";
 import type { TxLine } from "@/lib/page/selectors/blockRow";
 import { type BlockText, textsInOrder } from "@/lib/page/selectors/blockTexts";
 import { tryWords } from "@/lib/page/selectors/finality";
-import type { PlannedBlock } from "@/lib/page/selectors/rowPlan";
 import { shortHash } from "@/lib/trace/selectors/hashes";
 
 /** Without texts, a block shows the number of its transactions. */

@@ -4,14 +4,10 @@ import { useRef } from "react";
 import { useHold } from "@/components/chain/useHold";
 import { useSelection } from "@/components/navigation/address";
 import { useBlockHref, useOpenBlock } from "@/components/navigation/chainAddress";
+import { ROW_BLOCKS } from "@/components/tile/selectors/rowPlan";
 import { withFirst } from "@/lib/page/selectors/blockTexts";
 import { blockWords } from "@/lib/page/selectors/finality";
-import { ROW_BLOCKS } from "@/lib/page/selectors/rowPlan";
-import { useWalk } from "@/lib/page/state/history/useWalk";
-import type { Wanted } from "@/lib/page/state/tile/rowTexts";
-import { useRowTexts } from "@/lib/page/state/tile/useRowTexts";
-import { useRowTop } from "@/lib/page/state/tile/useRowTop";
-import { useWaiting } from "@/lib/page/state/tile/useWaiting";
+import { useWalk } from "@/lib/page/state/hooks/useWalk";
 import { useDisplayed, useView } from "@/lib/page/state/useTab";
 import { newestBlocks } from "@/lib/trace/selectors/catchUp";
 import { asOf } from "@/lib/trace/selectors/pastSeats";
@@ -19,6 +15,10 @@ import { seatName } from "@/lib/trace/selectors/rounds";
 import type { View } from "@/lib/trace/view";
 import { BlockRow } from "./blockRow";
 import type { RowBlock } from "./blockRowPlaces";
+import type { Wanted } from "./rowTexts";
+import { useRowTexts } from "./useRowTexts";
+import { useRowTop } from "./useRowTop";
+import { useWaiting } from "./useWaiting";
 
 export function TileBlocks() {
   const { isHeld: isPointedAt, handlers } = useHold();

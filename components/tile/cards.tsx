@@ -5,8 +5,8 @@ import type { ReactNode } from "react";
 import { cn } from "@/components/ui/cn";
 import { lackWords } from "@/lib/page/selectors/blockRow";
 import type { Withholding } from "@/lib/page/selectors/withholding";
-import { useRowTop } from "@/lib/page/state/tile/useRowTop";
 import { useView } from "@/lib/page/state/useTab";
+import { useRowTop } from "./useRowTop";
 
 export function Paused() {
   const tip = useView((view) => view.tip.height);

@@ -1,9 +1,9 @@
 "use client";
+import { type OwnPart, ownPart } from "@/components/tile/selectors/ownPart";
 /** What a quarter's own validator has or does at the step that the bar above the quarters explains. */
 import { cn } from "@/components/ui/cn";
-import { type OwnPart, ownPart } from "@/lib/page/selectors/ownPart";
-import { useShown } from "@/lib/page/state/display/useShown";
 import type { Held } from "@/lib/page/state/history/walk";
+import { useShown } from "@/lib/page/state/hooks/useShown";
 import { useView } from "@/lib/page/state/useTab";
 import { shownDraw } from "@/lib/trace/selectors/drawWords";
 import { Draw } from "./draw";

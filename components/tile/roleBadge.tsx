@@ -1,8 +1,8 @@
 "use client";
+import { type OwnRole, ownRole } from "@/components/tile/selectors/ownRole";
 /** The role of this tab's validator, beside its name. Among several windows, the proposer's must stand out. */
 import { cn } from "@/components/ui/cn";
-import { type OwnRole, ownRole } from "@/lib/page/selectors/ownRole";
-import { useShown } from "@/lib/page/state/display/useShown";
+import { useShown } from "@/lib/page/state/hooks/useShown";
 
 const TONES: Readonly<Partial<Record<OwnRole, string>>> = {
   proposer: "border-propose bg-propose text-page",

@@ -2,9 +2,9 @@
 /** The signatures of the shown round in a tile: a row for each kind of vote, and a dot for each seat. */
 import { Fragment } from "react";
 import { Glyph } from "@/components/glyphs/glyph";
+import { voteRows } from "@/components/tile/selectors/voteRows";
 import { cn } from "@/components/ui/cn";
-import { voteRows } from "@/lib/page/selectors/voteRows";
-import { useShown } from "@/lib/page/state/display/useShown";
+import { useShown } from "@/lib/page/state/hooks/useShown";
 
 /** More dots do not fit a row. */
 const DOTS_MAX = 10;

@@ -4,8 +4,8 @@
  * received them, because they do not contain the time at which others sent them.
  */
 import { useSelection } from "@/components/navigation/address";
-import type { Timeline } from "@/lib/page/selectors/timeline";
-import { columnAt } from "@/lib/page/selectors/timelinePlan";
+import type { Timeline } from "@/components/timeline/selectors/timeline";
+import { columnAt } from "@/components/timeline/selectors/timelinePlan";
 import { useTab, useView } from "@/lib/page/state/useTab";
 import type { History } from "@/lib/trace/history";
 import { movedSeat } from "@/lib/trace/seating";

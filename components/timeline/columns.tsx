@@ -2,8 +2,8 @@
 /** The rounds as columns, with their names and outcomes. */
 import { Glyph } from "@/components/glyphs/glyph";
 import { useSelection } from "@/components/navigation/address";
+import type { Column, Timeline } from "@/components/timeline/selectors/timeline";
 import { cn } from "@/components/ui/cn";
-import type { Column, Timeline } from "@/lib/page/selectors/timeline";
 
 type At = (ms: number, column: number) => number;
 

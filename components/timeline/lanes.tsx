@@ -1,9 +1,9 @@
 "use client";
 /** The lanes of the validators: columns of rounds, intervals without a validator, marks, and arrows. */
 import { type MouseEvent, type PointerEvent, useRef } from "react";
-import { chooseMarks } from "@/lib/page/selectors/markChoice";
-import type { Timeline } from "@/lib/page/selectors/timeline";
-import { bordersIn, columnAt, placeOf } from "@/lib/page/selectors/timelinePlan";
+import { chooseMarks } from "@/components/timeline/selectors/markChoice";
+import type { Timeline } from "@/components/timeline/selectors/timeline";
+import { bordersIn, columnAt, placeOf } from "@/components/timeline/selectors/timelinePlan";
 import { Arrows } from "./arrows";
 import { Columns } from "./columns";
 import { LaneNames } from "./laneNames";

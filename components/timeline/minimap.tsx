@@ -1,8 +1,8 @@
 "use client";
 /** An overview of the whole timeline, with failed rounds and the visible part. A click moves there. */
 import type { MouseEvent } from "react";
-import type { Timeline } from "@/lib/page/selectors/timeline";
-import { bordersIn, columnAt, extentOf, placeOf } from "@/lib/page/selectors/timelinePlan";
+import type { Timeline } from "@/components/timeline/selectors/timeline";
+import { bordersIn, columnAt, extentOf, placeOf } from "@/components/timeline/selectors/timelinePlan";
 import type { Sight } from "./useSight";
 
 export function Minimap({ timeline, sight }: { readonly timeline: Timeline; readonly sight: Sight }) {

@@ -1,8 +1,8 @@
 "use client";
+import type { Stretch, Timeline } from "@/components/timeline/selectors/timeline";
+import { columnAt } from "@/components/timeline/selectors/timelinePlan";
 /** Intervals in which a seat was offline, paused or faulty, drawn in its lane. */
 import { cn } from "@/components/ui/cn";
-import type { Stretch, Timeline } from "@/lib/page/selectors/timeline";
-import { columnAt } from "@/lib/page/selectors/timelinePlan";
 
 export interface StretchesProps {
   readonly timeline: Timeline;

@@ -2,10 +2,10 @@
 /** The Timeline view: a lane for each validator, a column for each round, and why failed rounds failed. */
 import { ChevronLeft, ChevronRight, ChevronsLeft, ChevronsRight, Radio, ZoomIn, ZoomOut } from "lucide-react";
 import { type ReactNode, useMemo } from "react";
+import { type Timeline, timelineOf } from "@/components/timeline/selectors/timeline";
+import { whereIs } from "@/components/timeline/selectors/timelinePlan";
 import { Button } from "@/components/ui/button";
 import { Segmented } from "@/components/ui/segmented";
-import { type Timeline, timelineOf } from "@/lib/page/selectors/timeline";
-import { whereIs } from "@/lib/page/selectors/timelinePlan";
 import { usePlayer, useTab, useView } from "@/lib/page/state/useTab";
 import { currentRound } from "@/lib/trace/phase";
 import type { TraceEvent } from "@/lib/trace/trace";

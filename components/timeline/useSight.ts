@@ -1,7 +1,7 @@
 "use client";
 /** The visible part of the timeline. It follows the displayed moment, live or held, until somebody pans. */
 import { useState } from "react";
-import type { Timeline } from "@/lib/page/selectors/timeline";
+import type { Timeline } from "@/components/timeline/selectors/timeline";
 import {
   type Anchor,
   anchorAt,
@@ -14,7 +14,7 @@ import {
   type Span,
   spanStart,
   whereIs,
-} from "@/lib/page/selectors/timelinePlan";
+} from "@/components/timeline/selectors/timelinePlan";
 
 export interface Sight {
   readonly scale: Scale;

@@ -3,7 +3,7 @@
 import { useMemo } from "react";
 import { Glyph } from "@/components/glyphs/glyph";
 import { useSelection } from "@/components/navigation/address";
-import { type Why, whyFailed } from "@/lib/page/selectors/whyFailed";
+import { type Why, whyFailed } from "@/components/timeline/selectors/whyFailed";
 import { useTab, useView } from "@/lib/page/state/useTab";
 import { asOf } from "@/lib/trace/selectors/pastSeats";
 import type { TraceEvent } from "@/lib/trace/trace";

@@ -1,7 +1,7 @@
 "use client";
 /** Explains why the selected round failed, or else the last failed one. */
 import { useSelection } from "@/components/navigation/address";
-import type { Timeline } from "@/lib/page/selectors/timeline";
+import type { Timeline } from "@/components/timeline/selectors/timeline";
 import type { TraceEvent } from "@/lib/trace/trace";
 import { useWhy, WhyText } from "./why";
 

@@ -1,8 +1,8 @@
 /** How often each seat has committed and proposed. By the whitepaper's rule the last seat is never drawn. */
 import { Glyph } from "@/components/glyphs/glyph";
 import { Section } from "@/components/inspect/rows";
+import type { SeatRow } from "@/components/validators/selectors/roster";
 import { countOf } from "@/lib/base/words";
-import type { SeatRow } from "@/lib/page/selectors/roster";
 
 export interface FairnessProps {
   readonly rows: readonly SeatRow[];

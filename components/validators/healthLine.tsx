@@ -1,7 +1,7 @@
 /** The health of the table in one sentence, and how much of it depends on this browser. */
 import { cn } from "@/components/ui/cn";
+import { browserWords, type Health, spareWords } from "@/components/validators/selectors/roster";
 import { votingWords } from "@/lib/page/selectors/quorum";
-import { browserWords, type Health, spareWords } from "@/lib/page/selectors/roster";
 
 export interface HealthLineProps {
   readonly health: Health;

@@ -2,8 +2,8 @@
 import { Section } from "@/components/inspect/rows";
 import { cn } from "@/components/ui/cn";
 import { Table, Td, Th } from "@/components/ui/table";
+import type { SeatRow } from "@/components/validators/selectors/roster";
 import { countOf } from "@/lib/base/words";
-import type { SeatRow } from "@/lib/page/selectors/roster";
 import { listWords } from "@/lib/trace/selectors/rounds";
 import type { View } from "@/lib/trace/view";
 

@@ -1,9 +1,9 @@
 /** Each seat's median time from the draw to its proposal, and the seats that are consistently late. */
 import { Section } from "@/components/inspect/rows";
+import { lateNotice } from "@/components/notices/lateNotice";
 import { cn } from "@/components/ui/cn";
+import type { SeatRow } from "@/components/validators/selectors/roster";
 import { countOf } from "@/lib/base/words";
-import type { SeatRow } from "@/lib/page/selectors/roster";
-import { lateNotice } from "@/lib/page/state/notices/lateNotice";
 import { type SeatDelay, seatDelays } from "@/lib/trace/lateness";
 import { DELAY_SAMPLES_MAX, type View } from "@/lib/trace/view";
 

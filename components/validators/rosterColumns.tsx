@@ -13,9 +13,9 @@ import { Button } from "@/components/ui/button";
 import { cn } from "@/components/ui/cn";
 import { Popover } from "@/components/ui/popover";
 import { errorToast } from "@/components/ui/toaster";
-import type { SeatRow } from "@/lib/page/selectors/roster";
-import { setPaused, usePausable, usePausedSeats } from "@/lib/page/state/neighbours/pauses";
-import { reopen } from "@/lib/page/state/neighbours/reopen";
+import type { SeatRow } from "@/components/validators/selectors/roster";
+import { setPaused, usePausable, usePausedSeats } from "@/lib/page/state/actions/pauses";
+import { reopen } from "@/lib/page/state/actions/reopen";
 import { useTab, useTabState, useView } from "@/lib/page/state/useTab";
 import { type SeatLink, THROUGH_SERVER_WORDS } from "@/lib/trace/selectors/seatSummary";
 

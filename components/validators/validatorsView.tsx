@@ -7,17 +7,17 @@ import { useSelection, useValidatorsTab } from "@/components/navigation/address"
 import { AccessRequests } from "@/components/seats/accessRequests";
 import { WaitingList } from "@/components/seats/waitingList";
 import { Tabs } from "@/components/ui/tabs";
-import { healthOf, rosterOf, type SeatRow } from "@/lib/page/selectors/roster";
+import { healthOf, rosterOf, type SeatRow } from "@/components/validators/selectors/roster";
 import { useColumnChoice } from "@/lib/page/state/display/columnChoice";
-import { useThrottledView } from "@/lib/page/state/display/useThrottledView";
-import { useVoting } from "@/lib/page/state/display/useVoting";
-import { useSessionsHere } from "@/lib/page/state/joining/useSessionsHere";
+import { useThrottledView } from "@/lib/page/state/hooks/useThrottledView";
+import { useVoting } from "@/lib/page/state/hooks/useVoting";
 import { useLiveView, useTab, useTabState } from "@/lib/page/state/useTab";
 import { Fairness } from "./fairness";
 import { HealthLine } from "./healthLine";
 import { LinkMatrix } from "./linkMatrix";
 import { ProposalDelays } from "./proposalDelays";
 import { ROSTER_COLUMNS, ROSTER_NOTES } from "./rosterColumns";
+import { useSessionsHere } from "./useSessionsHere";
 import { Waits } from "./waits";
 
 const UNPLACED_COLUMNS = ROSTER_COLUMNS.filter(({ id }) => id !== "where");

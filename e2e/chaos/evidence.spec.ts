@@ -1,9 +1,9 @@
 /** A practice seat signs two blocks in one round: every honest tab gets to know, shows it, and hands it on (P18). */
 import { readFile } from "node:fs/promises";
 import { expect } from "@playwright/test";
+import type { EvidenceSheet } from "@/components/inspect/evidence";
 import { type Actor, expectRole, expectSameTip, JOIN_MS, test } from "@/e2e/helpers/actors";
 import { fromHex } from "@/lib/base/bytes";
-import type { EvidenceSheet } from "@/lib/page/state/chain/evidence";
 import { verifyZip215 } from "@/lib/protocol/crypto/ed25519";
 import type { RoundtableApi } from "@/lib/validator/session/api";
 

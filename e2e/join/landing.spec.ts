@@ -1,7 +1,7 @@
 /** The first thing anybody sees. */
 import { expect, test } from "@playwright/test";
 import { widthWithLargeText } from "@/e2e/helpers/largeText";
-import { FITS_FOUR } from "@/lib/page/state/four/fourAddress";
+import { FITS_FOUR } from "@/lib/page/state/joining/fourAddress";
 
 test("the landing page loads without console errors or warnings", async ({ page }) => {
   const complaints: string[] = [];

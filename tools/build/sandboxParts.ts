@@ -13,7 +13,7 @@ import { ROOT } from "@/lib/cli/tools";
 
 export const PAGE = "extras/sandbox/ui/staticPage.tsx";
 /** The workers that a sandbox starts, by their option `name`. */
-export const WORKERS = { sandbox: "extras/sandbox/worker.ts", ring: "lib/page/ring/worker.ts" };
+export const WORKERS = { sandbox: "extras/sandbox/worker.ts", ring: "components/live/animation/worker.ts" };
 export const FONT = "node_modules/geist/dist/fonts/geist-sans/Geist-Variable.woff2";
 
 const WITHOUT_NEXT: Plugin = {

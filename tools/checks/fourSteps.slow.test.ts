@@ -1,10 +1,10 @@
 /** Holds four simulated validators on one round, as Four side by side does, and compares their pictures with what was sent. */
 import { expect, test } from "vitest";
+import { ownPart } from "@/components/tile/selectors/ownPart";
 import { present } from "@/lib/base/assert";
-import { ownPart } from "@/lib/page/selectors/ownPart";
+import { EDGE_CASES } from "@/lib/page/state/actions/edgeCases";
 import { explainRound } from "@/lib/page/state/history/explainRound";
 import { explainTogether } from "@/lib/page/state/history/explainTogether";
-import { EDGE_CASES } from "@/lib/page/state/lab/edgeCases";
 import { PRESETS } from "@/lib/protocol/chain/params";
 import { paymentOf } from "@/lib/validator/port/samplePayments";
 import type { Settings } from "@/lib/validator/port/sandbox";

@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
+import { gapsAroundMissedTurns, withAbsences } from "@/components/rounds/selectors/gridGaps";
+import { gridRows } from "@/components/rounds/selectors/gridRows";
 import { advance, createSandbox } from "@/extras/sandbox/table";
 import { present } from "@/lib/base/assert";
-import { gapsAroundMissedTurns, withAbsences } from "@/lib/page/selectors/gridGaps";
-import { gridRows } from "@/lib/page/selectors/gridRows";
 import { gridColumns } from "@/lib/page/selectors/roundsGrid";
 import { SETTINGS } from "@/lib/validator/port/sandbox";
 

@@ -1,5 +1,6 @@
 /** Plays the edge cases at a simulated table, and compares each step's text with the view that it displays. */
 import { expect, test } from "vitest";
+import { moveOn, screenOf } from "@/components/present/lesson";
 import { advance, createSandbox, perform, type Seen, wallMs, watch } from "@/extras/sandbox/table";
 import { present } from "@/lib/base/assert";
 import { createDisplayedView } from "@/lib/page/state/display/displayedView";
@@ -7,7 +8,6 @@ import { createPlayer } from "@/lib/page/state/history/player";
 import { createWalk } from "@/lib/page/state/history/walk";
 import { holdFailures } from "@/lib/page/state/lab/holdFailures";
 import { createLab } from "@/lib/page/state/lab/lab";
-import { moveOn, screenOf } from "@/lib/page/state/presenting/lesson";
 import { PRESETS } from "@/lib/protocol/chain/params";
 import { SCENARIOS } from "@/lib/scenarios/all";
 import { createHistory } from "@/lib/trace/history";

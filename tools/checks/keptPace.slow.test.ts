@@ -1,8 +1,8 @@
 /** A simulated table without transactions, which seat 0 wakes when its Live view would. */
 import { expect, test } from "vitest";
+import { wakingOccasion } from "@/components/live/useKeptPace";
 import { advance, createSandbox, perform, watch } from "@/extras/sandbox/table";
 import { present } from "@/lib/base/assert";
-import { wakingOccasion } from "@/lib/page/state/display/useKeptPace";
 import { phaseOf } from "@/lib/trace/phase";
 import { SETTINGS } from "@/lib/validator/port/sandbox";
 

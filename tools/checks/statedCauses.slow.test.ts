@@ -1,12 +1,12 @@
 /** Plays every scenario of the Lab, and compares the stated cause of each failed round with the injected fault. */
 
 import { expect, test } from "vitest";
+import { whyFailed } from "@/components/timeline/selectors/whyFailed";
 import { loadDapp } from "@/extras/sandbox/ethereum/dapp";
 import { SANDBOX_SCENARIOS } from "@/extras/sandbox/scenarios";
 import { createSandbox, perform, type Sandbox, type Seen, step, watch } from "@/extras/sandbox/table";
 import { playScenario } from "@/extras/sandbox/testing/playScenario";
 import { present } from "@/lib/base/assert";
-import { whyFailed } from "@/lib/page/selectors/whyFailed";
 import { explainRound } from "@/lib/page/state/history/explainRound";
 import type { Act } from "@/lib/scenarios/scenario";
 import type { Fault } from "@/lib/trace/fault";

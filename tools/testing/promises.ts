@@ -192,8 +192,8 @@ const SECURITY: readonly Guarded[] = [
   ),
   promise(
     "the server cannot read a shared replay",
-    "lib/page/state/history/moment",
-    edit("lib/page/state/history/momentLink", "await encryptOnce(platform.subtle, key, packed)", "packed"),
+    "lib/page/state/actions/moment",
+    edit("lib/page/state/actions/momentLink", "await encryptOnce(platform.subtle, key, packed)", "packed"),
   ),
   promise(
     "API_WRITE=keys guards a gateway",

@@ -5,7 +5,7 @@ import { FourPage } from "@/components/four/fourPage";
 import { NoSuchPage } from "@/components/landing/noSuchPage";
 import { OriginsProvider } from "@/components/navigation/origins";
 import { codeIn, decoded } from "@/lib/base/pasted";
-import { fourPath, keyStartsIn } from "@/lib/page/state/four/fourAddress";
+import { fourPath, keyStartsIn } from "@/lib/page/state/joining/fourAddress";
 
 interface Props {
   readonly params: Promise<{ readonly code: string }>;

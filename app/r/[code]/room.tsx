@@ -8,12 +8,12 @@ import dynamic from "next/dynamic";
 import { useEffect, useState } from "react";
 import { OriginsProvider } from "@/components/navigation/origins";
 import { DamagedLink } from "@/components/room/damagedLink";
+import type { Names } from "@/components/room/namesAtLastSeat";
 import { Skeleton } from "@/components/ui/skeleton";
 import { identityIn } from "@/lib/base/pasted";
 import { replaceAddress } from "@/lib/page/state/browser/address";
 import { quarterHost } from "@/lib/page/state/four/quarter";
 import { identityFault } from "@/lib/page/state/joining/invite";
-import type { Names } from "@/lib/page/state/joining/lastSeat";
 import { startEarly } from "@/lib/page/state/joining/validatorWorker";
 import type { Tab } from "@/lib/page/state/tab";
 import { useAsync } from "@/lib/page/state/useAsync";
@@ -25,9 +25,9 @@ const loadShell = () => import("./joining").then(({ loadViews }) => loadViews())
 if (isBrowser) startEarly();
 const validator = isBrowser ? import("./joining") : null;
 if (isBrowser) void loadShell();
-const guest = quarterHost() === null ? null : import("@/lib/page/state/four/guest");
+const guest = quarterHost() === null ? null : import("@/components/four/state/guest");
 const lastSeat =
-  isBrowser && matchMedia("(pointer: coarse)").matches ? import("@/lib/page/state/joining/lastSeat") : null;
+  isBrowser && matchMedia("(pointer: coarse)").matches ? import("@/components/room/namesAtLastSeat") : null;
 
 const Table = dynamic(() => loadShell().then((loaded) => loaded.Table), { ssr: false, loading: () => <Opening /> });
 const LastSeat = dynamic(() => import("@/components/room/lastSeat").then((loaded) => loaded.LastSeat), {

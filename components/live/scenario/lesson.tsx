@@ -2,7 +2,7 @@
 /** The scenario of a presentation, beside the ring. The Lab view also lists its expectations. */
 
 import { Button } from "@/components/ui/button";
-import { useWalk } from "@/lib/page/state/history/useWalk";
+import { useWalk } from "@/lib/page/state/hooks/useWalk";
 import { useLab, useTab } from "@/lib/page/state/useTab";
 import { Exhibits } from "./exhibits";
 import { Narration, Outcome } from "./playPanel";

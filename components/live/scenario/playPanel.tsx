@@ -8,7 +8,7 @@ import { RoundsGrid } from "@/components/rounds/roundsGrid";
 import { Badge } from "@/components/ui/badge";
 import { Button } from "@/components/ui/button";
 import { cn } from "@/components/ui/cn";
-import { useWalk } from "@/lib/page/state/history/useWalk";
+import { useWalk } from "@/lib/page/state/hooks/useWalk";
 import { useLab, useLiveView, useTab } from "@/lib/page/state/useTab";
 import type { Play, Verdict } from "@/lib/scenarios/play";
 import { ChainsView } from "./chainsView";

@@ -1,4 +1,6 @@
 import { expect, test } from "vitest";
+import { silencesOf } from "@/components/inspect/selectors/silences";
+import { timelineOf } from "@/components/timeline/selectors/timeline";
 import { keyOf } from "@/lib/protocol/chain/testing/samples";
 import { createHistory } from "@/lib/trace/history";
 import { seatSummaries } from "@/lib/trace/selectors/seatSummary";
@@ -6,8 +8,6 @@ import { block, counted, entered, tableOf, viewOf } from "@/lib/trace/testing/sa
 import { numbered } from "@/lib/trace/testing/testFacts";
 import type { TraceFact } from "@/lib/trace/trace";
 import { missedSince, stoppedSince } from "./roundsGrid";
-import { silencesOf } from "./silences";
-import { timelineOf } from "./timeline";
 
 const TABLE = tableOf();
 const final = (height: number, signers: number[] | null = [0, 1, 2]): TraceFact => ({

@@ -1,14 +1,14 @@
 import { expect, test } from "vitest";
+import { gapsAroundMissedTurns, withAbsences, withStopped } from "@/components/rounds/selectors/gridGaps";
+import { gridRows } from "@/components/rounds/selectors/gridRows";
+import { statementsOf } from "@/components/rounds/selectors/signed";
 import { present } from "@/lib/base/assert";
 import { hexId, keyOf } from "@/lib/protocol/chain/testing/samples";
 import { block, counted, drawn, entered, peerUp, proposed, tableOf, viewOf } from "@/lib/trace/testing/samples";
 import type { BlockSummary, TraceFact } from "@/lib/trace/trace";
 import type { View } from "@/lib/trace/view";
-import { gapsAroundMissedTurns, withAbsences, withStopped } from "./gridGaps";
 import { gridPlan } from "./gridPlan";
-import { gridRows } from "./gridRows";
 import { gridColumns, isOutdated, pausedAt, standingColumns, steadyView } from "./roundsGrid";
-import { statementsOf } from "./signed";
 
 const final = (height: number, about?: Partial<BlockSummary>): TraceFact => ({
   type: "final",

@@ -1,5 +1,6 @@
 /** P44: what the page says about a silent validator and its skipped rounds. */
 import { expect, test } from "vitest";
+import { failedWords, silencesOf } from "@/components/inspect/selectors/silences";
 import { PRESETS } from "@/lib/protocol/chain/params";
 import { silentSeats } from "@/lib/trace/phase";
 import { pushMark } from "@/lib/trace/roundMarks";
@@ -12,7 +13,6 @@ import type { TraceFact } from "@/lib/trace/trace";
 import type { View } from "@/lib/trace/view";
 import { roundSteps } from "./roundSteps";
 import { gridColumns } from "./roundsGrid";
-import { failedWords, silencesOf } from "./silences";
 
 const SKIPPED = "Skipped: no vote from Cai in time since round 1/0";
 const failure: TraceFact[] = [

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { phaseCards } from "@/lib/page/selectors/phaseCards";
+import { phaseCards } from "@/components/learn/selectors/phaseCards";
 import { PRESETS } from "@/lib/protocol/chain/params";
 import { STARTED_MS } from "@/lib/protocol/chain/testing/samples";
 import { block, counted, drawn, entered, peerUp, proposed, viewOf } from "@/lib/trace/testing/samples";

@@ -1,16 +1,16 @@
 /** Compares what the real selectors make of one node's trace with the truth. The rules are in docs/internals/simulator.md. */
 
+import { noticesOf } from "@/components/notices/notices";
+import { gapsAroundMissedTurns, withAbsences, withStopped } from "@/components/rounds/selectors/gridGaps";
+import { type GridRow, gridRows } from "@/components/rounds/selectors/gridRows";
+import { voteRows } from "@/components/tile/selectors/voteRows";
+import { timelineOf } from "@/components/timeline/selectors/timeline";
 import type { RoundFailed } from "@/extras/headless/failedRounds";
 import { quorumOf } from "@/extras/simulator/oracle/ownCodec";
 import { keyAt, seatAt, sizeAt } from "@/extras/simulator/oracle/setBooks";
 import type { World } from "@/extras/simulator/world/world";
-import { gapsAroundMissedTurns, withAbsences, withStopped } from "@/lib/page/selectors/gridGaps";
-import { type GridRow, gridRows } from "@/lib/page/selectors/gridRows";
 import { votingOf } from "@/lib/page/selectors/quorum";
 import { type Column, gridColumns } from "@/lib/page/selectors/roundsGrid";
-import { timelineOf } from "@/lib/page/selectors/timeline";
-import { voteRows } from "@/lib/page/selectors/voteRows";
-import { noticesOf } from "@/lib/page/state/notices/notices";
 import { failureOf } from "@/lib/trace/selectors/failure";
 import { asOf } from "@/lib/trace/selectors/pastSeats";
 import { seatSummaries } from "@/lib/trace/selectors/seatSummary";

@@ -14,7 +14,7 @@ const inFile = (file: string, names: string) => (names.match(/\w+/g) ?? []).map(
 
 /** Constants begin with a capital letter. */
 const SELECTORS = readSources()
-  .filter(({ path }) => /^(?!tools).*\/(selectors|state\/notices)\/\w+\.ts$/.test(path))
+  .filter(({ path }) => /^(?!tools).*\/(selectors|notices)\/\w+\.ts$/.test(path))
   .map(({ path, text }) => [basename(path, ".ts"), text] as const)
   .flatMap(([file, text]) =>
     Array.from(

@@ -1,6 +1,6 @@
 /** The page oracle finds false claims about a returning validator, and a state that never ends. */
 import { afterEach, expect, test, vi } from "vitest";
-import { gridRows } from "@/lib/page/selectors/gridRows";
+import { gridRows } from "@/components/rounds/selectors/gridRows";
 import { PRESETS } from "@/lib/protocol/chain/params";
 import { hasOnlyOldNews, isCatchingUp } from "@/lib/trace/phase";
 import { followCatchUp, wakesAt } from "@/lib/trace/reduceCatchUp";
@@ -9,7 +9,7 @@ import type { View } from "@/lib/trace/view";
 import { type Return, returnWithPages } from "./returns";
 
 vi.mock("@/lib/trace/reduceCatchUp", { spy: true });
-vi.mock("@/lib/page/selectors/gridRows", { spy: true });
+vi.mock("@/components/rounds/selectors/gridRows", { spy: true });
 vi.mock("@/lib/trace/phase", { spy: true });
 vi.mock("@/lib/trace/reduceSeats", { spy: true });
 afterEach(() => vi.resetAllMocks());
@@ -47,7 +47,7 @@ test("the oracle finds a page that takes its own freeze for the silence of the o
   expect(found({ how: "freeze", absentMs: 30_000 })).toMatch(/rule 10: .* has an absent seat/);
 });
 
-const grid = await vi.importActual<{ gridRows: typeof gridRows }>("@/lib/page/selectors/gridRows");
+const grid = await vi.importActual<{ gridRows: typeof gridRows }>("@/components/rounds/selectors/gridRows");
 
 test.each<[string, (view: View) => string | false]>([
   ["calls itself offline during its pause", (view) => view.mode.type === "paused" && "offline"],

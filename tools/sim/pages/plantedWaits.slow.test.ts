@@ -1,7 +1,7 @@
 /** The page oracle excuses a late first link, a vote floor and a late founder, but nothing else. */
 import { afterEach, expect, test, vi } from "vitest";
+import { noticesOf } from "@/components/notices/notices";
 import { dialsFor } from "@/extras/simulator/campaigns/campaign";
-import { noticesOf } from "@/lib/page/state/notices/notices";
 import { PRESETS } from "@/lib/protocol/chain/params";
 import { followCatchUp, passTime } from "@/lib/trace/reduceCatchUp";
 import { countSilence } from "@/lib/trace/reduceSeats";
@@ -10,7 +10,7 @@ import { runWithPages } from "./runs";
 
 vi.mock("@/lib/trace/reduceCatchUp", { spy: true });
 vi.mock("@/lib/trace/reduceSeats", { spy: true });
-vi.mock("@/lib/page/state/notices/notices", { spy: true });
+vi.mock("@/components/notices/notices", { spy: true });
 afterEach(() => vi.resetAllMocks());
 
 /** The table is idle and heals at block 18. Seat 14 has lost its votes, and votes again from block 22. */

@@ -1,19 +1,20 @@
 /** Rules 7 to 10: what a page says of the table's present, of its own return, and of validators that have returned. */
+
+import { phaseCards } from "@/components/learn/selectors/phaseCards";
+import { leaveWords } from "@/components/notices/leaving";
+import { noticesOf } from "@/components/notices/notices";
+import { pendingWords } from "@/components/pool/selectors/pendingWords";
+import { gridRows } from "@/components/rounds/selectors/gridRows";
+import { seatNews } from "@/components/seats/selectors/seatNews";
+import { tabTitle } from "@/components/shell/tabTitle";
+import { ownRole } from "@/components/tile/selectors/ownRole";
+import { browserWords, healthOf, rosterOf, spareWords } from "@/components/validators/selectors/roster";
 import { keyAt } from "@/extras/simulator/oracle/setBooks";
 import type { Host, World } from "@/extras/simulator/world/world";
 import { lackWords, rowTop } from "@/lib/page/selectors/blockRow";
 import { failureStory } from "@/lib/page/selectors/failureStory";
-import { gridRows } from "@/lib/page/selectors/gridRows";
-import { ownRole } from "@/lib/page/selectors/ownRole";
-import { pendingWords } from "@/lib/page/selectors/pendingWords";
-import { phaseCards } from "@/lib/page/selectors/phaseCards";
 import { quorumOf, votingOf, votingShare, votingWords } from "@/lib/page/selectors/quorum";
-import { browserWords, healthOf, rosterOf, spareWords } from "@/lib/page/selectors/roster";
 import { gridColumns } from "@/lib/page/selectors/roundsGrid";
-import { seatNews } from "@/lib/page/selectors/seatNews";
-import { tabTitle } from "@/lib/page/state/browser/tabTitle";
-import { leaveWords } from "@/lib/page/state/notices/leaving";
-import { noticesOf } from "@/lib/page/state/notices/notices";
 import { isCatchingUp, isStandingStill, phaseOf } from "@/lib/trace/phase";
 import { caughtUpWords, isOnItsWay, newestBlocks } from "@/lib/trace/selectors/catchUp";
 import { announcement, explain, headline, plain } from "@/lib/trace/selectors/explain";

@@ -1,5 +1,6 @@
 /** Keeps a page for every honest node of a run, and collects its false claims (claims.ts) and its lasting warnings. */
 
+import { noticesOf } from "@/components/notices/notices";
 import { failedRound, type Known, learn, nothingKnown } from "@/extras/headless/failedRounds";
 import { follows } from "@/extras/simulator/oracle/access";
 import { faultyAt } from "@/extras/simulator/oracle/setBooks";
@@ -8,7 +9,6 @@ import { instantOf } from "@/extras/simulator/world/clock";
 import { signerOf } from "@/extras/simulator/world/keys";
 import { count, type Host, isCorrect, type World } from "@/extras/simulator/world/world";
 import { memberOf } from "@/lib/network/signaling/testing/samples";
-import { noticesOf } from "@/lib/page/state/notices/notices";
 import { REASON } from "@/lib/protocol/chain/votes";
 import { presentUnknown } from "@/lib/trace/phase";
 import { BEFORE_ALL, reduce, reduceAll } from "@/lib/trace/reduce";

@@ -1,12 +1,13 @@
 /** Rules 2, 3 and 5 for the selectors that put a round into words, and for the list of validators. */
+
+import { silencesOf } from "@/components/inspect/selectors/silences";
+import { phaseCards } from "@/components/learn/selectors/phaseCards";
+import { statementsOf } from "@/components/rounds/selectors/signed";
+import { ownRole } from "@/components/tile/selectors/ownRole";
+import { rosterOf } from "@/components/validators/selectors/roster";
 import type { World } from "@/extras/simulator/world/world";
 import { failureStory } from "@/lib/page/selectors/failureStory";
-import { ownRole } from "@/lib/page/selectors/ownRole";
-import { phaseCards } from "@/lib/page/selectors/phaseCards";
-import { rosterOf } from "@/lib/page/selectors/roster";
 import type { Column } from "@/lib/page/selectors/roundsGrid";
-import { statementsOf } from "@/lib/page/selectors/signed";
-import { silencesOf } from "@/lib/page/selectors/silences";
 import { phaseOf } from "@/lib/trace/phase";
 import { drawSentences, shownDraw } from "@/lib/trace/selectors/drawWords";
 import { explain, explainOutcome, headline, type Part } from "@/lib/trace/selectors/explain";

@@ -6,7 +6,7 @@ import { useStore } from "zustand";
 import type { EthereumNode, EthereumState } from "@/extras/ethereum/page/node";
 import { type WalletChain, walletChain } from "@/extras/ethereum/page/selectors/walletChain";
 import { sleep } from "@/lib/base/sleep";
-import { returnToLive } from "@/lib/page/state/history/liveActions";
+import { returnToLive } from "@/lib/page/state/liveActions";
 import { useAsync } from "@/lib/page/state/useAsync";
 import { useTab, useTabState } from "@/lib/page/state/useTab";
 import { type ExternalWallet, type Gateway, probeGateway, watchWallets, withKey } from "./externalWallets";

@@ -1,6 +1,6 @@
 /** The table of the start page before its validators run: the same places, drawn by the server. */
 import { RingFrame } from "@/components/live/ringFrame";
-import { CLOCK_BAND, CLOCK_RADIUS, chordOf, seatPoint } from "@/lib/page/ring/ringPlan";
+import { CLOCK_BAND, CLOCK_RADIUS, chordOf, seatPoint } from "@/components/live/ringPlan";
 
 const LIVING_SEATS = 4;
 const SEATS = Array.from({ length: LIVING_SEATS }, (_, seat) => seat);

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
+import { noticesOf } from "@/components/notices/notices";
 import { memberOf } from "@/lib/network/signaling/testing/samples";
-import { noticesOf } from "@/lib/page/state/notices/notices";
 import { keyOf, STARTED_MS } from "@/lib/protocol/chain/testing/samples";
 import { presentUnknown } from "@/lib/trace/phase";
 import { entered, peerUp, viewOf } from "@/lib/trace/testing/samples";

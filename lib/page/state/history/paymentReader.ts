@@ -1,5 +1,5 @@
 /** Reads the payment of a held round from a page's own validator. */
-import { readWaiting } from "@/lib/page/state/tile/readWaiting";
+import { readWaiting } from "@/lib/page/state/transactions/readWaiting";
 import type { Submissions } from "@/lib/page/state/transactions/submissions";
 import type { Session } from "@/lib/validator/session/session";
 import type { PaymentReader } from "./explainRound";

@@ -1,5 +1,7 @@
 /** The recipient of a moment or of an exported trace sees the round, the step and the reason that the sender saw. */
 import { describe, expect, test } from "vitest";
+import { createProof, openReplay } from "@/components/replay/openReplay";
+import { momentOf, showAsShared } from "@/lib/page/state/actions/moment";
 import type { Tab } from "@/lib/page/state/tab";
 import type { BlockId } from "@/lib/protocol/chain/ids";
 import { hexId } from "@/lib/protocol/chain/testing/samples";
@@ -9,9 +11,7 @@ import { shownRound } from "@/lib/trace/selectors/shownRound";
 import { counted, drawn, entered, proposed, tableOf } from "@/lib/trace/testing/samples";
 import type { TraceFact } from "@/lib/trace/trace";
 import { readTraceFile } from "@/lib/trace/traceFile";
-import { momentOf, showAsShared } from "./moment";
 import { parsePosition, showPosition } from "./position";
-import { createProof, openReplay } from "./replay";
 import { traceTextOf } from "./tabTrace";
 
 const TIP = { height: 0, id: hexId(1) as BlockId };

@@ -1,17 +1,17 @@
 /** Every trace file that the parser accepts must be renderable, even if its events are unrelated to each other. */
 import { expect, test } from "vitest";
-import { matches } from "@/lib/page/selectors/eventMatch";
-import { NUMBER_KEYS, parseQuery } from "@/lib/page/selectors/eventQuery";
+import { matches } from "@/components/events/selectors/eventMatch";
+import { NUMBER_KEYS, parseQuery } from "@/components/events/selectors/eventQuery";
+import { changesOf } from "@/components/inspect/selectors/viewDiff";
+import { noticesOf } from "@/components/notices/notices";
+import { timelineOf } from "@/components/timeline/selectors/timeline";
+import { around, bounded, extentOf, latest } from "@/components/timeline/selectors/timelinePlan";
+import { whyFailed } from "@/components/timeline/selectors/whyFailed";
+import { browserWords, healthOf, rosterOf, spareWords } from "@/components/validators/selectors/roster";
 import { eventLine, isMainEvent } from "@/lib/page/selectors/eventWords";
 import { blockWords } from "@/lib/page/selectors/finality";
 import { createPoolMeter } from "@/lib/page/selectors/poolMeter";
 import { votingOf } from "@/lib/page/selectors/quorum";
-import { browserWords, healthOf, rosterOf, spareWords } from "@/lib/page/selectors/roster";
-import { timelineOf } from "@/lib/page/selectors/timeline";
-import { around, bounded, extentOf, latest } from "@/lib/page/selectors/timelinePlan";
-import { changesOf } from "@/lib/page/selectors/viewDiff";
-import { whyFailed } from "@/lib/page/selectors/whyFailed";
-import { noticesOf } from "@/lib/page/state/notices/notices";
 import { phaseOf } from "@/lib/trace/phase";
 import { BEFORE_ALL, reduce } from "@/lib/trace/reduce";
 import { announcement, explain, plain } from "@/lib/trace/selectors/explain";

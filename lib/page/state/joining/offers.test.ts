@@ -1,5 +1,7 @@
 /** Which offer of a new table a page follows, and the settings that a new table gets. */
 import { expect, onTestFinished, test, vi } from "vitest";
+import { requestLike } from "@/components/seats/newTable";
+import { openOffer } from "@/components/shell/openOffer";
 import { parse } from "@/lib/network/signaling/fields";
 import { createRoomSchema } from "@/lib/network/signaling/messages";
 import type { Offer } from "@/lib/network/signaling/offer";
@@ -13,8 +15,6 @@ import { block, tableOf, viewOf } from "@/lib/trace/testing/samples";
 import { initialState } from "@/lib/validator/session/state";
 import { createTabStore } from "@/lib/validator/session/store";
 import { exchangeOffers } from "./offers";
-import { openOffer } from "./openOffer";
-import { requestLike } from "./startOver";
 
 const [ada, ben, sam] = [await createPerson("Ada"), await createPerson("Ben"), await createPerson("Ada")];
 const cai = await createPerson("Cai");

@@ -20,7 +20,7 @@ export interface RecentTable {
 export type TableMemory = Pick<Storage, "getItem" | "setItem">;
 
 export const TABLES_ITEM = "roundtable/tables";
-/** Some 50 kB. The start page still finds an older table by its data (lib/page/stored). */
+/** Some 50 kB. The start page still finds an older table by its data (components/landing/stored). */
 const TABLES_MAX = 256;
 
 export function recentTables(memory: TableMemory | null): readonly RecentTable[] {

@@ -1,7 +1,7 @@
 import { expect, test, vi } from "vitest";
+import { noticesOf } from "@/components/notices/notices";
+import { tabsToReopen } from "@/components/notices/reopenNotice";
 import { storeNameOf } from "@/lib/base/storeNames";
-import { noticesOf } from "@/lib/page/state/notices/notices";
-import { tabsToReopen } from "@/lib/page/state/notices/reopenNotice";
 import { entered, peerUp, viewOf } from "@/lib/trace/testing/samples";
 import { initialState, type TabState } from "@/lib/validator/session/state";
 import { createTabStore } from "@/lib/validator/session/store";

@@ -19,9 +19,7 @@ import { rememberTable } from "@/lib/page/state/joining/recentTables";
 import { searchFor, seatIn, seatQuery } from "@/lib/page/state/joining/seatAddress";
 import { answerScans } from "@/lib/page/state/joining/secondScan";
 import { starterOf } from "@/lib/page/state/joining/starter";
-import { openControls } from "@/lib/page/state/lab/controls";
 import { holdFailures } from "@/lib/page/state/lab/holdFailures";
-import { createLoad, loadClock } from "@/lib/page/state/lab/load";
 import { createPractice } from "@/lib/page/state/lab/practice";
 import { createPracticeMemory } from "@/lib/page/state/lab/practiceMemory";
 import { watchClosedSeats } from "@/lib/page/state/neighbours/closedSeats";
@@ -33,6 +31,7 @@ import { noteMissingSeat } from "@/lib/page/state/notices/missingSeat";
 import type { Tab } from "@/lib/page/state/tab";
 import { freshSalt, sendText } from "@/lib/page/state/transactions/draft";
 import { followOwn } from "@/lib/page/state/transactions/followOwn";
+import { createLoad, loadClock } from "@/lib/page/state/transactions/load";
 import { createPayments, type Payments } from "@/lib/page/state/transactions/payments";
 import { createSubmissions } from "@/lib/page/state/transactions/submissions";
 import { identityText, readIdentity } from "@/lib/protocol/chain/checkpoint";
@@ -42,6 +41,7 @@ import { rememberedSeat } from "@/lib/validator/session/seatMemory";
 import type { Session } from "@/lib/validator/session/session";
 import type { TabState } from "@/lib/validator/session/state";
 import type { TabStore } from "@/lib/validator/session/store";
+import { openControls } from "./controls";
 
 export function openTab(
   page: Window & typeof globalThis,

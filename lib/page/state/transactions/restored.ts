@@ -4,7 +4,6 @@
  */
 import { toHex } from "@/lib/base/bytes";
 import { sealingAt } from "@/lib/page/selectors/envelopeWords";
-import { isLoadText } from "@/lib/page/state/lab/load";
 import { isEnvelope } from "@/lib/protocol/chain/envelopeTags";
 import type { TxId } from "@/lib/protocol/chain/ids";
 import type { Transaction } from "@/lib/protocol/chain/transaction";
@@ -12,6 +11,7 @@ import { payloadText } from "@/lib/trace/selectors/payload";
 import type { View } from "@/lib/trace/view";
 import type { SealingSession } from "@/lib/validator/session/envelopes";
 import { ownEnvelopesOf } from "@/lib/validator/session/ownEnvelopes";
+import { isLoadText } from "./load";
 import type { Submissions } from "./submissions";
 
 /** Returns a function that unsubscribes. */

@@ -1,0 +1,146 @@
+/**
+ * Parses a query for events: `type:attest from:Ada round:>2 ok:false "text"`. All terms must match; `-` negates a term;
+ * a comma means or. A seat is given by its number or its name; a text may be an id or its beginning. An invalid query
+ * is refused with the place of the mistake and what was expected.
+ */
+import { numberIn } from "@/lib/base/pasted";
+import { err, ok, type Result } from "@/lib/base/result";
+import { folded } from "@/lib/page/selectors/textMatch";
+import { EVENT_TYPES } from "@/lib/trace/traceEvents";
+import { piecesOf } from "./queryPieces";
+
+export type Term = WordTerm | NumberTerm | OkTerm | TextTerm;
+
+interface Negatable {
+  /** True: the term must not match. */
+  readonly not: boolean;
+}
+/** Matches any of the words. */
+export interface WordTerm extends Negatable {
+  readonly key: "type";
+  readonly words: readonly string[];
+}
+export interface NumberTerm extends Negatable {
+  readonly key: NumberKey;
+  readonly compare: Compare;
+  readonly numbers: readonly number[];
+}
+export interface OkTerm extends Negatable {
+  readonly key: "ok";
+  readonly value: boolean;
+}
+export interface TextTerm extends Negatable {
+  readonly key: "text";
+  readonly text: string;
+  /** Height of the block with the transaction of this id, once it was looked up. */
+  readonly height?: number;
+}
+
+export type Compare = "=" | ">" | ">=" | "<" | "<=";
+export const NUMBER_KEYS = ["from", "to", "seat", "height", "round", "seq", "bytes"] as const;
+export type NumberKey = (typeof NUMBER_KEYS)[number];
+const SEAT_KEYS = ["from", "to", "seat"] as const satisfies readonly NumberKey[];
+const KEYS = ["type", "ok", ...NUMBER_KEYS] as const;
+
+/** Words after `type:`: types of events, and kinds of messages, votes and certificates. */
+export const TYPE_WORDS: readonly string[] = [
+  ...EVENT_TYPES,
+  ...["commitment", "propose", "attest", "finality", "nullify"],
+  ...["proposal", "vote", "certificate", "status", "evidence"],
+  ...["hello", "announce", "want", "transactions", "submitter", "wantBlock", "block", "wantRange", "range"],
+];
+
+export interface QueryFault {
+  /** Index of the first wrong character, and how many there are. */
+  readonly at: number;
+  readonly length: number;
+  readonly detail: string;
+}
+
+export const QUERY_CHARS_MAX = 500;
+
+/** @param seats the names of the validators, in seat order */
+export function parseQuery(text: string, seats: readonly string[] = []): Result<readonly Term[], QueryFault> {
+  if (text.length > QUERY_CHARS_MAX)
+    return err({
+      at: QUERY_CHARS_MAX,
+      length: 1,
+      detail: `got ${text.length} characters, want at most ${QUERY_CHARS_MAX}`,
+    });
+  const terms: Term[] = [];
+  for (const { piece, at, length } of piecesOf(text, KEYS)) {
+    const term = parseTerm(piece, seats);
+    if (!term.ok) return err({ at, length, detail: term.error });
+    terms.push(term.value);
+  }
+  return ok(terms);
+}
+
+function parseTerm(piece: string, seats: readonly string[]): Result<Term, string> {
+  const not = piece.startsWith("-") && piece.length > 1;
+  const rest = not ? piece.slice(1) : piece;
+  if (rest.startsWith('"')) {
+    if (rest.length < 2 || !rest.endsWith('"')) return err(`got ${rest}, want a closing quote`);
+    return ok({ key: "text", not, text: rest.slice(1, -1) });
+  }
+  const colon = rest.indexOf(":");
+  const key = rest.slice(0, Math.max(0, colon));
+  const value = rest.slice(colon + 1);
+  const ofSeat = SEAT_KEYS.find((each) => each === key);
+  if (ofSeat !== undefined) return parseSeats(ofSeat, value, not, seats);
+  if (key === "type") return parseWords(value, not);
+  if (key === "ok") return parseOk(value, not);
+  const numeric = NUMBER_KEYS.find((each) => each === key);
+  if (numeric !== undefined) return parseNumbers(numeric, value, not);
+  if (rest.includes('"')) return err(`got ${rest}, want quotes around the whole text`);
+  if (colon < 0) return ok({ key: "text", not, text: rest });
+  return err(`got ${key}:, want one of ${KEYS.map((each) => `${each}:`).join(" ")}`);
+}
+
+/** The items of a list, without their quotes. A comma between quotes belongs to its item. */
+const itemsOf = (list: string): readonly string[] =>
+  list.match(/(?:"[^"]*"?|[^",])+/g)?.map((item) => item.replaceAll('"', "").trim()) ?? [""];
+
+function parseWords(value: string, not: boolean): Result<Term, string> {
+  const words = itemsOf(value).map((item) => TYPE_WORDS.find((word) => folded(word) === folded(item)) ?? item);
+  const unknown = words.find((word) => !TYPE_WORDS.includes(word));
+  if (unknown === undefined) return ok({ key: "type", not, words });
+  const near = TYPE_WORDS.filter((word) => unknown.length > 1 && word.startsWith(folded(unknown).slice(0, 2)));
+  return err(`got type:${unknown}, want ${near.length > 0 ? near.join(", ") : "an event's type"}`);
+}
+
+function parseOk(value: string, not: boolean): Result<Term, string> {
+  const word = folded(itemsOf(value).join());
+  if (word !== "true" && word !== "false") return err(`got ok:${value}, want ok:true or ok:false`);
+  return ok({ key: "ok", not, value: word === "true" });
+}
+
+function parseNumbers(key: NumberKey, value: string, not: boolean): Result<Term, string> {
+  const [, compare = "", list = ""] = /^(>=|<=|>|<|)(.*)$/s.exec(value) ?? [];
+  // A comma means "or", unless that is impossible: after a comparison, or before a leading zero as in `1,000`.
+  const grouped = compare !== "" || /,0\d/.test(list) ? numberIn(list) : null;
+  const numbers = grouped === null ? itemsOf(list).map(numberIn) : [grouped];
+  if (!numbers.every((number) => number !== null))
+    return err(`got ${key}:${value}, want a number, ${key}:2 or ${key}:>2`);
+  if (compare !== "" && numbers.length > 1) return err(`got ${key}:${value}, want one number after ${compare}`);
+  return ok({ key, not, compare: (compare === "" ? "=" : compare) as Compare, numbers });
+}
+
+/**
+ * Accepts `from:3`, `from:v3` as in addresses, `from:Ada`, `from:"Quick Otter",3`. A name that two seats share matches
+ * both.
+ */
+function parseSeats(key: NumberKey, value: string, not: boolean, seats: readonly string[]): Result<Term, string> {
+  const bare = value.replace(/(^|,)v(?=\d)/gi, "$1");
+  if (/^[<>=\d,]+$/.test(bare)) return parseNumbers(key, bare, not);
+  const named = itemsOf(value).flatMap((item) => seatsCalled(item, seats));
+  if (named.every((seat) => seat !== null)) return ok({ key, not, compare: "=", numbers: named });
+  const names = seats.length === 0 ? "" : `: ${seats.map((name, seat) => `${seat} ${name}`).join(", ")}`;
+  return err(`got ${key}:${value}, want a seat's number or name${names}`);
+}
+
+/** The seats with that name, or else the seat with that number; [null] if the item is neither. */
+function seatsCalled(item: string, seats: readonly string[]): readonly (number | null)[] {
+  const found = seats.flatMap((name, seat) => (folded(name).trim() === folded(item) ? [seat] : []));
+  return found.length === 0 ? [numberIn(item.replace(/^v/i, ""))] : found;
+}

@@ -1,0 +1,220 @@
+/**
+ * All notices of a page, the most serious first. Each says what is wrong, what still works, and what the user can
+ * do. The page displays the first one.
+ */
+
+import { countOf } from "@/lib/base/words";
+import { linksOf, quorumOf } from "@/lib/page/selectors/quorum";
+import { isListedReader } from "@/lib/page/selectors/readers";
+import { missingSeatNotice } from "@/lib/page/state/notices/missingSeat";
+import { actionFor, type Notice } from "@/lib/page/state/notices/notice";
+import { type LogWarning, logWarningOf } from "@/lib/trace/logWarning";
+import { hasOnlyOldNews, isStandingStill } from "@/lib/trace/phase";
+import type { SeatLink } from "@/lib/trace/selectors/seatSummary";
+import type { View } from "@/lib/trace/view";
+import type { TabState } from "@/lib/validator/session/state";
+import { isPassing } from "@/lib/validator/session/userError";
+import { browserNotices } from "./browserNotices";
+import { lateNotice } from "./lateNotice";
+import { pendingLoss } from "./leaving";
+import { modeNotices } from "./modeNotices";
+import { quorumNotice } from "./quorumNotice";
+import { tabsToReopen } from "./reopenNotice";
+import { stuckNotice, unlistedNotice } from "./tableNotices";
+
+/**
+ * @param inSandbox true in a sandbox, where there are no other people to invite back
+ * @param paused the seats that this page can resume
+ */
+export const noticesOf = (state: TabState, inSandbox = false, paused: readonly number[] = []): readonly Notice[] =>
+  [
+    leftNotice(state),
+    // They explain why a validator waits, and the notices of its mode would not.
+    ...(AT_WORK.includes(state.view.mode.type) ? [unlistedNotice(state), stuckNotice(state)] : []),
+    ...(state.left ? [] : modes(state).filter((notice) => !isIdle(notice))),
+    errorNotice(state),
+    lobbyNotice(state),
+    offlineNotice(state),
+    missingSeatNotice(state),
+    isCutOff(state) ? null : withOwnFaults(state.view, quorumNotice(state, inSandbox, paused)),
+    logNotice(state),
+    ...(state.left ? [] : modes(state).filter(isIdle)),
+    ...smallNotices(state),
+  ]
+    .filter((notice) => notice !== null)
+    .filter(({ kind }) => !(ABOUT_OTHERS.includes(kind) && hasOnlyOldNews(state.view)));
+
+/** A tab that is catching up or stands still has only old news of the other validators. */
+const ABOUT_OTHERS: readonly Notice["kind"][] = ["no-quorum", "partitioned", "stuck", "listening", "late-proposer"];
+
+const AT_WORK: readonly View["mode"]["type"][] = ["listening", "validating", "observing", "amnesiac"];
+
+/** Validators that an injected fault cuts off seem silent or gone. The remedy is to heal the fault, not to start over. */
+function withOwnFaults({ faults }: View, notice: Notice | null): Notice | null {
+  if (notice === null || !faults.some(({ fault }) => fault.type === "cut" || fault.type === "loss")) return notice;
+  const { kind, title, action } = notice;
+  if (action === "resumeAll" || action === "reopen") return { ...notice, also: "heal" };
+  return { kind, tone: "fault", title, text: "An injected fault drops messages between validators.", action: "heal" };
+}
+
+function modes(state: TabState): readonly Notice[] {
+  const { view, self } = state;
+  // P42: a tab has a key only as a newcomer, although a reader may want no seat.
+  const isReader =
+    view.mode.type === "observing" && view.mode.why === "standing-in" && isListedReader(view, self?.signingKey);
+  // A validator would wait in vain for closed tabs, and the notice of the quorum can reopen them.
+  if (isReader || (view.mode.type === "listening" && tabsToReopen(state).length > 0)) return [];
+  // Without a quorum, no seat can change hands.
+  const isFutile = ({ action }: Notice): boolean => action === "standIn" && quorumOf(state) === "missing";
+  return modeNotices(view).flatMap((notice) => (notice === null || isFutile(notice) ? [] : [notice]));
+}
+
+/** The notice that a tab is only watching ranks below problems of the table. */
+const isIdle = ({ kind, tone }: Notice): boolean => kind === "observing" && tone === "plain";
+
+const leftNotice = ({ left, view }: TabState): Notice | null =>
+  left
+    ? {
+        kind: "left",
+        tone: "plain",
+        title: "You have left the table",
+        text: `Your links are closed, and the page shows the last known state.${view.seat === null ? "" : " Your seat stays yours in this browser."} ${pendingLoss(view) ?? ""}`.trim(),
+        action: "rejoin",
+      }
+    : null;
+
+/** The tab's error, unless it is outdated or another notice covers it. */
+function errorNotice(state: TabState): Notice | null {
+  const { trouble, view, left, lobbySeats } = state;
+  if (trouble === null || left || isPassing(state)) return null;
+  if (trouble.code === "no-route" && !lacksRoute(state)) return null;
+  if (trouble.code === "too-few-seats" && lobbySeats.length > 1) return null;
+  // The "signaling-lost" notice covers this case, and also says whether the table keeps running.
+  if (trouble.code === "unreachable" && view.peers.length > 0) return null;
+  return { kind: "trouble", tone: "fail", title: trouble.title, text: trouble.text, action: actionFor(trouble) };
+}
+
+/** Whether a failed attempt to connect still describes this tab. A lobby lists the connections that it lacks now. */
+function lacksRoute(state: TabState): boolean {
+  const { view, online } = state;
+  if (view.table === null || view.peers.length > 0 || online === false || tabsToReopen(state).length > 0) return false;
+  // The other tabs may not have noticed yet that the server is back.
+  if (state.isServerJustBack) return false;
+  // The validator that did not answer may have closed its tab. No other notice tells an observer why the relay refuses it.
+  const isInDoubt = state.hasFreshLoss && (view.seat !== null || state.serverWay.fault === null);
+  return !isInDoubt && linksOf(state).some(isListed);
+}
+
+const isListed = (link: SeatLink): boolean => link === "reported" || link === "present";
+
+const LOG_TITLES: Readonly<Record<LogWarning["code"], string>> = {
+  "log-nearly-full": "The table's log is nearly full",
+  "log-full": "The table's log is full",
+  "log-stranded": "The log filled up before your transactions were final",
+};
+
+function logNotice({ view, left }: TabState): Notice | null {
+  const warning = left ? null : logWarningOf(view);
+  if (warning === null) return null;
+  const { code, detail } = warning;
+  return {
+    kind: code,
+    tone: code === "log-stranded" ? "fail" : "warn",
+    title: LOG_TITLES[code],
+    text: detail,
+    action: "dismiss",
+  };
+}
+
+/** Before the table starts only the server knows the table. */
+const lobbyNotice = ({ view, left, online, room, trouble }: TabState): Notice | null =>
+  view.table === null && !left && online === false && room !== null && (trouble?.code ?? "no-route") === "no-route"
+    ? {
+        kind: "lobby-lost",
+        tone: "warn",
+        title: "The server cannot be reached",
+        text: "Until the server responds, no one can take a seat and the table cannot start. This tab keeps retrying.",
+        action: "none",
+      }
+    : null;
+
+/** Neither the server nor any peer can be reached. */
+function offlineNotice(state: TabState): Notice | null {
+  return isCutOff(state)
+    ? {
+        kind: "offline",
+        tone: "warn",
+        title: "Neither the server nor any validator responds",
+        text: `Either this device is offline, or the server is down and there is no direct link. ${state.view.seat === null ? "The" : "Your seat and your votes are kept, and the"} tab reconnects automatically.`,
+        action: "none",
+      }
+    : null;
+}
+
+const isCutOff = ({ view: { table, mode, peers }, left, online }: TabState): boolean =>
+  !left && online === false && peers.length === 0 && (table?.n ?? 0) > 1 && mode.type !== "stopped";
+
+/** P22: a certificate proves that the blocks exist, even if no peer serves them. */
+const unservedNotice = (view: View): Notice | null =>
+  view.unserved && !isStandingStill(view)
+    ? {
+        kind: "behind",
+        tone: "warn",
+        title: `${countOf(view.behindBy, "block is", "blocks are")} missing here, and no peer is serving ${view.behindBy === 1 ? "it" : "them"}`,
+        text: "The connected peers may have pruned these blocks. This tab keeps retrying.",
+        action: "none",
+      }
+    : null;
+
+function smallNotices(state: TabState): readonly (Notice | null)[] {
+  const { view, left, online, self } = state;
+  if (left) return [];
+  return [
+    unservedNotice(view),
+    view.storageFull
+      ? {
+          kind: "storage-full",
+          tone: "warn",
+          title: "This disk is almost full",
+          text: "This validator refuses new transactions to leave room for its votes. Forget old tables, or free other disk space.",
+          action: "freeSpace",
+        }
+      : null,
+    online === false && view.peers.length > 0
+      ? {
+          kind: "signaling-lost",
+          tone: "warn",
+          title: `The server is unreachable${runsWithoutServer(state) ? ", but the table keeps running" : ""}`,
+          text: "Direct links do not need the server. Links through the server, and new visitors, have to wait.",
+          action: "none",
+        }
+      : null,
+    self !== null && !self.durable
+      ? {
+          kind: "not-durable",
+          tone: "plain",
+          title: "Nothing from this visit is saved",
+          text: "This browser does not let the page store data, so a reload starts from scratch.",
+          action: "none",
+        }
+      : null,
+    lateNotice(view),
+    ...browserNotices(state),
+    serverWayNotice(state),
+  ];
+}
+
+const runsWithoutServer = (state: TabState): boolean =>
+  !isStandingStill(state.view) && state.serverWay.sessions.length === 0 && quorumOf(state) !== "missing";
+
+/** The lobby has enough to say. */
+const serverWayNotice = ({ serverWay: { sessions }, view }: TabState): Notice | null =>
+  sessions.length === 0 || view.table === null
+    ? null
+    : {
+        kind: "through-server",
+        tone: "plain",
+        title: `${sessions.length < view.peers.length ? "Some of your links go" : "Your links go"} through the server`,
+        text: "There is no direct path, so the server forwards your messages. It cannot read or forge them, but these links stop while it is down.",
+        action: "dismiss",
+      };

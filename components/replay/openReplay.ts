@@ -1,0 +1,128 @@
+/**
+ * Displays a trace file in the views of a live table. There is no validator and there are no links; a worker verifies
+ * the recorded inputs.
+ */
+
+import { createStore, type StoreApi } from "zustand/vanilla";
+import { err } from "@/lib/base/result";
+import { createPoolMeter } from "@/lib/page/selectors/poolMeter";
+import { createDisplayedView } from "@/lib/page/state/display/displayedView";
+import type { PageExtension } from "@/lib/page/state/extension";
+import { createPlayer, startOf } from "@/lib/page/state/history/player";
+import { createWalk } from "@/lib/page/state/history/walk";
+import { createLab } from "@/lib/page/state/lab/lab";
+import { NO_PRACTICE } from "@/lib/page/state/lab/practice";
+import type { Replay, Tab } from "@/lib/page/state/tab";
+import { createLoad } from "@/lib/page/state/transactions/load";
+import { readWaiting } from "@/lib/page/state/transactions/readWaiting";
+import { createSubmissions } from "@/lib/page/state/transactions/submissions";
+import type { NetworkId } from "@/lib/protocol/chain/ids";
+import { createHistory, SEGMENT_EVENTS_MAX } from "@/lib/trace/history";
+import { nextTask } from "@/lib/trace/nextTask";
+import type { Proof } from "@/lib/trace/proof";
+import type { TraceFile } from "@/lib/trace/traceFile";
+import { createTraceLog } from "@/lib/trace/traceLog";
+import { NodeError } from "@/lib/validator/session/node";
+import { NO_SEAT_COMMANDS } from "@/lib/validator/session/seatCommands";
+import type { Session } from "@/lib/validator/session/session";
+import { initialState } from "@/lib/validator/session/state";
+import { createTabStore } from "@/lib/validator/session/store";
+import { userErrorOf } from "@/lib/validator/session/userError";
+import { recordedTransactions } from "./recordedTransactions";
+
+export const createProof = (): StoreApi<Proof> => createStore<Proof>(() => ({ type: "checking" }));
+
+export async function openReplay(
+  page: Window & typeof globalThis,
+  file: TraceFile,
+  perspective: number,
+  proof: StoreApi<Proof>,
+  extensions: readonly PageExtension[] = [],
+): Promise<Tab> {
+  const { base, events } = file.perspectives[perspective] ?? { base: initialState("", "", null).view, events: [] };
+  const history = createHistory(null);
+  const after = (delayMs: number, run: () => void) => {
+    const timer = page.setTimeout(run, delayMs);
+    return () => page.clearTimeout(timer);
+  };
+  const log = createTraceLog((run) => void after(0, run));
+  const meter = createPoolMeter();
+  history.restart(base);
+  for (let from = 0; from < events.length; from += SEGMENT_EVENTS_MAX) {
+    const some = events.slice(from, from + SEGMENT_EVENTS_MAX);
+    for (const reader of [history, log, meter]) reader.take(some);
+    await nextTask();
+  }
+  const view = history.stateAt(history.range().last) ?? base;
+  const roomCode = file.of.type === "tab" ? file.of.roomCode : `seed ${file.of.seed}`;
+  const networkId = file.of.type === "tab" ? (file.of.networkId as NetworkId | null) : null;
+  const session = recordedSession(createTabStore({ ...initialState(roomCode, "", networkId), view, left: true }));
+  const transactions = view.table && recordedTransactions(view.table.networkId, file.recording);
+  const clock = { dateMs: Date.now, after };
+  const displayed = createDisplayedView(session.store, clock);
+  const player = createPlayer(history, displayed, clock, false);
+  void player.seek(startOf(history));
+  const replay: Replay = { file, perspective, proof, transactionOf: async (id) => (await transactions)?.get(id) };
+  return {
+    roomCode,
+    session,
+    displayed,
+    log,
+    history,
+    player,
+    walk: createWalk(history, player, { typed: () => [], read: (id) => readWaiting(session, id, replay) }),
+    submissions: createSubmissions(),
+    practice: NO_PRACTICE,
+    faults: NO_FAULTS,
+    load: createLoad({ submit: gone, nowMs: Date.now, every: () => () => undefined }),
+    meter,
+    lab: {
+      ...createLab({ sight: () => null, perform: () => Promise.resolve(null), rouse: () => undefined }, after),
+      unmet: () => NO_CAST,
+      run: () => NO_CAST,
+    },
+    isSandbox: false,
+    extensions,
+    submit: () => Promise.resolve(err(userErrorOf("left", ABSENT))),
+    replay,
+    close() {
+      player.close();
+      displayed.close();
+    },
+  };
+}
+
+const NO_CAST = "This is a recording: it has no validators that could run a scenario.";
+const ABSENT = "this is a recording, so there is no running validator";
+
+const absent = (): never => {
+  throw new NodeError("left", ABSENT);
+};
+
+const gone = (): Promise<never> => Promise.reject(new NodeError("left", ABSENT));
+
+/** A session that has ended: it has state to display, but no worker. */
+const recordedSession = (store: Session["store"]): Session => ({
+  store,
+  node: absent,
+  onEvents: () => () => undefined,
+  onEvent: () => () => undefined,
+  start: () => Promise.resolve(),
+  pause: () => undefined,
+  resume: () => undefined,
+  rouse: () => undefined,
+  seats: NO_SEAT_COMMANDS,
+  begin: () => Promise.resolve(),
+  rename: () => Promise.resolve(),
+  leave: () => undefined,
+  rejoin: () => Promise.resolve(),
+});
+
+const NO_FAULTS: Tab["faults"] = {
+  list: () => [],
+  seats: () => [],
+  practiceSeats: () => [],
+  inject: gone,
+  heal: () => Promise.resolve(),
+  healAll: () => Promise.resolve(0),
+};

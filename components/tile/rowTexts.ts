@@ -1,0 +1,62 @@
+/** The texts of each block in the row, read once from the store of the tab's own validator, or from a recording. */
+
+import { createStore, type StoreApi } from "zustand/vanilla";
+import { ROW_BLOCKS } from "@/components/tile/selectors/rowPlan";
+import { dropOldest } from "@/lib/base/recent";
+import { lineParams } from "@/lib/page/selectors/blockRow";
+import { type BlockText, blockTexts } from "@/lib/page/selectors/blockTexts";
+import type { Replay } from "@/lib/page/state/tab";
+import type { Transaction } from "@/lib/protocol/chain/transaction";
+import type { BlockSummary } from "@/lib/trace/trace";
+import type { View } from "@/lib/trace/view";
+import type { Session } from "@/lib/validator/session/session";
+
+export type Wanted = Pick<BlockSummary, "height" | "id" | "txCount" | "txIds">;
+
+export interface RowTexts {
+  /** By block ID, because a rewound sandbox has other blocks at the same heights. */
+  readonly store: StoreApi<ReadonlyMap<string, readonly BlockText[]>>;
+  /** Reads the block, unless it is empty, known or being read. */
+  read(block: Wanted): Promise<void>;
+}
+
+/** The row, and the blocks that are about to enter it. */
+const BLOCKS_MAX = 2 * ROW_BLOCKS;
+
+/** By the session's store, because components get a copy of the session (history/liveActions.ts). */
+const bySession = new WeakMap<Session["store"], RowTexts>();
+
+/** The texts that the page has read from that validator. */
+export function rowTextsOf(session: Session, replay?: Replay): RowTexts {
+  async function ask({ height, id, txIds }: Wanted) {
+    if (replay !== undefined) return Promise.all(txIds.map((it) => replay.transactionOf(it)));
+    const [block] = (await session.node().ask({ type: "blocks", from: height, count: 1 })).blocks;
+    return block?.blockId === id ? block.body : undefined;
+  }
+  const lines = bySession.get(session.store) ?? createRowTexts(ask, () => session.store.getState().view);
+  bySession.set(session.store, lines);
+  return lines;
+}
+
+function createRowTexts(
+  ask: (block: Wanted) => Promise<readonly (Transaction | undefined)[] | null | undefined>,
+  view: () => Pick<View, "table" | "sealedFrom">,
+): RowTexts {
+  const store = createStore<ReadonlyMap<string, readonly BlockText[]>>(() => new Map());
+  const reading = new Set<string>();
+  return {
+    store,
+    async read(block) {
+      const { height, id, txCount } = block;
+      if (txCount === 0 || reading.has(id) || store.getState().has(id)) return;
+      reading.add(id);
+      // A block may be pruned. The row then shows the number of transactions.
+      const body = await ask(block).catch(() => undefined);
+      reading.delete(id);
+      if (!body) return;
+      const known = new Map(store.getState()).set(id, blockTexts(lineParams(view(), height), height, body));
+      dropOldest(known, BLOCKS_MAX);
+      store.setState(known, true);
+    },
+  };
+}

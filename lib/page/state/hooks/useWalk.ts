@@ -1,0 +1,23 @@
+"use client";
+/** Hooks for the held round. */
+import { useLayoutEffect } from "react";
+import { create, useStore } from "zustand";
+import type { WalkState } from "@/lib/page/state/history/walk";
+import { useTab } from "@/lib/page/state/useTab";
+
+export const useWalk = <T>(selector: (state: WalkState) => T): T => useStore(useTab().walk.store, selector);
+
+/** The cards that show a held round. There are two for a moment when the window changes its layout. */
+const useCards = create<number>(() => 0);
+
+export function useCountedAsStepping(): void {
+  useLayoutEffect(() => {
+    useCards.setState((count) => count + 1, true);
+    return () => useCards.setState((count) => count - 1, true);
+  }, []);
+}
+
+/** True while a card shows a held round. Its buttons and keys then replace the other controls of a frozen view. */
+export const useIsStepping = (): boolean => useCards((count) => count > 0);
+
+export const isStepping = (): boolean => useCards.getState() > 0;
