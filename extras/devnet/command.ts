@@ -132,5 +132,7 @@ function runOf(
 function programOf(name: string): readonly string[] {
   const above = resolve(import.meta.dirname, "..");
   const bundled = join(above, "cli.mjs");
-  return existsSync(bundled) ? [bundled, name] : [join(above, "cli/run.mjs"), join(above, `cli/commands/${name}.ts`)];
+  if (existsSync(bundled)) return [bundled, name];
+  const commands = name === "start" ? "../lib/commands" : "devnet/commands";
+  return [join(above, "../lib/cli/run.mjs"), join(above, commands, `${name}.ts`)];
 }
