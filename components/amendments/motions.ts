@@ -2,7 +2,7 @@
 
 import { isAmendable } from "@/lib/protocol/chain/features";
 import type { Seat } from "@/lib/protocol/chain/ids";
-import { SEALED_SEATS_MIN, seatCountFault } from "@/lib/protocol/chain/params";
+import { SEALED_SEATS_MIN, validateSeatCount } from "@/lib/protocol/chain/params";
 import type { Motion } from "@/lib/protocol/chain/standing";
 import type { ParamChange } from "@/lib/trace/paramChanges";
 import { lineOf } from "@/lib/trace/selectors/payload";
@@ -41,7 +41,7 @@ export function motionCards(view: View): readonly MotionCard[] {
   return agenda.motions
     .map(({ id, motion, seats, obstacle }): MotionCard => {
       const changes = motion.type === "amend" ? changesOf(table, motion.amendment) : null;
-      const fault = changes?.ok === false ? changes.error : obstacle;
+      const error = changes?.ok === false ? changes.error : obstacle;
       const listed = changes?.ok ? changes.value : [];
       const leaver = table.validators.findIndex((it) => motion.type === "remove" && it.signingKey === motion.key);
       const approvers = listWords(seats.map((seat) => seatName(view, seat)));
@@ -54,7 +54,7 @@ export function motionCards(view: View): readonly MotionCard[] {
         mayApprove: changes?.ok !== false,
         seats,
         tally: `Approved by ${approvers}: ${seats.length} of the ${table.q} needed`,
-        obstacle: fault === null ? null : lineOf(fault, OBSTACLE_CHARS_MAX),
+        obstacle: error === null ? null : lineOf(error, OBSTACLE_CHARS_MAX),
         expiresAtMs: agenda.requests.find((own) => own.id === id)?.expiresAtMs ?? null,
       };
     })
@@ -83,7 +83,7 @@ export const amendRefusal = ({ params }: TableView): string | null =>
 /** Why no validator can be removed from a table of this size, or null. */
 export function removalRefusal({ params, n }: TableView): string | null {
   if (n === 1) return "The only validator cannot be removed.";
-  if (seatCountFault(params, n - 1) === undefined) return null;
+  if (validateSeatCount(params, n - 1) === undefined) return null;
   const need = params.sealedMax
     ? `sealed transactions need ${SEALED_SEATS_MIN} seats`
     : "the whitepaper's draw needs 2 seats";

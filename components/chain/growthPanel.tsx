@@ -21,13 +21,13 @@ export function GrowthPanel({ detail }: { readonly detail: BlockDetail }) {
   const record = useTabState((state) => state.record);
   const tip = useView((view) => view.tip.height);
   const [check, setCheck] = useState<Check | null>(null);
-  const [fault, setFault] = useState<string | null>(null);
+  const [error, setError] = useState<string | null>(null);
 
   async function compare(isTampered: boolean): Promise<void> {
     if (record === null) return;
     setCheck({ steps: [], holds: null });
     const growth = await askGrowth(tab, detail, tip);
-    setFault(growth.ok ? null : growth.error);
+    setError(growth.ok ? null : growth.error);
     if (!growth.ok) return setCheck(null);
     const steps: CheckStep[] = [];
     const tell = (step: CheckStep) => {
@@ -54,7 +54,7 @@ export function GrowthPanel({ detail }: { readonly detail: BlockDetail }) {
           Tamper: flip a bit of the proof
         </Button>
       </div>
-      {fault !== null && <Missing>{fault}</Missing>}
+      {error !== null && <Missing>{error}</Missing>}
       {check !== null && (
         <div className="mt-3">
           <CheckSteps label="The log only grew" {...check} />

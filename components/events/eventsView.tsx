@@ -4,7 +4,7 @@ import { Download, FolderOpen, History } from "lucide-react";
 import { parseAsString, useQueryState } from "nuqs";
 import { useCallback, useId, useMemo, useRef, useState } from "react";
 import { ColumnsMenu } from "@/components/dataGrid/columnsMenu";
-import { parseQuery, QUERY_CHARS_MAX, type QueryFault, type Term } from "@/components/events/selectors/eventQuery";
+import { parseQuery, QUERY_CHARS_MAX, type QueryError, type Term } from "@/components/events/selectors/eventQuery";
 import { type FoundEvents, findEvents } from "@/components/events/selectors/foundEvents";
 import { useRoutes } from "@/components/navigation/routes";
 import { Button } from "@/components/ui/button";
@@ -41,7 +41,7 @@ export function EventsView() {
   return (
     <div className="flex min-h-0 flex-1 flex-col">
       <div className="flex flex-wrap items-start gap-2 border-line border-b px-4 py-2">
-        <QueryField typed={typed} seats={seats} fault={parsed.ok ? null : parsed.error} onType={onType} />
+        <QueryField typed={typed} seats={seats} error={parsed.ok ? null : parsed.error} onType={onType} />
         <p className="flex h-9 items-center whitespace-nowrap text-muted text-sm" aria-live="off">
           {events.length === looked ? countOf(looked, "event") : `${events.length} of ${countOf(looked, "event")}`}
         </p>
@@ -77,12 +77,12 @@ function exampleFor([first = ""]: readonly string[]): string {
 interface QueryFieldProps {
   readonly typed: string;
   readonly seats: readonly string[];
-  readonly fault: QueryFault | null;
+  readonly error: QueryError | null;
   readonly onType: (text: string) => void;
 }
 
 /** While the query is invalid, the list keeps the last valid one, and the mistake is marked. */
-function QueryField({ typed, seats, fault, onType }: QueryFieldProps) {
+function QueryField({ typed, seats, error, onType }: QueryFieldProps) {
   const about = useId();
   const example = exampleFor(seats);
   return (
@@ -90,7 +90,7 @@ function QueryField({ typed, seats, fault, onType }: QueryFieldProps) {
       <Input
         type="search"
         aria-label="Query"
-        aria-invalid={fault !== null}
+        aria-invalid={error !== null}
         aria-describedby={about}
         maxLength={QUERY_CHARS_MAX}
         placeholder={example}
@@ -98,15 +98,15 @@ function QueryField({ typed, seats, fault, onType }: QueryFieldProps) {
         onChange={({ target }) => onType(target.value)}
         className="font-mono text-sm"
       />
-      <p id={about} className={fault === null ? "sr-only" : "pt-1 text-fail text-xs"}>
-        {fault === null ? (
+      <p id={about} className={error === null ? "sr-only" : "pt-1 text-fail text-xs"}>
+        {error === null ? (
           `Filter with terms like ${example} round:>2 ok:false "text", or with an id. A leading minus negates a term.`
         ) : (
           <>
             <mark className="rounded-sm bg-fail/15 px-1 font-mono text-fail">
-              {typed.slice(fault.at, fault.at + fault.length)}
+              {typed.slice(error.at, error.at + error.length)}
             </mark>{" "}
-            {fault.detail}
+            {error.detail}
           </>
         )}
       </p>

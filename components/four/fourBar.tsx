@@ -89,7 +89,7 @@ function Failures({ four }: { readonly four: Four }) {
   const wait = useFour(four, (state) => playingIn(state)?.wait);
   const isCut = useFour(four, isSplit);
   const obstacle = useFour(four, (state) => (isSplit(state) ? SPLIT_WORDS : obstacleIn(state)));
-  const fault = useFour(four, ({ edgeFault }) => edgeFault);
+  const error = useFour(four, ({ edgeError }) => edgeError);
   const hasHalves = useFour(four, (state) => halvesOf(state) !== null);
   const hasPaused = useFour(four, ({ quarters }) => quarters.some(({ report }) => report?.isPaused));
   return (
@@ -122,9 +122,9 @@ function Failures({ four }: { readonly four: Four }) {
       <p
         className={cn("min-w-40 flex-1 basis-0 text-sm leading-4 tabular-nums", isCut ? "font-semibold" : "text-muted")}
       >
-        {fault !== null && !isCut ? (
+        {error !== null && !isCut ? (
           <span role="status" className="text-warn">
-            {fault}
+            {error}
           </span>
         ) : (
           (obstacle ?? (running === undefined ? edgeHint(hasPaused) : wait))

@@ -116,8 +116,8 @@ const stateOf = ({ status }: Extract<Content, { type: "envelope" }>) =>
 function lineWords(content: Content): string {
   if (content.type === "amendment") return content.lines.join(", ");
   if (content.type !== "envelope") return content.type === "answer" ? content.words : "";
-  const { status, fault } = content;
-  if (fault !== null) return "this tab cannot open it";
+  const { status, error } = content;
+  if (error !== null) return "this tab cannot open it";
   if (status.type === "waiting") return `${sharesWords(status)} shares have arrived`;
   return status.type === "resolved" && status.opening.state === "void" ? voidCauseWords(status.opening.reason) : "";
 }
@@ -127,8 +127,8 @@ function detailWords(content: Exclude<Content, { type: "plain" }>): string {
     return "An amendment takes effect only as the first transaction of a block, with a quorum's approvals. The block's page says if it did.";
   if (content.type === "answer")
     return `The ${content.words}, which open sealed transactions. A reader uses them only if the seat's signature is valid.`;
-  const { status, fault } = content;
-  if (fault !== null) return `This tab cannot open this sealed transaction: ${fault}.`;
+  const { status, error } = content;
+  if (error !== null) return `This tab cannot open this sealed transaction: ${error}.`;
   if (status.type === "pending") return "The payload is encrypted until enough validators have published their shares.";
   if (status.type === "waiting")
     return `The payload is still encrypted. ${sharesWords(status)} needed shares have arrived.`;

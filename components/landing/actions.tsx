@@ -11,7 +11,7 @@ const LINK = "touchable flex items-center gap-1.5 py-1 underline-offset-4 hover:
 const IF_FOUR_FITS = "[@media(width<73rem)_or_(height<36rem)]:hidden";
 
 export function Actions() {
-  const { start, error, fault, button } = useStart("Start a table");
+  const { start, error, formError, button } = useStart("Start a table");
   const four = useStart("Four side by side", true);
   const refusal = error ?? four.error;
   return (
@@ -26,12 +26,12 @@ export function Actions() {
           <a href="/sandbox">Try the sandbox</a>
         </Button>
       </div>
-      {(fault ?? four.fault) !== undefined && (
-        <p className={cn("text-fail text-sm", fault === undefined && IF_FOUR_FITS)}>
+      {(formError ?? four.formError) !== undefined && (
+        <p className={cn("text-fail text-sm", formError === undefined && IF_FOUR_FITS)}>
           <a href="#start" className="underline underline-offset-4">
-            {fault === undefined ? "An option is invalid for four seats." : "An option is invalid."}
+            {formError === undefined ? "An option is invalid for four seats." : "An option is invalid."}
           </a>{" "}
-          {fault ?? four.fault}
+          {formError ?? four.formError}
         </p>
       )}
       {refusal !== null && <Refused error={refusal} />}

@@ -16,7 +16,7 @@ export function JoinForm() {
   const [tried, setTried] = useState(false);
   const [isOpening, startOpening] = useTransition();
   const where = pastedAddress(typed, pathsOf(useStartPage().extensions));
-  const fault = tried && where === null ? "A code has 8 letters and digits, like 7QK4 MZ2X." : undefined;
+  const error = tried && where === null ? "A code has 8 letters and digits, like 7QK4 MZ2X." : undefined;
 
   function join(event: FormEvent): void {
     event.preventDefault();
@@ -28,7 +28,7 @@ export function JoinForm() {
 
   return (
     <form onSubmit={join} noValidate>
-      <Field label="Join with a code" hint="You can also paste the full link." fault={fault}>
+      <Field label="Join with a code" hint="You can also paste the full link." error={error}>
         {(aria) => (
           <div className="flex gap-2">
             <Input

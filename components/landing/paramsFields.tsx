@@ -3,17 +3,17 @@
 import { ChevronRight } from "lucide-react";
 import type { ReactNode } from "react";
 import { Field, Input } from "@/components/ui/field";
-import { type FormFaults, PARAM_TEXTS, paramsOf, type TableForm } from "@/lib/page/state/joining/tableForm";
+import { type FormErrors, PARAM_TEXTS, paramsOf, type TableForm } from "@/lib/page/state/joining/tableForm";
 
 export interface ParamsFieldsProps {
   readonly form: TableForm;
-  readonly faults: FormFaults;
+  readonly errors: FormErrors;
   readonly onChange: (overrides: TableForm["overrides"]) => void;
   /** What else few people change. */
   readonly children?: ReactNode;
 }
 
-export function ParamsFields({ form, faults, onChange, children }: ParamsFieldsProps) {
+export function ParamsFields({ form, errors, onChange, children }: ParamsFieldsProps) {
   const params = paramsOf(form);
   return (
     <details className="group border-line border-t pt-3">
@@ -23,7 +23,7 @@ export function ParamsFields({ form, faults, onChange, children }: ParamsFieldsP
       </summary>
       <div className="mt-3 grid grid-cols-2 gap-x-3 gap-y-2">
         {PARAM_TEXTS.map(({ name, title, unit, text }) => (
-          <Field key={name} label={`${title}, ${unit}`} hint={text} fault={faults.params[name]}>
+          <Field key={name} label={`${title}, ${unit}`} hint={text} error={errors.params[name]}>
             {(aria) => (
               <Input
                 {...aria}

@@ -8,11 +8,11 @@ import { quorumSentence, SEAT_STEP_MAX, seatsAt, stepOfSeats } from "@/lib/page/
 export interface SeatsFieldProps {
   /** NaN while no number is typed. */
   readonly seats: number;
-  readonly fault: string | undefined;
+  readonly error: string | undefined;
   readonly onChange: (seats: number) => void;
 }
 
-export function SeatsField({ seats, fault, onChange }: SeatsFieldProps) {
+export function SeatsField({ seats, error, onChange }: SeatsFieldProps) {
   const id = useId();
   const [typed, setTyped] = useState<string | null>(null);
 
@@ -30,7 +30,7 @@ export function SeatsField({ seats, fault, onChange }: SeatsFieldProps) {
         <input
           aria-label="Number of seats"
           aria-describedby={`${id}-about`}
-          aria-invalid={fault !== undefined}
+          aria-invalid={error !== undefined}
           inputMode="numeric"
           autoComplete="off"
           value={typed ?? seats}
@@ -52,8 +52,8 @@ export function SeatsField({ seats, fault, onChange }: SeatsFieldProps) {
         }}
         className="slider disabled:opacity-45"
       />
-      <p id={`${id}-about`} className={cn("min-h-4 text-xs", fault === undefined ? "text-faint" : "text-fail")}>
-        {fault ?? quorumSentence(seats)}
+      <p id={`${id}-about`} className={cn("min-h-4 text-xs", error === undefined ? "text-faint" : "text-fail")}>
+        {error ?? quorumSentence(seats)}
       </p>
     </div>
   );

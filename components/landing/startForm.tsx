@@ -3,7 +3,7 @@
 import type { FormEvent } from "react";
 import { Button } from "@/components/ui/button";
 import { Field, Input } from "@/components/ui/field";
-import { faultsOf, paceOf, type TableForm } from "@/lib/page/state/joining/tableForm";
+import { errorsOf, paceOf, type TableForm } from "@/lib/page/state/joining/tableForm";
 import { Choice, ChoiceGroup, PresetField, Switch, type SwitchProps } from "./choices";
 import { ParamsFields } from "./paramsFields";
 import { SeatsField } from "./seatsField";
@@ -12,8 +12,8 @@ import { Refused, useStart, useStartPage } from "./starting";
 export function StartForm() {
   const { form, change, extensions } = useStartPage();
   const SettlementField = extensions.find((it) => it.SettlementField)?.SettlementField;
-  const { start, error, fault, button } = useStart("Start this table");
-  const faults = faultsOf(form);
+  const { start, error, formError, button } = useStart("Start this table");
+  const errors = errorsOf(form);
   const pace = paceOf(form);
 
   function submit(event: FormEvent): void {
@@ -25,7 +25,7 @@ export function StartForm() {
     // After Back or a reload, a browser would restore ticks that the state of the form does not have.
     <form onSubmit={submit} autoComplete="off" noValidate className="flex flex-col gap-4">
       <h2 className="font-semibold text-xl tracking-tight">Options for a new table</h2>
-      <Field label="Name" hint="Visible to everyone at the table." fault={faults.name}>
+      <Field label="Name" hint="Visible to everyone at the table." error={errors.name}>
         {(aria) => (
           <Input
             autoCapitalize="sentences"
@@ -37,7 +37,7 @@ export function StartForm() {
           />
         )}
       </Field>
-      <SeatsField seats={form.seats} fault={faults.seats} onChange={(seats) => change({ seats })} />
+      <SeatsField seats={form.seats} error={errors.seats} onChange={(seats) => change({ seats })} />
       <PresetField preset={pace} onChange={(preset) => change({ preset, overrides: {} })} />
       <DelegationField delegation={form.delegation} onChange={(delegation) => change({ delegation })} />
       <Switch title="By invitation" checked={form.byInvitation} onChange={(byInvitation) => change({ byInvitation })}>
@@ -59,7 +59,7 @@ export function StartForm() {
           Wallets and Ethereum tools can use the chain over JSON-RPC, through this server's gateway.
         </ApiSwitch>
       )}
-      <ParamsFields form={form} faults={faults} onChange={(overrides) => change({ overrides })}>
+      <ParamsFields form={form} errors={errors} onChange={(overrides) => change({ overrides })}>
         {!form.ethereum && (
           <ApiSwitch form={form} onChange={change} className="mt-3">
             Programs can read blocks and submit transactions at <span className="font-mono">/api/v1/tables/</span>{" "}
@@ -67,9 +67,9 @@ export function StartForm() {
           </ApiSwitch>
         )}
       </ParamsFields>
-      {fault !== undefined && (
+      {formError !== undefined && (
         <p role="status" className="text-fail text-sm">
-          {fault}
+          {formError}
         </p>
       )}
       {error !== null && <Refused error={error} />}

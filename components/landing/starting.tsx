@@ -7,7 +7,7 @@ import { err } from "@/lib/base/result";
 import type { PageExtension } from "@/lib/page/state/extension";
 import { fourPath, QUARTERS } from "@/lib/page/state/joining/fourAddress";
 import { rememberStarter } from "@/lib/page/state/joining/starter";
-import { emptyForm, faultsOf, firstFaultOf, type TableForm } from "@/lib/page/state/joining/tableForm";
+import { emptyForm, errorsOf, firstErrorOf, type TableForm } from "@/lib/page/state/joining/tableForm";
 import type { UserError } from "@/lib/validator/session/state";
 
 /** Apart from the page's first scripts, because it includes the parser of the response. */
@@ -69,14 +69,14 @@ export function useStart(label: string, isFour = false) {
     setAsking(false);
   }
 
-  const fault = firstFaultOf(faultsOf(form));
+  const formError = firstErrorOf(errorsOf(form));
   const button: ButtonProps = {
     variant: "primary",
     size: "lg",
-    disabled: isAsking || fault !== undefined,
+    disabled: isAsking || formError !== undefined,
     children: isAsking ? "Starting…" : error === null ? label : "Try again",
   };
-  return { start: () => void start(), error, fault, button };
+  return { start: () => void start(), error, formError, button };
 }
 
 const unasked = (cause: unknown): UserError => ({

@@ -8,11 +8,11 @@ import { RuleLinks } from "@/components/navigation/ruleLinks";
 import { Scroller } from "@/components/ui/scroller";
 import { Segmented } from "@/components/ui/segmented";
 import { GLOSSARY } from "@/lib/page/state/display/glossary";
-import { Answers } from "./answers";
 import { Checked } from "./checked";
 import { Legend } from "./legend";
 import { PaperTerms } from "./paperTerms";
 import { Phases } from "./phases";
+import { Questions } from "./questions";
 
 export const LearnView = () => (
   <Scroller label="Learn" className="min-h-0 flex-1 overflow-y-auto p-4">
@@ -22,7 +22,7 @@ export const LearnView = () => (
         <Sentence className="my-2 max-w-none!" />
         <Phases />
       </div>
-      <Answers />
+      <Questions />
       <PaperTerms />
       <Checked />
       <Legend />

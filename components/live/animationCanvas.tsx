@@ -6,7 +6,7 @@
 import { useEffect, useRef } from "react";
 import { useMotionLevel } from "@/components/motion/useMotionLevel";
 import { useTab } from "@/lib/page/state/useTab";
-import { isCatchingUp, isStandingStill } from "@/lib/trace/phase";
+import { isAtStandstill, isCatchingUp } from "@/lib/trace/phase";
 import { openBrush } from "./brush";
 
 export function AnimationCanvas() {
@@ -20,7 +20,7 @@ export function AnimationCanvas() {
     // The messages that a validator reads after a pause, or while it catches up, are of rounds long past.
     const stopEvents = session.onEvents((events) => {
       const { view } = session.store.getState();
-      if (!isCatchingUp(view) && !isStandingStill(view)) brush.take(events);
+      if (!isCatchingUp(view) && !isAtStandstill(view)) brush.take(events);
     });
     const stops = [stopEvents, displayed.store.subscribe(brush.tellScene)];
     window.addEventListener("focus", brush.tellScene);

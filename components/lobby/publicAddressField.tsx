@@ -30,12 +30,12 @@ export function PublicAddressField() {
 
 function AddressForm({ given, onDone }: { readonly given: string | null; readonly onDone: () => void }) {
   const [typed, setTyped] = useState(given ?? "");
-  const [fault, setFault] = useState<string>();
+  const [error, setError] = useState<string>();
 
   function save(event: FormEvent): void {
     event.preventDefault();
     const read = readPublicAddress(typed);
-    if (!read.ok) return setFault(read.error);
+    if (!read.ok) return setError(read.error);
     setPublicAddress(read.value);
     onDone();
   }
@@ -43,7 +43,7 @@ function AddressForm({ given, onDone }: { readonly given: string | null; readonl
   const hint = given === null ? "Links and the QR code will use it." : "Leave it empty to use this network again.";
   return (
     <form onSubmit={save} noValidate className="flex flex-col gap-2">
-      <Field label="The tunnel's address" hint={hint} fault={fault}>
+      <Field label="The tunnel's address" hint={hint} error={error}>
         {(aria) => (
           <div className="flex gap-2">
             <Input
@@ -53,7 +53,7 @@ function AddressForm({ given, onDone }: { readonly given: string | null; readonl
               value={typed}
               onChange={({ target }) => {
                 setTyped(target.value);
-                setFault(undefined);
+                setError(undefined);
               }}
             />
             <Button type="submit">Save</Button>

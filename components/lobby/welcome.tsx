@@ -10,10 +10,10 @@ import { isGivenName } from "@/lib/trace/selectors/names";
 export function Welcome({ lobby }: { readonly lobby: Lobby }) {
   const name = useTabState((state) => state.name);
   const naming = useNaming();
-  const [hasAnswered, setAnswered] = useState(false);
+  const [hasAnswered, setReplied] = useState(false);
   const seat = lobby.seats.find(({ taken }) => taken?.isSelf)?.seat;
   if (isGivenName(name) && !hasAnswered && !lobby.isFounding)
-    return <NameQuestion {...naming} given={name} onAnswered={() => setAnswered(true)} />;
+    return <NameQuestion {...naming} given={name} onReplied={() => setReplied(true)} />;
   return (
     <div className="flex flex-col items-center">
       {seat !== undefined && <h2 className="font-semibold text-2xl tracking-tight">{`You have seat ${seat}`}</h2>}

@@ -11,7 +11,7 @@ import { CopyButton } from "@/components/ui/copyButton";
 import { Dialog } from "@/components/ui/dialog";
 import type { Result } from "@/lib/base/result";
 import { type Moment, momentOf } from "@/lib/page/state/actions/moment";
-import { type MomentFault, type MomentLink, momentPlatform, shareMoment } from "@/lib/page/state/actions/momentLink";
+import { type MomentError, type MomentLink, momentPlatform, shareMoment } from "@/lib/page/state/actions/momentLink";
 import { quarterHost } from "@/lib/page/state/four/quarter";
 import { useTab } from "@/lib/page/state/useTab";
 
@@ -33,7 +33,7 @@ function Sharing() {
     const narrator = tab.walk.store.getState().held?.isLed ? quarterHost()?.narrator() : undefined;
     return momentOf(tab, window.location.search, narrator?.history);
   });
-  const [shared, setShared] = useState<Result<MomentLink, MomentFault> | null>(null);
+  const [shared, setShared] = useState<Result<MomentLink, MomentError> | null>(null);
   const [tries, setTries] = useState(0);
   const tried = useRef(-1);
   useEffect(() => {
@@ -53,7 +53,7 @@ function Sharing() {
         ) : shared.ok ? (
           <Link link={shared.value} />
         ) : (
-          <Refused fault={shared.error} onRetry={() => setTries(tries + 1)} />
+          <Refused error={shared.error} onRetry={() => setTries(tries + 1)} />
         )}
       </div>
       <SaveButton moment={moment} />
@@ -99,12 +99,12 @@ function Link({ link: { path, untilMs } }: { readonly link: MomentLink }) {
 
 const dateOf = (ms: number): string => new Intl.DateTimeFormat(undefined, { dateStyle: "long" }).format(ms);
 
-const Refused = ({ fault, onRetry }: { readonly fault: MomentFault; readonly onRetry: () => void }) => (
+const Refused = ({ error, onRetry }: { readonly error: MomentError; readonly onRetry: () => void }) => (
   <>
     <p>
-      <b className="font-semibold">{fault.title}.</b> <span className="text-muted">{fault.text}</span>
+      <b className="font-semibold">{error.title}.</b> <span className="text-muted">{error.text}</span>
     </p>
-    <p className="wrap-anywhere font-mono text-faint text-xs">{`${fault.code}: ${fault.detail}`}</p>
+    <p className="wrap-anywhere font-mono text-faint text-xs">{`${error.code}: ${error.detail}`}</p>
     <Button className="self-start" onClick={onRetry}>
       Try again
     </Button>

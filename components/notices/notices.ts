@@ -9,7 +9,7 @@ import { isListedReader } from "@/lib/page/selectors/readers";
 import { missingSeatNotice } from "@/lib/page/state/notices/missingSeat";
 import { actionFor, type Notice } from "@/lib/page/state/notices/notice";
 import { type LogWarning, logWarningOf } from "@/lib/trace/logWarning";
-import { hasOnlyOldNews, isStandingStill } from "@/lib/trace/phase";
+import { hasOnlyOldNews, isAtStandstill } from "@/lib/trace/phase";
 import type { SeatLink } from "@/lib/trace/selectors/seatSummary";
 import type { View } from "@/lib/trace/view";
 import type { TabState } from "@/lib/validator/session/state";
@@ -101,7 +101,7 @@ function lacksRoute(state: TabState): boolean {
   // The other tabs may not have noticed yet that the server is back.
   if (state.isServerJustBack) return false;
   // The validator that did not answer may have closed its tab. No other notice tells an observer why the relay refuses it.
-  const isInDoubt = state.hasFreshLoss && (view.seat !== null || state.serverWay.fault === null);
+  const isInDoubt = state.hasFreshLoss && (view.seat !== null || state.serverWay.error === null);
   return !isInDoubt && linksOf(state).some(isListed);
 }
 
@@ -156,7 +156,7 @@ const isCutOff = ({ view: { table, mode, peers }, left, online }: TabState): boo
 
 /** P22: a certificate proves that the blocks exist, even if no peer serves them. */
 const unservedNotice = (view: View): Notice | null =>
-  view.unserved && !isStandingStill(view)
+  view.unserved && !isAtStandstill(view)
     ? {
         kind: "behind",
         tone: "warn",
@@ -205,7 +205,7 @@ function smallNotices(state: TabState): readonly (Notice | null)[] {
 }
 
 const runsWithoutServer = (state: TabState): boolean =>
-  !isStandingStill(state.view) && state.serverWay.sessions.length === 0 && quorumOf(state) !== "missing";
+  !isAtStandstill(state.view) && state.serverWay.sessions.length === 0 && quorumOf(state) !== "missing";
 
 /** The lobby has enough to say. */
 const serverWayNotice = ({ serverWay: { sessions }, view }: TabState): Notice | null =>

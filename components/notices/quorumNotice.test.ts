@@ -75,7 +75,7 @@ test("tabs get time to return to a server that was down, before the page shows a
 });
 
 test("if the server refuses to relay for a tab that has lost its links, the notice shows the reason at once", () => {
-  const serverWay = { sessions: [], fault: "The allowance is used up." };
+  const serverWay = { sessions: [], error: "The allowance is used up." };
   const [notice] = noticesOf(stateOf(viewOf([entered()]), { serverWay, hasFreshLoss: true }));
   expect(notice?.text).toMatch(/The allowance is used up\..* may be closed/);
   const watching = { serverWay, hasFreshLoss: true, trouble: userErrorOf("no-route", "got x") };
@@ -84,7 +84,7 @@ test("if the server refuses to relay for a tab that has lost its links, the noti
 
 test("a tab whose links go through the server is not told that the table runs without the server", () => {
   const titleWith = (...sessions: TabState["serverWay"]["sessions"]) =>
-    noticesOf(stateOf(viewOf(linked), { online: false, serverWay: { sessions, fault: null } }))[0]?.title;
+    noticesOf(stateOf(viewOf(linked), { online: false, serverWay: { sessions, error: null } }))[0]?.title;
   expect(titleWith()).toBe("The server is unreachable, but the table keeps running");
   expect(titleWith(memberOf(1).session)).toBe("The server is unreachable");
 });

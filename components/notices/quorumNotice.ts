@@ -2,13 +2,13 @@
 
 import { linksOf, quorumOf, votingOf, votingWords } from "@/lib/page/selectors/quorum";
 import type { Notice } from "@/lib/page/state/notices/notice";
-import { isStandingStill } from "@/lib/trace/phase";
+import { isAtStandstill } from "@/lib/trace/phase";
 import { atStart, nameParts } from "@/lib/trace/selectors/names";
 import { listWords, seatName } from "@/lib/trace/selectors/rounds";
 import { isHere, isShort, type SeatLink } from "@/lib/trace/selectors/seatSummary";
 import type { View } from "@/lib/trace/view";
 import type { TabState } from "@/lib/validator/session/state";
-import { relayFaultWords } from "@/lib/validator/session/userError";
+import { describeRelayError } from "@/lib/validator/session/userError";
 import { reopenNotice } from "./reopenNotice";
 
 /** For the parameters, see `noticesOf`. */
@@ -17,7 +17,7 @@ export function quorumNotice(state: TabState, inSandbox: boolean, paused: readon
   const { table } = view;
   const known = { ...state, controlled: paused.map((seat) => ({ seat, isPaused: true })) };
   const links = linksOf(known);
-  if (table === null || left || isStandingStill(view)) return null;
+  if (table === null || left || isAtStandstill(view)) return null;
   const reopening = reopenNotice(state);
   if (reopening !== null && paused.length === 0) return reopening;
   // If only this tab's own vote is missing, the notice of its mode says why.
@@ -70,9 +70,9 @@ export function quorumNotice(state: TabState, inSandbox: boolean, paused: readon
   };
 }
 
-function unlinkedWords({ serverWay: { fault }, hasFreshLoss }: TabState): string {
-  if (fault === null) return hasFreshLoss ? LOSS_WORDS : LISTED_WORDS;
-  return `${relayFaultWords(fault)}${hasFreshLoss ? " Or their tabs may be closed." : ""}`;
+function unlinkedWords({ serverWay: { error }, hasFreshLoss }: TabState): string {
+  if (error === null) return hasFreshLoss ? LOSS_WORDS : LISTED_WORDS;
+  return `${describeRelayError(error)}${hasFreshLoss ? " Or their tabs may be closed." : ""}`;
 }
 
 const BACK_WORDS = "The server responds again, and links through it return within half a minute.";

@@ -48,7 +48,7 @@ export function Compose() {
   const draft =
     payload.ok && number !== null && networkId !== null ? draftOf(payload.value, number, salt, networkId) : null;
   const isLarge = draft !== null && draft.bytes > maxBytes;
-  const fault = typed === "" || payload.ok ? undefined : payload.error;
+  const error = typed === "" || payload.ok ? undefined : payload.error;
 
   async function send(): Promise<void> {
     if (draft === null) return;
@@ -75,7 +75,7 @@ export function Compose() {
           value={typed}
           onChange={setTyped}
           placeholder={refusal ?? PLACEHOLDERS[format]}
-          fault={isLarge ? `${countOf(draft.bytes, "byte")}; this table's limit is ${maxBytes}.` : fault}
+          error={isLarge ? `${countOf(draft.bytes, "byte")}; this table's limit is ${maxBytes}.` : error}
           isOff={isOff}
         />
         <div className="flex items-end gap-3">
@@ -104,7 +104,7 @@ interface NamespaceFieldProps {
 }
 
 const NamespaceField = ({ value, onChange, isValid }: NamespaceFieldProps) => (
-  <Field label="Namespace" fault={isValid ? undefined : "A number from 0 to 4 294 967 295."} className="w-36 min-w-0">
+  <Field label="Namespace" error={isValid ? undefined : "A number from 0 to 4 294 967 295."} className="w-36 min-w-0">
     {(aria) => <Input {...aria} inputMode="numeric" value={value} onChange={(event) => onChange(event.target.value)} />}
   </Field>
 );
@@ -121,11 +121,11 @@ interface PayloadProps {
   readonly value: string;
   readonly onChange: (value: string) => void;
   readonly placeholder: string;
-  readonly fault: string | undefined;
+  readonly error: string | undefined;
   readonly isOff: boolean;
 }
 
-function Payload({ value, onChange, placeholder, fault, isOff }: PayloadProps) {
+function Payload({ value, onChange, placeholder, error, isOff }: PayloadProps) {
   const id = useId();
   return (
     <div>
@@ -139,13 +139,13 @@ function Payload({ value, onChange, placeholder, fault, isOff }: PayloadProps) {
         value={value}
         disabled={isOff}
         placeholder={placeholder}
-        aria-invalid={fault !== undefined}
+        aria-invalid={error !== undefined}
         aria-describedby={`${id}-fault`}
         onChange={(event) => onChange(event.target.value)}
         className="w-full rounded-md border border-edge/70 bg-page p-3 font-mono text-sm placeholder:text-faint aria-invalid:border-fail disabled:border-line disabled:bg-transparent"
       />
       <p id={`${id}-fault`} className="min-h-4 text-fail text-xs">
-        {fault}
+        {error}
       </p>
     </div>
   );

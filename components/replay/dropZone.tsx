@@ -13,14 +13,14 @@ import { err, ok } from "@/lib/base/result";
 import { textOfFile } from "@/lib/base/savedText";
 import { FILE_BYTES_MAX } from "@/lib/trace/traceFile";
 
-export interface FileFault {
+export interface FileError {
   readonly name: string;
   readonly line: number;
   readonly detail: string;
 }
 
 export interface DropZoneProps {
-  readonly fault: FileFault | null;
+  readonly error: FileError | null;
   /** Name of the file that is being read. */
   readonly reading: string | null;
   /** A file that was dropped while another one was open. */
@@ -35,7 +35,7 @@ interface Refused {
   readonly detail: string;
 }
 
-export function DropZone({ fault, reading, dropped = null, onText }: DropZoneProps) {
+export function DropZone({ error, reading, dropped = null, onText }: DropZoneProps) {
   const [isOver, setOver] = useState(false);
   const [refused, setRefused] = useState<Refused | null>(null);
   const input = useRef<HTMLInputElement>(null);
@@ -107,14 +107,14 @@ export function DropZone({ fault, reading, dropped = null, onText }: DropZonePro
         {reading !== null && `Reading ${reading} …`}
       </p>
       <div role="alert">
-        {refused !== null && <Fault {...refused} />}
-        {fault !== null && <Fault title={`${fault.name}, line ${fault.line}`} detail={fault.detail} />}
+        {refused !== null && <Failure {...refused} />}
+        {error !== null && <Failure title={`${error.name}, line ${error.line}`} detail={error.detail} />}
       </div>
     </main>
   );
 }
 
-const Fault = ({ title, detail }: Refused) => (
+const Failure = ({ title, detail }: Refused) => (
   <p className="flex gap-3 rounded-md border border-fail/40 bg-fail/10 p-3 text-sm">
     <FileWarning className="size-5 shrink-0 text-fail" />
     <span className="min-w-0 break-words">

@@ -74,11 +74,11 @@ const spawnReplay = (): Worker =>
 function askOnce<Reply>(
   worker: Worker,
   question: unknown,
-  answered: (response: Reply) => void,
+  responded: (response: Reply) => void,
   report: (proof: Proof) => void,
 ): () => void {
   worker.onmessage = ({ data }: MessageEvent<Reply>) => {
-    answered(data);
+    responded(data);
     worker.terminate();
   };
   // A script that fails to load is reported as an event without a message.

@@ -4,7 +4,7 @@ import { useRef, useState } from "react";
 import { showAsShared } from "@/lib/page/state/actions/moment";
 import type { PageExtension } from "@/lib/page/state/extension";
 import { readTraceFile, type TraceFile } from "@/lib/trace/traceFile";
-import { DropZone, type FileFault } from "./dropZone";
+import { DropZone, type FileError } from "./dropZone";
 import { Showing } from "./showing";
 
 interface Opened {
@@ -21,19 +21,19 @@ interface ReplayProps {
 
 export function Replay({ extensions, first = null }: ReplayProps) {
   const [opened, setOpened] = useState<Opened | null>(null);
-  const [fault, setFault] = useState<FileFault | null>(null);
+  const [error, setError] = useState<FileError | null>(null);
   const [reading, setReading] = useState<string | null>(null);
   const [dropped, setDropped] = useState<File | null>(first);
   const newest = useRef(0);
   async function onText(name: string, text: string): Promise<void> {
     const own = ++newest.current;
-    setFault(null);
+    setError(null);
     setReading(name);
     const read = await readTraceFile(text);
     // Ignores the result if another file was chosen meanwhile.
     if (own !== newest.current) return;
     setReading(null);
-    if (!read.ok) return setFault({ name, ...read.error });
+    if (!read.ok) return setError({ name, ...read.error });
     showAsShared(window, read.value);
     setOpened({ name, file: read.value, text });
   }
@@ -41,14 +41,14 @@ export function Replay({ extensions, first = null }: ReplayProps) {
     setDropped(next);
     setOpened(null);
   }
-  if (opened === null) return <DropZone fault={fault} reading={reading} dropped={dropped} onText={onText} />;
+  if (opened === null) return <DropZone error={error} reading={reading} dropped={dropped} onText={onText} />;
   const { name, file, text } = opened;
   return (
     <Showing
       extensions={extensions}
       file={file}
       text={text}
-      opening={<DropZone fault={null} reading={name} />}
+      opening={<DropZone error={null} reading={name} />}
       onClose={() => show(null)}
       onFile={show}
     />

@@ -7,7 +7,7 @@ import { Mark } from "@/components/theme/mark";
 import { Button } from "@/components/ui/button";
 import { Loading } from "@/components/ui/loading";
 import { showAsShared } from "@/lib/page/state/actions/moment";
-import { type MomentFault, momentPlatform, openMoment } from "@/lib/page/state/actions/momentLink";
+import { type MomentError, momentPlatform, openMoment } from "@/lib/page/state/actions/momentLink";
 import type { PageExtension } from "@/lib/page/state/extension";
 import { parsePosition } from "@/lib/page/state/history/position";
 import { useAsync } from "@/lib/page/state/useAsync";
@@ -18,7 +18,7 @@ import { Showing } from "./showing";
 type State =
   | { readonly type: "opening" }
   | { readonly type: "open"; readonly file: TraceFile; readonly text: string }
-  | { readonly type: "refused"; readonly fault: MomentFault };
+  | { readonly type: "refused"; readonly error: MomentError };
 
 export function SharedMoment({
   id,
@@ -34,7 +34,7 @@ export function SharedMoment({
     case "opening":
       return <Opening />;
     case "refused":
-      return <Refused fault={state.fault} />;
+      return <Refused error={state.error} />;
     case "open":
       return (
         <Showing
@@ -51,12 +51,12 @@ export function SharedMoment({
 
 async function load(id: string): Promise<State> {
   const opened = await openMoment(momentPlatform(window), id, window.location.hash);
-  if (!opened.ok) return { type: "refused", fault: opened.error };
+  if (!opened.ok) return { type: "refused", error: opened.error };
   const file = await readTraceFile(opened.value);
   if (!file.ok) {
     const detail = `line ${file.error.line}: ${file.error.detail}`;
     const text = "It was saved by a different version of this page. Reloading may fetch a compatible version.";
-    return { type: "refused", fault: { code: "unreadable", detail, title: "This moment cannot be shown", text } };
+    return { type: "refused", error: { code: "unreadable", detail, title: "This moment cannot be shown", text } };
   }
   // An address that was copied later names the moment that its sender had gone to.
   if (parsePosition(new URLSearchParams(window.location.search)) === null) showAsShared(window, file.value);
@@ -65,7 +65,7 @@ async function load(id: string): Promise<State> {
 
 const Opening = () => <Loading what="the moment" className="min-h-dvh" />;
 
-const Refused = ({ fault: { title, text, code, detail } }: { readonly fault: MomentFault }) => (
+const Refused = ({ error: { title, text, code, detail } }: { readonly error: MomentError }) => (
   <main className="mx-auto flex min-h-dvh max-w-lg flex-col justify-center gap-4 px-6 py-16">
     <Mark />
     <h1 className="text-balance font-semibold text-2xl tracking-tight">{title}</h1>

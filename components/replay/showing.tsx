@@ -28,7 +28,7 @@ export interface ShowingProps {
 export function Showing({ extensions, file, text, opening, onClose, onFile }: ShowingProps) {
   const [proof] = useState(createProof);
   const [perspective, setPerspective] = useState(0);
-  const [fault, setFault] = useState<{ readonly reason: unknown } | null>(null);
+  const [error, setError] = useState<{ readonly reason: unknown } | null>(null);
   useEffect(() => prove(file, text, extensions, (told) => proof.setState(told, true)), [file, text, extensions, proof]);
   const tab = useAsync(
     async ({ onEnd }) => {
@@ -37,9 +37,9 @@ export function Showing({ extensions, file, text, opening, onClose, onFile }: Sh
       return opened;
     },
     [file, perspective, proof, extensions],
-    (reason) => setFault({ reason }),
+    (reason) => setError({ reason }),
   );
-  if (fault !== null) throw fault.reason;
+  if (error !== null) throw error.reason;
   if (tab === undefined) return opening;
   function close(): void {
     forgetShown(window);

@@ -4,11 +4,11 @@ import { Button } from "@/components/ui/button";
 
 export interface DamagedLinkProps {
   /** What is wrong with the id. */
-  readonly fault: string;
+  readonly error: string;
   readonly onGoOn: () => void;
 }
 
-export const DamagedLink = ({ fault, onGoOn }: DamagedLinkProps) => (
+export const DamagedLink = ({ error, onGoOn }: DamagedLinkProps) => (
   <main className="mx-auto flex min-h-dvh max-w-lg flex-col justify-center gap-4 px-6 py-16">
     <Mark />
     <h1 className="text-balance font-semibold text-2xl tracking-tight">This link is damaged</h1>
@@ -16,7 +16,7 @@ export const DamagedLink = ({ fault, onGoOn }: DamagedLinkProps) => (
       The part after <code className="font-mono text-base">#</code> identifies the table, so that the server cannot
       substitute another one. Copy the full link again, or ask the sender for it.
     </p>
-    <p className="break-words font-mono text-faint text-sm">{fault}</p>
+    <p className="break-words font-mono text-faint text-sm">{error}</p>
     <div className="mt-1">
       <Button onClick={onGoOn}>Continue without it</Button>
     </div>

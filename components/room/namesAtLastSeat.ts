@@ -17,7 +17,7 @@ export interface Names {
   readonly taken: readonly string[];
 }
 
-const ANSWER_MS = 5_000;
+const RESPONSE_MS = 5_000;
 
 /** Null if the tab joins without a question. */
 export async function namesAtLastSeat(page: Window, roomCode: string): Promise<Names | null> {
@@ -29,7 +29,7 @@ export async function namesAtLastSeat(page: Window, roomCode: string): Promise<N
     recentTables(localMemory()).some(({ code }) => code === roomCode);
   if (watch || another || isBack || !isGivenName(given)) return null;
   try {
-    const response = await page.fetch(`/api/rooms/${roomCode}`, { signal: AbortSignal.timeout(ANSWER_MS) });
+    const response = await page.fetch(`/api/rooms/${roomCode}`, { signal: AbortSignal.timeout(RESPONSE_MS) });
     if (!response.headers.has(HOSTED_HEADER)) return null;
     const { phase, seats, seatsMax, members }: Pick<RoomSnapshot, "phase" | "seats" | "seatsMax" | "members"> =
       await response.json();

@@ -7,11 +7,11 @@ import { useMedia } from "@/components/ui/useWide";
 import { gridPlan } from "@/lib/page/selectors/gridPlan";
 import {
   type Column,
+  fixedColumns,
   gridColumns,
   isOutdated,
   isSamePlace,
   type Place,
-  standingColumns,
   steadyView,
 } from "@/lib/page/selectors/roundsGrid";
 import { usePausable } from "@/lib/page/state/actions/pauses";
@@ -39,7 +39,7 @@ export function useGrid(widthRem: number, isAimedAt: boolean) {
     const plan = gridPlan({ widthRem, seats: rows.length, digits: String(view.height).length, hasButtons, isTouched });
     const mayStand = before !== null && before.view.seatedFrom === view.seatedFrom && before.view.height <= view.height;
     const stands = mayStand && (held === null ? isAimedAt && !isPast : showsEnd(before.columns, held, plan.columns));
-    const plain = stands ? standingColumns(before.columns, view, plan.columns) : gridColumns(view, plan.columns, held);
+    const plain = stands ? fixedColumns(before.columns, view, plan.columns) : gridColumns(view, plan.columns, held);
     drawn.current = { view, columns: plain };
     const gaps = [
       ...(isPast ? withStopped(pauses.gaps, rows, live.height) : pauses.gaps),

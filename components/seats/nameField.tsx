@@ -7,7 +7,7 @@ import { Field, Input } from "@/components/ui/field";
 import { isComposing } from "@/components/ui/isComposing";
 import { localMemory } from "@/lib/page/state/browser/storages";
 import { useTab, useTabState } from "@/lib/page/state/useTab";
-import { nameFaultWords, rememberName } from "@/lib/trace/selectors/names";
+import { describeNameError, rememberName } from "@/lib/trace/selectors/names";
 
 /** What is wrong with a typed name, and a way to take a valid one. */
 export function useNaming() {
@@ -16,16 +16,16 @@ export function useNaming() {
     members.flatMap(({ seatKey, name }) => (seatKey === null || seatKey === self?.signingKey ? [] : [name])),
   );
   return {
-    faultOf: (typed: string) => nameFaultWords(typed, others),
+    errorOf: (typed: string) => describeNameError(typed, others),
     take: (typed: string) => void session.rename(rememberName(localMemory(), typed)),
   };
 }
 
 export function NameField() {
-  const { faultOf, take } = useNaming();
+  const { errorOf, take } = useNaming();
   const name = useTabState((state) => state.name);
   const [typed, setTyped] = useState<string | null>(null);
-  const fault = typed === null ? undefined : faultOf(typed);
+  const error = typed === null ? undefined : errorOf(typed);
   const isTyping = typed !== null;
   const change = useRef<HTMLButtonElement>(null);
   const hasTyped = useRef(false);
@@ -37,7 +37,7 @@ export function NameField() {
 
   function save(event: FormEvent): void {
     event.preventDefault();
-    if (typed === null || fault !== undefined) return;
+    if (typed === null || error !== undefined) return;
     take(typed);
     setTyped(null);
   }
@@ -53,7 +53,7 @@ export function NameField() {
     );
   return (
     <form onSubmit={save} noValidate className="w-full">
-      <Field label="Your name" hint="Your name cannot be changed once the table has started." fault={fault}>
+      <Field label="Your name" hint="Your name cannot be changed once the table has started." error={error}>
         {(aria) => (
           <div className="flex gap-2">
             <Input

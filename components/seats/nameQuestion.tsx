@@ -6,9 +6,9 @@ import { Field, Input } from "@/components/ui/field";
 
 interface NameQuestionProps {
   readonly given: string;
-  readonly faultOf: (typed: string) => string | undefined;
+  readonly errorOf: (typed: string) => string | undefined;
   readonly take: (typed: string) => void;
-  readonly onAnswered: () => void;
+  readonly onReplied: () => void;
 }
 
 export const NameQuestion = (props: NameQuestionProps) => (
@@ -19,24 +19,18 @@ export const NameQuestion = (props: NameQuestionProps) => (
 );
 
 /** @param submit the label of its button */
-export function NameForm({
-  given,
-  faultOf,
-  take,
-  onAnswered,
-  submit,
-}: NameQuestionProps & { readonly submit: string }) {
+export function NameForm({ given, errorOf, take, onReplied, submit }: NameQuestionProps & { readonly submit: string }) {
   const [typed, setTyped] = useState("");
-  const fault = typed === "" ? undefined : faultOf(typed);
+  const error = typed === "" ? undefined : errorOf(typed);
   function save(event: FormEvent): void {
     event.preventDefault();
-    if (fault !== undefined) return;
+    if (error !== undefined) return;
     if (typed !== "") take(typed);
-    onAnswered();
+    onReplied();
   }
   return (
     <form onSubmit={save} noValidate>
-      <Field label="Your name" hint={`Everyone at the table sees it. Without one, you are ${given}.`} fault={fault}>
+      <Field label="Your name" hint={`Everyone at the table sees it. Without one, you are ${given}.`} error={error}>
         {(aria) => (
           <div className="flex gap-2">
             <Input

@@ -7,7 +7,7 @@ import { type Browser, exchangeOffers } from "@/lib/page/state/joining/offers";
 import { rememberStarter } from "@/lib/page/state/joining/starter";
 import type { EvmParams } from "@/lib/protocol/chain/evmParams";
 import { EVM_DRIFT_MS_MAX } from "@/lib/protocol/chain/harm";
-import { CHANGE_BYTES_MIN, DEDUP_WINDOW, type Params, paramsFault } from "@/lib/protocol/chain/params";
+import { CHANGE_BYTES_MIN, DEDUP_WINDOW, type Params, validateParams } from "@/lib/protocol/chain/params";
 import type { TableView } from "@/lib/trace/trace";
 import type { Session } from "@/lib/validator/session/session";
 import type { TabState } from "@/lib/validator/session/state";
@@ -43,7 +43,7 @@ export function requestLike(
   return {
     // The server names an unnamed table after its own code.
     ...(!name.includes(roomCode) && { name }),
-    seats: wanted > n && paramsFault(params, wanted) === undefined ? wanted : n,
+    seats: wanted > n && validateParams(params, wanted) === undefined ? wanted : n,
     params: paramsLike(params),
     ...(record !== null && isMarkedOpen(record) && { api: true }),
     ...((isPrivate || room?.byInvitation) && { byInvitation: true }),

@@ -27,7 +27,7 @@ export function StandInDialog({ onClose }: { readonly onClose: () => void }) {
       title="Choose a name"
       description="The validators give a seat only to a newcomer that they know."
     >
-      <NameForm {...naming} given={name} submit="Ask for a seat" onAnswered={ask} />
+      <NameForm {...naming} given={name} submit="Ask for a seat" onReplied={ask} />
     </Dialog>
   );
 }

@@ -96,8 +96,7 @@ function TableBars() {
   const seats = useSeatNews();
   const news = seats && <SeatNewsBar {...seats} />;
   const outranksNews = rank === "warning" || rank === "watching";
-  const needsAnswer =
-    seats !== null && !outranksNews && (seats.news.choices.length > 0 || seats.news.tab !== undefined);
+  const needsReply = seats !== null && !outranksNews && (seats.news.choices.length > 0 || seats.news.tab !== undefined);
   const bar = notice && <NoticeBar key={notice.kind} notice={notice} onDismiss={() => dismiss(notice.kind)} />;
   return (
     <BarStack>
@@ -106,7 +105,7 @@ function TableBars() {
       {rank === "failure" && bar}
       {offer !== null && <OfferBar offer={offer} onDismiss={() => decline(offer.code)} />}
       <LookBars />
-      {needsAnswer && news}
+      {needsReply && news}
       {isHeld && <HeldBar />}
       {rank === "warning" && bar}
       <Leaving />
@@ -115,7 +114,7 @@ function TableBars() {
       <AwakeBar />
       <FollowBar />
       {rank === "watching" && bar}
-      {!needsAnswer && news}
+      {!needsReply && news}
       {rank === "status" && bar}
       {rank === "minor" && bar}
       {dialog === "revive" && <ReviveDialog onClose={() => open(null)} />}

@@ -6,13 +6,13 @@ import { Tooltip } from "@/components/ui/tooltip";
 import { votingShare, votingWords } from "@/lib/page/selectors/quorum";
 import { useVoting } from "@/lib/page/state/hooks/useVoting";
 import { useTabState, useView } from "@/lib/page/state/useTab";
-import { isStandingStill } from "@/lib/trace/phase";
+import { isAtStandstill } from "@/lib/trace/phase";
 
 export function PeersChip() {
   const voting = useVoting();
   const { need, quorum } = voting;
   const hasLeft = useTabState(({ left }) => left);
-  const isStill = useView(isStandingStill);
+  const isStill = useView(isAtStandstill);
   if (need === 0 || hasLeft || isStill) return null;
   if (voting.uncounted !== undefined)
     return (

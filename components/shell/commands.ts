@@ -144,13 +144,13 @@ const LIVE_ONLY: ReadonlySet<string> = new Set(["share", "copy-view", "submit", 
 const STARTED_ONLY: ReadonlySet<string> = new Set(["moment", "present", "phone"]);
 const TABLE_ONLY: ReadonlySet<string> = new Set(["share", "copy-view", "leave"]);
 
-interface Standing {
+interface Situation {
   readonly canVote: boolean;
   readonly isPaused: boolean;
   readonly hasLeft: boolean;
 }
 
-function validatorCommands(tab: Tab, shell: ShellState, { canVote, isPaused, hasLeft }: Standing): Command[] {
+function validatorCommands(tab: Tab, shell: ShellState, { canVote, isPaused, hasLeft }: Situation): Command[] {
   const { session, faults } = tab;
   const commands: Command[] = [];
   if (canVote && !hasLeft)

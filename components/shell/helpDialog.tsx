@@ -9,7 +9,7 @@ import { setPreferences, usePreferences } from "@/lib/page/state/browser/prefere
 import { localMemory } from "@/lib/page/state/browser/storages";
 import type { Command } from "./command";
 import { groupsOf, useCommands } from "./commands";
-import { isChangeable, keyFault } from "./ownKeys";
+import { isChangeable, validateKey } from "./ownKeys";
 
 export function HelpDialog() {
   const { dialog, open } = useShell();
@@ -35,7 +35,7 @@ export function HelpDialog() {
                     {isChangeable(command) ? (
                       <KeyField
                         command={command}
-                        faultOf={(key) => keyFault(commands, command.id, key)}
+                        errorOf={(key) => validateKey(commands, command.id, key)}
                         onKey={(key) => keep({ ...own, [command.id]: key })}
                       />
                     ) : (
@@ -59,23 +59,23 @@ export function HelpDialog() {
 
 interface KeyFieldProps {
   readonly command: Command;
-  readonly faultOf: (key: string) => string | undefined;
+  readonly errorOf: (key: string) => string | undefined;
   readonly onKey: (key: string) => void;
 }
 
 /** A command's key as a button; pressed, it takes the next key. */
-function KeyField({ command: { title, shows = "" }, faultOf, onKey }: KeyFieldProps) {
+function KeyField({ command: { title, shows = "" }, errorOf, onKey }: KeyFieldProps) {
   const [isAsking, ask] = useState(false);
-  const [fault, setFault] = useState<string | undefined>(undefined);
+  const [error, setError] = useState<string | undefined>(undefined);
   const stop = () => {
     ask(false);
-    setFault(undefined);
+    setError(undefined);
   };
   function onKeyDown(event: KeyboardEvent): void {
     if (!isAsking || ["Tab", "Shift", "AltGraph", "Escape"].includes(event.key)) return;
     event.preventDefault();
-    const found = faultOf(event.key);
-    setFault(found);
+    const found = errorOf(event.key);
+    setError(found);
     if (found !== undefined) return;
     onKey(event.key);
     stop();
@@ -93,7 +93,7 @@ function KeyField({ command: { title, shows = "" }, faultOf, onKey }: KeyFieldPr
         {isAsking ? <span className="text-muted">Press a key …</span> : <Kbd keys={shows} />}
       </button>
       <span role="status" className="max-w-40 text-right text-fail text-xs">
-        {fault}
+        {error}
       </span>
     </span>
   );

@@ -99,13 +99,13 @@ function AskedBar({ own }: { readonly own: Tab }) {
   if (first === undefined) return null;
   const { by, look } = first;
   const name = members.find((it) => it.session === by)?.name ?? "";
-  const answer = (said: Look) => session.looks?.()?.send(by as (typeof members)[number]["session"], formatLook(said));
+  const respond = (said: Look) => session.looks?.()?.send(by as (typeof members)[number]["session"], formatLook(said));
   const done = () => setAsked((before) => before.filter((it) => it.by !== by));
   async function show(): Promise<void> {
     done();
     const path = await hand(own, look);
     if (path === null) toast(`Your view could not be shared with ${name}`, { description: REFUSED_WORDS.unable });
-    answer(path === null ? { type: "refused", why: "unable" } : { type: "shown", path });
+    respond(path === null ? { type: "refused", why: "unable" } : { type: "shown", path });
   }
   return (
     <div role="status">
@@ -124,7 +124,7 @@ function AskedBar({ own }: { readonly own: Tab }) {
           onClick={() => {
             done();
             setRefused(new Set([...refused, by]));
-            answer({ type: "refused", why: "unwilling" });
+            respond({ type: "refused", why: "unwilling" });
           }}
         >
           No

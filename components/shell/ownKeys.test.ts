@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { keyFault, withOwnKeys } from "./ownKeys";
+import { validateKey, withOwnKeys } from "./ownKeys";
 
 const COMMANDS = [
   { id: "share", title: "Share this table", keys: "s", shows: "s" },
@@ -22,5 +22,5 @@ describe("custom keyboard shortcuts", () => {
     ["cannot use Enter", "Enter", "Press a letter, digit or symbol."],
     ["cannot use Space", " ", "Press a letter, digit or symbol."],
     ["cannot use an uppercase letter", "X", "Press a letter, digit or symbol."],
-  ])("%s", (_, key, fault) => expect(keyFault(COMMANDS, "share", key)).toBe(fault));
+  ])("%s", (_, key, error) => expect(validateKey(COMMANDS, "share", key)).toBe(error));
 });

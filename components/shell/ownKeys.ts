@@ -21,7 +21,7 @@ export const withOwnKeys = <C extends Keyed>(commands: readonly C[], own: Readon
 const PREFIX = "g";
 
 /** Why a pressed key cannot be the key of a command; undefined if it can. @param commands with the keys in use */
-export function keyFault(commands: readonly Keyed[], id: string, key: string): string | undefined {
+export function validateKey(commands: readonly Keyed[], id: string, key: string): string | undefined {
   if (!/^[^\s\p{Lu}\p{C}]$/u.test(key)) return "Press a letter, digit or symbol.";
   if (key === PREFIX) return `${PREFIX} is reserved as the prefix of the view shortcuts.`;
   const other = commands.find((command) => command.id !== id && command.keys?.replace(/^Shift\+(?=.$)/, "") === key);

@@ -64,11 +64,11 @@ export function SealedSteps({ submission, envelope, isTimed, className }: Sealed
 }
 
 /** Null unless the envelope is void, or this tab cannot follow it. */
-function endingOf({ status, successor, fault }: OwnEnvelope): string | null {
-  if (status.type !== "resolved") return fault === undefined ? null : `This tab cannot follow the envelope: ${fault}.`;
+function endingOf({ status, successor, error }: OwnEnvelope): string | null {
+  if (status.type !== "resolved") return error === undefined ? null : `This tab cannot follow the envelope: ${error}.`;
   if (status.opening.state === "opened") return null;
   const reason = voidWords(status.opening.reason);
-  if (fault !== undefined) return `${reason} This tab could not seal it again: ${fault}.`;
+  if (error !== undefined) return `${reason} This tab could not seal it again: ${error}.`;
   return successor === undefined ? reason : `${reason} Sealed again as ${shortHash(successor)}.`;
 }
 

@@ -6,7 +6,7 @@ export interface FieldProps {
   readonly label: ReactNode;
   readonly hint?: ReactNode;
   /** The fault as a sentence. It replaces the hint, so that nothing moves. */
-  readonly fault?: string | undefined;
+  readonly error?: string | undefined;
   readonly className?: string | undefined;
   readonly children: (aria: {
     readonly id: string;
@@ -15,7 +15,7 @@ export interface FieldProps {
   }) => ReactNode;
 }
 
-export function Field({ label, hint, fault, className, children }: FieldProps) {
+export function Field({ label, hint, error, className, children }: FieldProps) {
   const id = useId();
   const described = `${id}-about`;
   return (
@@ -23,9 +23,9 @@ export function Field({ label, hint, fault, className, children }: FieldProps) {
       <label htmlFor={id} className="font-medium text-sm">
         {label}
       </label>
-      {children({ id, "aria-describedby": described, "aria-invalid": fault !== undefined })}
-      <p id={described} className={cn("min-h-4 text-xs", fault === undefined ? "text-faint" : "text-fail")}>
-        {fault ?? hint}
+      {children({ id, "aria-describedby": described, "aria-invalid": error !== undefined })}
+      <p id={described} className={cn("min-h-4 text-xs", error === undefined ? "text-faint" : "text-fail")}>
+        {error ?? hint}
       </p>
     </div>
   );

@@ -14,7 +14,7 @@ export interface LinkMatrixProps {
 
 export function LinkMatrix({ view, rows }: LinkMatrixProps) {
   const known = rows.filter(({ seat, summary }) => seat !== view.seat && summary.link !== "unknown").length;
-  const relayed = rows.filter(({ summary }) => summary.isThroughServer).map(({ name }) => name);
+  const forwarded = rows.filter(({ summary }) => summary.isThroughServer).map(({ name }) => name);
   return (
     <div className="p-4">
       <Section title="Links between the validators">
@@ -51,7 +51,7 @@ export function LinkMatrix({ view, rows }: LinkMatrixProps) {
           {view.seat === null
             ? "This tab is an observer and cannot see the links between validators."
             : `This tab is seat ${view.seat}, and ${countOf(known, "link is", "links are")} known. ? marks links that this tab cannot see.`}
-          {relayed.length > 0 && ` This tab reaches ${listWords(relayed)} through the server.`}
+          {forwarded.length > 0 && ` This tab reaches ${listWords(forwarded)} through the server.`}
         </p>
       </Section>
     </div>

@@ -19,9 +19,9 @@ const SEED = 3;
 test("the replay page reproduces a failed simulator run from its file, and reports a line of the file that was edited", async ({
   page,
 }, info) => {
-  const dials = forkOf(4, SEED);
-  const invariant = run(SEED, dials).violation?.invariant ?? "none";
-  const { text } = traceOfFailure(SEED, dials, invariant);
+  const config = forkOf(4, SEED);
+  const invariant = run(SEED, config).violation?.invariant ?? "none";
+  const { text } = traceOfFailure(SEED, config, invariant);
   const path = info.outputPath("run.ndjson");
   await writeFile(path, text);
   await replay(page, "/replay", path);

@@ -39,10 +39,10 @@ function startMallory({ start, folder }: Workspace, origin: string, room: string
     validates: () =>
       expect.poll(() => modes().at(-1), { message: "mallory validates", timeout: READY_MS }).toBe("validating"),
     async does(deed, to) {
-      const answer = () => told.findLast(({ asked }) => asked.deed === deed && asked.to === to);
+      const respond = () => told.findLast(({ asked }) => asked.deed === deed && asked.to === to);
       say(JSON.stringify({ deed, to }));
-      await expect.poll(answer, { message: `${deed}, to seat ${to}`, timeout: DEED_MS }).toBeDefined();
-      const done = answer();
+      await expect.poll(respond, { message: `${deed}, to seat ${to}`, timeout: DEED_MS }).toBeDefined();
+      const done = respond();
       if (done?.told !== "done") throw new Error(`${deed}, to seat ${to}: ${done?.why}`);
       return done.messages;
     },

@@ -57,14 +57,14 @@ test("a table of release 1.1.0 is upgraded, amended and revived, and loses nothi
   await test.step("every accepted transaction is final once", expectAllFinalOnce);
   await test.step("a new gateway joins the pruned history", joinPruned);
   await test.step("every receipt verifies", verifyReceipts);
-  expect(started.flatMap(([folder, service]) => faultsOf(service).map((fault) => `${folder}: ${fault}`))).toEqual([]);
+  expect(started.flatMap(([folder, service]) => faultsOf(service).map((error) => `${folder}: ${error}`))).toEqual([]);
 });
 
 function faultsOf(service: Service): readonly string[] {
   return service
     .of("warning")
     .map(({ code, detail }) => `${code}: ${detail}`)
-    .filter((fault) => /^(evidence|crash|blamed|state-|executor-)/.test(fault));
+    .filter((error) => /^(evidence|crash|blamed|state-|executor-)/.test(error));
 }
 
 const STAGES: Readonly<Record<string, () => Promise<void>>> = {

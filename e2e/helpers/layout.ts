@@ -49,7 +49,7 @@ const inSight = ({ box, clip }: Part): Box => ({
   bottom: Math.min(box.bottom, clip.bottom),
 });
 
-function faultsOf(all: readonly Part[], limit: "clip" | "reach"): string[] {
+function errorsOf(all: readonly Part[], limit: "clip" | "reach"): string[] {
   const parts = all.filter(({ box, clip }) => meets(box, clip));
   return parts.flatMap((part, at) => [
     ...(isCut(part.box, part[limit]) ? [`“${part.name}” is cut off`] : []),
@@ -60,24 +60,24 @@ function faultsOf(all: readonly Part[], limit: "clip" | "reach"): string[] {
 }
 
 /** Checks each line of text, each seat and each field. */
-export const layoutFaults = async (page: Page | Frame): Promise<string[]> =>
-  faultsOf(await partsOf(page.locator("body")), "clip");
+export const layoutProblems = async (page: Page | Frame): Promise<string[]> =>
+  errorsOf(await partsOf(page.locator("body")), "clip");
 
 /** Menus, dialogs, toasts and the bars that stay in sight, which may cover what lies below them. */
 const LAYERS = "[role=dialog], [role=alertdialog], [role=menu], [data-sonner-toast], .sticky";
 
 /**
- * As {@link layoutFaults}, for any state of a page. Layers and views may scroll, but not a tile's first screen. The whole page
+ * As {@link layoutProblems}, for any state of a page. Layers and views may scroll, but not a tile's first screen. The whole page
  * may scroll only downwards, in a view other than Live.
  */
-export async function stateFaults(page: Page | Frame): Promise<string[]> {
-  const outer = await page.evaluate(outerFaults);
+export async function stateProblems(page: Page | Frame): Promise<string[]> {
+  const outer = await page.evaluate(outerProblems);
   const layers = await Promise.all([page.locator("body"), ...(await page.locator(LAYERS).all())].map(partsOf));
-  return [...outer, ...layers.flatMap((parts) => faultsOf(parts, "reach"))];
+  return [...outer, ...layers.flatMap((parts) => errorsOf(parts, "reach"))];
 }
 
 /** Runs in the page. */
-function outerFaults(): string[] {
+function outerProblems(): string[] {
   const { scrollWidth, scrollHeight } = document.documentElement;
   const mayScroll = document.querySelector("[data-live], main > section > :is(iframe, [data-quarter])") === null;
   const scrolls = scrollWidth > window.innerWidth || (scrollHeight > window.innerHeight && !mayScroll);

@@ -25,9 +25,9 @@ test(
   async ({ context }, testInfo) => {
     const shell = openShell(ROOT);
     const server = await shell.serve(`TRUST_PROXY=1 GATEWAY_PORT=0 ICE_SERVERS='[]' ${node("lib/commands/start.ts")}`);
-    const nginx = await startNginx(new URL(server.origin).port).catch(async (fault: unknown) => {
+    const nginx = await startNginx(new URL(server.origin).port).catch(async (error: unknown) => {
       await server.stop();
-      throw fault;
+      throw error;
     });
     try {
       const data = { seats: 4, preset: "fast", params: { roundMs: 3_000, idleMs: 2_000 }, api: true };

@@ -13,7 +13,7 @@ import {
   tileOf,
   typeIn,
 } from "@/e2e/helpers/four";
-import { layoutFaults } from "@/e2e/helpers/layout";
+import { layoutProblems } from "@/e2e/helpers/layout";
 import { shareTable } from "@/e2e/helpers/oneTable";
 import { test } from "@/e2e/helpers/ownBrowsers";
 import { button, EDGE_CASES, notices, press } from "@/e2e/helpers/visitor";
@@ -150,7 +150,7 @@ test("a frame that a proxy's header blocks says so, and loads when the header is
   for (const index of QUARTERS)
     await expect(quarter(page, index)).toContainText("frame-ancestors", { timeout: JOIN_MS });
   await expect(page.getByRole("banner")).toContainText("could not load");
-  expect(await layoutFaults(page)).toEqual([]);
+  expect(await layoutProblems(page)).toEqual([]);
   await page.unroute(isTable);
   for (const index of QUARTERS) await press(quarter(page, index), "Try again");
   await expect(button(page, "Split")).toBeEnabled({ timeout: JOIN_MS });

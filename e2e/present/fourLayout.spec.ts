@@ -15,7 +15,7 @@ import {
   stepThrough,
   tileOf,
 } from "@/e2e/helpers/four";
-import { stateFaults } from "@/e2e/helpers/layout";
+import { stateProblems } from "@/e2e/helpers/layout";
 import { button, EDGE_CASES, press } from "@/e2e/helpers/visitor";
 import { STEADY_BLOCK_MS } from "@/e2e/helpers/waits";
 import { present } from "@/lib/base/assert";
@@ -35,7 +35,7 @@ async function expectWhole(page: Page, state: string): Promise<void> {
   async function faults(): Promise<string[]> {
     const frames = await page.locator("iframe:visible").elementHandles();
     const parts = [page, ...(await Promise.all(frames.map((it) => it.contentFrame())))];
-    return (await Promise.all(parts.map((it) => (it === null ? [] : stateFaults(it))))).flat();
+    return (await Promise.all(parts.map((it) => (it === null ? [] : stateProblems(it))))).flat();
   }
   for (const frame of page.frames()) await expect(frame.getByText(/^Loading .+ …$/)).toHaveCount(0);
   await page.evaluate(() => new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done))));

@@ -11,7 +11,7 @@ import {
   test,
 } from "@/e2e/helpers/actors";
 import { expectAccessible } from "@/e2e/helpers/axe";
-import { layoutFaults, QUARTERS, WINDOWS } from "@/e2e/helpers/layout";
+import { layoutProblems, QUARTERS, WINDOWS } from "@/e2e/helpers/layout";
 import { button, EDGE_CASES, nameOf, notices, openTabs, playEdgeCase, press } from "@/e2e/helpers/visitor";
 import { WEAKENED_BLOCK_MS } from "@/e2e/helpers/waits";
 
@@ -36,7 +36,7 @@ for (const seats of [4, 7])
       await page.setViewportSize(size);
       for (const colorScheme of ["dark", "light"] as const) {
         await page.emulateMedia({ colorScheme });
-        await expect.poll(() => layoutFaults(page), `${size.width} × ${size.height}, ${colorScheme}`).toEqual([]);
+        await expect.poll(() => layoutProblems(page), `${size.width} × ${size.height}, ${colorScheme}`).toEqual([]);
       }
       for (const part of [...parts, ...(await page.locator("button[data-seat]").all())])
         await expect(part).toBeInViewport({ ratio: 0.99 });

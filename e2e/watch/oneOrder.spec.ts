@@ -2,7 +2,7 @@
 import { expect, type Page } from "@playwright/test";
 import { type Actor, expectBlocks, JOIN_MS, test } from "@/e2e/helpers/actors";
 import { expectAccessible } from "@/e2e/helpers/axe";
-import { layoutFaults, QUARTERS } from "@/e2e/helpers/layout";
+import { layoutProblems, QUARTERS } from "@/e2e/helpers/layout";
 import { lastFailure, nameOf, press } from "@/e2e/helpers/visitor";
 
 type Four = [Actor, Actor, Actor, Actor];
@@ -39,7 +39,7 @@ test("a paused tile has gaps where the other tiles have blocks, and Resume fills
   await expect(gaps.nth(2)).toBeInViewport({ timeout: JOIN_MS });
   const { tip } = await ada.status();
   await expect(ada.page.getByText(`Lacks blocks #${tip.height + 1} to`)).toBeInViewport();
-  await expect.poll(() => layoutFaults(ada.page)).toEqual([]);
+  await expect.poll(() => layoutProblems(ada.page)).toEqual([]);
   // Without a quorum the table stands still, so that the two rows can be compared.
   await press(ben.page, "Pause");
   const heightsOf = async ({ page }: Actor) => (await rowOf(page).allInnerTexts()).map((it) => /#\d+/.exec(it)?.[0]);
@@ -64,7 +64,7 @@ test("in an edge case only the culprit's tile says what is withheld, and the sma
   await press(ada.page, "Edge cases");
   await press(ada.page, "Too few signatures");
   await expect(lastFailure(ada.page)).toContainText("Step 1 of", { timeout: JOIN_MS });
-  await expect.poll(() => layoutFaults(ada.page)).toEqual([]);
+  await expect.poll(() => layoutProblems(ada.page)).toEqual([]);
 });
 
 test("at 1440 × 900, the progress of a transaction needs no scrollbar", async ({ network }) => {

@@ -91,9 +91,9 @@ async function sendPatiently(announced: Announcement, order: Order): Promise<Out
   for (const endMs = performance.now() + RESTART_MS; ; await sleep(LOOKS.apartMs)) {
     try {
       return await send(announced, order);
-    } catch (fault) {
-      const isRestarting = fault instanceof Error && "code" in fault && fault.code === "unreachable";
-      if (!isRestarting || order.type === "inject" || performance.now() > endMs) throw fault;
+    } catch (error) {
+      const isRestarting = error instanceof Error && "code" in error && error.code === "unreachable";
+      if (!isRestarting || order.type === "inject" || performance.now() > endMs) throw error;
     }
   }
 }

@@ -56,9 +56,9 @@ export function launchDevnet(options: DevnetOptions = {}): Launched {
   const args = devnetArgs(options);
   const env = { ...options.env, ...(options.port !== undefined && { PORT: String(options.port) }) };
   const command = startCommand("devnet", args, /^\{"url"/, env);
-  const ready = devnetOf(command).catch(async (fault) => {
+  const ready = devnetOf(command).catch(async (error) => {
     await command.stop();
-    throw fault;
+    throw error;
   });
   return { ...command, ready };
 }

@@ -80,11 +80,11 @@ test.each(["the gateway", "the observer"])(
     await served.table.opened();
     const otherId = genesisBlockId(gateway.network.table.networkId);
     gateway.network.hosts[0]?.tracer.onEvent?.({ ...last, block: { ...last.block, id: otherId } });
-    await expect.poll(() => served.table.faults().halted).toBe(true);
+    await expect.poll(() => served.table.failures().halted).toBe(true);
     await served.close();
     const restarted = await serveAgain(gateway);
     await restarted.served.close();
-    expect(restarted.served.table.faults().halted).toBe(true);
+    expect(restarted.served.table.failures().halted).toBe(true);
   },
 );
 

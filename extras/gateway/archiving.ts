@@ -42,7 +42,7 @@ export interface Archiving {
   /** The archive's height when it was opened, or when the observer's latest session started. */
   inherited: Height;
   /** Why the archive can't be opened or written at present. */
-  fault: string | null;
+  error: string | null;
   /** Two final blocks of one height are known (P24). */
   isHalted: boolean;
   isClosed: boolean;
@@ -56,14 +56,14 @@ const TAKEN_MAX = 64;
 
 export const createArchiving = (deps: ArchivingDeps): Archiving => ({
   deps,
-  grown: createListeners((fault) => deps.warn("listener", String(fault))),
-  halts: createListeners((fault) => deps.warn("listener", String(fault))),
+  grown: createListeners((error) => deps.warn("listener", String(error))),
+  halts: createListeners((error) => deps.warn("listener", String(error))),
   archive: null,
   follower: null,
   certifier: null,
   announced: 0,
   inherited: 0,
-  fault: null,
+  error: null,
   isHalted: deps.wasHalted,
   isClosed: false,
 });
@@ -73,14 +73,14 @@ export async function startArchiving(archiving: Archiving, signedGenesis: Signed
   const { archive, warn, wasHalted } = archiving.deps;
   try {
     archiving.archive = await archive.open(signedGenesis);
-  } catch (fault) {
-    const detail = messageOf(fault);
-    if (detail !== archiving.fault) warn("archive", detail);
-    archiving.fault = detail;
+  } catch (error) {
+    const detail = messageOf(error);
+    if (detail !== archiving.error) warn("archive", detail);
+    archiving.error = detail;
     setTimeout(() => void (archiving.isClosed || startArchiving(archiving, signedGenesis)), REOPEN_MS).unref();
     return;
   }
-  archiving.fault = null;
+  archiving.error = null;
   archiving.inherited = archiving.archive.tip.height;
   if (archiving.isClosed || wasHalted) return;
   archiving.certifier = certifierOf(archiving, archiving.archive);
@@ -153,14 +153,14 @@ function followerOf(archiving: Archiving, archive: TableArchive): Follower {
     onAnchor: (first) => warn("pruned", `the archive starts at height ${first}, because no peer has the older blocks`),
     verifier: createMessageVerifier(createVerifier(crypto.subtle)),
     onBlock(block) {
-      archiving.fault = null;
+      archiving.error = null;
       archiving.certifier?.onBlock(block);
       archiving.grown.tell(block);
     },
-    onFault(fault, willRetry) {
-      if (willRetry) archiving.fault = fault.message;
-      else halt(archiving, fault.message);
-      warn(willRetry ? "archive" : "halted", fault.message);
+    onError(error, willRetry) {
+      if (willRetry) archiving.error = error.message;
+      else halt(archiving, error.message);
+      warn(willRetry ? "archive" : "halted", error.message);
     },
     isActive: observer.isRunning,
     after,
@@ -186,9 +186,9 @@ async function blocksOfObserver(observer: Observer, from: Height): Promise<reado
   try {
     const { blocks } = await observer.ask({ type: "blocks", from });
     return blocks[0]?.header.height === from ? blocks : [];
-  } catch (fault) {
-    if (fault instanceof NodeError && fault.code === "pruned") return [];
-    throw fault;
+  } catch (error) {
+    if (error instanceof NodeError && error.code === "pruned") return [];
+    throw error;
   }
 }
 

@@ -8,7 +8,7 @@ import { existsSync, readdirSync } from "node:fs";
 import { open, readFile, rm, writeFile } from "node:fs/promises";
 import { dirname, join, resolve } from "node:path";
 import Sqlite from "libsql";
-import { fileFault } from "@/lib/base/fileFault";
+import { describeFileError } from "@/lib/base/fileError";
 import { syncFolder } from "@/lib/base/files/durable";
 import { ignoreFolder } from "@/lib/base/files/gitIgnore";
 import { FILE_MODE, makeFile, makeFolder } from "@/lib/base/files/privateFiles";
@@ -45,10 +45,10 @@ export async function backUp(folder: string, target: string): Promise<Result<rea
     await renameWithRetry(draft, target);
     await syncFolder(dirname(draft));
     return ok(tables);
-  } catch (fault) {
+  } catch (error) {
     // The first fault is the one to report.
     await rm(draft, { recursive: true, force: true }).catch(() => undefined);
-    return err(`${current}: ${fileFault(fault)}`);
+    return err(`${current}: ${describeFileError(error)}`);
   }
 }
 

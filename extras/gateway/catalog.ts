@@ -135,7 +135,7 @@ async function reach(state: State, name: string, need: Need): Promise<ApiRefusal
 
 /** Without a working observer, only the directory can tell whether the table has started and has validators. */
 const needsDirectory = ({ networkId, observer }: GatewayTable): boolean =>
-  networkId === null || !observer.isInRoom() || observer.fault() !== null;
+  networkId === null || !observer.isInRoom() || observer.error() !== null;
 
 /** If the archive has lost blocks of a table without validators, the table's observer may still have them. */
 async function catchUp({ table, observe }: ServedTable): Promise<void> {

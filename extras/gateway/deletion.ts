@@ -3,7 +3,7 @@
  * Every gateway on that archive then stops serving the table and erases its data, which also completes a deletion that a
  * crash has interrupted. The mark stays, because a gateway would otherwise download the table again.
  */
-import { messageIn } from "@/extras/postgres/client/faults";
+import { messageIn } from "@/extras/postgres/client/errors";
 import type { NetworkId } from "@/lib/protocol/chain/ids";
 import type { Archive } from "./archive/archive";
 import { takeMarkRequests } from "./archive/markRequests";
@@ -58,9 +58,9 @@ export function followDeletions(deps: DeletionDeps): () => Promise<void> {
       try {
         await eraseTable(deps, id, closing.signal);
         due.delete(id);
-      } catch (fault) {
+      } catch (error) {
         if (closing.signal.aborted) return;
-        const detail = `erasing the deleted table has failed, and will be retried: ${messageIn(fault)}`;
+        const detail = `erasing the deleted table has failed, and will be retried: ${messageIn(error)}`;
         if (detail !== logged) deps.tell(id, { event: "warning", code: "deleted", detail });
         due.set(id, detail);
       }

@@ -9,10 +9,10 @@ import type { ObservedTable } from "./tableRefusals";
 export function diskState(folder: string, tables: readonly ObservedTable[] = []): DiskState {
   // Writes to the open files of a removed folder succeed, but are lost.
   if (tables.length > 0 && !existsSync(folder)) return "unwritable";
-  const observed = tables.filter((table) => table.observer.isInRoom() && !table.faults().halted);
+  const observed = tables.filter((table) => table.observer.isInRoom() && !table.failures().halted);
   const paths = [folder, ...observed.map(({ room }) => join(folder, room))];
-  const fault = paths.map(folderState).find((state) => state !== "ok");
-  return fault ?? (observed.some(lacksSpace) ? "full" : "ok");
+  const error = paths.map(folderState).find((state) => state !== "ok");
+  return error ?? (observed.some(lacksSpace) ? "full" : "ok");
 }
 
 /** Whether the table's observer refuses submissions for lack of space, or has stopped until there is space. */

@@ -4,7 +4,7 @@
  */
 
 import { createBatches } from "@/extras/postgres/client/batches";
-import { DatabaseFault } from "@/extras/postgres/client/health";
+import { DatabaseFailure } from "@/extras/postgres/client/health";
 import { err, ok, type Result } from "@/lib/base/result";
 import type { Height, TxId } from "@/lib/protocol/chain/ids";
 import { windowStart } from "@/lib/protocol/chain/params";
@@ -54,9 +54,9 @@ async function lookUp(table: ArchivedTable, lists: readonly Txs[]): Promise<read
     return idLists.map((ids) =>
       ok({ archived: known.size === 0 ? [] : ids.map((id) => (known.has(id) ? id : undefined)), searched }),
     );
-  } catch (fault) {
-    if (fault instanceof DatabaseFault) return lists.map(() => err(databaseRefusal(fault.trouble)));
-    throw fault;
+  } catch (error) {
+    if (error instanceof DatabaseFailure) return lists.map(() => err(databaseRefusal(error.trouble)));
+    throw error;
   }
 }
 

@@ -6,7 +6,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { z } from "@hono/zod-openapi";
 import { PRACTICE_L1 } from "@/extras/bridge/format/view";
-import { fileFault } from "@/lib/base/fileFault";
+import { describeFileError } from "@/lib/base/fileError";
 import { writeDurablySync } from "@/lib/base/files/durable";
 import type { SignedGenesis } from "@/lib/protocol/chain/signedGenesis";
 import type { Archive } from "./archive/archive";
@@ -67,8 +67,12 @@ export function createExpiry(
     counts = next;
     try {
       writeDurablySync(path, JSON.stringify(counts));
-    } catch (fault) {
-      tell("expiry", { event: "warning", code: "folder", detail: `${path} cannot be written: ${fileFault(fault)}` });
+    } catch (error) {
+      tell("expiry", {
+        event: "warning",
+        code: "folder",
+        detail: `${path} cannot be written: ${describeFileError(error)}`,
+      });
     }
   };
 }

@@ -5,7 +5,7 @@
  * them again. If the observer starts at a later block than the archive needs, an empty archive starts there too, and any
  * other archive waits and reports the gap.
  */
-import { DatabaseFault } from "@/extras/postgres/client/health";
+import { DatabaseFailure } from "@/extras/postgres/client/health";
 import type { ChainConfig } from "@/lib/protocol/chain/genesis";
 import type { Height } from "@/lib/protocol/chain/ids";
 import type { KeptStart, StoredBlock } from "@/lib/protocol/chain/proof";
@@ -30,7 +30,7 @@ export interface FollowerDeps {
    * The archive has another block of a height that is final here, or a block cannot be copied for now. The archive logs
    * faults of its database itself, so they are not reported here.
    */
-  readonly onFault: (fault: Error, willRetry: boolean) => void;
+  readonly onError: (error: Error, willRetry: boolean) => void;
   /** False while no blocks are expected. The follower then makes no queries until it is woken. */
   readonly isActive: () => boolean;
   readonly after: (delayMs: number, run: () => void) => () => void;
@@ -50,7 +50,7 @@ export function createFollower(deps: FollowerDeps): Follower {
   let state: "idle" | "copying" | "closed" = "idle";
   let isWoken = false;
   let stopWaiting = (): void => {};
-  let lastFault: Error | null = null;
+  let lastError: Error | null = null;
 
   const isCopying = (): boolean => state === "copying";
 
@@ -66,29 +66,29 @@ export function createFollower(deps: FollowerDeps): Follower {
         isWoken = false;
         if (await copyRange(deps, isCopying)) isWoken = true;
       }
-      lastFault = null;
-    } catch (fault) {
-      onFault(fault as Error);
+      lastError = null;
+    } catch (error) {
+      onError(error as Error);
     }
     if (!isCopying()) return;
     state = "idle";
-    if (lastFault !== null || deps.isActive())
-      stopWaiting = deps.after(lastFault === null ? CHECK_MS : RETRY_MS, () => void run(deps.archive.check));
+    if (lastError !== null || deps.isActive())
+      stopWaiting = deps.after(lastError === null ? CHECK_MS : RETRY_MS, () => void run(deps.archive.check));
   }
 
-  function onFault(fault: Error): void {
-    const willRetry = !(fault instanceof Contradiction);
+  function onError(error: Error): void {
+    const willRetry = !(error instanceof Contradiction);
     // A fault that stays for a while is reported once.
-    const isNews = state !== "closed" && fault.message !== lastFault?.message && !(fault instanceof DatabaseFault);
-    lastFault = fault;
+    const isNews = state !== "closed" && error.message !== lastError?.message && !(error instanceof DatabaseFailure);
+    lastError = error;
     if (!willRetry) state = "closed";
-    if (isNews) deps.onFault(fault, willRetry);
+    if (isNews) deps.onError(error, willRetry);
   }
 
   return {
     wake() {
       // A failing database is tried once a second, however many blocks become final meanwhile.
-      if (state === "idle" && lastFault instanceof DatabaseFault) return;
+      if (state === "idle" && lastError instanceof DatabaseFailure) return;
       void run();
     },
     close() {

@@ -55,7 +55,7 @@ export interface GatewayOptions extends Pick<CatalogDeps, "validators"> {
   /** What happens at a table. */
   readonly tell: (room: string, event: HeadlessEvent) => void;
   /** A fault of the server itself while it answered. */
-  readonly report: (fault: Error) => void;
+  readonly report: (error: Error) => void;
 }
 
 export interface Gateway extends Pick<Catalog, "add" | "resume"> {
@@ -89,9 +89,9 @@ export async function openGateway(options: GatewayOptions): Promise<Gateway> {
   const usesFile = options.settings.databaseUrl === undefined || existsSync(file);
   const unlock = usesFile ? await holdGuard(file) : () => undefined;
   if (unlock === null) throw new StorageError("blocked", `another gateway uses the folder ${folder}.`);
-  return openLocked(options, folder, unlock).catch((fault) => {
+  return openLocked(options, folder, unlock).catch((error) => {
     unlock();
-    throw fault;
+    throw error;
   });
 }
 
@@ -105,7 +105,7 @@ async function openLocked(options: GatewayOptions, folder: string, unlock: () =>
   }).finally(standby.stop);
   const formerArchive = await openFormerArchive(folder, settings.databaseUrl);
   const closeArchives = () => Promise.all([archive.close(), formerArchive?.close()]);
-  const giveUp = (fault: unknown) => closeArchives().then(() => Promise.reject(fault));
+  const giveUp = (error: unknown) => closeArchives().then(() => Promise.reject(error));
   const deleted = new Set<NetworkId>();
   await readDeleted(archive, deleted).catch(giveUp);
   const shared = { folder, archive, formerArchive, deleted, tell, directory: directory ?? directoryAt(origin, fetch) };

@@ -22,7 +22,7 @@ export interface Metrics {
   /** Counts what happens at a table from now on. */
   watch(table: GatewayTable): void;
   /** @param route its pattern, e.g. `/api/v1/tables/:table/blocks` */
-  answered(route: string, method: string, status: number, seconds: number): void;
+  responded(route: string, method: string, status: number, seconds: number): void;
 }
 
 /** Submissions whose way to the log is timed. */
@@ -76,7 +76,7 @@ export function createMetrics(served: Tables, streams: () => number, restarts: n
       return `${await registry.metrics()}\n${databaseMetrics(served.database)}`;
     },
     watch: createWatch(registry),
-    answered(route, method, status, seconds) {
+    responded(route, method, status, seconds) {
       requests.inc({ route, method, status });
       durations.observe({ route }, seconds);
     },
@@ -125,8 +125,8 @@ function addTableGauges(registry: Registry, tables: Tables): void {
     collect() {
       this.reset();
       for (const table of tables.all())
-        for (const [fault, isThere] of Object.entries(table.faults()))
-          this.set({ table: table.room, fault }, Number(isThere));
+        for (const [error, isThere] of Object.entries(table.failures()))
+          this.set({ table: table.room, fault: error }, Number(isThere));
     },
   });
   gauge(

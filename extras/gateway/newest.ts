@@ -75,7 +75,7 @@ export function trackNewest({ observer, hasSeat, isShared }: NewestDeps): Newest
   }
 
   function isAwaitingValidators(): boolean {
-    if (isShared && (!observer.isInRoom() || observer.fault() !== null)) return false;
+    if (isShared && (!observer.isInRoom() || observer.error() !== null)) return false;
     return hasSeat() ?? performance.now() - startMs < ALONE_MS;
   }
 

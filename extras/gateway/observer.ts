@@ -26,7 +26,7 @@ export interface Observer extends Pick<SessionApi, "status" | "view" | "on"> {
   isDurable(): boolean;
   isTurnedAway(): boolean;
   /** Why its last session failed, until a new one works; else null. */
-  fault(): string | null;
+  error(): string | null;
   /** Called whenever a session has started to follow the started table. */
   onGenesis(run: (signedGenesis: SignedGenesis) => void): void;
   close(): Promise<void>;
@@ -68,7 +68,7 @@ interface State extends ObserverDeps {
   session: ObserverSession | null;
   isInRoom: boolean;
   isRunning: boolean;
-  fault: string | null;
+  error: string | null;
   pauseMs: number;
   openedMs: number;
   retry: ReturnType<typeof setTimeout> | undefined;
@@ -83,7 +83,7 @@ export function keepObserver(deps: ObserverDeps): KeptObserver {
     session: null,
     isInRoom: false,
     isRunning: false,
-    fault: null,
+    error: null,
     pauseMs: REOPEN_MS.first,
     openedMs: 0,
     retry: undefined,
@@ -103,7 +103,7 @@ export function keepObserver(deps: ObserverDeps): KeptObserver {
     isRunning: () => state.isRunning,
     isDurable: () => state.session?.isDurable() ?? true,
     isTurnedAway: () => state.session?.isTurnedAway() ?? false,
-    fault: () => state.fault,
+    error: () => state.error,
     hasSeat: () => state.session?.hasSeat() ?? null,
     onGenesis: (run) => void state.genesisHandlers.push(run),
     enter() {
@@ -115,9 +115,9 @@ export function keepObserver(deps: ObserverDeps): KeptObserver {
   };
 }
 
-function sessionOf({ session, fault, isInRoom }: State): ObserverSession {
+function sessionOf({ session, error, isInRoom }: State): ObserverSession {
   if (session !== null) return session;
-  if (fault !== null) throw new NodeError("table-down", OBSERVER_DOWN);
+  if (error !== null) throw new NodeError("table-down", OBSERVER_DOWN);
   if (isInRoom) throw new NodeError("not-ready", "the table's observer is still starting; try again later");
   throw new NodeError("server-full", NO_OBSERVER);
 }
@@ -150,7 +150,7 @@ async function openSession(state: State): Promise<Result<void, string>> {
 function onEvent(state: State, event: HeadlessEvent): void {
   // A halted session stays open, because it still has the evidence.
   if (event.event === "failed" && event.code !== "halted") return onFailure(state, event.code, event.detail);
-  if (event.event === "warning" && !state.isRunning && STORE_WAITS.includes(event.code)) state.fault = event.detail;
+  if (event.event === "warning" && !state.isRunning && STORE_WAITS.includes(event.code)) state.error = event.detail;
   // A lobby has no validator that could start.
   if (event.event === "joined") recover(state);
   state.tell(event);
@@ -163,14 +163,14 @@ function onGenesis(state: State, signedGenesis: SignedGenesis): void {
 }
 
 function recover(state: State): void {
-  if (state.fault !== null) state.tell({ event: "warning", code: "recovered", detail: "the observer has recovered" });
-  state.fault = null;
+  if (state.error !== null) state.tell({ event: "warning", code: "recovered", detail: "the observer has recovered" });
+  state.error = null;
 }
 
 function onFailure(state: State, code: string, detail: string): void {
   if (!state.isInRoom) return;
-  const isNew = state.fault !== detail;
-  [state.isRunning, state.fault] = [false, detail];
+  const isNew = state.error !== detail;
+  [state.isRunning, state.error] = [false, detail];
   if (state.retry === undefined) {
     if (performance.now() - state.openedMs >= STEADY_MS) state.pauseMs = REOPEN_MS.first;
     void state.inTurn(() => closeSession(state));
@@ -185,7 +185,7 @@ function onFailure(state: State, code: string, detail: string): void {
 
 function leave(state: State): Promise<void> {
   clearTimeout(state.retry);
-  [state.isInRoom, state.isRunning, state.retry, state.fault] = [false, false, undefined, null];
+  [state.isInRoom, state.isRunning, state.retry, state.error] = [false, false, undefined, null];
   return state.inTurn(() => closeSession(state));
 }
 

@@ -87,7 +87,7 @@ export async function openObserverSession(
     on: api.on,
     link: sessionLinkOf(session),
     ask: async (question) => session.node().ask(question),
-    start: () => void session.start().catch((fault) => tell({ event: "failed", code: "crash", detail: String(fault) })),
+    start: () => void session.start().catch((error) => tell({ event: "failed", code: "crash", detail: String(error) })),
     isDurable: () => session.store.getState().self?.durable !== false,
     isTurnedAway() {
       const { unlisted, view } = session.store.getState();

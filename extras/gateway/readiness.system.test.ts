@@ -94,9 +94,9 @@ describe("a gateway reports", () => {
     const config = { ...archive.config, params: { ...archive.config.params, ...params } };
     return { ...table, archive: { ...archive, config } };
   };
-  const faulty = (fault: string) => ({
+  const faulty = (error: string) => ({
     ...tableWith(ALL),
-    faults: () => ({ ...gateway.table.faults(), [fault]: true }),
+    failures: () => ({ ...gateway.table.failures(), [error]: true }),
   });
 
   test.each<[string, string | undefined, () => GatewayTable]>([
@@ -133,7 +133,7 @@ describe("a gateway reports", () => {
     [
       "not ready if the table's Ethereum chain has stopped",
       "ethereum",
-      () => ({ ...tableWith(ALL), evm: { ...gateway.table.evm, fault: () => "it has stopped" } }),
+      () => ({ ...tableWith(ALL), evm: { ...gateway.table.evm, error: () => "it has stopped" } }),
     ],
   ])("a table as %s", async (_, reason, tableOf) => {
     expect((await whyNotReady(tableOf()))?.reason).toBe(reason);

@@ -27,9 +27,9 @@ interface Facts {
 type Checks = Readonly<Record<string, (facts: Facts) => string | false>>;
 
 const OF_ARCHIVE = {
-  halted: ({ table }) => table.faults().halted && "has two final blocks at the same height",
-  observer: ({ table }) => table.faults().observer && "has no observer, which has failed; the gateway's log says why",
-  archive: ({ table }) => table.faults().archive && "cannot be archived; the gateway's log says why",
+  halted: ({ table }) => table.failures().halted && "has two final blocks at the same height",
+  observer: ({ table }) => table.failures().observer && "has no observer, which has failed; the gateway's log says why",
+  archive: ({ table }) => table.failures().archive && "cannot be archived; the gateway's log says why",
   "not-connected"({ table, view }) {
     if (!table.observer.isInRoom()) return "has no validator online, or the gateway has no free observer";
     if (table.observer.isTurnedAway()) return "does not list the gateway's key among its readers or submitters";
@@ -51,8 +51,8 @@ const OF_OTHER_JOBS = {
     "takes no transactions, because its log is full",
   "not-submitter": ({ table }) => isKeyUnlisted(table) && "does not list the gateway's key among its submitters",
   ethereum({ table }) {
-    const fault = table.evm.fault();
-    return fault !== null && `has no JSON-RPC: ${fault}`;
+    const error = table.evm.error();
+    return error !== null && `has no JSON-RPC: ${error}`;
   },
 } as const satisfies Checks;
 
@@ -67,7 +67,7 @@ export async function whyNotReady(table: GatewayTable): Promise<Unready | null> 
   if (table.newest.hasCaughtUp()) await Promise.all([table.pace.wait(SETTLE_MS), table.evm.settle(SETTLE_MS)]);
   const { room, archive, observer } = table;
   if (archive === null) {
-    const reason = table.faults().archive ? "archive" : table.faults().observer ? "observer" : "not-started";
+    const reason = table.failures().archive ? "archive" : table.failures().observer ? "observer" : "not-started";
     const why = reason === "not-started" ? "" : `, because its ${reason} has failed; the gateway's log says why`;
     return { reason, detail: `table ${room} has not started${why}`, isArchived: false };
   }

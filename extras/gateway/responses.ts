@@ -60,8 +60,8 @@ interface ProvenHead {
 
 /** The block of a height and what proves it. */
 export async function provenHeads(archive: TableArchive, height: Height): Reply<ProvenHead> {
-  const fault = heightFault(archive, height);
-  if (fault !== undefined) return err(fault);
+  const error = validateHeight(archive, height);
+  if (error !== undefined) return err(error);
   const heads = await archive.heads(height, 1 + DESCENT_MAX);
   const at = heads.findIndex(({ certificate }) => certificate !== null);
   const [first, last] = [heads[0], heads[at]];
@@ -71,7 +71,7 @@ export async function provenHeads(archive: TableArchive, height: Height): Reply<
   return ok({ header: first.header, blockId: first.blockId, descent, certificate: last.certificate });
 }
 
-function heightFault(archive: TableArchive, height: Height): ApiRefusal | undefined {
+function validateHeight(archive: TableArchive, height: Height): ApiRefusal | undefined {
   const { tip, isRefilling } = archive;
   if (height > tip.height && isRefilling) return databaseRefusal("behind");
   if (height < 1) return refuse("unknown-height", `got height ${height}, want at least 1`);

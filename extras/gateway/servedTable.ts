@@ -1,7 +1,7 @@
 /** A table with everything that the gateway keeps for it: its folder, its observer, and its turn for that observer. */
 
 import type { HeadlessEvent } from "@/extras/headless/events";
-import { fileFault } from "@/lib/base/fileFault";
+import { describeFileError } from "@/lib/base/fileError";
 import { ok, type Result } from "@/lib/base/result";
 import type { LinkIdentity } from "@/lib/protocol/chain/checkpoint";
 import type { PublicKey } from "@/lib/protocol/chain/ids";
@@ -117,7 +117,7 @@ export function serveTable(deps: ServedTableDeps, about: TableName): ServedTable
   });
 
   // The observer of a halted table keeps its blocks, which may be the other branch of a fork.
-  const pruning = setInterval(() => void (table.faults().halted || bodies.prune()), PRUNE_MS).unref();
+  const pruning = setInterval(() => void (table.failures().halted || bodies.prune()), PRUNE_MS).unref();
 
   async function close(): Promise<void> {
     clearInterval(pruning);
@@ -142,7 +142,7 @@ export function serveTable(deps: ServedTableDeps, about: TableName): ServedTable
     },
     isDeserted: () => (observer.hasSeat() ?? turn.isSeatKnown) === false,
     observe: async () => (!turn.isClosed && attendance.request(turn) ? turn.entered : ok(undefined)),
-    started: async () => (table.networkId === null || observer.fault() !== null ? undefined : turn.started),
+    started: async () => (table.networkId === null || observer.error() !== null ? undefined : turn.started),
     adopt(signedGenesis) {
       // The observer of a lobby learns of the founding a moment later.
       if (observer.isInRoom() && !observer.isRunning()) turn.expectStart();
@@ -167,8 +167,8 @@ function createShrink(observer: KeptObserver, folder: string, complain: (detail:
     isShrunk = true;
     try {
       releaseReserve(folder);
-    } catch (fault) {
-      complain(`the disk reserve in ${folder} cannot be freed: ${fileFault(fault)}`);
+    } catch (error) {
+      complain(`the disk reserve in ${folder} cannot be freed: ${describeFileError(error)}`);
     }
   };
 }
@@ -204,7 +204,7 @@ function createTurn(table: GatewayTable, observer: KeptObserver, isStandalone: b
     },
     hasSeat() {
       turn.isSeatKnown = observer.hasSeat() ?? turn.isSeatKnown;
-      return turn.isSeatKnown === true && !table.faults().halted;
+      return turn.isSeatKnown === true && !table.failures().halted;
     },
     hasStarted: () => table.networkId !== null,
     isAbandoned: () => !isStandalone && table.archive !== null && Date.now() - table.archive.tipTimeMs >= ALONE_MAX_MS,

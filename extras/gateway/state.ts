@@ -45,8 +45,8 @@ async function observedState(table: GatewayTable, archive: TableArchive, id: TxI
       return (await finalState(table, archive, id)) ?? ok(isWhole ? { id, type: "unknown" } : { id, ...status });
     }
     return ok({ id, ...(status.type === "pooled" && table.isCutOff() ? EXPIRED : status) });
-  } catch (fault) {
-    return err(refusalOf(fault));
+  } catch (error) {
+    return err(refusalOf(error));
   }
 }
 

@@ -29,7 +29,7 @@ export async function stopServing({ server, tables, tell }: StopDeps, graceMs: n
   await Promise.all(
     tables.all().map(async (table) => {
       let pending = await pendingAt(table);
-      const mayFinalize = () => !tables.isDeserted(table) && !table.faults().halted;
+      const mayFinalize = () => !tables.isDeserted(table) && !table.failures().halted;
       for (; pending > 0 && mayFinalize() && performance.now() < untilMs; pending = await pendingAt(table))
         await sleep(LOOK_MS);
       if (pending > 0) tell(table.room, { event: "warning", code: "pending", detail: remainder(table, pending) });

@@ -74,7 +74,7 @@ export interface GatewayTable {
    */
   isCutOff(): boolean;
   /** What is wrong with this table at present. */
-  faults(): Readonly<Record<TableFault, boolean>>;
+  failures(): Readonly<Record<TableFailure, boolean>>;
   /** Opens the archive of a verified record, if none is open. Resolves after the first try; later ones follow. */
   follow(signedGenesis: SignedGenesis): Promise<void>;
   /** Resolves when that first try, if one is under way, has ended. */
@@ -87,7 +87,7 @@ export interface GatewayTable {
 }
 
 /** `halted`: two final blocks of one height are known (P24). The other two pass when their cause does. */
-export type TableFault = "halted" | "observer" | "archive";
+export type TableFailure = "halted" | "observer" | "archive";
 
 export interface TableDeps extends ArchivingDeps, NewestDeps {
   readonly submitter?: PublicKey | undefined;
@@ -98,7 +98,7 @@ export interface TableDeps extends ArchivingDeps, NewestDeps {
 export function createTable(deps: TableDeps): GatewayTable {
   const { room, observer, warn } = deps;
   const archiving = createArchiving(deps);
-  const submissions = createListeners<readonly Outcome[]>((fault) => warn("listener", String(fault)));
+  const submissions = createListeners<readonly Outcome[]>((error) => warn("listener", String(error)));
   const accepted = deps.archive.pending && trackAccepted(deps.archive.pending);
   let networkId: NetworkId | null = null;
   let isUnbounded = false;
@@ -140,10 +140,10 @@ export function createTable(deps: TableDeps): GatewayTable {
     archived: (height) => untilArchived(archiving, height),
     catchUp: () => catchUp(archiving),
     isCutOff: () => isCutOff,
-    faults: () => ({
+    failures: () => ({
       halted: archiving.isHalted,
-      observer: observer.fault() !== null,
-      archive: archiving.fault !== null,
+      observer: observer.error() !== null,
+      archive: archiving.error !== null,
     }),
     submit(txs, untilMs, client) {
       const { outcomes, withdraw } = unlessEnded(table, txs, (rest) => submitRequest(rest, untilMs, client));
@@ -214,10 +214,10 @@ function createClosing(): AbortController {
   return closing;
 }
 
-function heightToReach({ archive, newest, faults, isCutOff }: GatewayTable): Height | null {
+function heightToReach({ archive, newest, failures, isCutOff }: GatewayTable): Height | null {
   const archived = archive?.tip.height ?? 0;
   // Nothing is added to the archive of a halted table.
-  if (faults().halted) return archived;
+  if (failures().halted) return archived;
   // A new session does not know how far the previous session was behind.
   const known = isCutOff() ? null : newest.height();
   return known === null ? null : Math.max(known, archived);

@@ -5,7 +5,7 @@
 import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { acquireLock, guardOf } from "@/extras/headless/fileLock";
-import { fileFault } from "@/lib/base/fileFault";
+import { describeFileError } from "@/lib/base/fileError";
 import { writeDurablySync } from "@/lib/base/files/durable";
 import { makeFolder } from "@/lib/base/files/privateFiles";
 import { removeTree, removeTreeSync } from "@/lib/base/files/rename";
@@ -53,8 +53,8 @@ export function tableFolder(root: string, name: string, complain: (detail: strin
   function change(run: () => void): void {
     try {
       run();
-    } catch (fault) {
-      complain(`${path} cannot be written: ${fileFault(fault)}`);
+    } catch (error) {
+      complain(`${path} cannot be written: ${describeFileError(error)}`);
     }
   }
 

@@ -5,7 +5,7 @@ import { type ApiRefusal, isApiCode, refuse } from "./problems";
 export interface ObservedTable {
   readonly room: string;
   readonly observer: Observer;
-  faults(): { readonly halted: boolean };
+  failures(): { readonly halted: boolean };
 }
 
 /** After about a block's time there may be room again. */
@@ -17,17 +17,17 @@ export const observerRefusal = (table: ObservedTable): ApiRefusal | undefined =>
 
 export function unobservedRefusal({ observer }: ObservedTable): ApiRefusal | undefined {
   const later = { retryAfterMs: RETRY_AFTER_MS };
-  if (observer.fault() !== null) return refuse("table-down", OBSERVER_DOWN, later);
+  if (observer.error() !== null) return refuse("table-down", OBSERVER_DOWN, later);
   return observer.isInRoom() ? undefined : refuse("server-full", NO_OBSERVER, later);
 }
 
-export const haltedRefusal = ({ room, faults }: ObservedTable): ApiRefusal | undefined =>
-  faults().halted ? refuse("halted", `table ${room} has two final blocks at the same height`) : undefined;
+export const haltedRefusal = ({ room, failures }: ObservedTable): ApiRefusal | undefined =>
+  failures().halted ? refuse("halted", `table ${room} has two final blocks at the same height`) : undefined;
 
 /** Why the validator did not answer, in the codes of this interface. @throws what is no refusal of a validator */
-export function refusalOf(fault: unknown): ApiRefusal {
-  if (!(fault instanceof Error && "code" in fault)) throw fault;
-  return refusalWith(String(fault.code), fault.message);
+export function refusalOf(error: unknown): ApiRefusal {
+  if (!(error instanceof Error && "code" in error)) throw error;
+  return refusalWith(String(error.code), error.message);
 }
 
 export function refusalWith(code: string, detail: string): ApiRefusal {

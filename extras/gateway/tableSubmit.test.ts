@@ -14,7 +14,7 @@ test.each<[string, string, Partial<typeof BEFORE_ALL>]>([
   let view = BEFORE_ALL;
   const observer = {
     view: () => view,
-    fault: () => null,
+    error: () => null,
     isInRoom: () => true,
     isDurable: () => true,
     isTurnedAway: () => false,
@@ -29,7 +29,7 @@ test.each<[string, string, Partial<typeof BEFORE_ALL>]>([
     },
   };
   const submit = createSubmit(
-    { observer, faults: () => ({ halted: false }) } as never,
+    { observer, failures: () => ({ halted: false }) } as never,
     () => false,
     new AbortController().signal,
   );

@@ -121,8 +121,8 @@ async function submitTo(
       if (code === "not-started" && lacksSpace(table)) return err(NOT_KEPT);
       return err(code === "expired" ? BEHIND : refusalWith(code, detail));
     });
-  } catch (fault) {
-    return refuseAll(given, refusalOf(fault));
+  } catch (error) {
+    return refuseAll(given, refusalOf(error));
   }
 }
 

@@ -47,7 +47,7 @@ export function tableNamed({ all }: Tables, name: string): Result<GatewayTable, 
       ),
     );
   if (table.archive !== null) return ok(table);
-  const { archive, observer } = table.faults();
+  const { archive, observer } = table.failures();
   if (!archive && !observer) return ok(table);
   const detail = `the ${archive ? "archive" : "observer"} of ${name} cannot be opened; see the gateway's log for the reason`;
   return err(refuse("table-down", detail, { retryAfterMs: RETRY_AFTER_MS }));
@@ -74,7 +74,7 @@ export async function readyRefusal(tables: Tables, name: string | undefined): Pr
   if (!found.ok) return found.error;
   const table = found.value;
   if (table.archive?.isRefilling) return databaseRefusal("behind");
-  if (table.faults().halted || table.faults().observer) return observerRefusal(table);
+  if (table.failures().halted || table.failures().observer) return observerRefusal(table);
   const unready = await whyNotReady(table);
   if (unready === null) return undefined;
   const height = table.archive?.tip.height;

@@ -121,7 +121,7 @@ test("a gateway that has missed a block stores no later blocks, reports the gap 
   expect(await ask("/transactions", { text: "missed" })).toMatchObject({ status: 503, code: "not-ready" });
   expect(observed.submitted).toEqual([]);
   expect(warnings).toEqual([expect.stringMatching(/^archive: the archive lacks blocks 2 to 2/)]);
-  expect(table.faults().archive).toBe(true);
+  expect(table.failures().archive).toBe(true);
   expect(await ask("")).toMatchObject({ first: 1, tip: { height: 1 } });
 });
 

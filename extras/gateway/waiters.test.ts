@@ -13,7 +13,7 @@ beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());
 
 function setUp() {
-  const fail = (fault: unknown) => expect.fail(String(fault));
+  const fail = (error: unknown) => expect.fail(String(error));
   const [grown, halts] = [createListeners<ArchivableBlock>(fail), createListeners<string>(fail)];
   const handlers = new Map<string, (event: object) => void>();
   const observer = { on: (type: string, handler: () => void) => void handlers.set(type, handler) };

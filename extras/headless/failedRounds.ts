@@ -1,6 +1,6 @@
 /** Follows a headless validator's rounds, to say whose fault a failed round is (events.ts). */
 import type { Height, Round, Seat } from "@/lib/protocol/chain/ids";
-import { faultsMax } from "@/lib/protocol/chain/quorum";
+import { faultyMax } from "@/lib/protocol/chain/quorum";
 import { NULLIFY_REASONS } from "@/lib/protocol/chain/votes";
 import type { TraceEvent, ValidatorView } from "@/lib/trace/trace";
 
@@ -92,7 +92,7 @@ export function failedRound(
     skipped ? seat === known.skipped?.seat : seat === leader?.seat && leader.reason in reasons,
   );
   // Up to f voters may give a false reason.
-  const isRejected = (reasons["invalid-proposal"]?.length ?? 0) > faultsMax(Math.max(1, known.validators.length));
+  const isRejected = (reasons["invalid-proposal"]?.length ?? 0) > faultyMax(Math.max(1, known.validators.length));
   const rejected = rejectedIn(known, certificate, isRejected);
   return {
     event: "round-failed",

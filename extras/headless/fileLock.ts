@@ -36,9 +36,9 @@ export async function acquireLock(path: string): Promise<FileLock> {
   try {
     await fs.writeFile(path, String(process.pid), { mode: FILE_MODE });
     return { release: () => removeFile(path).finally(unlock) };
-  } catch (fault) {
+  } catch (error) {
     unlock();
-    throw fault;
+    throw error;
   }
 }
 
@@ -62,13 +62,13 @@ async function lockGuard(path: string): Promise<Sqlite.Database | null> {
     accessSync(path, constants.W_OK);
     guard.exec("pragma journal_mode = MEMORY; begin immediate");
     return guard;
-  } catch (fault) {
+  } catch (error) {
     guard?.close();
-    if (codeOf(fault)?.startsWith("SQLITE_BUSY")) return null;
+    if (codeOf(error)?.startsWith("SQLITE_BUSY")) return null;
     // SQLite does not say why it cannot open a file. These calls throw the system's error.
     makeFile(path);
     accessSync(path, constants.R_OK | constants.W_OK);
-    throw fault;
+    throw error;
   }
 }
 
@@ -76,8 +76,8 @@ async function lockGuard(path: string): Promise<Sqlite.Database | null> {
 async function readNote(path: string): Promise<string> {
   try {
     return await fs.readFile(path, "utf8");
-  } catch (fault) {
-    if (codeOf(fault) === "ENOENT") return "";
-    throw fault;
+  } catch (error) {
+    if (codeOf(error) === "ENOENT") return "";
+    throw error;
   }
 }

@@ -38,9 +38,9 @@ export async function openFolder(path: string, options: SqliteOptions = {}): Pro
   try {
     tighten(root);
     for (const seat of seatsIn(root, /(\.imported)?$/)) await importFolder(join(root, seat));
-  } catch (fault) {
+  } catch (error) {
     await lock.release();
-    throw fault;
+    throw error;
   }
   const open = new Map<string, OpenSeat>();
   let isReleased = false;

@@ -1,6 +1,6 @@
 /** P24: writes the evidence of a fork into the data folder, at the halt and at every later start. */
 import { join } from "node:path";
-import { fileFault } from "@/lib/base/fileFault";
+import { describeFileError } from "@/lib/base/fileError";
 import { writeDurablySync } from "@/lib/base/files/durable";
 import { FILE_MODE } from "@/lib/base/files/privateFiles";
 import type { View } from "@/lib/trace/view";
@@ -14,8 +14,8 @@ export function exportForks(session: Session, folder: string, warn?: (code: stri
     if (view.halt === null || before.view.halt !== null) return;
     try {
       writeDurablySync(path, forkText(view, view.halt), FILE_MODE);
-    } catch (fault) {
-      warn?.("storage", `cannot write ${path}: ${fileFault(fault)}`);
+    } catch (error) {
+      warn?.("storage", `cannot write ${path}: ${describeFileError(error)}`);
     }
   });
 }

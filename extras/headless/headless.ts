@@ -3,7 +3,7 @@
  * extras/headless/commands/validator.ts.
  */
 
-import { fileFault } from "@/lib/base/fileFault";
+import { describeFileError } from "@/lib/base/fileError";
 import { codeOf } from "@/lib/base/files/processes";
 import { err, ok, type Result } from "@/lib/base/result";
 import { sleep } from "@/lib/base/sleep";
@@ -188,22 +188,22 @@ async function enter(options: HeadlessOptions, untilMs = Date.now() + ENDING_MS)
       create: (identity, publicKey) => create(identity, publicKey).then(wrapStore),
     };
     return ok({ ...folder, seats });
-  } catch (fault) {
-    if (fault instanceof StorageError && fault.code === "blocked" && Date.now() < untilMs) {
+  } catch (error) {
+    if (error instanceof StorageError && error.code === "blocked" && Date.now() < untilMs) {
       await sleep(LOOK_MS);
       return enter(options, untilMs);
     }
-    if (fault instanceof StorageError && fault.code === "blocked") {
-      const why = fault.message.replace(/^blocked: /, "");
+    if (error instanceof StorageError && error.code === "blocked") {
+      const why = error.message.replace(/^blocked: /, "");
       return err(
         `${path} is in use by another validator or gateway: ${why}. Stop that process first. A different validator needs its own --data.`,
       );
     }
-    const isFull = codeOf(fault) === "ENOSPC" || codeOf(fault) === "EDQUOT";
+    const isFull = codeOf(error) === "ENOSPC" || codeOf(error) === "EDQUOT";
     if (isFull && (await options.awaitSpace?.())) return enter(options);
     const way = isFull
       ? "Free some space"
       : "Fix that, or correct --data. If the validator has run before, only its own folder has its votes";
-    return err(`The folder ${path} cannot be used: ${fileFault(fault)}. ${way}.`);
+    return err(`The folder ${path} cannot be used: ${describeFileError(error)}. ${way}.`);
   }
 }

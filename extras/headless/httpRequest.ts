@@ -25,8 +25,8 @@ export function httpRequest(
   assert(body === undefined || typeof body === "string", "a signaling request has a text body or none");
   const options = { method, headers: { ...DEFAULT_HEADERS, ...Object.fromEntries(headers) } };
   if (mayNeedProxy(url))
-    return fetch(url, { ...options, body: body ?? null, signal, redirect: "manual" }).catch((fault: Error) => {
-      throw signal?.aborted || !(fault.cause instanceof Error) ? fault : failure(fault.cause);
+    return fetch(url, { ...options, body: body ?? null, signal, redirect: "manual" }).catch((error: Error) => {
+      throw signal?.aborted || !(error.cause instanceof Error) ? error : failure(error.cause);
     });
   return new Promise((resolve, reject) => {
     signal?.throwIfAborted();
@@ -42,9 +42,9 @@ export function httpRequest(
       if (content === null) response.resume();
       try {
         resolve(new Response(content, { status, headers: received }));
-      } catch (fault) {
+      } catch (error) {
         // The status is outside 200 to 599.
-        fail(fault as Error);
+        fail(error as Error);
         request.destroy();
       }
     });

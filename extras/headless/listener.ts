@@ -33,7 +33,7 @@ export async function openListener(
   let bound = await bind(host, listen?.port || (lastPort ?? 0));
   if (!bound.ok && !listen?.port) bound = await bind(host, 0);
   if (!bound.ok && listen === undefined && !isTcpOnly) return ok(null);
-  if (!bound.ok) return err(listenFault(listen ?? { host: host ?? "::", port: 0 }, bound.error));
+  if (!bound.ok) return err(validateListen(listen ?? { host: host ?? "::", port: 0 }, bound.error));
   const server = bound.value;
   const { address, port } = server.address() as AddressInfo;
   const own = hostsOf(address).map((each) => ({ host: each, port }));
@@ -46,8 +46,8 @@ async function bind(host: string | undefined, port: number): Promise<Result<Serv
   try {
     await once(server.listen({ host, port }), "listening");
     return ok(server.unref());
-  } catch (fault) {
-    return err(fault);
+  } catch (error) {
+    return err(error);
   }
 }
 
@@ -72,7 +72,7 @@ function hostsOf(bound: string): string[] {
   return outward.filter((address) => bound === "::" || isIP(address) === 4);
 }
 
-function listenFault(listen: Address, fault: unknown): string {
+function validateListen(listen: Address, error: unknown): string {
   const causes: Readonly<Record<string, string>> = {
     EADDRINUSE: `port ${listen.port} is already in use`,
     EADDRNOTAVAIL: `${listen.host} is not an address of this machine`,
@@ -81,6 +81,6 @@ function listenFault(listen: Address, fault: unknown): string {
     ENOTFOUND: "the host name does not resolve",
     EAI_AGAIN: "the host name does not resolve",
   };
-  const cause = causes[codeOf(fault) ?? ""] ?? String(fault);
+  const cause = causes[codeOf(error) ?? ""] ?? String(error);
   return `Cannot listen for peers at ${formatAddress(listen)}: ${cause}. Choose another address with --listen.`;
 }

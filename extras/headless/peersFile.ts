@@ -6,7 +6,7 @@
 import { readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { isHex } from "@/lib/base/bytes";
-import { fileFault } from "@/lib/base/fileFault";
+import { describeFileError } from "@/lib/base/fileError";
 import { writeDurablySync } from "@/lib/base/files/durable";
 import { FILE_MODE } from "@/lib/base/files/privateFiles";
 import { codeOf } from "@/lib/base/files/processes";
@@ -56,8 +56,9 @@ export function openPeersFile(folder: string, warn: Warn): PeersFile {
     try {
       writeDurablySync(path, `${JSON.stringify(json, null, 2)}\n`, FILE_MODE);
       isSaved = true;
-    } catch (fault) {
-      if (!hasFailed) warn("peers-file", `the addresses of peers cannot be saved in ${path}: ${fileFault(fault)}`);
+    } catch (error) {
+      if (!hasFailed)
+        warn("peers-file", `the addresses of peers cannot be saved in ${path}: ${describeFileError(error)}`);
     }
     hasFailed = !isSaved;
   }
@@ -86,9 +87,9 @@ function readContent(path: string): Result<Content, string> {
   try {
     if (statSync(path).size > FILE_BYTES_MAX) return err(`the file is larger than ${FILE_BYTES_MAX} bytes`);
     return contentOf(JSON.parse(textOfFile(readFileSync(path))));
-  } catch (fault) {
-    if (codeOf(fault) === "ENOENT") return ok(emptyContent());
-    return err(fault instanceof SyntaxError ? "the file is not JSON in UTF-8" : fileFault(fault));
+  } catch (error) {
+    if (codeOf(error) === "ENOENT") return ok(emptyContent());
+    return err(error instanceof SyntaxError ? "the file is not JSON in UTF-8" : describeFileError(error));
   }
 }
 

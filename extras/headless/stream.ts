@@ -167,9 +167,9 @@ async function read(deps: StreamDeps, cursor: Cursor, { poll, signal, onEvent }:
       cursor.lastId = id;
       onEvent(event);
     }
-  } catch (fault) {
+  } catch (error) {
     abort();
-    if (!["held", "renewed"].includes(outcome)) throw fault;
+    if (!["held", "renewed"].includes(outcome)) throw error;
   } finally {
     stopWaiting();
     signal.removeEventListener("abort", abort);

@@ -64,8 +64,8 @@ function loaderError(hiding: unknown): string {
   let cause = hiding;
   try {
     nodeModule.createRequire(import.meta.url)(buildPath());
-  } catch (fault) {
-    cause = fault;
+  } catch (error) {
+    cause = error;
   }
   return messageOf(cause).split("\n")[0] ?? "";
 }

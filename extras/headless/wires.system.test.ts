@@ -60,7 +60,7 @@ async function createStage(): Promise<Stage> {
       const ways = {
         find: () => answering.flatMap((addresses) => wires.dial(addresses, ID)),
         send: (way: string, message: Uint8Array<ArrayBuffer>) => wires.send(way, ID, message),
-        isRelayed: () => false,
+        isIndirect: () => false,
         isWatched: () => false,
         isPatient: false,
         close: () => wires.close(ID),

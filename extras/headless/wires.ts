@@ -85,10 +85,10 @@ export async function listenForWires(options: WireOptions): Promise<Result<WireP
 
 interface Book extends AddressBook {
   /** Why the last call to each given address failed, if the system reported an error. */
-  readonly faults: Map<string, string>;
+  readonly errors: Map<string, string>;
 }
 
-const CALL_FAULTS: Readonly<Record<string, string>> = {
+const CALL_ERRORS: Readonly<Record<string, string>> = {
   ECONNREFUSED: "nothing listens there",
   ENOTFOUND: "the host name does not resolve",
   EAI_AGAIN: "the host name does not resolve",
@@ -98,14 +98,14 @@ const CALL_FAULTS: Readonly<Record<string, string>> = {
 const NO_RESPONSE = "no peer of this table responds there (check the firewall, the link and the peer's release)";
 
 function createBook(peers: readonly Address[], file: PeersFile, isLocal: boolean, warn: Warn): Book {
-  const faults = new Map<string, string>();
+  const errors = new Map<string, string>();
   // The file may be from a run with other options.
   const dialable = (addresses: readonly string[]) =>
     addresses.filter((each) => isDialable(parseAddress(each), isLocal));
   const read = () => new Map(Array.from(file.validators(), ([key, addresses]) => [key, dialable(addresses)]));
   let remembered = read();
   return {
-    faults,
+    errors,
     given: peers.map(formatAddress),
     remembered: () => remembered,
     remember(announced) {
@@ -113,7 +113,7 @@ function createBook(peers: readonly Address[], file: PeersFile, isLocal: boolean
       remembered = read();
     },
     unreached: (address) =>
-      warn("peer-unreached", `--peer ${address}: ${faults.get(address) ?? NO_RESPONSE}; this process keeps trying`),
+      warn("peer-unreached", `--peer ${address}: ${errors.get(address) ?? NO_RESPONSE}; this process keeps trying`),
   };
 }
 
@@ -148,10 +148,10 @@ function createWires(listener: Listener, book: Book, events: WireEvents): Wires 
     call(address) {
       const way = `call ${count++}`;
       const socket = connect({ ...present(parseAddress(address), "an address of the book"), noDelay: true });
-      book.faults.delete(address);
-      socket.on("error", (fault) => {
-        const cause = CALL_FAULTS[codeOf(fault) ?? ""];
-        if (cause !== undefined && book.given.includes(address)) book.faults.set(address, cause);
+      book.errors.delete(address);
+      socket.on("error", (error) => {
+        const cause = CALL_ERRORS[codeOf(error) ?? ""];
+        if (cause !== undefined && book.given.includes(address)) book.errors.set(address, cause);
       });
       add(state, way, { socket, id: NO_CONNECTION });
       return way;

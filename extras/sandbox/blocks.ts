@@ -36,7 +36,7 @@ export function contentIn(host: Host, txId: TxId) {
 }
 
 export async function checkIn(world: World, host: Host, detail: BlockDetail, nowMs: () => number): Promise<Checked> {
-  const { verify, verifyVrf } = cryptoOf(world.dials.tier);
+  const { verify, verifyVrf } = cryptoOf(world.config.tier);
   const verifier: Verifier = { verify: async (signature, bytes, key) => verify({ key, bytes, signature }) };
   const set = (host.node?.sets ?? host.disk.sets).findLast(({ from }) => from <= detail.header.height);
   const table = set === undefined ? world.table : withSet(world.table, set);

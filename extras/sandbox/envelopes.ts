@@ -20,7 +20,7 @@ const SECRET_BYTES = 32;
 export function sealAt(world: World, host: Host, plain: Transaction, number: number): Transaction {
   const secret = new Uint8Array(SECRET_BYTES);
   new DataView(secret.buffer).setUint32(0, number);
-  return seal(primitivesOf(world.dials), host.node?.table ?? world.table, plain, secret);
+  return seal(primitivesOf(world.config), host.node?.table ?? world.table, plain, secret);
 }
 
 /** What the host's final blocks say of an envelope. */
@@ -31,7 +31,7 @@ export function lookAt(world: World, host: Host, txId: TxId): EnvelopeLook {
   const set = host.node?.sets.findLast(({ from }) => from <= (place?.height ?? 0));
   if (block === null || tx === undefined || set === undefined) return { type: "pending" };
   if (!isEnvelope(world.table.params, tx)) return { type: "not-sealed" };
-  const opener = createOpener(primitivesOf(world.dials), world.table.params);
+  const opener = createOpener(primitivesOf(world.config), world.table.params);
   opener.addBlock({ ...block, txIds: [txId], body: [tx] }, withSet(world.table, set));
   let { height } = block.header;
   for (let next = opener.wanted(); next !== null; next = opener.wanted()) {

@@ -35,19 +35,19 @@ function served(tookMs = 1, workMs = 0) {
         serve({ type: "drawn", batches: 1, tookMs });
       }
     },
-    standing: () => told.findLast((it) => it.type === "batch")?.standing,
+    status: () => told.findLast((it) => it.type === "batch")?.status,
   };
 }
 
 test("a running sandbox accepts a command when the browser's clock has a fractional millisecond", () => {
-  const { serve, beat, told, standing } = served();
+  const { serve, beat, told, status } = served();
   serve({ type: "open", instant: { settings: { ...SETTINGS, preset: "fast" }, commands: [], events: 0 }, seat: 1 });
   serve({ type: "run", speed: 1 });
   beat(40);
-  const before = standing()?.view.tip.height ?? 0;
+  const before = status()?.view.tip.height ?? 0;
   serve({ type: "command", id: 7, command: { type: "submit", seat: 2, text: "in between" } });
   beat(80);
-  const after = standing();
+  const after = status();
   expect(after?.view.tip.height).toBeGreaterThan(before);
   expect(after?.view.final).toBe(1);
   expect(Number.isInteger(after?.wallMs)).toBe(true);
@@ -56,17 +56,17 @@ test("a running sandbox accepts a command when the browser's clock has a fractio
 });
 
 test("the sandbox worker sends the views of all validators only while the page requests them", () => {
-  const { serve, told, standing } = served();
+  const { serve, told, status } = served();
   serve({ type: "open", instant: { settings: SETTINGS, commands: [], events: 500 }, seat: 2 });
-  expect(standing()?.views).toBeNull();
+  expect(status()?.views).toBeNull();
   const before = told.length;
   serve({ type: "survey", all: true });
   expect(told, "the play waits for them").toHaveLength(before + 1);
-  expect(standing()?.views).toHaveLength(SETTINGS.seats);
-  expect(standing()?.views?.[2]).toEqual(standing()?.view);
+  expect(status()?.views).toHaveLength(SETTINGS.seats);
+  expect(status()?.views?.[2]).toEqual(status()?.view);
   serve({ type: "survey", all: false });
   serve({ type: "step", until: "event" });
-  expect(standing()?.views).toBeNull();
+  expect(status()?.views).toBeNull();
 });
 
 test.each([
@@ -88,7 +88,7 @@ test.each([
 );
 
 test("a transaction that a paused validator refused stays out of the sandbox's command history, and can be submitted again", () => {
-  const { serve, told, standing } = served();
+  const { serve, told, status } = served();
   const submitted = (id: number, seat: number) => {
     serve({ type: "command", id, command: { type: "submit", seat, text: "x" } });
     return told.find((it) => it.type === "done" && it.id === id);
@@ -96,42 +96,42 @@ test("a transaction that a paused validator refused stays out of the sandbox's c
   serve({ type: "open", instant: { settings: SETTINGS, commands: [], events: 100 }, seat: 0 });
   serve({ type: "command", id: 1, command: { type: "inject", seat: 2, fault: { type: "pause" } } });
   expect(submitted(2, 2)).toMatchObject({ submitted: null });
-  expect(standing()?.instant.commands.map(({ command }) => command.type)).toEqual(["inject"]);
+  expect(status()?.instant.commands.map(({ command }) => command.type)).toEqual(["inject"]);
   expect(submitted(3, 1)).toMatchObject({ submitted: { duplicate: false } });
   expect(submitted(4, 3)).toMatchObject({ submitted: { duplicate: true } });
 });
 
 test("a stopped or hidden sandbox sets no timer, and a hidden sandbox later resumes at the same virtual time", () => {
-  const { serve, beat, timers, standing } = served();
+  const { serve, beat, timers, status } = served();
   serve({ type: "open", instant: { settings: SETTINGS, commands: [], events: 0 }, seat: 0 });
   expect(timers()).toBe(0);
   serve({ type: "run", speed: 1 });
   beat(30);
   serve({ type: "see", isSeen: false });
-  const hiddenMs = standing()?.wallMs ?? 0;
+  const hiddenMs = status()?.wallMs ?? 0;
   beat(300);
-  expect([timers(), standing()?.wallMs]).toEqual([0, hiddenMs]);
+  expect([timers(), status()?.wallMs]).toEqual([0, hiddenMs]);
   serve({ type: "see", isSeen: true });
   beat(15);
-  expect((standing()?.wallMs ?? 0) - hiddenMs).toBeGreaterThan(300);
-  expect((standing()?.wallMs ?? 0) - hiddenMs).toBeLessThan(700);
+  expect((status()?.wallMs ?? 0) - hiddenMs).toBeGreaterThan(300);
+  expect((status()?.wallMs ?? 0) - hiddenMs).toBeLessThan(700);
   serve({ type: "run", speed: 0 });
   beat(1);
   expect(timers()).toBe(0);
 });
 
 test.each(["link", "jump"])("a %s to a distant event reports its progress, and can be stopped", (how) => {
-  const { serve, beat, timers, standing } = served(1, 200);
+  const { serve, beat, timers, status } = served(1, 200);
   const events = 99_999_999;
   serve({ type: "open", instant: { settings: SETTINGS, commands: [], events: how === "link" ? events : 0 }, seat: 0 });
   if (how === "jump") serve({ type: "seek", events });
-  const first = standing()?.instant.events ?? 0;
+  const first = status()?.instant.events ?? 0;
   beat(2);
-  expect(standing()?.goal).toBe(events);
-  expect(standing()?.instant.events).toBeGreaterThan(first);
+  expect(status()?.goal).toBe(events);
+  expect(status()?.instant.events).toBeGreaterThan(first);
   serve({ type: "run", speed: 0 });
   beat(1);
-  expect([standing()?.goal, timers()]).toEqual([null, 0]);
+  expect([status()?.goal, timers()]).toEqual([null, 0]);
 });
 
 test("a link that is opened in slices reaches the same state as one that is opened at once", () => {
@@ -139,9 +139,9 @@ test("a link that is opened in slices reaches the same state as one that is open
   const [slow, fast] = [served(1, 200), served()];
   for (const { serve } of [slow, fast])
     serve({ type: "open", instant: { settings: SETTINGS, commands, events: 500 }, seat: 0 });
-  expect(slow.standing()?.goal).toBe(500);
+  expect(slow.status()?.goal).toBe(500);
   slow.beat(10);
-  expect(slow.standing()).toEqual(fast.standing());
+  expect(slow.status()).toEqual(fast.status());
 });
 
 test("a fork opens at the exact time of its original, also between two events", () => {
@@ -150,14 +150,14 @@ test("a fork opens at the exact time of its original, also between two events", 
   original.serve({ type: "run", speed: 1 });
   original.beat(50);
   original.serve({ type: "run", speed: 0 });
-  const { instant, seat, wallMs, digest } = present(original.standing(), "a state");
+  const { instant, seat, wallMs, digest } = present(original.status(), "a state");
   fork.serve({ type: "open", instant, seat: 0 });
   fork.serve({ type: "align", seat, wallMs });
-  expect(fork.standing()).toMatchObject({ instant, seat, wallMs, digest });
+  expect(fork.status()).toMatchObject({ instant, seat, wallMs, digest });
 });
 
 test("a link to a held round gives the page the events from before that height until the link's last", () => {
-  const { serve, beat, told, standing } = served(1, 200);
+  const { serve, beat, told, status } = served(1, 200);
   serve({ type: "open", instant: { settings: SETTINGS, commands: [], events: 1_500 }, seat: 0, heldHeight: 5 });
   beat(40);
   const { snapshot, events } = present(
@@ -165,6 +165,6 @@ test("a link to a held round gives the page the events from before that height u
     "a batch",
   );
   expect(snapshot?.tip.height).toBe(2);
-  expect(standing()?.view.tip.height).toBeGreaterThan(5);
-  expect(reduceAll(present(snapshot, "a view"), events)).toEqual(standing()?.view);
+  expect(status()?.view.tip.height).toBeGreaterThan(5);
+  expect(reduceAll(present(snapshot, "a view"), events)).toEqual(status()?.view);
 });

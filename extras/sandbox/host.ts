@@ -179,7 +179,7 @@ function onMessage(
     case "ask": {
       const { id, question } = message;
       const respond = (response: NodeResponse): FromSandbox => ({ type: "response", id, response });
-      if (question.type !== "block") return post(respond(answerFrom(feed, question)));
+      if (question.type !== "block") return post(respond(respondFrom(feed, question)));
       return postLater(detailIn(host, question.height).then((block) => respond({ type: "block", block })));
     }
     default:
@@ -230,7 +230,7 @@ const NOT_HERE = {
 } as const;
 
 /** Answers from the view and the disk of the observed seat. */
-function answerFrom({ timeline, host: index, past, base }: PageFeed, question: Question): NodeResponse {
+function respondFrom({ timeline, host: index, past, base }: PageFeed, question: Question): NodeResponse {
   const { world, views } = timeline.sandbox;
   const host = world.hosts[index];
   switch (question.type) {

@@ -9,7 +9,7 @@ import type { Seat } from "@/lib/protocol/chain/ids";
 import { reduceAll } from "@/lib/trace/reduce";
 import type { TraceEvent } from "@/lib/trace/trace";
 import type { View } from "@/lib/trace/view";
-import type { FromSandbox, Instant, Standing } from "@/lib/validator/port/sandbox";
+import type { FromSandbox, Instant, SandboxStatus } from "@/lib/validator/port/sandbox";
 import { createPace, type Pace } from "./pace";
 import { hostIndexOf, poolOf, type Sandbox, type Seen, seatedViews, wallMs, watch } from "./table";
 import type { Timeline } from "./timeline";
@@ -119,8 +119,8 @@ export function tell(feed: PageFeed, atMs: number, force: boolean, post: (messag
   remember(feed, events);
   Object.assign(feed, { waiting: [], isNew: false, toldMs: atMs });
   feed.undrawn++;
-  const standing = standingOf(sandbox, feed);
-  post({ type: "batch", standing, snapshot, events });
+  const status = sandboxStatusOf(sandbox, feed);
+  post({ type: "batch", status, snapshot, events });
 }
 
 /** The page has drawn, and reports how long that took: the interval adapts to it. */
@@ -137,7 +137,7 @@ function remember(feed: PageFeed, events: readonly TraceEvent[]): void {
 }
 
 /** The state of the sandbox as the page shows it. */
-function standingOf(sandbox: Sandbox, { seat, host, pace, goal, surveys }: PageFeed): Standing {
+function sandboxStatusOf(sandbox: Sandbox, { seat, host, pace, goal, surveys }: PageFeed): SandboxStatus {
   const { settings, commands, world, views } = sandbox;
   return {
     instant: { settings, commands: [...commands], events: world.events },
@@ -148,7 +148,7 @@ function standingOf(sandbox: Sandbox, { seat, host, pace, goal, surveys }: PageF
     pace: pace.measured(),
     // `digestOf` changes the world's digest, so it gets a copy.
     digest: digestOf({ ...world, digest: [...world.digest] }),
-    network: { delayMs: world.dials.network.delay.meanMs, lossPercent: Math.round(100 * world.dials.network.loss) },
+    network: { delayMs: world.config.network.delay.meanMs, lossPercent: Math.round(100 * world.config.network.loss) },
     view: present(views[host], "the view of a seat"),
     views: surveys ? seatedViews(sandbox) : null,
     pool: poolOf(sandbox, host),

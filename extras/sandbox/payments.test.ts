@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { SANDBOX_SEATS_MAX } from "@/lib/validator/port/sandbox";
 import { formatInstant, parseInstant } from "@/lib/validator/port/sandboxLink";
-import { dialsOf } from "./settings";
+import { configOf } from "./settings";
 import { advance, createSandbox, perform } from "./table";
 import { openInstant, seek } from "./timeline";
 
@@ -29,5 +29,5 @@ test("a sandbox URL and a rewind reproduce the same blocks after automatic payme
 });
 
 test("every seat of the largest sandbox has its own name", () => {
-  expect(new Set(dialsOf({ ...settings, seats: SANDBOX_SEATS_MAX }).names).size).toBe(SANDBOX_SEATS_MAX);
+  expect(new Set(configOf({ ...settings, seats: SANDBOX_SEATS_MAX }).names).size).toBe(SANDBOX_SEATS_MAX);
 });

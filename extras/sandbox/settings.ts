@@ -1,17 +1,17 @@
 /** The simulator's dials for a sandbox, without any fault but those that its user chooses. */
 
-import { calmDials, type Dials } from "@/extras/simulator/world/dials";
+import { calmConfig, type SimConfig } from "@/extras/simulator/world/config";
 import type { EvmParams } from "@/lib/protocol/chain/evmParams";
 import { PRESETS, unboundedParams, withSealing } from "@/lib/protocol/chain/params";
 import type { Settings } from "@/lib/validator/port/sandbox";
 
-export function dialsOf(settings: Settings, evm?: EvmParams): Dials {
+export function configOf(settings: Settings, evm?: EvmParams): SimConfig {
   const { seats, seed, preset, delegation, delayMs, delayKind, lossPercent, newcomers } = settings;
   // Seats change hands by the user's commands alone.
   const changing = newcomers === 0 ? {} : { awayMs: 0 };
   const plain = { ...PRESETS[preset], delegation, ...changing };
   const sealed = withSealing(unboundedParams({ ...plain, awayMs: 0, evm }), seats);
-  const calm = calmDials(seats, settings.sealing && sealed.sealedMax ? sealed : plain);
+  const calm = calmConfig(seats, settings.sealing && sealed.sealedMax ? sealed : plain);
   const delay = { kind: delayKind, meanMs: delayMs };
   const network = networkOf({ ...calm.network, delay }, { delayMs, lossPercent });
   const seating = newcomers === 0 ? {} : { seating: { ...NOBODY_ACTS, newcomers, seatsMax: seats } };
@@ -28,9 +28,9 @@ const NOBODY_ACTS = { clickEveryMs: 0, departEveryMs: 0, absenceEveryMs: 0, abse
 
 /** The network with another delay and loss, on all links. Messages on their way keep their delay. */
 export const networkOf = (
-  network: Dials["network"],
+  network: SimConfig["network"],
   { delayMs, lossPercent }: Pick<Settings, "delayMs" | "lossPercent">,
-): Dials["network"] => ({
+): SimConfig["network"] => ({
   ...network,
   delay: { kind: network.delay.kind, meanMs: delayMs },
   loss: lossPercent / 100,

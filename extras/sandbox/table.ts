@@ -32,7 +32,7 @@ import {
 } from "@/lib/validator/port/sandbox";
 import { sealAt } from "./envelopes";
 import type { Dapp } from "./ethereum/dapp";
-import { dialsOf, networkOf } from "./settings";
+import { configOf, networkOf } from "./settings";
 import { joinHalves, splitTable } from "./split";
 
 /** Plain data, so that it can be copied. All copies share the `dapp`. */
@@ -58,7 +58,7 @@ export interface Seen {
 /** @param loaded must be given for the setting `ethereum` to take effect */
 export function createSandbox(settings: Settings, loaded?: Dapp): Sandbox {
   // The oracle would report what the user does as violations.
-  const world = createWorld(settings.seed, dialsOf(settings, loaded?.evm), { recorded: true, judging: false });
+  const world = createWorld(settings.seed, configOf(settings, loaded?.evm), { recorded: true, judging: false });
   const { table } = world;
   const views = world.hosts.map(() => firstView(world));
   const dapp = table.params.evm === undefined ? null : present(loaded, "the dapp of a table with an Ethereum chain");
@@ -188,7 +188,7 @@ export function perform(sandbox: Sandbox, command: Command): Seen[] {
       planPayment(sandbox, sandbox.payment.height);
       break;
     case "network":
-      world.dials = { ...world.dials, network: networkOf(world.dials.network, command) };
+      world.config = { ...world.config, network: networkOf(world.config.network, command) };
       break;
   }
   return collect(sandbox);

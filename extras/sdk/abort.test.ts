@@ -77,7 +77,7 @@ describe.each(Object.entries<Call>({ ...CALLS, getChain: (_, options) => getChai
     test("sends nothing if its signal has aborted", async () => {
       const { client, net, signal, abort } = setUp();
       abort();
-      const error = await call(client, { signal }).catch((fault: unknown) => fault);
+      const error = await call(client, { signal }).catch((error: unknown) => error);
       expect(error).toBeInstanceOf(RoundtableError);
       expect([error, net.requests]).toMatchObject([{ code: "aborted", retryable: false, cause: reason }, 0]);
     });

@@ -33,10 +33,10 @@ export async function walkDown(transport: Transport, marks: BlockIds, top: numbe
 async function pageUpTo(transport: Transport, last: number, needed: number) {
   const pageFrom = async (from: number) => ({ from, ...(await headersAt(transport, from, last - from + 1)) });
   const from = Math.max(1, last - LIST_MAX + 1);
-  return pageFrom(from).catch((fault: unknown) => {
-    const isPruned = fault instanceof RoundtableError && fault.code === "pruned";
+  return pageFrom(from).catch((error: unknown) => {
+    const isPruned = error instanceof RoundtableError && error.code === "pruned";
     if (isPruned && from < needed) return pageFrom(needed);
-    throw fault;
+    throw error;
   });
 }
 

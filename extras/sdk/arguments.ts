@@ -98,8 +98,8 @@ export function checkpointOf(loaded: Checkpoint | null | undefined): Checkpoint 
   if (loaded === null || loaded === undefined) return null;
   try {
     return { ...loaded, ...checkpointForm(loaded, "checkpoint", "ignored") };
-  } catch (fault) {
-    throw fault instanceof Misformed ? malformed(fault.message) : fault;
+  } catch (error) {
+    throw error instanceof Misformed ? malformed(error.message) : error;
   }
 }
 

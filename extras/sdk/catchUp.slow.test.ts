@@ -106,9 +106,9 @@ test("a page of another chain causes a diverged error with the proofs of both ch
     (url.includes("namespaces/") ? second : first).fetch(url, init),
   );
   const client = createClient({ url: "http://127.0.0.1:1", table: chain.table.networkId });
-  const fault = await firstError((onError) => ofNamespace(client, { onBlock() {}, onError }));
+  const error = await firstError((onError) => ofNamespace(client, { onBlock() {}, onError }));
   const proven = { proof: { certificate: expect.anything() } };
-  expect(fault).toMatchObject({ code: "diverged", heads: [proven, proven] });
+  expect(error).toMatchObject({ code: "diverged", heads: [proven, proven] });
 });
 
 test.each([

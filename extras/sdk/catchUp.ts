@@ -60,9 +60,9 @@ export function createBacklog(signal: AbortSignal) {
  * fault. @throws if the page fails verification
  */
 export const pageOrNone = <T>(page: Promise<readonly T[]>, signal: AbortSignal): Promise<readonly T[] | null> =>
-  page.catch(async (fault: unknown) => {
-    const waitMs = hasCode(fault, "unauthorized") || hasCode(fault, "unknown-endpoint") ? 0 : waitAfter(fault, 0);
-    if (waitMs === null) throw fault;
+  page.catch(async (error: unknown) => {
+    const waitMs = hasCode(error, "unauthorized") || hasCode(error, "unknown-endpoint") ? 0 : waitAfter(error, 0);
+    if (waitMs === null) throw error;
     await pause(Math.min(waitMs, REFUSED_MS_MAX), signal);
     return null;
   });

@@ -3,7 +3,7 @@ import { type Bytes, toHex } from "@/lib/base/bytes";
 import type { ChainConfig } from "@/lib/protocol/chain/genesis";
 import type { Header } from "@/lib/protocol/chain/header";
 import type { TxId } from "@/lib/protocol/chain/ids";
-import { type NamespaceProof, namespaceProofFault } from "@/lib/protocol/chain/namespaceProof";
+import { type NamespaceProof, validateNamespaceProof } from "@/lib/protocol/chain/namespaceProof";
 import { type Transaction, txIdsOf } from "@/lib/protocol/chain/transaction";
 import { leafHashOf } from "@/lib/protocol/merkle/hasher";
 import { append, type CompactRange, isRange, rootOf } from "@/lib/protocol/merkle/range";
@@ -50,7 +50,7 @@ export function proveNamespace(
   if (other !== undefined)
     throw notProven(`requested namespace ${namespace}, but got a transaction in namespace ${other.namespace}`);
   const txIds = txIdsOf(networkId, body);
-  const fault = namespaceProofFault(header, namespace, txIds, proof);
-  if (fault !== undefined) throw notProven(fault);
+  const error = validateNamespaceProof(header, namespace, txIds, proof);
+  if (error !== undefined) throw notProven(error);
   return txIds;
 }

@@ -287,9 +287,9 @@ describe("a gateway's head block", () => {
       for (const body of [[txOf("other")], [], []]) await forked.add(body);
       gateway = createTestGateway(forked);
       gateway.head = height;
-      const fault = await client.getHead().catch((error: RoundtableError) => error);
-      expect(fault).toMatchObject({ code: "diverged", retryable: false });
-      const heads = present((fault as RoundtableError).heads, "both heads");
+      const thrown = await client.getHead().catch((error: RoundtableError) => error);
+      expect(thrown).toMatchObject({ code: "diverged", retryable: false });
+      const heads = present((thrown as RoundtableError).heads, "both heads");
       expect(heads.map((head) => head.height)).toEqual([3, 3]);
       // The error contains what a client needs to prove the fork.
       const own = [chain, forked].map(({ blocks }) => present(blocks[2], "a block of height 3"));

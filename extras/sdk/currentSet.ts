@@ -30,9 +30,9 @@ export function createCurrentSet(deps: CurrentSetDeps): (former?: ChainConfig["s
       const set = await whileStale(deps.timeoutMs, () => readSet(deps), deps.onRetry, deps.transport.pause);
       known = { set, atMs: Date.now() };
       return set;
-    } catch (fault) {
+    } catch (error) {
       kept = null;
-      throw fault;
+      throw error;
     }
   }
   return (former) => {
@@ -46,8 +46,8 @@ export function createCurrentSet(deps: CurrentSetDeps): (former?: ChainConfig["s
 }
 
 async function readSet({ heads, lineage, table, headAgeMaxMs }: CurrentSetDeps): Promise<ChainConfig> {
-  const growth = await heads.advance().catch((fault: unknown) => {
-    if (!hasCode(fault, "not-final")) throw fault;
+  const growth = await heads.advance().catch((error: unknown) => {
+    if (!hasCode(error, "not-final")) throw error;
     if (lineage.height() > 0) throw stale(`the gateway has no block, but block ${lineage.height()} is final`);
     return null;
   });

@@ -120,9 +120,9 @@ export function createHeads({ transport, prover, lineage, table, linked, known, 
     async keep(headers, certificate) {
       const newest = headers.at(-1);
       if (store === undefined || newest === undefined || certificate === null) return;
-      await queue(() => keep(headers, certificate, newest)).catch((fault: unknown) => {
+      await queue(() => keep(headers, certificate, newest)).catch((error: unknown) => {
         // Behind a load balancer, the request for the consistency proof may reach a gateway that is behind.
-        throw hasCode(fault, "not-final") ? stale(fault.detail) : fault;
+        throw hasCode(error, "not-final") ? stale(error.detail) : error;
       });
     },
   };

@@ -51,7 +51,7 @@ const open = (url: string, options: Partial<ClientOptions> = {}) =>
 const failure = (call: Promise<unknown>) =>
   call.then(
     () => expect.unreachable(),
-    (fault: RoundtableError) => fault,
+    (error: RoundtableError) => error,
   );
 
 test.each([301, 302, 303, 307, 308])(
@@ -138,8 +138,8 @@ test.each([
   "a 429 with the headers %j sets a retry delay of %i ms, and a call with a shorter timeout fails at once",
   async (headers, waitMs) => {
     const { url, seen } = await serve((_, response) => page(response, 429, headers));
-    const fault = await failure(open(url).getHead());
-    expect([fault.code, fault.retryable, waitAfter(fault, 0), seen.length]).toEqual(["rate-limited", true, waitMs, 1]);
+    const error = await failure(open(url).getHead());
+    expect([error.code, error.retryable, waitAfter(error, 0), seen.length]).toEqual(["rate-limited", true, waitMs, 1]);
   },
 );
 

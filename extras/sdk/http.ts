@@ -38,8 +38,8 @@ async function reach({ address, credentials, accept, body, signal }: HttpRequest
   try {
     // `no-store` bypasses the browser's cache, and asks shared caches for a fresh response.
     return await fetch(address, { method, headers, body: body ?? null, signal, redirect, cache: "no-store" });
-  } catch (fault) {
-    throw unreachable(address, fault);
+  } catch (error) {
+    throw unreachable(address, error);
   }
 }
 
@@ -102,15 +102,15 @@ export const RESPONSE_BYTES_MAX = 32 * 1024 * 1024;
 
 /** The body as JSON. @throws RoundtableError */
 export async function jsonOf(response: Response, address: string): Promise<unknown> {
-  const text = await boundedText(response.body, RESPONSE_BYTES_MAX).catch((fault: unknown) => {
-    throw fault instanceof BodyOverLimit
+  const text = await boundedText(response.body, RESPONSE_BYTES_MAX).catch((error: unknown) => {
+    throw error instanceof BodyOverLimit
       ? notProven(`the response from ${address} exceeds the limit of ${RESPONSE_BYTES_MAX} bytes`)
-      : unreachable(address, fault);
+      : unreachable(address, error);
   });
   try {
     return boundedJson(text, JSON_LIMITS.document);
-  } catch (fault) {
-    if (fault instanceof JsonOverLimit) throw notProven(`the response from ${address} is refused: ${fault.message}`);
+  } catch (error) {
+    if (error instanceof JsonOverLimit) throw notProven(`the response from ${address} is refused: ${error.message}`);
     throw foreign("JSON", response, address);
   }
 }
@@ -126,16 +126,16 @@ export function foreign(missing: string, { redirected, url }: Response, address:
 export async function* chunksOf({ body }: Response, address: string): AsyncGenerator<Uint8Array> {
   const reader = body?.getReader();
   while (reader !== undefined) {
-    const { done, value } = await reader.read().catch((fault: unknown) => {
-      throw unreachable(address, fault);
+    const { done, value } = await reader.read().catch((error: unknown) => {
+      throw unreachable(address, error);
     });
     if (done) return;
     yield value;
   }
 }
 
-export function unreachable(address: string, fault: unknown): RoundtableError {
-  const cause = fault instanceof Error && fault.cause instanceof Error ? fault.cause : fault;
+export function unreachable(address: string, error: unknown): RoundtableError {
+  const cause = error instanceof Error && error.cause instanceof Error ? error.cause : error;
   // When every address of a host name refuses the connection, Node's error has a code and no message.
   const why = cause instanceof Error ? cause.message || String("code" in cause ? cause.code : cause) : String(cause);
   return new RoundtableError("unreachable", `got no response from ${address} (${why})`, true);

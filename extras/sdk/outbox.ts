@@ -44,7 +44,7 @@ interface Call {
   /** Transactions without an outcome. */
   open: number;
   done(outcomes: readonly Outcome[]): void;
-  fail(fault: unknown): void;
+  fail(error: unknown): void;
 }
 
 interface Entry {
@@ -84,7 +84,7 @@ export function createOutbox(deps: OutboxDeps): Outbox {
     // Calls that are made together share a request.
     await Promise.resolve();
     // The caller's `onRetry` may throw, and no call may then be left waiting.
-    while (state.queue.length > 0) await drain(state).catch((fault: unknown) => giveUp(state, () => true, fault));
+    while (state.queue.length > 0) await drain(state).catch((error: unknown) => giveUp(state, () => true, error));
     isSending = false;
   }
   return {
@@ -121,7 +121,7 @@ async function drain(state: State): Promise<void> {
     const txs = first.slice(0, fitting(first, Math.min(state.charsMax, lostCharsMax)));
     const untilMs = Math.max(deadlineOf(state, call), Date.now() + Math.min(state.timeoutMs, ATTEMPT_MS_MIN));
     const { progressMs } = state;
-    const fault = await postBatch(
+    const error = await postBatch(
       { table: state.table, transport: state.transport.until(signal) },
       txs,
       call.isSingle && txs.length === 1,
@@ -131,14 +131,14 @@ async function drain(state: State): Promise<void> {
       (thrown: unknown) => thrown,
     );
     // The pauses grow only while the gateway takes nothing.
-    if (fault === null || state.progressMs > progressMs) failed = 0;
-    if (fault === null || signal.aborted) continue;
-    if (!hasCode(fault, "body-too-large")) {
+    if (error === null || state.progressMs > progressMs) failed = 0;
+    if (error === null || signal.aborted) continue;
+    if (!hasCode(error, "body-too-large")) {
       // Some proxies close the connection on a large body, or time out on it, instead of answering 413.
-      if (hasCode(fault, "unreachable")) lostCharsMax = Math.max(LOST_CHARS_MIN, charsOf(txs) / 2);
-      await waitOrGiveUp(state, txs.length, fault, failed++);
+      if (hasCode(error, "unreachable")) lostCharsMax = Math.max(LOST_CHARS_MIN, charsOf(txs) / 2);
+      await waitOrGiveUp(state, txs.length, error, failed++);
     } else if (txs.length > 1) state.charsMax = charsOf(txs) / 2;
-    else settleBatch(state, [{ code: fault.code, detail: fault.detail, retryable: false, retryAfterMs: null }]);
+    else settleBatch(state, [{ code: error.code, detail: error.detail, retryable: false, retryAfterMs: null }]);
   }
 }
 
@@ -190,29 +190,29 @@ function settleBatch(state: State, results: readonly BatchResult[]): RoundtableE
 }
 
 /** @param sent how many transactions the failed attempt had */
-async function waitOrGiveUp(state: State, sent: number, fault: unknown, failed: number): Promise<void> {
-  const waitMs = waitAfter(fault, failed);
+async function waitOrGiveUp(state: State, sent: number, error: unknown, failed: number): Promise<void> {
+  const waitMs = waitAfter(error, failed);
   const calls = state.queue.slice(0, sent).map(({ call }) => call);
-  if (waitMs === null) return giveUp(state, (call) => calls.includes(call), fault);
+  if (waitMs === null) return giveUp(state, (call) => calls.includes(call), error);
   const untilMs = deadlineOf(state, calls[0] as Call);
   const hasTime = Date.now() + waitMs < untilMs;
   if (hasTime) {
-    state.onRetry?.(fault as RoundtableError);
+    state.onRetry?.(error as RoundtableError);
     await pause(waitMs, state.attempt.signal);
     if (Date.now() < untilMs) return;
   }
   const endMs = Math.max(untilMs, Date.now() + (hasTime ? 0 : waitMs)) + ATTEMPT_MS_MIN;
-  giveUp(state, (call) => deadlineOf(state, call) <= endMs, fault);
+  giveUp(state, (call) => deadlineOf(state, call) <= endMs, error);
   // The calls that have time for the wait go on after it.
   if (!hasTime && state.queue.length > 0) await pause(waitMs, state.attempt.signal);
 }
 
 /** Ends whole calls: their later transactions must not be sent without the earlier ones. */
-function giveUp(state: State, isEnded: (call: Call) => boolean, fault: unknown): void {
+function giveUp(state: State, isEnded: (call: Call) => boolean, error: unknown): void {
   const ended = new Set([...new Set(state.queue.map(({ call }) => call))].filter(isEnded));
   for (const entry of state.queue.filter(({ call }) => ended.has(call))) {
-    if (fault instanceof NoRoom) settle(entry, { code: fault.code, detail: fault.detail, retryable: true });
-    else entry.call.fail(fault);
+    if (error instanceof NoRoom) settle(entry, { code: error.code, detail: error.detail, retryable: true });
+    else entry.call.fail(error);
   }
   state.queue = state.queue.filter(({ call }) => !ended.has(call));
   state.refused = 0;

@@ -2,7 +2,7 @@
 import type { Header } from "@/lib/protocol/chain/header";
 import type { Receipt as Proof } from "@/lib/protocol/chain/proof";
 import type { Verifier } from "@/lib/protocol/crypto/verifier";
-import { standingOf } from "@/lib/protocol/lightClient/checkpoint";
+import { checkpointResultOf } from "@/lib/protocol/lightClient/checkpoint";
 import {
   anyReceiptFromText,
   isOpened,
@@ -30,10 +30,10 @@ export async function verifyReceipt(text: string, wanted: { readonly networkId: 
   offline ??= createCachingVerifier();
   const receipt = await proven(read.value, networkId, offline);
   if (checkpoint === null) return receipt;
-  const standing = standingOf(read.value, checkpoint);
-  if (standing === "connected") return receipt;
+  const checkpointResult = checkpointResultOf(read.value, checkpoint);
+  if (checkpointResult === "connected") return receipt;
   const block = `block ${checkpoint.height}, which the link names`;
-  if (standing === "contradicted") throw new RoundtableError("diverged", `the receipt contradicts ${block}`);
+  if (checkpointResult === "contradicted") throw new RoundtableError("diverged", `the receipt contradicts ${block}`);
   throw notProven(
     `the receipt does not contain ${block}; use getReceipt, which fetches the headers between the two blocks`,
   );

@@ -29,9 +29,9 @@ import { notProven } from "./refusals";
 export function read<T>(form: Form<T>, response: unknown): T {
   try {
     return form(response, "", "ignored");
-  } catch (fault) {
-    if (fault instanceof Misformed) throw notProven(fault.message);
-    throw fault;
+  } catch (error) {
+    if (error instanceof Misformed) throw notProven(error.message);
+    throw error;
   }
 }
 
@@ -151,17 +151,17 @@ export const submittedForm = fields<{ readonly id: TxId; readonly duplicate: boo
 });
 const amount = orNull(integer(0, Number.MAX_SAFE_INTEGER));
 
-interface GivenFault {
+interface GivenError {
   readonly code: string;
   readonly detail: string;
   readonly retryable: boolean;
   readonly retryAfterMs: number | null;
 }
-const faultForm = fields<GivenFault>({ code: text(100), detail: text(10_000), retryable: flag, retryAfterMs: amount });
+const errorForm = fields<GivenError>({ code: text(100), detail: text(10_000), retryable: flag, retryAfterMs: amount });
 
-export type BatchResult = ReturnType<typeof submittedForm> | GivenFault;
+export type BatchResult = ReturnType<typeof submittedForm> | GivenError;
 const resultForm: Form<BatchResult> = (value, at, unknownFields) =>
-  (typeof value === "object" && value !== null && "id" in value ? submittedForm : faultForm)(value, at, unknownFields);
+  (typeof value === "object" && value !== null && "id" in value ? submittedForm : errorForm)(value, at, unknownFields);
 export const batchForm = fields<{ readonly results: readonly BatchResult[] }>({ results: list(TXS_MAX, resultForm) });
 
 interface GivenState {

@@ -15,19 +15,19 @@ export async function persist<T>(
   attempt: (untilMs: number) => Promise<T>,
   onRetry?: (error: Error) => void,
   wait: Wait = pause,
-  isRetried = (fault: unknown): boolean => !hasCode(fault, "not-final"),
+  isRetried = (error: unknown): boolean => !hasCode(error, "not-final"),
 ): Promise<T> {
   const untilMs = Date.now() + timeoutMs;
   for (let failed = 0; ; failed++) {
     try {
       return await attempt(untilMs);
-    } catch (fault) {
-      const waitMs = waitAfter(fault, failed);
-      if (waitMs === null || !isRetried(fault) || Date.now() + waitMs >= untilMs) throw fault;
-      onRetry?.(fault as RoundtableError);
+    } catch (error) {
+      const waitMs = waitAfter(error, failed);
+      if (waitMs === null || !isRetried(error) || Date.now() + waitMs >= untilMs) throw error;
+      onRetry?.(error as RoundtableError);
       await wait(waitMs);
       // After a computer has slept no time is left, and the next attempt would only say that.
-      if (Date.now() >= untilMs) throw fault;
+      if (Date.now() >= untilMs) throw error;
     }
   }
 }
@@ -38,16 +38,16 @@ export const whileStale = <T>(
   task: () => Promise<T>,
   onRetry?: (error: Error) => void,
   wait?: Wait,
-): Promise<T> => persist(timeoutMs, task, onRetry, wait, (fault) => hasCode(fault, "stale"));
+): Promise<T> => persist(timeoutMs, task, onRetry, wait, (error) => hasCode(error, "stale"));
 
-export const hasCode = (fault: unknown, code: string): fault is RoundtableError =>
-  fault instanceof RoundtableError && fault.code === code;
+export const hasCode = (error: unknown, code: string): error is RoundtableError =>
+  error instanceof RoundtableError && error.code === code;
 
 /** Milliseconds until the next attempt: growing to 5 s, or as the server asked. Null if a retry cannot help. */
-export function waitAfter(fault: unknown, attempt: number): number | null {
-  if (!(fault instanceof RoundtableError) || !fault.retryable) return null;
+export function waitAfter(error: unknown, attempt: number): number | null {
+  if (!(error instanceof RoundtableError) || !error.retryable) return null;
   const grownMs = doubled(100, 5_000, attempt);
-  return Math.max(asked.get(fault) ?? 0, grownMs * (0.75 + Math.random() / 4));
+  return Math.max(asked.get(error) ?? 0, grownMs * (0.75 + Math.random() / 4));
 }
 
 /** A watch that is asked to wait for longer tries again after an hour. */
@@ -85,9 +85,9 @@ export async function pauseOrAbort(ms: number, signal: AbortSignal | undefined):
 export function once<T>(make: () => Promise<T>): () => Promise<T> {
   let made: Promise<T> | null = null;
   return () => {
-    made ??= make().catch((fault: unknown) => {
+    made ??= make().catch((error: unknown) => {
       made = null;
-      throw fault;
+      throw error;
     });
     return made;
   };

@@ -4,7 +4,7 @@ import { HALF_CHARACTER, hasHalfCharacter } from "@/lib/base/text";
 import { isAmendable } from "@/lib/protocol/chain/features";
 import { PARAM_RANGES } from "@/lib/protocol/chain/params";
 import type { Rejection } from "@/lib/protocol/chain/rejection";
-import { submissionFault } from "@/lib/protocol/chain/reserved";
+import { validateSubmission } from "@/lib/protocol/chain/reserved";
 import { TRANSACTION_VERSION, type Transaction } from "@/lib/protocol/chain/transaction";
 import { lastSet } from "@/lib/protocol/lightClient/sets";
 import type { Payload, Submission } from "./api";
@@ -39,15 +39,15 @@ export interface SubmitDeps {
 }
 
 /** P40: an amendment that this client has not seen may have raised `maxTxBytes`. The gateway decides if that is possible. */
-function faultOf(tx: Transaction, { lineage }: SubmitDeps): Rejection | undefined {
+function errorOf(tx: Transaction, { lineage }: SubmitDeps): Rejection | undefined {
   const { params } = lastSet(lineage.sets());
   const widest = isAmendable(params) ? { ...params, maxTxBytes: PARAM_RANGES.maxTxBytes[1] } : params;
-  return submissionFault(tx, widest) && submissionFault(tx, params);
+  return validateSubmission(tx, widest) && validateSubmission(tx, params);
 }
 
 export async function submitOne(deps: SubmitDeps, tx: Transaction, signal?: AbortSignal): Promise<Submitted> {
-  const fault = faultOf(tx, deps);
-  if (fault !== undefined) throw new RoundtableError(fault.code, fault.detail);
+  const error = errorOf(tx, deps);
+  if (error !== undefined) throw new RoundtableError(error.code, error.detail);
   const [outcome] = (await deps.outbox.send([tx], true, signal)) as readonly [Outcome];
   if ("id" in outcome) return outcome;
   throw new RoundtableError(outcome.code, outcome.detail, outcome.retryable);
@@ -59,9 +59,9 @@ export async function submitMany(
   txs: readonly Transaction[],
   signal?: AbortSignal,
 ): Promise<readonly Outcome[]> {
-  const faults = txs.map((tx) => faultOf(tx, deps));
-  const fit = txs.filter((_, i) => faults[i] === undefined);
+  const errors = txs.map((tx) => errorOf(tx, deps));
+  const fit = txs.filter((_, i) => errors[i] === undefined);
   const outcomes = await deps.outbox.send(fit, false, signal);
   let at = 0;
-  return faults.map((fault) => (fault ? { code: fault.code, detail: fault.detail } : (outcomes[at++] as Outcome)));
+  return errors.map((error) => (error ? { code: error.code, detail: error.detail } : (outcomes[at++] as Outcome)));
 }

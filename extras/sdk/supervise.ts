@@ -18,9 +18,9 @@ export function supervise(
   const unlisten = onAbort(given, stop);
   signal.addEventListener("abort", unlisten);
 
-  async function report(fault: unknown): Promise<void> {
+  async function report(thrown: unknown): Promise<void> {
     if (signal.aborted) return;
-    const error = endingError(fault);
+    const error = endingError(thrown);
     await onError?.(error);
     // An `onError` that rejects a promise leaves it to the awaiting code to stop the watch.
     await pause(0, signal);
@@ -38,14 +38,14 @@ export const withoutRetry =
   async (block) => {
     try {
       await onBlock(block);
-    } catch (fault) {
-      throw endingError(fault);
+    } catch (error) {
+      throw endingError(error);
     }
   };
 
 /** `retryable` tells a program that the watch goes on, so this error never has it. */
-function endingError(fault: unknown): RoundtableError {
-  if (fault instanceof RoundtableError && !fault.retryable) return fault;
-  const detail = `an exception ended the watch: ${fault instanceof Error ? fault.message : String(fault)}`;
-  return Object.assign(new RoundtableError("watch-failed", detail), { cause: fault });
+function endingError(error: unknown): RoundtableError {
+  if (error instanceof RoundtableError && !error.retryable) return error;
+  const detail = `an exception ended the watch: ${error instanceof Error ? error.message : String(error)}`;
+  return Object.assign(new RoundtableError("watch-failed", detail), { cause: error });
 }

@@ -68,9 +68,9 @@ export function createTransactions({
         const waitMs = Math.floor(Math.min(HOLD_MS, untilMs - Date.now() - LOOK_MS[1]));
         return waitMs > 0 ? { wait: "final", waitMs } : {};
       });
-    } catch (fault) {
+    } catch (error) {
       // A gateway that cannot hold requests refuses the parameters.
-      if (!hasCode(fault, "malformed")) throw fault;
+      if (!hasCode(error, "malformed")) throw error;
       canHold = false;
       return null;
     } finally {

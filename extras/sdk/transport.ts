@@ -66,23 +66,23 @@ export function createTransport(options: TransportOptions): Transport {
       const reply = await Promise.race([read, connection.lost]);
       connection.release();
       return reply;
-    } catch (fault) {
+    } catch (error) {
       connection.close();
       throwIfAborted(stopped);
-      throw fault;
+      throw error;
     }
   }
 
   const askReady = (untilMs: number): Promise<Readiness> =>
     send(`${url}/api/v1/ready?table=${encodeURIComponent(table)}`, untilMs).then(
       () => ({ ready: true }),
-      (fault: unknown): Readiness => {
-        if (!hasCode(fault, "not-ready") && !hasCode(fault, "table-down")) throw fault;
-        const { deserted, archived, height } = problems.get(fault) ?? {};
+      (error: unknown): Readiness => {
+        if (!hasCode(error, "not-ready") && !hasCode(error, "table-down")) throw error;
+        const { deserted, archived, height } = problems.get(error) ?? {};
         // `/ready` also fails for jobs that a reader does not need, such as the Ethereum chain.
         if (archived === true) return { ready: true };
         const known = typeof height === "number" && Number.isSafeInteger(height) && { height };
-        return { ready: false, detail: fault.detail, deserted: deserted === true, ...known };
+        return { ready: false, detail: error.detail, deserted: deserted === true, ...known };
       },
     );
 
@@ -126,11 +126,11 @@ async function* events(
     if (/html/i.test(response.headers.get("content-type") ?? "")) throw foreign("events", response, address);
     for await (const { data } of readEvents(heard(response), new TextDecoder(), { charsMax: RESPONSE_BYTES_MAX }))
       yield boundedJson(data, JSON_LIMITS.document);
-  } catch (fault) {
-    if (!(fault instanceof RoundtableError)) throw unreachable(address, fault);
+  } catch (error) {
+    if (!(error instanceof RoundtableError)) throw unreachable(address, error);
     // A proxy may bar streams alone. If it bars ordinary requests too, the next of those ends the watch.
-    const isBarred = fault.code === "unauthorized" || fault.code === "unknown-endpoint";
-    throw isBarred ? new RoundtableError("unreachable", fault.detail, true) : fault;
+    const isBarred = error.code === "unauthorized" || error.code === "unknown-endpoint";
+    throw isBarred ? new RoundtableError("unreachable", error.detail, true) : error;
   } finally {
     connection.close();
   }

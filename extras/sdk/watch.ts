@@ -55,11 +55,11 @@ export async function watch(open: () => Promise<BlocksDeps>, options: Watch): Pr
       if (end === "behind") await reader.catchUp(deps);
       // A server that closes its streams in order, as it does when it restarts, is there again in a moment.
       else await pause(waitAfter(ENDED, failed++) ?? 0, signal);
-    } catch (fault) {
+    } catch (error) {
       if (signal.aborted) return;
-      const waitMs = waitAfter(fault, failed++);
-      if (waitMs === null) throw fault;
-      onRetry?.(fault as RoundtableError);
+      const waitMs = waitAfter(error, failed++);
+      if (waitMs === null) throw error;
+      onRetry?.(error as RoundtableError);
       await pause(waitMs, signal);
     }
   }
@@ -97,8 +97,8 @@ function createReader(options: Watch, onHealthy: () => void) {
         if (await backlog.isLong(deps.transport, proven.block, timing)) return "behind";
         readyAtMs = performance.now();
       }
-    } catch (fault) {
-      if (!probe.isHeldBack()) throw fault;
+    } catch (error) {
+      if (!probe.isHeldBack()) throw error;
     } finally {
       probe.close();
     }

@@ -55,7 +55,7 @@ export function* probeAmendments(world: World): Generator<Demand> {
 }
 
 function isLeaverUnreliable(world: World): boolean {
-  const leaver = world.hosts[world.dials.amendments?.removal?.seat ?? -1];
+  const leaver = world.hosts[world.config.amendments?.removal?.seat ?? -1];
   return leaver !== undefined && !isReliable(world, leaver);
 }
 

@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { restartNode } from "@/extras/simulator/faults/failures";
 import { dispatch } from "@/extras/simulator/hosts/host";
 import { createWorld } from "@/extras/simulator/world/build";
-import { calmDials } from "@/extras/simulator/world/dials";
+import { calmConfig } from "@/extras/simulator/world/config";
 import { happen } from "@/extras/simulator/world/events";
 import { take } from "@/extras/simulator/world/heap";
 import { present } from "@/lib/base/assert";
@@ -20,7 +20,7 @@ const setting = (value: number, name = "maxBlockTxs"): Motion => ({
 });
 
 function startTable() {
-  const world = createWorld(1, { ...calmDials(4, params), chaosMs: END_MS }, { judging: true });
+  const world = createWorld(1, { ...calmConfig(4, params), chaosMs: END_MS }, { judging: true });
   const nodes = () => world.hosts.flatMap(({ node }) => node ?? []);
   function runUntil(isDone: () => boolean): void {
     while (!isDone() && world.nowMs < END_MS) {

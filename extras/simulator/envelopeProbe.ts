@@ -12,7 +12,7 @@ const FLOOD = 40;
 const BYSTANDER_BLOCKS = 16;
 
 export function* probeEnvelopes(world: World): Generator<Demand> {
-  if (world.dials.envelopes?.isFloodProbed) yield* probeFlood(world);
+  if (world.config.envelopes?.isFloodProbed) yield* probeFlood(world);
   yield* read(world);
 }
 

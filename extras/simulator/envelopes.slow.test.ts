@@ -7,7 +7,7 @@ import { version3 } from "@/extras/simulator/faults/windowSwarm";
 import { judgeSecrecy } from "@/extras/simulator/oracle/envelopes";
 import { judgeOpenings, readWhole } from "@/extras/simulator/oracle/readers";
 import { createWorld } from "@/extras/simulator/world/build";
-import { calmDials, type Dials } from "@/extras/simulator/world/dials";
+import { calmConfig, type SimConfig } from "@/extras/simulator/world/config";
 import { put } from "@/extras/simulator/world/heap";
 import { present } from "@/lib/base/assert";
 import { PRESETS, withSealing } from "@/lib/protocol/chain/params";
@@ -15,7 +15,7 @@ import type { Opening } from "@/lib/protocol/envelope/opener";
 import { play, run } from "./run";
 
 const envelopes = { count: 1, malformed: 0, flood: 0, lies: 0, answerMs: 1, crashAtAnswer: 0, isFloodProbed: false };
-const calm: Dials = { ...calmDials(4, withSealing(version3(PRESETS.fast), 4)), chaosMs: 50, envelopes };
+const calm: SimConfig = { ...calmConfig(4, withSealing(version3(PRESETS.fast), 4)), chaosMs: 50, envelopes };
 const played = createWorld(1, calm);
 play(played);
 
@@ -35,7 +35,7 @@ test("P38: a sealed transaction is still decrypted if validators send their decr
   const params = withSealing(version3({ ...PRESETS.fast, idleMs: 10 }), 4);
   // With this seed, the validators answer after 8, 12, 87 and 161 seconds. The third answer restores the quorum.
   const slow = { ...envelopes, count: 0, answerMs: 200_000 };
-  const world = createWorld(1, { ...calmDials(4, params), chaosMs: 90_000, envelopes: slow });
+  const world = createWorld(1, { ...calmConfig(4, params), chaosMs: 90_000, envelopes: slow });
   put(world.heap, 500, { type: "envelope", number: 0 });
   play(world);
   expect(readWhole(world).flatMap(({ openings }) => openings.flatMap((each) => each?.state ?? []))).toEqual(["opened"]);

@@ -35,12 +35,12 @@ export function* probeForgery(world: World): Generator<number> {
   const set = pick(random, sets);
   const from = integer(random, set.from, present(oracle.sets[oracle.sets.indexOf(set) + 1], "a later set").from - 1);
   const [changed, goal] = [latestSet(oracle).from - 1, oracle.chain.size];
-  const isFalseChange = world.dials.forgery?.tactic === "false change";
+  const isFalseChange = world.config.forgery?.tactic === "false change";
   // Only the headers between the change and the checkpoint expose a false change, so a correct host must have them.
   const hasHeaders = hosts.some((host) => host.node !== null && isCorrect(host) && host.disk.kept.height <= changed);
   if (isFalseChange && !hasHeaders) return;
   // The page's links of genesis version 3 name the newest change. Other links name any later block.
-  const isOrdinary = isFalseChange || (world.dials.window === undefined && chance(random, 0.5));
+  const isOrdinary = isFalseChange || (world.config.window === undefined && chance(random, 0.5));
   const height = isOrdinary ? integer(random, changed, goal) : changed;
   joiner.checkpoint = { height, blockId: present(oracle.chain.get(height), "the checkpoint").blockId };
   joiner.disk = realDisk(world, chance(random, 0.3) ? integer(random, 0, from - 1) : 0);

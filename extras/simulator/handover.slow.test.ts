@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { dispatch } from "@/extras/simulator/hosts/host";
 import { connectAll, kill } from "@/extras/simulator/network/links";
 import { createWorld } from "@/extras/simulator/world/build";
-import { calmDials } from "@/extras/simulator/world/dials";
+import { calmConfig } from "@/extras/simulator/world/config";
 import { happen } from "@/extras/simulator/world/events";
 import { take } from "@/extras/simulator/world/heap";
 import { signerOf } from "@/extras/simulator/world/keys";
@@ -47,7 +47,7 @@ test("P32: a handover does not wait for a block that the leaving validator has l
 });
 
 function joinedTable() {
-  const calm = calmDials(1, { ...PRESETS.fast, idleMs: 200, awayMs: 0 });
+  const calm = calmConfig(1, { ...PRESETS.fast, idleMs: 200, awayMs: 0 });
   const seating = { ...NO_USERS, newcomers: 1, seatsMax: 2 };
   const world = createWorld(1, { ...calm, seating, chaosMs: Number.MAX_SAFE_INTEGER }, { judging: false });
   const [founder, newcomer] = [present(world.hosts[0], "the founder"), present(world.hosts[1], "the newcomer")];

@@ -24,8 +24,8 @@ test("L6: a pruning node does not stay stuck on missing blocks that its peers ha
 });
 
 test("L7: the invariant checker reports an unrepaired block only while an honest peer can serve that block", () => {
-  const { seating: _, ...dials } = historyOf(1, 2);
-  const world = createWorld(1, dials);
+  const { seating: _, ...config } = historyOf(1, 2);
+  const world = createWorld(1, config);
   play(world);
   expect(lacksOf(world)).toEqual([]);
   const host = present(world.hosts[0], "a host");

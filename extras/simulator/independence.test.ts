@@ -4,7 +4,7 @@ import { resume, stop } from "@/extras/simulator/faults/failures";
 import { submitTo } from "@/extras/simulator/hosts/load";
 import { kill } from "@/extras/simulator/network/links";
 import { createWorld } from "@/extras/simulator/world/build";
-import { calmDials } from "@/extras/simulator/world/dials";
+import { calmConfig } from "@/extras/simulator/world/config";
 import { happen } from "@/extras/simulator/world/events";
 import { peekMs, take } from "@/extras/simulator/world/heap";
 import type { Host } from "@/extras/simulator/world/world";
@@ -21,8 +21,8 @@ const SIZES = [100, 17_000];
 
 /** Four validators and two gateways. */
 function createTable(bytes: number) {
-  const dials = { ...calmDials(4, unboundedParams(PRESETS.fast)), observers: 2, chaosMs: NEVER_MS };
-  const world = createWorld(1, dials, { judging: false });
+  const config = { ...calmConfig(4, unboundedParams(PRESETS.fast)), observers: 2, chaosMs: NEVER_MS };
+  const world = createWorld(1, config, { judging: false });
   const host = (index: number): Host => present(world.hosts[index], "a host");
   let count = 0;
   function pass(ms: number): void {

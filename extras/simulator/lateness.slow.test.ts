@@ -1,7 +1,7 @@
 /** The rule for a late proposer (lib/trace/lateness.ts), applied to the trace of every honest host of simulated tables. */
 import { describe, expect, test } from "vitest";
 import { createWorld } from "@/extras/simulator/world/build";
-import { calmDials, type Dials, type NetworkDials } from "@/extras/simulator/world/dials";
+import { calmConfig, type NetworkConfig, type SimConfig } from "@/extras/simulator/world/config";
 import { PRESETS, type Preset, unboundedParams } from "@/lib/protocol/chain/params";
 import { LATE_SAMPLES_MIN, seatDelays } from "@/lib/trace/lateness";
 import { BEFORE_ALL, reduce } from "@/lib/trace/reduce";
@@ -9,7 +9,7 @@ import type { View } from "@/lib/trace/view";
 import { advance } from "./run";
 
 interface Links {
-  readonly delay: NetworkDials["delay"];
+  readonly delay: NetworkConfig["delay"];
   /** Each host's distance from the middle of the network. A message takes at least the sum of both distances. */
   readonly distancesMs?: readonly number[];
 }
@@ -35,10 +35,10 @@ interface Setting {
 /** The length of a run in multiples of `roundMs`, at a table of four. */
 const LENGTHS = { load: 25, "sparse transactions": 160 } as const;
 
-function dialsOf({ links, load, preset, seats, late, seed }: Setting): Dials {
+function configOf({ links, load, preset, seats, late, seed }: Setting): SimConfig {
   // Odd seeds run genesis version 1, and even seeds version 3.
   const params = seed % 2 === 1 ? PRESETS[preset] : unboundedParams(PRESETS[preset]);
-  const calm = calmDials(seats, params);
+  const calm = calmConfig(seats, params);
   const length = (LENGTHS[load] * seats) / 4;
   return {
     ...calm,
@@ -60,13 +60,13 @@ interface Witness {
 
 /** Runs the table, and returns what each honest host has seen. */
 function witnesses(setting: Setting): Witness[] {
-  const dials = dialsOf(setting);
+  const config = configOf(setting);
   const { distancesMs = [] }: Links = LINKS[setting.links];
-  const world = createWorld(setting.seed, dials, { recorded: true, judging: false });
+  const world = createWorld(setting.seed, config, { recorded: true, judging: false });
   // No host has this index, so no messages are recorded.
   if (world.recording !== null) world.recording.messagesOf = -1;
   const all = world.hosts.map((): Witness => ({ view: BEFORE_ALL, named: new Map(), proposals: [] }));
-  while (world.nowMs < dials.chaosMs) {
+  while (world.nowMs < config.chaosMs) {
     for (const { index, links } of world.hosts)
       for (const [other, link] of links)
         link.cloggedUntilMs = world.nowMs + (distancesMs[index] ?? 0) + (distancesMs[other] ?? 0);

@@ -1,15 +1,15 @@
 /** L4 – L6: a healed table makes progress while an observer attacks it in every way. */
 import { expect, test } from "vitest";
 import { OBSERVER_FAULTS } from "@/extras/simulator/faults/faultNames";
-import { calmDials, type Dials } from "@/extras/simulator/world/dials";
+import { calmConfig, type SimConfig } from "@/extras/simulator/world/config";
 import { PRESETS } from "@/lib/protocol/chain/params";
 import { run } from "./run";
 
-function attacked(awayMs: number, roundMs: number): Dials {
+function attacked(awayMs: number, roundMs: number): SimConfig {
   const params = { ...PRESETS.fast, awayMs, roundMs, idleMs: roundMs / 4, maxBlockTxs: 8 };
   const users = { newcomers: 0, departEveryMs: 0, absenceEveryMs: 0, absenceMs: 0, seatsMax: 4, silent: 0 };
   return {
-    ...calmDials(4, params),
+    ...calmConfig(4, params),
     chaosMs: 6 * roundMs,
     seating: { ...users, clickEveryMs: roundMs / 10 },
     probe: { faultyObservers: [OBSERVER_FAULTS], attackEveryMs: roundMs / 4 },

@@ -74,7 +74,7 @@ function* seat(world: World, newcomer: Host, key: number): Generator<Demand> {
     oracle.candidacy = { key, from: latestSet(oracle).from, seat, vouchers: new Set() };
     yield seatDemand(world, newcomer);
     if (!latestSet(oracle).keys.includes(key)) continue;
-    if (world.dials.window !== undefined) yield voteDemand(world, newcomer);
+    if (world.config.window !== undefined) yield voteDemand(world, newcomer);
     return mark(world, isSilent ? "a vouched newcomer found a silent seat" : "a vouched newcomer got the seat offered");
   }
 }

@@ -3,19 +3,19 @@
  * different dials.
  */
 import { expect, test } from "vitest";
-import { calmDials, type Dials } from "@/extras/simulator/world/dials";
+import { calmConfig, type SimConfig } from "@/extras/simulator/world/config";
 import { PRESETS, unboundedParams } from "@/lib/protocol/chain/params";
 import { run } from "./run";
 
 const params = { ...PRESETS.fast, maxTxBytes: 4096, maxBlockBytes: 8192, maxBlockTxs: 2 };
-const calm = calmDials(4, params);
+const calm = calmConfig(4, params);
 
 /**
  * A proposer caught up by sync, passed through two rounds by certificates, and sent a Status in each round. Peers
  * answer only two Status messages a second (P13), so they ignored the third, and the proposer learned too late that it
  * was drawn.
  */
-const ledTooFast: Dials = {
+const ledTooFast: SimConfig = {
   ...calm,
   variant: 854,
   chaosMs: 6_000,
@@ -41,8 +41,8 @@ test("P13: a validator that catches up several rounds at once learns in time tha
  * without those last ones, because peers that had synced them stored their certificates unchecked. The newcomer
  * requested the earlier blocks forever.
  */
-const gapWithoutProof: Dials = {
-  ...calmDials(1, { ...PRESETS.fast, awayMs: 0 }),
+const gapWithoutProof: SimConfig = {
+  ...calmConfig(1, { ...PRESETS.fast, awayMs: 0 }),
   variant: 479,
   chaosMs: 7_000,
   network: {
@@ -76,8 +76,8 @@ test("P22: a node backfills missing blocks whose finality can be proven only thr
  * Two validators restarted after failed writes while their link stayed open. Until a new greeting arrived, they
  * forwarded transactions without predecessors, which overtook earlier ones.
  */
-const bothRestarted: Dials = {
-  ...calmDials(2, { ...params, maxBlockTxs: 5 }),
+const bothRestarted: SimConfig = {
+  ...calmConfig(2, { ...params, maxBlockTxs: 5 }),
   variant: 226,
   observers: 1,
   chaosMs: 10_000,
@@ -103,8 +103,8 @@ test("P19: transactions keep their order when both ends of an open link restart"
  * The proposer had lost the early commitment before the network healed. It asks for the commitment at half its deadline,
  * but another validator's deadline was only half as long. The protocol allows that round to fail, and the oracle did not.
  */
-const earlyCommitmentLost: Dials = {
-  ...calmDials(3, { ...PRESETS.fast, awayMs: 0 }),
+const earlyCommitmentLost: SimConfig = {
+  ...calmConfig(3, { ...PRESETS.fast, awayMs: 0 }),
   variant: 1614,
   chaosMs: 9_000,
   network: {
@@ -147,8 +147,11 @@ test("P5: the table continues after a round whose VRF commitment was sent in adv
  * A proposer was three heights behind when the early commitment arrived, and dropped it. While it caught up, its peers
  * answered two of its Status messages. If these count against the two that then ask for the commitment, the round fails.
  */
-const ledThroughHeights: Dials = {
-  ...calmDials(4, unboundedParams({ ...PRESETS.fast, idleMs: 700, delegation: "whitepaper", awayMs: 0, sealedMax: 3 })),
+const ledThroughHeights: SimConfig = {
+  ...calmConfig(
+    4,
+    unboundedParams({ ...PRESETS.fast, idleMs: 700, delegation: "whitepaper", awayMs: 0, sealedMax: 3 }),
+  ),
   variant: 17_611,
   chaosMs: 4_000,
   network: {
@@ -169,8 +172,8 @@ test("P13: a proposer that has just caught up gets the round's VRF commitment in
 });
 
 /** A client submitted one transaction to two hosts. Its successor at one host overtook another client's transaction. */
-const twoOrigins: Dials = {
-  ...calmDials(5, {
+const twoOrigins: SimConfig = {
+  ...calmConfig(5, {
     ...params,
     roundMs: 40_000,
     clearingMs: 1_000,

@@ -3,15 +3,15 @@ import { describe, expect, test } from "vitest";
 import { emptyTally, runPart } from "@/extras/simulator/campaigns/campaign";
 import { runFork } from "@/extras/simulator/campaigns/fork";
 import { twinsOf } from "@/extras/simulator/campaigns/twins";
-import { dialsOf } from "@/extras/simulator/faults/swarm";
+import { configOf } from "@/extras/simulator/faults/swarm";
 import { createWorld } from "@/extras/simulator/world/build";
-import { calmDials, type Dials, type Tier } from "@/extras/simulator/world/dials";
+import { calmConfig, type SimConfig, type Tier } from "@/extras/simulator/world/config";
 import { digestOf } from "@/extras/simulator/world/digest";
 import { PRESETS } from "@/lib/protocol/chain/params";
 import { advance, play, run } from "./run";
 
-const calm = (seats: number, tier: Tier = "symbolic"): Dials => ({
-  ...calmDials(seats, { ...PRESETS.fast, idleMs: 100 }),
+const calm = (seats: number, tier: Tier = "symbolic"): SimConfig => ({
+  ...calmConfig(seats, { ...PRESETS.fast, idleMs: 100 }),
   tier,
   chaosMs: 2_000,
   load: { transactions: 4, sizeMax: 100 },
@@ -25,11 +25,11 @@ test.each([1, 2, 3, 4, 7])("a fault-free table of size %i finalizes every height
 });
 
 test("P5: a height takes less than 3.5 network delays, because its first VRF commitment is sent in advance", () => {
-  const { network, ...dials } = calmDials(4, PRESETS.fast);
+  const { network, ...config } = calmConfig(4, PRESETS.fast);
   const [delayMs, endMs] = [50, 5_000];
   const delay = { kind: "constant", meanMs: delayMs } as const;
   const load = { transactions: 250, sizeMax: 100 };
-  const world = createWorld(1, { ...dials, network: { ...network, delay }, chaosMs: endMs, load });
+  const world = createWorld(1, { ...config, network: { ...network, delay }, chaosMs: endMs, load });
   advance(world, endMs, () => false);
   const heights = world.hosts.map(({ node }) => node?.core.tip.height ?? 0);
   expect(endMs / Math.min(...heights)).toBeLessThan(3.5 * delayMs);
@@ -42,7 +42,7 @@ test("a simulated table finalizes blocks with real signatures, real proofs and e
 });
 
 /** A small table keeps the test fast. Campaigns cover all sizes. */
-const small = (seed: number): Dials => dialsOf(seed, 4);
+const small = (seed: number): SimConfig => configOf(seed, 4);
 
 test.each([0, 1])(
   "a run with random faults and seed %i violates no invariant, and repeats identically (S12)",
@@ -62,9 +62,9 @@ test("the hash of a simulated run changes with the seed, but not with event logg
 });
 
 test("a structuredClone of a simulation, taken in the middle of a run, ends in the same state as the original", () => {
-  const dials = small(2);
-  const world = createWorld(2, dials);
-  advance(world, dials.chaosMs / 3, () => false);
+  const config = small(2);
+  const world = createWorld(2, config);
+  advance(world, config.chaosMs / 3, () => false);
   const copy = structuredClone(world);
   play(world);
   play(copy);

@@ -14,7 +14,7 @@ import { latestSet } from "@/extras/simulator/oracle/setBooks";
 import { fail, Violation } from "@/extras/simulator/oracle/state";
 import type { TraceLine } from "@/extras/simulator/traces/traceLines";
 import { createWorld, type RunOptions } from "@/extras/simulator/world/build";
-import type { Dials } from "@/extras/simulator/world/dials";
+import type { SimConfig } from "@/extras/simulator/world/config";
 import { digestOf } from "@/extras/simulator/world/digest";
 import { happen } from "@/extras/simulator/world/events";
 import { peekMs, put, take } from "@/extras/simulator/world/heap";
@@ -61,11 +61,11 @@ const EVENTS_MAX = 3_000_000;
 /** Longer than two reads and a write on the slowest disk. */
 export const PRUNING_MS = 250;
 
-export function run(seed: number, dials: Dials = swarmOf(seed), options: RunOptions = {}, plot = play): RunResult {
+export function run(seed: number, config: SimConfig = swarmOf(seed), options: RunOptions = {}, plot = play): RunResult {
   let world: World | null = null;
   let violation: Broken | null = null;
   try {
-    world = createWorld(seed, dials, options);
+    world = createWorld(seed, config, options);
     plot(world);
   } catch (cause) {
     violation = violationOf(cause);
@@ -112,40 +112,40 @@ const lineOf = ({ invariant, detail }: Broken, atMs: number): TraceLine => ({
  * advance by two heights. If the run has a probe, the probe follows.
  */
 export function play(world: World): void {
-  const { dials } = world;
-  if (dials.straggler !== undefined)
-    for (const untilMs of probeStraggler(world, dials.straggler)) advance(world, untilMs, () => false);
+  const { config } = world;
+  if (config.straggler !== undefined)
+    for (const untilMs of probeStraggler(world, config.straggler)) advance(world, untilMs, () => false);
   // A scripted network is done when all hosts have left the scripted heights.
-  const { script } = dials;
-  advance(world, dials.chaosMs, () => script !== null && isDone(world, script.heights));
+  const { script } = config;
+  advance(world, config.chaosMs, () => script !== null && isDone(world, script.heights));
   put(world.heap, world.nowMs, { type: "heal" });
   advance(world, world.nowMs, () => false);
   // With more than f faulty seats only safety is required, not progress.
-  if (dials.weak.filter(({ seat }) => seat < dials.seats).length > faultyMax(dials.seats))
-    return void advance(world, world.nowMs + 8 * dials.params.roundMs, () => false);
+  if (config.weak.filter(({ seat }) => seat < config.seats).length > faultyMax(config.seats))
+    return void advance(world, world.nowMs + 8 * config.params.roundMs, () => false);
   const height = Math.max(0, ...world.oracle.chain.keys());
   world.oracle.healedAt = { atMs: world.nowMs, height, round: highestRound(world, height + 1) };
-  const limitMs = world.nowMs + HEALED_ROUNDS * 16 * dials.params.roundMs;
-  if (!advance(world, limitMs, () => isDone(world, height + (dials.script === null ? 2 : 1))))
+  const limitMs = world.nowMs + HEALED_ROUNDS * 16 * config.params.roundMs;
+  if (!advance(world, limitMs, () => isDone(world, height + (config.script === null ? 2 : 1))))
     fail(world.operators.losses > 0 ? "L16" : isFirstOfSet(world) ? "L3" : "L1", unfinished(world, height, limitMs));
   world.oracle.isOver = true;
-  if (dials.history !== undefined) for (const untilMs of probeHistory(world)) advance(world, untilMs, () => false);
+  if (config.history !== undefined) for (const untilMs of probeHistory(world)) advance(world, untilMs, () => false);
   // Delivers the messages that are still in flight.
-  advance(world, world.nowMs + 4 * dials.network.healedDelayMs, () => false);
+  advance(world, world.nowMs + 4 * config.network.healedDelayMs, () => false);
   observe.end(world);
   markEnd(world);
-  if (dials.probe !== undefined) {
+  if (config.probe !== undefined) {
     for (const demand of probe(world)) enforce(world, demand);
     // L6 is met by the last write of backfill. After an anchor as old as a certified state, S19 needs the pruning that follows.
     if (world.executors !== undefined) advance(world, world.nowMs + PRUNING_MS, () => false);
     observe.end(world);
   }
-  if (dials.forgery !== undefined) {
+  if (config.forgery !== undefined) {
     for (const untilMs of probeForgery(world)) advance(world, untilMs, () => false);
     observe.end(world);
   }
-  if (dials.amendments !== undefined) for (const demand of probeAmendments(world)) enforce(world, demand);
-  if (dials.envelopes !== undefined) for (const demand of probeEnvelopes(world)) enforce(world, demand);
+  if (config.amendments !== undefined) for (const demand of probeAmendments(world)) enforce(world, demand);
+  if (config.envelopes !== undefined) for (const demand of probeEnvelopes(world)) enforce(world, demand);
 }
 
 /** Advances the world until the demand is met, and fails if its bound is exceeded first. */
@@ -153,7 +153,7 @@ export function enforce(world: World, { invariant, ms, blocks, isMet, describe }
   const startMs = world.nowMs;
   if (advance(world, startMs + ms, isMet)) return;
   const height = world.oracle.chain.size;
-  const limitMs = world.nowMs + HEALED_ROUNDS * 16 * world.dials.params.roundMs;
+  const limitMs = world.nowMs + HEALED_ROUNDS * 16 * world.config.params.roundMs;
   advance(world, limitMs, () => isMet() || correctBlocksAbove(world, height) > blocks);
   if (isMet()) return;
   const waited = `${world.nowMs - startMs} ms and ${correctBlocksAbove(world, height)} blocks (bound: ${ms} ms, then ${blocks} blocks)`;

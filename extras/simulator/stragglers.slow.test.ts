@@ -14,12 +14,12 @@ test.each([
 ])(
   "a %s validator leads rounds again after a stall, and the table then survives another validator's crash",
   (kind, cpuMs) => {
-    const dials = present(
+    const config = present(
       DRAWN.find(({ straggler }) => straggler?.cpuMs === cpuMs),
       kind,
     );
-    const straggler = present(dials.straggler, kind);
-    const { violation } = run(dials.variant, dials, {}, (world) => {
+    const straggler = present(config.straggler, kind);
+    const { violation } = run(config.variant, config, {}, (world) => {
       for (const untilMs of probeStraggler(world, straggler)) advance(world, untilMs, () => false);
       stop(world, present(world.hosts.at(straggler.host - 1), "another validator"));
       const height = world.oracle.chain.size;
@@ -30,11 +30,11 @@ test.each([
 );
 
 test("a validator whose round trip takes most of a deadline leads rounds again at a busy table after a stall", () => {
-  const dials = present(
+  const config = present(
     Array.from({ length: 200 }, (_, seed) => farStragglerOf(seed)).find(
       ({ seats, network, load }) => seats === 4 && network.delay.meanMs > 350 && load.transactions >= 3_000,
     ),
     "a busy run with a long link",
   );
-  expect(run(dials.variant, dials).violation).toBeNull();
+  expect(run(config.variant, config).violation).toBeNull();
 });

@@ -4,7 +4,7 @@ import { windowsOf } from "@/extras/simulator/faults/seatingSwarm";
 import { judgeExpired, judgeStore } from "@/extras/simulator/oracle/pruning";
 import { judgeEntries, noteSubmission } from "@/extras/simulator/oracle/window";
 import { createWorld } from "@/extras/simulator/world/build";
-import { calmDials } from "@/extras/simulator/world/dials";
+import { calmConfig } from "@/extras/simulator/world/config";
 import type { World } from "@/extras/simulator/world/world";
 import { present } from "@/lib/base/assert";
 import type { TxId } from "@/lib/protocol/chain/ids";
@@ -13,7 +13,7 @@ import { play } from "./run";
 
 const WINDOW = 4;
 const played = createWorld(1, {
-  ...calmDials(2, unboundedParams({ ...PRESETS.fast, awayMs: 0, dedupWindow: WINDOW })),
+  ...calmConfig(2, unboundedParams({ ...PRESETS.fast, awayMs: 0, dedupWindow: WINDOW })),
   observers: 1,
   chaosMs: 5_000,
   window: {
@@ -78,8 +78,8 @@ test("the invariant checker lets a node delete a transaction ID only once the ID
 
 test("the invariant checker reports missing old blocks at a non-pruning node, unless the node shares storage with a pruning node", () => {
   const copy = structuredClone(played);
-  const window = { ...present(copy.dials.window, "the dials"), keep: [null, WINDOW] };
-  const world = { ...copy, dials: { ...copy.dials, window } };
+  const window = { ...present(copy.config.window, "the dials"), keep: [null, WINDOW] };
+  const world = { ...copy, config: { ...copy.config, window } };
   const host = hostOf(world);
   expect(() => judgeStore(world, host)).toThrow(/^S19.*want all/);
   present(world.hosts[1], "a pruning host").disk = host.disk;

@@ -84,8 +84,8 @@ export function fromText(text: string): Result<unknown, string> {
   let parsed: unknown;
   try {
     parsed = boundedJson(text, JSON_LIMITS.file);
-  } catch (fault) {
-    if (fault instanceof JsonOverLimit) return err(fault.message);
+  } catch (error) {
+    if (error instanceof JsonOverLimit) return err(error.message);
     return err(`got ${text.trim() === "" ? "an empty line" : text.slice(0, 40)}, want JSON`);
   }
   try {
@@ -98,9 +98,9 @@ export function fromText(text: string): Result<unknown, string> {
     // Whoever has sorted the fields since may have put what refers to a thing before the thing.
     if (text.includes('"$ref"')) gather(parsed, shared.packed, 0);
     return ok(unpack(parsed, shared, 0));
-  } catch (fault) {
-    if (fault instanceof Refused) return err(fault.message);
-    throw fault;
+  } catch (error) {
+    if (error instanceof Refused) return err(error.message);
+    throw error;
   }
 }
 

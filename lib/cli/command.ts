@@ -5,7 +5,7 @@
 import { constants } from "node:os";
 import { setImmediate } from "node:timers/promises";
 import { withoutPassword } from "@/lib/base/address";
-import { fileFault } from "@/lib/base/fileFault";
+import { describeFileError } from "@/lib/base/fileError";
 import type { Result } from "@/lib/base/result";
 import { argumentWarnings, type OptionSpec, type Options, parseOptions, usage } from "./arguments";
 import { obeySignalsAsInit } from "./children";
@@ -60,12 +60,12 @@ async function runOnce<T>({ usage, read, run }: Command<T>, args: readonly strin
 /**
  * File, socket and server errors have a code, and are printed as one line. Any other error is a bug and is rethrown.
  */
-function report(fault: unknown): number {
-  const found = [fault, fault instanceof Error ? fault.cause : null].find(
+function report(thrown: unknown): number {
+  const found = [thrown, thrown instanceof Error ? thrown.cause : null].find(
     (error): error is Error => error instanceof Error && "code" in error && !String(error.code).startsWith("ERR_"),
   );
-  if (found === undefined) throw fault;
-  console.error(withoutPassword("path" in found ? `${found.path}: ${fileFault(found)}` : found.message));
+  if (found === undefined) throw thrown;
+  console.error(withoutPassword("path" in found ? `${found.path}: ${describeFileError(found)}` : found.message));
   return exitSoon(1);
 }
 
@@ -86,12 +86,12 @@ export const runWith = <S extends Record<string, OptionSpec>>(
 export function onUnread(end: (code: number) => void): void {
   for (const output of [process.stdout, process.stderr]) {
     output.removeAllListeners("error");
-    output.on("error", (fault: NodeJS.ErrnoException) => {
+    output.on("error", (error: NodeJS.ErrnoException) => {
       // A closed socket, and a closed pipe on Windows, give other codes than EPIPE.
-      if (["EPIPE", "ECONNRESET", "EOF"].includes(fault.code ?? "")) return end(EXIT_UNREAD);
+      if (["EPIPE", "ECONNRESET", "EOF"].includes(error.code ?? "")) return end(EXIT_UNREAD);
       if (!process.listeners("exit").includes(failAtExit)) {
         process.on("exit", failAtExit);
-        if (output === process.stdout) console.error(`Cannot write the output: ${fileFault(fault)}`);
+        if (output === process.stdout) console.error(`Cannot write the output: ${describeFileError(error)}`);
       }
       end(1);
     });
@@ -111,7 +111,7 @@ export const interrupted = (): Promise<number> =>
 
 /** Writes to standard output, respecting backpressure. Resolves to whether the text was written. */
 export const print = (text: string): Promise<boolean> =>
-  new Promise((done) => process.stdout.write(text, (fault) => done(!fault)));
+  new Promise((done) => process.stdout.write(text, (error) => done(!error)));
 
 /** Time allowed for the last message to be flushed. */
 const EXIT_MS = 500;

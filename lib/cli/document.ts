@@ -4,7 +4,7 @@ import { randomUUID } from "node:crypto";
 import { closeSync, fstatSync, openSync, readFileSync, type Stats } from "node:fs";
 import { chmod, chown, realpath, stat } from "node:fs/promises";
 import { dirname } from "node:path";
-import { fileFault } from "@/lib/base/fileFault";
+import { describeFileError } from "@/lib/base/fileError";
 import { createFlushed, syncFolder, writeDurably } from "@/lib/base/files/durable";
 import { FILE_MODE } from "@/lib/base/files/privateFiles";
 import { codeOf } from "@/lib/base/files/processes";
@@ -73,8 +73,8 @@ export function readBounded(path: string): Result<{ bytes: Uint8Array; stats: St
     } finally {
       closeSync(file);
     }
-  } catch (fault) {
-    return err(fileFault(fault));
+  } catch (error) {
+    return err(describeFileError(error));
   }
 }
 
@@ -88,9 +88,11 @@ export async function createDocument(path: string, json: object, mode: number): 
     isCreated = true;
     await syncFolder(dirname(path));
     return ok(null);
-  } catch (fault) {
+  } catch (error) {
     if (isCreated) await removeFile(path);
-    return err(codeOf(fault) === "EEXIST" ? "the file already exists, and is not overwritten" : fileFault(fault));
+    return err(
+      codeOf(error) === "EEXIST" ? "the file already exists, and is not overwritten" : describeFileError(error),
+    );
   }
 }
 
@@ -115,7 +117,7 @@ export async function replaceDocument(
     const draft = `${target}.${randomUUID()}.new`;
     await writeDurably(target, documentText(json), { mode: FILE_MODE, draft, beforeRename });
     return ok(null);
-  } catch (fault) {
-    return err(fileFault(fault));
+  } catch (error) {
+    return err(describeFileError(error));
   }
 }

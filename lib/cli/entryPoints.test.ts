@@ -17,11 +17,11 @@ import { parseChainPage } from "@/lib/page/state/chain/chainPage";
 import { parseSelection } from "@/lib/page/state/display/selection";
 import { requestOf } from "@/lib/page/state/joining/createTable";
 import { addressOfPath, destinationOf } from "@/lib/page/state/joining/roomCode";
-import { emptyForm, faultsOf, firstFaultOf, paramsOf } from "@/lib/page/state/joining/tableForm";
-import { recordedNameFault } from "@/lib/protocol/chain/names";
+import { emptyForm, errorsOf, firstErrorOf, paramsOf } from "@/lib/page/state/joining/tableForm";
+import { validateRecordedName } from "@/lib/protocol/chain/names";
 import type { Endpoint } from "@/lib/server/costs";
 import { startServer } from "@/lib/server/testing/serverFixtures";
-import { nameFaultWords, rememberName } from "@/lib/trace/selectors/names";
+import { describeNameError, rememberName } from "@/lib/trace/selectors/names";
 import { parseHeight, parseKey, parseNamespace, parseTxId } from "@/lib/validator/session/arguments";
 import { parseOptions } from "./arguments";
 
@@ -92,9 +92,9 @@ table(
     "\ufeffZoe\u200b\u0308 Le\u00ad\u0301vi\ufffc",
   ],
   {
-    "the field in the lobby": (typed) => nameFaultWords(typed) ?? rememberName(null, typed),
+    "the field in the lobby": (typed) => describeNameError(typed) ?? rememberName(null, typed),
     "the form for a new table": (name) =>
-      !firstFaultOf(faultsOf({ ...emptyForm, name })) && requestOf({ ...emptyForm, name }).name,
+      !firstErrorOf(errorsOf({ ...emptyForm, name })) && requestOf({ ...emptyForm, name }).name,
     "POST /api/rooms": async (name) => JSON.parse(await ask("room", (await server.room({ name })).code)).name,
     "--name": (typed) => flags("--name", typed).name,
   },
@@ -102,7 +102,7 @@ table(
 
 test("a display name in signed or stored data is validated exactly as written, without trimming or Unicode normalization", () => {
   for (const name of ["Ada  Lovelace ", "Ada\u200b", "\u2062", "A\ufffc"]) {
-    expect([recordedNameFault(name), parse(nameField, name)]).toEqual([undefined, { ok: true, value: name }]);
+    expect([validateRecordedName(name), parse(nameField, name)]).toEqual([undefined, { ok: true, value: name }]);
   }
   for (const name of ["Zoe\u0308", "\u202bNoa\u202c"]) expect(parse(nameField, name).ok).toBe(false);
 });

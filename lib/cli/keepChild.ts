@@ -61,9 +61,9 @@ export function keepChild<Up, Down>(options: KeepOptions<Up>): KeptChild<Down> {
     restarts.started();
     try {
       child = spawn(restarts.count);
-    } catch (fault) {
+    } catch (error) {
       // Node reports some failures of a start as an exit with the error's number, but throws others, such as ENOMEM.
-      pause = setTimeout(() => onClose({ code: (fault as NodeJS.ErrnoException).errno ?? -1, signal: null }));
+      pause = setTimeout(() => onClose({ code: (error as NodeJS.ErrnoException).errno ?? -1, signal: null }));
       return true;
     }
     child.on("message", (said: Upward<Up>) =>

@@ -6,7 +6,7 @@
 import { readFile } from "node:fs/promises";
 import { createInterface } from "node:readline";
 import { Writable } from "node:stream";
-import { fileFault } from "@/lib/base/fileFault";
+import { describeFileError } from "@/lib/base/fileError";
 import { err, ok, type Result } from "@/lib/base/result";
 import { textOfFile } from "@/lib/base/savedText";
 
@@ -54,8 +54,8 @@ async function firstLineOf(file: string): Promise<Result<string, string>> {
     // A key may have been encrypted with a misread line, so the line is checked only where it is used (MISREAD).
     const [line = ""] = textOfFile(await readFile(file)).split(/\r?\n/);
     return line === "" ? err(`the first line of the passphrase file ${file} is empty`) : ok(line);
-  } catch (fault) {
-    return err(`the passphrase file ${file} cannot be read: ${fileFault(fault)}`);
+  } catch (error) {
+    return err(`the passphrase file ${file} cannot be read: ${describeFileError(error)}`);
   }
 }
 

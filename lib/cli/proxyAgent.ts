@@ -112,10 +112,10 @@ function agentOf(undici: Undici, { variable, url }: NamedProxy, noProxy: string,
   );
 }
 
-/** Fails a request if `faultOf` returns an error for its response, and passes every error through `reword`. */
+/** Fails a request if `errorOf` returns an error for its response, and passes every error through `reword`. */
 const checking =
   (
-    faultOf: (status: number, headers: Dispatcher.ResponseData["headers"], origin: string) => Error | null,
+    errorOf: (status: number, headers: Dispatcher.ResponseData["headers"], origin: string) => Error | null,
     reword: (error: Error, origin: string) => Error,
   ): Interceptor =>
   (dispatch) =>
@@ -127,9 +127,9 @@ const checking =
       onRequestStart: (...start) => live?.onRequestStart?.(...start),
       onRequestUpgrade: (...upgrade) => live?.onRequestUpgrade?.(...upgrade),
       onResponseStart(controller, status, headers, text) {
-        const fault = status < 200 ? null : faultOf(status, headers, origin);
-        if (fault === null) live?.onResponseStart?.(controller, status, headers, text);
-        else controller.abort(fault);
+        const error = status < 200 ? null : errorOf(status, headers, origin);
+        if (error === null) live?.onResponseStart?.(controller, status, headers, text);
+        else controller.abort(error);
       },
       onResponseData: (...data) => live?.onResponseData?.(...data),
       onResponseEnd: (...end) => live?.onResponseEnd?.(...end),

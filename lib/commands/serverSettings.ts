@@ -88,8 +88,8 @@ function parseFlags(args: readonly string[]): Result<Environment, string> {
     const value = unquoted(token.value);
     // An empty value, as from an unset variable of the shell, would mean the default: for an address, all interfaces.
     if (value === "") return err(`got an empty ${token.rawName}, want a value`);
-    const fault = SERVER[name].schema.safeParse(value).error?.issues[0]?.message;
-    if (fault !== undefined) return err(`got ${token.rawName} ${value}, ${fault}`);
+    const error = SERVER[name].schema.safeParse(value).error?.issues[0]?.message;
+    if (error !== undefined) return err(`got ${token.rawName} ${value}, ${error}`);
     flags[name] = value;
   }
   return ok(flags);

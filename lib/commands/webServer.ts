@@ -7,7 +7,7 @@ import { readGatewayKey } from "@/extras/gateway/cli/gatewayKey";
 import { keepGateway } from "@/extras/gateway/cli/keepGateway";
 import { formatAddress } from "@/extras/headless/addresses";
 import { connectDatabase } from "@/extras/postgres/rooms/connect";
-import { fileFault } from "@/lib/base/fileFault";
+import { describeFileError } from "@/lib/base/fileError";
 import { removeTreeSync } from "@/lib/base/files/rename";
 import { messageOf } from "@/lib/base/messageOf";
 import { OWNED_FOLDER_VARIABLE } from "@/lib/base/owned";
@@ -143,8 +143,8 @@ async function gatewayFolder(chosen: string, port: number, log: Log): Promise<Ga
   function moveRooms(lastPort: number): void {
     try {
       moveRoomFiles(FOLDERS.lobbies, lastPort, port);
-    } catch (fault) {
-      warn(`The rooms of port ${lastPort} cannot be moved to port ${port}: ${fileFault(fault)}`);
+    } catch (error) {
+      warn(`The rooms of port ${lastPort} cannot be moved to port ${port}: ${describeFileError(error)}`);
     }
   }
   // The parent of a chosen folder may be read-only, so the lock and the note are inside the folder.
@@ -154,8 +154,8 @@ async function gatewayFolder(chosen: string, port: number, log: Log): Promise<Ga
   const folder = await takeGatewayFolder(root, port, warn, moveRooms);
   try {
     takeRestoredChains(root, folder.path);
-  } catch (fault) {
-    warn(`A restored Ethereum chain cannot be moved to ${folder.path}: ${fileFault(fault)}`);
+  } catch (error) {
+    warn(`A restored Ethereum chain cannot be moved to ${folder.path}: ${describeFileError(error)}`);
   }
   return folder;
 }

@@ -51,7 +51,7 @@ describe("the worker's message port to the page's network layer", () => {
       mesh.consumed(BEN, "votes", 300);
       mesh.send([BEN], "votes", new Uint8Array(8));
     });
-    task(() => mesh.fault(BEN, "bad-signature", "got one"));
+    task(() => mesh.ban(BEN, "bad-signature", "got one"));
     expect(batches).toEqual([
       [
         { type: "pulse" },

@@ -4,7 +4,7 @@
  * with their buffers transferred.
  *
  * Both directions have flow control. Towards the worker the windows of lib/network/links apply: a neighbour may send
- * more only after `consumed`. Towards the page `sendCredit` applies. The page's end is lib/network/links/relay.ts, the
+ * more only after `consumed`. Towards the page `sendCredit` applies. The page's end is lib/network/links/workerPort.ts, the
  * worker's end is here.
  */
 import type { Bytes } from "@/lib/base/bytes";
@@ -98,7 +98,7 @@ export interface MeshPort {
    */
   send(to: readonly PeerId[], priority: Priority, bytes: Bytes): boolean;
   consumed(peer: PeerId, priority: Priority, bytes: number): void;
-  fault(peer: PeerId, code: string, detail: string): void;
+  ban(peer: PeerId, code: string, detail: string): void;
   broken(peer: PeerId, reason: LinkDownReason): void;
   restrict(readers: Readers | null): void;
   pulse(traffic?: PeersTraffic): void;
@@ -197,7 +197,7 @@ export function openMeshPort(
       consumedBytes = 0;
       post({ type: "consumed", peer, priority, bytes });
     },
-    fault: (peer, code, detail) => post({ type: "fault", peer, code, detail }),
+    ban: (peer, code, detail) => post({ type: "fault", peer, code, detail }),
     broken: (peer, reason) => post({ type: "broken", peer, reason }),
     restrict: (readers) => post({ type: "readers", readers }),
     pulse: (traffic) => post(traffic === undefined ? { type: "pulse" } : { type: "pulse", traffic }),

@@ -138,9 +138,9 @@ async function settle(state: ExpectMatcherState, wait: Wait): Promise<MatcherRet
     const mayEnd = !isNot || leftMs() <= 0;
     try {
       found = await look(askEach);
-    } catch (fault) {
+    } catch (error) {
       // A tab that is loading again has no validator for a moment.
-      found = { pass: null, words: firstLineOf(fault) };
+      found = { pass: null, words: firstLineOf(error) };
     }
     if (found.pass || found.isFinal || (mayEnd && leftMs() <= 0)) break;
     await setTimeout(POLL_MS);

@@ -88,7 +88,7 @@ async function transactionsText(validator: Validator): Promise<string> {
   };
   return inTime(validator.recentTransactions()).then(
     (it) => part("Final", it.final, it.finalCount) + part("Waiting", it.waiting, it.waitingCount),
-    (fault) => `${validator.name} ${failureWords(validator, fault)}\n`,
+    (error) => `${validator.name} ${failureWords(validator, error)}\n`,
   );
 }
 

@@ -56,10 +56,10 @@ export async function untilTab(page: Page, state: string, isReached: () => Promi
   while (performance.now() < endMs) {
     try {
       if (await inTime(isReached(), Math.max(POLL_MS, Math.ceil(endMs - performance.now())))) return;
-    } catch (fault) {
+    } catch (error) {
       // A page that is loading fails only for a moment.
-      if (page.isClosed()) throw fault;
-      cause = fault;
+      if (page.isClosed()) throw error;
+      cause = error;
     }
     await setTimeout(POLL_MS);
   }

@@ -131,9 +131,9 @@ async function isBack(tab: Tab, table: readonly Tab[]): Promise<boolean> {
   const others = table.filter((other) => other !== tab && isOpen(other));
   const cutsOff = (fault: Fault): boolean =>
     fault.type === "cut" ? fault.seats.some((seat) => seat === own) : fault.type === "loss";
-  const answers = ({ mode: { type }, seat, faults }: View): boolean =>
+  const respondsTo = ({ mode: { type }, seat, faults }: View): boolean =>
     (type === "validating" || type === "listening") && !faults.some((it) => it.seat === seat && cutsOff(it.fault));
-  const answering = await Promise.all(others.map((other) => inTime(other.view()).then(answers, () => false)));
+  const answering = await Promise.all(others.map((other) => inTime(other.view()).then(respondsTo, () => false)));
   return answering.filter(Boolean).length < mode.needed;
 }
 

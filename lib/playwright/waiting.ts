@@ -16,7 +16,7 @@ export const firstLineOf = (fault: unknown): string => messageOf(fault).split("\
 /** Resolves to one line for each validator. @param id a transaction whose state each line includes */
 export async function waitingOf(validators: readonly Validator[], id?: string): Promise<string> {
   const lines = validators.map(async (validator) => {
-    const line = await inTime(lineOf(validator, id)).catch((fault) => failureWords(validator, fault));
+    const line = await inTime(lineOf(validator, id)).catch((error) => failureWords(validator, error));
     return `${validator.name}: ${line}`;
   });
   return (await Promise.all(lines)).join("\n");

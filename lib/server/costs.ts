@@ -67,4 +67,4 @@ export const MOMENT_BUCKET: BucketSize = { burst: 65_536, perSecond: 18, keysMax
  * Malformed requests per address. Beyond this limit, their responses are delayed and the address gets no pages, until at
  * most ten seconds after the last one.
  */
-export const FAULT_BUCKET: BucketSize = { burst: 100, perSecond: 10, keysMax: 10_000 };
+export const REFUSAL_BUCKET: BucketSize = { burst: 100, perSecond: 10, keysMax: 10_000 };

@@ -196,10 +196,10 @@ export async function listen(
 async function fill(hub: Hub, stream: Stream, sinceMs: number): Promise<void> {
   const context = contextOf(hub);
   // Events that occur during this await are buffered in the stream, so none is lost before the snapshots.
-  const missed = await hub.rooms.missed(stream.key, sinceMs).catch((fault) => {
+  const missed = await hub.rooms.missed(stream.key, sinceMs).catch((error) => {
     // The browser's next attempt would continue this stream, without the missed events.
     if (hub.streams.byId.get(stream.id) === stream) dropStream(hub, stream);
-    throw fault;
+    throw error;
   });
   const snapshots = context.snapshots(stream);
   for (const data of [...snapshots, ...missed.map(dataOf)]) sendTo(stream, data, context);

@@ -42,7 +42,7 @@ import { relayMetrics } from "@/lib/server/relay/metrics";
 import { hearAlive } from "@/lib/server/rooms/alive";
 import { createRoom, lookAt } from "@/lib/server/rooms/create";
 import { type Caller, join } from "@/lib/server/rooms/join";
-import { oldReleaseFault } from "@/lib/server/rooms/oldRelease";
+import { validateOldRelease } from "@/lib/server/rooms/oldRelease";
 import { unknownRoom, unreached } from "@/lib/server/rooms/rooms";
 import { signal } from "@/lib/server/rooms/signal";
 import { ENDPOINT_COST, type Endpoint, eventsCost, messagesCost, OFFER_COST, OTHER_PATH_COST } from "./costs";
@@ -132,8 +132,8 @@ async function createHandler(hub: Hub, request: ApiRequest): Reply {
 
 /** `GET /api/rooms/:code`. Refusals: see lookAt. */
 async function lookHandler(hub: Hub, request: ApiRequest, code: RoomCode): Reply {
-  const fault = admit(hub, request, ENDPOINT_COST.room);
-  const snapshot = fault === undefined ? await lookAt(hub, code) : err(fault);
+  const error = admit(hub, request, ENDPOINT_COST.room);
+  const snapshot = error === undefined ? await lookAt(hub, code) : err(error);
   if (!snapshot.ok) return snapshot;
   const response = jsonResponse(toJson(snapshotSchema, snapshot.value));
   const room = (await hub.rooms.find(code))?.room;
@@ -144,12 +144,12 @@ async function lookHandler(hub: Hub, request: ApiRequest, code: RoomCode): Reply
   return ok(response);
 }
 
-/** `POST /api/rooms/:code/join`. Refusals: see join and oldReleaseFault. */
+/** `POST /api/rooms/:code/join`. Refusals: see join and validateOldRelease. */
 async function joinHandler(hub: Hub, request: ApiRequest, code: RoomCode): Reply {
   const body = await bodyOf(hub, request, ENDPOINT_COST.join);
   const asked = body.ok ? parse(joinSchema, body.value) : body;
   if (!asked.ok) return asked;
-  const tooOld = oldReleaseFault(request.headers);
+  const tooOld = validateOldRelease(request.headers);
   if (tooOld !== undefined) return err(tooOld);
   const joined = await join(hub, code, asked.value, callerOf(request));
   return joined.ok ? ok(jsonResponse(toJson(joinedSchema, joined.value))) : joined;
@@ -175,8 +175,8 @@ async function signalHandler(hub: Hub, request: ApiRequest, code: RoomCode): Rep
 
 /** `GET /api/rooms/:code/offers`: the offers of a new table. Refuses with `unknown-room`. */
 async function offersHandler(hub: Hub, request: ApiRequest, code: RoomCode): Reply {
-  const fault = admit(hub, request, ENDPOINT_COST.offers);
-  if (fault !== undefined) return err(fault);
+  const error = admit(hub, request, ENDPOINT_COST.offers);
+  if (error !== undefined) return err(error);
   const entry = await hub.rooms.find(code);
   return entry === undefined ? err(unknownRoom(code)) : ok(jsonResponse({ offers: entry.room.offers ?? [] }));
 }
@@ -204,8 +204,8 @@ async function aliveHandler(hub: Hub, request: ApiRequest): Reply {
  */
 async function eventsHandler(hub: Hub, request: ApiRequest): Reply {
   const poll = pollOf(request.url);
-  const fault = admit(hub, request, eventsCost(poll)) ?? refuseOtherSites(request);
-  if (fault !== undefined) return err(fault);
+  const error = admit(hub, request, eventsCost(poll)) ?? refuseOtherSites(request);
+  if (error !== undefined) return err(error);
   const query = new URL(request.url).searchParams;
   const id = parse(streamField, query.get("stream"));
   if (!id.ok) return id;
@@ -222,8 +222,8 @@ async function eventsHandler(hub: Hub, request: ApiRequest): Reply {
  * the database's state and the relay's counts as metrics. Refuses with `misconfigured` if ICE_SERVERS is not valid.
  */
 async function healthHandler(hub: Hub, request: ApiRequest): Reply {
-  const fault = admit(hub, request, ENDPOINT_COST.health);
-  if (fault !== undefined) return err(fault);
+  const error = admit(hub, request, ENDPOINT_COST.health);
+  if (error !== undefined) return err(error);
   if (!hub.iceServers.ok) return hub.iceServers;
   if (new URL(request.url).searchParams.get("format") === "prometheus") {
     const headers = { "content-type": "text/plain; version=0.0.4; charset=utf-8", "cache-control": "no-store" };
@@ -246,8 +246,8 @@ async function healthHandler(hub: Hub, request: ApiRequest): Reply {
 
 /** `POST /api/moments`: stores the body unchanged. Refusals: see Moments in moments.ts. */
 async function keepHandler(hub: Hub, request: ApiRequest): Reply {
-  const fault = admit(hub, request, ENDPOINT_COST.moments) ?? refuseOtherSites(request);
-  if (fault !== undefined) return err(fault);
+  const error = admit(hub, request, ENDPOINT_COST.moments) ?? refuseOtherSites(request);
+  if (error !== undefined) return err(error);
   if (hub.moments === undefined) return err(NO_MOMENTS);
   const bytes = await readBytes(request, MOMENT_BYTES_MAX);
   if (!bytes.ok) return bytes;
@@ -258,8 +258,8 @@ async function keepHandler(hub: Hub, request: ApiRequest): Reply {
 
 /** `GET /api/moments/:id`. Refuses with `unknown-moment`. */
 async function momentHandler(hub: Hub, request: ApiRequest, id: string): Reply {
-  const fault = admit(hub, request, ENDPOINT_COST.moment);
-  if (fault !== undefined) return err(fault);
+  const error = admit(hub, request, ENDPOINT_COST.moment);
+  if (error !== undefined) return err(error);
   const bytes = await (hub.moments?.get(id) ?? err(NO_MOMENTS));
   return bytes.ok ? ok(bytesResponse(bytes.value)) : bytes;
 }
@@ -276,8 +276,8 @@ async function sayHandler(hub: Hub, request: ApiRequest, id: string): Reply {
 
 /** `GET /api/remotes/:id?side=…&after=…` waits for the other side's next message. Refuses as sayHandler does. */
 async function hearHandler(hub: Hub, request: ApiRequest, id: string): Reply {
-  const fault = admit(hub, request, ENDPOINT_COST.remote) ?? refuseOtherSites(request);
-  if (fault !== undefined) return err(fault);
+  const error = admit(hub, request, ENDPOINT_COST.remote) ?? refuseOtherSites(request);
+  if (error !== undefined) return err(error);
   const query = new URL(request.url).searchParams;
   const side = parse(sideField, query.get("side"));
   const after = parse(countField, Number(query.get("after") ?? 0));
@@ -285,12 +285,12 @@ async function hearHandler(hub: Hub, request: ApiRequest, id: string): Reply {
   if (!after.ok) return after;
   if (!isRemoteId(id)) return err(NO_REMOTE);
   const heard = new Promise<Heard>((resolve, reject) => {
-    const answer = (): void => resolve({ number: after.value, word: null });
-    hub.longPolls.add(answer);
+    const respond = (): void => resolve({ number: after.value, word: null });
+    hub.longPolls.add(respond);
     void hub.remotes
       .hear(id, side.value, after.value)
       .then(resolve, reject)
-      .finally(() => hub.longPolls.delete(answer));
+      .finally(() => hub.longPolls.delete(respond));
   });
   return ok(laterResponse(heard));
 }
@@ -300,8 +300,8 @@ const NO_REMOTE = refuse("malformed", "got an invalid pairing ID, want 32 hexade
 const NO_MOMENTS = refuse("not-stored", "this server does not store moments");
 
 async function bodyOf(hub: Hub, request: ApiRequest, cost: number): Promise<Result<unknown, Refusal>> {
-  const fault = admit(hub, request, cost) ?? refuseOtherSites(request);
-  return fault === undefined ? readJson(request) : err(fault);
+  const error = admit(hub, request, cost) ?? refuseOtherSites(request);
+  return error === undefined ? readJson(request) : err(error);
 }
 
 /** Charges whatever the front has not charged already. The front may have classified the path as a cheaper one. */

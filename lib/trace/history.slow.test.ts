@@ -12,8 +12,8 @@ const IN_MEMORY = SEGMENT_EVENTS_MAX * SEGMENTS_IN_MEMORY_MAX;
 const EVENTS = manyEvents(IN_MEMORY + SEGMENT_EVENTS_MAX + 1);
 const folded = (seq: number) => EVENTS.slice(0, seq).reduce(reduce, BEFORE_ALL);
 
-const raise = (fault: DOMException): never => {
-  throw fault;
+const raise = (error: DOMException): never => {
+  throw error;
 };
 
 beforeAll(() => {

@@ -23,7 +23,7 @@ export const afterLeaving = (view: View): View & { readonly hasLeft: true } => (
 export const hasLeft = (view: Pick<View, "mode">): boolean => "hasLeft" in view;
 
 /** Whether the validator receives nothing, so that its view stays as it was. */
-export const isStandingStill = (view: Pick<View, "mode">): boolean =>
+export const isAtStandstill = (view: Pick<View, "mode">): boolean =>
   hasLeft(view) || view.mode.type === "paused" || view.mode.type === "halted" || view.mode.type === "stopped";
 
 /** A shorter lag is over before it could be read. */
@@ -34,10 +34,10 @@ export const BEHIND_MIN = 3;
  * trace of an earlier release has only `behindBy`.
  */
 export const isCatchingUp = (view: Pick<View, "mode" | "catchUp" | "behindBy">): boolean =>
-  !isStandingStill(view) && (view.catchUp === undefined ? view.behindBy >= BEHIND_MIN : !view.catchUp.isStalled);
+  !isAtStandstill(view) && (view.catchUp === undefined ? view.behindBy >= BEHIND_MIN : !view.catchUp.isStalled);
 
 /** Whether all that the node has read of the other validators may be old, so that its page neither counts nor judges them. */
-export const hasOnlyOldNews = (view: View): boolean => isStandingStill(view) || isCatchingUp(view);
+export const hasOnlyOldNews = (view: View): boolean => isAtStandstill(view) || isCatchingUp(view);
 
 /**
  * Why the rounds of a tab say nothing about what the table does at present; null if they do. `connecting`: it has no link, and
@@ -47,7 +47,7 @@ export function presentUnknown(view: View): "catching up" | "connecting" | "behi
   const { table, seat, peers, catchUp } = view;
   if (table === null) return null;
   if (isCatchingUp(view)) return "catching up";
-  const isStalled = catchUp !== undefined && !isStandingStill(view);
+  const isStalled = catchUp !== undefined && !isAtStandstill(view);
   if (peers.length === 0 && (seat === null || isStalled)) return "connecting";
   return isStalled ? "behind" : null;
 }

@@ -14,10 +14,10 @@ import { countDelay } from "./reduceDelays";
 import { reducePool } from "./reducePool";
 import { closeHeight, noteSignedTwice, noteUnverified, reduceRounds } from "./reduceRounds";
 import {
+  countBlame,
   countBlock,
   countClock,
   countFailedRound,
-  countFault,
   countProposal,
   countSilence,
   countVote,
@@ -193,9 +193,9 @@ function apply(view: DraftView, event: Exclude<TraceEvent, { type: "began" | "tx
     case "peerDown":
     case "links":
       view.peers = reducePeers(view.peers, event);
-      return countFault(view, event);
+      return countBlame(view, event);
     case "blamed":
-      return countFault(view, event);
+      return countBlame(view, event);
     default:
       event.type satisfies "expired" | "unsendable" | "limited";
   }

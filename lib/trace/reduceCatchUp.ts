@@ -2,7 +2,7 @@
  * Decides when a node is catching up. After a start or a pause it reads old messages, and each of them looks like the table's
  * present. Every sign of a lag starts or prolongs the state, and a short time without a sign ends it.
  */
-import { BEHIND_MIN, isStandingStill } from "./phase";
+import { BEHIND_MIN, isAtStandstill } from "./phase";
 import { isLongSilence } from "./silence";
 import type { EventOf, TraceEvent } from "./trace";
 import type { CatchUpView, DraftView, PeerView, View } from "./view";
@@ -78,7 +78,7 @@ function isSignOfLag(view: View, event: TraceEvent, before: Before): boolean {
 
 function settle(view: DraftView): void {
   const { catchUp, at, tip, peers } = view;
-  if (catchUp === undefined || isStandingStill(view)) return;
+  if (catchUp === undefined || isAtStandstill(view)) return;
   // The wall clock may have been set back.
   const quietMs = Math.abs(at - catchUp.activeAt);
   const isLone = view.seat !== null && view.table?.n === 1;

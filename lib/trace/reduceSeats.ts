@@ -84,9 +84,9 @@ export function countClock(view: DraftView, { id, height, proposer, timestampMs 
 }
 
 /** The link closes when its peer breaks the protocol; the reason stays displayed. */
-export function countFault(view: DraftView, event: TraceEvent): void {
-  const isFault = event.type === "blamed" || (event.type === "peerDown" && event.code === "fault");
-  if (!isFault) return;
+export function countBlame(view: DraftView, event: TraceEvent): void {
+  const isBlamed = event.type === "blamed" || (event.type === "peerDown" && event.code === "fault");
+  if (!isBlamed) return;
   const { seat, code, detail } = event;
   // A fault found by the worker is reported a second time as the reason why the link closed.
   view.seats = view.seats.map((it, at) =>

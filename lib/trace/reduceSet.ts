@@ -1,5 +1,5 @@
 /** P28: another set of validators takes over. What is known of a seat stays with its owner, not with its number. */
-import { paramsFault } from "@/lib/protocol/chain/params";
+import { validateParams } from "@/lib/protocol/chain/params";
 import type { ActiveFault } from "./fault";
 import { movedSeat, tableAfter } from "./seating";
 import type { TraceEvent } from "./trace";
@@ -10,7 +10,7 @@ export function changeSeats(view: View, event: Extract<TraceEvent, { type: "seat
   const { table, seats, past, seatedFrom } = view;
   const n = validators.length;
   // An event from a file may name a set that no table can have.
-  if (table === null || n < 1 || paramsFault(params ?? table.params, n) !== undefined) return {};
+  if (table === null || n < 1 || validateParams(params ?? table.params, n) !== undefined) return {};
   // P44: a new set has no silent leaders.
   const heard = seats.map(({ silence: _, ...rest }) => rest);
   const before = new Map(table.validators.map(({ signingKey }, i) => [signingKey, heard[i]]));

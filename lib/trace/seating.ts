@@ -1,6 +1,6 @@
 /** P28: a seat's number means something only within one validator set. These functions follow a validator across sets. */
 import type { Seat } from "@/lib/protocol/chain/ids";
-import { faultsMax, quorum } from "@/lib/protocol/chain/quorum";
+import { faultyMax, quorum } from "@/lib/protocol/chain/quorum";
 import type { TableView, TraceEvent } from "./trace";
 
 type Seating = Pick<TableView, "validators"> | null;
@@ -22,5 +22,5 @@ export function tableAfter(table: TableView | null, event: TraceEvent): TableVie
   if (event.type !== "seated" || table === null || event.validators.length === 0) return table;
   const { validators, params } = event;
   const n = validators.length;
-  return { ...table, params: params ?? table.params, n, f: faultsMax(n), q: quorum(n), validators };
+  return { ...table, params: params ?? table.params, n, f: faultyMax(n), q: quorum(n), validators };
 }

@@ -30,8 +30,8 @@ interface Typed {
 }
 
 export function parse<T>(shape: Shape<T>, value: unknown, path: string): Result<T, string> {
-  const fault = shape(value, path);
-  return fault === null ? ok(value as T) : err(fault);
+  const error = shape(value, path);
+  return error === null ? ok(value as T) : err(error);
 }
 
 /** @param want what is wanted, for the error */
@@ -44,7 +44,7 @@ export const kind =
 export const record =
   <T extends object>(fields: Fields<T>): Shape<T> =>
   (value, path) =>
-    isRecord(value) ? fieldsFault(value, fields, path) : gotWant(value, path, "its fields");
+    isRecord(value) ? validateFields(value, fields, path) : gotWant(value, path, "its fields");
 
 /** One member of a union, by its type. */
 export const oneOf =
@@ -52,7 +52,7 @@ export const oneOf =
   (value, path) => {
     if (!isRecord(value)) return gotWant(value, path, "its fields");
     const { type, ...rest } = value;
-    return among<T["type"]>(table)(type, `${path}.type`) ?? fieldsFault(rest, table[type as T["type"]], path);
+    return among<T["type"]>(table)(type, `${path}.type`) ?? validateFields(rest, table[type as T["type"]], path);
   };
 
 /** One of the keys of the table. */
@@ -64,8 +64,8 @@ export const list =
   (value, path) => {
     if (!Array.isArray(value)) return gotWant(value, path, "a list");
     for (let at = 0; at < value.length; at++) {
-      const fault = item(value[at], `${path}.${at}`);
-      if (fault !== null) return fault;
+      const error = item(value[at], `${path}.${at}`);
+      if (error !== null) return error;
     }
     return null;
   };
@@ -87,14 +87,14 @@ export const and =
   (value, path) => {
     const parsed = parse(shape, value, path);
     if (!parsed.ok) return parsed.error;
-    const fault = rest(parsed.value);
-    return fault === undefined ? null : `${path}: ${fault}`;
+    const error = rest(parsed.value);
+    return error === undefined ? null : `${path}: ${error}`;
   };
 
-function fieldsFault<T>(value: Readonly<Record<string, unknown>>, fields: Fields<T>, path: string): string | null {
+function validateFields<T>(value: Readonly<Record<string, unknown>>, fields: Fields<T>, path: string): string | null {
   for (const field of Object.keys(fields) as (keyof T & string)[]) {
-    const fault = fields[field](value[field], `${path}.${field}`);
-    if (fault !== null) return fault;
+    const error = fields[field](value[field], `${path}.${field}`);
+    if (error !== null) return error;
   }
   const unknown = Object.keys(value).find((field) => !Object.hasOwn(fields, field));
   if (unknown === undefined) return null;

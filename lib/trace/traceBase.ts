@@ -60,7 +60,7 @@ import {
 type Plain = Readonly<Record<string, unknown>>;
 
 const vote: Fields<VoteView> = { seat, at: moment, blockId: maybe(hash) };
-const fault = orNull(record<{ code: string; detail: string }>({ code: text, detail: text }));
+const error = orNull(record<{ code: string; detail: string }>({ code: text, detail: text }));
 const silence = maybe(record<Silence>({ seat, height: whole, round }));
 
 const ROUND: Fields<RoundView> = {
@@ -80,7 +80,7 @@ const ROUND: Fields<RoundView> = {
       at: moment,
     }),
   ),
-  refused: fault,
+  refused: error,
   attested: list(record<VoteView>(vote)),
   finality: list(record<VoteView>(vote)),
   nullified: list(record<RoundView["nullified"][number]>({ ...vote, reason })),
@@ -97,7 +97,7 @@ const SEAT: Fields<SeatView> = {
   missedProposals: whole,
   recent: list(among<SeatView["recent"][number]>({ signed: true, missed: true, unknown: true })),
   evidence: whole,
-  blamed: fault,
+  blamed: error,
   votedAt: orNull(whole),
   clockOffMs: orNull(number),
   delaysMs: list(number),

@@ -72,7 +72,7 @@ export interface TraceFile {
   readonly recordingFrom: number;
 }
 
-export interface LineFault {
+export interface LineError {
   /** Counted from 1. */
   readonly line: number;
   readonly detail: string;
@@ -114,7 +114,7 @@ export const eventLine = (event: TraceEvent): string => toText({ type: "event", 
 export const endLine = (events: number, recorded: number): string => toText({ type: "end", events, recorded });
 
 /** Reads a trace file, also if an editor or another program has saved it since. */
-export async function readTraceFile(text: string): Promise<Result<TraceFile, LineFault>> {
+export async function readTraceFile(text: string): Promise<Result<TraceFile, LineError>> {
   if (text.length > FILE_BYTES_MAX)
     return err({ line: 1, detail: `got a file of ${text.length} characters, want at most ${FILE_BYTES_MAX}` });
   const lines = text.trimEnd().split(/\r\n?|\n/, FILE_LINES_MAX + 1);
@@ -152,7 +152,7 @@ function cleaned(line: string): string {
 async function readTab(
   lines: readonly string[],
   header: Readonly<Record<string, unknown>>,
-): Promise<Result<TraceFile, LineFault>> {
+): Promise<Result<TraceFile, LineError>> {
   const at = (line: number, detail: string) => err({ line, detail });
   const { type: _type, version: _version, ...given } = header;
   const head = parse(HEADER, { ...DEFAULTS, ...given }, "header");
@@ -198,7 +198,7 @@ function readEventLine(line: string, seq: number): Result<TraceEvent, string> {
 async function readRun(
   lines: readonly string[],
   header: Readonly<Record<string, unknown>>,
-): Promise<Result<TraceFile, LineFault>> {
+): Promise<Result<TraceFile, LineError>> {
   const { seed, digest, rules = RULES_FIRST } = header;
   const run = parse(RUN, { seed, digest, rules }, "header");
   if (!run.ok) return err({ line: 1, detail: run.error });

@@ -14,8 +14,8 @@ import {
 } from "@/lib/protocol/chain/evmParams";
 import type { Genesis } from "@/lib/protocol/chain/genesis";
 import type { BlockId, Height, LogRoot, NetworkId, PublicKey, Round, Seat, TxId } from "@/lib/protocol/chain/ids";
-import { type Params, paramsFault } from "@/lib/protocol/chain/params";
-import { faultsMax, quorum } from "@/lib/protocol/chain/quorum";
+import { type Params, validateParams } from "@/lib/protocol/chain/params";
+import { faultyMax, quorum } from "@/lib/protocol/chain/quorum";
 import type { VouchScope } from "@/lib/protocol/chain/seatChange";
 import { SEATS_MAX, type Validator } from "@/lib/protocol/chain/validatorSet";
 import { NULLIFY_REASONS, type NullifyReason } from "@/lib/protocol/chain/votes";
@@ -149,16 +149,16 @@ export const table: Shape<TableView> = and(
     q: whole,
     validators,
   }),
-  tableFault,
+  validateTable,
 );
 
 /** P2: f and q follow from the number of seats. */
-function tableFault({ n, f, q, validators, params }: TableView): string | undefined {
+function validateTable({ n, f, q, validators, params }: TableView): string | undefined {
   if (n < 1 || n !== validators.length)
     return `got ${countOf(n, "seat")} and ${countOf(validators.length, "validator")}, want as many of both`;
-  if (f !== faultsMax(n) || q !== quorum(n))
-    return `got f ${f} and q ${q}, want ${faultsMax(n)} and ${quorum(n)} of ${n}`;
-  return paramsFault(params, n);
+  if (f !== faultyMax(n) || q !== quorum(n))
+    return `got f ${f} and q ${q}, want ${faultyMax(n)} and ${quorum(n)} of ${n}`;
+  return validateParams(params, n);
 }
 
 /** Somebody who would take over a seat, as far as it is known here (P31). */

@@ -37,8 +37,8 @@ export async function buildCometBft(say: (line: string) => void): Promise<string
   await mkdir(folder, { recursive: true });
   try {
     await execute("go", ["install", MODULE], { env: { ...process.env, GOBIN: folder } });
-  } catch (fault) {
-    throw new Error(`Go could not download or build ${MODULE}: ${String(fault)}`);
+  } catch (error) {
+    throw new Error(`Go could not download or build ${MODULE}: ${String(error)}`);
   }
   return program;
 }
@@ -119,9 +119,9 @@ export async function startCometBft(program: string, overrides: Settings, sites?
       await node.until("CometBFT's links and first block", () => isReady(rpc(i)));
     if (sites?.hasOutage) await Promise.all([nodes.at(-1)?.end("SIGKILL"), pause(OUTAGE_SETTLES_MS)]);
     return { urls: homes.map((_, i) => `ws://${rpc(i)}/websocket`), stop };
-  } catch (fault) {
+  } catch (error) {
     await stop();
-    throw fault;
+    throw error;
   }
 }
 

@@ -32,7 +32,7 @@ export interface ThinResults extends Machine {
 export function thinTable({ runs }: Pick<ThinResults, "runs">): string {
   const rows = [...new Set(runs.map(nameOf))].map((name) => {
     const alike = runs.filter((run) => nameOf(run) === name);
-    return [name + faultsOf(alike), ...COLUMNS.map((column) => cell(alike, column))];
+    return [name + errorsOf(alike), ...COLUMNS.map((column) => cell(alike, column))];
   });
   return markdownTable([["offered per second", ...COLUMNS.map(({ name }) => name)], ...rows]);
 }
@@ -40,11 +40,11 @@ export function thinTable({ runs }: Pick<ThinResults, "runs">): string {
 const nameOf = ({ rate, bytes }: ThinLoad): string => `${figure(rate)} × ${figure(bytes)} bytes`;
 
 /** A transaction that Roundtable has lost or refused has no latency, so the row must show it. */
-const faultsOf = (runs: readonly ThinRun[]): string =>
+const errorsOf = (runs: readonly ThinRun[]): string =>
   (["lost", "refused"] as const)
-    .map((fault) => {
-      const count = runs.reduce((sum, { ours }) => sum + (ours[fault] ?? 0), 0);
-      return count === 0 ? "" : `, ${figure(count)} ${fault}`;
+    .map((error) => {
+      const count = runs.reduce((sum, { ours }) => sum + (ours[error] ?? 0), 0);
+      return count === 0 ? "" : `, ${figure(count)} ${error}`;
     })
     .join("");
 

@@ -42,9 +42,9 @@ export async function serveBundle(
   };
   try {
     await server.until("the server's first response", () => responds(`${url}/api/health`), READY_MS);
-  } catch (fault) {
+  } catch (error) {
     await end("SIGKILL");
-    throw fault;
+    throw error;
   }
   return { url, process: server.child, stop: () => end("SIGTERM"), kill: () => end("SIGKILL") };
 }

@@ -68,9 +68,9 @@ async function outage(seat: ChaosSeat, strike: Strike, record: ChaosRecord, tall
   const about = `${strike.blow} of seat ${strike.seat} for ${(strike.forMs / 1_000).toFixed(1)} s`;
   try {
     await seat.suffer(strike);
-  } catch (fault) {
+  } catch (error) {
     // The browser did not start or the page did not load. The record notices that the tab is missing.
-    say(`${about}: ${String(fault)}`);
+    say(`${about}: ${String(error)}`);
   }
   const isBack = (): boolean => seat.isValidating() && (seat.status?.tip.height ?? 0) >= record.height - NEAR_BLOCKS;
   if (await until(isBack, STUCK_MS))

@@ -40,7 +40,7 @@ export function startTraffic(client: Client, rate: number, bytesMin: number): Tr
   const faults = new Map<string, number>();
   // A block can arrive before the response to the submission of its transactions.
   const [waiting, early] = [new Set<string>(), new Set<string>()];
-  const note = (fault: string): void => void faults.set(fault, (faults.get(fault) ?? 0) + 1);
+  const note = (error: string): void => void faults.set(error, (faults.get(error) ?? 0) + 1);
   let accepted = 0;
   let isOver = false;
 
@@ -73,8 +73,8 @@ export function startTraffic(client: Client, rate: number, bytesMin: number): Tr
     for (;;)
       try {
         return await send();
-      } catch (fault) {
-        note(messageOf(fault));
+      } catch (error) {
+        note(messageOf(error));
         if (isOver) return [];
         await pause(LOOK_MS);
       }

@@ -10,7 +10,7 @@ const WATCHER = 7;
 function nearTable() {
   const sandbox = createSandbox({ ...SETTINGS, seats: 7, newcomers: 1, delayMs: 2, preset: "steady" });
   const { world } = sandbox;
-  world.dials = { ...world.dials, network: { ...world.dials.network, near: true } };
+  world.config = { ...world.config, network: { ...world.config.network, near: true } };
   advance(sandbox, 100);
   for (const seat of [3, 4, 5, 6]) world.cut.add(`${seat}>${WATCHER}`);
   return sandbox;

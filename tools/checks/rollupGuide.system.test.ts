@@ -38,16 +38,16 @@ test.skipIf(!canRun)(
     const stopPaying = keepPaying(client);
     let node = start();
     const draw = seededDraw(SEED);
-    for (const fault of FAULTS) {
+    for (const error of FAULTS) {
       const before = printed.length;
       await node.until("another block", () => printed.length > before);
       await setTimeout(draw(300));
-      if (fault === "gateway") process.kill(await childOf(devnet.pid, /gateway.* --server /), "SIGKILL");
-      else if (fault === "sidecar" || fault === "SIGTERM")
-        process.kill(await childOf(node.pid, /follow/), fault === "sidecar" ? "SIGKILL" : fault);
+      if (error === "gateway") process.kill(await childOf(devnet.pid, /gateway.* --server /), "SIGKILL");
+      else if (error === "sidecar" || error === "SIGTERM")
+        process.kill(await childOf(node.pid, /follow/), error === "sidecar" ? "SIGKILL" : error);
       else {
         // If only the node is killed, its sidecar shares the checkpoint file with the next one for a moment.
-        process.kill(fault === "both" ? -node.pid : node.pid, "SIGKILL");
+        process.kill(error === "both" ? -node.pid : node.pid, "SIGKILL");
         await node.ended;
         node = start();
       }

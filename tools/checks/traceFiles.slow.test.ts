@@ -95,9 +95,9 @@ describe("the viewer of traces (files of recorded consensus events) opens", () =
   });
 
   test("the trace of a failed simulator run", async () => {
-    const [seed, dials] = [3, forkOf(4, 3)];
-    const invariant = run(seed, dials).violation?.invariant ?? "none";
-    const file = await opened(traceOfFailure(seed, dials, invariant).text);
+    const [seed, config] = [3, forkOf(4, 3)];
+    const invariant = run(seed, config).violation?.invariant ?? "none";
+    const file = await opened(traceOfFailure(seed, config, invariant).text);
     expect(file.of).toMatchObject({ type: "run", seed, violation: expect.stringContaining(`${invariant}: `) });
     expect(file.perspectives.length).toBeGreaterThan(4);
   });

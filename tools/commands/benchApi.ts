@@ -48,7 +48,7 @@ async function benchApi(options: Wanted): Promise<number> {
   if (!rates.ok) return giveUp(rates.error, EXIT_USAGE);
   if (options.save && options.package !== "")
     return giveUp("--save stores results of the current sources, so it cannot be used with --package.", EXIT_USAGE);
-  const folder = await findPackage(options.package).catch((fault: Error) => fault);
+  const folder = await findPackage(options.package).catch((error: Error) => error);
   if (folder instanceof Error) return giveUp(folder.message, EXIT_UNAVAILABLE);
   const origin = { ...sourceNow(), command: commandNow("bench api") };
   const runs: ApiRun[] = [];

@@ -86,10 +86,10 @@ async function benchBeside(options: Options<typeof OPTIONS>): Promise<number> {
     return giveUp("The way thin has its own loads and table, so it excludes the other ways.", EXIT_USAGE);
   if (options.save && (options.peer.length > 0 || options.package !== ""))
     return giveUp("--save stores results of the documented setup, so it excludes --peer and --package.", EXIT_USAGE);
-  const program = await buildCometBft(console.error).catch((fault: Error) => fault);
+  const program = await buildCometBft(console.error).catch((error: Error) => error);
   if (program instanceof Error) return giveUp(program.message, EXIT_UNAVAILABLE);
   const needsPackage = ways.value.some((way) => way !== "tabs");
-  const folder = needsPackage ? await findPackage(options.package).catch((fault: Error) => fault) : "";
+  const folder = needsPackage ? await findPackage(options.package).catch((error: Error) => error) : "";
   if (folder instanceof Error) return giveUp(folder.message, EXIT_UNAVAILABLE);
   const setup = { program, folder, peer: peer.value, options };
   const runs = await (unlimited.length > 0
@@ -189,8 +189,8 @@ function summaryOf(
   unfinished = "lost",
 ): string {
   const { finalityMs, tps, lost, duplicated, refused, roundsNullified } = figures;
-  const faults = Object.entries({ [unfinished]: lost, duplicated, refused, "rounds failed": roundsNullified }).flatMap(
+  const errors = Object.entries({ [unfinished]: lost, duplicated, refused, "rounds failed": roundsNullified }).flatMap(
     ([name, count]) => (count === undefined ? [] : [`${count} ${name}`]),
   );
-  return `p50 ${finalityMs.p50} ms, p99 ${finalityMs.p99} ms, ${tps} tx/s, ${faults.join(", ")}`;
+  return `p50 ${finalityMs.p50} ms, p99 ${finalityMs.p99} ms, ${tps} tx/s, ${errors.join(", ")}`;
 }

@@ -38,19 +38,19 @@ function benchTiming({ only, seeds, from, json, save }: Options<typeof OPTIONS>)
   const stored = new Map(readFigures("timing").rows.map((row) => [row.name, row]));
   const drawn = Array.from({ length: seeds }, (_, at) => from + at);
   const rows: TimingRow[] = [];
-  const faults: string[] = [];
+  const errors: string[] = [];
   for (const situation of chosen) {
     const { name, limits, setup } = situation;
     console.error(`… ${name}`);
     const figures = measure(situation, drawn);
     rows.push({ name, ...figures });
     const worse = save ? [] : regressions(figures, stored.get(name), PRESETS[setup.pace ?? "fast"]);
-    faults.push(...[...brokenLimits(figures, limits), ...worse].map((fault) => `${name}: ${fault}.`));
+    errors.push(...[...brokenLimits(figures, limits), ...worse].map((error) => `${name}: ${error}.`));
   }
   const results = { ...sourceNow(), command: commandNow("bench timing"), rows };
   console.log(json ? JSON.stringify(results, null, 1) : timingTable(results));
-  for (const fault of faults) console.error(fault);
-  if (faults.length > 0) return 1;
+  for (const error of errors) console.error(error);
+  if (errors.length > 0) return 1;
   if (save) keepFigures("timing", results);
   return 0;
 }
@@ -67,7 +67,7 @@ function benchDrawn({ only, from, json, save }: Options<typeof OPTIONS>): number
   if (save) return 0;
   const comparisons = compareGroups(situations, results.rows, readFigures("timingDrawn").rows);
   if (!json) console.log(groupsTable(comparisons));
-  const faults = worseGroups(comparisons);
-  for (const fault of faults) console.error(fault);
-  return faults.length > 0 ? 1 : 0;
+  const errors = worseGroups(comparisons);
+  for (const error of errors) console.error(error);
+  return errors.length > 0 ? 1 : 0;
 }

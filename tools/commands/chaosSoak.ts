@@ -132,7 +132,7 @@ async function live({ seats, rate, preset, workspace, env, ...place }: Soak): Pr
   if (record.leaks.length > 0) console.log(`These rises have not ended: ${record.leaks.join(", ")}.`);
   if (traffic.strange > 0)
     console.log(`${countOf(traffic.strange, "transaction")} finalized twice or without being accepted`);
-  for (const [fault, times] of traffic.faults) console.log(`${times} times: ${fault}`);
+  for (const [error, times] of traffic.faults) console.log(`${times} times: ${error}`);
   const { accepted, waiting, strange } = traffic;
   const leaks = record.lines.length === 0 ? null : record.leaks;
   const json: SoakJson = { minutes: record.minutes, accepted, waiting, strange, exited: [...record.ended], leaks };

@@ -9,8 +9,8 @@ function npmRun(command: string) {
   const [script = "", ...args] = command.split(" ");
   const program = SCRIPTS[script]?.split(" ").slice(1) ?? [];
   return new Promise<{ code: unknown; stdout: string; stderr: string }>((done) =>
-    execFile(process.execPath, [...program, ...args], { cwd: ROOT }, (fault, stdout, stderr) =>
-      done({ code: fault?.code ?? 0, stdout, stderr }),
+    execFile(process.execPath, [...program, ...args], { cwd: ROOT }, (error, stdout, stderr) =>
+      done({ code: error?.code ?? 0, stdout, stderr }),
     ),
   );
 }

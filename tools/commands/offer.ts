@@ -21,8 +21,8 @@ try {
   await assemblePackage(draft);
   if (!isBundleFresh()) throw new Error("The sources have changed since the build. Restart the server.");
   renameWithRetrySync(draft, OFFERED);
-} catch (fault) {
-  if (!existsSync(OFFERED)) throw fault;
+} catch (error) {
+  if (!existsSync(OFFERED)) throw error;
 } finally {
   removeTreeSync(draft);
 }

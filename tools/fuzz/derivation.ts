@@ -89,9 +89,9 @@ async function deriveSealed(draw: Draw, params: Partial<EvmParams>, sources: rea
       const envelope = table.seal(payload);
       return draw(1) === 0 ? [envelope] : [{ ...envelope, salt: sampleBytes(draw, 4) }, envelope];
     });
-    const answer = table.add(source, [...body, ...unordered.splice(0, draw(2))]);
+    const respond = table.add(source, [...body, ...unordered.splice(0, draw(2))]);
     const seat = draw(3);
-    unordered.push(...[seat, (seat + 1) % 4].flatMap(answer));
+    unordered.push(...[seat, (seat + 1) % 4].flatMap(respond));
   }
   table.add(tableBlock(sources.length + 1, [], sources.at(-1)?.timestampMs), unordered);
   const stopped = await table.start();

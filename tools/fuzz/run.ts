@@ -52,8 +52,8 @@ async function attempt(target: Target, seed: number, tally: FuzzTally): Promise<
   for (let again = false; ; again = true) {
     const startedMs = performance.now();
     try {
-      const fault = await target.attack(seededDraw(seed));
-      if (fault !== undefined) return fault;
+      const error = await target.attack(seededDraw(seed));
+      if (error !== undefined) return error;
     } catch (error) {
       return `threw ${error instanceof Error ? (error.stack ?? error.message) : String(error)}`;
     }

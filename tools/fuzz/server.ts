@@ -31,7 +31,7 @@ const api: Target = {
     const text = draw(9) === 0 ? broken.slice(0, 1_000) : JSON.stringify(endpoint === "alive" ? alive : room);
     const body = draw(1) === 0 ? withAnotherValue(text, draw) : mutate(new TextEncoder().encode(text), draw);
     const code = pick(["ZZZZZZZZ", "__proto__", "", "\u0000"], draw);
-    return faultOf(await startServer().ask(endpoint, body, { code }));
+    return errorOf(await startServer().ask(endpoint, body, { code }));
   },
 };
 
@@ -49,7 +49,7 @@ const room: Target = {
     const changed =
       draw(3) === 0 ? decoded(mutate(new TextEncoder().encode(text), draw)) : withAnotherValue(text, draw);
     const response = await server.ask(endpoint, changed, { code });
-    if (!response.ok) return faultOf(response);
+    if (!response.ok) return errorOf(response);
     const { refused = [] } = (await response.json()) as { readonly refused?: readonly unknown[] };
     return refused.length > 0 || isDeepStrictEqual(signedValues(changed), signedValues(text))
       ? undefined
@@ -81,7 +81,7 @@ function withAnotherValue(text: string, draw: Draw): string {
   return `${text.slice(0, at)}${pick(VALUES, draw)}${text.slice(at + (chosen[1]?.length ?? 0))}`;
 }
 
-async function faultOf(response: Response): Promise<string | undefined> {
+async function errorOf(response: Response): Promise<string | undefined> {
   if (response.ok) return undefined;
   const type = response.headers.get("content-type");
   if (type !== "application/problem+json") return `answered ${response.status} as ${type}`;

@@ -3,7 +3,7 @@ import { AMENDABLE, type Amendment, KEY_LISTS, sortedAmendment } from "@/lib/pro
 import { genesisCodec } from "@/lib/protocol/chain/genesis";
 import { type Header, headerCodec } from "@/lib/protocol/chain/header";
 import type { BlockId, PublicKey, SetHash } from "@/lib/protocol/chain/ids";
-import { DEDUP_WINDOW, paramsFault } from "@/lib/protocol/chain/params";
+import { DEDUP_WINDOW, validateParams } from "@/lib/protocol/chain/params";
 import { changeTransaction, NO_CONSENT, pendingChange } from "@/lib/protocol/chain/seatChange";
 import { stamped } from "@/lib/protocol/chain/stamp";
 import type { Motion, Revival, RevivalStanding } from "@/lib/protocol/chain/standing";
@@ -140,7 +140,7 @@ const AMENDMENT: Target = {
     const params = pendingChange(table, 1, { ...tx, payload: mutate(tx.payload, draw) })?.set.params;
     if (params === undefined) return undefined;
     return (
-      paramsFault(params, SEATS) ??
+      validateParams(params, SEATS) ??
       (setRecord.decode(setRecord.encode({ from: 2, seats: [], params })).ok ? undefined : "no encoding")
     );
   },

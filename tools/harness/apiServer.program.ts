@@ -8,7 +8,7 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { ok } from "@/lib/base/result";
 import { createSignalChecks } from "@/lib/network/signaling/checks";
-import { answerApi } from "@/lib/server/front/api";
+import { serveApi } from "@/lib/server/front/api";
 import { createFront } from "@/lib/server/front/front";
 import { FRONT_OPTIONS } from "@/lib/server/http/serverOptions";
 import { createHub, sweep } from "@/lib/server/hub";
@@ -26,7 +26,7 @@ setInterval(() => sweep(hub), 1_000);
 const routes = createRoutes(() => hub);
 const server = createServer(FRONT_OPTIONS);
 const receive = createFront(server, { hub, trustsProxy: false })((request, response) =>
-  answerApi(routes, request, response),
+  serveApi(routes, request, response),
 );
 server.on("request", (request, response) => void receive(request, response));
 server.listen({ port: 0, host: "127.0.0.1" });

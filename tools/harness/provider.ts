@@ -7,7 +7,7 @@ import { text } from "node:stream/consumers";
 import { type Hex, keccak256, numberToHex } from "viem";
 import { chance, integer, randomStream } from "@/extras/simulator/world/random";
 
-export interface ProviderFaults {
+export interface ProviderErrors {
   readonly seed: number;
   /** The share of the requests that reach a node which is one to three blocks behind. */
   readonly lagging: number;
@@ -36,8 +36,8 @@ const BLOCK_AT: Readonly<Record<string, number>> = {
   eth_getBlockByNumber: 0,
 };
 
-export async function openProvider(nodeUrl: string, faults: ProviderFaults) {
-  const random = randomStream(faults.seed, "provider");
+export async function openProvider(nodeUrl: string, errors: ProviderErrors) {
+  const random = randomStream(errors.seed, "provider");
   const counts = { lagged: 0, tooWide: 0, overQuota: 0, dropped: 0 };
   let [used, dayEndMs] = [0, Number.POSITIVE_INFINITY];
 
@@ -46,25 +46,25 @@ export async function openProvider(nodeUrl: string, faults: ProviderFaults) {
     return (await fetch(nodeUrl, { method: "POST", headers: { "content-type": "application/json" }, body })).json();
   }
 
-  async function answer(request: Request): Promise<Answer> {
+  async function respond(request: Request): Promise<Answer> {
     const { method, params } = request;
     if (Date.now() >= dayEndMs) [used, dayEndMs] = [0, Number.POSITIVE_INFINITY];
-    if (++used > faults.quota.requests) {
-      dayEndMs = Math.min(dayEndMs, Date.now() + faults.quota.restMs);
+    if (++used > errors.quota.requests) {
+      dayEndMs = Math.min(dayEndMs, Date.now() + errors.quota.restMs);
       counts.overQuota++;
       return { status: 429, error: { code: -32005, message: "daily request count exceeded" } };
     }
     const { fromBlock, toBlock } = Object(params[0]);
-    if (method === "eth_getLogs" && toBlock - fromBlock >= faults.logBlocks) {
+    if (method === "eth_getLogs" && toBlock - fromBlock >= errors.logBlocks) {
       counts.tooWide++;
-      return { status: 413, error: { code: -32615, message: `this plan allows ${faults.logBlocks} blocks` } };
+      return { status: 413, error: { code: -32615, message: `this plan allows ${errors.logBlocks} blocks` } };
     }
     // The first transaction is always dropped, so that a short test meets this fault.
-    if (method === "eth_sendRawTransaction" && (counts.dropped === 0 || chance(random, faults.dropping))) {
+    if (method === "eth_sendRawTransaction" && (counts.dropped === 0 || chance(random, errors.dropping))) {
       counts.dropped++;
       return { result: keccak256(params[0] as Hex) };
     }
-    if (!chance(random, faults.lagging)) return pass(request);
+    if (!chance(random, errors.lagging)) return pass(request);
     counts.lagged++;
     const head = Number((await pass({ method: "eth_blockNumber", params: [] })).result);
     return answerAt(Math.max(0, head - integer(random, 1, 3)), request, pass);
@@ -72,7 +72,7 @@ export async function openProvider(nodeUrl: string, faults: ProviderFaults) {
 
   const server = createServer(async (request, response) => {
     const asked = { params: [], ...JSON.parse(await text(request)) };
-    const { status = 200, ...body } = await answer(asked).catch((): Answer => ({ status: 502 }));
+    const { status = 200, ...body } = await respond(asked).catch((): Answer => ({ status: 502 }));
     response.writeHead(status, { "content-type": "application/json" });
     response.end(JSON.stringify({ ...body, jsonrpc: "2.0", id: asked.id }));
   });

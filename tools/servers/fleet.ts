@@ -37,9 +37,9 @@ export async function startFleet(size: number, settings: Readonly<Record<string,
         await postgres.remove();
       },
     };
-  } catch (fault) {
+  } catch (error) {
     await postgres.remove();
-    throw fault;
+    throw error;
   }
 }
 
@@ -68,17 +68,17 @@ function balanced(servers: readonly WebServer[]): typeof globalThis.fetch {
   return async (input, init) => {
     const { pathname, search } = new URL(String(input), "http://table.invalid");
     turn += 1;
-    let fault: unknown;
+    let error: unknown;
     for (let tried = 0; tried < servers.length; tried++) {
       const { origin = "" } = servers[(turn + tried) % servers.length] ?? {};
       try {
         return await fetch(`${origin}${pathname}${search}`, init);
       } catch (cause) {
-        fault = cause;
+        error = cause;
         if (!isRefused(cause)) throw cause;
       }
     }
-    throw fault;
+    throw error;
   };
 }
 
@@ -86,5 +86,5 @@ function balanced(servers: readonly WebServer[]): typeof globalThis.fetch {
  * A refused connection is safe to retry because nothing was sent. After any later failure, the server may have
  * processed the request.
  */
-const isRefused = (fault: unknown): boolean =>
-  fault instanceof Error && (fault.cause as NodeJS.ErrnoException | undefined)?.code === "ECONNREFUSED";
+const isRefused = (error: unknown): boolean =>
+  error instanceof Error && (error.cause as NodeJS.ErrnoException | undefined)?.code === "ECONNREFUSED";

@@ -6,7 +6,7 @@ import { once } from "node:events";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { connectDatabase } from "@/extras/postgres/rooms/connect";
-import { answerApi } from "@/lib/server/front/api";
+import { serveApi } from "@/lib/server/front/api";
 import { createFront } from "@/lib/server/front/front";
 import { FRONT_OPTIONS } from "@/lib/server/http/serverOptions";
 import { routes, theHub } from "@/lib/server/instance";
@@ -18,7 +18,7 @@ const database = await connectDatabase(process.env.DATABASE_URL ?? "", "00000000
 const server = createServer(FRONT_OPTIONS);
 // Trusts X-Forwarded-For, so that each client has its own address, as behind a load balancer.
 const receive = createFront(server, { hub: theHub(database), trustsProxy: true })((request, response) =>
-  answerApi(routes, request, response),
+  serveApi(routes, request, response),
 );
 server.on("request", (request, response) => void receive(request, response));
 server.listen({ port: Number(port), host: "127.0.0.1", backlog: 4_096 });

@@ -40,7 +40,7 @@ const SETTLE_MS = 90_000;
 /** Resolves to descriptions of everything that was lost. The list is empty if nothing was lost. */
 export async function playRounds(fleet: Fleet, options: RoundsOptions, tally: Tally): Promise<readonly string[]> {
   let tables: readonly Table[] = [];
-  let faults: readonly string[] = [];
+  let errors: readonly string[] = [];
   for (let round = 0; round < options.rounds; round++) {
     // Every second table starts before the kill. The other tables stay in the lobby.
     tables = [...tables, await openTable(fleet, round % 2 === 1)];
@@ -60,10 +60,10 @@ export async function playRounds(fleet: Fleet, options: RoundsOptions, tally: Ta
     tally.tables += 2;
     options.say(`round ${round + 1}: ${what}; recovered after ${(tookMs / 1_000).toFixed(1)} s`);
     const [leaving, staying] = [tables.slice(0, -TABLES_MAX), tables.slice(-TABLES_MAX)];
-    faults = (lost.length > 0 ? lost : await part(fleet, leaving)).map(
+    errors = (lost.length > 0 ? lost : await part(fleet, leaving)).map(
       (line) => `round ${round + 1}, ${what}: ${line}`,
     );
-    if (faults.length > 0) break;
+    if (errors.length > 0) break;
     for (const member of leaving.flatMap(({ members }) => members)) count(tally, member);
     tables = staying;
   }
@@ -73,7 +73,7 @@ export async function playRounds(fleet: Fleet, options: RoundsOptions, tally: Ta
       count(tally, member);
       member.leave();
     }
-  return faults;
+  return errors;
 }
 
 function count(tally: Tally, { accepted }: Member): void {

@@ -24,7 +24,7 @@ const CONNECTIONS_MAX = 64;
 interface Waiting {
   readonly text: string;
   resolve(response: Reply): void;
-  reject(fault: Error): void;
+  reject(error: Error): void;
 }
 
 interface Line {

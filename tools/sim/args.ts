@@ -181,8 +181,8 @@ export function parseSimArgs(args: readonly string[]): Result<SimPlan, string> {
       json: values.json ?? false,
       replay: values.replay ?? null,
     });
-  } catch (fault) {
-    return err(messageOf(fault));
+  } catch (error) {
+    return err(messageOf(error));
   }
 }
 

@@ -30,7 +30,7 @@ export const HISTORY_MUTANTS: readonly Mutant[] = [
   inSync(
     "backfill: bodies not checked against headers",
     "historyCheck",
-    "    if (idsFault(header, txIds) !== undefined) return [];\n",
+    "    if (validateIds(header, txIds) !== undefined) return [];\n",
     "",
   ),
   inSync(

@@ -271,7 +271,7 @@ export function writeTo(tables: MemoryTables, batch: WriteBatch): WriteResult {
     name: "only the highest nullification relayed",
     edits: [
       edit(
-        "lib/protocol/consensus/recovery/answerStatus",
+        "lib/protocol/consensus/recovery/respondToStatus",
         "if (at.nullified !== null && !bitmapHas(status.nullified, round))",
         "if (at.nullified !== null && !bitmapHas(status.nullified, round) && round + 1 >= current.round)",
       ),
@@ -281,7 +281,7 @@ export function writeTo(tables: MemoryTables, batch: WriteBatch): WriteResult {
     name: "decided seat falls silent",
     edits: [
       edit(
-        "lib/protocol/consensus/recovery/answerStatus",
+        "lib/protocol/consensus/recovery/respondToStatus",
         'if (status.height < current.height) return emit(context, { type: "serveDecision", peer: to, height: status.height });',
         "if (status.height < current.height) return;",
       ),
@@ -311,7 +311,7 @@ export function writeTo(tables: MemoryTables, batch: WriteBatch): WriteResult {
   },
   {
     name: "idle mode is not ended by peers",
-    edits: [edit("lib/protocol/consensus/recovery/answerStatus", "  learnIdleFrom(context, status);\n", "")],
+    edits: [edit("lib/protocol/consensus/recovery/respondToStatus", "  learnIdleFrom(context, status);\n", "")],
   },
   ...SEAT_MUTANTS,
   ...LIVENESS_MUTANTS,

@@ -2,12 +2,12 @@
 import { expect, test } from "vitest";
 import type { Broken } from "@/extras/simulator/run";
 import { run } from "@/extras/simulator/run";
-import { calmDials } from "@/extras/simulator/world/dials";
+import { calmConfig } from "@/extras/simulator/world/config";
 import { PRESETS } from "@/lib/protocol/chain/params";
 import { replayExitCodeOf, replayJsonOf, replayTextOf } from "./replayed";
 import { EXIT } from "./report";
 
-const calm = run(1, { ...calmDials(1, PRESETS.fast), chaosMs: 300 });
+const calm = run(1, { ...calmConfig(1, PRESETS.fast), chaosMs: 300 });
 const replayed = (equal: boolean, differsAt: number | null, violation: Broken | null = null) => ({
   run: { ...calm, violation },
   equal,

@@ -11,7 +11,7 @@ export const SILENCE_MUTANTS: readonly Mutant[] = [
   },
   {
     name: "silent mark cleared by a validator that may not vote",
-    edits: [edit("lib/protocol/consensus/recovery/answerStatus", " && !isRecovering(status)) noteLag", ") noteLag")],
+    edits: [edit("lib/protocol/consensus/recovery/respondToStatus", " && !isRecovering(status)) noteLag", ") noteLag")],
   },
   {
     name: "returning validator's grace never ends",

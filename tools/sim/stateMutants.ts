@@ -18,9 +18,9 @@ const JOINING = "extras/ethereum/executor/joining";
 
 export const STATE_MUTANTS: readonly Mutant[] = [
   bug("a certificate needs a vote less", CERTIFIER, "votes.length < quorum(", "votes.length + 1 < quorum("),
-  bug("a wrong node names the other seats", CERTIFIER, " || votes.length <= faultsMax(seats.length)"),
+  bug("a wrong node names the other seats", CERTIFIER, " || votes.length <= faultyMax(seats.length)"),
   bug("a node never notices that it has diverged", CERTIFIER, "divergedAt ??= tableHeight", "divergedAt ??= null"),
-  bug("a joiner believes f seats", JOINING, "votes.length <= faultsMax(", "votes.length < faultsMax("),
+  bug("a joiner believes f seats", JOINING, "votes.length <= faultyMax(", "votes.length < faultyMax("),
   bug(
     "a joiner counts the votes of any keys",
     JOINING,

@@ -2,7 +2,7 @@
 
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { relative, resolve } from "node:path";
-import { dialsFor, type Failure } from "@/extras/simulator/campaigns/campaign";
+import { configFor, type Failure } from "@/extras/simulator/campaigns/campaign";
 import { type Replayed, replay, traceOfFailure } from "@/extras/simulator/traces/traceFile";
 import { messageOf } from "@/lib/base/messageOf";
 import { err, type Result } from "@/lib/base/result";
@@ -23,7 +23,7 @@ export interface WrittenTrace {
 /** Returns null for a kind of run whose dials cannot be minimised. */
 export function writeTrace({ kind, seed, seats, invariant }: Failure): WrittenTrace | null {
   if (!MINIMISED.has(kind) || invariant === "S12" || invariant === "page") return null;
-  const { text, needed } = traceOfFailure(seed, dialsFor(kind, seed, seats), invariant);
+  const { text, needed } = traceOfFailure(seed, configFor(kind, seed, seats), invariant);
   const path = resolve(FOLDER, `${kind}-${seed}-${invariant}.ndjson`);
   mkdirSync(FOLDER, { recursive: true });
   writeFileSync(path, text);
@@ -35,8 +35,8 @@ export function replayFile(path: string): Result<Replayed, string> {
   let text: string;
   try {
     text = textOfFile(readFileSync(path));
-  } catch (fault) {
-    return err(messageOf(fault));
+  } catch (error) {
+    return err(messageOf(error));
   }
   const replayed = replay(text);
   return replayed.ok ? replayed : err(`${path}, ${replayed.error}`);

@@ -173,7 +173,7 @@ const SECURITY: readonly Guarded[] = [
   promise(
     "the SDK refuses an incomplete namespace",
     "extras/sdk/client",
-    edit("extras/sdk/chain", "namespaceProofFault(header, namespace, txIds, proof)", "undefined"),
+    edit("extras/sdk/chain", "validateNamespaceProof(header, namespace, txIds, proof)", "undefined"),
   ),
   promise(
     "the verifying transport checks reads",

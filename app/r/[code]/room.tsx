@@ -13,7 +13,7 @@ import { Skeleton } from "@/components/ui/skeleton";
 import { identityIn } from "@/lib/base/pasted";
 import { replaceAddress } from "@/lib/page/state/browser/address";
 import { quarterHost } from "@/lib/page/state/four/quarter";
-import { identityFault } from "@/lib/page/state/joining/invite";
+import { validateIdentity } from "@/lib/page/state/joining/invite";
 import { startEarly } from "@/lib/page/state/joining/validatorWorker";
 import type { Tab } from "@/lib/page/state/tab";
 import { useAsync } from "@/lib/page/state/useAsync";
@@ -44,11 +44,11 @@ export interface RoomProps {
 }
 
 export function Room({ code, origins }: RoomProps) {
-  const [fault, forget] = useLinkFault();
-  const [names, onAnswered] = useNameQuestion(code);
-  const tab = useOpenTab(code, fault === undefined && names === null);
-  if (typeof fault === "string") return <DamagedLink fault={fault} onGoOn={forget} />;
-  if (names) return <LastSeat {...names} onAnswered={onAnswered} />;
+  const [error, forget] = useLinkError();
+  const [names, onReplied] = useNameQuestion(code);
+  const tab = useOpenTab(code, error === undefined && names === null);
+  if (typeof error === "string") return <DamagedLink error={error} onGoOn={forget} />;
+  if (names) return <LastSeat {...names} onReplied={onReplied} />;
   if (tab === null) return <Opening />;
   return (
     <OriginsProvider value={origins}>
@@ -62,15 +62,15 @@ export function Room({ code, origins }: RoomProps) {
  * function that removes the id. The tab does not join meanwhile, because the id keeps the server from substituting
  * another table.
  */
-function useLinkFault(): readonly [string | undefined | null, () => void] {
-  const [fault, setFault] = useState<string | undefined | null>(null);
-  useEffect(() => setFault(identityFault(identityIn(window.location.hash.slice(1)))), []);
+function useLinkError(): readonly [string | undefined | null, () => void] {
+  const [error, setError] = useState<string | undefined | null>(null);
+  useEffect(() => setError(validateIdentity(identityIn(window.location.hash.slice(1)))), []);
   const forget = () => {
     const { pathname, search } = window.location;
     replaceAddress(window.history, `${pathname}${search}`);
-    setFault(undefined);
+    setError(undefined);
   };
-  return [fault, forget];
+  return [error, forget];
 }
 
 /** The question before joining: null if there is none, undefined until that is known; and a function that ends it. */
@@ -88,7 +88,7 @@ function useNameQuestion(code: string): readonly [Names | null | undefined, () =
  */
 function useOpenTab(code: string, isAsked: boolean): Tab | null {
   const [tab, setTab] = useState<Tab | null>(null);
-  const [fault, setFault] = useState<{ readonly reason: unknown } | null>(null);
+  const [error, setError] = useState<{ readonly reason: unknown } | null>(null);
   useAsync(
     async ({ signal, onEnd }) => {
       if (!isAsked || validator === null) return;
@@ -103,9 +103,9 @@ function useOpenTab(code: string, isAsked: boolean): Tab | null {
       onEnd(() => setTab(null));
     },
     [code, isAsked],
-    (reason) => setFault({ reason }),
+    (reason) => setError({ reason }),
   );
-  if (fault !== null) throw fault.reason;
+  if (error !== null) throw error.reason;
   return tab;
 }
 

@@ -179,12 +179,12 @@ describe("filtering events by a query", () => {
     expect(numbered(facts).filter((each) => matches([placed], each, TEST_TABLE))).toHaveLength(1);
   });
 
-  const faults: readonly TraceFact[] = [
+  const errors: readonly TraceFact[] = [
     { type: "fault", id: 1, seat: 2, fault: { type: "delay", delayMs: 200 }, sinceMs: 0, untilMs: 1_000 },
     { type: "healed", id: 1, seat: 2, why: "asked" },
   ];
   test("finds every event by its type", () => {
-    for (const each of [...numbered(faults), ...manyEvents(200)]) {
+    for (const each of [...numbered(errors), ...manyEvents(200)]) {
       const parsed = parseQuery(`type:${each.type}`);
       expect([each.type, parsed.ok && matches(parsed.value, each, TEST_TABLE)]).toEqual([each.type, true]);
     }

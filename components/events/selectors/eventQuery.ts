@@ -50,7 +50,7 @@ export const TYPE_WORDS: readonly string[] = [
   ...["hello", "announce", "want", "transactions", "submitter", "wantBlock", "block", "wantRange", "range"],
 ];
 
-export interface QueryFault {
+export interface QueryError {
   /** Index of the first wrong character, and how many there are. */
   readonly at: number;
   readonly length: number;
@@ -60,7 +60,7 @@ export interface QueryFault {
 export const QUERY_CHARS_MAX = 500;
 
 /** @param seats the names of the validators, in seat order */
-export function parseQuery(text: string, seats: readonly string[] = []): Result<readonly Term[], QueryFault> {
+export function parseQuery(text: string, seats: readonly string[] = []): Result<readonly Term[], QueryError> {
   if (text.length > QUERY_CHARS_MAX)
     return err({
       at: QUERY_CHARS_MAX,

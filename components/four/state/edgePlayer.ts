@@ -16,7 +16,7 @@ export function createEdgePlayer(
 ): (id: string | null) => void {
   function end(id: string, why: string): void {
     const label = EDGE_BUTTONS.find((it) => it.id === id)?.label ?? id;
-    store.setState({ edgeFault: `“${label}” has ended early. ${why}` });
+    store.setState({ edgeError: `“${label}” has ended early. ${why}` });
   }
 
   function start(id: string, keepsPauses: boolean): void {
@@ -36,7 +36,7 @@ export function createEdgePlayer(
     for (const [index, { report }] of now.quarters.entries()) {
       const last = before.quarters[index]?.report;
       if (report === last) continue;
-      if (report?.playing && !last?.playing) store.setState({ edgeFault: null });
+      if (report?.playing && !last?.playing) store.setState({ edgeError: null });
       if (!last?.playing?.isPending || last.isPaused) continue;
       const { id } = last.playing;
       if (report === null || report.isPaused) void takeOver(id, report === null ? undefined : guests.get(index));
@@ -45,7 +45,7 @@ export function createEdgePlayer(
   });
 
   return (id) => {
-    store.setState({ edgeFault: null });
+    store.setState({ edgeError: null });
     for (const guest of guests.values()) guest.play(null);
     if (id !== null) start(id, false);
   };

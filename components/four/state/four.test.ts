@@ -86,7 +86,7 @@ describe("an edge case that the upper left quarter plays", () => {
     }
     page.four.play(playing.id);
     page.tell(0, { playing });
-    return { ...page, started, fault: () => page.four.store.getState().edgeFault };
+    return { ...page, started, error: () => page.four.store.getState().edgeError };
   }
 
   test.each<[string, (page: ReturnType<typeof begin>) => void]>([
@@ -99,7 +99,7 @@ describe("an edge case that the upper left quarter plays", () => {
     lose(page);
     await vi.waitFor(() => expect(page.started).toHaveLength(2), { interval: 1 });
     expect(page.started).toEqual(["committer-silent in 0", "committer-silent in 1, keeping pauses"]);
-    expect(page.fault()).toBeNull();
+    expect(page.error()).toBeNull();
   });
 
   test("is not played again after its round has failed", async () => {
@@ -111,18 +111,18 @@ describe("an edge case that the upper left quarter plays", () => {
   });
 
   test("says why it has ended if no quarter can take over, until the next press", async () => {
-    const { four, tell, host, fault } = begin();
+    const { four, tell, host, error } = begin();
     for (const index of [1, 2, 3]) tell(index, PAUSED);
     host(0).close();
-    await vi.waitFor(() => expect(fault()).toMatch(/^“Fails to commit” has ended early\. It needs a/), { interval: 1 });
+    await vi.waitFor(() => expect(error()).toMatch(/^“Fails to commit” has ended early\. It needs a/), { interval: 1 });
     four.play(null);
-    expect(fault()).toBeNull();
+    expect(error()).toBeNull();
   });
 
   test("says why its scenario has given up", () => {
-    const { tell, fault } = begin();
+    const { tell, error } = begin();
     tell(0, { whyEnded: "its fault expired" });
-    expect(fault()).toBe("“Fails to commit” has ended early. Reason: its fault expired.");
+    expect(error()).toBe("“Fails to commit” has ended early. Reason: its fault expired.");
   });
 });
 

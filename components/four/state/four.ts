@@ -39,7 +39,7 @@ export function createFour(keyStarts: KeyStarts, deps: FourDeps): Four {
     quarters: keyStarts.map((keyStart) => ({ keyStart, ...UNREPORTED })),
     enlarged: null,
     isInviting: false,
-    edgeFault: null,
+    edgeError: null,
   }));
   const guests = new Map<number, Guest>();
   /** A validator that reopens at a stalled table would otherwise repeat the newest payment. */

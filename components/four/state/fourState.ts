@@ -21,5 +21,5 @@ export interface FourState {
   readonly enlarged: number | null;
   readonly isInviting: boolean;
   /** Why the last edge case has made no round fail, as a sentence; null if it has, still runs, or was cancelled. */
-  readonly edgeFault: string | null;
+  readonly edgeError: string | null;
 }

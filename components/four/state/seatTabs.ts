@@ -14,7 +14,7 @@ export interface TabsDeps extends Timers {
 /** Interval at which the other tabs are asked for the missing seats, because a tab that closes says nothing. */
 const ASK_MS = 1_000;
 /** A tab counts as closed after this many questions without an answer. A new tab needs time to load. */
-const UNANSWERED_MAX = { known: 3, new: 15 };
+const MISSED_REPLIES_MAX = { known: 3, new: 15 };
 
 const lacksSeat = ({ keyStart, report }: Quarter): boolean =>
   keyStart !== null && !report?.signingKey?.startsWith(keyStart);
@@ -33,7 +33,7 @@ export function watchTabs(
     const { quarters } = store.getState();
     const index = quarters.findIndex((it) => it.keyStart === keyStartOf(signingKey) && lacksSeat(it));
     if (index < 0 || claiming.has(index)) return;
-    found.set(index, { signingKey, asksLeft: UNANSWERED_MAX.known });
+    found.set(index, { signingKey, asksLeft: MISSED_REPLIES_MAX.known });
     if (quarters[index]?.place !== "tab") unload(index, "tab");
   });
 
@@ -56,7 +56,7 @@ export function watchTabs(
     open(index: number): void {
       const { keyStart = null, report } = store.getState().quarters[index] ?? {};
       if (keyStart === null) return;
-      found.set(index, { signingKey: report?.signingKey ?? null, asksLeft: UNANSWERED_MAX.new });
+      found.set(index, { signingKey: report?.signingKey ?? null, asksLeft: MISSED_REPLIES_MAX.new });
       unload(index, "tab");
       openTab(keyStart);
     },

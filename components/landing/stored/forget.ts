@@ -31,14 +31,14 @@ const RUNNING = "Nothing was deleted, because this table is open in another tab 
 const CHANGED = "Nothing was deleted, because this list has just changed. Check it again.";
 
 /** @param answered the question to which the user has agreed @returns null if the table is gone, or else the next question */
-export const forget = (id: string, answered: Question, extras: readonly StoredItems[]): Promise<Question | null> =>
-  forgetHolding([], id, answered, extras);
+export const forget = (id: string, responded: Question, extras: readonly StoredItems[]): Promise<Question | null> =>
+  forgetHolding([], id, responded, extras);
 
 /** Reads the inventory again after each wait for locks, because a tab may have opened the table or stored a key meanwhile. */
 async function forgetHolding(
   held: readonly string[],
   id: string,
-  answered: Question,
+  responded: Question,
   extras: readonly StoredItems[],
 ): Promise<Question | null> {
   const table = await find(id, extras);
@@ -49,12 +49,12 @@ async function forgetHolding(
   const releases = await Promise.all(wanted.map((name) => hold(name, CLOSING_MS)));
   try {
     if (releases.includes(null)) return { losses, obstacle: RUNNING };
-    if (wanted.length > 0) return await forgetHolding([...held, ...wanted], id, answered, extras);
-    if (losses.some((loss) => !answered.losses.includes(loss))) return { losses, obstacle: CHANGED };
+    if (wanted.length > 0) return await forgetHolding([...held, ...wanted], id, responded, extras);
+    if (losses.some((loss) => !responded.losses.includes(loss))) return { losses, obstacle: CHANGED };
     await erase(table);
     return null;
-  } catch (fault) {
-    return { losses, obstacle: `The browser could not delete all of this table: ${messageOf(fault)}` };
+  } catch (error) {
+    return { losses, obstacle: `The browser could not delete all of this table: ${messageOf(error)}` };
   } finally {
     for (const release of releases) release?.();
   }

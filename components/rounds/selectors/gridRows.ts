@@ -57,8 +57,8 @@ export function gridRows(
     // Only the start of a pause is known. Another validator may have closed its tab later, or vote behind a broken link.
     const note = isPaused && since !== null ? `${state} since #${since}` : state;
     const isFollowing = !isStopped && takesPart(link, view);
-    const standing = { isSelf, isStopped, isPaused, isFollowing };
-    return { seat, name, signingKey, head, note, ...standing, since, lastVote, control: isSelf ? null : control };
+    const status = { isSelf, isStopped, isPaused, isFollowing };
+    return { seat, name, signingKey, head, note, ...status, since, lastVote, control: isSelf ? null : control };
   });
 }
 

@@ -4,7 +4,7 @@ import { countOf } from "@/lib/base/words";
 import { linksOf, quorumOf, type Voting, votingOf, votingWords } from "@/lib/page/selectors/quorum";
 import { accessSeekers, isListedReader } from "@/lib/page/selectors/readers";
 import type { PublicKey, Seat } from "@/lib/protocol/chain/ids";
-import { paramsFault } from "@/lib/protocol/chain/params";
+import { validateParams } from "@/lib/protocol/chain/params";
 import { quorum } from "@/lib/protocol/chain/quorum";
 import { vouchersNeeded } from "@/lib/protocol/chain/seatChange";
 import { SEATS_MAX } from "@/lib/protocol/chain/validatorSet";
@@ -231,7 +231,7 @@ export function seatChoices(
 function addObstacle(view: View, presence: ServerPresence): string | null {
   if (view.table === null) return null;
   const { n, params } = view.table;
-  if (n >= SEATS_MAX || paramsFault(params, n + 1) !== undefined)
+  if (n >= SEATS_MAX || validateParams(params, n + 1) !== undefined)
     return "The table's parameters allow no further seat.";
   const needed = n < 3 ? n : quorum(n + 1);
   const online = onlineOf(linksOf({ ...presence, view }), view);

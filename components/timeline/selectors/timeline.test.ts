@@ -141,7 +141,7 @@ describe("a timeline", () => {
   });
 
   test("shows a seat as misbehaving until the last of its faults has ended", () => {
-    const fault = (id: number, seat: number): TraceFact => ({
+    const error = (id: number, seat: number): TraceFact => ({
       type: "fault",
       id,
       seat,
@@ -150,7 +150,7 @@ describe("a timeline", () => {
       untilMs: 9,
     });
     const healed = (id: number, seat: number): TraceFact => ({ type: "healed", id, seat, why: "done" });
-    const story = [fault(1, 2), fault(2, 2), fault(1, 3), healed(1, 2), healed(1, 3), healed(2, 2)];
+    const story = [error(1, 2), error(2, 2), error(1, 3), healed(1, 2), healed(1, 3), healed(2, 2)];
     expect(timelineOf(events(...story), TEST_TABLE, 0).stretches).toEqual([
       { seat: 2, type: "fault", fromMs: 0, untilMs: 5_000 },
       { seat: 3, type: "fault", fromMs: 2_000, untilMs: 4_000 },

@@ -64,8 +64,8 @@ describe("why a round failed", () => {
 
   test("mentions the silent validator's lost link and injected faults", () => {
     const down: TraceFact = { type: "peerDown", peer: "p", seat: 0, code: "silent", detail: "" };
-    const fault: TraceFact = { type: "fault", id: 1, seat: 0, fault: { type: "pause" }, sinceMs: 0, untilMs: 9 };
-    const found = why(down, fault, entered(0), ...givenUp(1));
+    const error: TraceFact = { type: "fault", id: 1, seat: 0, fault: { type: "pause" }, sinceMs: 0, untilMs: 9 };
+    const found = why(down, error, entered(0), ...givenUp(1));
     expect(found?.steps).toContainEqual({ text: "The link to Ada was down.", seq: 1 });
     expect(found?.steps).toContainEqual({ text: "Ada had injected faults: paused.", seq: 2 });
   });
@@ -83,8 +83,8 @@ describe("why a round failed", () => {
     const up = (peer: string): TraceFact => ({ type: "peerUp", peer, seat: 0, session: peer });
     const replaced: TraceFact = { type: "peerDown", peer: "old", seat: 0, code: "replaced", detail: "" };
     const links = [up("old"), up("new"), replaced];
-    const faults = [fault(1, "pause"), fault(2, "lie"), fault(3, "pause"), healed];
-    const said = why(...links, ...faults, entered(0), ...givenUp(1))?.steps.map(({ text }) => text) ?? [];
+    const errors = [fault(1, "pause"), fault(2, "lie"), fault(3, "pause"), healed];
+    const said = why(...links, ...errors, entered(0), ...givenUp(1))?.steps.map(({ text }) => text) ?? [];
     expect(said).toContain("Ada had injected faults: paused and forges its draw.");
     expect(said).not.toContain("The link to Ada was down.");
     expect(why(...links, entered(0), ...givenUp(1))?.steps).toHaveLength(3);

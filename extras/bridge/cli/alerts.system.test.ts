@@ -14,8 +14,8 @@ const DAY_SECONDS = 86_400;
 const IDLE = { outputNumber: 3, l2BlockNumber: 9, executed: 2, depositCount: 2, freezeAt: 0, frozen: false };
 const BRIDGE: Partial<BridgeView> = { deadlineSeconds: 7 * DAY_SECONDS, certified: [] };
 
-const statusOf = (portal: Partial<PortalStatus>, fault: RelayerStatus["fault"] = null): RelayerStatus => ({
-  ...{ address: "0x", balance: 10n ** 18n, sent: null, fault },
+const statusOf = (portal: Partial<PortalStatus>, error: RelayerStatus["error"] = null): RelayerStatus => ({
+  ...{ address: "0x", balance: 10n ** 18n, sent: null, error },
   bridge: BRIDGE as BridgeView,
   portal: { ...IDLE, committee: "0x", ...portal },
 });

@@ -85,8 +85,8 @@ test.for(FAILURES)(
   async ([, reason, fail]) => {
     const table = await startSettledTable(4, onTestFinished);
     const { l1, l2, portal } = table;
-    let fault: string | undefined;
-    const relayer = startRelayer({ l1, l2, ...RELAYER, pollMs: 100, onStatus: (now) => (fault = now.fault?.reason) });
+    let error: string | undefined;
+    const relayer = startRelayer({ l1, l2, ...RELAYER, pollMs: 100, onStatus: (now) => (error = now.error?.reason) });
     onTestFinished(relayer.close);
     await expect.poll(() => readStatus(l1, portal), PATIENCE).not.toBeNull();
 
@@ -101,7 +101,7 @@ test.for(FAILURES)(
     await fail(table);
     await payIn(table, CAROL, 3n);
     await payIn(table, CAROL, 4n);
-    await expect.poll(() => fault, PATIENCE).toBe(reason);
+    await expect.poll(() => error, PATIENCE).toBe(reason);
     const clientOf = ({ privateKey }: User) =>
       createClient({ account: privateKeyToAccount(privateKey), transport: http(table.l1Url) });
     const where = { portalAddress: portal, l2Client: createClient({ transport: http(table.l2Url) }) };
@@ -110,7 +110,7 @@ test.for(FAILURES)(
     await l1("evm_increaseTime", [fromNumber(DEADLINE_SECONDS)]);
     await l1("evm_mine");
     await freezePortal(clientOf(CAROL), where);
-    await expect.poll(() => fault, PATIENCE).toBe("frozen");
+    await expect.poll(() => error, PATIENCE).toBe("frozen");
 
     const locked = () => quantity(l1, "eth_getBalance", portal, "latest");
     await transact(l1, BOB.privateKey, present(await proof(table, sent), "a proof"));

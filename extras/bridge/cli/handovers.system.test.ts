@@ -128,13 +128,13 @@ test("B5: a relayer whose endpoint lags behind a handover blames the endpoint, h
     onStatus: (now) => statuses.push(now),
   });
   onTestFinished(relayer.close);
-  await expect.poll(() => statuses.at(-1)?.fault?.detail, PATIENCE).toContain("seems to lag");
+  await expect.poll(() => statuses.at(-1)?.error?.detail, PATIENCE).toContain("seems to lag");
   const later = vi.spyOn(Date, "now").mockReturnValue(Date.now() + 3_600_000);
   onTestFinished(() => later.mockRestore());
   await l1("anvil_mine", ["0x12c", "0xc"]);
   const rounds = statuses.length;
   await expect.poll(() => statuses.length, PATIENCE).toBeGreaterThan(rounds + 10);
   isLagging = false;
-  await expect.poll(() => statuses.at(-1)?.fault, PATIENCE).toBeNull();
-  expect(new Set(statuses.map(({ fault }) => fault?.reason))).toEqual(new Set(["l1", undefined]));
+  await expect.poll(() => statuses.at(-1)?.error, PATIENCE).toBeNull();
+  expect(new Set(statuses.map(({ error }) => error?.reason))).toEqual(new Set(["l1", undefined]));
 });

@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import type { Hex } from "ox/Hex";
 import { decrypt, type Keystore, toKeyAsync } from "ox/Keystore";
 import { addressOf } from "@/extras/bridge/user/sender";
-import { fileFault } from "@/lib/base/fileFault";
+import { describeFileError } from "@/lib/base/fileError";
 import { err, ok, type Result } from "@/lib/base/result";
 import { textOfFile } from "@/lib/base/savedText";
 import { parseJson } from "@/lib/cli/document";
@@ -31,8 +31,8 @@ export function readKey(file: string, variable = ""): Result<RelayerKey, string>
 function readText(file: string): Result<string, string> {
   try {
     return ok(textOfFile(readFileSync(file)));
-  } catch (fault) {
-    return err(fileFault(fault));
+  } catch (error) {
+    return err(describeFileError(error));
   }
 }
 
@@ -52,7 +52,7 @@ export async function unlock(key: RelayerKey): Promise<Result<Hex, string>> {
   const passphrase = await readPassphraseOf(key.file);
   // geth also writes keystores with an empty passphrase.
   for (const password of spellingsOf(passphrase.ok ? passphrase.value : "")) {
-    const derived = await toKeyAsync(key.keystore, { password }).then(ok, (fault: Error) => err(fault.message));
+    const derived = await toKeyAsync(key.keystore, { password }).then(ok, (error: Error) => err(error.message));
     if (!derived.ok)
       return err(`Cannot open ${key.file}: its parameters are damaged or unsupported (${derived.error})`);
     try {

@@ -1,8 +1,8 @@
 /** A relayer's metrics for Prometheus, and its health checks. Both are read from the status of its last round. */
 import { collectDefaultMetrics, Gauge, Registry } from "prom-client";
-import { RELAYER_REASONS } from "@/extras/bridge/relayer/fault";
+import { RELAYER_REASONS } from "@/extras/bridge/relayer/error";
 import type { RelayerStatus } from "@/extras/bridge/relayer/relayer";
-import type { Answer } from "@/lib/cli/monitorServer";
+import type { Reply } from "@/lib/cli/monitorServer";
 
 const PREFIX = "roundtable_relayer_";
 
@@ -48,27 +48,27 @@ export function createRelayerMetrics(latest: () => RelayerStatus | null) {
     contentType: registry.contentType,
     read(): Promise<string> {
       const status = latest();
-      ready.set(Number(status?.fault === null));
+      ready.set(Number(status?.error === null));
       for (const [gauge, read] of gauges) gauge.set(Number((status && read(status)) ?? Number.NaN));
-      for (const reason of RELAYER_REASONS) notReady.set({ reason }, Number(status?.fault?.reason === reason));
+      for (const reason of RELAYER_REASONS) notReady.set({ reason }, Number(status?.error?.reason === reason));
       return registry.metrics();
     },
   };
 }
 
 /** A restart cures none of a relayer's faults, so `/health` only says them. */
-export function answerTo(path: string, status: RelayerStatus | null): Answer | null {
+export function respondTo(path: string, status: RelayerStatus | null): Reply | null {
   if (path !== "/health" && path !== "/ready") return null;
-  const fault =
-    status === null ? { reason: "starting", detail: "The relayer has not read both chains yet." } : status.fault;
+  const error =
+    status === null ? { reason: "starting", detail: "The relayer has not read both chains yet." } : status.error;
   const facts = status && {
     address: status.address,
     portal: status.bridge?.portal,
     output: status.portal?.outputNumber,
     freezeSeconds: freezeSeconds(status),
   };
-  const isOk = fault === null || path === "/health";
-  return [isOk ? 200 : 503, { status: isOk ? "ok" : "unavailable", ...fault, ...facts }];
+  const isOk = error === null || path === "/health";
+  return [isOk ? 200 : 503, { status: isOk ? "ok" : "unavailable", ...error, ...facts }];
 }
 
 /** By this machine's clock, so that the countdown continues while the L1 is unreachable. */

@@ -19,7 +19,7 @@ const RECIPIENT = addressOf(`0x${"09".repeat(32)}`);
 const COUNT = 50;
 const FAULTS = { seed: 1, lagging: 0.25, logBlocks: 5, quota: { requests: 200, restMs: 2_000 }, dropping: 0.3 };
 
-function relay({ workspace, l2Url }: SettledTable, l1Url: string) {
+function runRelayer({ workspace, l2Url }: SettledTable, l1Url: string) {
   const args = [
     ...programArgs("extras/bridge/commands/relay.ts"),
     "--l2-url",
@@ -48,7 +48,7 @@ test("50 deposits and 50 withdrawals complete exactly once, across restarts", {
   const options = { url: table.gatewayUrl, table: table.roomCode, allowUnknownNetwork: true };
   await expect(getSettledChain(options)).rejects.toMatchObject({ code: "stale" });
   expect((await getChain(options)).contracts).not.toHaveProperty("portal");
-  let relayer = relay(table, provider.url);
+  let relayer = runRelayer(table, provider.url);
   await expect.poll(async () => (await table.bridge()).l1OutputNumber, PATIENCE).toBeGreaterThan(0);
   const chain = await getSettledChain(options);
   expect(chain.contracts.portal[L1_CHAIN_ID]?.address.toLowerCase()).toBe(portal);
@@ -68,7 +68,7 @@ test("50 deposits and 50 withdrawals complete exactly once, across restarts", {
   }
   const hashes: Hex[] = [];
   for (let count = 0; count < COUNT; count++) {
-    if (count === 20) relayer = await relayer.end("SIGKILL").then(() => relay(table, provider.url));
+    if (count === 20) relayer = await relayer.end("SIGKILL").then(() => runRelayer(table, provider.url));
     hashes.push(await send(l2, ALICE.privateKey, withdrawal({ to: RECIPIENT, value: ETHER / 2n })));
   }
   const receipts = () => Promise.all(hashes.map((hash) => receiptOf(l2, hash)));

@@ -25,7 +25,7 @@ const GWEI = 10n ** 9n;
 
 let table: SettledTable;
 
-async function relay(key: Hex, l1Url = table.l1Url, ...more: readonly string[]) {
+async function runRelayer(key: Hex, l1Url = table.l1Url, ...more: readonly string[]) {
   const [port = 0] = await freePorts(1);
   const args = [
     "--room",
@@ -108,7 +108,7 @@ describe("roundtable relay", { tags: "long" }, () => {
       [FIRST.privateKey, await other(L1_CHAIN_ID, "--hardfork", "shanghai"), "the Cancun upgrade"],
       [poor, table.l1Url, `${addressOf(poor)} has 0 ether on the L1`],
     ] as const) {
-      const relayer = await relay(key, url);
+      const relayer = await runRelayer(key, url);
       expect(await relayer.ended).toBe(1);
       expect(relayer.err).toEqual([expect.stringContaining(cause)]);
     }
@@ -121,7 +121,7 @@ describe("roundtable relay", { tags: "long" }, () => {
   }, async () => {
     const file = join(table.workspace.folder, "relayer.key");
     writeFileSync(file, `${FIRST.privateKey}\r\n`);
-    const relayer = await relay("0x", table.l1Url, "--key-file", file);
+    const relayer = await runRelayer("0x", table.l1Url, "--key-file", file);
     await relayer.line(/--room has no network ID/);
     await relayer.line(/The portal 0x\w+ has/);
     await transact(table.l1, ALICE.privateKey, deposit(table.portal, { to: ALICE.address, value: ETHER }));
@@ -133,7 +133,7 @@ describe("roundtable relay", { tags: "long" }, () => {
   test("recovers from an L1 outage or rate limit, and meanwhile reports the time left until the bridge freezes", async () => {
     const endpoint = await openEndpoint("down");
     onTestFinished(endpoint.close);
-    const relayer = await relay(FIRST.privateKey, endpoint.url);
+    const relayer = await runRelayer(FIRST.privateKey, endpoint.url);
     await relayer.becomes("l1");
     const block = await makeBlock();
     endpoint.target = table.l1Url;
@@ -158,13 +158,13 @@ describe("roundtable relay", { tags: "long" }, () => {
     const [height, nonce] = [await l1Height(), await nonceOf(FIRST)];
     await table.l1("evm_setAutomine", [false]);
     onTestFinished(async () => void (await table.l1("evm_setAutomine", [true])));
-    const killed = await relay(FIRST.privateKey);
+    const killed = await runRelayer(FIRST.privateKey);
     const block = await makeBlock();
     await killed.line(/Sent output/);
     await killed.end("SIGKILL");
     expect(await waitingFees()).toSatisfy(([fee = 0n]) => fee > 0n && fee < 300n * GWEI);
 
-    const relayer = await relay(FIRST.privateKey, table.l1Url, "--max-fee-gwei", "300");
+    const relayer = await runRelayer(FIRST.privateKey, table.l1Url, "--max-fee-gwei", "300");
     await relayer.becomes("ready");
     await expect.poll(() => mineFullBlock().then(waitingFees), { ...PATIENCE, interval: 1_000 }).toEqual([300n * GWEI]);
     await mineAt(400n * GWEI);
@@ -179,7 +179,7 @@ describe("roundtable relay", { tags: "long" }, () => {
   });
 
   test("says when its ether runs out, and continues when it gets more", async () => {
-    const relayer = await relay(FIRST.privateKey);
+    const relayer = await runRelayer(FIRST.privateKey);
     await relayer.becomes("ready");
     await table.l1("anvil_setBalance", [FIRST.address, "0x1"]);
     const block = await makeBlock();
@@ -190,7 +190,7 @@ describe("roundtable relay", { tags: "long" }, () => {
 
   test("sends no duplicate transactions beside a second relayer, and takes over when the active relayer is killed", async () => {
     const relayers = await Promise.all(
-      [FIRST, SECOND].map(({ privateKey }) => relay(privateKey, table.l1Url, "--poll-ms", "300")),
+      [FIRST, SECOND].map(({ privateKey }) => runRelayer(privateKey, table.l1Url, "--poll-ms", "300")),
     );
     for (const each of relayers) await each.becomes("ready");
     const nonces = () => Promise.all([FIRST, SECOND].map(nonceOf));

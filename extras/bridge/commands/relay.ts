@@ -4,9 +4,9 @@
  */
 
 import { unlock } from "@/extras/bridge/cli/key";
-import { answerTo, createRelayerMetrics } from "@/extras/bridge/cli/monitor";
+import { createRelayerMetrics, respondTo } from "@/extras/bridge/cli/monitor";
 import { readWanted, USAGE, type Wanted } from "@/extras/bridge/cli/options";
-import type { RelayerReason } from "@/extras/bridge/relayer/fault";
+import type { RelayerReason } from "@/extras/bridge/relayer/error";
 import { type RelayerStatus, startRelayer } from "@/extras/bridge/relayer/relayer";
 import { addressOf } from "@/extras/bridge/user/sender";
 import { exitSoon, interrupted, runCommand } from "@/lib/cli/command";
@@ -18,9 +18,9 @@ const MISTAKES: readonly RelayerReason[] = ["no-bridge", "wrong-chain", "no-fund
 /** These faults pass without the operator, as a rule. */
 const PASSING: readonly RelayerReason[] = ["l1", "l2", "fees"];
 
-process.exitCode = await runCommand({ usage: USAGE, read: readWanted, run: withLog("relayer", relay) });
+process.exitCode = await runCommand({ usage: USAGE, read: readWanted, run: withLog("relayer", runRelayer) });
 
-async function relay({ relayer: terms, key, monitor, isNetworkUnknown }: Wanted, log: Log): Promise<number> {
+async function runRelayer({ relayer: terms, key, monitor, isNetworkUnknown }: Wanted, log: Log): Promise<number> {
   const unlocked = await unlock(key);
   if (!unlocked.ok) {
     console.error(unlocked.error);
@@ -29,7 +29,7 @@ async function relay({ relayer: terms, key, monitor, isNetworkUnknown }: Wanted,
   const relayer = { ...terms, privateKey: unlocked.value };
   let latest: RelayerStatus | null = null;
   const metrics = createRelayerMetrics(() => latest);
-  const server = monitor && (await serveMonitor(monitor, metrics, (path) => answerTo(path, latest)));
+  const server = monitor && (await serveMonitor(monitor, metrics, (path) => respondTo(path, latest)));
   if (server?.ok === false) {
     console.error(server.error);
     return 1;
@@ -38,14 +38,14 @@ async function relay({ relayer: terms, key, monitor, isNetworkUnknown }: Wanted,
   let hasWorked = false;
   const code = await new Promise<number>((end) => {
     const onStatus = (status: RelayerStatus): void => {
-      const { fault } = status;
-      if (fault !== null && !hasWorked && MISTAKES.includes(fault.reason)) {
-        console.error(fault.detail);
+      const { error } = status;
+      if (error !== null && !hasWorked && MISTAKES.includes(error.reason)) {
+        console.error(error.detail);
         void running.close();
         return end(1);
       }
-      if (isNetworkUnknown && !hasWorked && fault === null) log("warn", NO_NETWORK_ID);
-      hasWorked ||= fault === null;
+      if (isNetworkUnknown && !hasWorked && error === null) log("warn", NO_NETWORK_ID);
+      hasWorked ||= error === null;
       tell(log, latest, status);
       latest = status;
     };
@@ -61,10 +61,10 @@ async function relay({ relayer: terms, key, monitor, isNetworkUnknown }: Wanted,
 }
 
 /** Logs what has changed. */
-function tell(log: Log, before: RelayerStatus | null, { fault, sent, portal, bridge }: RelayerStatus): void {
-  if (fault !== null && fault.reason !== before?.fault?.reason)
-    log(PASSING.includes(fault.reason) ? "warn" : "error", fault.detail, { event: "fault", reason: fault.reason });
-  if (fault === null && before?.fault) log("info", "The relayer works again.", { event: "recovered" });
+function tell(log: Log, before: RelayerStatus | null, { error, sent, portal, bridge }: RelayerStatus): void {
+  if (error !== null && error.reason !== before?.error?.reason)
+    log(PASSING.includes(error.reason) ? "warn" : "error", error.detail, { event: "fault", reason: error.reason });
+  if (error === null && before?.error) log("info", "The relayer works again.", { event: "recovered" });
   if (portal !== null && portal.outputNumber !== before?.portal?.outputNumber) {
     const fields = { event: "output", portal: bridge?.portal, output: portal.outputNumber };
     log(

@@ -12,7 +12,7 @@ export function lazyAgent(host: AgentHost, chain: AgentChain): Agent {
     agent = "loading";
     // If a page cannot fetch the code, the next status causes another attempt.
     const loaded = await import("@/extras/bridge/seat/agent").catch((cause: unknown) =>
-      deps.onL1Fault?.(String(cause)),
+      deps.onL1Error?.(String(cause)),
     );
     if (agent === "loading") agent = loaded?.startAgent(deps) ?? "absent";
   }

@@ -43,7 +43,7 @@ export const isVerdict = (error: unknown): error is RpcRefusal => error instance
 /** Callers repeat their work, so a slow endpoint is given up early. */
 const TIMEOUT_MS = 10_000;
 /** An L1 block that is full of deposits has less than half of this in its logs. */
-const ANSWER_BYTES_MAX = 32 * 1024 * 1024;
+const RESPONSE_BYTES_MAX = 32 * 1024 * 1024;
 const QUOTED_CHARS_MAX = 300;
 
 /**
@@ -83,22 +83,22 @@ export function httpCall(url: string, timeoutMs = TIMEOUT_MS, apiKey = ""): Call
       redirect: "error",
       signal: AbortSignal.timeout(timeoutMs),
     } as const;
-    const { status, answer } = await fetch(target, request)
-      .then(async (response) => ({ status: response.status, answer: await answerOf(response) }))
+    const { status, response: reply } = await fetch(target, request)
+      .then(async (response) => ({ status: response.status, response: await replyOf(response) }))
       .catch((failure: unknown) => {
         throw new Error(`${host} did not answer ${method}: ${quoted(causeOf(failure, timeoutMs))}`);
       });
-    if (answer?.error)
+    if (reply?.error)
       throw new RpcRefusal(
-        `${host} refused ${method}: ${quoted(withReason(String(answer.error.message ?? `HTTP ${status}`), answer.error.data))}`,
-        answer.error,
+        `${host} refused ${method}: ${quoted(withReason(String(reply.error.message ?? `HTTP ${status}`), reply.error.data))}`,
+        reply.error,
         status,
       );
     if (status === 401) throw new Error(`${host} refused ${method} without a valid key or password (HTTP 401).`);
     if (status === 429) throw new Error(`${host} limits the rate of requests (HTTP 429).`);
-    if (answer?.result === undefined)
+    if (reply?.result === undefined)
       throw new Error(`${host} answered ${method} with HTTP ${status} and no JSON-RPC result.`);
-    return answer.result;
+    return reply.result;
   };
 }
 
@@ -111,7 +111,7 @@ export async function checkL1(call: Call, chainId: number): Promise<void> {
     throw new Error(`The L1 endpoint serves chain ${served}, but the table settles on chain ${chainId}.`);
 }
 
-interface Answer {
+interface Reply {
   readonly result?: unknown;
   readonly error?: { readonly code?: unknown; readonly message?: unknown; readonly data?: unknown };
 }
@@ -128,12 +128,12 @@ function withReason(message: string, data: unknown): string {
 }
 
 /** Null if the body is no JSON. */
-async function answerOf(response: Response): Promise<Answer | null> {
-  const text = await boundedText(response.body, ANSWER_BYTES_MAX);
+async function replyOf(response: Response): Promise<Reply | null> {
+  const text = await boundedText(response.body, RESPONSE_BYTES_MAX);
   try {
-    return boundedJson(text, JSON_LIMITS.document) as Answer | null;
-  } catch (fault) {
-    if (fault instanceof JsonOverLimit) throw fault;
+    return boundedJson(text, JSON_LIMITS.document) as Reply | null;
+  } catch (error) {
+    if (error instanceof JsonOverLimit) throw error;
     return null;
   }
 }

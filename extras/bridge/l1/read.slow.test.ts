@@ -142,14 +142,14 @@ test("when an eth_getLogs request fails, the poll still returns the portal's sta
   let quota = 1;
   const limited: Call = (method, params) =>
     method === "eth_getLogs" && quota-- <= 0 ? Promise.reject(new Error("quota")) : call(method, params);
-  const faults: unknown[] = [];
-  const reader = createLogReader((cause) => faults.push(cause));
+  const errors: unknown[] = [];
+  const reader = createLogReader((cause) => errors.push(cause));
   expect(await hashesFrom(limited, 0, 0, reader)).toEqual((await expectedHashes()).slice(0, 1));
   expect(await readPortal(limited, { portal, depth: 0, from: 1 }, reader)).toMatchObject({
     isFrozen: false,
     deposits: [],
   });
-  expect(faults).toHaveLength(2);
+  expect(errors).toHaveLength(2);
 });
 
 test("for a missing output, version 2 of the portal contract reverts with the message that makes viem retry", async () => {

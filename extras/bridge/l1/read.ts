@@ -44,22 +44,22 @@ const RANGE_BLOCKS_MAX = 10;
  * A rate limit or an outage also narrows the range, because its error can equal that for too wide a range. The reader
  * therefore tries the full range again after this many answers, which costs at most four refused requests.
  */
-const WIDEN_ANSWERS = 32;
+const WIDEN_RESPONSES = 32;
 
 /** What a reader of logs keeps between its readings. */
 export interface LogReader {
   /** The most blocks that one `eth_getLogs` covers. It falls to what the endpoint allows. */
   blocks: number;
   /** How many `eth_getLogs` have succeeded. */
-  answers: number;
+  responses: number;
   /** Gets the cause if a reading ends early. The reading then has the deposits up to there. */
-  readonly onFault: (cause: unknown) => void;
+  readonly onError: (cause: unknown) => void;
 }
 
-export const createLogReader = (onFault: LogReader["onFault"]): LogReader => ({
+export const createLogReader = (onError: LogReader["onError"]): LogReader => ({
   blocks: RANGE_BLOCKS_MAX,
-  answers: 0,
-  onFault,
+  responses: 0,
+  onError,
 });
 
 /** Null if the portal is not deployed. @param block a tag or a number */
@@ -145,13 +145,13 @@ interface Wanted {
   readonly block: string | number;
 }
 
-/** Never rejects. It gives `reader.onFault` a failure of the endpoint, or logs that contradict the portal, as during a reorg. */
+/** Never rejects. It gives `reader.onError` a failure of the endpoint, or logs that contradict the portal, as during a reorg. */
 export async function readDeposits(call: Call, wanted: Wanted, reader: LogReader): Promise<Deposit[]> {
   const deposits: Deposit[] = [];
   try {
     for await (const deposit of depositsOf(call, wanted, reader)) deposits.push(deposit);
   } catch (cause) {
-    reader.onFault(cause);
+    reader.onError(cause);
   }
   return deposits;
 }
@@ -190,8 +190,8 @@ async function readLogs(call: Call, address: Hex, blocks: readonly number[], rea
     const filter = { address, topics: [DEPOSITED], fromBlock: fromNumber(first), toBlock: fromNumber(upTo) };
     try {
       const found = await call("eth_getLogs", [filter]);
-      reader.answers++;
-      reader.blocks = reader.answers % WIDEN_ANSWERS === 0 ? RANGE_BLOCKS_MAX : range;
+      reader.responses++;
+      reader.blocks = reader.responses % WIDEN_RESPONSES === 0 ? RANGE_BLOCKS_MAX : range;
       const logs: Log[] = Array.isArray(found) ? found : [];
       return { upTo, logs: logs.sort((a, b) => Number(a.logIndex) - Number(b.logIndex)) };
     } catch (cause) {

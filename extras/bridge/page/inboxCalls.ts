@@ -14,14 +14,14 @@ export interface InboxCall extends Pick<Deposit, "to" | "value"> {
  * It reads the logs again only when `inboxHash` has changed.
  */
 export function createCallReader() {
-  const faults: unknown[] = [];
-  const logs = createLogReader((cause) => faults.push(cause));
+  const errors: unknown[] = [];
+  const logs = createLogReader((cause) => errors.push(cause));
   let known: { readonly inboxHash: Hex | null; readonly deposits: readonly Deposit[] } | undefined;
   return async ({ l1, l2, portal }: Chains, first: number, inboxHash: Hex, l1Block: Hex): Promise<InboxCall[]> => {
     if (known?.inboxHash !== inboxHash) {
-      faults.length = 0;
+      errors.length = 0;
       const deposits = await readDeposits(l1, { portal, from: first, block: l1Block }, logs);
-      known = { inboxHash: faults.length === 0 ? inboxHash : null, deposits };
+      known = { inboxHash: errors.length === 0 ? inboxHash : null, deposits };
     }
     const calls = (known?.deposits ?? []).map(async (deposit) => {
       const receipt = await l2("eth_getTransactionReceipt", [depositHash(deposit)]).catch(() => null);

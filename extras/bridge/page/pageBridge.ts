@@ -36,8 +36,8 @@ export interface BridgeState {
   /** Null until the portal is deployed. */
   readonly reading: Reading | null;
   /** Why the last reading failed, and why the tab's relayer cannot work, as sentences. */
-  readonly fault: string | null;
-  readonly relayFault: string | null;
+  readonly error: string | null;
+  readonly relayerError: string | null;
 }
 
 interface BridgeDeps extends NodeAccount {
@@ -73,7 +73,7 @@ function openBridge(deps: BridgeDeps): PageBridge {
   const isPractice = deps.l1ChainId === PRACTICE_L1.chainId;
   const l1 = l1At(deps.l1Url);
   const l2: Call = (method, params = []) => deps.provider.request({ method, params });
-  const store = createStore<BridgeState>(() => ({ reading: null, fault: null, relayFault: null }));
+  const store = createStore<BridgeState>(() => ({ reading: null, error: null, relayerError: null }));
   const withdrawals = trackWithdrawals(l2, keyring, deps.firstBlock);
   const read = createReader({ l1, l2, account: keyring.own.address, withdrawals });
   const [readInTurn, sendInTurn] = [createSerialQueue(), createSerialQueue()];
@@ -84,10 +84,10 @@ function openBridge(deps: BridgeDeps): PageBridge {
       try {
         if (store.getState().reading === null) await checkL1(l1, deps.l1ChainId);
         const reading = await read();
-        store.setState({ reading, fault: null });
+        store.setState({ reading, error: null });
         if (reading?.isFrozen) deps.onFrozen(reading.settled?.l2BlockNumber ?? 0);
       } catch (cause) {
-        store.setState({ fault: refusalWords(cause) });
+        store.setState({ error: refusalWords(cause) });
       }
     });
   async function look(): Promise<void> {
@@ -99,7 +99,9 @@ function openBridge(deps: BridgeDeps): PageBridge {
     after(PAUSE_MS, () => void look());
   }
   void look();
-  const relayer = isPractice ? relay(l1, l2, deps.onFrozen, (relayFault) => store.setState({ relayFault })) : null;
+  const relayer = isPractice
+    ? runRelayer(l1, l2, deps.onFrozen, (relayerError) => store.setState({ relayerError }))
+    : null;
 
   return {
     isPractice,
@@ -182,22 +184,22 @@ async function carryOut(
 const fund = (l1: Call, address: Hex) => l1("roundtable_requestFunds", [address]);
 
 /** Each tab relays with a key of its own, and a relayer stands by while another one is at work. */
-function relay(l1: Call, l2: Call, onFrozen: () => void, onFault: (text: string | null) => void) {
+function runRelayer(l1: Call, l2: Call, onFrozen: () => void, onError: (text: string | null) => void) {
   const relayer = startRelayer({
     l1,
     l2,
     privateKey: randomPrivateKey(),
-    onStatus({ address, balance, fault }) {
-      if (fault?.reason === "frozen") {
+    onStatus({ address, balance, error }) {
+      if (error?.reason === "frozen") {
         void relayer.close();
         onFrozen();
-      } else if (balance !== null && balance < RELAYER_WEI_MIN && fault !== null)
+      } else if (balance !== null && balance < RELAYER_WEI_MIN && error !== null)
         return void fund(l1, address).catch((cause: unknown) =>
-          onFault(`This tab cannot relay. ${refusalWords(cause)}`),
+          onError(`This tab cannot relay. ${refusalWords(cause)}`),
         );
       // The view has its own words for a frozen portal, and for a node that is starting.
-      const isNews = fault !== null && fault.reason !== "frozen" && fault.reason !== "l2";
-      onFault(isNews ? `This tab cannot relay. ${fault.detail}` : null);
+      const isNews = error !== null && error.reason !== "frozen" && error.reason !== "l2";
+      onError(isNews ? `This tab cannot relay. ${error.detail}` : null);
     },
   });
   return relayer;

@@ -30,7 +30,7 @@ function createModel() {
     tips: [] as bigint[],
     lags: false,
     hidden: 0n,
-    faults: new Set<string>(),
+    errors: new Set<string>(),
   };
   const timeOf = (block: unknown): number =>
     block === "finalized"
@@ -119,7 +119,7 @@ function start() {
     l2,
     privateKey: WORD,
     ...defaults,
-    onStatus: ({ fault }) => fault && model.faults.add(fault.reason),
+    onStatus: ({ error }) => error && model.errors.add(error.reason),
   });
   const links = () => [{ link: {} as TableLink, signingKey: "a" }];
   const stop = keepReading(
@@ -177,7 +177,7 @@ test("the relayer reports the fault `stalled` when the L1 provider has dropped i
   const model = start();
   [model.withdrawnAt, model.drops] = [second() + 1, Number.POSITIVE_INFINITY];
   await vi.advanceTimersByTimeAsync(29 * 60_000);
-  expect([...model.faults]).toEqual([]);
+  expect([...model.errors]).toEqual([]);
   await vi.advanceTimersByTimeAsync(2 * 60_000);
-  expect([...model.faults]).toEqual(["stalled"]);
+  expect([...model.errors]).toEqual(["stalled"]);
 });

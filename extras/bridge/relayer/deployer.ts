@@ -2,7 +2,7 @@
 import { fromNumber, type Hex } from "ox/Hex";
 import { type Call, isVerdict, type RpcRefusal } from "@/extras/bridge/l1/call";
 import { quantity, type Request } from "@/extras/bridge/user/sender";
-import { RelayerFault } from "./fault";
+import { RelayerError } from "./error";
 
 /** From Arachnid/deterministic-deployment-proxy (Unlicense). It has no chain ID, 100,000 gas at 100 gwei, and a made-up signature. */
 const CREATION: Hex = `0xf8a58085174876e800830186a08080b853604580600e600039806000f350fe7f${"ff".repeat(31)}e03601600081602082378035828234f58015156039578182fd5b8082525050506014600cf31b${`a0${"22".repeat(32)}`.repeat(2)}`;
@@ -24,7 +24,7 @@ export async function createDeployer(l1: Call, deployer: Hex, block: number): Pr
     const value = COST - (await quantity(l1, "eth_getBalance", CREATOR, at));
     // The balance alone does not tell whether the node would take a transaction without a chain ID once it is paid for.
     if (/funds|balance\b/i.test(error.message) && value > 0n) return { to: CREATOR, value };
-    throw new RelayerFault(
+    throw new RelayerError(
       "no-deployer",
       `The L1 lacks the CREATE2 deployer, and refuses the transaction that creates it. Put the deployer into the L1's genesis, or allow transactions without a chain ID (geth: --rpc.allow-unprotected-txs). ${error.message}`,
     );

@@ -6,7 +6,7 @@ import { fromNumber, type Hex } from "ox/Hex";
 import type { BridgeView } from "@/extras/bridge/format/view";
 import type { Call } from "@/extras/bridge/l1/call";
 import type { PortalStatus } from "@/extras/bridge/l1/read";
-import { RelayerFault } from "./fault";
+import { RelayerError } from "./error";
 
 /** This machine's clock may be behind the L1's by this much. */
 const CLOCK_SLACK_SECONDS = 60;
@@ -24,11 +24,11 @@ export function createHandoverCheck(l1: Call) {
     gap.isLost ||= (await timeOf(l1, block)) > gap.seenSeconds + CLOCK_SLACK_SECONDS;
     const seen = `validators have seen output ${bridge.l1OutputNumber}`;
     if (!gap.isLost)
-      throw new RelayerFault(
+      throw new RelayerError(
         "l1",
         `The L1 endpoint seems to lag: its block ${block} has output ${outputNumber}, but the ${seen}. The relayer waits for newer blocks.`,
       );
-    throw new RelayerFault(
+    throw new RelayerError(
       "lost-handover",
       `The L1 has lost a handover to a new committee, probably in a reorg below the validators' --l1-depth. The portal is at output ${outputNumber}, although the ${seen}, and the L2 no longer keeps the handover. The portal takes no output until it has that handover again. In the relayers' logs, find each "handover" after output ${outputNumber}, and send its data to ${bridge.portal} from another account, oldest first. If that fails, users must freeze the portal and escape. Every server has the steps at ${STEPS_PAGE}`,
     );

@@ -7,7 +7,7 @@ import { fromNumber, type Hex } from "ox/Hex";
 import { formatEther, formatGwei } from "ox/Value";
 import { type Call, isVerdict } from "@/extras/bridge/l1/call";
 import { addressOf, type Fees, gasFor, marketOf, quantity, type Request, signed } from "@/extras/bridge/user/sender";
-import { RelayerFault } from "./fault";
+import { RelayerError } from "./error";
 
 export interface OfferTerms {
   readonly l1: Call;
@@ -51,7 +51,7 @@ export function createOffers({ l1, privateKey, feeMax, patienceMs }: OfferTerms)
     if (waiting !== null && Date.now() < waiting.sentMs + patienceMs) return null;
     const [market, balance] = await Promise.all([marketOf(l1), quantity(l1, "eth_getBalance", from, at)]);
     if (market.baseFee > feeMax)
-      throw new RelayerFault(
+      throw new RelayerError(
         "fees",
         `The L1's base fee of ${formatGwei(market.baseFee)} gwei is above the relayer's cap of ${formatGwei(feeMax)} gwei.`,
       );
@@ -90,8 +90,8 @@ export function createOffers({ l1, privateKey, feeMax, patienceMs }: OfferTerms)
   };
 }
 
-export const noFunds = (address: Hex, balance: bigint, cost?: bigint): RelayerFault =>
-  new RelayerFault(
+export const noFunds = (address: Hex, balance: bigint, cost?: bigint): RelayerError =>
+  new RelayerError(
     "no-funds",
     `The relayer's account ${address} has ${formatEther(balance)} ether on the L1${cost ? `, and its next transaction needs ${formatEther(cost)}` : ""}. Send ether to it.`,
   );

@@ -34,5 +34,5 @@ test.each([
       onStatus: (first) => void relayer.close().then(() => resolve(first)),
     });
   });
-  expect(status.fault?.reason).toBe(reason);
+  expect(status.error?.reason).toBe(reason);
 });

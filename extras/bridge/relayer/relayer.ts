@@ -13,8 +13,8 @@ import { PORTAL_ABI, portalAddress, portalDeployment } from "@/extras/bridge/por
 import { addressOf, quantity, type Request } from "@/extras/bridge/user/sender";
 import { doubled } from "@/lib/base/doubled";
 import { createDeployer } from "./deployer";
+import { errorOf, RelayerError, type RelayerReason } from "./error";
 import { checkEvm } from "./evm";
-import { faultOf, RelayerFault, type RelayerReason } from "./fault";
 import { pastLaggingNodes } from "./lagging";
 import { createHandoverCheck } from "./lostHandover";
 import { createOffers, noFunds } from "./offers";
@@ -48,7 +48,7 @@ export interface RelayerStatus {
   readonly portal: PortalStatus | null;
   /** The transaction that this round has sent. `handover` is its data, if the portal cannot do without this output. */
   readonly sent: { readonly what: string; readonly hash: Hex; readonly handover?: Hex } | null;
-  readonly fault: { readonly reason: RelayerReason; readonly detail: string } | null;
+  readonly error: { readonly reason: RelayerReason; readonly detail: string } | null;
 }
 
 export const FEE_GWEI_MAX = 500;
@@ -58,7 +58,7 @@ const UNKNOWN_METHOD = -32601;
 /** While no output is due, the relayer reads the portal after this many pauses, and its balance after that many. */
 const IDLE_POLLS = { portal: 30, balance: 150 };
 /** If this many answers in a row name a lower block than an earlier one, the L1 has been reset. */
-const RESET_ANSWERS = 8;
+const RESET_RESPONSES = 8;
 /** A lagging node behind a load balancer causes these faults in single rounds, so they count from the third in a row. */
 const MAY_BE_LAG: readonly RelayerReason[] = ["l1", "l2", "false-inbox", "refused"];
 const FAILURES_MIN = 3;
@@ -74,7 +74,7 @@ export function startRelayer(options: RelayerOptions): { close(): Promise<void> 
       const status = await round();
       if (isClosed) return;
       // A stalled deposit is no reason to look less often, because the deadline is running.
-      const isWorking = status.fault === null || status.fault.reason === "stalled";
+      const isWorking = status.error === null || status.error.reason === "stalled";
       factor = isWorking ? 1 : doubled(factor, BACKOFF_MAX);
       await new Promise<void>((resolve) => {
         const timer = setTimeout(resolve, factor * pollMs);
@@ -124,18 +124,18 @@ function createRounds(given: RelayerOptions): () => Promise<RelayerStatus> {
       bridge: null,
       portal: null,
       sent: null,
-      fault: null,
+      error: null,
     },
     ...{ block: 0, behind: 0, lookedMs: 0, checkedMs: 0, failures: null },
   };
   return async () => {
     rounds.status = { ...rounds.status, sent: null };
-    const fault = await work(rounds).catch((error: unknown) => faultOf("l1", error));
-    const isFailed = fault && fault.reason !== "stalled";
+    const thrown = await work(rounds).catch((error: unknown) => errorOf("l1", error));
+    const isFailed = thrown && thrown.reason !== "stalled";
     rounds.failures = isFailed ? (rounds.failures === null ? null : rounds.failures + 1) : 0;
-    const mayPass = isFailed && MAY_BE_LAG.includes(fault.reason) && (rounds.failures ?? FAILURES_MIN) < FAILURES_MIN;
+    const mayPass = isFailed && MAY_BE_LAG.includes(thrown.reason) && (rounds.failures ?? FAILURES_MIN) < FAILURES_MIN;
     if (!mayPass)
-      rounds.status = { ...rounds.status, fault: fault ? { reason: fault.reason, detail: fault.message } : null };
+      rounds.status = { ...rounds.status, error: thrown ? { reason: thrown.reason, detail: thrown.message } : null };
     return rounds.status;
   };
 }
@@ -143,26 +143,26 @@ function createRounds(given: RelayerOptions): () => Promise<RelayerStatus> {
 async function work(rounds: Rounds): Promise<void> {
   const { l2, pollMs, outputMs } = rounds.options;
   // The portal's countdown matters most while the L2 is down, so the round continues with the last view.
-  const fresh = await readBridge(l2).catch((error: unknown) => faultOf("l2", error));
-  if (!(fresh instanceof RelayerFault)) rounds.status = { ...rounds.status, bridge: fresh };
+  const fresh = await readBridge(l2).catch((error: unknown) => errorOf("l2", error));
+  if (!(fresh instanceof RelayerError)) rounds.status = { ...rounds.status, bridge: fresh };
   const { bridge } = rounds.status;
   if (bridge === null) throw fresh;
   const isAfter = (atMs: number, polls: number): boolean => rounds.failures !== 0 || Date.now() > atMs + polls * pollMs;
   if (isAfter(rounds.checkedMs, IDLE_POLLS.balance)) await check(rounds, bridge.l1ChainId);
   const isIdle = outputMs > 0 && !isAfter(rounds.lookedMs, IDLE_POLLS.portal) && (await dueIn(rounds, bridge)) === null;
   if (!isIdle) await act(rounds, bridge);
-  if (fresh instanceof RelayerFault) throw fresh;
+  if (fresh instanceof RelayerError) throw fresh;
   const { portal } = rounds.status;
   if (portal === null) return;
   // Another relayer may have submitted an output since the view was read.
   if (lacksOutput(bridge, portal) && lacksOutput(await readBridge(l2), portal))
-    throw new RelayerFault(
+    throw new RelayerError(
       "l2",
       `The portal has output ${portal.outputNumber}, which the L2 has not made. Unless the L2 endpoint lags, the table has lost blocks or was founded again.`,
     );
   checkDeposits(bridge, portal);
   if (rounds.turn.waitedMs() > 1_000 * stallSeconds(bridge))
-    throw new RelayerFault(
+    throw new RelayerError(
       "stalled",
       "An output is due, but the L1 includes no transaction with it. Check the L1 endpoint and the fees.",
     );
@@ -171,7 +171,7 @@ async function work(rounds: Rounds): Promise<void> {
 async function check(rounds: Rounds, chainId: number): Promise<void> {
   const { l1 } = rounds.options;
   const served = await l1("eth_chainId");
-  await checkL1(async () => served, chainId).catch((error: unknown) => Promise.reject(faultOf("wrong-chain", error)));
+  await checkL1(async () => served, chainId).catch((error: unknown) => Promise.reject(errorOf("wrong-chain", error)));
   const balance = await quantity(l1, "eth_getBalance", rounds.status.address, "latest");
   [rounds.status, rounds.checkedMs] = [{ ...rounds.status, balance }, Date.now()];
 }
@@ -184,10 +184,10 @@ async function act(rounds: Rounds, bridge: BridgeView): Promise<void> {
   const { options, offer, turn } = rounds;
   const block = Number(await quantity(options.l1, "eth_blockNumber"));
   rounds.behind = block < rounds.block ? rounds.behind + 1 : 0;
-  if (rounds.behind === 0 || rounds.behind >= RESET_ANSWERS) rounds.block = block;
+  if (rounds.behind === 0 || rounds.behind >= RESET_RESPONSES) rounds.block = block;
   const portal = bridge.portal && (await readStatus(options.l1, bridge.portal, rounds.block));
   [rounds.status, rounds.lookedMs] = [{ ...rounds.status, portal }, Date.now()];
-  if (portal?.frozen) throw new RelayerFault("frozen", FROZEN);
+  if (portal?.frozen) throw new RelayerError("frozen", FROZEN);
   if (portal !== null) await rounds.checkHandovers(bridge, portal, rounds.block);
   if (rounds.status.balance === 0n) throw noFunds(rounds.status.address, 0n);
   const job = portal === null ? await deployment(options.l1, bridge, rounds.block) : await submission(rounds, bridge);
@@ -210,7 +210,7 @@ function checkDeposits(bridge: BridgeView, { freezeAt, executed }: PortalStatus)
       ? "The L2 has executed it, but the portal has no output with it."
       : "The L2 has not executed it. Check that the validators run, and check their --l1-url and --l1-depth.";
   const when = new Date(freezeAt * 1_000).toISOString();
-  throw new RelayerFault(
+  throw new RelayerError(
     "stalled",
     `Deposit ${executed} waits, so any account can freeze the portal from ${when} on. ${cause}`,
   );
@@ -222,7 +222,7 @@ async function readBridge(l2: Call): Promise<BridgeView> {
     throw error;
   })) as BridgeView | null;
   if (!Array.isArray(bridge?.certified))
-    throw new RelayerFault("no-bridge", "The L2 endpoint serves no Roundtable chain that settles on a Layer 1.");
+    throw new RelayerError("no-bridge", "The L2 endpoint serves no Roundtable chain that settles on a Layer 1.");
   return bridge;
 }
 
@@ -236,7 +236,7 @@ async function deployment(l1: Call, bridge: BridgeView, block: number): Promise<
   if (bridge.firstCommittee === null) return null;
   const params = { ...bridge, committee: bridge.firstCommittee };
   if (portalAddress(params) !== bridge.portal)
-    throw new RelayerFault("l2", `The L2's portal ${bridge.portal} is not the contract of this release.`);
+    throw new RelayerError("l2", `The L2's portal ${bridge.portal} is not the contract of this release.`);
   await checkEvm(l1);
   const request = portalDeployment(params);
   if ((await l1("eth_getCode", [request.to, "latest"])) !== "0x") return { ...request, what: "the portal" };
@@ -275,8 +275,8 @@ function explain(error: unknown): null {
   // Another relayer was faster.
   if (said.includes("old output")) return null;
   if (!said.includes("false inbox"))
-    throw error.isRevert ? new RelayerFault("refused", `The transaction would revert. ${said}`) : error;
-  throw new RelayerFault(
+    throw error.isRevert ? new RelayerError("refused", `The transaction would revert. ${said}`) : error;
+  throw new RelayerError(
     "false-inbox",
     "The L2 has executed deposits that the portal does not have. Unless this L1 endpoint lags, an endpoint has lied to the validators, or the L1 has reorganized below their depth. The portal then takes no further output, and users must freeze it and escape.",
   );

@@ -14,7 +14,7 @@ export interface ReadingDeps extends AgentChain {
   ownsSeat?: (() => boolean) | undefined;
   onNewestOutput?: ((newest: NewestOutput) => void) | undefined;
   /** Why the L1 cannot be read; null after the first reading, and when it can be read again. */
-  onL1Fault?: ((text: string | null) => void) | undefined;
+  onL1Error?: ((text: string | null) => void) | undefined;
 }
 
 /** What the seats know of the portal. */
@@ -41,15 +41,15 @@ export function keepReading(deps: ReadingDeps, endpoint: L1Endpoint, seen: Seen,
   const read = createReader(deps, endpoint, seen, () => isStopped);
 
   async function turn(): Promise<void> {
-    const { hasNews, fault } = await read();
+    const { hasNews, error } = await read();
     if (isStopped) return;
     wake();
-    failures = fault === null ? 0 : failures + 1;
-    if (fault !== told && (told !== null || failures >= FAILURES_MIN)) {
-      told = fault;
-      deps.onL1Fault?.(fault);
+    failures = error === null ? 0 : failures + 1;
+    if (error !== told && (told !== null || failures >= FAILURES_MIN)) {
+      told = error;
+      deps.onL1Error?.(error);
     }
-    const isPrompt = failures < FAILURES_MIN && (hasNews || isLocal || fault !== null);
+    const isPrompt = failures < FAILURES_MIN && (hasNews || isLocal || error !== null);
     pauseMs = isPrompt ? first : Math.min(1.5 * pauseMs, longest);
     timer = setTimeout(turn, pauseMs);
   }
@@ -63,8 +63,8 @@ export function keepReading(deps: ReadingDeps, endpoint: L1Endpoint, seen: Seen,
 function createReader(deps: ReadingDeps, { url, depth }: L1Endpoint, seen: Seen, isStopped: () => boolean) {
   const l1 = httpCall(url);
   const steady = createSteadyReading();
-  const faults: unknown[] = [];
-  const note = (cause: unknown): undefined => void faults.push(cause);
+  const errors: unknown[] = [];
+  const note = (cause: unknown): undefined => void errors.push(cause);
   const logs = createLogReader(note);
   let [checkedId, lastNews] = [0, ""];
 
@@ -90,18 +90,18 @@ function createReader(deps: ReadingDeps, { url, depth }: L1Endpoint, seen: Seen,
     return hasNews;
   }
 
-  return async (): Promise<{ hasNews: boolean; fault: string | null }> => {
+  return async (): Promise<{ hasNews: boolean; error: string | null }> => {
     const view = deps.view();
     const hasSeat = deps.links().some(({ signingKey }) => signingKey !== null);
     if (!view?.portal || view.isFrozen || !(hasSeat || deps.ownsSeat?.() || awaitsLeaver(view)))
-      return { hasNews: true, fault: null };
-    faults.length = 0;
+      return { hasNews: true, error: null };
+    errors.length = 0;
     const hasNews = (await readParts(view, view.portal, hasSeat).catch(note)) ?? false;
-    if (faults.length === 0) return { hasNews, fault: null };
+    if (errors.length === 0) return { hasNews, error: null };
     // Another node may answer at the URL after an outage.
     checkedId = 0;
-    const [cause] = faults;
-    return { hasNews, fault: messageOf(cause) };
+    const [cause] = errors;
+    return { hasNews, error: messageOf(cause) };
   };
 }
 

@@ -26,7 +26,7 @@ export function BridgeView() {
 }
 
 function Loaded({ node, bridge }: { readonly node: EthereumNode; readonly bridge: PageBridge }) {
-  const { reading, fault, relayFault } = useBridge(bridge);
+  const { reading, error, relayerError } = useBridge(bridge);
   const wallet = useWallet(node.wallet);
   const { detail } = useNodeState(node);
   return (
@@ -48,11 +48,11 @@ function Loaded({ node, bridge }: { readonly node: EthereumNode; readonly bridge
               " An operator relays the outputs. The page only reads this L1, so use your own tools to send to it."}
           </p>
         </header>
-        <Refusal text={detail ?? fault ?? relayFault} />
+        <Refusal text={detail ?? error ?? relayerError} />
         {bridge.isPractice && <Stories />}
         {reading === null ? (
           <p role="status" className="rounded-lg border border-line border-dashed p-8 text-center text-muted text-sm">
-            {fault === null
+            {error === null
               ? "Waiting for the portal. The seats first form a committee, and then a relayer deploys the portal."
               : "This tab could not read the portal."}
           </p>

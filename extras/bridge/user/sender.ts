@@ -98,8 +98,8 @@ export async function marketOf(call: Call): Promise<{ block: bigint; baseFee: bi
 }
 
 export function signed(privateKey: Hex, fields: Request & Fees & { chainId: number; nonce: bigint; gas: bigint }): Hex {
-  const envelope = { ...fields, type: "eip1559" } as const;
-  return serialize(envelope, {
-    signature: sign({ payload: getSignPayload(envelope), privateKey, extraEntropy: false }),
+  const unsigned = { ...fields, type: "eip1559" } as const;
+  return serialize(unsigned, {
+    signature: sign({ payload: getSignPayload(unsigned), privateKey, extraEntropy: false }),
   });
 }

@@ -7,7 +7,7 @@ import { parse } from "@/lib/network/signaling/fields";
 import { type Refusal, refuse } from "@/lib/network/signaling/problem";
 import type { Handle } from "@/lib/server/front/front";
 import { DATA_POLICY, SECURITY_HEADERS } from "@/lib/server/http/policy";
-import { answerRefusal } from "@/lib/server/http/refusals";
+import { respondWithRefusal } from "@/lib/server/http/refusals";
 import type { Validators } from "./keepValidators";
 import { jsonIn } from "./keptTable";
 
@@ -25,7 +25,7 @@ export function createControl(secret: string, validators: Pick<Validators, "ask"
 
   return async (request, response) => {
     const outcome = await obey(request);
-    if (!outcome.ok) return answerRefusal(request, response, outcome.error);
+    if (!outcome.ok) return respondWithRefusal(request, response, outcome.error);
     response.writeHead(200, {
       ...SECURITY_HEADERS,
       "content-security-policy": DATA_POLICY,

@@ -185,7 +185,7 @@ async function whileReady(
       devnet.log,
     );
   try {
-    const failed = (fault: unknown) => giveUp(`The devnet cannot start its bridge. ${messageOf(fault)}`);
+    const failed = (error: unknown) => giveUp(`The devnet cannot start its bridge. ${messageOf(error)}`);
     const portal = bridge && (await Promise.race([ended, bridge.ready]).catch(failed));
     if (typeof portal === "number") return portal;
     const l1 = table.l1 && portal && { rpc: withoutSecrets(rpc), chainId: table.l1.chainId, portal };
@@ -263,7 +263,7 @@ async function untilReady(
   }
   return until(`its gateway's first ${table.evm ? "Ethereum block" : "block"}`, isServed, signal).then(
     () => ok(table),
-    (fault) => err(`The devnet cannot start. ${messageOf(fault)}`),
+    (error) => err(`The devnet cannot start. ${messageOf(error)}`),
   );
 }
 

@@ -9,7 +9,7 @@ import { CONTROL_PATH } from "@/lib/network/signaling/messages";
 import { type Refusal, refuse } from "@/lib/network/signaling/problem";
 import { refuseHandshake } from "@/lib/server/front/forwardSocket";
 import { isForGateway, isL1Url, withoutRpcAlias } from "@/lib/server/http/gatewayDoor";
-import { answerRefusal } from "@/lib/server/http/refusals";
+import { respondWithRefusal } from "@/lib/server/http/refusals";
 import { originForm } from "@/lib/server/http/serverOptions";
 import { SPARED_QUERY } from "./keepFaults";
 import { STEP_MS_MAX } from "./patience";
@@ -52,7 +52,7 @@ export function holdEarlyRequests(server: Server, { heldMax, waitMsMax } = LIMIT
       if (socket.destroyed) return;
       socket.off("close", giveUp).setTimeout(server.timeout);
       if (refusal === undefined) passOn();
-      else if (response instanceof ServerResponse) answerRefusal(request, response, refusal);
+      else if (response instanceof ServerResponse) respondWithRefusal(request, response, refusal);
       else refuseHandshake(socket, refusal);
     }
     // Node removes its own error listener from the socket of a handshake.

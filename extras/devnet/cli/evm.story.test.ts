@@ -215,8 +215,8 @@ describe("a devnet with --evm", () => {
   test("responds with 403 to HTTP and WebSocket requests from a foreign origin", async () => {
     const headers = { origin: "https://example.org" };
     expect((await fetch(devnet.rpc, { method: "POST", headers, body: "{}" })).status).toBe(403);
-    const [fault] = await once(new WebSocket(socketUrl(), { headers }), "error");
-    expect(fault.message).toContain("403");
+    const [error] = await once(new WebSocket(socketUrl(), { headers }), "error");
+    expect(error.message).toContain("403");
   });
 
   test("restarts the chain after a storage failure, and answers with an error meanwhile", async () => {

@@ -65,7 +65,7 @@ describe("a devnet whose validators' process crashes or hangs", { timeout: 180_0
   const pause = (seat: number, forMs = FAULT_MS_MAX) =>
     order({ type: "inject", seat, fault: { type: "pause" }, forMs });
   const views = async () => (await order({ type: "list", views: true })).views?.map(([, view]) => view) ?? [];
-  const faultsInViews = async () => (await views()).flatMap((view) => view.faults);
+  const problemsInViews = async () => (await views()).flatMap((view) => view.faults);
   let data: string;
 
   async function startWith(seats: number): Promise<void> {
@@ -115,7 +115,7 @@ describe("a devnet whose validators' process crashes or hangs", { timeout: 180_0
     expect(faults.map(({ id }) => id)).toEqual([2, 1, 1]);
 
     expect((await crash()).faults).toEqual(faults);
-    await expect.poll(faultsInViews, PATIENCE).toMatchObject(faults);
+    await expect.poll(problemsInViews, PATIENCE).toMatchObject(faults);
     expect((await views()).map(({ mode }) => mode.type === "paused")).toEqual(
       [0, 1, 2, 3, 4, 5, 6].map((it) => it < 3),
     );

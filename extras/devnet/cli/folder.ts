@@ -8,7 +8,7 @@ import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { l1Conflict } from "@/extras/devnet/ethereum/layer1";
 import { acquireLock } from "@/extras/headless/fileLock";
-import { fileFault } from "@/lib/base/fileFault";
+import { describeFileError } from "@/lib/base/fileError";
 import { writeDurablySync } from "@/lib/base/files/durable";
 import { ignoreFolder } from "@/lib/base/files/gitIgnore";
 import { FILE_MODE, makeFolder } from "@/lib/base/files/privateFiles";
@@ -38,13 +38,13 @@ export const validatorFolder = (root: string, index: number): string => join(roo
 export async function openDevnetFolder(wanted: Wanted): Promise<Result<DevnetFolder, string>> {
   try {
     return await open(wanted);
-  } catch (fault) {
+  } catch (error) {
     const shown = wanted.folder ?? tmpdir();
-    if (fault instanceof StorageError && fault.code === "blocked")
+    if (error instanceof StorageError && error.code === "blocked")
       return err(
-        `${shown} is in use by another devnet: ${fault.message.replace(/^blocked: /, "")}. Stop that process first. A different devnet needs its own --data.`,
+        `${shown} is in use by another devnet: ${error.message.replace(/^blocked: /, "")}. Stop that process first. A different devnet needs its own --data.`,
       );
-    return err(`The folder ${shown} cannot be used: ${fileFault(fault)}. ${ELSEWHERE}`);
+    return err(`The folder ${shown} cannot be used: ${describeFileError(error)}. ${ELSEWHERE}`);
   }
 }
 

@@ -65,11 +65,11 @@ export function keepFaults(first: Faults, ask: Validators["ask"], tell: (conditi
     faults = { ...faults, ...more };
     try {
       await pauseIfStalled(pauses);
-    } catch (fault) {
+    } catch (error) {
       faults = before;
       tell(condition());
       if (!before.stall) for (const { seat, id } of pauses) await order({ type: "heal", seat, id });
-      throw fault;
+      throw error;
     }
   }
 
@@ -101,7 +101,7 @@ export function keepFaults(first: Faults, ask: Validators["ask"], tell: (conditi
   const change: FaultKeeper["change"] = (wanted) =>
     (wanted === "heal" ? heal() : inTurn(() => enforce(wanted))).then(
       () => ok(faults),
-      (fault) => err(messageOf(fault)),
+      (error) => err(messageOf(error)),
     );
 
   async function look(): Promise<void> {

@@ -165,8 +165,8 @@ export function readWanted(args: readonly string[]): Result<Wanted, string> {
 function readFaults(json: string): Result<Faults, string> {
   try {
     return ok(parseFaults(JSON.parse(json || "{}")));
-  } catch (fault) {
-    return err(`--faults: ${messageOf(fault)}`);
+  } catch (error) {
+    return err(`--faults: ${messageOf(error)}`);
   }
 }
 

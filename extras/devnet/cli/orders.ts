@@ -35,7 +35,7 @@ export function createOrders(sessions: readonly Session[], earlier: readonly Act
   async function carryOut({ id, order, untilMs }: Ordered): Promise<Outcome | null> {
     // A late heal is still wanted: the devnet has already forgotten its stall.
     if (Date.now() > untilMs && !order.type.startsWith("heal")) return null;
-    const result: Partial<Outcome> = await perform(order).catch((fault: unknown) => ({ refused: refusalOf(fault) }));
+    const result: Partial<Outcome> = await perform(order).catch((error: unknown) => ({ refused: refusalOf(error) }));
     if (result.injected !== undefined) injections.set(id, result.injected);
     const now = state();
     for (const [at, fault] of injections) if (!now.faults.includes(fault)) injections.delete(at);

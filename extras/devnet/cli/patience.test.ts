@@ -12,9 +12,9 @@ const { signal } = new AbortController();
 test.each([
   new Error("127.0.0.1 answered eth_call with HTTP 503 and no JSON-RPC result."),
   new RpcRefusal("the practice L1 is restarting; try again", { code: -32_002 }),
-])("while the bridge starts, an RPC read is retried through two minutes of the error: %s", async (fault) => {
+])("while the bridge starts, an RPC read is retried through two minutes of the error: %s", async (error) => {
   const readyMs = Date.now() + 120_000;
-  const read = patient(async () => (Date.now() < readyMs ? Promise.reject(fault) : null), signal)("eth_call");
+  const read = patient(async () => (Date.now() < readyMs ? Promise.reject(error) : null), signal)("eth_call");
   await vi.advanceTimersByTimeAsync(121_000);
   expect(await read).toBeNull();
 });
@@ -28,8 +28,8 @@ test("an RPC read that keeps failing times out after 180 s, with an error that n
 test.each([
   ["a failed eth_sendTransaction", "eth_sendTransaction", new Error("no answer")],
   ["a call of an unknown RPC method", "eth_accounts", new RpcRefusal("unknown method", { code: -32_601 })],
-])("while the bridge starts, %s is not retried", async (_what, method, fault) => {
-  const call = vi.fn(() => Promise.reject(fault));
-  await expect(patient(call, signal)(method)).rejects.toBe(fault);
+])("while the bridge starts, %s is not retried", async (_what, method, error) => {
+  const call = vi.fn(() => Promise.reject(error));
+  await expect(patient(call, signal)(method)).rejects.toBe(error);
   expect(call).toHaveBeenCalledOnce();
 });

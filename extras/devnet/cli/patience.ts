@@ -17,8 +17,8 @@ export async function until<T>(what: string, look: () => Promise<T | null | fals
       const found = await look();
       if (found) return found;
       cause = "";
-    } catch (fault) {
-      cause = ` The last error was: ${messageOf(fault)}`;
+    } catch (error) {
+      cause = ` The last error was: ${messageOf(error)}`;
     }
     await sleep(PAUSE_MS);
   }

@@ -143,9 +143,9 @@ describe("with viem's sealedTransport", { tags: ["long"] }, () => {
     const client = await sealing(4);
     await client.sendTransaction(PAYMENT);
     const before = submissions();
-    const faults = [{ nonce: 0 }, { value: parseEther("10000") }, { maxFeePerGas: 8n, maxPriorityFeePerGas: 0n }];
-    for (const fault of faults)
-      expect(await client.sendTransaction({ ...PAYMENT, ...fault }).catch(causeOf)).toMatchObject({ code: "not-sent" });
+    const errors = [{ nonce: 0 }, { value: parseEther("10000") }, { maxFeePerGas: 8n, maxPriorityFeePerGas: 0n }];
+    for (const error of errors)
+      expect(await client.sendTransaction({ ...PAYMENT, ...error }).catch(causeOf)).toMatchObject({ code: "not-sent" });
     const impatient = await sealing(4, { timeoutMs: 2_000 });
     await expect(impatient.sendTransaction({ ...PAYMENT, nonce: 5 })).rejects.toThrow("no transaction with nonce 4");
     expect(submissions()).toBe(before);

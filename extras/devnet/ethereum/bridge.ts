@@ -32,7 +32,7 @@ export function startBridge(urls: { readonly l1: string; readonly l2: string }, 
   const l1 = patient(httpCall(urls.l1, STEP_MS_MAX), signal);
   const l2 = patient(httpCall(urls.l2, STEP_MS_MAX), signal);
   let relayer: ReturnType<typeof startRelayer> | undefined;
-  let fault: string | undefined;
+  let error: string | undefined;
   const bridge = () => l2("roundtable_getBridge") as Promise<BridgeView>;
 
   async function start(): Promise<Hex> {
@@ -50,8 +50,8 @@ export function startBridge(urls: { readonly l1: string; readonly l2: string }, 
       // The relayer repeats its work itself.
       ...{ l1: httpCall(urls.l1), l2: httpCall(urls.l2), privateKey: RELAYER },
       onStatus(now) {
-        if (now.fault !== null && now.fault.reason !== fault) log("warn", `Relayer: ${now.fault.detail}`);
-        fault = now.fault?.reason;
+        if (now.error !== null && now.error.reason !== error) log("warn", `Relayer: ${now.error.detail}`);
+        error = now.error?.reason;
       },
     });
     await until("the portal's deployment", () => readStatus(l1, portal), signal);
@@ -79,7 +79,7 @@ export const patient =
     if (method.startsWith("eth_send")) return call(method, params);
     const attempt = async () => {
       const response = call(method, params);
-      await response.catch((fault) => (isVerdict(fault) ? undefined : Promise.reject(fault)));
+      await response.catch((error) => (isVerdict(error) ? undefined : Promise.reject(error)));
       return { response };
     };
     return (await until(`a response to ${method}`, attempt, signal)).response;

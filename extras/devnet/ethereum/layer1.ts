@@ -14,8 +14,8 @@ export async function chooseL1({ l1 }: Wanted, kept: KeptTable | null): Promise<
     const chainId =
       url === null ? PRACTICE_L1.chainId : await (await import("./bridge")).chainIdAt(url, kept?.l1?.chainId);
     return ok(kept?.l1 ?? { chainId, deadlineSeconds, isPractice: url === null });
-  } catch (fault) {
-    return err(`The devnet cannot use --l1-url. ${messageOf(fault)}`);
+  } catch (error) {
+    return err(`The devnet cannot use --l1-url. ${messageOf(error)}`);
   }
 }
 

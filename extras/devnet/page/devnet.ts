@@ -63,8 +63,8 @@ export function openDevnet(platform: DevnetPlatform, host: Pick<Session, "store"
     fault instanceof NodeError && fault.code === "unreachable" && !isClosed && dateMs() - heardMs < RESTART_MS;
 
   const sendPatiently = (asked: Order): Promise<Outcome> =>
-    send(fetch, secret, asked).catch(async (fault) => {
-      if (!asked.type.startsWith("heal") || !isRestarting(fault)) throw fault;
+    send(fetch, secret, asked).catch(async (error) => {
+      if (!asked.type.startsWith("heal") || !isRestarting(error)) throw error;
       await new Promise<void>((again) => after(POLL_VIEWS_MS, again));
       return sendPatiently(asked);
     });
@@ -92,14 +92,14 @@ export function openDevnet(platform: DevnetPlatform, host: Pick<Session, "store"
     const asked = { type: "list", views } as const;
     try {
       await order(asked);
-    } catch (fault) {
-      if (!isRestarting(fault)) {
+    } catch (error) {
+      if (!isRestarting(error)) {
         last = null;
         record([], asked);
       }
       // Joining clears errors, so this one is shown only after the tab has joined.
-      if (fault instanceof NodeError && FINAL.includes(fault.code) && host.store.getState().view.table !== null)
-        return host.store.setState({ trouble: userErrorOf("no-control", fault.message) });
+      if (error instanceof NodeError && FINAL.includes(error.code) && host.store.getState().view.table !== null)
+        return host.store.setState({ trouble: userErrorOf("no-control", error.message) });
     }
     if (!isClosed) cancel = after(views ? POLL_VIEWS_MS : POLL_MS, () => void poll());
   }

@@ -24,9 +24,9 @@ export type FromEthereum =
   /** The first message. `slot` is null if the chain is in memory. */
   | { readonly type: "opened"; readonly slot: number | null }
   /** The worker cannot continue. */
-  | ({ readonly type: "failed" } & EthereumFault);
+  | ({ readonly type: "failed" } & EthereumError);
 
-export interface EthereumFault {
+export interface EthereumError {
   /** `load`: code could not be fetched. `damage`: the store is damaged. `store`: the disk is full or has failed. */
   readonly cause: "load" | "damage" | "store" | "crash";
   readonly detail: string;

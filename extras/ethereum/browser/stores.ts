@@ -4,7 +4,7 @@
  */
 import type { Sqlite3Static } from "@sqlite.org/sqlite-wasm";
 import type { Storage } from "@/extras/ethereum/chain/types";
-import { type OnFault, openSqlStorage } from "@/extras/ethereum/host/sqlStorage";
+import { type OnError, openSqlStorage } from "@/extras/ethereum/host/sqlStorage";
 import { sleep } from "@/lib/base/sleep";
 import { holdLock } from "@/lib/validator/worker/browserSeats";
 import { type StoreMode, storeName } from "./messages";
@@ -57,8 +57,8 @@ async function prepare(
       if (mode === "stored") await probe(await root.getDirectoryHandle(name));
       else await root.removeEntry(name, { recursive: true });
       return true;
-    } catch (fault) {
-      if (fault instanceof DOMException && fault.name === "NotFoundError") return true;
+    } catch (error) {
+      if (error instanceof DOMException && error.name === "NotFoundError") return true;
       if (performance.now() >= untilMs) return false;
       await sleep(HANDOVER_STEP_MS);
     }
@@ -105,8 +105,8 @@ async function bytesIn(folder: FileSystemDirectoryHandle): Promise<number> {
 }
 
 /** @throws if the store is damaged or the disk is full */
-export async function openStore(sqlite: Sqlite3Static, { name }: Slot, onFault: OnFault): Promise<Storage> {
+export async function openStore(sqlite: Sqlite3Static, { name }: Slot, onError: OnError): Promise<Storage> {
   // The database, its write-ahead log, and the rollback journal of its first transaction.
   const pool = await sqlite.installOpfsSAHPoolVfs({ directory: name, initialCapacity: 3 });
-  return openSqlStorage(sqlDatabaseOf(new pool.OpfsSAHPoolDb("/chain.db")), onFault);
+  return openSqlStorage(sqlDatabaseOf(new pool.OpfsSAHPoolDb("/chain.db")), onError);
 }

@@ -11,20 +11,20 @@ import { loadEngine } from "@/extras/ethereum/engine/engine";
 import type { Engine } from "@/extras/ethereum/engine/types";
 import { type Served, serveChain } from "@/extras/ethereum/host/serve";
 import { messageOf } from "@/lib/base/messageOf";
-import type { EthereumFault, FromEthereum, ToEthereum } from "./messages";
+import type { EthereumError, FromEthereum, ToEthereum } from "./messages";
 import { loadSqlite } from "./sqlite";
 import { openStore, snapshotBytesMax, takeSlot } from "./stores";
 
 const say = (message: FromEthereum): void => self.postMessage(message);
-const fail = (cause: EthereumFault["cause"], fault: unknown): void =>
+const fail = (cause: EthereumError["cause"], error: unknown): void =>
   say({
     type: "failed",
-    cause: fault instanceof Damage || /SQLITE_(CORRUPT|NOTADB)/.test(String(fault)) ? "damage" : cause,
-    detail: messageOf(fault),
+    cause: error instanceof Damage || /SQLITE_(CORRUPT|NOTADB)/.test(String(error)) ? "damage" : cause,
+    detail: messageOf(error),
   });
 
 /** What an exception means at this stage of the start. */
-let cause: EthereumFault["cause"] = "load";
+let cause: EthereumError["cause"] = "load";
 let served: Served | undefined;
 
 /** Adds the rules of a bridge to the genesis of a chain with a Layer 1. */
@@ -46,7 +46,7 @@ async function open(message: ToEthereum & { type: "open" }, loadGenesis: LoadGen
   say({ type: "opened", slot: slot?.number ?? null });
   cause = "store";
   const storage =
-    slot && sqlite ? await openStore(sqlite, slot, (fault) => fail("store", fault)) : createMemoryStorage();
+    slot && sqlite ? await openStore(sqlite, slot, (error) => fail("store", error)) : createMemoryStorage();
   cause = "crash";
   served = serveChain({
     engine,
@@ -66,8 +66,8 @@ export function runWorker(loadGenesis: LoadGenesis): void {
     try {
       if (data.type === "open") void open(data, loadGenesis);
       else served?.take(data);
-    } catch (fault) {
-      fail(cause, fault);
+    } catch (error) {
+      fail(cause, error);
     }
   };
 

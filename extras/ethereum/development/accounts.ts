@@ -50,7 +50,7 @@ function parseTypedHash(value: unknown): Hex {
     return typedDataHash(
       typedDataSchema.parse(typeof value === "string" ? boundedJson(value, JSON_LIMITS.message) : value),
     );
-  } catch (fault) {
-    throw invalid("typed data", `the JSON of EIP-712 (${messageOf(fault).slice(0, 200)})`);
+  } catch (error) {
+    throw invalid("typed data", `the JSON of EIP-712 (${messageOf(error).slice(0, 200)})`);
   }
 }

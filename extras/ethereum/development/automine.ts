@@ -20,7 +20,7 @@ const LOOK_MS = 100;
 export function createAutomine({ chain, pool }: Pick<Extended, "chain" | "pool">, holding?: () => Holding) {
   const waits = createWaits();
   /** For each awaited transaction that is in no block, the error to give if the pool drops it. */
-  const faults = new Map<Hex, string>();
+  const errors = new Map<Hex, string>();
   let known = holding?.();
   const looking = setInterval(() => {
     const before = known;
@@ -41,14 +41,14 @@ export function createAutomine({ chain, pool }: Pick<Extended, "chain" | "pool">
   async function executed(hash: Hex): Promise<Hex> {
     // A transaction that is held, for a missing nonce or a low fee cap, may never be executed.
     if (!pool.isSubmittable(hash) || isDelayed(hash)) return hash;
-    faults.set(hash, "the transaction was replaced, or dropped from the pool");
+    errors.set(hash, "the transaction was replaced, or dropped from the pool");
     const hasLeft = () => pool.get(hash) === undefined;
     const isOver = await waits.until(() => hasLeft() || isDelayed(hash), AUTOMINE_WAIT_MS);
-    const fault = faults.get(hash);
-    faults.delete(hash);
-    if (!isOver || !hasLeft() || fault === undefined) return hash;
+    const error = errors.get(hash);
+    errors.delete(hash);
+    if (!isOver || !hasLeft() || error === undefined) return hash;
     refuseIfEnded(chain);
-    throw refused(fault);
+    throw refused(error);
   }
 
   const pooled = () => pool.content().map(({ transaction }) => transaction.hash);
@@ -71,9 +71,9 @@ export function createAutomine({ chain, pool }: Pick<Extended, "chain" | "pool">
       return hashes.every((hash) => pool.get(hash) === undefined);
     },
     onDerived({ blocks, skipped }: Derived): void {
-      for (const { transactions } of blocks) for (const { hash } of transactions) faults.delete(hash);
+      for (const { transactions } of blocks) for (const { hash } of transactions) errors.delete(hash);
       for (const { transaction, reason } of skipped)
-        if (faults.has(transaction.hash)) faults.set(transaction.hash, SKIP_TEXTS[reason]);
+        if (errors.has(transaction.hash)) errors.set(transaction.hash, SKIP_TEXTS[reason]);
       waits.check();
     },
     close(): void {

@@ -51,9 +51,9 @@ function linesOf(engine: Engine, state: State, block: BlockContext, actions: rea
     const recording = { innerCalls: true, innerData: true };
     const { traces } = startRehearsals(engine)(state, block, { actions, recording });
     return traces.map((trace) => (trace.type === "executed" ? linesBelow(trace.frame) : []));
-  } catch (fault) {
+  } catch (error) {
     // Only the limits of a trace throw an RpcError.
-    if (!(fault instanceof RpcError)) throw fault;
+    if (!(error instanceof RpcError)) throw error;
     return [["  The execution exceeds the limits of a trace, so any output of console.log is missing."]];
   }
 }

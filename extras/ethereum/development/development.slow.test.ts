@@ -254,9 +254,9 @@ test("on a revert, eth_sendTransaction fails with the revert data and hash, whil
   const { server, node } = await openNode();
   // The code reverts with one zero byte.
   const request = { from: account, data: "0x60015ffd", gas: "0x20000" };
-  const fault = await server.call("eth_sendTransaction", request).catch((error: unknown) => error);
+  const thrown = await server.call("eth_sendTransaction", request).catch((error: unknown) => error);
   const [hash] = (await node.getBlock()).transactions;
-  expect(fault).toMatchObject({ code: 3, data: "0x00", message: `execution reverted (transaction ${hash})` });
+  expect(thrown).toMatchObject({ code: 3, data: "0x00", message: `execution reverted (transaction ${hash})` });
   const invalidCode = { ...request, data: "0xfe" };
   await expect(server.call("eth_sendTransaction", invalidCode)).rejects.toMatchObject({ code: 3, data: "0x" });
 

@@ -100,9 +100,9 @@ test("if a storage read throws or returns a missing or corrupt value, execution 
   const { deploy, state } = createTestState();
   const signed = present(engine.recover(sign({ to: deploy(STORE_PAIRS), nonce: 1 })), "a sender");
   let reads = 0;
-  function execute(failAt: number, fault: () => Bytes | undefined) {
+  function execute(failAt: number, error: () => Bytes | undefined) {
     reads = 0;
-    const get = (key: Bytes) => (reads++ === failAt ? fault() : state().reader.get(key));
+    const get = (key: Bytes) => (reads++ === failAt ? error() : state().reader.get(key));
     return engine.execute({ root: state().root, reader: { get } }, { ...BLOCK, number: 2 }, [signed]);
   }
   function broken(): never {

@@ -6,7 +6,7 @@ import type { OpenChain } from "@/extras/ethereum/chain/chain";
 import { cutRemainder } from "@/extras/ethereum/snapshot/remainder";
 import { certifiedRow, readCertified } from "@/extras/ethereum/snapshot/store";
 import { doubled } from "@/lib/base/doubled";
-import { faultsMax, quorum } from "@/lib/protocol/chain/quorum";
+import { faultyMax, quorum } from "@/lib/protocol/chain/quorum";
 import { type Context, checkVotes, send } from "./context";
 import { type Due, type OwnState, type OwnStates, ownStateOf, STATES_MAX, trim, wholeStates } from "./ownStates";
 import { addVotes, hasVoted, type Tally, votesAt } from "./tally";
@@ -136,7 +136,7 @@ function judge({ facts, nowMs }: Context, certifier: Certifier, { state, digest,
   const others = [...byDigest.values()].filter((each) => each !== votes);
   if (others.some(({ length }) => length >= quorum(seats.length))) certifier.divergedAt ??= tableHeight;
   // With fewer votes, this node's own state may be the wrong one.
-  if (certifier.divergedAt !== null || votes.length <= faultsMax(seats.length)) return;
+  if (certifier.divergedAt !== null || votes.length <= faultyMax(seats.length)) return;
   for (const group of [votes, ...others])
     for (const { signingKey } of group)
       if ((certifier.verdicts.get(signingKey)?.tableHeight ?? 0) <= tableHeight)

@@ -4,7 +4,7 @@ import { type Certificate, STATE_PERIOD_MS, stateDigest } from "@/extras/ethereu
 import { votesOfSeats } from "@/extras/ethereum/certificates/signatures";
 import { carriedState } from "@/extras/ethereum/snapshot/carried";
 import { doubled } from "@/lib/base/doubled";
-import { faultsMax, quorum } from "@/lib/protocol/chain/quorum";
+import { faultyMax, quorum } from "@/lib/protocol/chain/quorum";
 import { type Context, checkVotes, send } from "./context";
 import { type Download, flush, newSource, pumpDownload, type Sources, startDownload } from "./download";
 
@@ -48,7 +48,7 @@ export function onOffer({ sources: { byPeer } }: Joining, peer: string, offer: C
 /** The votes of the current seats, if one of them must be honest. */
 function trustedVotes(offer: Certificate, seats: readonly string[]): Certificate["votes"] | null {
   const votes = votesOfSeats(offer, seats);
-  return votes.length <= faultsMax(seats.length) ? null : votes;
+  return votes.length <= faultyMax(seats.length) ? null : votes;
 }
 
 /** P34: a node that lacks a state's table block may not know the seats of that time, so such an offer waits. */

@@ -64,7 +64,7 @@ test("cancelling a scheduled restart keeps the worker from restarting", () => {
 });
 
 test("when the restart policy gives up after a fatal error, no restart is scheduled", () => {
-  const { loop } = open({ first: { delayMs: 0 }, next: (last, fault) => (fault === "fatal" ? null : last) });
+  const { loop } = open({ first: { delayMs: 0 }, next: (last, error) => (error === "fatal" ? null : last) });
   loop.running();
   expect([loop.failed("fatal"), loop.isWaiting(), vi.getTimerCount()]).toEqual([null, false, 0]);
 });

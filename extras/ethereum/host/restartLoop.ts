@@ -10,25 +10,25 @@ export interface RestartPlan {
   readonly delayMs: number;
 }
 
-export interface RestartPolicy<Plan extends RestartPlan, Fault> {
+export interface RestartPolicy<Plan extends RestartPlan, Failure> {
   /** The plan of a worker without recent faults. */
   readonly first: Plan;
   /** Returns null to give up. */
-  next(last: Plan, fault: Fault): Plan | null;
+  next(last: Plan, error: Failure): Plan | null;
 }
 
-export interface RestartDeps<Plan extends RestartPlan, Fault> {
-  readonly policy: RestartPolicy<Plan, Fault>;
+export interface RestartDeps<Plan extends RestartPlan, Failure> {
+  readonly policy: RestartPolicy<Plan, Failure>;
   /** Returns a function that cancels the timer. */
   after(delayMs: number, run: () => void): () => void;
   restart(plan: Plan): void;
 }
 
-export interface RestartLoop<Plan extends RestartPlan, Fault> {
+export interface RestartLoop<Plan extends RestartPlan, Failure> {
   /** Call when the worker works. The healthy minute begins. */
   running(): void;
   /** Call after a fault. Returns the plan of the scheduled restart, or null if the policy gives up. */
-  failed(fault: Fault): Plan | null;
+  failed(error: Failure): Plan | null;
   /** True during the pause before a restart. */
   isWaiting(): boolean;
   /** Call when the host stops the worker. Cancels the restart or the healthy minute, and still remembers the faults. */
@@ -40,9 +40,9 @@ const HEALTHY_MS = 60_000;
 /** A passing fault costs a second, and a lasting one causes two starts a minute. */
 const PAUSE_MS = { first: 1_000, longest: 30_000 };
 
-export function createRestartLoop<Plan extends RestartPlan, Fault>(
-  deps: RestartDeps<Plan, Fault>,
-): RestartLoop<Plan, Fault> {
+export function createRestartLoop<Plan extends RestartPlan, Failure>(
+  deps: RestartDeps<Plan, Failure>,
+): RestartLoop<Plan, Failure> {
   const { policy } = deps;
   let last = policy.first;
   let isWaiting = false;
@@ -58,9 +58,9 @@ export function createRestartLoop<Plan extends RestartPlan, Fault>(
         last = policy.first;
       });
     },
-    failed(fault) {
+    failed(error) {
       cancel();
-      const plan = policy.next(last, fault);
+      const plan = policy.next(last, error);
       if (plan === null) return null;
       last = plan;
       isWaiting = true;

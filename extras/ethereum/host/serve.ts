@@ -5,7 +5,7 @@ import type { LoadedGenesis } from "@/extras/ethereum/chain/types";
 import { engineRecover } from "@/extras/ethereum/executor/engineRecover";
 import { createExecutor } from "@/extras/ethereum/executor/executor";
 import { type ExecutorDeps, TICK_MS } from "@/extras/ethereum/executor/types";
-import { answerWithoutChain } from "@/extras/ethereum/rpc/withoutChain";
+import { serveWithoutChain } from "@/extras/ethereum/rpc/withoutChain";
 import { PEER_MESSAGES_PER_RECEIPT, type ToWorker } from "./messages";
 import { createRequests, type RequestDeps } from "./requests";
 import { createSlices } from "./slices";
@@ -50,7 +50,7 @@ export function serveChain(deps: ServeDeps): Served {
       say(head === null ? { type: "searched", tableHeight } : { type: "appended", tableHeight, head });
     },
   });
-  const withoutChain = (text: string) => answerWithoutChain(text, deps.genesis, executor.status());
+  const withoutChain = (text: string) => serveWithoutChain(text, deps.genesis, executor.status());
   const requests = createRequests({ ...deps, tableTip: () => tableTip, certified: executor }, withoutChain);
   const slices = createSlices(executor.step, tellStatus);
 

@@ -32,7 +32,7 @@ interface Shown {
 
 export interface SessionSupply extends Supply {
   /** What the validator threw instead of returning blocks, such as a `NodeError` with the code `pruned`. */
-  readonly fault?: unknown;
+  readonly error?: unknown;
 }
 
 export interface SessionBlocks extends BlockSource {
@@ -62,8 +62,8 @@ export function sessionBlocks(
         blocks.push(tableBlockOf({ ...block, body }, params, () => present(set, "the set after the block")));
       }
       return { blocks };
-    } catch (fault) {
-      return { blocks: [], fault };
+    } catch (error) {
+      return { blocks: [], error };
     }
   }
 

@@ -17,7 +17,7 @@ export interface SqlDatabase {
 }
 
 /** Is told of every failed access, also of one whose exception the JSON-RPC server turns into a response. */
-export type OnFault = (fault: unknown, access: "read" | "write") => void;
+export type OnError = (error: unknown, access: "read" | "write") => void;
 
 type Rows = ReturnType<typeof openRows>;
 
@@ -25,7 +25,7 @@ type Rows = ReturnType<typeof openRows>;
 const END = new Uint8Array(256).fill(255);
 
 /** @throws if the database is damaged, or the disk is too full to upgrade it */
-export function openSqlStorage(database: SqlDatabase, onFault: OnFault): Storage {
+export function openSqlStorage(database: SqlDatabase, onError: OnError): Storage {
   const rows = openRows(database);
   upgrade(rows);
   // A lost row of this small table would go unnoticed, because the chain would take it for a shorter queue (E6).
@@ -33,12 +33,12 @@ export function openSqlStorage(database: SqlDatabase, onFault: OnFault): Storage
   for (const [key, value] of database.prepare("select key, value from marks", "many")([]))
     checked("marks", bytesIn("marks", key), bytesIn("marks", value));
 
-  function reporting<T>(access: Parameters<OnFault>[1], run: () => T): T {
+  function reporting<T>(access: Parameters<OnError>[1], run: () => T): T {
     try {
       return run();
-    } catch (fault) {
-      onFault(fault, access);
-      throw fault;
+    } catch (error) {
+      onError(error, access);
+      throw error;
     }
   }
   return {
@@ -102,13 +102,13 @@ function openRows(database: SqlDatabase) {
           if (value === null) tables[table].remove([key]);
           else tables[table].put([key, guard(table + toHex(key), value)]);
         database.exec("commit");
-      } catch (fault) {
+      } catch (error) {
         try {
           database.exec("rollback");
         } catch {
           // SQLite has rolled back by itself if the disk is full. The first error is the one to report.
         }
-        throw fault;
+        throw error;
       }
     },
   };

@@ -80,10 +80,10 @@ async function signAndSend(
     request.maxFeePerGas ?? number("eth_gasPrice").then((price) => 2n * price + maxPriorityFeePerGas),
   ]);
   const fields = { chainId: Number(chainId), nonce, gas, maxFeePerGas, maxPriorityFeePerGas, to, value, data };
-  const envelope = { type: "eip1559", ...fields } as const;
-  const signature = sign({ payload: getSignPayload(envelope), privateKey });
+  const unsigned = { type: "eip1559", ...fields } as const;
+  const signature = sign({ payload: getSignPayload(unsigned), privateKey });
   // ox keeps the capitals of a checksummed address, but `fromHex` takes only lower case.
-  const raw: Hex = `0x${serialize(envelope, { signature }).slice(2).toLowerCase()}`;
+  const raw: Hex = `0x${serialize(unsigned, { signature }).slice(2).toLowerCase()}`;
   if (sendSealed === undefined) return ask(node, hexField, "eth_sendRawTransaction", raw);
   // The pool makes this check for an unsealed transaction. A sealed one that fails it would be skipped, and yet be public.
   if ((await number("eth_getBalance", address, "latest")) < value + gas * maxFeePerGas)

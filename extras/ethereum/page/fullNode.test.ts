@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
-import type { EthereumFault, FromEthereum, ToEthereum } from "@/extras/ethereum/browser/messages";
+import type { EthereumError, FromEthereum, ToEthereum } from "@/extras/ethereum/browser/messages";
 import type { ExecutorStatus } from "@/extras/ethereum/executor/types";
 import { after, createTestValidator } from "@/lib/page/state/testing/testValidator";
 import { defaultEvm } from "@/lib/protocol/chain/evmParams";
@@ -72,7 +72,7 @@ function open() {
     opens: () => told.filter((it) => it.type === "open"),
     requests: () => told.filter((it) => it.type === "request"),
     appended: (tableHeight = 0) => say({ type: "appended", tableHeight, head: HEAD }),
-    async fail(cause: EthereumFault["cause"]) {
+    async fail(cause: EthereumError["cause"]) {
       say({ type: "failed", cause, detail: "a fault" });
       await pass(5_000);
     },

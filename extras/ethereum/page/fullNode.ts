@@ -1,7 +1,7 @@
 /** Keeps a tab's Ethereum worker running, publishes its state, and holds requests back until the chain is up to date. */
 
 import { createStore, type StoreApi } from "zustand/vanilla";
-import type { EthereumFault, StoreMode } from "@/extras/ethereum/browser/messages";
+import type { EthereumError, StoreMode } from "@/extras/ethereum/browser/messages";
 import { chainIdOf } from "@/extras/ethereum/chain/chainId";
 import type { EvmGenesis } from "@/extras/ethereum/chain/types";
 import type { ExecutorStatus } from "@/extras/ethereum/executor/types";
@@ -48,7 +48,7 @@ interface Running {
   /** False while the chain is behind, because its nonces and balances are then out of date. */
   isServing: boolean;
   slot: number | null;
-  readonly restarts: RestartLoop<Recovery, EthereumFault>;
+  readonly restarts: RestartLoop<Recovery, EthereumError>;
   hasSeenFullDisk: boolean;
   /** True once the store has made room for the validator. The chain then stays in memory until the page is reloaded. */
   hasYieldedDisk: boolean;
@@ -213,7 +213,7 @@ function start(node: Running, mode: StoreMode): void {
         front.setDisconnected("The tab is replacing its Ethereum chain with a snapshot.");
       },
       notify: front.notify,
-      onFault: (fault) => onFault(node, fault),
+      onError: (error) => onError(node, error),
     },
   );
   validators.attachTo(node.run);
@@ -265,9 +265,9 @@ function onProgress(node: Running, fed: Progress): void {
   if (progress.status !== "syncing") node.front.setDisconnected(progress.detail);
 }
 
-function onFault(node: Running, fault: EthereumFault): void {
-  const what = `The Ethereum node ${fault.cause === "load" ? "could not be loaded" : "has stopped"} (${fault.detail}).`;
-  if (node.restarts.failed(fault) === null)
+function onError(node: Running, error: EthereumError): void {
+  const what = `The Ethereum node ${error.cause === "load" ? "could not be loaded" : "has stopped"} (${error.detail}).`;
+  if (node.restarts.failed(error) === null)
     endRun(node, { status: "failed", detail: `${what} Reload the page to try again.` });
   else endRun(node, { status: "starting", detail: `${what} The tab is restarting it.` });
 }

@@ -68,8 +68,8 @@ export function createProvider(chainId: number, send: (text: string, method: str
 function requestText(method: string, params: unknown): string {
   try {
     return JSON.stringify({ jsonrpc: "2.0", id: 1, method, params });
-  } catch (fault) {
-    throw new ProviderError(PROVIDER_CODES.invalidRequest, `got params that are not JSON: ${fault}`);
+  } catch (error) {
+    throw new ProviderError(PROVIDER_CODES.invalidRequest, `got params that are not JSON: ${error}`);
   }
 }
 

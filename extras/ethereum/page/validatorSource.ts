@@ -64,10 +64,10 @@ export function validatorSource(deps: SourceDeps, wake: () => void): BlockSource
     // A tab that joins late must not present the genesis as the current state.
     if (source.height() === 0 && view.seat === null) return waiting(syncing(null));
     if (from > source.height()) return waiting(progressAt(from - 1));
-    return Promise.resolve(source.read(from)).then(({ blocks, fault }) => {
+    return Promise.resolve(source.read(from)).then(({ blocks, error }) => {
       if (blocks.length > 0) return { blocks, onSent: () => onProgress(progressWith(from - 1 + blocks.length)) };
       // Leaving fails a read that is in progress. The tab must still answer from the blocks that it has.
-      return waiting(session.store.getState().left ? LEFT : withoutBlock(deps, from, fault));
+      return waiting(session.store.getState().left ? LEFT : withoutBlock(deps, from, error));
     });
   }
 
@@ -94,13 +94,13 @@ function awaitsPeers({ view, room, members, online, self, networkId }: TabState)
   return room === null || members.some((member) => member.role !== "observer" && isOther(member));
 }
 
-function withoutBlock({ session, genesis }: SourceDeps, height: number, fault: unknown): Progress {
-  if (fault === undefined) return syncing(`This tab is waiting for block ${height} of the table.`);
-  if (!(fault instanceof NodeError && fault.code === "pruned"))
+function withoutBlock({ session, genesis }: SourceDeps, height: number, error: unknown): Progress {
+  if (error === undefined) return syncing(`This tab is waiting for block ${height} of the table.`);
+  if (!(error instanceof NodeError && error.code === "pruned"))
     return syncing(`This tab's validator cannot read block ${height} of the table at present.`);
   // E18: the worker loads a snapshot instead.
   const evm = paramsIn(session.store.getState())?.evm ?? genesis.params;
-  return hasStateCertificates(evm) ? syncing(null) : pruned(height, fault.first ?? height + 1);
+  return hasStateCertificates(evm) ? syncing(null) : pruned(height, error.first ?? height + 1);
 }
 
 const LIVE: Progress = { status: "live", detail: null };

@@ -1,5 +1,5 @@
 /** One run of a tab's Ethereum worker: starts the worker, and connects it to the validator. */
-import type { EthereumFault, FromEthereum, ToEthereum } from "@/extras/ethereum/browser/messages";
+import type { EthereumError, FromEthereum, ToEthereum } from "@/extras/ethereum/browser/messages";
 import { type ClientDeps, createWorkerClient, type WorkerClient } from "@/extras/ethereum/host/client";
 import type { BlockSource } from "@/extras/ethereum/host/feed";
 import type { Submitted } from "@/extras/ethereum/host/messages";
@@ -24,7 +24,7 @@ export interface RunDeps
   readonly validators: Pick<PageValidators, "supplier" | "onSupplier">;
   onOpened(slot: number | null): void;
   /** The caller must close the run. */
-  onFault(fault: EthereumFault): void;
+  onError(error: EthereumError): void;
 }
 
 export type WorkerRun = Pick<WorkerClient, "attach" | "status" | "height" | "request" | "headsAt" | "close">;
@@ -41,14 +41,14 @@ export function startRun(worker: EthereumWorker, open: ToEthereum & { type: "ope
   });
   worker.onmessage = ({ data }) => {
     if (data.type === "opened") deps.onOpened(data.slot);
-    else if (data.type === "failed") deps.onFault(data);
+    else if (data.type === "failed") deps.onError(data);
     else void client.take(data);
   };
   worker.onerror = (event) => {
     event.preventDefault();
     // The event has a message if the script threw, and none if it did not load.
     const detail = event.message || "got no script for the worker";
-    deps.onFault({ cause: client.status() === null ? "load" : "crash", detail });
+    deps.onError({ cause: client.status() === null ? "load" : "crash", detail });
   };
   worker.postMessage(open);
   return {
@@ -85,8 +85,8 @@ async function submit(session: RunDeps["session"], txs: readonly Submitted[], wi
   try {
     const { results } = await session.node().ask({ type: "submitAll", txs, withinMs });
     return results.map((result) => (result.ok ? null : `${result.rejection.code}: ${result.rejection.detail}`));
-  } catch (fault) {
-    return txs.map(() => (fault instanceof NodeError ? `${fault.code}: ${fault.message}` : String(fault)));
+  } catch (error) {
+    return txs.map(() => (error instanceof NodeError ? `${error.code}: ${error.message}` : String(error)));
   }
 }
 

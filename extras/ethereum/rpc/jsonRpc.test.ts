@@ -1,11 +1,11 @@
 import { expect, test } from "vitest";
-import { answer } from "./jsonRpc";
+import { respond } from "./jsonRpc";
 import { BATCH_REQUESTS_MAX, FEE_PERCENTILES_MAX, REQUEST_BYTES_MAX } from "./limits";
 
 const requestOf = (...params: unknown[]) => ({ jsonrpc: "2.0", id: 1, method: "any", params });
 const ask = async (text: string): Promise<unknown> =>
   JSON.parse(
-    await answer(
+    await respond(
       text,
       () => () => "done",
       () => expect.unreachable(),

@@ -30,10 +30,10 @@ interface Budget {
  * Starts the requests of a batch in order, and then waits for all, so that its transactions share one write.
  * @param onError is told each exception of a method
  */
-export async function answer(text: string, lookup: Lookup, onError: (error: unknown) => void): Promise<string> {
+export async function respond(text: string, lookup: Lookup, onError: (error: unknown) => void): Promise<string> {
   const { isBatch, items } = parseBody(text);
   const budget = { deadline: performance.now() + BATCH_MS_MAX, bytes: RESPONSE_BYTES_MAX };
-  const responses = items.map((item) => (typeof item === "string" ? item : answerOne(item, lookup, budget, onError)));
+  const responses = items.map((item) => (typeof item === "string" ? item : serveOne(item, lookup, budget, onError)));
   return joined(isBatch, await Promise.all(responses));
 }
 
@@ -59,8 +59,8 @@ function parseBody(text: string): Body {
   let body: unknown;
   try {
     body = boundedJson(text, JSON_LIMITS.message);
-  } catch (fault) {
-    if (fault instanceof JsonOverLimit) return only(invalidRequest(`request too large: ${fault.message}`));
+  } catch (error) {
+    if (error instanceof JsonOverLimit) return only(invalidRequest(`request too large: ${error.message}`));
     return only(failure("null", new RpcError(CODES.parse, "parse error")));
   }
   const items: readonly unknown[] = Array.isArray(body) ? body : [body];
@@ -95,7 +95,7 @@ function parseRequest(item: unknown, writtenId: () => string | undefined): Reque
   return { id, method, params: params ?? [] };
 }
 
-async function answerOne(
+async function serveOne(
   { id, method: name, params }: Request,
   lookup: Lookup,
   budget: Budget,

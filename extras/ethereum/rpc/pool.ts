@@ -191,9 +191,9 @@ function onDerived(pool: PoolState, { blocks, skipped }: Derived): void {
   for (const { transaction, reason } of skipped) {
     const entry = held.get(transaction.hash);
     if (entry === undefined) continue;
-    const fault = noteSkip(entry, reason, held.account(entry.from).nonce, Date.now());
-    if (fault === null) touch(pool, entry.from);
-    else drop(pool, entry, fault);
+    const error = noteSkip(entry, reason, held.account(entry.from).nonce, Date.now());
+    if (error === null) touch(pool, entry.from);
+    else drop(pool, entry, error);
   }
 }
 
@@ -278,7 +278,7 @@ async function submit(pool: PoolState, entries: readonly Entry[], client: string
   for (const [i, entry] of entries.entries()) {
     const reason = reasons[i] ?? null;
     if (reason === null || pool.held.get(entry.hash) !== entry || entry.flight?.serial !== firstSerial + i) continue;
-    const fault = noteRefusal(entry, reason, nowMs);
-    if (fault !== null) drop(pool, entry, fault);
+    const error = noteRefusal(entry, reason, nowMs);
+    if (error !== null) drop(pool, entry, error);
   }
 }

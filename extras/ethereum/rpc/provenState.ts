@@ -7,13 +7,13 @@ import { parseState } from "./params";
 export function stateToProve(chain: EvmChain, block: unknown) {
   try {
     return parseState(chain, block).state;
-  } catch (fault) {
-    if (!(fault instanceof RpcError) || chain.genesis.params.l1 === undefined || !PRUNED.test(fault.message))
-      throw fault;
+  } catch (error) {
+    if (!(error instanceof RpcError) || chain.genesis.params.l1 === undefined || !PRUNED.test(error.message))
+      throw error;
     const number = typeof block === "string" && QUANTITY.test(block) ? Number(block) : "<number>";
     throw new RpcError(
-      fault.code,
-      `${fault.message}; validators keep the state of the portal's last output: to prove an escape or a withdrawal, start a gateway from "roundtable snapshot copy <validator's folder> --block ${number}"`,
+      error.code,
+      `${error.message}; validators keep the state of the portal's last output: to prove an escape or a withdrawal, start a gateway from "roundtable snapshot copy <validator's folder> --block ${number}"`,
     );
   }
 }

@@ -11,7 +11,7 @@ import { CODES, RpcError, refused } from "./errors";
 import { feeMethods } from "./fees";
 import { createFilters } from "./filters";
 import { createFunds } from "./funds";
-import { answer } from "./jsonRpc";
+import { respond } from "./jsonRpc";
 import { PENDING_RECEIPT_MS } from "./limits";
 import { type Methods, parseHash } from "./params";
 import { openPool, type Pool, type PoolDeps } from "./pool";
@@ -97,7 +97,7 @@ export function createRpc(deps: RpcDeps): Rpc {
   }
 
   const handler = (own: Methods) => (text: string) =>
-    answer(
+    respond(
       text,
       (name) => lookup(own, name),
       (error) => error instanceof Damage && deps.onDamage(error),

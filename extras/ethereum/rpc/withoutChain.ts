@@ -3,11 +3,11 @@ import { chainIdOf } from "@/extras/ethereum/chain/chainId";
 import type { EvmGenesis } from "@/extras/ethereum/chain/types";
 import type { ExecutorStatus } from "@/extras/ethereum/executor/types";
 import { unavailable } from "./errors";
-import { answer } from "./jsonRpc";
+import { respond } from "./jsonRpc";
 import { type Methods, quantity } from "./params";
 import { identityMethods } from "./reads";
 
-export function answerWithoutChain(
+export function serveWithoutChain(
   text: string,
   { networkId, params }: EvmGenesis,
   { waiting, snapshot }: Pick<ExecutorStatus, "waiting" | "snapshot">,
@@ -24,5 +24,5 @@ export function answerWithoutChain(
     if (!Object.hasOwn(methods, name)) throw unavailable(waiting ?? "the Ethereum chain is closing");
     return methods[name];
   }
-  return answer(text, lookup, () => {});
+  return respond(text, lookup, () => {});
 }

@@ -28,9 +28,9 @@ export function openChainFile(path: string, log: keyof typeof WRITE_AHEAD_LOG = 
   const database = sqliteFileAt(path, BUSY_MS);
   try {
     for (const setting of [...SETTINGS, ...WRITE_AHEAD_LOG[log]]) database.exec(`pragma ${setting}`);
-  } catch (fault) {
+  } catch (error) {
     database.close();
-    throw fault;
+    throw error;
   }
   const factors = ["page_count", "page_size"].map((name) => database.prepare(`pragma ${name}`).raw());
   return {

@@ -41,7 +41,7 @@ export function PaymentCard({ wallet, state: { balance, tokens, others } }: Wall
         <Field
           label="Recipient"
           hint={others.length === 0 && "Any address, such as the account of another tab."}
-          fault={form.isTried && !to.ok ? to.error : undefined}
+          error={form.isTried && !to.ok ? to.error : undefined}
         >
           {(aria) => (
             <>
@@ -58,7 +58,7 @@ export function PaymentCard({ wallet, state: { balance, tokens, others } }: Wall
           )}
         </Field>
         <div className="grid grid-cols-2 gap-3">
-          <Field label="Amount" fault={form.isTried && !amount.ok ? amount.error : undefined}>
+          <Field label="Amount" error={form.isTried && !amount.ok ? amount.error : undefined}>
             {(aria) => (
               <Input
                 {...aria}

@@ -21,7 +21,7 @@ export { type ArchivableBlock, Contradiction, Gap, type TableArchive };
 
 export const ARCHIVE_FILE = "archive.db";
 
-/** While the database fails, every call except `close` rejects with a DatabaseFault. */
+/** While the database fails, every call except `close` rejects with a DatabaseFailure. */
 export interface Archive {
   /** The signed geneses of a room code or a network id, the newest first. No table is opened. */
   records(of: { readonly room: string } | { readonly networkId: NetworkId }): Promise<readonly SignedGenesis[]>;

@@ -4,8 +4,13 @@
  */
 
 import { type ColumnDataType, CompiledQuery, Kysely, type SqliteDatabase, SqliteDialect, sql } from "kysely";
-import { codeIn, messageIn } from "@/extras/postgres/client/faults";
-import { DatabaseFault, type DatabaseHealth, type DatabaseStatus, type Trouble } from "@/extras/postgres/client/health";
+import { codeIn, messageIn } from "@/extras/postgres/client/errors";
+import {
+  DatabaseFailure,
+  type DatabaseHealth,
+  type DatabaseStatus,
+  type Trouble,
+} from "@/extras/postgres/client/health";
 import {
   createHealth,
   openPostgres,
@@ -74,7 +79,7 @@ export function intact<T>(decoded: Result<T, { readonly detail: string }>): T {
   return decoded.value;
 }
 
-/** An open database. Every query that fails because of the database rejects with a DatabaseFault. */
+/** An open database. Every query that fails because of the database rejects with a DatabaseFailure. */
 export interface Storage {
   readonly database: Database;
   /** The same database, for statements that may take minutes. */
@@ -112,7 +117,7 @@ export async function openSqlite(path: string, { log, timing, onWait, access }: 
   const file = sqliteFileAt(path, access === "exclusive" ? 0 : SQLITE_BUSY_MS, access);
   const health = createHealth(log, timing);
   let isOpen = false;
-  const watched = withFaults(file, (fault) => (isOpen ? health.note(fault) : undefined));
+  const watched = withFailureReports(file, (error) => (isOpen ? health.note(error) : undefined));
   const database = new Kysely<ArchiveTables>({ dialect: new SqliteDialect({ database: watched }) });
   async function prepare(): Promise<void> {
     if (health.state !== "ok") onWait?.(health);
@@ -135,9 +140,9 @@ export async function openSqlite(path: string, { log, timing, onWait, access }: 
     health.close();
     await database.destroy();
   }
-  await (access === "exclusive" ? prepare() : untilAvailable(prepare, health, timing)).catch(async (fault) => {
+  await (access === "exclusive" ? prepare() : untilAvailable(prepare, health, timing)).catch(async (error) => {
     await close();
-    throw fault;
+    throw error;
   });
   isOpen = true;
   /** A commit does not wait for the disk, but a checkpoint does. A reader, such as a backup, can keep it incomplete. */
@@ -165,8 +170,8 @@ const PREPARED = { pattern: /^(select|insert|begin|commit)\b/, max: 256 };
 
 type Statement = ReturnType<SqliteDatabase["prepare"]>;
 
-/** The same file, whose statements throw a DatabaseFault if the file or its disk is at fault. */
-function withFaults(file: SqliteFile, onFault: (fault: DatabaseFault) => void): SqliteDatabase {
+/** The same file, whose statements throw a DatabaseFailure if the file or its disk is at fault. */
+function withFailureReports(file: SqliteFile, onError: (error: DatabaseFailure) => void): SqliteDatabase {
   const prepared = new Map<string, Statement>();
   function watch<T>(work: () => T): T {
     try {
@@ -176,9 +181,13 @@ function withFaults(file: SqliteFile, onFault: (fault: DatabaseFault) => void): 
       prepared.clear();
       const trouble = SQLITE_TROUBLES.find(([pattern]) => pattern.test(codeIn(error)))?.[1];
       if (trouble === undefined) throw error;
-      const fault = new DatabaseFault(trouble, `archive.db: ${messageIn(error)}`, ["busy", "full"].includes(trouble));
-      onFault(fault);
-      throw fault;
+      const thrown = new DatabaseFailure(
+        trouble,
+        `archive.db: ${messageIn(error)}`,
+        ["busy", "full"].includes(trouble),
+      );
+      onError(thrown);
+      throw thrown;
     }
   }
   /**

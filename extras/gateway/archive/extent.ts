@@ -1,6 +1,6 @@
 /** Finds out how far the database has a table's chain without a hole, and reads what appending to that chain needs. */
 
-import { DatabaseFault } from "@/extras/postgres/client/health";
+import { DatabaseFailure } from "@/extras/postgres/client/health";
 import { type Bytes, fromHex } from "@/lib/base/bytes";
 import type { ChainConfig } from "@/lib/protocol/chain/genesis";
 import type { Height } from "@/lib/protocol/chain/ids";
@@ -28,7 +28,7 @@ export interface Found {
   readonly last: Height;
 }
 
-/** @throws DatabaseFault if rows are missing that belong to a stored block, as in the middle of a restore */
+/** @throws DatabaseFailure if rows are missing that belong to a stored block, as in the middle of a restore */
 export async function readChain({ database, slow }: Storage, config: ChainConfig): Promise<Found> {
   const network_id = fromHex(config.networkId);
   const { lowest, unbroken, last } = await readHeights(slow, network_id);
@@ -36,7 +36,7 @@ export async function readChain({ database, slow }: Storage, config: ChainConfig
   const first = earlier === null ? 1 : lowest;
   const whole = lowest === first ? unbroken : 0;
   const damaged = (what: string) =>
-    new DatabaseFault("behind", `the archive of ${config.genesis.roomCode} lacks ${what}`);
+    new DatabaseFailure("behind", `the archive of ${config.genesis.roomCode} lacks ${what}`);
   const reads = createReads(database, config, {
     first: () => first,
     height: () => whole,

@@ -6,7 +6,7 @@ import { sql } from "kysely";
 import Sqlite from "libsql";
 import { afterAll, beforeAll, beforeEach, describe, expect, onTestFinished, test, vi } from "vitest";
 import { createFollower } from "@/extras/gateway/follower";
-import { DatabaseFault } from "@/extras/postgres/client/health";
+import { DatabaseFailure } from "@/extras/postgres/client/health";
 import {
   newDatabase,
   PATIENT,
@@ -75,7 +75,7 @@ function follow(archive: TableArchive): readonly number[] {
     onAnchor: () => expect.soft("an anchor").toBe(null),
     verifier: createMessageVerifier(createVerifier(crypto.subtle)),
     onBlock: ({ header }) => copied.push(header.height),
-    onFault: (fault) => expect.soft(fault).toBe(null),
+    onError: (error) => expect.soft(error).toBe(null),
     isActive: () => true,
     after(_delayMs, run) {
       const timer = setTimeout(run, 20);
@@ -106,7 +106,7 @@ describe.each(["SQLite", "Postgres"] as const)("an archive in %s", (kind) => {
     const storage = await open(kind);
     const archive = await filled(storage, 5);
     await lose(storage, 4, 5);
-    await expect(archive.append(blockAt(6))).rejects.toThrow(DatabaseFault);
+    await expect(archive.append(blockAt(6))).rejects.toThrow(DatabaseFailure);
     expect(await archive.heads(4, 9)).toEqual([]);
     expect([archive.tip.height, archive.sets.steps, storage.health.state]).toEqual([3, [], "behind"]);
     const header = { ...blockAt(4).header, parentId: blockAt(1).blockId };
@@ -129,7 +129,7 @@ describe.each(["SQLite", "Postgres"] as const)("an archive in %s", (kind) => {
     await lose(storage, 6, 6);
     await lose(storage, LAST, LAST);
     for (const [at, archive] of opened.entries()) {
-      await expect(reads[at]?.(archive)).rejects.toThrow(DatabaseFault);
+      await expect(reads[at]?.(archive)).rejects.toThrow(DatabaseFailure);
       expect([archive.tip.height, await archive.blocks(6, 3, true)]).toEqual([5, []]);
     }
   });
@@ -247,9 +247,9 @@ describe("the archive's write buffer of blocks", () => {
     const storage = await open("SQLite");
     const archive = await staged(storage);
     await sql`pragma max_page_count = 1`.execute(storage.database);
-    await expect(archive.heads(LAST, 1)).rejects.toThrow(DatabaseFault);
-    await expect(archive.find(lastId())).rejects.toThrow(DatabaseFault);
-    await expect(archive.stage(blockAt(3))).rejects.toThrow(DatabaseFault);
+    await expect(archive.heads(LAST, 1)).rejects.toThrow(DatabaseFailure);
+    await expect(archive.find(lastId())).rejects.toThrow(DatabaseFailure);
+    await expect(archive.stage(blockAt(3))).rejects.toThrow(DatabaseFailure);
     expect([archive.tip.height, archive.isRefilling, storage.health.state]).toEqual([2, true, "full"]);
     await sql`pragma max_page_count = 100000`.execute(storage.database);
     for (const block of chain.blocks.slice(2)) await archive.stage(block);

@@ -6,7 +6,7 @@
  * search it. If that write fails, the tip moves back, and the follower appends the blocks again and meets the fault itself.
  */
 
-import { DatabaseFault } from "@/extras/postgres/client/health";
+import { DatabaseFailure } from "@/extras/postgres/client/health";
 import { fromHex } from "@/lib/base/bytes";
 import { createSerialQueue, type SerialQueue } from "@/lib/base/serialQueue";
 import { isPrunable } from "@/lib/protocol/chain/features";
@@ -44,7 +44,7 @@ export interface TableArchive extends Reads, Certificates {
   /**
    * Adds the block after the tip, whose certificate was checked or is null.
    * @throws Contradiction if the archive has another block of this height or the one before, or the log is not the header's
-   * @throws DatabaseFault if the database fails, or lacks the block before; the tip may then have moved back
+   * @throws DatabaseFailure if the database fails, or lacks the block before; the tip may then have moved back
    */
   append(block: ArchivableBlock): Promise<void>;
   /** As {@link append}, but the block may stay in the backlog. Waits for the database if the backlog is full. */
@@ -210,8 +210,8 @@ const heightOf = ({ chain }: State): Height => chain.head?.header.height ?? 0;
 const writtenHeight = ({ written }: State): Height => written.head?.header.height ?? 0;
 const isRefilling = (state: State): boolean => heightOf(state) < state.highest;
 
-const lacks = ({ signedGenesis }: State, height: Height): DatabaseFault =>
-  new DatabaseFault(
+const lacks = ({ signedGenesis }: State, height: Height): DatabaseFailure =>
+  new DatabaseFailure(
     "behind",
     `the archive of ${signedGenesis.genesis.roomCode} lacks block ${height}; copying it again`,
   );
@@ -225,8 +225,8 @@ function moveTo(state: State, chain: Chain): void {
   state.backlog = createBacklog();
   state.dropped = (unwritten.blocks.at(-1)?.header.height ?? 0) > heightOf(state) ? unwritten : null;
   state.highest = Math.max(state.highest, state.stored, heightOf(state));
-  const fault = isRefilling(state) ? lacks(state, heightOf(state) + 1) : null;
-  state.storage.health.report(`archive ${state.config.networkId}`, fault);
+  const error = isRefilling(state) ? lacks(state, heightOf(state) + 1) : null;
+  state.storage.health.report(`archive ${state.config.networkId}`, error);
 }
 
 async function append(state: State, block: ArchivableBlock, mayWait: boolean): Promise<void> {
@@ -308,7 +308,7 @@ async function check(state: State, head: Chain["head"]): Promise<boolean> {
   return false;
 }
 
-async function lost(state: State, height: Height): Promise<DatabaseFault> {
+async function lost(state: State, height: Height): Promise<DatabaseFailure> {
   state.storage.health.note(lacks(state, height));
   state.reloading ??= state
     .inTurn(() => reload(state))
@@ -328,9 +328,9 @@ async function reload(state: State): Promise<Found> {
 
 async function load(storage: Storage, signedGenesis: SignedGenesis, config: ChainConfig): Promise<Found> {
   await register(storage.database, signedGenesis, config);
-  return readChain(storage, config).catch((fault) => {
-    if (fault instanceof DatabaseFault && fault.trouble === "behind") storage.health.note(fault);
-    throw fault;
+  return readChain(storage, config).catch((error) => {
+    if (error instanceof DatabaseFailure && error.trouble === "behind") storage.health.note(error);
+    throw error;
   });
 }
 

@@ -5,7 +5,7 @@
  */
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { DatabaseFault } from "@/extras/postgres/client/health";
+import { DatabaseFailure } from "@/extras/postgres/client/health";
 import { TIMING } from "@/extras/postgres/client/postgres";
 import type { Access } from "@/lib/base/files/sqliteFile";
 import { ARCHIVE_FILE } from "./archive";
@@ -27,9 +27,9 @@ export function visitArchive(folder: string, log: StorageOptions["log"]): Invent
   }
   /** Null if another process has the file open. */
   const alone = <T>(work: (inventory: Inventory) => Promise<T>) =>
-    using("exclusive", async (inventory) => ({ result: await work(inventory) })).catch((fault) => {
-      if (fault instanceof DatabaseFault && fault.trouble === "busy") return null;
-      throw fault;
+    using("exclusive", async (inventory) => ({ result: await work(inventory) })).catch((error) => {
+      if (error instanceof DatabaseFailure && error.trouble === "busy") return null;
+      throw error;
     });
   // Exclusive access adds the database tables that an older archive lacks.
   const read = async <T>(work: (inventory: Inventory) => Promise<T>): Promise<T> =>
@@ -69,7 +69,7 @@ export function visitArchive(folder: string, log: StorageOptions["log"]): Invent
   };
 }
 
-const NOT_MARKED = new DatabaseFault(
+const NOT_MARKED = new DatabaseFailure(
   "busy",
   `another process has ${ARCHIVE_FILE} open, and has not made the change within ${MARK_MS / 1_000} s. Stop the gateway, and run the command again`,
 );

@@ -54,7 +54,7 @@ export async function writeBlocks(
     for (const { tier, column, bytes } of tiles) await query(write, WRITE_TILE, [network_id, tier, column, bytes]);
     return "written";
   });
-  return written.catch((fault) => (fault instanceof NoParent ? "no-parent" : Promise.reject(fault)));
+  return written.catch((error) => (error instanceof NoParent ? "no-parent" : Promise.reject(error)));
 }
 
 /** @throws Contradiction if the database has another block of this height */

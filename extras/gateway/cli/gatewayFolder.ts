@@ -102,8 +102,8 @@ async function take(
     if (lastPort > 0) onMoved?.(lastPort);
     if (lastPort !== port) writeFileSync(path + NOTE, String(port));
     return { path, ...lock };
-  } catch (fault) {
+  } catch (error) {
     // A server must start on a disk that it cannot write to. Its gateway reports the fault when it is needed.
-    return fault instanceof StorageError ? null : { path, ...NO_LOCK };
+    return error instanceof StorageError ? null : { path, ...NO_LOCK };
   }
 }

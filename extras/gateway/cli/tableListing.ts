@@ -30,10 +30,10 @@ function bytesIn(folder: string): number {
       (sum, name) => sum + (statSync(join(folder, name), { throwIfNoEntry: false })?.size ?? 0),
       0,
     );
-  } catch (fault) {
+  } catch (error) {
     // Another process has just erased the table.
-    if (codeOf(fault) === "ENOENT") return 0;
-    throw fault;
+    if (codeOf(error) === "ENOENT") return 0;
+    throw error;
   }
 }
 

@@ -23,8 +23,8 @@ import { levelOf } from "@/extras/headless/cli/validator/levels";
 import { lineOf } from "@/extras/headless/cli/validator/lines";
 import { type HeadlessEvent, REFUSED } from "@/extras/headless/events";
 import { createServerFetch } from "@/extras/headless/serverFetch";
-import { DatabaseFault } from "@/extras/postgres/client/health";
-import { fileFault } from "@/lib/base/fileFault";
+import { DatabaseFailure } from "@/extras/postgres/client/health";
+import { describeFileError } from "@/lib/base/fileError";
 import { codeOf } from "@/lib/base/files/processes";
 import { messageOf } from "@/lib/base/messageOf";
 import { err, ok, type Result } from "@/lib/base/result";
@@ -192,7 +192,7 @@ async function serve({ table, authorization, keyFile, ...options }: Wanted, log:
     validators: server === null ? undefined : devnetValidators(server),
     failing: server === null ? undefined : devnetFaults(server),
     tell,
-    report: (fault) => console.error(fault),
+    report: (error) => console.error(error),
   });
   const opened = await Promise.race([opening, ended]);
   if (typeof opened === "number") return opened;
@@ -257,30 +257,33 @@ async function open(options: GatewayOptions, tries = TRIES): Promise<Result<Gate
   const { openGateway } = await import("@/extras/gateway/gateway");
   try {
     return ok(await openGateway(options));
-  } catch (fault) {
+  } catch (error) {
     const { settings } = options;
     // The web server's previous gateway may still have the folder or the port, so retry. Unless GATEWAY_PORT is set, fall back to any
     // free port, which is then reported to the web server.
     const mayRetry = tries > 0 || !settings.isPortChosen;
-    if (IS_OF_SERVER && codeOf(fault) === "EADDRINUSE" && settings.port !== 0 && mayRetry) {
+    if (IS_OF_SERVER && codeOf(error) === "EADDRINUSE" && settings.port !== 0 && mayRetry) {
       await setTimeout(RETRY_MS);
       return open(tries > 0 ? options : { ...options, settings: { ...settings, port: 0 } }, tries - 1);
     }
-    if (IS_OF_SERVER && codeOf(fault) === "blocked" && tries > 0)
+    if (IS_OF_SERVER && codeOf(error) === "blocked" && tries > 0)
       return setTimeout(RETRY_MS).then(() => open(options, tries - 1));
-    return err(`The gateway cannot start: ${startFault(fault, options)}`);
+    return err(`The gateway cannot start: ${describeStartError(error, options)}`);
   }
 }
 
-function startFault(fault: unknown, { settings: { host, port, databaseUrl }, folder }: GatewayOptions): string {
-  if (codeOf(fault) === "EADDRINUSE") return `port ${port} is already in use. Choose another with GATEWAY_PORT.`;
-  if (codeOf(fault) === "EADDRNOTAVAIL")
+function describeStartError(error: unknown, { settings: { host, port, databaseUrl }, folder }: GatewayOptions): string {
+  if (codeOf(error) === "EADDRINUSE") return `port ${port} is already in use. Choose another with GATEWAY_PORT.`;
+  if (codeOf(error) === "EADDRNOTAVAIL")
     return `${host} is not an address of this machine. Choose another with GATEWAY_HOST.`;
-  if (fault instanceof DatabaseFault) return `${databaseUrl === undefined ? folder : "DATABASE_URL"}: ${fault.message}`;
+  if (error instanceof DatabaseFailure)
+    return `${databaseUrl === undefined ? folder : "DATABASE_URL"}: ${error.message}`;
   const way = IS_OF_SERVER ? "" : " Choose another with --data.";
-  if (codeOf(fault) === "blocked") return `${messageOf(fault)}${way}`;
-  const isOfFile = fault instanceof Error && "path" in fault;
-  return isOfFile ? `the folder ${folder} cannot be used: ${fileFault(fault)}.${way}` : fileFault(fault);
+  if (codeOf(error) === "blocked") return `${messageOf(error)}${way}`;
+  const isOfFile = error instanceof Error && "path" in error;
+  return isOfFile
+    ? `the folder ${folder} cannot be used: ${describeFileError(error)}.${way}`
+    : describeFileError(error);
 }
 
 /** `ended` resolves on a signal, when the output is closed, or when `end` is called. */

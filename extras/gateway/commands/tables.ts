@@ -10,8 +10,8 @@ import { isServerFolder, serverFoldersIn } from "@/extras/gateway/cli/gatewayFol
 import { listingLines, readListing } from "@/extras/gateway/cli/tableListing";
 import { eraseTable, NOTICE_MS, type Stores } from "@/extras/gateway/deletion";
 import { confirm } from "@/extras/headless/cli/control/client";
-import { messageIn } from "@/extras/postgres/client/faults";
-import { DatabaseFault } from "@/extras/postgres/client/health";
+import { messageIn } from "@/extras/postgres/client/errors";
+import { DatabaseFailure } from "@/extras/postgres/client/health";
 import { readTarget } from "@/extras/postgres/client/target";
 import { tableOf } from "@/extras/sdk/arguments";
 import { err, ok, type Result } from "@/lib/base/result";
@@ -103,9 +103,9 @@ async function run(wanted: Wanted): Promise<number> {
     return await act({ folder, archive: shared ?? file, formerArchive: hasFormer ? file : undefined }, wanted).finally(
       () => shared?.close(),
     );
-  } catch (fault) {
-    if (fault instanceof DatabaseFault) return giveUp(`The archive cannot be used: ${fault.message}`);
-    throw fault;
+  } catch (error) {
+    if (error instanceof DatabaseFailure) return giveUp(`The archive cannot be used: ${error.message}`);
+    throw error;
   }
 }
 
@@ -169,10 +169,10 @@ async function erase(stores: Stores, table: NamedTable): Promise<boolean> {
     try {
       await eraseTable(stores, table.networkId);
       return true;
-    } catch (fault) {
+    } catch (error) {
       if (tries === ERASE_TRIES) {
         console.error(
-          `${table.room} is marked as deleted, but data remains: ${messageIn(fault)}. Run the command again.`,
+          `${table.room} is marked as deleted, but data remains: ${messageIn(error)}. Run the command again.`,
         );
         return false;
       }

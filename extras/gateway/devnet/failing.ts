@@ -14,7 +14,7 @@ export interface Failing {
   apply(condition: Condition): void;
 }
 
-export function createFailing(first: Condition, report: (fault: unknown) => void, change: Failing["change"]): Failing {
+export function createFailing(first: Condition, report: (error: unknown) => void, change: Failing["change"]): Failing {
   const [holds, delay, outages] = [createHolds(), createDelay(), createOutages(first.sparedQuery, report)];
   function apply({ faults: { stall, lag = 0, censor, outage }, hasQuorum, named }: Condition): void {
     // A transaction that stays in the pool can still be replaced, as a wallet does to cancel it.

@@ -1,6 +1,6 @@
 /** The JSON-RPC methods that cause and end a devnet's faults. They need no Ethereum chain, and an outage spares them. */
 import { invalidParams, RpcError, refused, unavailable } from "@/extras/ethereum/rpc/errors";
-import { answer, requestsIn } from "@/extras/ethereum/rpc/jsonRpc";
+import { requestsIn, respond } from "@/extras/ethereum/rpc/jsonRpc";
 import type { Methods } from "@/extras/ethereum/rpc/params";
 import type { EvmHost } from "@/extras/gateway/ethereum/host";
 import type { Failing } from "./failing";
@@ -18,7 +18,7 @@ export const hasSubmission = (text: string): boolean =>
   text.includes("_send") && requestsIn(text).some(({ method }) => SUBMISSION.test(method));
 
 /** @param handle answers the other requests of a batch; null if the devnet has no Ethereum chain */
-export function answerFaultMethods(
+export function serveFaultMethods(
   { change, outages }: Failing,
   text: string,
   handle: ((text: string) => Promise<string>) | null,
@@ -46,7 +46,7 @@ export function answerFaultMethods(
       return faults;
     }),
   };
-  return answer(
+  return respond(
     text,
     (name) => (Object.hasOwn(methods, name) ? methods[name] : (params) => passOn(name, params)),
     () => undefined,
@@ -73,7 +73,7 @@ export const withFaults = (failing: Failing, evm: EvmHost, hasMethods: boolean):
       async handle(text) {
         if (hasMethods && hasFaultMethod(text)) {
           isSpared = true;
-          return answerFaultMethods(failing, text, connection.handle);
+          return serveFaultMethods(failing, text, connection.handle);
         }
         const outage = outages.current(hasSubmission(text));
         if (outage === undefined) return connection.handle(text);

@@ -12,7 +12,7 @@ export const OUTAGE_DETAIL = "the devnet simulates an outage; roundtable_heal en
 export const outageRefusal = (outage: Outage): ApiRefusal =>
   refuse(outage === 429 ? "rate-limited" : "not-ready", OUTAGE_DETAIL, { retryAfterMs: 1_000 });
 
-export function createOutages(sparedQuery: string, report: (fault: unknown) => void) {
+export function createOutages(sparedQuery: string, report: (error: unknown) => void) {
   const changes = createListeners(report);
   const spared = new WeakSet<IncomingMessage>();
   let outage: Outage | undefined;

@@ -28,11 +28,11 @@ test("the EVM worker is fed each block's decryption shares and validator set, ev
   onTestFinished(gateway.close);
   const lists: (readonly FedBlock[])[] = [];
   const source = archiveSource({
-    grown: createListeners<ArchivableBlock>((fault) => expect.fail(String(fault))),
+    grown: createListeners<ArchivableBlock>((error) => expect.fail(String(error))),
     archive: present(gateway.table.archive, "an archive"),
     genesis: { params: { ...defaultEvm(), namespace: 0 } },
     tip: () => 4,
-    onFault: (fault) => expect.fail(String(fault)),
+    onError: (error) => expect.fail(String(error)),
   });
   const feed = createFeed(source, (blocks) => {
     lists.push(blocks);

@@ -17,7 +17,7 @@ interface SourceDeps {
   readonly genesis: Pick<EvmGenesis, "params">;
   tip(): number;
   /** The archive cannot be read. The feed tries again. */
-  onFault(fault: unknown): void;
+  onError(error: unknown): void;
 }
 
 const BLOCKS_MAX = 256;
@@ -34,7 +34,7 @@ export const archiveSource =
         // If the archive starts too late, the executor loads a snapshot (E19).
         if (from > archive.tip.height || from < archive.first) return { blocks: [], willWake: true };
         return provenFrom(deps, from)
-          .catch(deps.onFault)
+          .catch(deps.onError)
           .then((blocks) => ({ blocks: blocks ?? [] }));
       },
       tip: deps.tip,

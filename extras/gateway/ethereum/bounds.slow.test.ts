@@ -121,19 +121,19 @@ describe("a gateway's Ethereum chain", { tags: "long" }, () => {
     const [first, second] = [testHost(capacity), testHost(capacity)];
     await first.ask("eth_chainId");
     expect(await second.ask("eth_chainId")).toMatchObject(limit("maximum of 1 Ethereum chains"));
-    expect(second.fault()).toContain("maximum of 1 Ethereum chains");
+    expect(second.error()).toContain("maximum of 1 Ethereum chains");
     await first.close();
     await expect.poll(() => second.ask("eth_blockNumber"), PATIENCE).toMatchObject({ result: "0x1" });
-    await expect.poll(second.fault, PATIENCE).toBeNull();
+    await expect.poll(second.error, PATIENCE).toBeNull();
   });
 
   test.each([
     ["1 MiB on disk", { diskMib: 1 }],
     ["4 MiB of heap", { heapMib: 4 }],
   ])("stops at its limit of %s, and names the limit in errors and warnings", async (words, bound) => {
-    const { ask, fault, warnings, file } = testHost({ ...createCapacity({}, false), ...bound });
+    const { ask, error, warnings, file } = testHost({ ...createCapacity({}, false), ...bound });
     await expect.poll(() => ask("eth_blockNumber"), PATIENCE).toMatchObject(limit(words));
-    for (const said of [warnings.at(-1), fault()]) expect(said).toContain(words);
+    for (const said of [warnings.at(-1), error()]) expect(said).toContain(words);
     expect(existsSync(`${file}.damaged`)).toBe(false);
   });
 

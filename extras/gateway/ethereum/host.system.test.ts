@@ -26,8 +26,8 @@ test("the JSON-RPC endpoint returns 404 for a table without an Ethereum chain", 
   const { api } = await serve(1);
   const response = await fetch(`${api}/rpc`, { method: "POST", body: "{}" });
   expect(await response.json()).toMatchObject({ status: 404, detail: expect.stringContaining("no parameter evm") });
-  const [fault] = await once(new WebSocket(`${api}/rpc`), "error");
-  expect(fault.message).toContain("404");
+  const [error] = await once(new WebSocket(`${api}/rpc`), "error");
+  expect(error.message).toContain("404");
 });
 
 test("a request that offers an upgrade to HTTP/2 is served normally", async () => {
@@ -54,14 +54,14 @@ test("if the archive does not start at block 1, each JSON-RPC request of a batch
 test("a block is fed to the EVM worker only once a finality certificate proves it and the worker is ready", async () => {
   const { table, chain } = await serve(1);
   const archive = present(table.archive, "an archive");
-  const grown = createListeners<ArchivableBlock>((fault) => expect.fail(String(fault)));
+  const grown = createListeners<ArchivableBlock>((error) => expect.fail(String(error)));
   const seen: unknown[] = [];
   const source = archiveSource({
     grown,
     archive,
     genesis: { params: { ...defaultEvm(), namespace: 0 } },
     tip: () => archive.tip.height,
-    onFault: (fault) => seen.push(fault),
+    onError: (error) => seen.push(error),
   });
   const feed = createFeed(source, (blocks) => seen.push(blocks.map(({ height }) => height)));
   onTestFinished(feed.close);

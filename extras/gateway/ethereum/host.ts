@@ -28,7 +28,7 @@ export interface EvmHost {
   /** Does nothing if the table has no `evm`, or the worker is running, waits for its restart or finds no free place. */
   start(): void;
   /** Why requests are refused at present; null if they are answered, or if the gateway runs no chain for this table. */
-  fault(): string | null;
+  error(): string | null;
   /** Waits up to this time for a running chain to be current. */
   settle(ms: number): Promise<unknown>;
   /** True while a chain with state certificates runs, but has not been current yet. */
@@ -113,7 +113,7 @@ export function createEvmHost(table: HostedTable, place: EvmPlace, warn: State["
   let lastSocket = 0;
   return {
     start: () => start(state),
-    fault: () => faultOf(state),
+    error: () => errorOf(state),
     settle: (ms) => state.pace.wait(ms, () => state.thread === null),
     isLoading() {
       state.wasCurrent ||= statusOf(state)?.isReady === true && state.pace.isCurrent();
@@ -158,11 +158,11 @@ async function handle(state: State, text: string, socket: number | null, name?: 
   if (thread === null) return refuseAll(text, obstacleOf(state) ?? catchingUp());
   state.openRequests++;
   const isLevel = pace.isCurrent() || statusOf(state)?.hasEnded === true;
-  const mayAnswer = isLevel || !requestsIn(text).some((each) => needsNewestBlock(each, thread.headNumber()));
-  const isCurrent = await pace.wait(mayAnswer ? SETTLE_MS : CATCH_UP_MS, () => state.thread !== thread);
+  const mayRespond = isLevel || !requestsIn(text).some((each) => needsNewestBlock(each, thread.headNumber()));
+  const isCurrent = await pace.wait(mayRespond ? SETTLE_MS : CATCH_UP_MS, () => state.thread !== thread);
   const isWanted = socket === null || state.clients.has(socket);
   const response =
-    isWanted && (mayAnswer || thread.height() !== null) ? await thread.request(text, socket, isCurrent, name) : null;
+    isWanted && (mayRespond || thread.height() !== null) ? await thread.request(text, socket, isCurrent, name) : null;
   // If the thread has just ended, `recover` must first record the reason.
   if (response === null) await nextTurn();
   state.openRequests--;
@@ -185,7 +185,7 @@ function obstacleOf({ table, thread, exceeded, restarts, refusedMs, capacity }: 
   );
 }
 
-function faultOf(state: State): string | null {
+function errorOf(state: State): string | null {
   const { table, capacity, pace } = state;
   if (table.archive?.config.params.evm === undefined || capacity.chains === 0) return null;
   if (table.observer.isInRoom()) start(state);
@@ -233,7 +233,7 @@ function start(state: State, isRequested = false): void {
 
 function openThread(state: State, archive: TableArchive, plan: WorkerPlan): Thread {
   const { table, clients, validators = [] } = state;
-  const warn = (fault: unknown): void => warnOnce(state, fault);
+  const warn = (error: unknown): void => warnOnce(state, error);
   const look = createStateLog((event) => state.tell?.(event));
   function log(): void {
     const status = statusOf(state);
@@ -300,8 +300,8 @@ function stopAt(state: State, bound: string): void {
 }
 
 /** A fault that stays is reported once a minute at most. */
-function warnOnce(state: State, fault: unknown): void {
-  const detail = `the Ethereum chain has failed, and will be retried: ${messageOf(fault)}`;
+function warnOnce(state: State, error: unknown): void {
+  const detail = `the Ethereum chain has failed, and will be retried: ${messageOf(error)}`;
   if (detail !== state.lastWarning) state.warn(detail);
   state.lastWarning = detail;
 }

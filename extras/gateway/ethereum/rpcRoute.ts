@@ -4,7 +4,7 @@ import { type OpenAPIHono, z } from "@hono/zod-openapi";
 import { overLimit } from "@/extras/ethereum/rpc/errors";
 import { refuseAll } from "@/extras/ethereum/rpc/jsonRpc";
 import { REQUEST_BYTES_MAX } from "@/extras/ethereum/rpc/limits";
-import { answerFaultMethods, hasFaultMethod, hasSubmission } from "@/extras/gateway/devnet/methods";
+import { hasFaultMethod, hasSubmission, serveFaultMethods } from "@/extras/gateway/devnet/methods";
 import { type ApiRefusal, refuse } from "@/extras/gateway/problems";
 import type { Access } from "@/extras/gateway/server/access";
 import { type AppDeps, admit } from "@/extras/gateway/server/admission";
@@ -101,7 +101,7 @@ export async function replyToRpc(deps: AppDeps, exchange: Exchange): Promise<Rep
     const refusal = access.toCall(text);
     if (refusal !== undefined) return refusal;
     if (failing !== undefined && hasFaultMethod(text) && mayCauseFaults(deps.settings.origins, exchange.request))
-      return answerFaultMethods(failing, text, evm.ok ? (other) => evm.value.handle(other, exchange.client) : null);
+      return serveFaultMethods(failing, text, evm.ok ? (other) => evm.value.handle(other, exchange.client) : null);
     async function perform(): Promise<string | ApiRefusal> {
       const response = evm.ok ? await evm.value.handle(text, exchange.client) : evm.error;
       return access.toRead() ?? response;

@@ -8,7 +8,7 @@ import { REQUEST_BYTES_MAX } from "@/extras/ethereum/rpc/limits";
 import { withFaults } from "@/extras/gateway/devnet/methods";
 import { outageRefusal } from "@/extras/gateway/devnet/outages";
 import { type ApiRefusal, refuse } from "@/extras/gateway/problems";
-import { type AppDeps, faultRefusal } from "@/extras/gateway/server/admission";
+import { type AppDeps, refusalOfError } from "@/extras/gateway/server/admission";
 import { problemReply } from "@/extras/gateway/server/endpoint";
 import { clientOf } from "@/extras/gateway/server/limits";
 import { mayCauseFaults } from "@/extras/gateway/server/sites";
@@ -50,7 +50,7 @@ export function createRpcSockets(deps: AppDeps) {
   async function upgrade(request: IncomingMessage, socket: Duplex, head: Buffer): Promise<void> {
     socket.on("error", () => socket.destroy());
     if (traffic.isStopping) return refuseSocket(socket, problemReply(STOPPING_REFUSAL));
-    const reached = await reachRpc(deps, request).catch((fault) => err(faultRefusal(deps, fault)));
+    const reached = await reachRpc(deps, request).catch((error) => err(refusalOfError(deps, error)));
     if (socket.destroyed) return;
     if (!reached.ok) return refuseSocket(socket, problemReply(reached.error));
     const { evm } = reached.value;
@@ -115,7 +115,7 @@ function serve(
     return tooMuch;
   }
 
-  async function answer(text: string): Promise<string> {
+  async function respond(text: string): Promise<string> {
     if (traffic.isStopping) return refuseAll(text, unavailable(STOPPING_REFUSAL.detail));
     const tooMuch = charge();
     if (tooMuch !== undefined) return refuseAll(text, overLimit(tooMuch.detail));
@@ -141,7 +141,7 @@ function serve(
   });
   client.on("message", (data) => {
     traffic.openRequests++;
-    void answer(String(data))
+    void respond(String(data))
       .then(send)
       .finally(() => traffic.openRequests--);
   });

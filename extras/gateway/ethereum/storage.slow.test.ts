@@ -50,8 +50,8 @@ describe.each([
   function open(sql = "select 1") {
     const database = openDatabase();
     database.exec(sql);
-    const faults: string[] = [];
-    return { database, faults, storage: openSqlStorage(database, (_, access) => faults.push(access)) };
+    const errors: string[] = [];
+    return { database, errors, storage: openSqlStorage(database, (_, access) => errors.push(access)) };
   }
 
   test.each([`${host}Version1`, "version2"])(
@@ -97,12 +97,12 @@ describe.each([
   test.each(["cast(x'08' || substr(value, 2) as blob)", "7"])(
     "detects and reports a corrupted value (overwritten in SQL with %s)",
     (value) => {
-      const { database, storage, faults } = open();
+      const { database, storage, errors } = open();
       storage.write([["state", bytes(1), bytes(7)]]);
       database.exec(`update state set value = ${value}`);
       expect(() => storage.get("state", bytes(1))).toThrow("damaged in the table state");
       expect(() => rowsOf(storage)).toThrow("damaged in the table state");
-      expect(faults).toEqual(["read", "read"]);
+      expect(errors).toEqual(["read", "read"]);
     },
   );
 
@@ -114,7 +114,7 @@ describe.each([
   });
 
   test("writes nothing if the disk is full, and reports it", () => {
-    const { storage, faults } = open("pragma max_page_count = 20");
+    const { storage, errors } = open("pragma max_page_count = 20");
     const large = new Uint8Array(1_000_000);
     expect(() =>
       storage.write([
@@ -122,7 +122,7 @@ describe.each([
         ["bodies", bytes(1), large],
       ]),
     ).toThrow("full");
-    expect([faults, storage.get("marks", bytes(1))]).toEqual([["write"], undefined]);
+    expect([errors, storage.get("marks", bytes(1))]).toEqual([["write"], undefined]);
   });
 });
 

@@ -21,14 +21,14 @@ export const tableServices = (
       const { tip, behindBy } = table.observer.view();
       return Math.max(archive.tip.height, tip.height + behindBy);
     },
-    onFault: warn,
+    onError: warn,
   }),
   async submit(txs, withinMs, client) {
     try {
       const outcomes = await table.submit(txs, performance.now() + withinMs, client).outcomes;
       return outcomes.map((outcome) => (outcome.ok ? null : `${outcome.error.code}: ${outcome.error.detail}`));
-    } catch (fault) {
-      warn(fault);
+    } catch (error) {
+      warn(error);
       return txs.map(() => "not-ready: the gateway cannot submit at present");
     }
   },

@@ -7,7 +7,7 @@ import { type ApiRefusal, refuse } from "@/extras/gateway/problems";
 import { databaseRefusal } from "@/extras/gateway/responses";
 import type { Settings } from "@/extras/gateway/settings";
 import type { Tables } from "@/extras/gateway/tables";
-import { DatabaseFault } from "@/extras/postgres/client/health";
+import { DatabaseFailure } from "@/extras/postgres/client/health";
 import { err, type Result } from "@/lib/base/result";
 import { rpcTableIn } from "@/lib/server/http/gatewayDoor";
 import { logRefusedSite } from "@/lib/server/http/refusedSites";
@@ -26,7 +26,7 @@ export interface AppDeps {
   readonly limits: Limits;
   readonly metrics: Metrics;
   /** A fault while answering. */
-  readonly report: (fault: Error) => void;
+  readonly report: (error: Error) => void;
 }
 
 /** Checks the request's origin and key, and charges its caller `cost` requests. */
@@ -50,9 +50,9 @@ const NO_KEY = refuse("unauthorized", `submitting requires an API key: ${SEND_KE
 const NO_RPC_KEY = refuse("unauthorized", `JSON-RPC requires an API key: ${SEND_RPC_KEY}`);
 
 /** Reports what an endpoint has thrown, and returns the refusal for its client. */
-export function faultRefusal({ report }: AppDeps, fault: unknown): ApiRefusal {
+export function refusalOfError({ report }: AppDeps, error: unknown): ApiRefusal {
   // The archive has logged it, once for all requests.
-  if (fault instanceof DatabaseFault) return databaseRefusal(fault.trouble);
-  report(fault instanceof Error ? fault : new Error(String(fault)));
+  if (error instanceof DatabaseFailure) return databaseRefusal(error.trouble);
+  report(error instanceof Error ? error : new Error(String(error)));
   return refuse("not-ready", "an internal error occurred; try again later");
 }

@@ -9,7 +9,7 @@ import { routePath } from "hono/route";
 import { describeRpcRoute, L1_PATH, RPC_PATH } from "@/extras/gateway/ethereum/rpcRoute";
 import { refuse } from "@/extras/gateway/problems";
 import { discardBody, isUnread } from "@/lib/server/http/body";
-import { type AppDeps, admit, faultRefusal } from "./admission";
+import { type AppDeps, admit, refusalOfError } from "./admission";
 import { documentOf } from "./describe";
 import { BASE_PATH, json, problem, UNCACHED } from "./endpoint";
 import { addFinalRoutes } from "./finalRoutes";
@@ -52,7 +52,7 @@ export function createApp(deps: AppDeps): OpenAPIHono {
   app.use((context, next) => guard(deps, context, next));
   app.route(BASE_PATH, api);
   app.notFound(({ req }) => problem(refuse("unknown-endpoint", `no endpoint has the path ${req.path.slice(0, 80)}`)));
-  app.onError((fault) => problem(faultRefusal(deps, fault)));
+  app.onError((error) => problem(refusalOfError(deps, error)));
   return app;
 }
 
@@ -86,7 +86,7 @@ async function guard(deps: AppDeps, context: Context, next: Next): Promise<void>
   }
   // A path that no endpoint has is one of countless: it is counted as none.
   const route = context.res.status === 404 ? "none" : routePath(context, -1);
-  deps.metrics.answered(route, context.req.method, context.res.status, (performance.now() - fromMs) / 1_000);
+  deps.metrics.responded(route, context.req.method, context.res.status, (performance.now() - fromMs) / 1_000);
 }
 
 /** A response that is ready before the body has arrived is sent at once, but closes the connection only afterwards. */

@@ -9,7 +9,7 @@ import type { Socket } from "node:net";
 import type { Duplex } from "node:stream";
 import { type LoanEvent, withoutRpcAlias } from "@/lib/server/http/gatewayDoor";
 import { afterExchange, isProgramCall, isTurnedAway } from "@/lib/server/http/lending";
-import { answerExpectation } from "@/lib/server/http/refusals";
+import { respondToExpectation } from "@/lib/server/http/refusals";
 
 export interface Lender {
   /** The table behind `/rpc`, if the web server has one. */
@@ -82,7 +82,7 @@ export function createBorrower(server: Server): Borrower {
   // Without a listener, Node would respond with 417 itself, also on a lent connection.
   server.on(
     "checkExpectation",
-    (request, response) => passesBack(request, response) || answerExpectation(request, response),
+    (request, response) => passesBack(request, response) || respondToExpectation(request, response),
   );
   return { borrow, passesBack, passesHandshakeBack };
 }

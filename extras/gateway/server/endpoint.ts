@@ -60,5 +60,5 @@ export const json = (value: unknown, status?: number, headers?: Reply["headers"]
 
 export const problem = (refusal: ApiRefusal): Response => responseOf(problemReply(refusal));
 
-export const answered = (result: Result<unknown, ApiRefusal>): Response =>
+export const responded = (result: Result<unknown, ApiRefusal>): Response =>
   result.ok ? json(result.value) : problem(result.error);

@@ -24,7 +24,7 @@ import { err, ok, type Result } from "@/lib/base/result";
 import type { TxId } from "@/lib/protocol/chain/ids";
 import type { Json } from "@/lib/protocol/lightClient/json";
 import type { Description } from "./describe";
-import { answered, json, mount } from "./endpoint";
+import { json, mount, responded } from "./endpoint";
 import type { Limits } from "./limits";
 import { bodiesParam, heightParam, namespaceParam, tableParam, txIdParam, wholeParam } from "./parameters";
 import { boundedRead } from "./responses";
@@ -175,16 +175,16 @@ function addOne<T extends z.ZodRawShape, A extends z.ZodType>(
     async run(asked, context) {
       const { table: name, ...rest } = asked as { readonly table: string };
       const found = startedTable(tables, name);
-      if (!found.ok) return answered(found);
+      if (!found.ok) return responded(found);
       const own = rest as z.output<z.ZodObject<T>>;
       const { table, archive } = found.value;
       const behind = needsNewest?.(archive, own) ? await behindRefusal(table) : undefined;
-      if (behind !== undefined) return answered(err(behind));
+      if (behind !== undefined) return responded(err(behind));
       return boundedRead(context, limits, async () => {
         const result = await read(archive, own);
         // A room code can name another network later.
         const isForever = result.ok && path === BLOCK_PATH && isNetworkId(name);
-        return isForever ? forever(context, result.value) : answered(result);
+        return isForever ? forever(context, result.value) : responded(result);
       });
     },
   });

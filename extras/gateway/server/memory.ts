@@ -167,9 +167,9 @@ export function pacedBody(reader: Reader, parts: Parts): ReadableStream<Uint8Arr
   return new ReadableStream<Uint8Array>(
     {
       pull: (controller) =>
-        pull(controller).catch((fault: unknown) => {
+        pull(controller).catch((error: unknown) => {
           end();
-          throw fault;
+          throw error;
         }),
       cancel: end,
     },

@@ -12,7 +12,7 @@ import { trackResponses, waitUpTo } from "@/lib/server/http/openResponses";
 import { afterEarlierResponses } from "@/lib/server/http/pipelined";
 import { refuseSocket } from "@/lib/server/http/rawSocket";
 import { originOfAddress } from "@/lib/server/http/reach";
-import { answerClientError, answerRefusal, hostFault } from "@/lib/server/http/refusals";
+import { respondToClientError, respondWithRefusal, validateHost } from "@/lib/server/http/refusals";
 import { FRONT_OPTIONS, STUCK_MS } from "@/lib/server/http/serverOptions";
 import { watchClients } from "@/lib/server/http/timeouts";
 import { afterAccepting } from "./accepting";
@@ -60,16 +60,16 @@ export async function listen(deps: AppDeps): Promise<GatewayServer> {
   let isStopping = false;
   function respond(request: IncomingMessage, response: ServerResponse): void {
     if (passesBack(request, response)) return;
-    const badHost = hostFault(request) ?? foreignHost(request);
-    if (badHost !== undefined) return answerRefusal(request, response, badHost);
+    const badHost = validateHost(request) ?? foreignHost(request);
+    if (badHost !== undefined) return respondWithRefusal(request, response, badHost);
     deps.failing?.outages.identify(request);
     // The Ethereum chains read the practice Layer 1 until they close.
     const isRefused = isStopping && !isL1Url(request.url ?? "");
     const direct = isRefused ? STOPPING : withOutage(deps, request, response, directRouteOf(request));
     if (direct === null) return void route(request, response);
     inTurn(() => {
-      serveDirectly(deps, direct, request, response).catch((fault: Error) => {
-        deps.report(fault);
+      serveDirectly(deps, direct, request, response).catch((error: Error) => {
+        deps.report(error);
         response.destroy();
       });
     });
@@ -88,7 +88,7 @@ export async function listen(deps: AppDeps): Promise<GatewayServer> {
     socket.on("error", () => socket.destroy());
     refuseSocket(socket, problemReply(refuse("foreign-origin", badHost.detail)));
   });
-  watchClients(server, answerClientError, STUCK_MS, deps.failing !== undefined);
+  watchClients(server, respondToClientError, STUCK_MS, deps.failing !== undefined);
   const inTurn = afterAccepting(server);
   deferContinue(server);
   server.listen(deps.settings.port, deps.settings.host);

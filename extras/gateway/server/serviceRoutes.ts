@@ -19,7 +19,7 @@ import { VERSION } from "@/lib/base/version";
 import { toJson } from "@/lib/protocol/lightClient/json";
 import { withDisk } from "@/lib/server/http/diskHealth";
 import type { AppDeps } from "./admission";
-import { answered, json, mount, problem } from "./endpoint";
+import { json, mount, problem, responded } from "./endpoint";
 import { ADDRESS_RATE, KEY_FACTOR, type Limits, STREAMS_MAX, STREAMS_PER_ADDRESS_MAX } from "./limits";
 import { MEMORY_LIMITS } from "./memory";
 import { parametersIn, tableParam } from "./parameters";
@@ -74,7 +74,7 @@ export function addServiceRoutes(app: OpenAPIHono, { tables, limits, folder }: A
     what: "Readiness check. Responds with 200 if the gateway does all of its jobs, and with 503 otherwise.",
     async run({ table }) {
       const refusal = await readyRefusal(tables, table);
-      return answered(refusal === undefined ? ok({ ready: true }) : err(refusal));
+      return responded(refusal === undefined ? ok({ ready: true }) : err(refusal));
     },
   });
   mount(app, {
@@ -106,15 +106,15 @@ function addObserverRoutes(app: OpenAPIHono, tables: Tables, limits: Limits): vo
       response,
       async run({ table }, context) {
         const found = tableNamed(tables, table);
-        if (!found.ok) return answered(found);
+        if (!found.ok) return responded(found);
         const unobserved = unobservedRefusal(found.value);
-        if (unobserved !== undefined) return answered(err(unobserved));
+        if (unobserved !== undefined) return responded(err(unobserved));
         try {
           const respond = async () => json(toJson(await read(found.value)));
           // The live state is small, and must not wait behind reads of an archive that does not respond.
           return await (path.startsWith("/live/") ? respond() : boundedRead(context, limits, respond));
-        } catch (fault) {
-          return answered(err(refusalOf(fault)));
+        } catch (error) {
+          return responded(err(refusalOf(error)));
         }
       },
     });

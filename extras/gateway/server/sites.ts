@@ -7,7 +7,7 @@ import { type ApiRefusal, refuse } from "@/extras/gateway/problems";
 import type { Settings } from "@/extras/gateway/settings";
 import { LOOPBACK_ORIGINS } from "@/lib/base/loopback";
 import { KEY_HEADER } from "@/lib/server/http/credential";
-import { originFaultIn } from "@/lib/server/http/door";
+import { validateOriginIn } from "@/lib/server/http/door";
 import { isRpcUrl } from "@/lib/server/http/gatewayDoor";
 import { isUsersOwn } from "@/lib/server/http/local";
 import { DATA_POLICY, SECURITY_HEADERS } from "@/lib/server/http/policy";
@@ -44,7 +44,8 @@ export const PREFLIGHT_HEADERS = {
 
 export function siteRefusal(origins: Origins, { headers, url }: RequestHead): ApiRefusal | undefined {
   const { origin } = headers;
-  if (origin === undefined || isAllowed(origins, origin, url) || originFaultIn(headers) === undefined) return undefined;
+  if (origin === undefined || isAllowed(origins, origin, url) || validateOriginIn(headers) === undefined)
+    return undefined;
   return refuse("foreign-origin", `the origin ${origin.slice(0, 100)} is not listed in the gateway's API_ORIGINS`);
 }
 

@@ -6,7 +6,7 @@ import type { Settings } from "@/extras/gateway/settings";
 import { type DatabaseStatus, databaseMetrics, healthOf } from "@/extras/postgres/client/health";
 import { VERSION } from "@/lib/base/version";
 import { withDisk } from "@/lib/server/http/diskHealth";
-import { answerRefusal } from "@/lib/server/http/refusals";
+import { respondWithRefusal } from "@/lib/server/http/refusals";
 import { FRONT_OPTIONS } from "@/lib/server/http/serverOptions";
 import { BASE_PATH, jsonReply, problemReply, type Reply, UNCACHED } from "./endpoint";
 import { createGatewayHostCheck } from "./hostCheck";
@@ -25,7 +25,7 @@ export function createStandby(settings: Settings, folder: string): Standby {
       if (server !== undefined) return;
       server = createServer(FRONT_OPTIONS, (request, response) => {
         const badHost = foreignHost(request);
-        if (badHost !== undefined) return answerRefusal(request, response, badHost);
+        if (badHost !== undefined) return respondWithRefusal(request, response, badHost);
         const reply = replyTo(request.url?.split("?")[0], status, folder);
         response.writeHead(reply.status, { ...reply.headers, connection: "close" }).end(reply.text);
       });

@@ -11,14 +11,14 @@ import { streamedBlockSchema } from "@/extras/gateway/schemas";
 import type { GatewayTable } from "@/extras/gateway/table";
 import { haltedRefusal } from "@/extras/gateway/tableRefusals";
 import { type Tables, tableNamed } from "@/extras/gateway/tables";
-import { DatabaseFault } from "@/extras/postgres/client/health";
+import { DatabaseFailure } from "@/extras/postgres/client/health";
 import { createListeners } from "@/lib/base/listeners";
 import { err } from "@/lib/base/result";
 import { toJson } from "@/lib/protocol/lightClient/json";
 import { FREE } from "@/lib/server/http/budget";
 import type { TraceEvent } from "@/lib/trace/trace";
 import { parseEventType } from "@/lib/validator/session/arguments";
-import { answered, mount } from "./endpoint";
+import { mount, responded } from "./endpoint";
 import { type Cursor, joinFanOut } from "./fanOut";
 import { type StartedTable, startedTable } from "./finalRoutes";
 import type { Limits } from "./limits";
@@ -52,15 +52,15 @@ export function addStreamRoutes(app: OpenAPIHono, tables: Tables, limits: Limits
     responseType: "text/event-stream",
     async run({ table, from, bodies, namespace }, context) {
       const found = startedTable(tables, table);
-      if (!found.ok) return answered(found);
+      if (!found.ok) return responded(found);
       const last = parse(heightParam.optional(), context.req.header("last-event-id") || undefined, "last-event-id");
-      if (!last.ok) return answered(last);
+      if (!last.ok) return responded(last);
       const behind = (last.value ?? from) === undefined ? await behindRefusal(found.value.table) : undefined;
-      if (behind !== undefined) return answered(err(behind));
+      if (behind !== undefined) return responded(err(behind));
       const next = last.value === undefined ? (from ?? found.value.archive.tip.height + 1) : last.value + 1;
       const halted = next > found.value.archive.tip.height ? haltedRefusal(found.value.table) : undefined;
       const refusal = halted ?? prunedRefusal(found.value.archive, next);
-      if (refusal !== undefined) return answered(err(refusal));
+      if (refusal !== undefined) return responded(err(refusal));
       return streamTo(context, limits, blocksFrom(found.value, next, namespace ?? (bodies ? "bodies" : "ids")));
     },
   });
@@ -96,7 +96,7 @@ const blocksFrom =
         const { height } = archive.tip;
         if (height < cursor.next || height === unprovenAt) {
           // The client learns the reason when it connects again.
-          if (table.faults().halted) break;
+          if (table.failures().halted) break;
           await new Promise<void>((resolve) => {
             cursor.wake = resolve;
           });
@@ -118,9 +118,9 @@ const blocksFrom =
   };
 
 /** A stream outlasts a fault of the database. @throws any other fault */
-function unlessOfDatabase(fault: unknown): null {
-  if (fault instanceof DatabaseFault) return null;
-  throw fault;
+function unlessOfDatabase(error: unknown): null {
+  if (error instanceof DatabaseFailure) return null;
+  throw error;
 }
 
 /** The next blocks as events, up to the first one that no certificate proves yet. */
@@ -162,10 +162,10 @@ export function addLiveRoutes(app: OpenAPIHono, tables: Tables, limits: Limits):
     responseType: "text/event-stream",
     async run({ table, types }, context) {
       const found = tableNamed(tables, table);
-      if (!found.ok) return answered(found);
+      if (!found.ok) return responded(found);
       const unknown = types.find((type) => !isEventType(type));
       if (unknown !== undefined)
-        return answered(err(refuse("malformed", `types: got ${unknown.slice(0, 40)}, want a known event type`)));
+        return responded(err(refuse("malformed", `types: got ${unknown.slice(0, 40)}, want a known event type`)));
       return streamTo(context, limits, liveEvents(found.value, new Set(types.filter(isEventType))));
     },
   });

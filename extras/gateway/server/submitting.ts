@@ -14,7 +14,7 @@ import { present } from "@/lib/base/assert";
 import { err, ok } from "@/lib/base/result";
 import { discardBody, isUnread } from "@/lib/server/http/body";
 import { FREE } from "@/lib/server/http/budget";
-import { type AppDeps, admit, faultRefusal } from "./admission";
+import { type AppDeps, admit, refusalOfError } from "./admission";
 import { BASE_PATH, problemReply, type Reply } from "./endpoint";
 import { type StartedTable, startedTable } from "./finalRoutes";
 import { clientOf, readerOn } from "./limits";
@@ -42,9 +42,9 @@ export async function serveDirectly(
   const fromMs = performance.now();
   const exchange: Exchange = { request, response, memory: deps.limits.memory, client: "", lease: FREE };
   try {
-    const reply = await direct.reply(deps, exchange).catch((fault) => problemReply(faultRefusal(deps, fault)));
+    const reply = await direct.reply(deps, exchange).catch((error) => problemReply(refusalOfError(deps, error)));
     const route = reply.status === 404 ? "none" : BASE_PATH + direct.path;
-    deps.metrics.answered(route, "POST", reply.status, (performance.now() - fromMs) / 1_000);
+    deps.metrics.responded(route, "POST", reply.status, (performance.now() - fromMs) / 1_000);
     // A short body has arrived with its head, and Node parses it in this turn. Its connection can then stay open.
     if (isUnread(request)) await nextTurn();
     const headers = Object.assign({}, siteHeaders(deps.settings.origins, request), reply.headers);

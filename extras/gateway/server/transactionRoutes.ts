@@ -7,7 +7,7 @@ import { type State, stateOf } from "@/extras/gateway/state";
 import type { Tables } from "@/extras/gateway/tables";
 import { err } from "@/lib/base/result";
 import type { TxId } from "@/lib/protocol/chain/ids";
-import { answered, json, mount, problem } from "./endpoint";
+import { json, mount, problem, responded } from "./endpoint";
 import { type StartedTable, startedTable } from "./finalRoutes";
 import type { Limits } from "./limits";
 import { tableParam, txIdParam, wholeParam } from "./parameters";
@@ -42,7 +42,7 @@ export function addTransactionRoutes(app: OpenAPIHono, tables: Tables, limits: L
       const state = await (asked.wait === undefined
         ? currentState(found.value, id)
         : awaitedState(found.value, id, asked.waitMs ?? WAIT_MS_MAX, context.req.raw.signal));
-      if (!state.ok || state.value.type !== "final") return answered(state);
+      if (!state.ok || state.value.type !== "final") return responded(state);
       return boundedRead(context, limits, async () => {
         const receipt = await receiptOf(archive, id);
         return receipt.ok ? json({ ...state.value, receipt: receipt.value }) : problem(receipt.error);
@@ -62,7 +62,7 @@ export function addTransactionRoutes(app: OpenAPIHono, tables: Tables, limits: L
       if (!found.ok) return problem(found.error);
       const behind = await unlessArchived(found.value, id as TxId);
       if (behind !== undefined) return problem(behind);
-      return boundedRead(context, limits, async () => answered(await receiptOf(found.value.archive, id as TxId)));
+      return boundedRead(context, limits, async () => responded(await receiptOf(found.value.archive, id as TxId)));
     },
   });
 }

@@ -5,7 +5,7 @@ import { BATCH_MAX, batchSchema, type Submission, submissionSchema } from "@/ext
 import { type GivenTransaction, isSubmission, transactionOf } from "@/extras/gateway/submissions";
 import { fromHex } from "@/lib/base/bytes";
 import { err, ok, type Result } from "@/lib/base/result";
-import { allowBody, BROKEN_OFF, encodingFault, jsonIn, readBody, tooLarge } from "@/lib/server/http/body";
+import { allowBody, BROKEN_OFF, jsonIn, readBody, tooLarge, validateEncoding } from "@/lib/server/http/body";
 import type { Lease } from "@/lib/server/http/budget";
 import { readerOn } from "./limits";
 import type { Memory } from "./memory";
@@ -47,8 +47,8 @@ export async function receive(
 export async function receiveBody(exchange: Exchange, bytesMax: number): Promise<Result<Uint8Array, ApiRefusal>> {
   const { request, response, memory, client } = exchange;
   const bytes = Number(request.headers["content-length"] ?? bytesMax);
-  const fault = encodingFault(request.headers) ?? (bytes <= bytesMax ? undefined : tooLarge(bytesMax));
-  if (fault !== undefined) return err(fault);
+  const error = validateEncoding(request.headers) ?? (bytes <= bytesMax ? undefined : tooLarge(bytesMax));
+  if (error !== undefined) return err(error);
   const lease =
     memory.submissions.tryTake(client, REQUEST_BYTES + bytes) ??
     (await memory.submissions.take(client, REQUEST_BYTES + bytes, memory.waitMs, readerOn(exchange).signal));

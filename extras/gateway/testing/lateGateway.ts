@@ -77,7 +77,7 @@ export async function startLateGateway(chain: GrowingChain, first: number): Prom
   await table.follow(chain.signedGenesis);
   const { height } = observer.view().tip;
   // `archived` gives up after a few seconds, which a busy machine may need for large blocks.
-  while (present(table.archive, "an archive").tip.height < height && !table.faults().halted)
+  while (present(table.archive, "an archive").tip.height < height && !table.failures().halted)
     await table.archived(height);
   const settings = readSettings({}, 0);
   if (!settings.ok) throw new Error(settings.error);
@@ -95,7 +95,7 @@ export async function startLateGateway(chain: GrowingChain, first: number): Prom
     settings: { ...settings.value, host: "127.0.0.1", port: 0 },
     limits,
     metrics: createMetrics(tables, () => limits.open, 0),
-    report: (fault) => warn("crash", String(fault.stack)),
+    report: (error) => warn("crash", String(error.stack)),
   });
   async function close(): Promise<void> {
     server.close();
@@ -117,7 +117,7 @@ export function startOf({ blocks, steps }: GrowingChain, height: number) {
 }
 
 function observerOf(chain: GrowingChain, observed: Observed, watchers: Watchers): Observer {
-  function answer(question: Question): NodeResponse {
+  function respond(question: Question): NodeResponse {
     switch (question.type) {
       case "blocks": {
         const from = question.from < observed.first ? Number.POSITIVE_INFINITY : question.from;
@@ -153,11 +153,11 @@ function observerOf(chain: GrowingChain, observed: Observed, watchers: Watchers)
       return { ...BEFORE_ALL, tip: { height: header.height, id: blockId }, final: header.logSize };
     },
     on: (type, handler) => watchers.on(type, handler as never),
-    ask: async (question) => answer(question) as never,
+    ask: async (question) => respond(question) as never,
     link: NO_LINK,
     isInRoom: () => true,
     isRunning: () => true,
-    fault: () => null,
+    error: () => null,
     isDurable: () => true,
     isTurnedAway: () => false,
     onGenesis: () => undefined,

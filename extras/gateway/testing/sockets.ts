@@ -6,7 +6,7 @@ import { createMemory, MEMORY_LIMITS, type Memory } from "@/extras/gateway/serve
 import { listen } from "@/extras/gateway/server/server";
 import { holderOf } from "@/extras/gateway/settings";
 import { listenLocally } from "@/lib/network/testing/loopback";
-import { answerApi } from "@/lib/server/front/api";
+import { serveApi } from "@/lib/server/front/api";
 import { createFront } from "@/lib/server/front/front";
 import { FRONT_OPTIONS } from "@/lib/server/http/serverOptions";
 import { createRoutes } from "@/lib/server/routes";
@@ -37,7 +37,7 @@ export async function serveOverSockets({ deps }: TestGateway, memoryLimits = MEM
   const web = createServer(FRONT_OPTIONS);
   const routes = createRoutes(() => hub);
   const receive = createFront(web, { hub, trustsProxy: true })((request, response) =>
-    answerApi(routes, request, response),
+    serveApi(routes, request, response),
   );
   web.on("request", (request, response) => void receive(request, response));
   const port = await listenLocally(web);

@@ -23,7 +23,7 @@ import { AWAY_MS, DEDUP_WINDOW, type Params, UNBOUNDED_LOG_SIZE } from "@/lib/pr
 import type { TraceEvent } from "@/lib/trace/trace";
 import { createTestNetwork, type TestHost, type TestNetwork } from "@/lib/validator/runtime/testing/testNetwork";
 import { NodeError } from "@/lib/validator/session/node";
-import { answerTo } from "@/lib/validator/worker/responses";
+import { respondTo } from "@/lib/validator/worker/responses";
 import { NO_LINK } from "./noLink";
 
 /** A test may replace the global function with one that calls `ask`. */
@@ -92,7 +92,7 @@ export async function startTestGateway(
   const limits = createLimits(settings.value, () => 0);
   const metrics = createMetrics(tables, () => limits.open, 0);
   metrics.watch(table);
-  const report = (fault: Error) => void warnings.push(String(fault.stack));
+  const report = (error: Error) => void warnings.push(String(error.stack));
   const deps = { tables, folder, settings: settings.value, limits, metrics, report };
   const server = await listen({ ...deps, settings: { ...deps.settings, host: "127.0.0.1", port: 0 } });
   const urlOf = (path: string): string => `${path === "/metrics" ? new URL(server.url).origin : server.url}${path}`;
@@ -153,14 +153,14 @@ function observerOf({ signedGenesis }: TestNetwork, host: TestHost): Observer {
       return () => undefined;
     },
     async ask(question) {
-      const response = await answerTo(question, { runner: host.runner, tracer, injector: NO_FAULTS });
+      const response = await respondTo(question, { runner: host.runner, tracer, injector: NO_FAULTS });
       if (response.type === "error") throw new NodeError(response.code, response.detail);
       return response as never;
     },
     link: NO_LINK,
     isInRoom: () => true,
     isRunning: () => true,
-    fault: () => null,
+    error: () => null,
     isDurable: () => true,
     isTurnedAway: () => false,
     onGenesis: (run) => queueMicrotask(() => run(signedGenesis)),

@@ -15,7 +15,7 @@ import { type Headless, openHeadless } from "@/extras/headless/headless";
 import { createSignalChecks } from "@/lib/network/signaling/checks";
 import { readIceServers } from "@/lib/network/signaling/ice";
 import type { Params } from "@/lib/protocol/chain/params";
-import { answerApi } from "@/lib/server/front/api";
+import { serveApi } from "@/lib/server/front/api";
 import { createFront } from "@/lib/server/front/front";
 import { FRONT_OPTIONS } from "@/lib/server/http/serverOptions";
 import { createHub, type Hub, sweep } from "@/lib/server/hub";
@@ -73,9 +73,7 @@ export async function startSite(pace: Partial<Params> = {}): Promise<TestSite> {
   hub.gateway = door;
   const routes = createRoutes(() => hub);
   const web = createServer(FRONT_OPTIONS).listen(0, "127.0.0.1");
-  const receive = createFront(web, { hub, trustsProxy: false })((asked, response) =>
-    answerApi(routes, asked, response),
-  );
+  const receive = createFront(web, { hub, trustsProxy: false })((asked, response) => serveApi(routes, asked, response));
   web.on("request", (request, response) => void receive(request, response));
   await once(web, "listening");
   const origin = `http://127.0.0.1:${(web.address() as AddressInfo).port}`;
@@ -141,7 +139,7 @@ async function startGateway(
     settings: settings.value,
     directory: async (room) => listTables(await hubOf().rooms.find(room)),
     tell: (room, event) => void ("code" in event && "detail" in event && log.push(`${room} ${event.code}`)),
-    report: (fault) => void log.push(String(fault.stack)),
+    report: (error) => void log.push(String(error.stack)),
   });
   await gateway.resume();
   async function ask(path: string, body?: object) {

@@ -28,8 +28,8 @@ export async function checkHealth(env: Environment): Promise<Result<string, stri
       const { statusCode = 0 } = response;
       const said = `${url} responds with ${statusCode}: ${(await text(response)).slice(0, RESPONSE_CHARS_MAX)}`;
       return statusCode >= 200 && statusCode < 300 ? ok(said) : err(said);
-    } catch (fault) {
-      const { message, code, cause } = fault as NodeJS.ErrnoException;
+    } catch (error) {
+      const { message, code, cause } = error as NodeJS.ErrnoException;
       if (code !== "ECONNREFUSED")
         return err(`${url} does not respond: ${cause instanceof Error ? cause.message : message}`);
     }

@@ -10,7 +10,7 @@ import {
   openKeyFile,
   readPublicIdentity,
 } from "@/extras/headless/keys/keyFile";
-import { fileFault } from "@/lib/base/fileFault";
+import { describeFileError } from "@/lib/base/fileError";
 import { ignoreFile } from "@/lib/base/files/gitIgnore";
 import { err, ok, type Result } from "@/lib/base/result";
 import { attemptParse } from "@/lib/cli/arguments";
@@ -82,8 +82,8 @@ async function create({ path, encrypt }: Wanted): Promise<Result<PublicIdentity,
   if (refusal !== null) return err(refusal);
   try {
     ignoreFile(path);
-  } catch (fault) {
-    return err(`Cannot create the key file ${path}: ${fileFault(fault)}.`);
+  } catch (error) {
+    return err(`Cannot create the key file ${path}: ${describeFileError(error)}.`);
   }
   if (!encrypt) return createPlain(path);
   const passphrase = await readNewPassphrase(path, "ROUNDTABLE_PASSPHRASE");

@@ -104,8 +104,8 @@ function readLines(
   write: (event: HeadlessEvent) => void,
   logSize: () => number | undefined,
 ): () => string | null {
-  let [read, answered] = [0, fromLine - 1];
-  let inputFault: string | null = null;
+  let [read, responded] = [0, fromLine - 1];
+  let inputError: string | null = null;
   async function* counted(): AsyncGenerator<SaltedLine> {
     const warn = (detail: string): void => write({ event: "warning", code: "input", detail });
     // Skipped lines are salted too, so that each later line has the same salt as in the interrupted run.
@@ -113,16 +113,16 @@ function readLines(
       if (++read >= fromLine) yield line;
   }
   const tell = (response: HeadlessEvent): void => {
-    answered++;
+    responded++;
     write(response);
   };
-  submitLines(counted(), { submit, tell, logSize, pause: () => setTimeout(RETRY_MS) }).catch((fault) => {
-    inputFault = messageOf(fault);
-    write({ event: "warning", code: "input", detail: inputFault });
+  submitLines(counted(), { submit, tell, logSize, pause: () => setTimeout(RETRY_MS) }).catch((error) => {
+    inputError = messageOf(error);
+    write({ event: "warning", code: "input", detail: inputError });
   });
   return () => {
-    if (answered < read)
-      return `Stopped before the end of the input. To finish, pass the whole input again with --from-line ${answered + 1}.`;
-    return inputFault === null ? null : `Reading the input failed after ${countOf(read, "line")}: ${inputFault}`;
+    if (responded < read)
+      return `Stopped before the end of the input. To finish, pass the whole input again with --from-line ${responded + 1}.`;
+    return inputError === null ? null : `Reading the input failed after ${countOf(read, "line")}: ${inputError}`;
   };
 }

@@ -27,8 +27,8 @@ export async function submitAlloc(
       const { status } = await session.node().ask({ type: "transaction", txId: txIdOf(networkId, tx) });
       if (status.type !== "final" && status.first === undefined) await session.node().ask({ type: "submit", ...tx });
       return null;
-    } catch (fault) {
-      return refusalOf(fault);
+    } catch (error) {
+      return refusalOf(error);
     }
   }
   for (const payload of pieces.value) {

@@ -19,7 +19,7 @@ import { takeRestored } from "@/extras/ethereum/snapshotFile/restored";
 import { chainFileIn, evmGenesisOf } from "@/extras/ethereum/thread/plan";
 import type { HeadlessEvent } from "@/extras/headless/events";
 import { present } from "@/lib/base/assert";
-import { fileFault } from "@/lib/base/fileFault";
+import { describeFileError } from "@/lib/base/fileError";
 import { messageOf } from "@/lib/base/messageOf";
 import { hasStateCertificates } from "@/lib/protocol/chain/stateBinding";
 import type { TableLink } from "@/lib/validator/port/execution";
@@ -48,7 +48,7 @@ export interface Execution {
   /** Why a worker has ended. It stays set until a later worker has passed the blocks that may have caused the failure. */
   readonly failure: string | null;
   /** B3: why the seat cannot read the Layer 1, or null. Absent if the node does not read one. */
-  readonly l1Fault?: string | null | undefined;
+  readonly l1Error?: string | null | undefined;
   /** B4: undefined until the seat has read the portal. */
   readonly newestOutput?: NewestOutput | undefined;
   /** Roughly how long an output that a relayer must submit at once waits until this seat has seen it on the Layer 1. */
@@ -74,7 +74,7 @@ interface State extends ExecutionDeps {
   readonly restarts: RestartLoop<Recovery, Ending>;
   failure: { readonly detail: string; readonly tipHeight: number } | null;
   /** Undefined until the first reading has ended. */
-  l1Fault: string | null | undefined;
+  l1Error: string | null | undefined;
   newestOutput: NewestOutput | undefined;
   isClosed: boolean;
 }
@@ -119,11 +119,11 @@ export function keepExecutor(deps: ExecutionDeps): KeptExecutor {
 function takeRestoredChain({ folder, tell }: ExecutionDeps, roomCode: string): void {
   try {
     takeRestored(join(folder, roomCode), folder);
-  } catch (fault) {
+  } catch (error) {
     tell({
       event: "warning",
       code: "folder",
-      detail: `the restored Ethereum chain cannot be moved: ${fileFault(fault)}`,
+      detail: `the restored Ethereum chain cannot be moved: ${describeFileError(error)}`,
     });
   }
 }
@@ -148,7 +148,7 @@ function createState(deps: ExecutionDeps, genesis: EvmGenesis): State {
       restart: ({ isDamaged }) => start(state, isDamaged),
     }),
     failure: null,
-    l1Fault: undefined,
+    l1Error: undefined,
     newestOutput: undefined,
     isClosed: false,
   };
@@ -156,7 +156,7 @@ function createState(deps: ExecutionDeps, genesis: EvmGenesis): State {
 }
 
 function read(state: State): Execution {
-  const { thread, failure, session, lateMs, l1, l1Fault, newestOutput, l1LateMs, genesis } = state;
+  const { thread, failure, session, lateMs, l1, l1Error, newestOutput, l1LateMs, genesis } = state;
   const height = thread?.height() ?? null;
   const { tip, seat } = session.store.getState().view;
   const bridge = thread?.status()?.bridge;
@@ -165,7 +165,7 @@ function read(state: State): Execution {
   const awaited = bridge?.portal
     ? "the endpoint has not answered yet"
     : "the first committee has not named the portal yet";
-  const unread = bridge && (l1Fault === undefined || awaitsPortal) ? awaited : null;
+  const unread = bridge && (l1Error === undefined || awaitsPortal) ? awaited : null;
   const own = seat === null ? undefined : bridge?.seats[seat];
   const certified = bridge ? state.awaitedOutput(bridge, newestOutput?.status) : 0;
   return {
@@ -173,7 +173,7 @@ function read(state: State): Execution {
     height,
     lateMs: lateMs(height ?? 0, tip.height),
     failure: failure?.detail ?? null,
-    ...(l1 && genesis.params.l1 && { l1Fault: l1Fault ?? unread, newestOutput }),
+    ...(l1 && genesis.params.l1 && { l1Error: l1Error ?? unread, newestOutput }),
     l1LateMs: l1LateMs(own?.outputNumber ?? certified, certified),
   };
 }
@@ -188,15 +188,15 @@ function start(state: State, isDamaged: boolean): void {
     receipt: async () => null,
     notify: () => undefined,
     l1: state.l1,
-    onL1Fault: (text) => noteL1Fault(state, text),
+    onL1Error: (text) => noteL1Error(state, text),
     ownsSeat: () => session.store.getState().view.seat !== null,
     onNewestOutput(newest) {
       state.newestOutput = newest;
     },
     onStatus: () => look(state),
     onHead: () => look(state),
-    warn(fault) {
-      detail = messageOf(fault);
+    warn(error) {
+      detail = messageOf(error);
     },
   });
   state.thread = thread;
@@ -204,7 +204,7 @@ function start(state: State, isDamaged: boolean): void {
   thread.attach(link);
   void thread.ended.then((ending) => {
     state.thread = null;
-    state.l1Fault = undefined;
+    state.l1Error = undefined;
     state.newestOutput = undefined;
     if (state.isClosed) return;
     // E19: a newcomer whose executor has failed must not take a seat.
@@ -220,9 +220,9 @@ function look(state: State): void {
   if (status) log(status, session.store.getState().view, performance.now());
 }
 
-function noteL1Fault(state: State, text: string | null): void {
-  const before = state.l1Fault ?? null;
-  state.l1Fault = text;
+function noteL1Error(state: State, text: string | null): void {
+  const before = state.l1Error ?? null;
+  state.l1Error = text;
   if (text === before) return;
   if (text === null) state.tell({ event: "l1-restored" });
   else state.tell({ event: "warning", code: "l1-unreadable", detail: `this validator reports no deposits: ${text}` });

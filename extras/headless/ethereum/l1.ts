@@ -83,7 +83,7 @@ export function checkEndpoint(
     const l1 = params.evm?.l1;
     if (l1 === undefined) return;
     if (endpoint === undefined) refuse(missingL1(l1));
-    else checkChain(endpoint, l1).catch((fault: Error) => refuse(fault.message));
+    else checkChain(endpoint, l1).catch((error: Error) => refuse(error.message));
   }
   look();
 }

@@ -19,7 +19,7 @@ export interface ThreadDeps extends Omit<ClientDeps, "tell" | "openAgent">, Agen
   readonly heapMib?: number | undefined;
   /** The socket has lost notifications. */
   drop?(socket: number): void;
-  warn(fault: unknown): void;
+  warn(error: unknown): void;
 }
 
 /** Why a thread has ended. `failed` has a cause outside the file, such as a lock, a full disk or a trap of the engine. */
@@ -69,10 +69,10 @@ const DAMAGED_FILE = /^SQLITE_(CORRUPT|NOTADB|IOERR_SHORT_READ|ERROR|CONSTRAINT|
 
 function endingOf(worker: Worker, warn: ThreadDeps["warn"]): Promise<Ending> {
   let ending: Ending = "closed";
-  worker.on("error", (fault) => {
+  worker.on("error", (error) => {
     // An error of libsql arrives as a plain object, without its message.
-    const code = String(Object(fault).code);
-    warn(fault instanceof Error ? fault : `SQLite cannot use the chain's file (${code})`);
+    const code = String(Object(error).code);
+    warn(error instanceof Error ? error : `SQLite cannot use the chain's file (${code})`);
     if (code === "ERR_WORKER_OUT_OF_MEMORY") ending = "heap-limit";
     else ending = code === DAMAGE_CODE || DAMAGED_FILE.test(code) ? "damaged" : "failed";
   });

@@ -45,7 +45,7 @@ const database = inLibsql(() => openChainFile(file, policy.history === "none" ? 
 // Also after an exception, because the next worker may have to rename the file.
 process.once("exit", () => inLibsql(database.close));
 // If the pool cannot write, it refuses the transaction, and the chain still answers other requests.
-const plain = inLibsql(() => openSqlStorage(database, (fault, access) => access === "read" && endWith(fault)));
+const plain = inLibsql(() => openSqlStorage(database, (error, access) => access === "read" && endWith(error)));
 const storage: Storage = {
   get: (...key) => inLibsql(() => plain.get(...key)),
   entries: (...range) => inLibsql(() => plain.entries(...range)),
@@ -79,9 +79,9 @@ function yieldToVotes(): void {
 }
 
 /** Ends the thread with an exception that the JSON-RPC server would catch. */
-function endWith(fault: unknown): void {
+function endWith(error: unknown): void {
   queueMicrotask(() => {
-    throw fault;
+    throw error;
   });
 }
 

@@ -68,9 +68,9 @@ async function replayFromIndex(segment: Segment, read: (at: Location) => Bytes, 
     await inParts(take, listed(segment, first, read));
     await replay({ ...segment, frames: others }, take);
     return true;
-  } catch (fault) {
-    if (fault instanceof DamagedIndex) return false;
-    throw fault;
+  } catch (error) {
+    if (error instanceof DamagedIndex) return false;
+    throw error;
   }
 }
 

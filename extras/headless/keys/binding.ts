@@ -6,7 +6,7 @@ import { existsSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import * as z from "zod/mini";
 import type { SeatFolder } from "@/extras/headless/folder";
-import { fileFault } from "@/lib/base/fileFault";
+import { describeFileError } from "@/lib/base/fileError";
 import { writeDurably } from "@/lib/base/files/durable";
 import { FILE_MODE } from "@/lib/base/files/privateFiles";
 import { err, ok, type Result } from "@/lib/base/result";
@@ -35,8 +35,8 @@ export const isBound = (folder: string): boolean => existsSync(pathIn(folder));
 
 /** Returns the folder with the keys of the key file, or a sentence that says why the two do not belong together. */
 export function withKeyFile(opened: SeatFolder, use: FolderUse): Result<SeatFolder, string> {
-  const fault = isBound(use.folder) ? boundFault(use) : unboundFault(opened, use);
-  if (fault !== undefined) return err(`The folder ${use.folder} ${fault}.`);
+  const error = isBound(use.folder) ? validateBound(use) : validateUnbound(opened, use);
+  if (error !== undefined) return err(`The folder ${use.folder} ${error}.`);
   const { identity } = use;
   if (identity === undefined) return ok(opened);
   const seats: Seats = {
@@ -53,7 +53,7 @@ export function withKeyFile(opened: SeatFolder, use: FolderUse): Result<SeatFold
 
 const ANOTHER = "Pass this validator's own folder with --data: if it has run before, only that folder has its votes";
 
-function boundFault({ folder, roomCode, networkId, identity }: FolderUse): string | undefined {
+function validateBound({ folder, roomCode, networkId, identity }: FolderUse): string | undefined {
   const document = readDocument(pathIn(folder), BINDING_FORMAT);
   if (!document.ok) return `has an unreadable binding.json: ${document.error}`;
   const parsed = parse(bindingSchema, document.value.json);
@@ -68,7 +68,7 @@ function boundFault({ folder, roomCode, networkId, identity }: FolderUse): strin
     : `belongs to another key, ${bound.identity}. ${ANOTHER}`;
 }
 
-function unboundFault({ memory }: SeatFolder, { folder, roomCode, identity }: FolderUse): string | undefined {
+function validateUnbound({ memory }: SeatFolder, { folder, roomCode, identity }: FolderUse): string | undefined {
   if (identity === undefined) return undefined;
   const rooms = readdirSync(folder).flatMap((name) => /^([0-9A-Z]{8})-[0-9a-f]{64}\.db$/.exec(name)?.[1] ?? []);
   const other = rooms.find((room) => room !== roomCode);
@@ -83,7 +83,7 @@ function unboundFault({ memory }: SeatFolder, { folder, roomCode, identity }: Fo
 async function bind({ folder, roomCode, networkId }: FolderUse, identity: KeyPair): Promise<void> {
   const path = pathIn(folder);
   const binding = { format: BINDING_FORMAT, identity: identityLine(identity), roomCode, networkId };
-  await writeDurably(path, documentText(binding), { mode: FILE_MODE }).catch((fault: unknown) => {
-    throw new StorageError("failed", `${path} cannot be written: ${fileFault(fault)}`);
+  await writeDurably(path, documentText(binding), { mode: FILE_MODE }).catch((error: unknown) => {
+    throw new StorageError("failed", `${path} cannot be written: ${describeFileError(error)}`);
   });
 }

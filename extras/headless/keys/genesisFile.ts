@@ -9,7 +9,7 @@ import { createDocument, GENESIS_FORMAT, readDocument } from "@/lib/cli/document
 import { evmField } from "@/lib/network/signaling/evmField";
 import { keyField, nameField, networkField, parse, roomField } from "@/lib/network/signaling/fields";
 import { type Alloc, pieceHash, piecesOf } from "@/lib/protocol/chain/evmAlloc";
-import { type Genesis, genesisFault, networkIdOf, UNBOUNDED_LOG_VERSION } from "@/lib/protocol/chain/genesis";
+import { type Genesis, networkIdOf, UNBOUNDED_LOG_VERSION, validateGenesis } from "@/lib/protocol/chain/genesis";
 import { identityLine, parseIdentity } from "@/lib/protocol/chain/identityLine";
 import { type Params, SUBMITTERS_MAX, unboundedParams } from "@/lib/protocol/chain/params";
 import type { PinnedGenesis } from "@/lib/protocol/chain/pinned";
@@ -25,7 +25,7 @@ const FILE_MODE = 0o644;
 
 const keysField = z.array(keyField).check(z.maxLength(SUBMITTERS_MAX));
 
-/** `genesisFault` checks the ranges. */
+/** `validateGenesis` checks the ranges. */
 const paramsSchema = z.strictObject({
   roundMs: z.number(),
   clearingMs: z.number(),
@@ -118,8 +118,8 @@ function pinnedIn(json: unknown): Result<GenesisFile, string> {
     );
   const version = UNBOUNDED_LOG_VERSION;
   const genesis: Genesis = { version, roomCode, name, params: params.value, genesisTimeMs, validators };
-  const fault = genesisFault(genesis);
-  if (fault !== undefined) return err(fault);
+  const error = validateGenesis(genesis);
+  if (error !== undefined) return err(error);
   const alloc = file.value.alloc === undefined ? ok(undefined) : readAlloc(file.value.alloc);
   if (!alloc.ok) return err(`alloc: ${alloc.error}`);
   if (networkIdOf(genesis) === networkId && isAllocOf(genesis, alloc.value))

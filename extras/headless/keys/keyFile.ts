@@ -207,8 +207,8 @@ async function decrypt(
 /** The passphrase is normalized, because keyboards differ in how they encode an accented letter. */
 const derive = (passphrase: string, salt: Uint8Array, cost: Pick<Encrypted, "N" | "r" | "p">): Promise<Buffer> =>
   new Promise((resolve, reject) =>
-    scrypt(passphrase.normalize("NFKC"), salt, 32, { ...cost, maxmem: 256 * cost.N * cost.r }, (fault, key) =>
-      fault === null ? resolve(key) : reject(fault),
+    scrypt(passphrase.normalize("NFKC"), salt, 32, { ...cost, maxmem: 256 * cost.N * cost.r }, (error, key) =>
+      error === null ? resolve(key) : reject(error),
     ),
   );
 

@@ -94,10 +94,10 @@ export async function openSqliteEngine(
     // A damaged file still opens, and the reads of its damaged records fail.
     await convertIfSparse(askOf(database), path).catch(() => undefined);
     return createEngine(path, database, await createRecords(database));
-  } catch (fault) {
+  } catch (error) {
     // Detaching fails if the file was never attached.
     await detach(database).catch(() => undefined);
-    throw explain(fault);
+    throw explain(error);
   }
 }
 
@@ -189,9 +189,9 @@ function createEngine(path: string, database: Connection, { reader, begin, chang
 
   const shrinker = createShrinker(askOf(database), (step) =>
     inTurn(() =>
-      step().catch((fault) => {
+      step().catch((error) => {
         // After an I/O error it is unknown what the file has. A full disk or a damaged page only undoes the step.
-        if (codeOf(fault)?.startsWith("SQLITE_IOERR")) broken ??= explain(fault);
+        if (codeOf(error)?.startsWith("SQLITE_IOERR")) broken ??= explain(error);
       }),
     ),
   );
@@ -205,11 +205,11 @@ function createEngine(path: string, database: Connection, { reader, begin, chang
       const format = formatAfter(changes);
       if (format > 0) await raiseFormat(database, format);
       await database.exec("commit");
-    } catch (fault) {
-      const told = explain(fault);
+    } catch (error) {
+      const told = explain(error);
       const isUndone = await undo(database);
       if (told.code === "quota" && isUndone) throw told;
-      broken ??= new StorageError("failed", told.message, { cause: fault });
+      broken ??= new StorageError("failed", told.message, { cause: error });
       throw broken;
     }
   }
@@ -245,9 +245,9 @@ async function undo(database: Connection): Promise<boolean> {
   try {
     await database.exec("rollback");
     return true;
-  } catch (fault) {
+  } catch (error) {
     // SQLite may have ended the transaction itself.
-    return fault instanceof Error && fault.message.includes("no transaction is active");
+    return error instanceof Error && error.message.includes("no transaction is active");
   }
 }
 
@@ -263,18 +263,18 @@ async function detach(database: Connection): Promise<void> {
 }
 
 /** https://sqlite.org/rescode.html */
-export function explain(fault: unknown): StorageError {
-  if (fault instanceof StorageError) return fault;
-  const code = codeOf(fault);
-  const detail = messageOf(fault);
+export function explain(error: unknown): StorageError {
+  if (error instanceof StorageError) return error;
+  const code = codeOf(error);
+  const detail = messageOf(error);
   if (code === "SQLITE_FULL" || code === "ENOSPC" || code === "EDQUOT")
-    return new StorageError("quota", "the disk is full", { cause: fault });
+    return new StorageError("quota", "the disk is full", { cause: error });
   if (code?.startsWith("SQLITE_BUSY"))
-    return new StorageError("blocked", "the file is open elsewhere", { cause: fault });
-  return new StorageError("failed", detail, { cause: fault });
+    return new StorageError("blocked", "the file is open elsewhere", { cause: error });
+  return new StorageError("failed", detail, { cause: error });
 }
 
 /** Faults of SQLite have a code; all others are bugs of this program and pass unchanged. */
-function rethrow(fault: unknown): never {
-  throw fault instanceof Error && fault.name === "SqliteError" ? explain(fault) : fault;
+function rethrow(error: unknown): never {
+  throw error instanceof Error && error.name === "SqliteError" ? explain(error) : error;
 }

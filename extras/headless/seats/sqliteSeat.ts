@@ -58,10 +58,10 @@ export async function openSqliteSeat(path: string, options: SqliteOptions = {}):
     }
     const store = await openDurableStore(engine, await engine.read(["marks"], readBirth), options);
     return { ...store, closed: engine.closed, retire: () => retire(engine) };
-  } catch (fault) {
+  } catch (error) {
     engine.close();
     await engine.closed();
-    throw fault;
+    throw error;
   }
 }
 
@@ -106,8 +106,8 @@ async function createDurably(path: string): Promise<void> {
   try {
     makeFile(path);
     await syncFolder(dirname(path));
-  } catch (fault) {
-    throw explain(fault);
+  } catch (error) {
+    throw explain(error);
   }
 }
 

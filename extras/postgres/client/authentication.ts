@@ -38,7 +38,7 @@ function checkLogin(connection: EventEmitter, { methods, needsBinding }: Authent
   const emit = connection.emit.bind(connection);
   let state: "unasked" | "proving" | "answered" | "failed" = "unasked";
 
-  function faultOf(method: Method, mechanisms: readonly string[] = []): string | undefined {
+  function errorOf(method: Method, mechanisms: readonly string[] = []): string | undefined {
     if (needsBinding && !mechanisms.includes("SCRAM-SHA-256-PLUS"))
       return `got the authentication method ${method} without channel binding, but channel_binding is require`;
     return methods.includes(method)
@@ -50,20 +50,20 @@ function checkLogin(connection: EventEmitter, { methods, needsBinding }: Authent
     const method = REQUESTS[event];
     if (method !== undefined) {
       state = method === "scram-sha-256" ? "proving" : "answered";
-      return faultOf(method, mechanisms);
+      return errorOf(method, mechanisms);
     }
     // The driver checks the server's signature in this message, and emits an error if it is wrong.
     if (event === "authenticationSASLFinal") state = "answered";
     if (event === "error") state = "failed";
     if (event !== "readyForQuery") return undefined;
     if (state === "proving") return "the server has not proved that it knows the password";
-    return state === "unasked" ? faultOf("none") : undefined;
+    return state === "unasked" ? errorOf("none") : undefined;
   }
 
   connection.emit = (event, ...args) => {
     if (state === "failed") return event === "end" && emit(event);
-    const fault = check(event, args[0]?.mechanisms);
-    if (fault !== undefined) return connection.emit("error", new Error(fault));
+    const error = check(event, args[0]?.mechanisms);
+    if (error !== undefined) return connection.emit("error", new Error(error));
     if (event === "readyForQuery") connection.emit = emit;
     return emit(event, ...args);
   };

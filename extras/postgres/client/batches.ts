@@ -5,7 +5,7 @@
 interface Call<Q, A> {
   readonly question: Q;
   readonly resolve: (response: A) => void;
-  readonly reject: (fault: unknown) => void;
+  readonly reject: (error: unknown) => void;
 }
 
 /**
@@ -29,8 +29,8 @@ export function createBatches<Q, A>(
       try {
         const responses = await run(batch.map(({ question }) => question));
         for (const [at, { resolve }] of batch.entries()) resolve(responses[at] as A);
-      } catch (fault) {
-        for (const { reject } of batch) reject(fault);
+      } catch (error) {
+        for (const { reject } of batch) reject(error);
       }
     }
     isRunning = false;

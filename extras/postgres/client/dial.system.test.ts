@@ -3,8 +3,8 @@ import { createServer, type Socket } from "node:net";
 import { expect, onTestFinished, test } from "vitest";
 import { listenLocally } from "@/lib/network/testing/loopback";
 import { dial } from "./dial";
-import { connectFault } from "./faults";
-import { createDatabaseHealth, DatabaseFault } from "./health";
+import { connectError } from "./errors";
+import { createDatabaseHealth, DatabaseFailure } from "./health";
 import { readTarget } from "./target";
 
 async function dialAt(onConnection: (socket: Socket) => void, query: string): Promise<unknown> {
@@ -12,7 +12,7 @@ async function dialAt(onConnection: (socket: Socket) => void, query: string): Pr
   onTestFinished(() => void server.close());
   const target = readTarget(`postgres://u:sesame@127.0.0.1:${await listenLocally(server)}/app?${query}`, {});
   if (!target.ok) throw new Error(target.error);
-  return dial(target.value, 5_000).catch((fault) => fault);
+  return dial(target.value, 5_000).catch((error) => error);
 }
 
 const request = (code: number, rest = ""): string =>
@@ -33,8 +33,8 @@ test.each([
   const heard: string[] = [];
   const answer = (socket: Socket) =>
     socket.on("data", (bytes) => socket.write(replies[heard.push(String(bytes)) - 1] ?? ""));
-  const fault = await dialAt(answer, `sslmode=disable&${query}`);
-  expect(fault).toMatchObject({ isPassing: false, message: expect.stringContaining(reason) });
+  const error = await dialAt(answer, `sslmode=disable&${query}`);
+  expect(error).toMatchObject({ isPassing: false, message: expect.stringContaining(reason) });
   expect(heard).toHaveLength(replies.length);
   expect(heard.join()).not.toContain("sesame");
 });
@@ -53,13 +53,13 @@ test.each([
   ["08P01", "unsupported startup parameter: statement_timeout", false],
   ["28P01", 'password authentication failed for user "timeout"', false],
 ])("waiting helps after the error %s %j: %s", (code, message, isPassing) => {
-  expect(connectFault(Object.assign(new Error(message), { code })).isPassing).toBe(isPassing);
+  expect(connectError(Object.assign(new Error(message), { code })).isPassing).toBe(isPassing);
 });
 
 test("a permanent fault that follows an outage is logged once", () => {
   const log: string[] = [];
   const health = createDatabaseHealth((line) => log.push(line), 1_000);
   for (const detail of ["refused", "reset", "wrong password", "wrong password"])
-    health.report("connection", new DatabaseFault("unreachable", detail, detail !== "wrong password"));
+    health.report("connection", new DatabaseFailure("unreachable", detail, detail !== "wrong password"));
   expect(log).toEqual([expect.stringContaining("refused"), expect.stringContaining("wrong password")]);
 });

@@ -8,8 +8,8 @@ import type { ConnectionOptions } from "node:tls";
 import type { Client } from "pg";
 import { textOfFile } from "@/lib/base/savedText";
 import { type HostConfig, requiring } from "./authentication";
-import { codeIn, connectFault, isHangUp, messageIn, NO_TLS } from "./faults";
-import { DatabaseFault } from "./health";
+import { codeIn, connectError, isHangUp, messageIn, NO_TLS } from "./errors";
+import { DatabaseFailure } from "./health";
 import type { Host, Target, Tls } from "./target";
 
 export interface Connection {
@@ -30,15 +30,15 @@ export interface Dialed extends Connection {
  * Connects to the first host that accepts writes. If there is none and the target allows it, connects to the first
  * read-only host.
  * @param connectMs timeout per host, unless the target has its own
- * @throws DatabaseFault that lists each host's error
+ * @throws DatabaseFailure that lists each host's error
  */
 export async function dial(target: Target, connectMs: number): Promise<Dialed> {
-  const faults: DatabaseFault[] = [];
+  const errors: DatabaseFailure[] = [];
   let readOnly: Dialed | undefined;
   for (const host of target.hosts) {
-    const dialed = await dialHost(target, host, target.connectMs ?? connectMs).catch(connectFault);
-    if (dialed instanceof DatabaseFault) {
-      faults.push(new DatabaseFault(dialed.trouble, `${labelOf(host)}: ${dialed.message}`, dialed.isPassing));
+    const dialed = await dialHost(target, host, target.connectMs ?? connectMs).catch(connectError);
+    if (dialed instanceof DatabaseFailure) {
+      errors.push(new DatabaseFailure(dialed.trouble, `${labelOf(host)}: ${dialed.message}`, dialed.isPassing));
     } else if (dialed.isWritable) {
       readOnly?.destroy();
       return dialed;
@@ -46,23 +46,23 @@ export async function dial(target: Target, connectMs: number): Promise<Dialed> {
       readOnly = dialed;
     } else {
       dialed.destroy();
-      faults.push(readOnlyFault(dialed));
+      errors.push(readOnlyError(dialed));
     }
   }
   if (readOnly !== undefined) return readOnly;
-  const trouble = faults.find((fault) => fault.trouble !== "unreachable")?.trouble ?? "unreachable";
-  const isPassing = faults.some((fault) => fault.isPassing);
-  throw new DatabaseFault(trouble, faults.map(({ message }) => message).join("; "), isPassing);
+  const trouble = errors.find((error) => error.trouble !== "unreachable")?.trouble ?? "unreachable";
+  const isPassing = errors.some((error) => error.isPassing);
+  throw new DatabaseFailure(trouble, errors.map(({ message }) => message).join("; "), isPassing);
 }
 
-export const readOnlyFault = ({ label }: Dialed): DatabaseFault =>
-  new DatabaseFault("read-only", `${label} accepts no writes`);
+export const readOnlyError = ({ label }: Dialed): DatabaseFailure =>
+  new DatabaseFailure("read-only", `${label} accepts no writes`);
 
 const labelOf = ({ address, port }: Host): string => `${isIP(address) === 6 ? `[${address}]` : address}:${port}`;
 
 async function dialHost({ tls, session, authentication }: Target, host: Host, connectMs: number): Promise<Dialed> {
   const { default: pg } = await import("pg");
-  const faults: DatabaseFault[] = [];
+  const errors: DatabaseFailure[] = [];
   for (const ssl of encryptionsOf(tls, host)) {
     const config: HostConfig = {
       ...session,
@@ -86,15 +86,15 @@ async function dialHost({ tls, session, authentication }: Target, host: Host, co
       return { ...connection, config, label: labelOf(host), isWritable: await isWritable(connection, connectMs) };
     } catch (error) {
       connection?.destroy();
-      const fault = connectFault(error);
+      const thrown = connectError(error);
       // Trying another TLS mode does not help if the host is down or out of connections.
-      if (fault.isPassing && !isHangUp(error)) throw fault;
-      faults.push(fault);
+      if (thrown.isPassing && !isHangUp(error)) throw thrown;
+      errors.push(thrown);
     }
   }
-  const telling = faults.filter(({ message }) => faults.length === 1 || !message.startsWith(NO_TLS));
-  const isPassing = telling.every((fault) => fault.isPassing);
-  throw new DatabaseFault("unreachable", [...new Set(telling.map(({ message }) => message))].join("; "), isPassing);
+  const telling = errors.filter(({ message }) => errors.length === 1 || !message.startsWith(NO_TLS));
+  const isPassing = telling.every((error) => error.isPassing);
+  throw new DatabaseFailure("unreachable", [...new Set(telling.map(({ message }) => message))].join("; "), isPassing);
 }
 
 /** Opens one connection outside any pool. */
@@ -118,10 +118,11 @@ export async function isWritable({ client }: Connection, limitMs: number): Promi
   return rows[0]?.transaction_read_only === "off";
 }
 
-/** Rejects with a DatabaseFault if the work takes longer. The work goes on until its socket is destroyed. */
+/** Rejects with a DatabaseFailure if the work takes longer. The work goes on until its socket is destroyed. */
 export function inTime<T>(work: Promise<T>, limitMs: number): Promise<T> {
   return new Promise((resolve, reject) => {
-    const giveUp = (): void => reject(new DatabaseFault("unreachable", `got no response within ${limitMs / 1_000} s`));
+    const giveUp = (): void =>
+      reject(new DatabaseFailure("unreachable", `got no response within ${limitMs / 1_000} s`));
     // If this process was stalled, the response may be waiting in the socket: setImmediate lets Node read it first.
     const timer = setTimeout(() => setImmediate(giveUp), limitMs);
     work.then(resolve, reject).finally(() => clearTimeout(timer));
@@ -139,7 +140,7 @@ function encryptionsOf(tls: Tls, host: Host): readonly (ConnectionOptions | fals
 function tlsOptionsOf({ mode, files, passphrase, minVersion, maxVersion }: Tls, { name }: Host): ConnectionOptions {
   const ca = files.sslrootcert === "system" ? undefined : readFile(files, "sslrootcert", "root.crt");
   if (mode === "verify-ca" && ca === undefined)
-    throw new DatabaseFault("unreachable", "sslmode=verify-ca needs sslrootcert, the certificate of the CA", false);
+    throw new DatabaseFailure("unreachable", "sslmode=verify-ca needs sslrootcert, the certificate of the CA", false);
   return {
     ca,
     cert: readFile(files, "sslcert", "postgresql.crt"),
@@ -165,6 +166,6 @@ function readFile(files: Tls["files"], keyword: keyof Tls["files"], usual: strin
     const reason = codeIn(error) || messageIn(error);
     // As in libpq, a backslash in keyword=value escapes the next character.
     const hint = /^[a-z]:[^\\/]/i.test(path) ? "; in DATABASE_URL, write the path with forward slashes" : "";
-    throw new DatabaseFault("unreachable", `the file ${path} of ${keyword} cannot be read (${reason})${hint}`, false);
+    throw new DatabaseFailure("unreachable", `the file ${path} of ${keyword} cannot be read (${reason})${hint}`, false);
   }
 }

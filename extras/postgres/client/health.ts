@@ -21,7 +21,7 @@ export class Unreachable extends Error {
 }
 
 /** A request that fails with this error may be retried. The message can name hosts: it is for the log, not for clients. */
-export class DatabaseFault extends Unreachable {
+export class DatabaseFailure extends Unreachable {
   readonly trouble: Trouble;
   /** False if waiting is unlikely to help, as with a wrong password. A process that is starting then gives up. */
   readonly isPassing: boolean;
@@ -37,14 +37,14 @@ export interface DatabaseStatus {
   /** The worst current trouble. */
   readonly state: DatabaseState;
   /** How many times the database has entered a faulty state. This reveals faults that end between two scrapes. */
-  readonly faults: number;
+  readonly errors: number;
 }
 
 export interface DatabaseHealth extends DatabaseStatus {
   /** Records the result of one check, which stands until that check reports again. Pass null if the check passed. */
-  report(check: string, fault: DatabaseFault | null): void;
+  report(check: string, error: DatabaseFailure | null): void;
   /** Reports a one-off fault, such as a failed query. The fault expires after `holdMs`. */
-  note(fault: DatabaseFault): void;
+  note(error: DatabaseFailure): void;
   /** Logs the first statement that fails with this SQLSTATE. Other statements still work, so the state does not change. */
   name(code: string, message: string): void;
   /** Stops reporting. */
@@ -58,39 +58,39 @@ export function createDatabaseHealth(log: (line: string) => void, holdMs: number
   const has = (state: DatabaseState): boolean => [...found.values()].some((trouble) => trouble === state);
   const namedCodes = new Set<string>();
   /** The permanent faults that were logged since the database last worked. */
-  const namedFaults = new Set<string>();
-  let faults = 0;
+  const namedErrors = new Set<string>();
+  let errors = 0;
   let isClosed = false;
 
-  function report(check: string, fault: DatabaseFault | null): void {
+  function report(check: string, error: DatabaseFailure | null): void {
     if (isClosed) return;
-    if (fault === null) {
+    if (error === null) {
       if (!found.delete(check) || found.size > 0) return;
-      namedFaults.clear();
+      namedErrors.clear();
       return log("The database works again.");
     }
-    const isNew = !has(fault.trouble);
-    if (isNew) faults += 1;
+    const isNew = !has(error.trouble);
+    if (isNew) errors += 1;
     // An outage can turn into a permanent fault, as when a database comes back with another password.
-    if (isNew || !(fault.isPassing || namedFaults.has(fault.message)))
-      log(`The database ${TROUBLES[fault.trouble]}: ${fault.message}.`);
-    if (!fault.isPassing) namedFaults.add(fault.message);
-    found.set(check, fault.trouble);
+    if (isNew || !(error.isPassing || namedErrors.has(error.message)))
+      log(`The database ${TROUBLES[error.trouble]}: ${error.message}.`);
+    if (!error.isPassing) namedErrors.add(error.message);
+    found.set(check, error.trouble);
   }
 
   return {
     get state() {
       return DATABASE_STATES.find(has) ?? "ok";
     },
-    get faults() {
-      return faults;
+    get errors() {
+      return errors;
     },
     report,
-    note(fault) {
-      const check = `noted ${fault.trouble}`;
-      report(check, fault);
-      clearTimeout(timers.get(fault.trouble));
-      timers.set(fault.trouble, setTimeout(report, holdMs, check, null).unref());
+    note(error) {
+      const check = `noted ${error.trouble}`;
+      report(check, error);
+      clearTimeout(timers.get(error.trouble));
+      timers.set(error.trouble, setTimeout(report, holdMs, check, null).unref());
     },
     name(code, message) {
       if (!namedCodes.has(code)) log(`The database refuses a statement: ${message} (SQLSTATE ${code}).`);
@@ -107,13 +107,13 @@ export const healthOf = ({ state }: DatabaseStatus) =>
   ({ status: state === "ok" ? "ok" : "degraded", database: state }) as const;
 
 /** The status in Prometheus's text format. Web servers and gateways use the same names, so one alert covers both. */
-export const databaseMetrics = ({ state, faults }: DatabaseStatus): string =>
+export const databaseMetrics = ({ state, errors }: DatabaseStatus): string =>
   [
     "# HELP roundtable_database_state 1 for the current state of the database, 0 for the other states",
     "# TYPE roundtable_database_state gauge",
     ...DATABASE_STATES.map((each) => `roundtable_database_state{state="${each}"} ${Number(each === state)}`),
     "# HELP roundtable_database_faults_total Number of times that the database entered a faulty state",
     "# TYPE roundtable_database_faults_total counter",
-    `roundtable_database_faults_total ${faults}`,
+    `roundtable_database_faults_total ${errors}`,
     "",
   ].join("\n");

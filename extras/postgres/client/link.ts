@@ -6,9 +6,9 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { PostgresPoolClient } from "kysely";
 import type { HostConfig } from "./authentication";
-import { type Dialed, dial, isWritable, readOnlyFault } from "./dial";
-import { codeIn, connectFault, isPermanent, messageIn, NO_SUCH_TABLE, READ_ONLY, statementFault } from "./faults";
-import { DatabaseFault, type DatabaseHealth } from "./health";
+import { type Dialed, dial, isWritable, readOnlyError } from "./dial";
+import { codeIn, connectError, isPermanent, messageIn, NO_SUCH_TABLE, READ_ONLY, statementError } from "./errors";
+import { DatabaseFailure, type DatabaseHealth } from "./health";
 import { type HostPool, openHostPool } from "./pool";
 import type { Target } from "./target";
 
@@ -25,12 +25,12 @@ export interface LinkDeps {
 }
 
 export interface Link {
-  /** One round of the watchdog. @throws DatabaseFault if no host can be used */
+  /** One round of the watchdog. @throws DatabaseFailure if no host can be used */
   check(): Promise<void>;
   /** Starts repeating `check`, and reports the results to `health`. */
   watch(): void;
   config(): HostConfig | undefined;
-  /** @param limitMs timeout of each statement @throws DatabaseFault */
+  /** @param limitMs timeout of each statement @throws DatabaseFailure */
   connect(limitMs: number): Promise<PostgresPoolClient>;
   end(): Promise<void>;
 }
@@ -45,34 +45,34 @@ interface State extends LinkDeps {
   phase: "starting" | "watching" | "closed";
   current: Current | undefined;
   /** Why there is no current host. */
-  fault: DatabaseFault;
+  error: DatabaseFailure;
   hasSchema: boolean;
   /** Aborted to end the watchdog's pause early. */
   pause: AbortController;
 }
 
-const CLOSED = new DatabaseFault("unreachable", "the pool is closed", false);
+const CLOSED = new DatabaseFailure("unreachable", "the pool is closed", false);
 
 export function createLink(deps: LinkDeps): Link {
   const pause = new AbortController();
-  const state: State = { ...deps, phase: "starting", current: undefined, fault: CLOSED, hasSchema: false, pause };
+  const state: State = { ...deps, phase: "starting", current: undefined, error: CLOSED, hasSchema: false, pause };
   return {
     check: () => check(state),
     watch: () => void watch(state),
     config: () => state.current?.dialed.config,
     async connect(limitMs) {
       const { current } = state;
-      if (current === undefined) throw state.fault;
-      return current.pool.connect(limitMs).catch((fault: DatabaseFault) => {
-        if (current === state.current && state.phase === "watching") state.health.note(fault);
-        throw fault;
+      if (current === undefined) throw state.error;
+      return current.pool.connect(limitMs).catch((error: DatabaseFailure) => {
+        if (current === state.current && state.phase === "watching") state.health.note(error);
+        throw error;
       });
     },
     async end() {
       const { current } = state;
       state.phase = "closed";
       state.current = undefined;
-      state.fault = CLOSED;
+      state.error = CLOSED;
       state.pause.abort();
       void current?.dialed.client.end();
       await current?.pool.end();
@@ -88,8 +88,8 @@ async function watch(state: State): Promise<void> {
     await sleep(state.beatMs, undefined, { ref: false, signal: state.pause.signal }).catch(() => undefined);
     await check(state).catch((error) => {
       if (state.phase !== "watching") return;
-      state.fault = connectFault(error);
-      state.health.report("connection", state.fault);
+      state.error = connectError(error);
+      state.health.report("connection", state.error);
     });
   }
 }
@@ -106,22 +106,22 @@ async function check(state: State): Promise<void> {
   if (!state.hasSchema) await state.ensureSchema();
   state.hasSchema = true;
   const dialed = state.current?.dialed;
-  if (dialed !== undefined) state.health.report("connection", dialed.isWritable ? null : readOnlyFault(dialed));
+  if (dialed !== undefined) state.health.report("connection", dialed.isWritable ? null : readOnlyError(dialed));
 }
 
 /** Drops the host if it is silent or gone, or has become read-only. */
 async function probe(state: State, current: Current): Promise<void> {
   const { dialed, pool } = current;
   try {
-    if (!(await isWritable(dialed, state.responseMs)) && dialed.isWritable) drop(state, current, readOnlyFault(dialed));
+    if (!(await isWritable(dialed, state.responseMs)) && dialed.isWritable) drop(state, current, readOnlyError(dialed));
     pool.widen();
   } catch (error) {
-    drop(state, current, goneFault(dialed, error));
+    drop(state, current, goneError(dialed, error));
   }
 }
 
-const goneFault = ({ label }: Dialed, error: unknown): DatabaseFault =>
-  new DatabaseFault("unreachable", `${label}: ${messageIn(error)}`);
+const goneError = ({ label }: Dialed, error: unknown): DatabaseFailure =>
+  new DatabaseFailure("unreachable", `${label}: ${messageIn(error)}`);
 
 async function adopt(state: State, dialed: Dialed): Promise<void> {
   const pool = await openHostPool({
@@ -134,36 +134,36 @@ async function adopt(state: State, dialed: Dialed): Promise<void> {
   if (state.phase === "closed") return dialed.destroy();
   state.current?.pool.destroy();
   state.current?.dialed.destroy();
-  dialed.client.on("error", (error) => drop(state, next, goneFault(dialed, error)));
+  dialed.client.on("error", (error) => drop(state, next, goneError(dialed, error)));
   state.current = next;
   state.hasSchema = false;
   if (state.phase === "watching") state.onReconnect();
 }
 
 /** Updates the link's state after a failed statement, and returns the error to throw to the caller. */
-function explain(state: State, current: Current, error: unknown): DatabaseFault {
+function explain(state: State, current: Current, error: unknown): DatabaseFailure {
   const code = codeIn(error);
-  const isSilent = error instanceof DatabaseFault;
-  const fault = isSilent ? error : statementFault(error);
-  if (fault === null) {
+  const isSilent = error instanceof DatabaseFailure;
+  const thrown = isSilent ? error : statementError(error);
+  if (thrown === null) {
     // During the start, the caller reports the error and gives up.
     if (isPermanent(code) && state.phase === "watching") state.health.name(code, messageIn(error));
-    return new DatabaseFault("failing", messageIn(error), !isPermanent(code));
+    return new DatabaseFailure("failing", messageIn(error), !isPermanent(code));
   }
   if (code === NO_SUCH_TABLE) state.hasSchema = false;
   // A connection that is silent or read-only stays so, and the other connections to that host are suspect.
-  if (isSilent || (code === READ_ONLY && current.dialed.isWritable)) drop(state, current, fault);
+  if (isSilent || (code === READ_ONLY && current.dialed.isWritable)) drop(state, current, thrown);
   // A statement timeout is reported too: a commit that waits for a missing standby hangs although the host responds.
-  if (code !== READ_ONLY && state.phase === "watching") state.health.note(fault);
-  return fault;
+  if (code !== READ_ONLY && state.phase === "watching") state.health.note(thrown);
+  return thrown;
 }
 
-function drop(state: State, current: Current, fault: DatabaseFault): void {
+function drop(state: State, current: Current, error: DatabaseFailure): void {
   if (current !== state.current) return;
   state.current = undefined;
-  state.fault = fault;
+  state.error = error;
   current.pool.destroy();
   current.dialed.destroy();
-  state.health.report("connection", fault);
+  state.health.report("connection", error);
   state.pause.abort();
 }

@@ -4,10 +4,10 @@ import type { PostgresPoolClient } from "kysely";
 import type { Pool, PoolClient } from "pg";
 import type { HostConfig } from "./authentication";
 import { inTime } from "./dial";
-import { codeIn, connectFault, TOO_MANY_CONNECTIONS } from "./faults";
+import { codeIn, connectError, TOO_MANY_CONNECTIONS } from "./errors";
 
 export interface HostPool {
-  /** @param limitMs timeout of each statement @throws DatabaseFault */
+  /** @param limitMs timeout of each statement @throws DatabaseFailure */
   connect(limitMs: number): Promise<PostgresPoolClient>;
   /** Allows the full number of connections again, after the server has refused some. */
   widen(): void;
@@ -55,9 +55,9 @@ export async function openHostPool({ config, connectionsMax, graceMs, explain }:
     const run = (text: string, values: readonly unknown[]) =>
       inTime(client.query(text, [...values]), limitMs + graceMs).catch((error) => Promise.reject(explain(error)));
     if (limits.get(client) !== limitMs) {
-      await run(SET_LIMITS, [limitMs]).catch((fault) => {
+      await run(SET_LIMITS, [limitMs]).catch((error) => {
         client.release(true);
-        throw fault;
+        throw error;
       });
       limits.set(client, limitMs);
     }
@@ -90,7 +90,7 @@ async function acquire(pool: Pool): Promise<PoolClient> {
     try {
       return await pool.connect();
     } catch (error) {
-      if (codeIn(error) !== TOO_MANY_CONNECTIONS || pool.totalCount === 0 || triesLeft === 0) throw connectFault(error);
+      if (codeIn(error) !== TOO_MANY_CONNECTIONS || pool.totalCount === 0 || triesLeft === 0) throw connectError(error);
       pool.options.max = pool.totalCount;
     }
   }

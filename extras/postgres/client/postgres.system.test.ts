@@ -15,7 +15,7 @@ import {
   type Postgres as TestPostgres,
   urlAt,
 } from "@/extras/postgres/testing/postgres";
-import { DatabaseFault, databaseMetrics } from "./health";
+import { DatabaseFailure, databaseMetrics } from "./health";
 import { openPostgres, type Postgres, type Schema } from "./postgres";
 
 const SOON = { timeout: 20_000, interval: 20 };
@@ -49,7 +49,7 @@ const ask = async ({ database }: Postgres<unknown>, text: string) => (await sql.
 const writes = (postgres: Postgres<unknown>): Promise<unknown> =>
   ask(postgres, "insert into notes values ('')").then(
     () => "written",
-    (fault) => (fault instanceof DatabaseFault ? fault.trouble : fault),
+    (error) => (error instanceof DatabaseFailure ? error.trouble : error),
   );
 const disconnect = (database: string) =>
   runSql(server.url, `select pg_terminate_backend(pid) from pg_stat_activity where datname = '${database}'`);
@@ -214,10 +214,10 @@ describe.skipIf(POSTGRES_FOLDER === undefined)("a real Postgres", () => {
   test("has the health state `full` for a while after a disk-full error, and a permanent SQL error is logged once", async () => {
     const postgres = await open(urlAt(server.port, await newDatabase(server)), { ...PATIENT, statementMs: 1_000 });
     for (const text of ["select 1 / 0", "select 2 / 0", "do 'begin raise unique_violation; end'"])
-      await expect(ask(postgres, text)).rejects.toThrow(DatabaseFault);
+      await expect(ask(postgres, text)).rejects.toThrow(DatabaseFailure);
     expect(log.filter((line) => line.includes("refuses"))).toEqual([expect.stringContaining("division by zero")]);
     expect(postgres.health.state).toBe("ok");
-    await expect(ask(postgres, "do 'begin raise disk_full; end'")).rejects.toThrow(DatabaseFault);
+    await expect(ask(postgres, "do 'begin raise disk_full; end'")).rejects.toThrow(DatabaseFailure);
     expect(postgres.health.state).toBe("full");
     await expect.poll(() => postgres.health.state, SOON).toBe("ok");
   });

@@ -5,7 +5,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { Kysely, PostgresDialect, sql } from "kysely";
 import type { HostConfig } from "./authentication";
-import { createDatabaseHealth, DatabaseFault, type DatabaseHealth } from "./health";
+import { createDatabaseHealth, DatabaseFailure, type DatabaseHealth } from "./health";
 import { createLink } from "./link";
 import { readTarget } from "./target";
 
@@ -48,7 +48,7 @@ export interface PostgresOptions<T> {
 }
 
 export interface Postgres<T> {
-  /** Every query that fails rejects with a DatabaseFault. */
+  /** Every query that fails rejects with a DatabaseFailure. */
   readonly database: Kysely<T>;
   /** The same connections, with a long limit for each statement. */
   readonly slow: Kysely<T>;
@@ -79,10 +79,10 @@ export async function openPostgres<T>(options: PostgresOptions<T>): Promise<Post
   const kysely = (limitMs: number): Kysely<T> =>
     new Kysely<T>({ dialect: new PostgresDialect({ pool: { connect: () => link.connect(limitMs), end: link.end } }) });
   const database = kysely(timing.statementMs);
-  await untilAvailable(link.check, health, timing).catch(async (fault) => {
+  await untilAvailable(link.check, health, timing).catch(async (error) => {
     health.close();
     await link.end();
-    throw fault;
+    throw error;
   });
   link.watch();
   return {
@@ -104,11 +104,11 @@ export async function untilAvailable<T>(work: () => Promise<T>, health: Database
       const result = await work();
       health.report("start", null);
       return result;
-    } catch (fault) {
-      if (!(fault instanceof DatabaseFault && fault.isPassing)) throw fault;
+    } catch (error) {
+      if (!(error instanceof DatabaseFailure && error.isPassing)) throw error;
       health.report(
         "start",
-        new DatabaseFault(fault.trouble, `${fault.message}. Waiting for the database before starting`),
+        new DatabaseFailure(error.trouble, `${error.message}. Waiting for the database before starting`),
       );
     }
   }

@@ -36,8 +36,8 @@ async function join(): Promise<void> {
 /** Ben sends Ada dial messages, which are numbered from 0. */
 async function dial(count = 1, server = one): Promise<void> {
   for (const end = sent + count; sent < end; sent++) {
-    const envelope = await ben.dialMessage(ada.session, code, { seq: sent, issuedAtMs: Date.now() });
-    expect(await (await server.signal(code, BENS, { type: "envelope", envelope })).json()).toMatchObject({
+    const dial = await ben.dialMessage(ada.session, code, { seq: sent, issuedAtMs: Date.now() });
+    expect(await (await server.signal(code, BENS, { type: "envelope", envelope: dial })).json()).toMatchObject({
       refused: [],
     });
   }

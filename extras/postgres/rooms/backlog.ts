@@ -62,9 +62,9 @@ async function dialMessagesIn(
   const streamsIn = new Map(wanted.map(({ room, streams }) => [room.code, streams]));
   const rows = await log.since([...streamsIn.keys()], "envelopes", sinceMs - OVERLAP_MS);
   return rows.flatMap(({ room, input }) =>
-    (input as Extract<EntryInput, { type: "envelopes" }>).envelopes.flatMap((envelope) => {
-      const stream = streamsIn.get(room)?.get(envelope.to);
-      return stream !== undefined && isWanted(stream) ? [{ type: "envelope", room, envelope } as const] : [];
+    (input as Extract<EntryInput, { type: "envelopes" }>).envelopes.flatMap((dial) => {
+      const stream = streamsIn.get(room)?.get(dial.to);
+      return stream !== undefined && isWanted(stream) ? [{ type: "envelope", room, envelope: dial } as const] : [];
     }),
   );
 }

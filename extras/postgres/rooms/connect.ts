@@ -1,6 +1,6 @@
 /** Opens the database that several servers share, and keeps this server's in-memory copy up to date. */
 
-import { DatabaseFault, databaseMetrics, healthOf } from "@/extras/postgres/client/health";
+import { DatabaseFailure, databaseMetrics, healthOf } from "@/extras/postgres/client/health";
 import { openPostgres, type Postgres, TIMING, type Timing, untilAvailable } from "@/extras/postgres/client/postgres";
 import type { SharedDatabase } from "@/lib/server/instance";
 import type { Listeners, OnChange, Rooms } from "@/lib/server/rooms/rooms";
@@ -51,9 +51,9 @@ export async function connectDatabase(
     health.note(REPLACED);
     attended?.resync();
   });
-  await untilAvailable(clock.read, health, timing).catch(async (fault) => {
+  await untilAvailable(clock.read, health, timing).catch(async (error) => {
     await postgres.close();
-    throw fault;
+    throw error;
   });
   const remotes = createSharedRemotes(database);
   const relayNews = createRelayNews(database);
@@ -77,7 +77,7 @@ export async function connectDatabase(
   };
 }
 
-const REPLACED = new DatabaseFault(
+const REPLACED = new DatabaseFailure(
   "behind",
   "it is empty or older than before, so this server restores the tables that it has in memory",
 );
@@ -109,7 +109,7 @@ function attend(deps: AttendDeps, onChange: OnChange, listeners: Listeners): Att
     onSign: (stream, isAlive) => rooms.hearSign(stream, isAlive),
   });
   const log = createRoomLog(database, postgres.slow);
-  const onLoss = (what: string): void => health.note(new DatabaseFault("behind", what));
+  const onLoss = (what: string): void => health.note(new DatabaseFailure("behind", what));
   const rooms = createSharedRooms({ log, clock, onChange, listeners, signs, complain, onLoss });
   function resync(): void {
     signs.missed();

@@ -2,14 +2,14 @@
  * Checks that notifications arrive. A server broadcasts keep-alives once a second, even if the list is empty, and
  * receives its own broadcasts. It must therefore receive a notification at least that often.
  */
-import { DatabaseFault, type DatabaseHealth } from "@/extras/postgres/client/health";
+import { DatabaseFailure, type DatabaseHealth } from "@/extras/postgres/client/health";
 
 /** Numbers of sends without any notification, after which the server starts polling, and reports and reconnects. */
 const UNHEARD = { poll: 3, report: 5 };
 /** A pooler in transaction mode lets an occasional notification through, so recovery requires several in a row. */
 const HEARD_MIN = 3;
 
-const NO_ECHO = new DatabaseFault(
+const NO_ECHO = new DatabaseFailure(
   "no-notifications",
   "this server polls once a second instead. LISTEN needs a direct connection, or a pooler in session mode",
 );

@@ -2,7 +2,7 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { gunzipSync } from "node:zlib";
-import { fileFault } from "@/lib/base/fileFault";
+import { describeFileError } from "@/lib/base/fileError";
 import { err, ok, type Result } from "@/lib/base/result";
 
 /** Stands in every exported page, so that an export can replace an earlier one. */
@@ -31,7 +31,7 @@ export function exportSandbox(source: string, target: string): Result<null, stri
       writeFileSync(join(target, name), gunzipSync(readFileSync(join(source, name + COMPRESSED))));
     }
     return ok(null);
-  } catch (fault) {
-    return err(fileFault(fault));
+  } catch (error) {
+    return err(describeFileError(error));
   }
 }

@@ -5,7 +5,7 @@
  */
 import { expect, test } from "vitest";
 import { sealAt } from "@/extras/sandbox/envelopes";
-import { swapDials } from "@/extras/simulator/campaigns/swaps";
+import { swapConfig } from "@/extras/simulator/campaigns/swaps";
 import { submitTo } from "@/extras/simulator/hosts/load";
 import { advance } from "@/extras/simulator/run";
 import { createWorld } from "@/extras/simulator/world/build";
@@ -25,11 +25,11 @@ const SWAP_MS_MAX = 120_000;
 
 async function measure(evm: EvmParams, sealed: boolean, count = SWAPS) {
   const dapp = await loadDapp(evm);
-  const dials = swapDials(SEED, { isSealed: sealed, isLate: true });
+  const config = swapConfig(SEED, { isSealed: sealed, isLate: true });
   const world = createWorld(SEED, {
-    ...dials,
+    ...config,
     chaosMs: SWAPS * SWAP_MS_MAX,
-    params: { ...dials.params, evm: dapp.evm },
+    params: { ...config.params, evm: dapp.evm },
   });
   const honest = world.hosts.filter(({ liar }) => !liar);
   const reader = present(honest[0], "an honest host");

@@ -97,9 +97,9 @@ interface Terms {
 
 /** A transaction of type 2 without a tip. The same arguments give the same bytes. */
 export function signed({ privateKey }: Account, call: Call, terms: Terms): Bytes {
-  const envelope = { ...call, ...terms, nonce: BigInt(terms.nonce), type: "eip1559" } as const;
-  const signature = sign({ payload: getSignPayload(envelope), privateKey, extraEntropy: false });
-  return Uint8Array.from(toBytes(serialize(envelope, { signature })));
+  const unsigned = { ...call, ...terms, nonce: BigInt(terms.nonce), type: "eip1559" } as const;
+  const signature = sign({ payload: getSignPayload(unsigned), privateKey, extraEntropy: false });
+  return Uint8Array.from(toBytes(serialize(unsigned, { signature })));
 }
 
 export interface Intent {

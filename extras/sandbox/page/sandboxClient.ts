@@ -14,7 +14,7 @@ import type {
   EnvelopeLook,
   FromSandbox,
   Instant,
-  Standing,
+  SandboxStatus,
   SubmitCommand,
   Submitted,
   ToSandbox,
@@ -23,7 +23,7 @@ import { NodeError } from "@/lib/validator/session/node";
 
 export interface SandboxState {
   /** Null until the worker has opened the table. */
-  readonly standing: Standing | null;
+  readonly status: SandboxStatus | null;
   /** Why the worker has stopped; null while it runs. */
   readonly failed: string | null;
   /** Parts of the link that were invalid. */
@@ -38,13 +38,13 @@ export interface Sandbox {
   step(until: "event" | "round"): void;
   seek(events: number): void;
   /** Stops the clock, and resolves with the state in which it has stopped. */
-  freeze(): Promise<Standing>;
+  freeze(): Promise<SandboxStatus>;
   /** The number of events that the worker has reported. The store follows with the next frame. */
   events(): number;
   /** Calls the handler with the number of events after each rewind. Returns the function that unsubscribes. */
   onRewind(handler: (events: number) => void): () => void;
   /** Takes the seat and the exact time of the sandbox that this one is forked from. */
-  align(original: Standing): void;
+  align(original: SandboxStatus): void;
   /** Runs the table again from its beginning. */
   startOver(): void;
   observe(seat: number): void;
@@ -101,7 +101,7 @@ export function createSandboxClient(
   screen: Screen,
   heldHeight?: number,
 ): Sandbox {
-  const store = createStore<SandboxState>(() => ({ standing: null, failed: null, problems }));
+  const store = createStore<SandboxState>(() => ({ status: null, failed: null, problems }));
   const asked = createCalls<NodeResponse>();
   const doing = createCalls<Submitted | null>();
   const looking = createCalls<EnvelopeLook>();
@@ -116,7 +116,7 @@ export function createSandboxClient(
   const perform = (command: Command) => doing.ask((id) => post({ type: "command", id, command }));
   const show = (batch: Batch): void => {
     heardMs = newestMs;
-    store.setState({ standing: batch.standing });
+    store.setState({ status: batch.status });
     onBatch(batch);
   };
   const take = createDrawing(screen, show, (batches, tookMs) => post({ type: "drawn", batches, tookMs }));
@@ -125,7 +125,7 @@ export function createSandboxClient(
     switch (data.type) {
       case "batch":
         newestMs = screen.nowMs();
-        events = data.standing.instant.events;
+        events = data.status.instant.events;
         return take(data);
       case "response":
         return asked.settle(data.id, data.response);
@@ -171,8 +171,8 @@ export function createSandboxClient(
       if (response.type === "error") throw new NodeError(response.code, response.detail);
       return response as Extract<NodeResponse, { type: T }>;
     },
-    nowMs: () => guessMs(store.getState().standing, screen.nowMs() - heardMs),
-    pace: () => paceOf(store.getState().standing),
+    nowMs: () => guessMs(store.getState().status, screen.nowMs() - heardMs),
+    pace: () => paceOf(store.getState().status),
     onBatch(handler) {
       onBatch = handler;
     },
@@ -181,17 +181,17 @@ export function createSandboxClient(
 }
 
 const onRewind = (store: StoreApi<SandboxState>, handler: (events: number) => void): (() => void) =>
-  store.subscribe(({ standing: now }, { standing: before }) => {
+  store.subscribe(({ status: now }, { status: before }) => {
     if (now !== null && now.instant.events < (before?.instant.events ?? 0)) handler(now.instant.events);
   });
 
-const freeze = (store: StoreApi<SandboxState>, post: (message: ToSandbox) => void): Promise<Standing> =>
+const freeze = (store: StoreApi<SandboxState>, post: (message: ToSandbox) => void): Promise<SandboxStatus> =>
   new Promise((resolve) => {
     post({ type: "run", speed: 0 });
-    const stop = store.subscribe(({ standing }) => {
-      if (standing?.speed !== 0 || standing.goal !== null) return;
+    const stop = store.subscribe(({ status }) => {
+      if (status?.speed !== 0 || status.goal !== null) return;
       stop();
-      resolve(standing);
+      resolve(status);
     });
   });
 
@@ -201,10 +201,10 @@ function accepted(submitted: Submitted | null): Submitted {
 }
 
 /** The requested speed, or the achieved speed if that is lower. */
-const paceOf = (standing: Standing | null): number => Math.min(standing?.speed ?? 0, standing?.pace ?? 0);
+const paceOf = (status: SandboxStatus | null): number => Math.min(status?.speed ?? 0, status?.pace ?? 0);
 
-const guessMs = (standing: Standing | null, sinceMs: number): number =>
-  (standing?.wallMs ?? 0) + Math.min(GUESS_MS, sinceMs) * paceOf(standing);
+const guessMs = (status: SandboxStatus | null, sinceMs: number): number =>
+  (status?.wallMs ?? 0) + Math.min(GUESS_MS, sinceMs) * paceOf(status);
 
 /** Batches that arrived since the last frame are drawn together. */
 function createDrawing(

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { createStore } from "zustand/vanilla";
 import type { Player, PlayerState } from "@/lib/page/state/history/player";
-import { SETTINGS, type Standing } from "@/lib/validator/port/sandbox";
+import { type SandboxStatus, SETTINGS } from "@/lib/validator/port/sandbox";
 import type { SandboxState } from "./sandboxClient";
 import { createSandboxPlayer } from "./sandboxPlayer";
 
@@ -13,8 +13,8 @@ test("play and step control the simulation, but only move through history while 
       void done.push([what, ...with_].join(" "));
   const instant = { settings: SETTINGS, commands: [], events: 7 };
   // The player reads only these two fields.
-  const standing = (speed: number) => ({ instant, speed }) as unknown as Standing;
-  const sandboxStore = createStore<SandboxState>(() => ({ standing: standing(1), failed: null, problems: [] }));
+  const status = (speed: number) => ({ instant, speed }) as unknown as SandboxStatus;
+  const sandboxStore = createStore<SandboxState>(() => ({ status: status(1), failed: null, problems: [] }));
   const playerStore = createStore<PlayerState>(() => ({ mode: "live", seq: null, speed: 1 }));
   const past: Player = {
     store: playerStore,
@@ -32,7 +32,7 @@ test("play and step control the simulation, but only move through history while 
     past,
   );
   player.toggle();
-  sandboxStore.setState({ standing: standing(0) });
+  sandboxStore.setState({ status: status(0) });
   player.toggle();
   player.stepEvent(1);
   player.stepEvent(-1);

@@ -9,18 +9,18 @@ export function createSandboxPlayer(
   sandbox: Pick<Sandbox, "store" | "run" | "step" | "seek">,
   timeTravel: Player,
 ): Player {
-  const standing = () => sandbox.store.getState().standing;
+  const status = () => sandbox.store.getState().status;
   const isLive = (): boolean => timeTravel.store.getState().mode === "live";
   return {
     ...timeTravel,
     toggle() {
-      if (isLive()) sandbox.run((standing()?.speed ?? 0) > 0 ? 0 : 1);
+      if (isLive()) sandbox.run((status()?.speed ?? 0) > 0 ? 0 : 1);
       else timeTravel.toggle();
     },
     stepEvent(step) {
       if (!isLive()) timeTravel.stepEvent(step);
       else if (step === 1) sandbox.step("event");
-      else sandbox.seek(Math.max(0, (standing()?.instant.events ?? 0) - 1));
+      else sandbox.seek(Math.max(0, (status()?.instant.events ?? 0) - 1));
     },
     stepRound(step) {
       if (isLive() && step === 1) sandbox.step("round");

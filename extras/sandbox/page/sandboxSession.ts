@@ -45,9 +45,9 @@ export function createSandboxSession(sandbox: Sandbox): Session {
     sink.take(batch);
     // A sandbox has no reports of links, so a silent table would never end the state.
     const { view } = store.getState();
-    if (isCatchingUp(view)) store.setState({ view: passTime(view, sandbox.store.getState().standing?.wallMs ?? 0) });
+    if (isCatchingUp(view)) store.setState({ view: passTime(view, sandbox.store.getState().status?.wallMs ?? 0) });
   });
-  const seat = (): number => sandbox.store.getState().standing?.seat ?? 0;
+  const seat = (): number => sandbox.store.getState().status?.seat ?? 0;
   const pause = () => void sandbox.perform({ type: "inject", seat: seat(), fault: { type: "pause" } });
   const resume = () => void sandbox.perform({ type: "heal", seat: seat(), fault: null });
   const toSeal = new WeakSet<Uint8Array>();

@@ -54,7 +54,7 @@ export function openSandboxTab(page: Window & typeof globalThis, moment: Opened)
     paymentReader(session, submissions),
   );
   const lab = createLab(createSandboxStage(sandbox, session), after);
-  const seat = (): number => sandbox.store.getState().standing?.seat ?? 0;
+  const seat = (): number => sandbox.store.getState().status?.seat ?? 0;
   // Equal texts are the same transaction in a sandbox, and a link may contain load from another page, so texts are made
   // unique.
   const opened = Date.now().toString(36);
@@ -69,7 +69,7 @@ export function openSandboxTab(page: Window & typeof globalThis, moment: Opened)
   page.roundtable = { ...createApi(session, faults), exportTrace };
   const stops = [
     session.onEvents(submissions.take),
-    sandbox.store.subscribe(({ standing: now }, { standing: before }) => {
+    sandbox.store.subscribe(({ status: now }, { status: before }) => {
       if (now !== null && before !== null && now.wallMs < before.wallMs) submissions.goBack(now.view);
     }),
     holdFailures(lab, timeTravel.walk),
@@ -88,7 +88,7 @@ export function openSandboxTab(page: Window & typeof globalThis, moment: Opened)
     faults,
     load,
     payments: {
-      isOn: () => isPaying(sandbox.store.getState().standing?.instant ?? instant),
+      isOn: () => isPaying(sandbox.store.getState().status?.instant ?? instant),
       set: (isOn) => void sandbox.perform({ type: "payments", isOn }),
       subscribe: sandbox.store.subscribe,
     },
@@ -96,7 +96,7 @@ export function openSandboxTab(page: Window & typeof globalThis, moment: Opened)
     lab,
     isSandbox: true,
     checkSimulated: sandbox.check,
-    simulation: { isStopped: () => sandbox.store.getState().standing?.speed === 0, startOver: sandbox.startOver },
+    simulation: { isStopped: () => sandbox.store.getState().status?.speed === 0, startOver: sandbox.startOver },
     extensions: [{ scenarios: async () => ADDED_SCENARIOS }],
     sandbox,
     submit: (text) => submitted(submissions, text, sandbox.nowMs, () => submitAnew(sandbox, seat(), text)),
@@ -131,14 +131,14 @@ const createScreen = (page: Window & typeof globalThis): Screen => ({
 
 /** Faults can be injected into every seat of a sandbox, because its keys are worthless. */
 function createSandboxFaults(sandbox: Sandbox): Faults {
-  const standing = () => sandbox.store.getState().standing;
-  const all = () => Array.from({ length: standing()?.instant.settings.seats ?? 0 }, (_, seat) => seat);
-  const list = () => standing()?.view.faults ?? [];
+  const status = () => sandbox.store.getState().status;
+  const all = () => Array.from({ length: status()?.instant.settings.seats ?? 0 }, (_, seat) => seat);
+  const list = () => status()?.view.faults ?? [];
   return {
     list,
     seats: all,
     practiceSeats: all,
-    async inject(fault, seat = sandbox.store.getState().standing?.seat ?? 0) {
+    async inject(fault, seat = sandbox.store.getState().status?.seat ?? 0) {
       await sandbox.perform({ type: "inject", seat, fault });
       const sinceMs = sandbox.nowMs();
       return list().findLast((it) => it.seat === seat) ?? { id: 0, seat, fault, sinceMs, untilMs: sinceMs };
@@ -157,13 +157,13 @@ function createSandboxFaults(sandbox: Sandbox): Faults {
 function createSandboxStage(sandbox: Sandbox, session: Session): Stage {
   return {
     scenarios: SANDBOX_SCENARIOS,
-    unfit: () => (sandbox.store.getState().standing?.view.halt ? "The table has halted. Press Start over." : null),
+    unfit: () => (sandbox.store.getState().status?.view.halt ? "The table has halted. Press Start over." : null),
     rouse: () => void sandbox.perform({ type: "rouse" }),
     sight() {
-      const { standing } = sandbox.store.getState();
-      if (standing === null || standing.view.table === null) return null;
-      const { seat: own, view, views, wallMs, pool } = standing;
-      const seats = Array.from({ length: standing.view.table.n }, (_, seat) => seat);
+      const { status } = sandbox.store.getState();
+      if (status === null || status.view.table === null) return null;
+      const { seat: own, view, views, wallMs, pool } = status;
+      const seats = Array.from({ length: status.view.table.n }, (_, seat) => seat);
       const cast = [...seats.filter((seat) => seat !== own), own];
       const seen = new Map(views?.entries() ?? [[own, view]]);
       return { nowMs: wallMs, view, cast, liars: cast.slice(0, 1), views: seen, pool };

@@ -10,7 +10,7 @@ import type { Sandbox } from "@/extras/sandbox/page/sandboxClient";
 import { formatPosition, stepPosition } from "@/lib/page/state/history/position";
 import { useLiveView, useTab } from "@/lib/page/state/useTab";
 import { seatName } from "@/lib/trace/selectors/rounds";
-import { SETTINGS, type Standing } from "@/lib/validator/port/sandbox";
+import { type SandboxStatus, SETTINGS } from "@/lib/validator/port/sandbox";
 import { formatInstant, whyNoLink } from "@/lib/validator/port/sandboxLink";
 import { EmbedButton } from "./embedButton";
 import { NetworkMenu } from "./networkMenu";
@@ -31,7 +31,7 @@ const SPEEDS = [0.001, 0.01, 0.1, 0.25, 0.5, 1, 2, 5, 20, 100] as const;
 
 export function ClockBar({ sandbox, ...rest }: ClockBarProps) {
   const failed = useSandboxState(sandbox, (state) => state.failed);
-  const isOpen = useSandboxState(sandbox, ({ standing }) => standing !== null);
+  const isOpen = useSandboxState(sandbox, ({ status }) => status !== null);
   return (
     <section aria-label="Sandbox clock" className="border-fault/40 border-b border-dashed bg-panel px-3 py-1.5 text-sm">
       <Problems sandbox={sandbox} />
@@ -103,8 +103,8 @@ export function Problems({ sandbox }: PartProps) {
 }
 
 export function RunButton({ sandbox }: PartProps) {
-  const isRunning = useSandboxState(sandbox, ({ standing }) => (standing?.speed ?? 0) > 0);
-  const isHalted = useSandboxState(sandbox, ({ standing }) => Boolean(standing?.view.halt));
+  const isRunning = useSandboxState(sandbox, ({ status }) => (status?.speed ?? 0) > 0);
+  const isHalted = useSandboxState(sandbox, ({ status }) => Boolean(status?.view.halt));
   // P24: a table that has halted over a fork never goes on.
   if (isHalted)
     return (
@@ -120,7 +120,7 @@ export function RunButton({ sandbox }: PartProps) {
 }
 
 export function Drive({ sandbox }: PartProps) {
-  const speed = useSandboxState(sandbox, ({ standing }) => standing?.speed ?? 0);
+  const speed = useSandboxState(sandbox, ({ status }) => status?.speed ?? 0);
   const isRunning = speed > 0;
   return (
     <span className="flex flex-wrap items-center gap-1">
@@ -173,13 +173,13 @@ export const Steps = ({ sandbox }: PartProps) => (
 
 /** The speed that is reached. */
 function Reached({ sandbox }: PartProps) {
-  const pace = useSandboxState(sandbox, ({ standing }) => standing?.pace ?? 0);
+  const pace = useSandboxState(sandbox, ({ status }) => status?.pace ?? 0);
   if (pace === 0) return null;
   return <span className="w-14 text-faint text-xs tabular-nums">{`${pace.toFixed(pace < 0.1 ? 3 : 1)}×`}</span>;
 }
 
 function SeatSelect({ sandbox }: PartProps) {
-  const seat = useSandboxState(sandbox, ({ standing }) => standing?.seat ?? 0);
+  const seat = useSandboxState(sandbox, ({ status }) => status?.seat ?? 0);
   const names = useLiveView((view) => view.table?.validators.map((_, each) => seatName(view, each)) ?? []);
   return (
     <label className="flex items-center gap-1.5 text-muted">
@@ -202,7 +202,7 @@ function SeatSelect({ sandbox }: PartProps) {
 }
 
 function Digest({ sandbox }: PartProps) {
-  const digest = useSandboxState(sandbox, ({ standing }) => standing?.digest ?? "");
+  const digest = useSandboxState(sandbox, ({ status }) => status?.digest ?? "");
   return (
     <Tooltip label="Equal digests mean identical runs, event by event, on any machine">
       <code className="font-mono text-faint text-xs max-sm:hidden" data-digest={digest}>
@@ -213,7 +213,7 @@ function Digest({ sandbox }: PartProps) {
 }
 
 function Settings({ sandbox, onOpen }: PartProps & Pick<ClockBarProps, "onOpen">) {
-  const settings = useSandboxState(sandbox, ({ standing }) => standing?.instant.settings ?? SETTINGS);
+  const settings = useSandboxState(sandbox, ({ status }) => status?.instant.settings ?? SETTINGS);
   return <SettingsMenu settings={settings} onOpen={onOpen} />;
 }
 
@@ -221,10 +221,10 @@ function LinkButton({ sandbox }: PartProps) {
   const { walk } = useTab();
   function query(): string {
     const { held } = walk.store.getState();
-    const run = formatInstant((sandbox.store.getState().standing as Standing).instant);
+    const run = formatInstant((sandbox.store.getState().status as SandboxStatus).instant);
     return held === null ? `${run}` : `${run}&${formatPosition(stepPosition(held))}`;
   }
-  const why = useSandboxState(sandbox, ({ standing }) => (standing === null ? null : whyNoLink(standing.instant)));
+  const why = useSandboxState(sandbox, ({ status }) => (status === null ? null : whyNoLink(status.instant)));
   const id = useId();
   return (
     <>

@@ -25,7 +25,7 @@ export function Compact({ sandbox }: { readonly sandbox: Sandbox }) {
   const hasTable = useView(({ table }) => table !== null);
   const isPlaying = useLab(({ play }) => play?.state === "running");
   const chains = useLab(({ play }) => play?.chains);
-  const isWaiting = useSandboxState(sandbox, ({ standing }) => standing?.speed === 0 && standing.instant.events === 0);
+  const isWaiting = useSandboxState(sandbox, ({ status }) => status?.speed === 0 && status.instant.events === 0);
   const isHeld = useWalk(({ held }) => held !== null);
   const isTall = useMedia("(min-width: 36rem) and (min-height: 32rem), (min-height: 56rem)");
   useEffect(loadToasts, []);

@@ -14,9 +14,9 @@ export function EmbedButton({ sandbox }: { readonly sandbox: Sandbox }) {
   const { lab, payments } = useTab();
   const { theme } = useThemeChoice();
   function code(): string {
-    const { standing } = sandbox.store.getState();
-    const { payments: _, ...initial } = standing?.instant.settings ?? SETTINGS;
-    const settings: Settings = { ...initial, ...standing?.network, ...(payments?.isOn() && { payments: true }) };
+    const { status } = sandbox.store.getState();
+    const { payments: _, ...initial } = status?.instant.settings ?? SETTINGS;
+    const settings: Settings = { ...initial, ...status?.network, ...(payments?.isOn() && { payments: true }) };
     const scenario = lab.store.getState().play?.scenario.id ?? null;
     const { protocol, origin, pathname } = window.location;
     if (protocol === "file:") {

@@ -9,12 +9,12 @@ import { Button } from "@/components/ui/button";
 import type { Sandbox } from "@/extras/sandbox/page/sandboxClient";
 import { TabProvider } from "@/lib/page/state/useTab";
 import { isFailure } from "@/lib/trace/selectors/rounds";
-import type { Standing } from "@/lib/validator/port/sandbox";
+import type { SandboxStatus } from "@/lib/validator/port/sandbox";
 import { Drive, Steps } from "./clockBar";
 import { useSandbox, useSandboxState } from "./useSandbox";
 
 export interface ForkProps {
-  readonly from: Standing;
+  readonly from: SandboxStatus;
   readonly original: Sandbox;
   readonly onClose: () => void;
 }
@@ -37,8 +37,8 @@ export function Fork({ from, original, onClose }: ForkProps) {
 }
 
 function Comparison({ original, fork, onClose }: Pick<ForkProps, "original" | "onClose"> & { readonly fork: Sandbox }) {
-  const one = useSandboxState(original, (state) => state.standing);
-  const other = useSandboxState(fork, (state) => state.standing);
+  const one = useSandboxState(original, (state) => state.status);
+  const other = useSandboxState(fork, (state) => state.status);
   const failed = useSandboxState(fork, (state) => state.failed);
   if (failed !== null) return <p className="flex-1 text-fail text-sm">{`The fork has stopped: ${failed}.`}</p>;
   if (one === null || other === null || other.goal !== null)
@@ -77,7 +77,7 @@ function Comparison({ original, fork, onClose }: Pick<ForkProps, "original" | "o
   );
 }
 
-const FIGURES: readonly (readonly [string, (standing: Standing) => string])[] = [
+const FIGURES: readonly (readonly [string, (status: SandboxStatus) => string])[] = [
   ["virtual time", ({ wallMs }) => `${((wallMs % 1_000_000_000) / 1_000).toFixed(2)} s`],
   ["events", ({ instant }) => String(instant.events)],
   ["final blocks", ({ view }) => String(view.tip.height)],
@@ -87,7 +87,7 @@ const FIGURES: readonly (readonly [string, (standing: Standing) => string])[] = 
 ];
 
 /** Says whether the two tables have different blocks at the same height. */
-function verdict(one: Standing, other: Standing): string {
+function verdict(one: SandboxStatus, other: SandboxStatus): string {
   if (one.digest === other.digest) return "The two runs are identical, event by event.";
   const split = one.view.blocks.find((block) =>
     other.view.blocks.some((it) => it.height === block.height && it.id !== block.id),

@@ -5,8 +5,8 @@ import type { Sandbox } from "@/extras/sandbox/page/sandboxClient";
 import { useSandboxState } from "./useSandbox";
 
 export function JumpProgress({ sandbox }: { readonly sandbox: Sandbox }) {
-  const progress = useSandboxState(sandbox, ({ standing }) =>
-    standing?.goal == null ? null : `Computing event ${standing.instant.events} of ${standing.goal} …`,
+  const progress = useSandboxState(sandbox, ({ status }) =>
+    status?.goal == null ? null : `Computing event ${status.instant.events} of ${status.goal} …`,
   );
   if (progress === null) return null;
   return (

@@ -15,7 +15,7 @@ import { useSandboxState } from "./useSandbox";
 const SLIDER_MS_MAX = 1_000;
 
 export function NetworkMenu({ sandbox }: { readonly sandbox: Sandbox }) {
-  const network = useSandboxState(sandbox, ({ standing }) => standing?.network ?? SETTINGS);
+  const network = useSandboxState(sandbox, ({ status }) => status?.network ?? SETTINGS);
   const set = (change: Partial<Network>) => void sandbox.perform({ type: "network", ...network, ...change });
   return (
     <Popover

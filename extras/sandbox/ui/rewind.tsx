@@ -70,9 +70,9 @@ function EventBox({ sandbox, onGo }: RewindProps & { readonly onGo: (text: strin
   );
 }
 
-const eventsOf = ({ standing }: SandboxState): number => standing?.instant.events ?? 0;
+const eventsOf = ({ status }: SandboxState): number => status?.instant.events ?? 0;
 
 function Passed({ sandbox }: RewindProps) {
-  const ms = useSandboxState(sandbox, ({ standing }) => (standing === null ? 0 : standing.wallMs - EPOCH_MS));
+  const ms = useSandboxState(sandbox, ({ status }) => (status === null ? 0 : status.wallMs - EPOCH_MS));
   return <span className="text-muted tabular-nums">{`events, ${(Math.max(0, ms) / 1_000).toFixed(2)} s`}</span>;
 }

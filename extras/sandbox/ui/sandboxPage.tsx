@@ -8,7 +8,7 @@ import { later } from "@/components/ui/later";
 import { Loading } from "@/components/ui/loading";
 import { parsePosition } from "@/lib/page/state/history/position";
 import { TabProvider } from "@/lib/page/state/useTab";
-import type { Standing } from "@/lib/validator/port/sandbox";
+import type { SandboxStatus } from "@/lib/validator/port/sandbox";
 import { type Opened, parseInstant } from "@/lib/validator/port/sandboxLink";
 import { ClockBar, type ClockBarProps } from "./clockBar";
 import { Fork } from "./fork";
@@ -69,7 +69,7 @@ function isSameRun(a: string, b: string): boolean {
 }
 
 function Full({ sandbox, ...rest }: Omit<ClockBarProps, "onFork">) {
-  const [fork, setFork] = useState<Standing | null>(null);
+  const [fork, setFork] = useState<SandboxStatus | null>(null);
   return (
     <div className="flex min-h-dvh flex-col md:h-dvh tile:has-data-live:h-dvh">
       <ClockBar sandbox={sandbox} onFork={() => void sandbox.freeze().then(setFork)} {...rest} />

@@ -9,12 +9,12 @@ import { SANDBOX_SCENARIOS } from "@/extras/sandbox/scenarios";
 import { onceShown, watchSight } from "@/lib/page/state/browser/visibility";
 import { useAsync } from "@/lib/page/state/useAsync";
 import { useShared } from "@/lib/page/state/useTab";
-import type { Standing } from "@/lib/validator/port/sandbox";
+import type { SandboxStatus } from "@/lib/validator/port/sandbox";
 import type { Opened } from "@/lib/validator/port/sandboxLink";
 
 interface Opening extends Opened {
   /** The sandbox that this one is forked from. */
-  readonly original?: Standing;
+  readonly original?: SandboxStatus;
 }
 
 /**
@@ -24,7 +24,7 @@ interface Opening extends Opened {
  */
 export function useSandbox(moment: Opening | null, run: string | null, isCompact = false): SandboxTab | null {
   const [tab, setTab] = useState<SandboxTab | null>(null);
-  const [fault, setFault] = useState<{ readonly reason: unknown } | null>(null);
+  const [error, setError] = useState<{ readonly reason: unknown } | null>(null);
   useAsync(
     async ({ signal, onEnd }) => {
       if (moment === null) return;
@@ -44,7 +44,7 @@ export function useSandbox(moment: Opening | null, run: string | null, isCompact
       const isStill = isCompact && window.matchMedia(REDUCED_MOTION).matches;
       const hasScenario = isListed(run);
       const start = (): void => {
-        const isUntouched = (sandbox.store.getState().standing?.instant.events ?? 0) <= moment.instant.events;
+        const isUntouched = (sandbox.store.getState().status?.instant.events ?? 0) <= moment.instant.events;
         if (!isStill && isUntouched) sandbox.run(1);
       };
       // A scenario plays once, and a deck may keep its next slide on the screen, transparent.
@@ -54,9 +54,9 @@ export function useSandbox(moment: Opening | null, run: string | null, isCompact
       beginPlay(opened, run);
     },
     [moment, run, isCompact],
-    (reason) => setFault({ reason }),
+    (reason) => setError({ reason }),
   );
-  if (fault !== null) throw fault.reason;
+  if (error !== null) throw error.reason;
   return tab;
 }
 
@@ -73,8 +73,8 @@ const isListed = (id: string | null): boolean => SANDBOX_SCENARIOS.some((scenari
 function beginPlay({ sandbox, lab }: SandboxTab, id: string | null): void {
   if (id === null) return;
   if (!isListed(id)) return void lab.run(id);
-  const stop = sandbox.store.subscribe(({ standing }) => {
-    if (standing?.goal !== null || standing.view.tip.height < BLOCKS_BEFORE_START) return;
+  const stop = sandbox.store.subscribe(({ status }) => {
+    if (status?.goal !== null || status.view.tip.height < BLOCKS_BEFORE_START) return;
     stop();
     lab.run(id);
   });

@@ -14,7 +14,7 @@ export function createBacklog(linesMax: number): Backlog {
   const unfinished: Promise<void>[] = [];
   let last = Promise.resolve();
   let lines = 0;
-  let fail = (_fault: unknown): void => {};
+  let fail = (_error: unknown): void => {};
   const failure = new Promise<never>((_, reject) => {
     fail = reject;
   });

@@ -5,7 +5,7 @@ import { RoundtableError } from "@/extras/sdk/error";
 import { type Checkpoint, identityText } from "@/lib/protocol/chain/checkpoint";
 import { networkIdOf } from "@/lib/protocol/chain/genesis";
 import { blockIdOf } from "@/lib/protocol/chain/header";
-import { standingOf } from "@/lib/protocol/lightClient/checkpoint";
+import { checkpointResultOf } from "@/lib/protocol/lightClient/checkpoint";
 import { entryOf, type ProofFile } from "@/lib/protocol/lightClient/proofFile";
 import { createPatience } from "./patience";
 
@@ -16,16 +16,16 @@ const TIMEOUT_MS = 10_000;
  * decide. The gateway is untrusted: the client verifies its headers against the checkpoint.
  * @param proof an already verified proof
  */
-export async function checkpointFault(
+export async function validateCheckpoint(
   proof: ProofFile,
   checkpoint: Checkpoint,
   url: string | undefined,
   key: string | undefined,
 ): Promise<string | undefined> {
   const named = `block ${checkpoint.height}, the checkpoint in the link`;
-  const standing = standingOf(proof, checkpoint);
-  if (standing === "connected") return undefined;
-  if (standing === "contradicted") return `the proof belongs to a chain that does not contain ${named}`;
+  const checkpointResult = checkpointResultOf(proof, checkpoint);
+  if (checkpointResult === "connected") return undefined;
+  if (checkpointResult === "contradicted") return `the proof belongs to a chain that does not contain ${named}`;
   const networkId = networkIdOf(proof.sealed.genesis);
   const undecided = (why: string): string =>
     [
@@ -44,9 +44,9 @@ export async function checkpointFault(
     return found.blockId === blockIdOf(header)
       ? undefined
       : `the proof belongs to a chain that does not contain ${named}`;
-  } catch (fault) {
-    if (fault instanceof RoundtableError)
-      return undecided(`the gateway did not link it to the checkpoint (${fault.message})`);
-    throw fault;
+  } catch (error) {
+    if (error instanceof RoundtableError)
+      return undecided(`the gateway did not link it to the checkpoint (${error.message})`);
+    throw error;
   }
 }

@@ -6,7 +6,7 @@ import { checkpointOf } from "@/extras/sdk/arguments";
 import { RoundtableError } from "@/extras/sdk/error";
 import { read } from "@/extras/sdk/responses";
 import type { Checkpoint } from "@/extras/sdk/values";
-import { fileFault } from "@/lib/base/fileFault";
+import { describeFileError } from "@/lib/base/fileError";
 import { createFlushed } from "@/lib/base/files/durable";
 import { FILE_MODE } from "@/lib/base/files/privateFiles";
 import { removeFileSync } from "@/lib/base/files/rename";
@@ -45,9 +45,11 @@ function load(path: string, networkId: string): Result<Checkpoint | null, string
     const loaded = isNew ? ok(null) : readCheckpoint(path, networkId);
     if (loaded.ok) removeDrafts(isNew ? path : realpathSync(path));
     return loaded;
-  } catch (fault) {
+  } catch (error) {
     return err(
-      fault instanceof RoundtableError ? `the file is damaged or of another kind: ${fault.detail}` : fileFault(fault),
+      error instanceof RoundtableError
+        ? `the file is damaged or of another kind: ${error.detail}`
+        : describeFileError(error),
     );
   }
 }
@@ -88,7 +90,7 @@ async function write(path: string, point: Checkpoint): Promise<Result<null, stri
   try {
     await createWhole(path, (partial) => createFlushed(partial, documentText(point), FILE_MODE));
     return ok(null);
-  } catch (fault) {
-    return existsSync(path) ? write(path, point) : err(fileFault(fault));
+  } catch (error) {
+    return existsSync(path) ? write(path, point) : err(describeFileError(error));
   }
 }

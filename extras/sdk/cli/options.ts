@@ -48,8 +48,8 @@ export function clientOptionsOf(
 export async function newestHeight(client: Pick<Client, "getHead">): Promise<number> {
   try {
     return (await client.getHead()).header.height;
-  } catch (fault) {
-    if (fault instanceof RoundtableError && fault.code === "not-final") return 0;
-    throw fault;
+  } catch (error) {
+    if (error instanceof RoundtableError && error.code === "not-final") return 0;
+    throw error;
   }
 }

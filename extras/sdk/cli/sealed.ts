@@ -11,16 +11,16 @@ import { type Place, WAIT_MS } from "./finality";
  */
 export const submitAllSealed = (client: Client, list: Parameters<Client["submitBatch"]>[0]) =>
   Promise.all(
-    list.map(submissionOf).map(({ payload, namespace }) => client.submitSealed(payload, namespace).catch(faultOf)),
+    list.map(submissionOf).map(({ payload, namespace }) => client.submitSealed(payload, namespace).catch(errorOf)),
   );
 
 /** @throws any error that is not about one line */
-function faultOf(fault: unknown): RoundtableFault {
-  if (!(fault instanceof RoundtableError)) throw fault;
-  const { code, detail } = fault;
+function errorOf(error: unknown): RoundtableFault {
+  if (!(error instanceof RoundtableError)) throw error;
+  const { code, detail } = error;
   if (code === "pool-full" || code === "storage-full") return { code, detail, retryable: true };
   if (code === "oversize" || code === "body-too-large") return { code, detail };
-  throw fault;
+  throw error;
 }
 
 /** The place of the envelope that was opened, which has another ID if the line was sealed again. Calls must not overlap. */

@@ -27,14 +27,14 @@ export async function* submitAll(
 ): AsyncGenerator<readonly LineResult[]> {
   let before = 0;
   for await (const batch of batchesOf(withoutEnd(lines))) {
-    const faults = batch.map(faultOf);
-    const fit = batch.filter((_, i) => faults[i] === undefined);
+    const errors = batch.map(errorOf);
+    const fit = batch.filter((_, i) => errors[i] === undefined);
     const results =
       fit.length === 0 ? [] : await submitBatch(fit.map(({ bytes, salt }) => ({ payload: bytes, namespace, salt })));
     let at = 0;
     const responses: LineResult[] = [];
-    for (const fault of faults) {
-      const result = fault ?? (results[at++] as LineResult["result"]);
+    for (const error of errors) {
+      const result = error ?? (results[at++] as LineResult["result"]);
       if (!("id" in result) && result.retryable) {
         yield responses;
         throw new RoundtableError(result.code, result.detail, true);
@@ -57,7 +57,7 @@ async function* withoutEnd(lines: AsyncIterable<SaltedLine>): AsyncGenerator<Sal
   }
 }
 
-function faultOf({ bytes, length }: SaltedLine): RoundtableFault | undefined {
+function errorOf({ bytes, length }: SaltedLine): RoundtableFault | undefined {
   if (length === 0) return { code: "malformed", detail: "got an empty line, want a transaction" };
   if (length > bytes.length)
     return { code: "oversize", detail: `got a line of ${length} bytes, want at most ${LINE_BYTES_MAX}` };

@@ -74,7 +74,7 @@ async function follow(wanted: Wanted): Promise<number> {
   const followed = printAll(client.value, options.value, wanted);
   // Without --once, a signal or a closed pipe is the normal way to stop, so neither is a failure.
   const code = await Promise.race([
-    followed.catch((fault: unknown) => stopEarly(exitCodeOf(fault, wanted), reasonOf(fault))),
+    followed.catch((error: unknown) => stopEarly(exitCodeOf(error, wanted), reasonOf(error))),
     interrupted().then((signalled) => (wanted.once ? stopEarly(signalled, "interrupted") : 0)),
     new Promise<number>(onUnread).then((unread) => (unread === EXIT_UNREAD && !wanted.once ? 0 : unread)),
   ]);
@@ -95,10 +95,10 @@ async function printAll(plain: Client, options: ClientOptions, wanted: Wanted): 
   const checkpoint = openCheckpointFile(wanted.checkpoint, networkId);
   try {
     return await printWith(createClient({ ...options, checkpoint }), wanted);
-  } catch (fault) {
-    const first = firstArchived(fault);
+  } catch (error) {
+    const first = firstArchived(error);
     const point = await checkpoint.load();
-    if (!point || point.height >= first) throw fault;
+    if (!point || point.height >= first) throw error;
     throw new CheckpointFileError(
       `cannot use the checkpoint file ${wanted.checkpoint}: it has block ${point.height}, but the gateway's archive starts at ${first}. Use a gateway with a longer archive.`,
     );
@@ -106,13 +106,13 @@ async function printAll(plain: Client, options: ClientOptions, wanted: Wanted): 
 }
 
 /** The height at which the gateway's archive starts, or 0 if the error is not about pruning. */
-function firstArchived(fault: unknown): number {
-  return fault instanceof RoundtableError ? (fault.first ?? 0) : 0;
+function firstArchived(error: unknown): number {
+  return error instanceof RoundtableError ? (error.first ?? 0) : 0;
 }
 
-function exitCodeOf(fault: unknown, { blocks, checkpoint }: Wanted): number {
-  if (fault instanceof CheckpointFileError) return EXIT_CHECKPOINT;
-  const isFalse = fault instanceof RoundtableError && FALSE_DATA.includes(fault.code);
+function exitCodeOf(error: unknown, { blocks, checkpoint }: Wanted): number {
+  if (error instanceof CheckpointFileError) return EXIT_CHECKPOINT;
+  const isFalse = error instanceof RoundtableError && FALSE_DATA.includes(error.code);
   // Scripts that use neither option rely on exit code 1 for every error.
   return isFalse && (blocks || checkpoint !== "") ? EXIT_FALSE_DATA : 1;
 }
@@ -122,10 +122,10 @@ function refuse(why: string): number {
   return EXIT_USAGE;
 }
 
-function reasonOf(fault: unknown): string {
-  const first = firstArchived(fault);
+function reasonOf(error: unknown): string {
+  const first = firstArchived(error);
   const hint = first > next ? `. Use --from ${first} to start there.` : "";
-  return `${messageOf(fault)}${hint}`;
+  return `${messageOf(error)}${hint}`;
 }
 
 function stopEarly(code: number, why: string): number {
@@ -176,9 +176,9 @@ async function printFinal(client: Client, wanted: Wanted): Promise<number> {
 
 /** A proxy may forward only the table's routes. That deserves a warning, but the blocks can still be read. */
 function readinessOf(client: Client): ReturnType<Client["getReadiness"]> {
-  return client.getReadiness().catch((fault: unknown) => {
-    if (!(fault instanceof RoundtableError) || fault.retryable) throw fault;
-    progress.say(`Cannot tell whether the gateway has the newest blocks: ${fault.detail}`);
+  return client.getReadiness().catch((error: unknown) => {
+    if (!(error instanceof RoundtableError) || error.retryable) throw error;
+    progress.say(`Cannot tell whether the gateway has the newest blocks: ${error.detail}`);
     return { ready: true };
   });
 }

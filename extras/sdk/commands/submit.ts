@@ -43,7 +43,7 @@ const BACKLOG_LINES_MAX = 50_000;
 const progress = createProgress(process, () => performance.now());
 const patience = createPatience(progress.say);
 /** Lines that the gateway has answered, and how many of those it has refused, already had, or has yet to finalize. */
-const lines = { answered: 0, refused: 0, duplicate: 0, pending: 0 };
+const lines = { responded: 0, refused: 0, duplicate: 0, pending: 0 };
 /** The exit code to use; set when the output can no longer be written. */
 let unread: number | null = null;
 let isEnded = false;
@@ -68,10 +68,10 @@ async function submit(options: Options<typeof OPTIONS>): Promise<number> {
     unread ??= code;
   });
   const code = await Promise.race([
-    submitLines(client.value, options).catch((fault: unknown) =>
-      isSealingOff(fault)
-        ? refuse(`Nothing was submitted: ${fault.message}`, 1)
-        : stopEarly(unread ?? 1, messageOf(fault)),
+    submitLines(client.value, options).catch((error: unknown) =>
+      isSealingOff(error)
+        ? refuse(`Nothing was submitted: ${error.message}`, 1)
+        : stopEarly(unread ?? 1, messageOf(error)),
     ),
     interrupted().then((signalled) => stopEarly(signalled, "interrupted")),
   ]);
@@ -90,12 +90,12 @@ function refuse(why: string, code = EXIT_USAGE): number {
   return code;
 }
 
-function isSealingOff(fault: unknown): fault is RoundtableError {
-  return fault instanceof RoundtableError && fault.code === "sealing-off";
+function isSealingOff(error: unknown): error is RoundtableError {
+  return error instanceof RoundtableError && error.code === "sealing-off";
 }
 
 function stopEarly(code: number, why: string): number {
-  progress.say(`Stopped after ${countOf(lines.answered, "line")}: ${why}`);
+  progress.say(`Stopped after ${countOf(lines.responded, "line")}: ${why}`);
   if (lines.pending > 0)
     progress.say(
       `${countOf(lines.pending, "accepted line is", "accepted lines are")} not known to be ${isSealed ? "opened" : "final"}.`,
@@ -120,17 +120,17 @@ async function submitLines(client: Client, options: Options<typeof OPTIONS>): Pr
     await confirm?.start();
     const results = sealed ? submitAllSealed(client, list) : client.submitBatch(list);
     const later = list.length > 1 ? " and the lines after it" : "";
-    return patience.during(`the gateway to accept line ${lines.answered + 1}${later}`, results);
+    return patience.during(`the gateway to accept line ${lines.responded + 1}${later}`, results);
   };
   const show = () =>
-    progress.show(input.done(), `${lines.answered - lines.refused} accepted, ${lines.refused} refused`);
+    progress.show(input.done(), `${lines.responded - lines.refused} accepted, ${lines.refused} refused`);
   // With `--wait`, no result is printed before finality, so a failure would leave a whole backlog unreported.
   const backlog = createBacklog(wait ? 0 : BACKLOG_LINES_MAX);
 
   async function send(): Promise<void> {
     const read = withSalts(withDoubts(linesOf(input.chunks, LINE_BYTES_MAX), progress.say), options.salt);
     for await (const responses of submitAll(read, namespace, { submitBatch })) {
-      lines.answered += responses.length;
+      lines.responded += responses.length;
       lines.duplicate += responses.filter(({ result }) => "id" in result && result.duplicate).length;
       lines.pending += responses.filter(({ result }) => "id" in result).length;
       if (!wait) for (const response of responses) await write(response, json);

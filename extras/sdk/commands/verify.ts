@@ -9,9 +9,9 @@ import { closeSync, openSync, readSync } from "node:fs";
 import { isatty } from "node:tty";
 import { parseArgs } from "node:util";
 import { safeLine } from "@/extras/ethereum/page/explorer/decode";
-import { checkpointFault } from "@/extras/sdk/cli/checkpoint";
+import { validateCheckpoint } from "@/extras/sdk/cli/checkpoint";
 import { KEY_VARIABLE } from "@/extras/sdk/cli/options";
-import { fileFault } from "@/lib/base/fileFault";
+import { describeFileError } from "@/lib/base/fileError";
 import { codeOf } from "@/lib/base/files/processes";
 import { boundedJson, JSON_LIMITS } from "@/lib/base/json";
 import { messageOf } from "@/lib/base/messageOf";
@@ -87,8 +87,8 @@ function readWanted(args: readonly string[]): Result<Wanted, string> {
       network: network.value,
       server: values.server ?? serverIn(values.network ?? ""),
     });
-  } catch (fault) {
-    return err(messageOf(fault));
+  } catch (error) {
+    return err(messageOf(error));
   }
 }
 
@@ -101,9 +101,9 @@ function readFile(file: string): Result<Uint8Array, string> {
     for (let more = 1; more > 0 && length < bytes.length; length += more)
       more = readSync(source, bytes, length, bytes.length - length, null);
     if (file !== "-") closeSync(source);
-  } catch (fault) {
+  } catch (error) {
     // Windows reports the end of a pipe as an EOF error.
-    if (codeOf(fault) !== "EOF") return err(`${file} cannot be read: ${fileFault(fault)}`);
+    if (codeOf(error) !== "EOF") return err(`${file} cannot be read: ${describeFileError(error)}`);
   }
   return length > PROOF_FILE_BYTES_MAX
     ? err(`the file is larger than ${PROOF_FILE_BYTES_MAX} bytes, which is too large for a proof`)
@@ -154,11 +154,11 @@ async function verify({ text, network, server }: Wanted): Promise<number> {
     ({ name, ok: isGood, found }) => console.log(`${isGood ? "ok   " : "WRONG"} ${name}: ${found}`),
   );
   if (holds && network?.checkpoint) {
-    const fault = await checkpointFault(proof, network.checkpoint, server, process.env.ROUNDTABLE_KEY);
-    holds = fault === undefined;
+    const error = await validateCheckpoint(proof, network.checkpoint, server, process.env.ROUNDTABLE_KEY);
+    holds = error === undefined;
     if (holds)
       console.log(`ok    checkpoint: same chain as block ${network.checkpoint.height}, the checkpoint in the link`);
-    else console.error(`WRONG checkpoint: ${fault}`);
+    else console.error(`WRONG checkpoint: ${error}`);
   }
   console.log(
     holds ? `Transaction ${proof.txId} is final in network ${got}.\n${payloadLineOf(proof)}` : "Verification failed.",

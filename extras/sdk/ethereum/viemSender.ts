@@ -82,8 +82,8 @@ async function execute(sending: Sending): Promise<RpcTransactionReceipt> {
   if (evm.l1 === undefined) return sealAndWait(sending, evm);
   const isFrozen = async () => (await sending.rpc({ method: "roundtable_getBridge" }))?.isFrozen === true;
   if (await isFrozen()) throw new RoundtableError(CHAIN_ENDED.code, CHAIN_ENDED.detail);
-  return sealAndWait(sending, evm).catch(async (fault: unknown) => {
-    if (hasCode(fault, "pruned") || !(await isFrozen().catch(() => false))) throw fault;
+  return sealAndWait(sending, evm).catch(async (error: unknown) => {
+    if (hasCode(error, "pruned") || !(await isFrozen().catch(() => false))) throw error;
     // After a timeout, the transaction may be in one of the last blocks.
     const hash = keccak256(sending.raw);
     const receipt = await sending.rpc({ method: "eth_getTransactionReceipt", params: [hash] });
@@ -131,9 +131,9 @@ async function sealAndWait(
 async function awaitTurn(sending: Sending): Promise<void> {
   const { rpc, flights, from, nonce, waitMs } = sending;
   const earlier = () =>
-    flights.get(keyOf(from, nonce - 1))?.catch((fault: unknown) => {
+    flights.get(keyOf(from, nonce - 1))?.catch((error: unknown) => {
       // An aborted transaction may have been sent, and the nonce will show that.
-      if (hasCode(fault, "aborted")) return;
+      if (hasCode(error, "aborted")) return;
       throw notSent(`the transaction with nonce ${nonce - 1} has failed`);
     });
   // The time limit begins afterwards, so that it does not bound the length of a series.

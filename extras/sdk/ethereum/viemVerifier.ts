@@ -97,9 +97,9 @@ export function createRequests(options: ClientOptions, stateAgeMaxMs: number | n
       const prove = (name: keyof Reader, args: readonly unknown[]) =>
         calls
           .run(requestOptions, () => open().then<unknown>((reader) => reader[name](args)))
-          .catch((fault: Error) => {
+          .catch((error: Error) => {
             // viem expects the signal's reason, as from its own transports.
-            throw hasCode(fault, "aborted") ? fault.cause : errorOf(fault, body, url);
+            throw hasCode(error, "aborted") ? error.cause : errorOf(error, body, url);
           });
       if (isVerified(method, params)) return prove(method as keyof Reader, params);
       // No gateway has this method. With a false answer, viem would take another transaction for a replacement.

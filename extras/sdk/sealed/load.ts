@@ -11,9 +11,9 @@ async function load() {
 let loaded: ReturnType<typeof load> | null = null;
 
 export function loadEnvelopes(): ReturnType<typeof load> {
-  loaded ??= load().catch((fault: unknown) => {
+  loaded ??= load().catch((error: unknown) => {
     loaded = null;
-    throw fault;
+    throw error;
   });
   return loaded;
 }

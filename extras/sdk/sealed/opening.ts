@@ -126,8 +126,8 @@ export async function openBlocks(
       kept.delete(block.header.height);
       opened.push(await openBlock(deps, block, answersAt));
     }
-  } catch (fault) {
-    if (!(fault instanceof StillSealed) || (opened.length === 0 && timeoutMs !== null)) throw fault;
+  } catch (error) {
+    if (!(error instanceof StillSealed) || (opened.length === 0 && timeoutMs !== null)) throw error;
   }
   return opened;
 }

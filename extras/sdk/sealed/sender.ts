@@ -84,8 +84,8 @@ export function createSender(deps: SenderDeps): Sender {
   };
   return {
     submit: (plain, signal) =>
-      submit(state, plain, null, signal).catch(async (fault: unknown) => {
-        if (!hasCode(fault, "stale") || !(await hasChainEnded(deps, plain))) throw fault;
+      submit(state, plain, null, signal).catch(async (error: unknown) => {
+        if (!hasCode(error, "stale") || !(await hasChainEnded(deps, plain))) throw error;
         throw new RoundtableError(CHAIN_ENDED.code, CHAIN_ENDED.detail);
       }),
     async successorOf(id) {
@@ -93,9 +93,9 @@ export function createSender(deps: SenderDeps): Sender {
       // A check that is already running may have read its blocks before the envelope was final, and may not retry.
       if (isUnsettled()) await state.checking?.catch(() => undefined);
       if (isUnsettled())
-        await check(state, deps.transport).catch((fault: unknown) => {
+        await check(state, deps.transport).catch((error: unknown) => {
           // The error may be that of another envelope's replacement.
-          if (isUnsettled()) throw fault;
+          if (isUnsettled()) throw error;
         });
       return state.successors.get(id) ?? null;
     },
@@ -170,9 +170,9 @@ async function submit(
     // Polling counts as a call, because a replacement needs the shared work.
     void deps.calls.run(undefined, () => poll(state));
     return submitted;
-  } catch (fault) {
+  } catch (error) {
     remember(unsure, key, [...(unsure.get(key) ?? []), sealed], KEPT_MAX);
-    throw fault;
+    throw error;
   } finally {
     sending.delete(sealed);
   }
@@ -237,9 +237,9 @@ async function poll(state: State): Promise<void> {
     try {
       await check(state, state.deps.transport.once(signal, Date.now() + Math.max(POLL_MS, leftMs())));
       [failed, waitMs] = [0, 0];
-    } catch (fault) {
+    } catch (error) {
       // No call waits for this check. `waitForOpening` repeats the check, and reports its error.
-      waitMs = waitAfter(fault, failed++) ?? 0;
+      waitMs = waitAfter(error, failed++) ?? 0;
     }
   }
   if (!signal.aborted) state.polling = null;
@@ -268,10 +268,10 @@ async function replace(state: State, former: Sealed): Promise<void> {
   try {
     state.successors.set(former.id, (await submit(state, former.plain, former)).id);
     state.voided.delete(former.id);
-  } catch (fault) {
+  } catch (error) {
     // For example, the payload does not fit an envelope for a larger set. It must not hold new payloads back.
-    if (fault instanceof RoundtableError && !fault.retryable) former.untilMs = 0;
-    throw fault;
+    if (error instanceof RoundtableError && !error.retryable) former.untilMs = 0;
+    throw error;
   }
 }
 

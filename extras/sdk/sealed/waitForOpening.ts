@@ -35,11 +35,11 @@ export function createWaitForOpening(
 ): (id: string, untilMs: number, signal?: AbortSignal) => Promise<Opening> {
   const shared = createSharedAnswers();
   return (id, untilMs, signal) =>
-    waitForOpening({ ...deps, ...shared, signal }, id, untilMs).catch((fault: unknown) => {
+    waitForOpening({ ...deps, ...shared, signal }, id, untilMs).catch((error: unknown) => {
       // A block or a receipt can be valid by itself, and yet not fit the envelope.
-      if (hasCode(fault, "not-proven") || hasCode(fault, "diverged"))
+      if (hasCode(error, "not-proven") || hasCode(error, "diverged"))
         for (const each of Object.values(shared)) each.clear();
-      throw fault;
+      throw error;
     });
 }
 
@@ -60,8 +60,8 @@ async function waitForOpening(deps: Deps, id: string, untilMs: number): Promise<
   const { signal } = deps;
   const receiptOf = (of: string) =>
     deps.waitForReceipt({ id: of, signal, timeoutMs: Math.max(0, untilMs - Date.now()) });
-  const receipt = await receiptOf(id).catch((fault: unknown) => {
-    if (!hasCode(fault, "timeout")) throw fault;
+  const receipt = await receiptOf(id).catch((error: unknown) => {
+    if (!hasCode(error, "timeout")) throw error;
     // `waitForReceipt` advises submitting an unknown transaction again, but the gateway may be holding the envelope back.
     const advice = "it may still become final, so a second envelope could make the payload count twice";
     throw new RoundtableError("timeout", `envelope ${id} is not final in time; ${advice}`, true);

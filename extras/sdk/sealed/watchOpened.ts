@@ -62,7 +62,7 @@ interface Stream {
   next: number;
   /** The greatest height that the reader has reached. */
   reached: number;
-  fault: unknown;
+  error: unknown;
   readonly waiting: (() => void)[];
   stop(): void;
 }
@@ -81,7 +81,7 @@ function createAnswerFeed(open: Open, onRetry: Watch["onRetry"]) {
     clearTimeout(idle);
     if (stream === null) return;
     stream.stop();
-    stream.fault ??= STOPPED;
+    stream.error ??= STOPPED;
     wake(stream);
     stream = null;
   }
@@ -100,9 +100,9 @@ function createAnswerFeed(open: Open, onRetry: Watch["onRetry"]) {
         if (own === stream) idle = setTimeout(close, IDLE_MS);
         return block;
       }
-      if (own.fault !== null) {
+      if (own.error !== null) {
         close();
-        throw own.fault;
+        throw own.error;
       }
     }
   };
@@ -121,16 +121,16 @@ function createAnswerFeed(open: Open, onRetry: Watch["onRetry"]) {
 function startStream(open: Open, from: number, onRetry: Watch["onRetry"]): Stream {
   const stopped = new AbortController();
   const stop = (): void => stopped.abort();
-  const stream: Stream = { blocks: new Map(), next: from, reached: from, fault: null, waiting: [], stop };
+  const stream: Stream = { blocks: new Map(), next: from, reached: from, error: null, waiting: [], stop };
   async function onBlock(block: Block): Promise<void> {
     stream.blocks.set(stream.next++, block);
     wake(stream);
-    while (stream.next > stream.reached + AHEAD && stream.fault === null) await changed(stream);
+    while (stream.next > stream.reached + AHEAD && stream.error === null) await changed(stream);
   }
   watch(open, { from, namespace: ANSWERS_NAMESPACE, signal: stopped.signal, onBlock, onRetry }).catch(
-    (fault: unknown) => {
+    (error: unknown) => {
       // The reader throws the error when it needs the missing block, which ends the first stream too.
-      stream.fault = fault;
+      stream.error = error;
       wake(stream);
     },
   );

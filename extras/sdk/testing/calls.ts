@@ -10,7 +10,7 @@ export const textsOf = ({ body }: Block): readonly string[] =>
 export const codeOf = (call: Promise<unknown>): Promise<string> =>
   call.then(
     () => "none",
-    (fault: RoundtableError) => fault.code,
+    (error: RoundtableError) => error.code,
   );
 
 /** Resolves to the first error of a watch, and stops the watch. */

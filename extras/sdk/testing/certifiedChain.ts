@@ -33,10 +33,10 @@ export async function certifiedChain(evm: EvmParams | null = { ...defaultEvm(), 
   async function fetch(url: string, init: RequestInit): Promise<Response> {
     if (!url.endsWith("/rpc")) return gateway.http.fetch(url, init);
     const body = JSON.parse(String(init.body));
-    return Response.json(await (Array.isArray(body) ? Promise.all(body.map(answer)) : answer(body)));
+    return Response.json(await (Array.isArray(body) ? Promise.all(body.map(respond)) : respond(body)));
   }
 
-  async function answer(request: TestResponse) {
+  async function respond(request: TestResponse) {
     gateway.asked.push(request.method);
     const isCertificate = request.method === "roundtable_getCertificate";
     const response = isCertificate ? { result: gateway.certificate } : await server.post(request);

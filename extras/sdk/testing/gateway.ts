@@ -4,7 +4,7 @@
  */
 import { sleep } from "@/lib/base/sleep";
 import type { BlockDetail } from "@/lib/protocol/chain/proof";
-import { type Transaction, transactionFault, txIdOf } from "@/lib/protocol/chain/transaction";
+import { type Transaction, txIdOf, validateTransaction } from "@/lib/protocol/chain/transaction";
 import { transactionForm } from "@/lib/protocol/lightClient/chainForms";
 import type { GrowingChain } from "@/lib/protocol/lightClient/testing/growingChain";
 import { answerTo, blockJson, blocksOf, inNamespace, type Known, provenBy, type TestResponse } from "./responses";
@@ -49,8 +49,8 @@ function accept(gateway: TestGateway, request: TestResponse): TestResponse {
   if (request.payload === "")
     return { code: "malformed", detail: "got an empty payload, want at least 1 byte", retryable: false };
   const tx = transactionForm({ version: 1, ...request }, "", "refused");
-  const fault = transactionFault(tx, params);
-  if (fault !== undefined) return { code: fault.code, detail: fault.detail, retryable: false };
+  const error = validateTransaction(tx, params);
+  if (error !== undefined) return { code: error.code, detail: error.detail, retryable: false };
   const id = txIdOf(networkId, tx);
   const duplicate = gateway.pool.some((other) => txIdOf(networkId, other) === id);
   if (!duplicate) gateway.pool.push(tx);

@@ -8,7 +8,7 @@ import { withBoundaries } from "@/extras/simulator/faults/boundaryLiar";
 import { forgeriesOf } from "@/extras/simulator/faults/forgerySwarm";
 import { changesOf, envelopesOf, historyOf, swarmOf, windowsOf } from "@/extras/simulator/faults/seatingSwarm";
 import { type Broken, type RunResult, run } from "@/extras/simulator/run";
-import type { Dials } from "@/extras/simulator/world/dials";
+import type { SimConfig } from "@/extras/simulator/world/config";
 import { runCrashingAt } from "./everyEffect";
 import { type ForkResult, runFork } from "./fork";
 import { runFounding } from "./founding";
@@ -41,7 +41,7 @@ export interface Part {
   readonly pages?: true;
 }
 
-type Runner = (seed: number, dials: Dials) => RunResult;
+type Runner = (seed: number, config: SimConfig) => RunResult;
 
 export interface Tally {
   runs: number;
@@ -106,20 +106,20 @@ async function runOf({ kind, seats }: Pick<Part, "kind" | "seats">, seed: number
   if (kind === "state") return (await import("@/extras/simulator/ethereum/run")).runStates(seed, seats ?? undefined);
   if (kind === "bridge")
     return (await import("@/extras/simulator/ethereum/bridge/run")).runBridge(seed, seats ?? undefined);
-  return kind === "effect" ? runCrashingAt(seed) : runner(seed, dialsFor(kind, seed, seats));
+  return kind === "effect" ? runCrashingAt(seed) : runner(seed, configFor(kind, seed, seats));
 }
 
 /** One seed in this many has boundary values. The number is prime, so that they meet every mix that a remainder selects. */
 const BOUNDARIES = { every: 37, remainder: 20, seatsMax: 7 };
 
-export function dialsFor(kind: Part["kind"], seed: number, seats: number | null): Dials {
+export function configFor(kind: Part["kind"], seed: number, seats: number | null): SimConfig {
   if (kind === "twins") return twinsOf(seed);
-  const dials = drawnDials(kind, seed, seats);
-  const isCheap = dials.seats <= BOUNDARIES.seatsMax && dials.tier !== "real" && dials.straggler === undefined;
-  return isCheap && seed % BOUNDARIES.every === BOUNDARIES.remainder ? withBoundaries(dials) : dials;
+  const config = drawnConfig(kind, seed, seats);
+  const isCheap = config.seats <= BOUNDARIES.seatsMax && config.tier !== "real" && config.straggler === undefined;
+  return isCheap && seed % BOUNDARIES.every === BOUNDARIES.remainder ? withBoundaries(config) : config;
 }
 
-function drawnDials(kind: Part["kind"], seed: number, seats: number | null): Dials {
+function drawnConfig(kind: Part["kind"], seed: number, seats: number | null): SimConfig {
   if (kind === "amendment") return amendmentsOf(seed, seats ?? undefined);
   if (kind === "forgery") return forgeriesOf(seed, seats ?? undefined);
   if (kind === "window") return windowsOf(seed, seats ?? undefined);

@@ -5,7 +5,7 @@
 
 import { play, type RunResult, run } from "@/extras/simulator/run";
 import { createWorld } from "@/extras/simulator/world/build";
-import { calmDials, type Dials } from "@/extras/simulator/world/dials";
+import { calmConfig, type SimConfig } from "@/extras/simulator/world/config";
 import { PRESETS } from "@/lib/protocol/chain/params";
 
 const VARIANT = 1;
@@ -13,8 +13,8 @@ const CRASHING = 0;
 /** Long enough for every kind of effect, and for rounds after 0. */
 const CHAOS_ROUNDS = 2;
 
-function everyEffectDials(): Dials {
-  const calm = calmDials(4, { ...PRESETS.fast, idleMs: 100 });
+function everyEffectConfig(): SimConfig {
+  const calm = calmConfig(4, { ...PRESETS.fast, idleMs: 100 });
   return {
     ...calm,
     variant: VARIANT,
@@ -27,10 +27,10 @@ function everyEffectDials(): Dials {
 
 /** The number of effects at which the validator can crash. */
 export function effectsToCrashAt(): number {
-  const world = createWorld(VARIANT, everyEffectDials());
+  const world = createWorld(VARIANT, everyEffectConfig());
   play(world);
   return world.hosts[CRASHING]?.effects ?? 0;
 }
 
 export const runCrashingAt = (effect: number): RunResult =>
-  run(VARIANT, everyEffectDials(), { crashAt: { host: CRASHING, effect } });
+  run(VARIANT, everyEffectConfig(), { crashAt: { host: CRASHING, effect } });

@@ -32,15 +32,15 @@ const ROUNDS_TOGETHER = 40;
 const ROUNDS_RESTARTED = 4;
 
 export function runFork(seats: number, k: number): ForkResult {
-  const dials = forkOf(seats, k);
-  const { roundMs } = dials.params;
-  const world = createWorld(k, dials, { judging: false });
+  const config = forkOf(seats, k);
+  const { roundMs } = config.params;
+  const world = createWorld(k, config, { judging: false });
   advance(world, ROUNDS_APART * roundMs, () => hasForked(world));
   const forked = hasForked(world);
   put(world.heap, world.nowMs, { type: "heal" });
   const endMs = world.nowMs + ROUNDS_TOGETHER * roundMs;
   while (world.nowMs < endMs) meet(world, endMs);
-  const liars = dials.weak.map(({ seat }) => seat);
+  const liars = config.weak.map(({ seat }) => seat);
   const honest = world.hosts.filter(({ liar }) => !liar);
   for (const host of honest.filter(({ disk }) => disk.fork !== undefined)) {
     host.present = true;
@@ -83,10 +83,10 @@ const named = ({ oracle }: World, host: number, liars: readonly Seat[]): boolean
 
 /** Repeats the run with the oracle judging. */
 function isSeen(seats: number, k: number): boolean {
-  const dials = forkOf(seats, k);
+  const config = forkOf(seats, k);
   try {
-    const world = createWorld(k, dials);
-    advance(world, ROUNDS_APART * dials.params.roundMs, () => hasForked(world));
+    const world = createWorld(k, config);
+    advance(world, ROUNDS_APART * config.params.roundMs, () => hasForked(world));
   } catch (cause) {
     return cause instanceof Violation && (cause.invariant === "S1" || cause.invariant === "S6");
   }

@@ -4,10 +4,10 @@
  */
 
 import { type RunResult, run } from "@/extras/simulator/run";
-import type { Dials, EnvelopeDials, SeatingDials } from "@/extras/simulator/world/dials";
+import type { EnvelopeConfig, SeatingConfig, SimConfig } from "@/extras/simulator/world/config";
 
 export interface Minimised {
-  readonly dials: Dials;
+  readonly config: SimConfig;
   /** The faults that the failure does not need. */
   readonly spared: ReadonlySet<string>;
   /** The faults without which the run does not fail. */
@@ -18,16 +18,16 @@ export interface Minimised {
 /** The search ends after this many runs, with the smallest failing run found so far. */
 const RUNS_MAX = 300;
 
-export function minimise(seed: number, dials: Dials, invariant: string): Minimised {
+export function minimise(seed: number, config: SimConfig, invariant: string): Minimised {
   let runs = 0;
-  const fails = (tried: Dials, spared: ReadonlySet<string>): boolean =>
+  const fails = (tried: SimConfig, spared: ReadonlySet<string>): boolean =>
     runs++ < RUNS_MAX && run(seed, tried, { spared }).violation?.invariant === invariant;
-  const calmer = turnDown(dials, (tried) => fails(tried, new Set()));
+  const calmer = turnDown(config, (tried) => fails(tried, new Set()));
   const struck = faultsOf(run(seed, calmer, { recorded: true }));
   const needed = shrink(struck, (kept) => fails(calmer, complement(struck, kept)));
   const spared = complement(struck, needed);
   const result = run(seed, calmer, { spared, recorded: true });
-  return { dials: calmer, spared, needed, result };
+  return { config: calmer, spared, needed, result };
 }
 
 const faultsOf = ({ trace }: RunResult): string[] => trace.flatMap((line) => (line.type === "fault" ? [line.id] : []));
@@ -38,8 +38,8 @@ const complement = (all: readonly string[], kept: readonly string[]): ReadonlySe
 };
 
 /** Applies every simplification that leaves the failure in place. */
-function turnDown(dials: Dials, fails: (tried: Dials) => boolean): Dials {
-  let best = dials;
+function turnDown(config: SimConfig, fails: (tried: SimConfig) => boolean): SimConfig {
+  let best = config;
   for (const simpler of SIMPLER) {
     const tried = simpler(best);
     if (JSON.stringify(tried) !== JSON.stringify(best) && fails(tried)) best = tried;
@@ -48,47 +48,47 @@ function turnDown(dials: Dials, fails: (tried: Dials) => boolean): Dials {
 }
 
 const without =
-  <G extends "network" | "storage" | "node">(group: G, ...names: (keyof Dials[G])[]) =>
-  (dials: Dials): Dials => ({
-    ...dials,
-    [group]: { ...dials[group], ...Object.fromEntries(names.map((name) => [name, 0])) },
+  <G extends "network" | "storage" | "node">(group: G, ...names: (keyof SimConfig[G])[]) =>
+  (config: SimConfig): SimConfig => ({
+    ...config,
+    [group]: { ...config[group], ...Object.fromEntries(names.map((name) => [name, 0])) },
   });
 
 /** Reduces what users do, if the run has validator set changes. */
 const people =
-  (less: Partial<SeatingDials>) =>
-  ({ seating, ...dials }: Dials): Dials =>
-    seating === undefined ? dials : { ...dials, seating: { ...seating, ...less } };
+  (less: Partial<SeatingConfig>) =>
+  ({ seating, ...config }: SimConfig): SimConfig =>
+    seating === undefined ? config : { ...config, seating: { ...seating, ...less } };
 
 const envelopes =
-  (less: Partial<EnvelopeDials>) =>
-  (dials: Dials): Dials =>
-    dials.envelopes === undefined ? dials : { ...dials, envelopes: { ...dials.envelopes, ...less } };
+  (less: Partial<EnvelopeConfig>) =>
+  (config: SimConfig): SimConfig =>
+    config.envelopes === undefined ? config : { ...config, envelopes: { ...config.envelopes, ...less } };
 
 const faultyObservers =
   (from: number, to?: number) =>
-  ({ probe, ...dials }: Dials): Dials =>
+  ({ probe, ...config }: SimConfig): SimConfig =>
     probe === undefined
-      ? dials
-      : { ...dials, probe: { ...probe, faultyObservers: probe.faultyObservers.slice(from, to) } };
+      ? config
+      : { ...config, probe: { ...probe, faultyObservers: probe.faultyObservers.slice(from, to) } };
 
-const SIMPLER: readonly ((dials: Dials) => Dials)[] = [
-  (dials) => ({ ...dials, weak: [] }),
-  (dials) => ({ ...dials, weak: dials.weak.slice(0, 1) }),
-  (dials) => ({ ...dials, weak: dials.weak.slice(1) }),
-  (dials) => ({
-    ...dials,
-    weak: dials.weak.map((it) => (it.kind === "liar" ? { ...it, behaviours: it.behaviours.slice(0, 1) } : it)),
+const SIMPLER: readonly ((config: SimConfig) => SimConfig)[] = [
+  (config) => ({ ...config, weak: [] }),
+  (config) => ({ ...config, weak: config.weak.slice(0, 1) }),
+  (config) => ({ ...config, weak: config.weak.slice(1) }),
+  (config) => ({
+    ...config,
+    weak: config.weak.map((it) => (it.kind === "liar" ? { ...it, behaviours: it.behaviours.slice(0, 1) } : it)),
   }),
-  (dials) => ({
-    ...dials,
-    weak: dials.weak.map((it) => (it.kind === "liar" ? { ...it, behaviours: it.behaviours.slice(-1) } : it)),
+  (config) => ({
+    ...config,
+    weak: config.weak.map((it) => (it.kind === "liar" ? { ...it, behaviours: it.behaviours.slice(-1) } : it)),
   }),
-  (dials) => ({ ...dials, load: { ...dials.load, transactions: 0 } }),
-  (dials) => (dials.load.crowds ? { ...dials, load: { ...dials.load, crowds: 0 } } : dials),
-  (dials) => ({ ...dials, load: { transactions: Math.min(3, dials.load.transactions), sizeMax: 40 } }),
-  (dials) => ({ ...dials, observers: 0 }),
-  (dials) => ({ ...dials, tier: "symbolic" }),
+  (config) => ({ ...config, load: { ...config.load, transactions: 0 } }),
+  (config) => (config.load.crowds ? { ...config, load: { ...config.load, crowds: 0 } } : config),
+  (config) => ({ ...config, load: { transactions: Math.min(3, config.load.transactions), sizeMax: 40 } }),
+  (config) => ({ ...config, observers: 0 }),
+  (config) => ({ ...config, tier: "symbolic" }),
   faultyObservers(0, 0),
   faultyObservers(0, 1),
   faultyObservers(1),
@@ -117,10 +117,10 @@ const SIMPLER: readonly ((dials: Dials) => Dials)[] = [
   without("node", "cpuMs"),
   without("node", "offsetMs"),
   without("node", "driftPpm"),
-  (dials) => ({ ...dials, network: { ...dials.network, delay: { kind: "uniform", meanMs: 5 } } }),
-  (dials) => ({ ...dials, storage: { ...dials.storage, writeMs: [1, 1] } }),
-  (dials) => ({ ...dials, chaosMs: Math.floor(dials.chaosMs / 2) }),
-  (dials) => ({ ...dials, chaosMs: Math.floor(dials.chaosMs / 2) }),
+  (config) => ({ ...config, network: { ...config.network, delay: { kind: "uniform", meanMs: 5 } } }),
+  (config) => ({ ...config, storage: { ...config.storage, writeMs: [1, 1] } }),
+  (config) => ({ ...config, chaosMs: Math.floor(config.chaosMs / 2) }),
+  (config) => ({ ...config, chaosMs: Math.floor(config.chaosMs / 2) }),
 ];
 
 /**

@@ -10,7 +10,7 @@ import { submitTo } from "@/extras/simulator/hosts/load";
 import { readWhole } from "@/extras/simulator/oracle/readers";
 import { advance, play } from "@/extras/simulator/run";
 import { createWorld } from "@/extras/simulator/world/build";
-import { calmDials, type Dials } from "@/extras/simulator/world/dials";
+import { calmConfig, type SimConfig } from "@/extras/simulator/world/config";
 import { exponential, integer, pick, randomStream } from "@/extras/simulator/world/random";
 import type { World } from "@/extras/simulator/world/world";
 import { present } from "@/lib/base/assert";
@@ -55,7 +55,7 @@ const SWAP_EVERY_MS = 100;
 
 /** @throws Violation if the run violates an invariant */
 export function runSwaps(seed: number, count: number, swapCase: SwapCase): SwapResult {
-  const world = createWorld(seed, swapDials(seed, swapCase));
+  const world = createWorld(seed, swapConfig(seed, swapCase));
   // Every case draws the same swaps, times and entry points.
   const random = randomStream(seed, "swaps");
   const honest = world.hosts.filter(({ liar }) => !liar);
@@ -73,8 +73,8 @@ export function runSwaps(seed: number, count: number, swapCase: SwapCase): SwapR
   return { ...swapCase, ...outcomeOf(world) };
 }
 
-export function swapDials(seed: number, { isLate }: SwapCase): Dials {
-  const calm = calmDials(SEATS, withSealing(version3(PRESETS.fast), SEATS));
+export function swapConfig(seed: number, { isLate }: SwapCase): SimConfig {
+  const calm = calmConfig(SEATS, withSealing(version3(PRESETS.fast), SEATS));
   return {
     ...calm,
     variant: seed,

@@ -6,7 +6,7 @@
  */
 
 import { faultyMax, quorumOf } from "@/extras/simulator/oracle/ownCodec";
-import { calmDials, type Dials, type Weakness } from "@/extras/simulator/world/dials";
+import { calmConfig, type SimConfig, type Weakness } from "@/extras/simulator/world/config";
 import { integer, randomStream, shuffled } from "@/extras/simulator/world/random";
 import { type Params, PRESETS } from "@/lib/protocol/chain/params";
 
@@ -18,7 +18,7 @@ const ROUNDS = 3;
 const CHAOS_ROUNDS = 10;
 
 /** The dials of scenario k: usually four seats with one twin, sometimes seven seats with two twins. */
-export function twinsOf(k: number): Dials {
+export function twinsOf(k: number): SimConfig {
   const seats = k % 8 === 7 ? 7 : 4;
   const twins = faultyMax(seats);
   const random = randomStream(k, "twins");
@@ -62,7 +62,7 @@ const GROUPINGS = new Map<number, readonly (readonly number[])[]>();
  * The dials of a planned fork (fork.ts): 2q − n seats have twins, and each half of the honest validators is connected
  * to one twin of each pair.
  */
-export function forkOf(seats: number, k: number): Dials {
+export function forkOf(seats: number, k: number): SimConfig {
   const liars = 2 * quorumOf(seats) - seats;
   const order = shuffled(
     randomStream(k, `fork ${seats}`),
@@ -83,8 +83,8 @@ function scripted(
   groups: readonly (readonly number[])[],
   heights: number,
   rounds: number,
-): Dials {
-  const calm = calmDials(seats, PARAMS);
+): SimConfig {
+  const calm = calmConfig(seats, PARAMS);
   return {
     ...calm,
     variant,

@@ -15,14 +15,14 @@ import { sessionOf } from "@/extras/simulator/hosts/submitters";
 import { faultyMax } from "@/extras/simulator/oracle/ownCodec";
 import { enforce, PRUNING_MS, play, type RunResult, run as runWorld } from "@/extras/simulator/run";
 import { tableOf } from "@/extras/simulator/world/build";
-import type { Dials } from "@/extras/simulator/world/dials";
+import type { SimConfig } from "@/extras/simulator/world/config";
 import { put } from "@/extras/simulator/world/heap";
 import { primitivesOf } from "@/extras/simulator/world/primitives";
 import { chance, integer, pick, shuffled } from "@/extras/simulator/world/random";
 import { streamOf } from "@/extras/simulator/world/streams";
 import type { Host, World } from "@/extras/simulator/world/world";
 import { present } from "@/lib/base/assert";
-import { statesOf } from "./dials";
+import { statesOf } from "./config";
 import { createKeys } from "./keys";
 import { onCrash, tend, withWorker } from "./nodes";
 import { judgePruning, progressDemands } from "./oracle";
@@ -40,12 +40,12 @@ export const runStates = (seed: number, seats?: number): Promise<RunResult> =>
 /** @param complete does what extras/ethereum/host does to a genesis before the chain opens */
 export async function runExecutors(
   seed: number,
-  dials: Dials,
+  config: SimConfig,
   complete: (genesis: EvmGenesis, engine: Engine) => EvmGenesis,
   plot: (run: StateRun) => void,
 ): Promise<RunResult> {
-  const { networkId, params, validators, genesis: founding } = tableOf(dials);
-  const [engine, newOpening] = [await loadEngine(), await loadOpenings(primitivesOf(dials))];
+  const { networkId, params, validators, genesis: founding } = tableOf(config);
+  const [engine, newOpening] = [await loadEngine(), await loadOpenings(primitivesOf(config))];
   const given: EvmGenesis = {
     networkId,
     genesisTimeMs: founding.genesisTimeMs,
@@ -53,7 +53,7 @@ export async function runExecutors(
     signingKeys: validators.map(({ signingKey }) => signingKey),
   };
   const genesis = complete(given, engine);
-  return runWorld(seed, dials, {}, (world) => {
+  return runWorld(seed, config, {}, (world) => {
     const reference = openChain(engine, createMemoryStorage(), genesis);
     const crashAtWrite = pick(streamOf(world, "states"), [0, 0.05, 0.15]);
     const books = { reference, heads: [reference.head()], signed: new Map(), exposed: [] };
@@ -81,7 +81,7 @@ export function playStates(run: StateRun): void {
   every(world, pick(streamOf(world, "states"), [150, 400, 800, 800]), () => world.healed || sendTraffic(run));
   // In some runs a validator dies shortly before the probe's newcomer joins, which then takes that seat.
   const leaver = pick(streamOf(world, "states"), world.hosts);
-  put(world.heap, world.dials.chaosMs - 1, { type: "call", call: () => leaver.seat === null || quit(world, leaver) });
+  put(world.heap, world.config.chaosMs - 1, { type: "call", call: () => leaver.seat === null || quit(world, leaver) });
   play(world);
   for (const demand of progressDemands(run)) enforce(world, demand);
   for (let i = 0; i < LAST_SUBMISSIONS; i++) sendTraffic(run);
@@ -95,20 +95,20 @@ export function every(world: World, ms: number, act: () => void): void {
 
 /** The observer and at most f founders lie or execute wrongly. With a bridge, the founders have other faults. */
 function createNodes(world: World): EvmNode[] {
-  const { seats, chaosMs, params } = world.dials;
+  const { seats, chaosMs, params } = world.config;
   const faulty = shuffled(streamOf(world, "states"), world.hosts.slice(0, seats)).slice(0, faultyMax(seats));
   return world.hosts.map((host) => {
     const random = streamOf(world, `executor ${host.index}`);
     const mayFail = (faulty.includes(host) && !params.evm?.l1) || host === world.hosts.at(-1);
-    const fault = mayFail ? pick(random, ["none", "lies", "lies", "wrong"]) : "none";
+    const error = mayFail ? pick(random, ["none", "lies", "lies", "wrong"]) : "none";
     const lies = chance(random, 0.25) ? SILENCE : shuffled(random, STATE_LIES).slice(0, integer(random, 2, 5));
     return {
       host,
       random,
       storage: createLossyStorage(),
       policy: { history: pick(random, ["all", "recent", "none"] as const), stateSeconds: pick(random, [0, 600]) },
-      lies: fault === "lies" ? lies : [],
-      wrongAtMs: fault === "wrong" ? integer(random, 0, chaosMs) : Number.POSITIVE_INFINITY,
+      lies: error === "lies" ? lies : [],
+      wrongAtMs: error === "wrong" ? integer(random, 0, chaosMs) : Number.POSITIVE_INFINITY,
       health: "sound",
       durableHeight: 0,
       reports: [{ atMs: 0, keepFrom: 0 }],

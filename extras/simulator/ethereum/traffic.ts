@@ -76,9 +76,9 @@ function signed(chainId: number, { privateKey, address }: Sender, nonce: number,
   const burn = { data: "0xfe", gas: 15_000_000n } as const;
   const call = nonce === 0 ? create : pick(random, [create, store, store, store, store, store, pay, pay, pay, burn]);
   const terms = { chainId, nonce: BigInt(nonce), maxFeePerGas: 10n ** 15n + BigInt(variant), gas: 200_000n };
-  const envelope = { ...terms, ...call, type: "eip1559" } as const;
-  const signature = sign({ payload: getSignPayload(envelope), privateKey, extraEntropy: false });
-  const raw = fromHex(serialize(envelope, { signature }).slice(2));
+  const unsigned = { ...terms, ...call, type: "eip1559" } as const;
+  const signature = sign({ payload: getSignPayload(unsigned), privateKey, extraEntropy: false });
+  const raw = fromHex(serialize(unsigned, { signature }).slice(2));
   remember(transactions, `${chainId} ${id}`, raw, TRANSACTIONS_MAX);
   return raw;
 }

@@ -34,7 +34,7 @@ const LEAVING_SHARE = 0.5;
 export function lieAcrossChange(world: World, liar: Host, before: ChainConfig, effects: readonly NodeEffect[]): void {
   const { node } = liar;
   const seat = seatIn(before, liar.key);
-  const mayChange = world.dials.seating !== undefined || world.dials.amendments !== undefined;
+  const mayChange = world.config.seating !== undefined || world.config.amendments !== undefined;
   if (node === null || seat === null || !mayChange || isTwin(world, liar)) return;
   for (const effect of effects) {
     if (effect.type !== "trace") continue;
@@ -56,7 +56,7 @@ export function lieAcrossChange(world: World, liar: Host, before: ChainConfig, e
 
 function giveUpSeat(world: World, liar: Host, node: NodeState): void {
   const { index, incarnation } = liar;
-  if (world.healed || world.dials.seating === undefined || node.seating.leaving?.successor) return;
+  if (world.healed || world.config.seating === undefined || node.seating.leaving?.successor) return;
   if (!chance(randomStream(world.seed, `leaving ${index}`), LEAVING_SHARE)) return;
   const successor = newcomersOf(node).at(-1)?.signingKey ?? null;
   if (node.seating.leaving?.successor === successor || !injectFault(world, "liar gives up its seat", `host ${index}`))

@@ -7,7 +7,7 @@
 import { throughWire, wireFor } from "@/extras/simulator/network/wire";
 import { noteForgedGossip } from "@/extras/simulator/oracle/forgedGossip";
 import { observe } from "@/extras/simulator/oracle/oracle";
-import type { Dials } from "@/extras/simulator/world/dials";
+import type { SimConfig } from "@/extras/simulator/world/config";
 import { put } from "@/extras/simulator/world/heap";
 import { cryptoOf, signerOf } from "@/extras/simulator/world/keys";
 import { chance, pick, type Random } from "@/extras/simulator/world/random";
@@ -30,18 +30,18 @@ const BURSTS_MAX = 600;
 const BURST = 8;
 
 /** Adds the dial and a faulty observer to a run, and makes its lying seats alter their own messages too. */
-export const withBoundaries = (dials: Dials): Dials => ({
-  ...dials,
+export const withBoundaries = (config: SimConfig): SimConfig => ({
+  ...config,
   boundaries: true,
-  repeats: { everyMs: dials.repeats?.everyMs ?? dials.chaosMs, hasObserver: true },
-  weak: dials.weak.map((weak) =>
+  repeats: { everyMs: config.repeats?.everyMs ?? config.chaosMs, hasObserver: true },
+  weak: config.weak.map((weak) =>
     weak.kind === "liar" ? { ...weak, behaviours: [...weak.behaviours, "alter fields"] } : weak,
   ),
 });
 
 /** Call for each effect of the host. The rarer effects, such as writes, are more often followed by a burst. */
 export function sendBoundaries(world: World, { index, node, liar, links }: Host, { type }: NodeEffect): void {
-  if (!world.dials.boundaries || liar || node === null || type === "trace") return;
+  if (!world.config.boundaries || liar || node === null || type === "trace") return;
   const random = streamOf(world, "boundaries");
   const number = world.counts.get("bursts of boundary values") ?? 0;
   if (number >= BURSTS_MAX || !chance(random, type === "send" || type === "schedule" ? 0.04 : 0.15)) return;
@@ -106,8 +106,8 @@ function alterChange(random: Random, message: WireMessage, node: NodeState): voi
 }
 
 /** Replaces every signature for which the sender has the key. */
-function signAgain({ table: { networkId }, dials }: World, { key, seat }: Host, message: WireMessage): void {
-  const sign = (signer: number, bytes: Bytes) => cryptoOf(dials.tier).sign(signerOf(signer), bytes);
+function signAgain({ table: { networkId }, config }: World, { key, seat }: Host, message: WireMessage): void {
+  const sign = (signer: number, bytes: Bytes) => cryptoOf(config.tier).sign(signerOf(signer), bytes);
   if (message.type === "ask" && message.change.type !== "remove") {
     const isOwn = key !== null && message.change.newcomer.signingKey === signerOf(key).publicKey;
     const consent = sign(isOwn ? key : STRANGER, consentBytes(changeIdOf(networkId, message.change)));

@@ -18,7 +18,7 @@ export function split(world: World, number: number): void {
   const random = streamOf(world, "split");
   const hosts = shuffled(random, world.hosts);
   const [fault, cut] = pick(random, SHAPES)(world, hosts, random);
-  const lastsMs = Math.ceil(exponential(random, world.dials.network.partitionMs));
+  const lastsMs = Math.ceil(exponential(random, world.config.network.partitionMs));
   if (hosts.length < 2 || !injectFault(world, fault, `${number}`)) return;
   mend(world);
   for (const [from, to] of cut) world.cut.add(`${from}>${to}`);
@@ -80,7 +80,7 @@ export function clog(world: World, number: number): void {
   const random = streamOf(world, "clog");
   const [from, to] = shuffled(random, world.hosts);
   const link = from && to && from.links.get(to.index);
-  const lastsMs = Math.ceil(exponential(random, world.dials.network.clogMs));
+  const lastsMs = Math.ceil(exponential(random, world.config.network.clogMs));
   if (link && injectFault(world, "clog", `${number}`)) link.cloggedUntilMs = world.nowMs + lastsMs;
 }
 

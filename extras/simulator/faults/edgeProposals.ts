@@ -11,7 +11,7 @@ import { forgedProposal } from "./forgedProposal";
 
 /** What the host does in place of the act; null if it does the act. */
 export function atWindowEdge(world: World, host: Host, act: ImmediateAct): readonly ImmediateAct[] | null {
-  const { window } = world.dials;
+  const { window } = world.config;
   if (window === undefined || !host.liar || host.behaviours.length > 0 || isTwin(world, host)) return null;
   return forgedProposal(host, act, ({ header: { height, round }, txIds, body }) => {
     // The stream belongs to the round, so that a proposal that is sent again is altered in the same way.

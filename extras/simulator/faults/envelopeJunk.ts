@@ -25,7 +25,7 @@ const FLOOD = 12;
 const FAR_HEIGHTS = 1_000;
 
 export function scheduleJunk(world: World, number: number): void {
-  if (world.dials.envelopes?.hasJunk) put(world.heap, world.nowMs + EVERY_MS, { type: "junk", number });
+  if (world.config.envelopes?.hasJunk) put(world.heap, world.nowMs + EVERY_MS, { type: "junk", number });
 }
 
 export function sendJunk(world: World, number: number): void {
@@ -48,7 +48,7 @@ function writeAsClient(world: World, random: Random, host: Host, number: number)
 }
 
 function lie(world: World, random: Random, liar: Host, number: number): void {
-  const { oracle, dials, table } = world;
+  const { oracle, config, table } = world;
   const key = liar.index;
   const seated = [...oracle.chain.keys()].filter((height) => seatAt(world, height, liar) >= 0);
   const kind = pick(random, JUNK_ANSWERS);
@@ -61,15 +61,15 @@ function lie(world: World, random: Random, liar: Host, number: number): void {
     if (kind === "unsigned answer") return [answerTransaction(answer, noise(random, 64))];
     const tx = answerTransaction(
       answer,
-      cryptoOf(dials.tier).sign(signerOf(key), answerBytes(table.networkId, answer)),
+      cryptoOf(config.tier).sign(signerOf(key), answerBytes(table.networkId, answer)),
     );
     noteSigned(world, liar, height, [tx], `flood ${number}`);
     return [tx];
   });
   gossip(world, liar, txs.flat());
   if (liar.seat === null) mark(world, "a former validator sent false answers");
-  else if (dials.seating?.newcomers)
-    dispatch(world, liar, { type: "leave", successor: signerOf(dials.seats).publicKey });
+  else if (config.seating?.newcomers)
+    dispatch(world, liar, { type: "leave", successor: signerOf(config.seats).publicKey });
 }
 
 function gossip(world: World, host: Host, txs: readonly Transaction[]): void {

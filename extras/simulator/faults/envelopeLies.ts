@@ -23,7 +23,7 @@ const EXCESS = { sealedMax: 3, share: 0.15 };
 
 /** What the host does in place of the act; null if it does the act. */
 export function withEnvelopeLies(world: World, host: Host, act: ImmediateAct): readonly ImmediateAct[] | null {
-  const { envelopes } = world.dials;
+  const { envelopes } = world.config;
   const sealedMax = host.node?.table.params.sealedMax;
   if (envelopes === undefined || !sealedMax || !host.liar || host.behaviours.length > 0 || isTwin(world, host))
     return null;
@@ -61,7 +61,7 @@ function copyOf(
     }
     case "copy under another one-time key": {
       const secret = noise(random, 32);
-      const oneTimeKey = primitivesOf(world.dials).publicKeyOf(secret);
+      const oneTimeKey = primitivesOf(world.config).publicKeyOf(secret);
       return signedAgain(world, victim, { ...envelope, oneTimeKey }, secret);
     }
     case "copy with another salt":
@@ -73,7 +73,7 @@ function copyOf(
 
 /** The answers that the host signs in place of a true one. */
 export function answersInPlaceOf(world: World, host: Host, answer: UnsignedAnswer): readonly UnsignedAnswer[] {
-  const { envelopes } = world.dials;
+  const { envelopes } = world.config;
   if (envelopes === undefined || !host.liar || isTwin(world, host)) return [answer];
   const random = streamOf(world, `false answers ${host.index}`);
   const kind = envelopes.late ? "withheld answer" : pick(random, FALSE_ANSWERS);

@@ -28,7 +28,7 @@ export const noise = (random: Random, length: number): Bytes => expand(integer(r
 
 /** Seals a payload, and tells the oracle what a reader must get and which shares must stay secret. */
 export function wellFormed(world: World, table: SealTable, plain: Plain, secret: Bytes): Transaction {
-  const { tx, shares } = sealWatched(primitivesOf(world.dials), table, plain, secret);
+  const { tx, shares } = sealWatched(primitivesOf(world.config), table, plain, secret);
   noteSealed(world, tx, { setHash: table.setHash, payload: plain.payload, shares });
   return tx;
 }
@@ -69,7 +69,7 @@ export function malformed(
 ): Transaction {
   if (kind === "unreadable envelope") return unreadable(random, plain.namespace);
   if (kind === "envelope for another set") return wellFormed(world, otherSet(world, random), plain, noise(random, 32));
-  const p = primitivesOf(world.dials);
+  const p = primitivesOf(world.config);
   const { tx, shares, signingSecret } = sealWatched(p, table, plain, noise(random, 32));
   const envelope = present(envelopeIn(tx), "an envelope that was just sealed");
   if (kind === "envelope with a bad signature")
@@ -102,9 +102,9 @@ export function malformed(
 }
 
 /** The transaction with this envelope, under a valid signature of a one-time key. */
-export function signedAgain({ dials, table }: World, tx: Transaction, envelope: Envelope, secret: Bytes): Transaction {
+export function signedAgain({ config, table }: World, tx: Transaction, envelope: Envelope, secret: Bytes): Transaction {
   const context = contextHash({ networkId: table.networkId, setHash: envelope.setHash, ...tx });
-  const signature = primitivesOf(dials).sign(secret, envelopeBytes(context, envelope));
+  const signature = primitivesOf(config).sign(secret, envelopeBytes(context, envelope));
   return { ...tx, payload: envelopePayload({ ...envelope, signature }) };
 }
 

@@ -14,7 +14,7 @@ const FLOOD_NAMESPACE = 9;
 const NO_SALT = new Uint8Array(0);
 
 export function scheduleEnvelopes(world: World): void {
-  const { envelopes, chaosMs } = world.dials;
+  const { envelopes, chaosMs } = world.config;
   if (envelopes === undefined) return;
   const random = streamOf(world, "envelope plan");
   const { count, late, absence } = envelopes;
@@ -31,7 +31,7 @@ export function sendEnvelope(world: World, number: number): void {
   const host = someHost(world, random);
   if (!host?.node?.table.params.sealedMax) return;
   const kind = pick(random, MALFORMED_ENVELOPES);
-  const isMalformed = chance(random, world.dials.envelopes?.malformed ?? 0) && injectFault(world, kind, `${number}`);
+  const isMalformed = chance(random, world.config.envelopes?.malformed ?? 0) && injectFault(world, kind, `${number}`);
   const plain = { namespace: integer(random, 0, 2), salt: NO_SALT, payload: noise(random, integer(random, 1, 300)) };
   const tx = isMalformed
     ? malformed(world, random, host.node.table, plain, kind)

@@ -55,7 +55,7 @@ export function restartNode(world: World, host: Host): void {
 
 function comeBack(world: World, host: Host): void {
   const random = streamOf(world, `crash ${host.index}`);
-  const downMs = world.healed ? 0 : Math.ceil(exponential(random, world.dials.node.downMs));
+  const downMs = world.healed ? 0 : Math.ceil(exponential(random, world.config.node.downMs));
   put(world.heap, world.nowMs + 1 + downMs, { type: "restart", host: host.index });
 }
 
@@ -63,7 +63,7 @@ function comeBack(world: World, host: Host): void {
 export function crashSome(world: World, number: number): void {
   const random = streamOf(world, "crash");
   const host = world.hosts[integer(random, 0, world.hosts.length - 1)] as Host;
-  const later = chance(random, world.dials.node.crashAtEffect);
+  const later = chance(random, world.config.node.crashAtEffect);
   const effects = integer(random, 0, CRASH_AFTER_MAX);
   if (host.node === null) return;
   if (!injectFault(world, later ? "crash between effects" : "crash", `${number}`)) return;
@@ -73,7 +73,7 @@ export function crashSome(world: World, number: number): void {
 
 /** Lets the host crash soon after it has requested a write that prunes or adopts an anchor. */
 export function crashAroundWrite(world: World, host: Host, { final, pruneBefore }: WriteBatch): void {
-  const { window } = world.dials;
+  const { window } = world.config;
   if (window === undefined || world.healed || (!final?.anchor && pruneBefore === undefined)) return;
   const random = streamOf(world, "crash at write");
   // A host prunes far more often than it adopts an anchor.
@@ -90,7 +90,7 @@ export function crashAll(world: World): void {
   const reliable = keys
     .map((key) => world.hosts[key] as Host)
     .filter(({ gone, liar, damaged }) => !gone && !liar && !damaged)
-    .filter(({ index }) => !world.dials.weak.some(({ seat }) => seat === index));
+    .filter(({ index }) => !world.config.weak.some(({ seat }) => seat === index));
   const returning = shuffled(random, reliable).slice(0, quorumOf(keys.length));
   const delays = returning.map(({ index }) => [index, integer(random, 1, 2_000)] as const);
   if (!injectFault(world, "crash of the whole table", "")) return;
@@ -103,7 +103,7 @@ export function crashAll(world: World): void {
 export function pause(world: World, number: number): void {
   const random = streamOf(world, "pause");
   const host = world.hosts[integer(random, 0, world.hosts.length - 1)] as Host;
-  const lastsMs = Math.ceil(exponential(random, world.dials.node.pauseMs));
+  const lastsMs = Math.ceil(exponential(random, world.config.node.pauseMs));
   if (host.node === null || host.paused !== null || !injectFault(world, "pause", `${number}`)) return;
   pauseFor(world, host, lastsMs);
 }
@@ -161,7 +161,7 @@ export function failWrite(world: World, number: number): void {
 export function fillDisk(world: World, number: number): void {
   const host = someHost(world, "fill");
   const random = streamOf(world, "fill");
-  const untilMs = world.nowMs + Math.ceil(exponential(random, world.dials.storage.fullMs));
+  const untilMs = world.nowMs + Math.ceil(exponential(random, world.config.storage.fullMs));
   const almost = chance(random, 0.5);
   if (host.node === null || !injectFault(world, "full disk", `${number}`)) return;
   if (!almost) host.fullUntilMs = untilMs;

@@ -14,7 +14,7 @@ export function falsifiedAnchor(
   honest: Anchor,
   responseFor: (choice: AnchorChoice) => WireMessage,
 ): Anchor {
-  const { window, params, amendments } = world.dials;
+  const { window, params, amendments } = world.config;
   if (window === undefined || !host.liar) return honest;
   const random = streamOf(world, `false anchors ${host.index}`);
   if (!chance(random, window.lies)) return honest;

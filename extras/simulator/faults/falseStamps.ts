@@ -9,7 +9,8 @@ import { forgedProposal } from "./forgedProposal";
 /** What the host does in place of the act; null if it does the act. */
 export function withFalseStamp(world: World, host: Host, act: ImmediateAct): readonly ImmediateAct[] | null {
   const table = host.node?.table;
-  if (!world.dials.amendments || !table || !host.liar || host.behaviours.length > 0 || isTwin(world, host)) return null;
+  if (!world.config.amendments || !table || !host.liar || host.behaviours.length > 0 || isTwin(world, host))
+    return null;
   return forgedProposal(
     host,
     act,

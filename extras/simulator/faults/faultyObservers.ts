@@ -62,10 +62,10 @@ const ATTACKS: Readonly<Partial<Record<ObserverFault, (attack: Attack) => readon
 };
 
 export function scheduleAttack(world: World, number: number): void {
-  const { probe } = world.dials;
+  const { probe } = world.config;
   if (probe === undefined || probe.faultyObservers.length === 0) return;
   const afterMs = 1 + Math.floor(exponential(streamOf(world, "every attack"), probe.attackEveryMs));
-  put(world.heap, Math.max(world.nowMs, Math.floor(QUIET_SHARE * world.dials.chaosMs)) + afterMs, {
+  put(world.heap, Math.max(world.nowMs, Math.floor(QUIET_SHARE * world.config.chaosMs)) + afterMs, {
     type: "attack",
     number,
   });
@@ -129,7 +129,7 @@ function madeUpRequests({ world, target: { table, core }, number }: Attack): rea
   const requests = Array.from({ length: REQUESTS }, (_, i): WireMessage => {
     const key = UNUSED_KEYS.from + ((number * REQUESTS + i) % UNUSED_KEYS.count);
     const change = { type: "replace", ...about, newcomer: identityOf(key, "made up") } as const;
-    const consent = cryptoOf(world.dials.tier).sign(signerOf(key), consentBytes(changeIdOf(table.networkId, change)));
+    const consent = cryptoOf(world.config.tier).sign(signerOf(key), consentBytes(changeIdOf(table.networkId, change)));
     return { type: "ask", change, consent };
   });
   return [{ type: "ask", change: { type: "remove", ...about }, consent: NO_CONSENT }, ...requests];
@@ -154,13 +154,13 @@ function falseInvitation({ world, target }: Attack): readonly WireMessage[] {
  * have left. A host that is still catching up cannot tell which block came first, so only settled hosts get it.
  */
 function formerCertificate({ world, target }: Attack): readonly WireMessage[] {
-  const { oracle, table, dials } = world;
+  const { oracle, table, config } = world;
   const [first, latest] = [setAt(oracle, 1), latestSet(oracle)];
   const quorum = quorumOf(first.keys.length);
   const former = [...first.keys.entries()].filter(([, key]) => !latest.keys.includes(key)).slice(0, quorum);
   if (former.length < quorum || target.table.from !== latest.from || target.settledHeight < 2) return [];
   const vote = { type: "finality", height: 1, round: 0, blockId: unknownBlock(1) } as const;
-  const { sign } = cryptoOf(dials.tier);
+  const { sign } = cryptoOf(config.tier);
   const certificate: FinalityCertificate = {
     ...vote,
     signers: former.map(([seat]) => seat),

@@ -61,7 +61,7 @@ function append(chain: Chain, block: FinalBlock): void {
 export function forgedDisk(world: World, random: Random, from: Height): MemoryTables {
   const { archive } = world.oracle;
   const chain = realChain(world, from - 1);
-  const tactic = world.dials.forgery?.tactic;
+  const tactic = world.config.forgery?.tactic;
   const isForAnchor = tactic === "late anchor";
   const isCopy = tactic === "true outline" || (!isForAnchor && chance(random, 0.5));
   const longest = archive.length + 80;
@@ -108,7 +108,7 @@ function forge(world: World, chain: Chain, body: readonly Transaction[]): void {
   };
   const vote = { type: "finality", height, round: header.round, blockId: blockIdOf(header) } as const;
   const signers = heldSeats(world, table);
-  const { sign } = cryptoOf(world.dials.tier);
+  const { sign } = cryptoOf(world.config.tier);
   const signatures = signers.map(([seat, key]) => sign(signerOf(key), signedBytes(table.networkId, { ...vote, seat })));
   const certificate = { ...vote, signers: signers.map(([seat]) => seat), signatures };
   append(chain, { blockId: vote.blockId, header, txIds, body, certificate, certified: true });

@@ -36,7 +36,7 @@ export function forgedResponse(
   const honest = world.hosts.find((other) => other.node !== null && isCorrect(other) && !other.joinsForProbe);
   if (!honest || !injectFault(world, "forged chain", `${random.counter}`)) return [own, 0];
   const outlineOf = (source: Host) => ("count" in request && own.type === "range" && asOutline(source, request)) || own;
-  switch (world.dials.forgery?.tactic) {
+  switch (world.config.forgery?.tactic) {
     case "late anchor":
       if (own.type !== "anchor") return null;
       return [own, own.start === null ? 0 : integer(random, DELAY_MS_MAX - 1_500, DELAY_MS_MAX)];

@@ -14,7 +14,7 @@ import { crash } from "./failures";
 import type { FaultName } from "./faultNames";
 
 export function scheduleHistoryFault(world: World, number: number): void {
-  const { history } = world.dials;
+  const { history } = world.config;
   if (history === undefined) return;
   const afterMs = 1 + Math.floor(exponential(streamOf(world, "every history fault"), history.faultEveryMs));
   put(world.heap, world.nowMs + afterMs, { type: "historyFault", number });
@@ -50,12 +50,12 @@ const hasOtherCopy = (world: World, host: Host, height: number): boolean =>
     (other) =>
       other !== host &&
       isCorrect(other) &&
-      (world.dials.seating === undefined || other.role === "observer") &&
+      (world.config.seating === undefined || other.role === "observer") &&
       provableAt(world, other).has(height),
   );
 
 function outage(world: World, host: Host, number: number): void {
-  const { chaosMs, history } = world.dials;
+  const { chaosMs, history } = world.config;
   if (history === undefined || !injectFault(world, "outage", `${number}`)) return;
   crash(world, host);
   host.present = false;
@@ -64,7 +64,7 @@ function outage(world: World, host: Host, number: number): void {
 
 /** What a liar sends in place of an honest response; null if it sends nothing. Liars keep lying after healing. */
 export function falsified(world: World, host: Host, message: Range | Outline): Range | Outline | null {
-  const { history } = world.dials;
+  const { history } = world.config;
   if (history === undefined || !host.liar) return message;
   const random = streamOf(world, `false responses ${host.index}`);
   if (!chance(random, history.falseResponses)) return message;

@@ -2,10 +2,10 @@
  * Draws the dials of a run about old blocks (P22): a small table, a longer chain, and hosts that are offline for long
  * enough to skip blocks by an outline. historyFaults.ts injects the faults.
  */
-import type { Dials, Weakness } from "@/extras/simulator/world/dials";
+import type { SimConfig, Weakness } from "@/extras/simulator/world/config";
 import { chance, integer, pick, randomStream } from "@/extras/simulator/world/random";
 import { sometimesClearing } from "./clearing";
-import { dialsOf } from "./swarm";
+import { configOf } from "./swarm";
 
 /** About one block a second, so that the fetcher's timeouts of 10 to 30 seconds cost few blocks. */
 const PACE = { roundMs: 2_000, clearingMs: 0, idleMs: 700 };
@@ -13,16 +13,16 @@ const SIZES = [1, 2, 4, 4, 4, 4] as const;
 /** The value 200 is so high that hosts catch up by long ranges, whose inner certificates a liar can spoil. */
 const FAR_BEHIND = [2, 4, 8, 200, 200] as const;
 
-export function historyDials(seed: number, seats?: number): Dials {
+export function historyConfig(seed: number, seats?: number): SimConfig {
   const random = randomStream(seed, "history");
   const size = pick(random, SIZES);
   const table = sometimesClearing(seed, seats, { seats: size, pace: PACE });
-  const dials = dialsOf(seed, table.seats, (drawn) => ({ ...drawn, ...table.pace }));
-  const { network, node } = dials;
+  const config = configOf(seed, table.seats, (drawn) => ({ ...drawn, ...table.pace }));
+  const { network, node } = config;
   const liar: Weakness = { seat: pick(random, [0, 0, 0, 1]), kind: "liar", behaviours: [] };
   return {
-    ...dials,
-    observers: dials.seats < 4 ? 2 : 1,
+    ...config,
+    observers: config.seats < 4 ? 2 : 1,
     chaosMs: 1_000 * integer(random, 30, 45),
     // With fewer of the other faults, the chain grows while a host is offline.
     network: {
@@ -34,7 +34,7 @@ export function historyDials(seed: number, seats?: number): Dials {
     },
     node: { ...node, cpuMs: 0, allCrash: 0, pauseMs: Math.min(node.pauseMs, 4_000) },
     load: { transactions: integer(random, 5, 30), sizeMax: 40 },
-    weak: dials.seats >= 4 && chance(random, 0.8) ? [liar] : [],
+    weak: config.seats >= 4 && chance(random, 0.8) ? [liar] : [],
     history: {
       farBehind: pick(random, FAR_BEHIND),
       faultEveryMs: 1_500,

@@ -2,7 +2,7 @@
  * Draws runs about later rounds, which independent faults rarely reach. An illegal proposal (P7, P8) needs a liar that is drawn
  * as proposer right after a round in which a block was proposed but did not become final.
  */
-import { calmDials, type Dials } from "@/extras/simulator/world/dials";
+import { calmConfig, type SimConfig } from "@/extras/simulator/world/config";
 import { integer, pick, randomStream, unit } from "@/extras/simulator/world/random";
 import { PRESETS } from "@/lib/protocol/chain/params";
 import type { BehaviourName } from "@/lib/validator/faults/catalogue";
@@ -12,9 +12,9 @@ const ROUNDS = 60;
 const PROPOSALS: readonly BehaviourName[] = ["propose afresh", "replay block", "claim carried"];
 
 /** The liar withholds its finality votes, so that one lost vote is enough to leave an attested block undecided. */
-export function lateRoundsOf(seed: number): Dials {
+export function lateRoundsOf(seed: number): SimConfig {
   const random = randomStream(seed, "late rounds");
-  const calm = calmDials(SEATS, PRESETS.fast);
+  const calm = calmConfig(SEATS, PRESETS.fast);
   const behaviours: BehaviourName[] = [pick(random, PROPOSALS), "withhold finality"];
   return {
     ...calm,
@@ -30,9 +30,9 @@ export function lateRoundsOf(seed: number): Dials {
 const LONG_HEIGHT_ROUNDS = 320;
 
 /** P44: a height goes beyond the rounds that may be skipped, while one validator is silent. */
-export function longHeightOf(seed: number): Dials {
+export function longHeightOf(seed: number): SimConfig {
   const random = randomStream(seed, "long height");
-  const calm = calmDials(SEATS, PRESETS.fast);
+  const calm = calmConfig(SEATS, PRESETS.fast);
   const longHeights = { absent: integer(random, 0, SEATS - 1), rounds: integer(random, 17, 22) };
   return {
     ...calm,

@@ -7,7 +7,7 @@ import { markedDisk } from "@/extras/simulator/hosts/disk";
 import { quorumOf } from "@/extras/simulator/oracle/ownCodec";
 import { noteLoss } from "@/extras/simulator/oracle/revivals";
 import { latestSet } from "@/extras/simulator/oracle/setBooks";
-import type { LossDials } from "@/extras/simulator/world/dials";
+import type { LossConfig } from "@/extras/simulator/world/config";
 import { put } from "@/extras/simulator/world/heap";
 import { chance, integer, shuffled } from "@/extras/simulator/world/random";
 import { streamOf } from "@/extras/simulator/world/streams";
@@ -25,7 +25,7 @@ const LOSSES_MAX = 8;
 
 /** A host has stored a vote. The planned failure may have waited for such a vote. */
 export function failAtVote(world: World, host: Host, vote: SlotMessage): void {
-  const { amendments } = world.dials;
+  const { amendments } = world.config;
   const { operators } = world;
   if (amendments === undefined || operators.hasFailed || world.healed || vote.type === "propose") return;
   const header = vote.type === "nullify" ? null : host.node?.core.current.blocks.get(vote.blockId)?.header;
@@ -43,12 +43,12 @@ export function failAtVote(world: World, host: Host, vote: SlotMessage): void {
   if (isAwaited) startLoss(world, loss);
   // The survivors that a quorum does not need hear no attestation, so they do not vote for finality.
   else if (kind === "finality" && vote.type === "attest" && loss.isolates)
-    cutOff(world, survivorsOf(world, loss).slice(quorumOf(world.dials.seats) - unreliableIn(loss)));
+    cutOff(world, survivorsOf(world, loss).slice(quorumOf(world.config.seats) - unreliableIn(loss)));
 }
 
-const unreliableIn = ({ lost, absent, liar }: LossDials): number => lost.length + absent.length + (liar ? 1 : 0);
+const unreliableIn = ({ lost, absent, liar }: LossConfig): number => lost.length + absent.length + (liar ? 1 : 0);
 
-const survivorsOf = ({ hosts }: World, { lost, absent }: LossDials): Host[] =>
+const survivorsOf = ({ hosts }: World, { lost, absent }: LossConfig): Host[] =>
   hosts.filter(({ role, index, liar }) => role === "seat" && !liar && !lost.includes(index) && !absent.includes(index));
 
 function cutOff({ hosts, cut }: World, deaf: readonly Host[]): void {
@@ -65,8 +65,8 @@ function failBeside(world: World, leaver: number, lateMs: number): void {
 
 /** With too few survivors, only what a linked peer has is safe. The stores are lost while an observer has every block. */
 export function loseWhenCalm(world: World): void {
-  const { oracle, operators, hosts, dials } = world;
-  const loss = dials.amendments?.loss;
+  const { oracle, operators, hosts, config } = world;
+  const loss = config.amendments?.loss;
   if (loss?.after !== "calm" || operators.hasFailed || world.healed || world.nowMs < loss.atMs) return;
   const isKept = hosts.some(({ role, disk }) => role === "observer" && disk.blocks.length === oracle.chain.size);
   if (!isKept || (oracle.heights.get(oracle.chain.size + 1)?.slots.size ?? 0) > 0) return;
@@ -74,7 +74,7 @@ export function loseWhenCalm(world: World): void {
   for (const seat of loss.lost) loseStore(world, hosts[seat] as Host);
 }
 
-function startLoss(world: World, loss: LossDials): void {
+function startLoss(world: World, loss: LossConfig): void {
   const { lost, absent, lateMs, isolates, absentMs } = loss;
   const { hosts, heap, nowMs } = world;
   world.operators.hasFailed = true;
@@ -83,7 +83,7 @@ function startLoss(world: World, loss: LossDials): void {
     cutOff(world, survivorsOf(world, loss));
     put(heap, nowMs + lateMs + 1, { type: "join", cuts: ++world.cuts });
     for (const { index: host, role } of hosts)
-      if (role !== "seat") put(heap, nowMs + lateMs, { type: "vanish", host, forMs: absentMs ?? world.dials.chaosMs });
+      if (role !== "seat") put(heap, nowMs + lateMs, { type: "vanish", host, forMs: absentMs ?? world.config.chaosMs });
   }
   for (const host of lost) put(heap, nowMs + lateMs, { type: "loseStore", host });
   for (const host of absent) put(heap, nowMs + lateMs, { type: "vanish", host, forMs: absentMs });
@@ -106,12 +106,12 @@ export function vanish(world: World, host: Host, forMs: number | null): void {
   crash(world, host);
   host.present = false;
   host.gone = forMs === null;
-  put(world.heap, Math.min(world.dials.chaosMs, world.nowMs + (forMs ?? 0)), { type: "arrive", host: host.index });
+  put(world.heap, Math.min(world.config.chaosMs, world.nowMs + (forMs ?? 0)), { type: "arrive", host: host.index });
 }
 
 /** A host has asked for the write of a promise, or of an opened revival. */
 export function failInRevival(world: World, host: Host, revival: Revival | undefined): void {
-  const loss = world.dials.amendments?.loss;
+  const loss = world.config.amendments?.loss;
   if (revival === undefined || loss === undefined) return;
   world.operators.revivedAtMs = world.nowMs;
   const random = streamOf(world, "revival faults");

@@ -1,6 +1,6 @@
 /** Draws the amendments that operators ask for (P40). Few values recur, so that an old amendment is often valid again. */
 import { READER_KEY, SUBMITTER_KEY } from "@/extras/simulator/hosts/submitters";
-import type { Topic } from "@/extras/simulator/world/dials";
+import type { Topic } from "@/extras/simulator/world/config";
 import { signerOf } from "@/extras/simulator/world/keys";
 import { pick, type Random } from "@/extras/simulator/world/random";
 import { type Amendment, type KeyList, sortedAmendment } from "@/lib/protocol/chain/amendment";

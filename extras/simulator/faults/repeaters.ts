@@ -21,10 +21,10 @@ const BURST_OF_REQUESTS = 4;
 const REQUESTS: readonly WireMessage["type"][] = ["wantRange", "wantAnchor", "wantHeaders"];
 
 const isRepeater = (world: World, host: Host): boolean =>
-  world.dials.repeats !== undefined && host.liar && !isTwin(world, host);
+  world.config.repeats !== undefined && host.liar && !isTwin(world, host);
 
 export function scheduleRepeat(world: World, number: number): void {
-  const { repeats } = world.dials;
+  const { repeats } = world.config;
   if (repeats === undefined) return;
   const afterMs = 1 + Math.floor(exponential(streamOf(world, "every repeat"), repeats.everyMs));
   put(world.heap, world.nowMs + afterMs, { type: "repeat", number });
@@ -71,10 +71,10 @@ function changesOfMind(world: World, random: Random, from: Host, { table, core }
     bound: null,
   };
   const motions = world.operators.plans.slice(-1).map(({ motion }) => motion);
-  const vouched = [signerOf(integer(random, 0, world.dials.seats - 1)).publicKey];
+  const vouched = [signerOf(integer(random, 0, world.config.seats - 1)).publicKey];
   const pairs: WireMessage[][] = [
     [1, 2].map((level) => ({ type: "level", level })),
-    [null, world.signedGenesis].map((sealed) => ({ type: "hello", sealed })),
+    [null, world.signedGenesis].map((signedGenesis) => ({ type: "hello", sealed: signedGenesis })),
     [{ ...standing, ...pick(random, [{ vouched }, { motions }, { lostUntil: Number.MAX_SAFE_INTEGER }]) }, standing],
   ];
   if (table.setHash === null || from.seat === null) return pairs;

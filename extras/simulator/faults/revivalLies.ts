@@ -3,7 +3,7 @@
  * get into an opened plan, and it then votes in that plan's round.
  */
 import { peerOf, send } from "@/extras/simulator/network/network";
-import type { RevivalLie } from "@/extras/simulator/world/dials";
+import type { RevivalLie } from "@/extras/simulator/world/config";
 import type { Host, World } from "@/extras/simulator/world/world";
 import type { RevivalReport, Standing } from "@/lib/protocol/chain/standing";
 import { ROUNDS_MAX } from "@/lib/protocol/chain/status";
@@ -15,8 +15,8 @@ import { injectFault } from "./draws";
 /** A restless liar changes its report this often, which is more than its allowance lets through. */
 const RESTLESS_MS = 200;
 
-const isLying = ({ dials, operators }: World, { index }: Host): boolean =>
-  operators.hasFailed && dials.amendments?.loss?.liar?.seat === index;
+const isLying = ({ config, operators }: World, { index }: Host): boolean =>
+  operators.hasFailed && config.amendments?.loss?.liar?.seat === index;
 
 /**
  * Withholds the liar's true standings once the stores are lost. Null for any other act. After a partial promise the liar only
@@ -25,13 +25,13 @@ const isLying = ({ dials, operators }: World, { index }: Host): boolean =>
 export function withFalseReport(world: World, host: Host, act: ImmediateAct): readonly ImmediateAct[] | null {
   if (act.type !== "send" || !isLying(world, host)) return null;
   const { type } = act.message;
-  const isSilent = world.dials.amendments?.loss?.liar?.lie === "partial promise" && host.node?.core.revival?.isOpen;
+  const isSilent = world.config.amendments?.loss?.liar?.lie === "partial promise" && host.node?.core.revival?.isOpen;
   return type === "standing" || (isSilent && type !== "hello" && type !== "level") ? [] : null;
 }
 
 /** Called at each click of an operator. */
 export function lieInRevival(world: World): void {
-  const plan = world.dials.amendments?.loss?.liar;
+  const plan = world.config.amendments?.loss?.liar;
   const liar = world.hosts[plan?.seat ?? -1];
   if (plan === undefined || !liar?.node || !isLying(world, liar)) return;
   for (const [index, { epoch }] of liar.links) {

@@ -4,19 +4,19 @@
  * seed do not depend on it.
  */
 
-import type { Dials, Weakness } from "@/extras/simulator/world/dials";
+import type { SimConfig, Weakness } from "@/extras/simulator/world/config";
 import { chance, integer, pick, type Random, randomStream, shuffled } from "@/extras/simulator/world/random";
 import { AWAY_RANGE_MS, CHANGE_BYTES_MIN } from "@/lib/protocol/chain/params";
 import { BEHAVIOUR_NAMES } from "@/lib/validator/faults/catalogue";
-import { mixedDials, withOwedAnswers } from "./envelopeMixes";
-import { envelopeDials } from "./envelopeSwarm";
-import { historyDials } from "./historySwarm";
+import { mixedConfig, withOwedAnswers } from "./envelopeMixes";
+import { envelopeConfig } from "./envelopeSwarm";
+import { historyConfig } from "./historySwarm";
 import { lateRoundsOf, longHeightOf } from "./lateRoundSwarm";
 import { withProbe } from "./probeSwarm";
 import { farStragglerOf, stragglerOf } from "./stragglerSwarm";
-import { dialsOf } from "./swarm";
+import { configOf } from "./swarm";
 import { thinUplinksOf } from "./uplinkSwarm";
-import { sometimesVersion3, version3, windowDials } from "./windowSwarm";
+import { sometimesVersion3, version3, windowConfig } from "./windowSwarm";
 
 /** The share of the swarm's tables whose validator set changes, and the maximum size of those tables. */
 const SHARE = 0.4;
@@ -48,7 +48,7 @@ const SLOW = { roundMs: 30_000, clearingMs: 500, idleMs: 20_000 };
 const QUICK = { roundMs: 1_000, clearingMs: 0, idleMs: 400 };
 
 /** The dials for a seed of the swarm. In a share of the seeds the validator set changes. */
-export function swarmOf(seed: number, seats?: number): Dials {
+export function swarmOf(seed: number, seats?: number): SimConfig {
   if (seed % HISTORY_EVERY === HISTORY_EVERY - 1 && (seats ?? 0) <= SEATS_MAX) return historyOf(seed, seats);
   if (seed % ENVELOPES_EVERY === ENVELOPES_EVERY - 3 && seats === undefined) return envelopesOf(seed);
   if (seed % (2 * STRAGGLER_EVERY) === STRAGGLER_EVERY + 24 && seats === undefined) return farStragglerOf(seed);
@@ -59,41 +59,41 @@ export function swarmOf(seed: number, seats?: number): Dials {
 
 const RETRIED = { every: 24, share: 0.3 };
 
-const sometimesRetried = (seed: number, dials: Dials): Dials =>
-  seed % RETRIED.every === 8 ? { ...dials, load: { ...dials.load, retried: RETRIED.share } } : dials;
+const sometimesRetried = (seed: number, config: SimConfig): SimConfig =>
+  seed % RETRIED.every === 8 ? { ...config, load: { ...config.load, retried: RETRIED.share } } : config;
 
 const SHARED = { every: 4, share: 0.3 };
 
 /** S16 applies only without faulty validators. In some of those runs, many transactions have two origins. */
-const sometimesShared = (seed: number, dials: Dials): Dials =>
-  seed % SHARED.every === 1 && dials.weak.length === 0
-    ? { ...dials, load: { ...dials.load, shared: SHARED.share } }
-    : dials;
+const sometimesShared = (seed: number, config: SimConfig): SimConfig =>
+  seed % SHARED.every === 1 && config.weak.length === 0
+    ? { ...config, load: { ...config.load, shared: SHARED.share } }
+    : config;
 
-function ordinaryOf(seed: number, seats?: number): Dials {
+function ordinaryOf(seed: number, seats?: number): SimConfig {
   if (seed % LATE_ROUNDS_EVERY === LATE_ROUNDS_EVERY - 2 && seats === undefined) return lateRoundsOf(seed);
   if (seed % LONG_HEIGHT_EVERY === 16 && seats === undefined) return longHeightOf(seed);
   const random = randomStream(seed, "seating");
   const isChanging = chance(random, SHARE);
   const awayMs = awayOf(random, 0.3);
-  const plain = dialsOf(seed, seats);
+  const plain = configOf(seed, seats);
   if (!isChanging || plain.seats > SEATS_MAX) return withProbe(seed, plain);
-  const slowed = awayMs === 0 ? plain : dialsOf(seed, seats, (drawn) => ({ ...drawn, ...SLOW }));
+  const slowed = awayMs === 0 ? plain : configOf(seed, seats, (drawn) => ({ ...drawn, ...SLOW }));
   return withProbe(seed, withPeople(random, slowed, awayMs));
 }
 
 /** The dials for a run that focuses on validator set changes: a small table with few other faults. */
-export function changesOf(seed: number, seats?: number): Dials {
+export function changesOf(seed: number, seats?: number): SimConfig {
   const random = randomStream(seed, "changes");
   const awayMs = awayOf(random, 0.3);
   const pace = awayMs === 0 ? QUICK : SLOW;
   const size = pick(random, awayMs === 0 ? SIZES : SPARING_SIZES);
-  const dials = dialsOf(seed, seats ?? size, (drawn) => ({ ...drawn, ...pace }));
-  const { network, node, tier } = dials;
+  const config = configOf(seed, seats ?? size, (drawn) => ({ ...drawn, ...pace }));
+  const { network, node, tier } = config;
   // If the validators keep losing their quorum, no seat is silent for long enough to be given away.
   const isQuiet = awayMs > 0 && chance(random, 0.6);
-  const calmer: Dials = {
-    ...dials,
+  const calmer: SimConfig = {
+    ...config,
     chaosMs: pace.roundMs * (awayMs === 0 ? integer(random, 5, 8) : integer(random, 12, 16)),
     tier: chance(random, 0.2) ? tier : "symbolic",
     network: {
@@ -107,17 +107,17 @@ export function changesOf(seed: number, seats?: number): Dials {
     },
     node: { ...node, cpuMs: 0, allCrash: node.allCrash / 4, crashEveryMs: isQuiet ? 0 : node.crashEveryMs },
     load: { transactions: integer(random, 0, 8), sizeMax: 40 },
-    weak: chance(random, 0.5) ? [] : dials.weak,
+    weak: chance(random, 0.5) ? [] : config.weak,
   };
   const changing = sometimesVersion3(seed, withProbe(seed, withPeople(random, calmer, awayMs)));
   return seed % KEY_FILES_EVERY === KEY_FILES_EVERY - 1 ? withKeyFiles(seed, changing) : changing;
 }
 
 /** P36: all keys are in key files. At a table that tolerates a fault, the only faulty seat loses its store. */
-function withKeyFiles(seed: number, dials: Dials): Dials {
+function withKeyFiles(seed: number, config: SimConfig): SimConfig {
   const random = randomStream(seed, "key files");
-  const { seats, seating, chaosMs } = dials;
-  const known: Dials = { ...dials, params: version3(dials.params), keyFiles: true };
+  const { seats, seating, chaosMs } = config;
+  const known: SimConfig = { ...config, params: version3(config.params), keyFiles: true };
   if (seats < 4) return known;
   const seat = integer(random, 0, seats + (seating?.newcomers ?? 0) - 1);
   const atMs = integer(random, 0, chaosMs - 1);
@@ -125,51 +125,51 @@ function withKeyFiles(seed: number, dials: Dials): Dials {
 }
 
 /** The dials of a run about old blocks (historySwarm.ts). In some of these runs the validator set changes as well. */
-export function historyOf(seed: number, seats?: number): Dials {
+export function historyOf(seed: number, seats?: number): SimConfig {
   const random = randomStream(seed, "history seating");
-  const dials = historyDials(seed, seats);
-  return sometimesVersion3(seed, chance(random, 0.25) ? withPeople(random, dials, 0) : dials);
+  const config = historyConfig(seed, seats);
+  return sometimesVersion3(seed, chance(random, 0.25) ? withPeople(random, config, 0) : config);
 }
 
 /**
  * The dials of a run of `--windows` (windowSwarm.ts). In half of these runs the validator set changes. Half end with
  * the probe, in which a host with an empty disk joins.
  */
-export function windowsOf(seed: number, seats?: number): Dials {
+export function windowsOf(seed: number, seats?: number): SimConfig {
   const random = randomStream(seed, "window seating");
-  const plain = windowDials(seed, seats);
-  const dials = chance(random, 0.5) ? withPeople(random, plain, 0) : plain;
-  return chance(random, 0.5) ? { ...dials, probe: { faultyObservers: [], attackEveryMs: 0 } } : dials;
+  const plain = windowConfig(seed, seats);
+  const config = chance(random, 0.5) ? withPeople(random, plain, 0) : plain;
+  return chance(random, 0.5) ? { ...config, probe: { faultyObservers: [], attackEveryMs: 0 } } : config;
 }
 
 /**
  * The dials of a run with envelopes (envelopeSwarm.ts, envelopeMixes.ts). In a third of the small tables the validator set changes. Some of
  * those end with the probe, in which a newcomer must get a seat while envelopes keep coming.
  */
-export function envelopesOf(seed: number, seats?: number): Dials {
+export function envelopesOf(seed: number, seats?: number): SimConfig {
   const random = randomStream(seed, "envelope seating");
   if (seed % OWED_ANSWERS_EVERY === 14 && seats === undefined)
-    return withPeople(random, withOwedAnswers(random, envelopeDials(seed, 4)), 0);
-  const plain = mixedDials(seed, seats) ?? envelopeDials(seed, seats);
+    return withPeople(random, withOwedAnswers(random, envelopeConfig(seed, 4)), 0);
+  const plain = mixedConfig(seed, seats) ?? envelopeConfig(seed, seats);
   // A liar that sends junk needs a successor, to go on as a former validator.
   const share = plain.envelopes?.hasJunk && plain.chaosMs >= 8_000 && plain.weak.length > 0 ? 1 : 1 / 3;
   if (plain.seats > SEATS_MAX || plain.envelopes?.late || !chance(random, share)) return plain;
-  const dials = withPeople(random, plain, 0);
-  return chance(random, 0.1) ? { ...dials, probe: { faultyObservers: [], attackEveryMs: 0 } } : dials;
+  const config = withPeople(random, plain, 0);
+  return chance(random, 0.1) ? { ...config, probe: { faultyObservers: [], attackEveryMs: 0 } } : config;
 }
 
 /** Draws `awayMs` (P31): either 0, so that every approval needs a user's click, or usually the minimum allowed. */
 const awayOf = (random: Random, share: number): number =>
   chance(random, share) ? AWAY_RANGE_MS[0] * pick(random, [1, 1, 1, 2]) : 0;
 
-export function withPeople(random: Random, dials: Dials, awayMs: number): Dials {
-  const { seats, params, weak } = dials;
+export function withPeople(random: Random, config: SimConfig, awayMs: number): SimConfig {
+  const { seats, params, weak } = config;
   const { roundMs, maxTxBytes } = params;
   // Some tables have no newcomers, so they can only remove seats.
   const newcomers = CAN_SHRINK.has(seats) && chance(random, 0.4) ? 0 : pick(random, [1, 1, 1, 2, 2, 3]);
   const isLastLying = seats >= 4 && newcomers > 1 && chance(random, 0.25);
   return {
-    ...dials,
+    ...config,
     params: { ...params, awayMs, maxTxBytes: Math.max(CHANGE_BYTES_MIN, maxTxBytes) },
     weak: isLastLying ? [...weak, liar(random, seats + newcomers - 1)] : weak,
     seating: {

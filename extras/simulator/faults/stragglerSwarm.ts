@@ -1,5 +1,5 @@
 /** Draws runs in which a busy quorum could outrun one correct validator (P44). Other runs make too few blocks for that. */
-import { calmDials, type Dials } from "@/extras/simulator/world/dials";
+import { calmConfig, type SimConfig } from "@/extras/simulator/world/config";
 import { chance, integer, pick, randomStream } from "@/extras/simulator/world/random";
 import { PRESETS } from "@/lib/protocol/chain/params";
 
@@ -10,9 +10,9 @@ const TRANSACTIONS_PER_SECOND = 30;
 const NEAR_MS = 2;
 
 /** The straggler is either slow or distant, but can meet a deadline. */
-export function stragglerOf(seed: number): Dials {
+export function stragglerOf(seed: number): SimConfig {
   const random = randomStream(seed, "straggler");
-  const calm = calmDials(SEATS, PRESETS.fast);
+  const calm = calmConfig(SEATS, PRESETS.fast);
   const [host, isSlow] = [integer(random, 0, SEATS - 1), chance(random, 0.5)];
   const farMs = isSlow ? NEAR_MS : integer(random, 50, 100);
   const sites = sitesOf(SEATS, host, farMs);
@@ -29,10 +29,10 @@ export function stragglerOf(seed: number): Dials {
 const FAR_SECONDS = 35;
 
 /** The straggler's round trip takes up to 80 % of a deadline, and the others decide up to dozens of heights in that time. */
-export function farStragglerOf(seed: number): Dials {
+export function farStragglerOf(seed: number): SimConfig {
   const random = randomStream(seed, "far straggler");
   const seats = pick(random, [4, 4, 4, 5, 7]);
-  const calm = calmDials(seats, PRESETS.fast);
+  const calm = calmConfig(seats, PRESETS.fast);
   const [host, farMs] = [integer(random, 0, seats - 1), integer(random, 100, 400)];
   const sites = sitesOf(seats, host, farMs);
   return {

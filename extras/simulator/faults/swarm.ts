@@ -5,14 +5,14 @@
 
 import type {
   DelayKind,
-  Dials,
   MemoryFault,
-  NetworkDials,
-  NodeDials,
-  StorageDials,
+  NetworkConfig,
+  NodeConfig,
+  SimConfig,
+  StorageConfig,
   Tier,
   Weakness,
-} from "@/extras/simulator/world/dials";
+} from "@/extras/simulator/world/config";
 import { chance, integer, pick, type Random, randomStream, shuffled, unit } from "@/extras/simulator/world/random";
 import type { Seat } from "@/lib/protocol/chain/ids";
 import { type Params, PRESETS, type Preset } from "@/lib/protocol/chain/params";
@@ -42,22 +42,22 @@ const KIB = 1024;
  * @param seats fixes the size of the table, for a campaign about one size
  * @param adapt changes the parameters that were drawn, before the faults are drawn in proportion to them
  */
-export function dialsOf(seed: number, seats?: number, adapt: (drawn: Params) => Params = (drawn) => drawn): Dials {
+export function configOf(seed: number, seats?: number, adapt: (drawn: Params) => Params = (drawn) => drawn): SimConfig {
   const random = randomStream(seed, "dials");
   const on = (strength: number): number => (chance(random, 0.5) ? strength : 0);
   const n = seats ?? pick(random, SIZES);
   const params = adapt(paramsOf(random, n));
   const chaosMs = params.roundMs * roundsOf(random, n);
-  const dials = {
+  const config = {
     seats: n,
     variant: seed,
     observers: n <= 7 && chance(random, 0.15) ? 1 : 0,
     params,
     tier: pick<Tier>(random, n <= 5 ? ["symbolic", "symbolic", "symbolic", "codec"] : ["symbolic"]),
     chaosMs,
-    network: networkDials(random, on, params),
-    storage: storageDials(random, on, params),
-    node: nodeDials(random, on, params),
+    network: networkConfig(random, on, params),
+    storage: storageConfig(random, on, params),
+    node: nodeConfig(random, on, params),
     load: {
       transactions: integer(random, 0, 60),
       sizeMax: pick(random, [40, 300, 3_000]),
@@ -68,12 +68,12 @@ export function dialsOf(seed: number, seats?: number, adapt: (drawn: Params) => 
   };
   const near = n > 3 && chance(random, 0.5);
   const skipping = pick(random, [0, -1, integer(random, 0, 2 ** 16 - 1)]);
-  const sites = n > 1 && chance(random, 0.2) && sitesOf(random, n, dials.network.delay.meanMs);
-  return { ...dials, skipping, network: { ...dials.network, near, ...(sites && { sites }) } };
+  const sites = n > 1 && chance(random, 0.2) && sitesOf(random, n, config.network.delay.meanMs);
+  return { ...config, skipping, network: { ...config.network, near, ...(sites && { sites }) } };
 }
 
 /** Each pair of sites has its own delay, in each direction. */
-function sitesOf(random: Random, seats: number, meanMs: number): NonNullable<NetworkDials["sites"]> {
+function sitesOf(random: Random, seats: number, meanMs: number): NonNullable<NetworkConfig["sites"]> {
   const sites = Array.from({ length: integer(random, 2, 4) }, (_, site) => site);
   return {
     ofHosts: Array.from({ length: seats }, () => pick(random, sites)),
@@ -95,7 +95,7 @@ function paramsOf(random: Random, seats: number): Params {
 const roundsOf = (random: Random, seats: number): number =>
   seats <= 5 ? integer(random, 6, 18) : seats === 7 ? integer(random, 5, 10) : integer(random, 3, 6);
 
-function networkDials(random: Random, on: (strength: number) => number, { roundMs }: Params): NetworkDials {
+function networkConfig(random: Random, on: (strength: number) => number, { roundMs }: Params): NetworkConfig {
   return {
     delay: { kind: pick(random, DELAY_KINDS), meanMs: Math.ceil(pick(random, [1, 5, 30, roundMs / 20])) },
     // Sometimes a healed network still needs longer rounds than the first ones (P14).
@@ -112,7 +112,7 @@ function networkDials(random: Random, on: (strength: number) => number, { roundM
   };
 }
 
-function storageDials(random: Random, on: (strength: number) => number, { roundMs }: Params): StorageDials {
+function storageConfig(random: Random, on: (strength: number) => number, { roundMs }: Params): StorageConfig {
   return {
     writeMs: pick(random, [
       [0, 0],
@@ -125,7 +125,7 @@ function storageDials(random: Random, on: (strength: number) => number, { roundM
   };
 }
 
-function nodeDials(random: Random, on: (strength: number) => number, { roundMs, maxDriftMs }: Params): NodeDials {
+function nodeConfig(random: Random, on: (strength: number) => number, { roundMs, maxDriftMs }: Params): NodeConfig {
   return {
     crashEveryMs: on(roundMs * integer(random, 2, 10)),
     crashAtEffect: pick(random, [0, 0.5, 1]),

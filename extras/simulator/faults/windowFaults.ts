@@ -7,7 +7,7 @@ import { boot } from "@/extras/simulator/hosts/host";
 import { submitTo } from "@/extras/simulator/hosts/load";
 import { submitUnauthorised } from "@/extras/simulator/hosts/submitters";
 import { ageOf, logSizeOf, windowOf } from "@/extras/simulator/oracle/window";
-import type { WindowDials } from "@/extras/simulator/world/dials";
+import type { WindowConfig } from "@/extras/simulator/world/config";
 import { put } from "@/extras/simulator/world/heap";
 import { chance, exponential, integer, pick, type Random } from "@/extras/simulator/world/random";
 import { streamOf } from "@/extras/simulator/world/streams";
@@ -20,7 +20,7 @@ import { crash, pauseFor } from "./failures";
 const LEAVING_MS_MAX = 70;
 
 export function startWindowFaults(world: World): void {
-  const { window, chaosMs } = world.dials;
+  const { window, chaosMs } = world.config;
   if (window === undefined) return;
   schedule(world, "burst", window.burstEveryMs, 0);
   schedule(world, "windowFault", window.faultEveryMs, 0);
@@ -41,7 +41,7 @@ const runningHosts = ({ hosts }: World): Host[] => hosts.filter(({ node, paused 
 
 /** A client submits several new transactions to one host. */
 export function burst(world: World, number: number): void {
-  const { window } = world.dials;
+  const { window } = world.config;
   if (window === undefined || world.healed) return;
   schedule(world, "burst", window.burstEveryMs, number + 1);
   const random = streamOf(world, "burst");
@@ -54,14 +54,14 @@ function submitFresh(world: World, host: Host, count: number): void {
 }
 
 /** The bytes differ for each of the host's requests. */
-function freshTx({ dials }: World, { index, nextRequest }: Host): Transaction {
-  const payload = new Uint8Array(dials.load.sizeMax);
+function freshTx({ config }: World, { index, nextRequest }: Host): Transaction {
+  const payload = new Uint8Array(config.load.sizeMax);
   new DataView(payload.buffer).setUint32(0, nextRequest);
   return { version: 1, namespace: 4, salt: Uint8Array.of(index), payload };
 }
 
 export function windowFault(world: World, number: number): void {
-  const { window } = world.dials;
+  const { window } = world.config;
   if (window === undefined || world.healed) return;
   schedule(world, "windowFault", window.faultEveryMs, number + 1);
   submitUnauthorised(world, number);
@@ -75,7 +75,7 @@ const FAULTS = [leaveWithPending, leaveWithPending, stallLink, stallLink, submit
 
 interface Fault {
   readonly world: World;
-  readonly window: WindowDials;
+  readonly window: WindowConfig;
   readonly random: Random;
   readonly number: number;
 }
@@ -113,7 +113,7 @@ export function goAway(world: World, host: Host, forMs: number): void {
 function stayOffline(world: World, host: Host, untilMs: number): void {
   crash(world, host);
   host.present = false;
-  put(world.heap, Math.min(world.dials.chaosMs, untilMs), { type: "arrive", host: host.index });
+  put(world.heap, Math.min(world.config.chaosMs, untilMs), { type: "arrive", host: host.index });
 }
 
 /** The gossip of new transactions reaches one peer only after the other peers have made them final. */
@@ -123,7 +123,7 @@ function stallLink(fault: Fault, host: Host): void {
   if (links.length === 0) return;
   const [link, forMs] = [pick(random, links), lengthOf(fault)];
   if (!injectFault(world, "link stalled for a window", `${number}`)) return;
-  link.cloggedUntilMs = Math.min(world.dials.chaosMs, world.nowMs + forMs);
+  link.cloggedUntilMs = Math.min(world.config.chaosMs, world.nowMs + forMs);
   submitFresh(world, host, 2);
 }
 

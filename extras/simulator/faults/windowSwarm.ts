@@ -4,12 +4,12 @@
  * passes it many times. windowFaults.ts injects their faults.
  */
 import { SUBMITTER_KEY } from "@/extras/simulator/hosts/submitters";
-import type { Dials, Weakness } from "@/extras/simulator/world/dials";
+import type { SimConfig, Weakness } from "@/extras/simulator/world/config";
 import { signerOf } from "@/extras/simulator/world/keys";
 import { chance, integer, pick, type Random, randomStream } from "@/extras/simulator/world/random";
 import { CHANGE_BYTES_MIN, type Params, unboundedParams } from "@/lib/protocol/chain/params";
 import { sometimesClearing } from "./clearing";
-import { dialsOf } from "./swarm";
+import { configOf } from "./swarm";
 
 const VERSION_3_SHARE = 0.25;
 const PACE = { roundMs: 1_000, clearingMs: 0, idleMs: 700 };
@@ -17,26 +17,26 @@ const SIZES = [1, 2, 3, 4, 4, 4, 4, 4, 4, 5] as const;
 const WINDOWS = [4, 5, 8, 8, 16, 16, 33, 64] as const;
 
 /** Uses its own random stream, so the other dials of a seed do not depend on the version. */
-export const sometimesVersion3 = (seed: number, dials: Dials): Dials =>
-  chance(randomStream(seed, "version"), VERSION_3_SHARE) ? { ...dials, params: version3(dials.params) } : dials;
+export const sometimesVersion3 = (seed: number, config: SimConfig): SimConfig =>
+  chance(randomStream(seed, "version"), VERSION_3_SHARE) ? { ...config, params: version3(config.params) } : config;
 
 export const version3 = (params: Params): Params =>
   unboundedParams({ ...params, awayMs: params.awayMs ?? 0, maxTxBytes: Math.max(CHANGE_BYTES_MIN, params.maxTxBytes) });
 
-export function windowDials(seed: number, seats?: number): Dials {
+export function windowConfig(seed: number, seats?: number): SimConfig {
   const random = randomStream(seed, "window");
   const [size, dedupWindow] = [pick(random, SIZES), pick(random, WINDOWS)];
   const submitters = chance(random, 0.25) ? { submitters: [signerOf(SUBMITTER_KEY).publicKey] } : {};
   const table = sometimesClearing(seed, seats, { seats: size, pace: PACE });
-  const dials = dialsOf(seed, table.seats, (drawn) =>
+  const config = configOf(seed, table.seats, (drawn) =>
     version3({ ...drawn, ...table.pace, dedupWindow, ...submitters }),
   );
-  const { network, node, params } = dials;
+  const { network, node, params } = config;
   const chaosMs = 1_000 * integer(random, 12, 20);
   // With fewer of the other faults, the log grows while a host is away.
   return {
-    ...dials,
-    observers: params.submitters === undefined ? integer(random, 1, dials.seats < 4 ? 2 : 1) : 2,
+    ...config,
+    observers: params.submitters === undefined ? integer(random, 1, config.seats < 4 ? 2 : 1) : 2,
     chaosMs,
     network: {
       ...network,
@@ -55,7 +55,7 @@ export function windowDials(seed: number, seats?: number): Dials {
       pauseMs: Math.min(node.pauseMs, 2_000),
     },
     load: { transactions: integer(random, 0, 12), sizeMax: pick(random, [40, 40, 3_000]) },
-    weak: weaknesses(random, dials),
+    weak: weaknesses(random, config),
     window: {
       keep: keeps(random, dedupWindow),
       farBehind: pick(random, [4, 200, 200]),
@@ -72,7 +72,7 @@ export function windowDials(seed: number, seats?: number): Dials {
 }
 
 /** A liar without behaviours tells only the lies about the window, so its proposals and anchors reach its peers. */
-function weaknesses(random: Random, { seats, weak }: Dials): readonly Weakness[] {
+function weaknesses(random: Random, { seats, weak }: SimConfig): readonly Weakness[] {
   if (seats < 4) return [];
   const liar: Weakness = { seat: integer(random, 0, 3), kind: "liar", behaviours: [] };
   return pick(random, [[], [], [liar], [liar], weak]);

@@ -23,11 +23,11 @@ const CRASH_AFTER_MAX = 12;
 
 export function answerEnvelopes(world: World, host: Host, effect: AnsweringEffect): AnsweringInput {
   const key = present(host.key, "the key of a host that answers");
-  const sign = (bytes: Bytes): Bytes => cryptoOf(sealingTierOf(world.dials)).sign(signerOf(key), bytes);
+  const sign = (bytes: Bytes): Bytes => cryptoOf(sealingTierOf(world.config)).sign(signerOf(key), bytes);
   const answerer: Answerer = {
     store: storeOf(world, host),
     sets: present(host.node, "a running validator"),
-    primitives: primitivesOf(world.dials),
+    primitives: primitivesOf(world.config),
     vrfSecret: drawerOf(key).seed,
     sign,
     pace: () => undefined,
@@ -57,7 +57,7 @@ export function answeringMs(world: World, host: Host, effect: AnsweringEffect): 
 }
 
 function drawDelayMs(world: World, host: Host, { type }: AnsweringEffect): number {
-  const { envelopes } = world.dials;
+  const { envelopes } = world.config;
   if (envelopes === undefined || world.healed) return 1;
   const lateMs = envelopes.late?.seats.includes(host.index) ? envelopes.late.untilMs - world.nowMs : 0;
   if (type === "answerEnvelopes" && lateMs > 0 && injectFault(world, "late answer", `host ${host.index}`))
@@ -74,7 +74,7 @@ function drawDelayMs(world: World, host: Host, { type }: AnsweringEffect): numbe
  * nothing. The table is therefore never free of envelopes and answers until the newcomer has its seat.
  */
 export function keepSealing(world: World, height: number): void {
-  const { envelopes } = world.dials;
+  const { envelopes } = world.config;
   const { candidacy } = world.oracle;
   if (envelopes === undefined || !candidacy?.vouchers.size) return;
   const { from, keys } = latestSet(world.oracle);

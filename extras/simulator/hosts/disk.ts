@@ -8,7 +8,7 @@ import { observe } from "@/extras/simulator/oracle/oracle";
 import { releasePromises } from "@/extras/simulator/oracle/pool";
 import { fail } from "@/extras/simulator/oracle/state";
 import { EPOCH_MS } from "@/extras/simulator/world/clock";
-import type { Weakness } from "@/extras/simulator/world/dials";
+import type { Weakness } from "@/extras/simulator/world/config";
 import { integer, pick } from "@/extras/simulator/world/random";
 import { streamOf } from "@/extras/simulator/world/streams";
 import { type Host, mark, type World } from "@/extras/simulator/world/world";
@@ -88,7 +88,7 @@ function keep(world: World, host: Host, { batch, vote }: Write): WriteOutcome {
 }
 
 const sharesDisk = (world: World, host: Host): boolean =>
-  host.liar || world.dials.weak.some(({ seat, kind }) => seat === host.key && kind === "secondTab");
+  host.liar || world.config.weak.some(({ seat, kind }) => seat === host.key && kind === "secondTab");
 
 /**
  * The log positions of transactions, as this validator's store object knows them. Blocks that another tab wrote to the
@@ -116,8 +116,8 @@ export function loseWrites(world: World, host: Host): void {
   }
 }
 
-const weaknessOf = ({ dials }: World, host: Host): Weakness | undefined =>
-  host.role === "seat" || host.role === "newcomer" ? dials.weak.find(({ seat }) => seat === host.index) : undefined;
+const weaknessOf = ({ config }: World, host: Host): Weakness | undefined =>
+  host.role === "seat" || host.role === "newcomer" ? config.weak.find(({ seat }) => seat === host.index) : undefined;
 
 function copyForLater(world: World, host: Host): void {
   const weakness = weaknessOf(world, host);

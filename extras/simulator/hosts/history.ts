@@ -60,7 +60,7 @@ export function serve(world: World, host: Host, request: ServeRange, choice: Anc
   return runSync(responseTo(request, { store, whole, verifier: verifierOf(world), sets, onDamaged }));
 }
 
-export const answerHistoryIo = (world: World, host: Host, io: HistoryIo): HistoryResult =>
+export const simulateHistoryIo = (world: World, host: Host, io: HistoryIo): HistoryResult =>
   runSync(performHistoryIo(storeOf(world, host), verifierOf(world), present(host.node, "a running validator"), io));
 
 /** A client reads a final block. As in the runtime's wholeStore.ts, the history fetcher is asked for what is lacking. */
@@ -87,8 +87,8 @@ export const certificateSource = (world: World, host: Host): CertificateSource =
 const tell = (world: World, { index, incarnation }: Host, input: HistoryInput): void =>
   put(world.heap, world.nowMs, { type: "input", host: index, incarnation, input: { type: "history", input } });
 
-const verifierOf = ({ dials }: World): SignatureVerifier => ({
-  verifyAll: (checks) => checks.every(cryptoOf(dials.tier).verify),
+const verifierOf = ({ config }: World): SignatureVerifier => ({
+  verifyAll: (checks) => checks.every(cryptoOf(config.tier).verify),
 });
 
 const DAMAGED = new StorageError("failed", "a record is damaged");

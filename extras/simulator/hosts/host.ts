@@ -52,7 +52,7 @@ import { runSync } from "@/lib/validator/storage/procedure";
 import { bootImageOf, tileIn } from "@/lib/validator/storage/tables";
 import { answerEnvelopes, answeringMs, keepSealing } from "./answering";
 import { placesOf } from "./disk";
-import { answerHistoryIo, certificateSource, serve } from "./history";
+import { certificateSource, serve, simulateHistoryIo } from "./history";
 import { proven, signedAs } from "./messageVerifier";
 import { submitterProofOf } from "./submitters";
 
@@ -81,16 +81,16 @@ export function boot(world: World, host: Host): void {
     checkpoint: host.checkpoint ?? null,
     retention: retentionOf(world, host),
     submitter: submitterProofOf(world, host),
-    alwaysSkips: (((world.dials.skipping ?? 0) >> host.index) & 1) === 1,
+    alwaysSkips: (((world.config.skipping ?? 0) >> host.index) & 1) === 1,
   };
-  const isOfKeyFile = world.dials.keyFiles === true && signingKey !== null;
+  const isOfKeyFile = world.config.keyFiles === true && signingKey !== null;
   const booted = bootNode(
     { table, signedGenesis, image, log: present(log, "the log of a tip on disk"), ...settings, restarted, isOfKeyFile },
     instantOf(world, host),
   );
   host.node = booted.node;
   host.startHeight = booted.node.core.tip.height;
-  const sync = world.dials.forgery ?? world.dials.history ?? world.dials.window;
+  const sync = world.config.forgery ?? world.config.history ?? world.config.window;
   if (sync !== undefined) booted.node.sync.farBehind = sync.farBehind;
   host.seat = seatIn(booted.node.table, host.key);
   recordBoot(world, host);
@@ -241,7 +241,7 @@ function carryOut(world: World, host: Host, effect: NodeEffect): void {
   observe.effect(world, host, effect);
   sendBoundaries(world, host, effect);
   if (world.oracle.chain.size > height) keepSealing(world, world.oracle.chain.size);
-  const answer = (delayMs: number, input: NodeInput | null) => {
+  const respond = (delayMs: number, input: NodeInput | null) => {
     if (input !== null) later(world, host, delayMs, { type: "input", input });
   };
   switch (effect.type) {
@@ -260,16 +260,16 @@ function carryOut(world: World, host: Host, effect: NodeEffect): void {
       host.writes.push(effect);
       crashAroundWrite(world, host, effect.batch);
       failInRevival(world, host, effect.batch.revival);
-      const [min, max] = world.dials.storage.writeMs;
+      const [min, max] = world.config.storage.writeMs;
       return later(world, host, integer(streamOf(world, `disk ${host.index}`), min, max), { type: "written" });
     }
     case "reconsider":
       return later(world, host, 0, { type: "reconsider", from: effect.from, message: effect.message });
     case "prove":
-      return answer(PROVE_MS, proven(world, host, effect));
+      return respond(PROVE_MS, proven(world, host, effect));
     case "answerEnvelopes":
     case "findUnanswered":
-      return answer(answeringMs(world, host, effect), answerEnvelopes(world, host, effect));
+      return respond(answeringMs(world, host, effect), answerEnvelopes(world, host, effect));
     case "trace":
       recordNote(world, host, effect.note);
       // P36: as the worker does, restart a validator that has lost memory once its table is large enough for a recovery.
@@ -294,7 +294,7 @@ function carryOut(world: World, host: Host, effect: NodeEffect): void {
     case "standDown":
       return;
     default:
-      return ask(world, host, effect, answer);
+      return ask(world, host, effect, respond);
   }
 }
 
@@ -319,33 +319,33 @@ function ask(
   world: World,
   host: Host,
   effect: Question,
-  answer: (delayMs: number, input: NodeInput | null) => void,
+  reply: (delayMs: number, input: NodeInput | null) => void,
 ): void {
-  const { sign, verify, verifyVrf } = cryptoOf(world.dials.tier);
+  const { sign, verify, verifyVrf } = cryptoOf(world.config.tier);
   switch (effect.type) {
     case "lookUp": {
       const { purpose, ids } = effect;
-      return answer(0, { type: "lookedUp", purpose, ids, places: placesOf(host, ids) });
+      return reply(0, { type: "lookedUp", purpose, ids, places: placesOf(host, ids) });
     }
     case "verifyDraw":
-      return answer(1, { type: "drawVerified", blockId: effect.blockId, beta: verifyVrf(effect.check) });
+      return reply(1, { type: "drawVerified", blockId: effect.blockId, beta: verifyVrf(effect.check) });
     case "verifyRange": {
       const { peer, from, checks } = effect;
-      return answer(1, { type: "rangeVerified", peer, from, valid: checks.every(verify) });
+      return reply(1, { type: "rangeVerified", peer, from, valid: checks.every(verify) });
     }
     case "verifyChange":
-      return answer(1, { type: "changeVerified", id: effect.id, valid: effect.checks.every(verify) });
+      return reply(1, { type: "changeVerified", id: effect.id, valid: effect.checks.every(verify) });
     case "verifyAnswers": {
-      const valid = effect.checks.every(cryptoOf(sealingTierOf(world.dials)).verify);
-      return answer(1, { type: "answersVerified", delivery: effect.delivery, valid });
+      const valid = effect.checks.every(cryptoOf(sealingTierOf(world.config)).verify);
+      return reply(1, { type: "answersVerified", delivery: effect.delivery, valid });
     }
     case "signSeating": {
       const { bytes, purpose } = effect;
       const signature = sign(signerOf(present(host.key, "the key of a host that signs")), bytes);
-      return answer(1, { type: "seatingSigned", purpose, signature });
+      return reply(1, { type: "seatingSigned", purpose, signature });
     }
     case "historyIo":
-      return answer(1, { type: "history", input: answerHistoryIo(world, host, effect.io) });
+      return reply(1, { type: "history", input: simulateHistoryIo(world, host, effect.io) });
     case "serveRange":
       return respond(world, host, effect);
     case "serveCertificate": {

@@ -19,12 +19,12 @@ export function submit(world: World, number: number): void {
   if (able.length === 0) return;
   const host = pick(random, able);
   const repeats = chance(random, 0.1);
-  const size = integer(random, 4, world.dials.load.sizeMax);
+  const size = integer(random, 4, world.config.load.sizeMax);
   // Repeated transactions all have the same size, so that their bytes are equal.
   const payload = new Uint8Array(repeats ? 12 : size);
   new DataView(payload.buffer).setUint32(0, repeats ? number - (number % 4) : number);
   const tx = { version: 1, namespace: repeats ? 1 : 0, salt: new Uint8Array(0), payload };
-  const { shared, retried } = world.dials.load;
+  const { shared, retried } = world.config.load;
   const second = shared !== undefined && chance(random, shared) ? pick(random, able) : host;
   const isRetried = retried !== undefined && chance(random, retried);
   for (const each of new Set([host, second]))
@@ -74,7 +74,7 @@ export function crowd(world: World, number: number): void {
 /** @param isUnique whether no other submission has the same bytes, so that the transaction has a place in the order (S16) */
 export function submitTo(world: World, host: Host, tx: Transaction, isUnique: boolean): void {
   const id = txIdOf(world.table.networkId, tx);
-  const mayBeRenewed = world.dials.window !== undefined && world.oracle.final.has(id);
+  const mayBeRenewed = world.config.window !== undefined && world.oracle.final.has(id);
   if (isUnique || mayBeRenewed) noteOrder(world, host, null, [isUnique ? id : null]);
   dispatch(world, host, { type: "submit", request: host.nextRequest++, txs: [tx] });
 }

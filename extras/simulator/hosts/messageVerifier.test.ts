@@ -2,7 +2,7 @@
 import { expect, test } from "vitest";
 import { advance } from "@/extras/simulator/run";
 import { createWorld } from "@/extras/simulator/world/build";
-import { calmDials } from "@/extras/simulator/world/dials";
+import { calmConfig } from "@/extras/simulator/world/config";
 import { present } from "@/lib/base/assert";
 import type { FinalityCertificate } from "@/lib/protocol/chain/certificate";
 import { PRESETS } from "@/lib/protocol/chain/params";
@@ -10,7 +10,7 @@ import type { WireMessage } from "@/lib/protocol/wire/message";
 import { received } from "./messageVerifier";
 
 const FAR = 1_000_000;
-const world = createWorld(1, calmDials(4, { ...PRESETS.fast, awayMs: 0 }));
+const world = createWorld(1, calmConfig(4, { ...PRESETS.fast, awayMs: 0 }));
 const host = present(world.hosts[0], "a host");
 advance(world, 60_000, () => host.disk.blocks.length > 0);
 const peer = present([...present(host.node, "a node").peers.keys()][0], "a peer");

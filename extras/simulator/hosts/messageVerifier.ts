@@ -49,7 +49,7 @@ export function received(
   const verdictOn = verdictsOn(node, message);
   const checks = checksOf(message as ConsensusMessage, checkContextOf(node));
   if (!checks.ok) return drop(verdictOn(checks.error));
-  const { verify, verifyVrf } = cryptoOf(world.dials.tier);
+  const { verify, verifyVrf } = cryptoOf(world.config.tier);
   const { signatures, vrf } = checks.value;
   if (!signatures.every(verify)) return drop(verdictOn("signature"));
   const beta = vrf === null ? null : verifyVrf(vrf);
@@ -107,7 +107,7 @@ export const signedVote = (world: World, host: Host, vote: Unsigned<SlotMessage>
 
 function signatureOf(world: World, host: Host, unsigned: Unsigned<SignedMessage>): Bytes {
   const key = signerOf(present(host.key, "the key of a host that signs"));
-  return cryptoOf(world.dials.tier).sign(key, signedBytes(world.table.networkId, unsigned));
+  return cryptoOf(world.config.tier).sign(key, signedBytes(world.table.networkId, unsigned));
 }
 
 /** P5: computes the VRF proof that the validator requested, and signs the commitment. */
@@ -115,7 +115,7 @@ export function proven(world: World, host: Host, effect: Extract<NodeEffect, { t
   if (host.key === null || host.seat === null) return null;
   const { height, round, alpha } = effect;
   const key = drawerOf(host.key);
-  const crypto = cryptoOf(world.dials.tier);
+  const crypto = cryptoOf(world.config.tier);
   const proof = crypto.prove(key, alpha);
   const beta = present(crypto.verifyVrf({ key: fromHex(key.publicKey), alpha, proof }), "an own draw");
   const unsigned = { type: "commitment", height, round, seat: host.seat, proof } as const;

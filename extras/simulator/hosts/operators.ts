@@ -13,7 +13,7 @@ import { isDone, isRival } from "@/extras/simulator/oracle/motions";
 import { quorumOf } from "@/extras/simulator/oracle/ownCodec";
 import { releasePromises, releaseVoidChanges } from "@/extras/simulator/oracle/pool";
 import { latestSet } from "@/extras/simulator/oracle/setBooks";
-import type { AmendmentDials } from "@/extras/simulator/world/dials";
+import type { AmendmentConfig } from "@/extras/simulator/world/config";
 import { put } from "@/extras/simulator/world/heap";
 import { signerOf } from "@/extras/simulator/world/keys";
 import { chance, integer, pick, type Random, shuffled } from "@/extras/simulator/world/random";
@@ -32,14 +32,14 @@ const PATIENCE_MS = 3_000;
 const SHARE = { withdrawal: 0.05, replay: 0.05, limit: 0.03, lie: 0.3 };
 
 export function startOperators(world: World): void {
-  const { amendments } = world.dials;
+  const { amendments } = world.config;
   if (amendments === undefined) return;
   if (amendments.rotation !== undefined) (world.hosts[amendments.rotation.seat] as Host).leaving = true;
   put(world.heap, 1, { type: "operate", number: 0 });
 }
 
 export function operate(world: World, number: number): void {
-  const { amendments } = world.dials;
+  const { amendments } = world.config;
   if (amendments === undefined) return;
   const random = streamOf(world, "operators");
   put(world.heap, world.nowMs + integer(random, 1, CLICK_MS_MAX), { type: "operate", number: number + 1 });
@@ -63,7 +63,7 @@ export function operate(world: World, number: number): void {
 }
 
 /** Adds a motion to the plans, sometimes with one supporter too few. */
-function agree(world: World, random: Random, { topics, motionEveryMs, removal }: AmendmentDials): void {
+function agree(world: World, random: Random, { topics, motionEveryMs, removal }: AmendmentConfig): void {
   const { operators, oracle, hosts } = world;
   const { keys, params } = latestSet(oracle);
   if (removal !== undefined && world.nowMs >= removal.atMs && !operators.plans.some(isRemoval)) {
@@ -106,8 +106,8 @@ const haveAllAsked = ({ hosts }: World): boolean =>
   hosts.every(({ role, liar, present, node }) => role !== "seat" || liar || !present || node?.seating.requests.revival);
 
 function revive(world: World, host: Host, node: NodeState): void {
-  const { operators, dials, oracle } = world;
-  const loss = dials.amendments?.loss;
+  const { operators, config, oracle } = world;
+  const loss = config.amendments?.loss;
   const { liar } = loss ?? {};
   const shunned = liar && world.nowMs - (operators.askedAtMs ?? world.nowMs) > liar.patienceMs ? [liar.seat] : [];
   const without = [...(loss?.absent ?? []).filter((key) => !world.hosts[key]?.present), ...shunned]

@@ -3,10 +3,10 @@
  */
 import { expect, test } from "vitest";
 import { type RunResult, run } from "@/extras/simulator/run";
-import { calmDials, type Dials, type SeatingDials } from "@/extras/simulator/world/dials";
+import { calmConfig, type SeatingConfig, type SimConfig } from "@/extras/simulator/world/config";
 import { PRESETS } from "@/lib/protocol/chain/params";
 
-const QUIET: SeatingDials = {
+const QUIET: SeatingConfig = {
   newcomers: 1,
   clickEveryMs: 50,
   departEveryMs: 0,
@@ -17,9 +17,9 @@ const QUIET: SeatingDials = {
 };
 
 /** A table of this size whose only faults are the actions of its users. */
-function tableOf(seats: number, seating: Partial<SeatingDials>, awayMs = 0): Dials {
+function tableOf(seats: number, seating: Partial<SeatingConfig>, awayMs = 0): SimConfig {
   const pace = awayMs === 0 ? { idleMs: 200 } : { roundMs: 30_000, idleMs: 20_000 };
-  const calm = calmDials(seats, { ...PRESETS.fast, ...pace, awayMs });
+  const calm = calmConfig(seats, { ...PRESETS.fast, ...pace, awayMs });
   return { ...calm, chaosMs: 20 * calm.params.roundMs, seating: { ...QUIET, ...seating } };
 }
 
@@ -35,9 +35,9 @@ test("a newcomer gets the seat of a validator that leaves", () => {
 });
 
 test("a newcomer takes over the seat of an absent validator, and invariants hold when a validator returns after the change", () => {
-  const dials = tableOf(4, { clickEveryMs: 3_000, absenceEveryMs: 300_000, absenceMs: 600_000 }, 120_000);
+  const config = tableOf(4, { clickEveryMs: 3_000, absenceEveryMs: 300_000, absenceMs: 600_000 }, 120_000);
   const taken = expect.arrayContaining(["a seat was taken over after an absence", "somebody came back after a change"]);
-  expect(said(run(6, dials))).toEqual([null, taken]);
+  expect(said(run(6, config))).toEqual([null, taken]);
 });
 
 test("a departing validator's seat is removed from the validator set if there is no newcomer", () => {

@@ -11,7 +11,7 @@ import { quorumOf } from "@/extras/simulator/oracle/ownCodec";
 import { releasePromises } from "@/extras/simulator/oracle/pool";
 import { setAt } from "@/extras/simulator/oracle/setBooks";
 import type { Candidacy } from "@/extras/simulator/oracle/state";
-import type { SeatingDials } from "@/extras/simulator/world/dials";
+import type { SeatingConfig } from "@/extras/simulator/world/config";
 import { put } from "@/extras/simulator/world/heap";
 import { keyIndexOf, signerOf } from "@/extras/simulator/world/keys";
 import { chance, exponential, pick } from "@/extras/simulator/world/random";
@@ -35,10 +35,10 @@ const EVENTS: readonly PeopleEvent[] = ["click", "depart", "absence"];
 const REPEATS = 0.1;
 
 export function startPeople(world: World): void {
-  if (world.dials.seating !== undefined) for (const type of EVENTS) again(world, world.dials.seating, type, 0);
+  if (world.config.seating !== undefined) for (const type of EVENTS) again(world, world.config.seating, type, 0);
 }
 
-function again(world: World, seating: SeatingDials, type: PeopleEvent, number: number): void {
+function again(world: World, seating: SeatingConfig, type: PeopleEvent, number: number): void {
   const everyMs = { click: seating.clickEveryMs, depart: seating.departEveryMs, absence: seating.absenceEveryMs }[type];
   if (everyMs === 0) return;
   const afterMs = 1 + Math.floor(exponential(streamOf(world, `every ${type}`), everyMs));
@@ -46,7 +46,7 @@ function again(world: World, seating: SeatingDials, type: PeopleEvent, number: n
 }
 
 export function act(world: World, { type, number }: Extract<SimEvent, { type: PeopleEvent }>): void {
-  const { seating } = world.dials;
+  const { seating } = world.config;
   if (seating === undefined || (world.healed && type !== "click")) return;
   again(world, seating, type, number + 1);
   const { candidacy } = world.oracle;
@@ -66,9 +66,9 @@ export const isReliable = (world: World, host: Host): boolean =>
   (host.role === "seat" || host.role === "newcomer") &&
   isCorrect(host) &&
   !host.gone &&
-  !world.dials.weak.some(({ seat }) => seat === host.key);
+  !world.config.weak.some(({ seat }) => seat === host.key);
 
-function click(world: World, seating: SeatingDials): void {
+function click(world: World, seating: SeatingConfig): void {
   const random = streamOf(world, "click");
   const able = world.hosts.filter(
     ({ node, paused, role }) => node !== null && paused === null && role !== "faultyObserver",
@@ -104,7 +104,7 @@ function successorOf(world: World, host: Host, node: NodeState): PublicKey | nul
  * Vouches for the waiting newcomers, and offers the first free seat to the first newcomer, and so on. Of the other
  * newcomers, every second one is trusted only with a seat that is handed to it.
  */
-function vouch(world: World, { seatsMax }: SeatingDials, host: Host, node: NodeState): void {
+function vouch(world: World, { seatsMax }: SeatingConfig, host: Host, node: NodeState): void {
   const hostOf = ({ signingKey }: Validator): Host => world.hosts[keyIndexOf(signingKey)] as Host;
   // If the table gives silent seats away automatically, users do not offer those seats.
   const isLeft = (owner: Validator): boolean => !node.table.params.awayMs && hostOf(owner).gone;
@@ -154,11 +154,11 @@ function canSpare(world: World, host: Host): boolean {
 }
 
 /** The validators may have approved a further seat already, for a newcomer that will lose its store. */
-function withWeakNewcomers({ dials, hosts }: World, keys: readonly number[]): readonly number[] {
-  const waiting = dials.weak
+function withWeakNewcomers({ config, hosts }: World, keys: readonly number[]): readonly number[] {
+  const waiting = config.weak
     .filter(({ seat, kind }) => kind === "restore" && hosts[seat]?.role === "newcomer" && !keys.includes(seat))
     .map(({ seat }) => seat);
-  return keys.length < (dials.seating?.seatsMax ?? 0) ? [...keys, ...waiting] : keys;
+  return keys.length < (config.seating?.seatsMax ?? 0) ? [...keys, ...waiting] : keys;
 }
 
 function stayAway(world: World, host: Host, forMs: number, number: number): void {
@@ -170,7 +170,7 @@ function stayAway(world: World, host: Host, forMs: number, number: number): void
 
 /** A host has got a seat. Some newcomers leave permanently at this moment. */
 export function onSeated(world: World, host: Host): void {
-  const { seating } = world.dials;
+  const { seating } = world.config;
   if (seating === undefined || host.role !== "newcomer" || host.liar || world.healed) return;
   if (!chance(streamOf(world, "silent"), seating.silent) || !canSpare(world, host)) return;
   quit(world, host);

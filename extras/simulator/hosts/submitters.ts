@@ -16,15 +16,15 @@ export const READER_KEY = 26;
 /** A real link proves a session key of its own. Here any key that differs between hosts will do. */
 export const sessionOf = ({ index }: Host): PublicKey => signerOf(index).publicKey;
 
-const observersOf = ({ hosts, table, dials }: World): Host[] =>
-  table.params.submitters === undefined && dials.amendments === undefined
+const observersOf = ({ hosts, table, config }: World): Host[] =>
+  table.params.submitters === undefined && config.amendments === undefined
     ? []
     : hosts.filter(({ role, joinsForProbe }) => role === "observer" && !joinsForProbe);
 
 /** The index of the key that the host proves to its peers, if any. */
 export function provenKeyOf(world: World, host: Host): number | null {
   const [submitter, reader] = observersOf(world);
-  return host === submitter ? SUBMITTER_KEY : host === reader && world.dials.amendments ? READER_KEY : null;
+  return host === submitter ? SUBMITTER_KEY : host === reader && world.config.amendments ? READER_KEY : null;
 }
 
 export function submitterProofOf(world: World, host: Host): SubmitterProof | null {
@@ -32,9 +32,9 @@ export function submitterProofOf(world: World, host: Host): SubmitterProof | nul
   return key === null ? null : proofOf(world, key, host);
 }
 
-function proofOf({ dials }: World, key: number, host: Host): SubmitterProof {
+function proofOf({ config }: World, key: number, host: Host): SubmitterProof {
   const session = sessionOf(host);
-  const signature = cryptoOf(dials.tier).sign(signerOf(key), submitterBytes(session));
+  const signature = cryptoOf(config.tier).sign(signerOf(key), submitterBytes(session));
   return { type: "submitter", key: signerOf(key).publicKey, session, signature };
 }
 

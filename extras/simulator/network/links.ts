@@ -4,7 +4,7 @@
  */
 
 import { sessionOf } from "@/extras/simulator/hosts/submitters";
-import { siteOf } from "@/extras/simulator/world/dials";
+import { siteOf } from "@/extras/simulator/world/config";
 import { put } from "@/extras/simulator/world/heap";
 import { signerOf } from "@/extras/simulator/world/keys";
 import { integer } from "@/extras/simulator/world/random";
@@ -35,10 +35,11 @@ export function connect(world: World, a: Host, b: Host): void {
 }
 
 /** The host that joins for the probe meets the faulty observers first, so it catches up from them. */
-function headStartMs({ dials }: World, a: Host, b: Host): number {
-  if (dials.forgery) return (a.joinsForProbe || b.joinsForProbe) && b.role !== "forger" ? dials.forgery.headStartMs : 0;
+function headStartMs({ config }: World, a: Host, b: Host): number {
+  if (config.forgery)
+    return (a.joinsForProbe || b.joinsForProbe) && b.role !== "forger" ? config.forgery.headStartMs : 0;
   const isDelayed = (a.joinsForProbe || b.joinsForProbe) && a.role !== "faultyObserver" && b.role !== "faultyObserver";
-  return isDelayed && dials.probe?.faultyObservers.length ? DIAL_MS_MAX + 4 * dials.network.healedDelayMs : 0;
+  return isDelayed && config.probe?.faultyObservers.length ? DIAL_MS_MAX + 4 * config.network.healedDelayMs : 0;
 }
 
 const isSameSeat = (a: Host, b: Host): boolean => a.key !== null && a.key === b.key;
@@ -59,7 +60,7 @@ export function onLinkUp(world: World, { pair, a, b, epoch }: Extract<SimEvent, 
 
 function introduce(world: World, host: Host, other: Host, epoch: number): void {
   tell(world, host, peerUp(other, epoch));
-  const { network } = world.dials;
+  const { network } = world.config;
   const isNear = network.sites ? siteOf(network, host.index) === siteOf(network, other.index) : network.near;
   if (isNear) tell(world, host, { type: "near", peer: peerOf(other.index, epoch) });
 }

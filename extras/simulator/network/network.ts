@@ -6,7 +6,7 @@
 
 import { drawFault } from "@/extras/simulator/faults/draws";
 import { withFalseRanges } from "@/extras/simulator/faults/falseRanges";
-import { type DelayKind, siteOf } from "@/extras/simulator/world/dials";
+import { type DelayKind, siteOf } from "@/extras/simulator/world/config";
 import { put } from "@/extras/simulator/world/heap";
 import { exponential, logNormal, pareto, type Random, unit } from "@/extras/simulator/world/random";
 import { count, type Host, type Link, type World } from "@/extras/simulator/world/world";
@@ -25,7 +25,7 @@ export function send(world: World, from: Host, peer: PeerId, message: WireMessag
   const link = from.links.get(to);
   if (link?.epoch !== epochOfPeer(peer)) return;
   count(world, "messages");
-  if (world.dials.amendments !== undefined && priorityOf(message) === "control")
+  if (world.config.amendments !== undefined && priorityOf(message) === "control")
     return sendInOrder(world, from, to, link, message);
   const arriving = throughWire(world, from, withFalseRanges(world, from, message));
   if (arriving === null) return;
@@ -37,7 +37,7 @@ export function send(world: World, from: Host, peer: PeerId, message: WireMessag
     return;
   }
   if (isSilenced(world, from.index, to, message)) return count(world, "messages cut off");
-  const { loss, duplication } = world.dials.network;
+  const { loss, duplication } = world.config.network;
   if (drawFault(world, link.random, "loss", loss)) return;
   transmit(world, from.index, to, link, arriving);
   if (drawFault(world, link.random, "duplication", duplication)) transmit(world, from.index, to, link, arriving);
@@ -53,7 +53,7 @@ function sendInOrder(world: World, from: Host, to: number, link: Link, sent: Wir
   const message = throughWire(world, from, sent);
   if (message === null) return;
   // Healing ends a clog, and no later message may overtake this one.
-  const cloggedMs = Math.min(link.cloggedUntilMs, world.dials.chaosMs);
+  const cloggedMs = Math.min(link.cloggedUntilMs, world.config.chaosMs);
   link.controlMs = Math.max(world.nowMs + delayMs(world, link.random, from.index, to), cloggedMs, link.controlMs ?? 0);
   if (message.type === "hello") link.cloggedUntilMs = Math.max(link.cloggedUntilMs, link.controlMs);
   put(world.heap, link.controlMs, {
@@ -74,24 +74,25 @@ export function mend(world: World): void {
 }
 
 function transmit(world: World, from: number, to: number, link: Link, message: WireMessage): void {
-  const { nowMs, dials, healed } = world;
+  const { nowMs, config, healed } = world;
   let atMs = nowMs + delayMs(world, link.random, from, to);
   const delivery = { type: "deliver", from, to, epoch: link.epoch, message, sentMs: nowMs } as const;
   if (takesUplink(world, from, to)) return enqueue(world, link, delivery, atMs - nowMs);
-  if (!healed && dials.network.bandwidth > 0) atMs += queueing(world, link, message);
+  if (!healed && config.network.bandwidth > 0) atMs += queueing(world, link, message);
   if (link.cloggedUntilMs > atMs) atMs = link.cloggedUntilMs;
-  if (!drawFault(world, link.random, "reordering", dials.network.reordering)) atMs = Math.max(atMs, link.lastArrivalMs);
+  if (!drawFault(world, link.random, "reordering", config.network.reordering))
+    atMs = Math.max(atMs, link.lastArrivalMs);
   link.lastArrivalMs = Math.max(atMs, link.lastArrivalMs);
   put(world.heap, atMs, delivery);
 }
 
 /** How long the link is busy with earlier messages and this one. */
-function queueing({ nowMs, dials, faults }: World, link: Link, message: WireMessage): number {
-  const freeAtMs = Math.max(nowMs, link.freeAtMs) + byteSizeOf(message) / dials.network.bandwidth;
+function queueing({ nowMs, config, faults }: World, link: Link, message: WireMessage): number {
+  const freeAtMs = Math.max(nowMs, link.freeAtMs) + byteSizeOf(message) / config.network.bandwidth;
   link.freeAtMs = freeAtMs;
   const waitMs = Math.floor(freeAtMs - nowMs);
   if (waitMs > 0) faults.set("bandwidth", (faults.get("bandwidth") ?? 0) + 1);
-  return Math.min(waitMs, 4 * dials.params.roundMs);
+  return Math.min(waitMs, 4 * config.params.roundMs);
 }
 
 const DISTRIBUTIONS: Readonly<Record<DelayKind, (random: Random, meanMs: number) => number>> = {
@@ -104,10 +105,10 @@ const DISTRIBUTIONS: Readonly<Record<DelayKind, (random: Random, meanMs: number)
 
 /** After healing the network is synchronous: delays have a bound. */
 function delayMs(world: World, random: Random, from: number, to: number): number {
-  const { network } = world.dials;
+  const { network } = world.config;
   const { delay, healedDelayMs, sites } = network;
   const meanMs = sites?.delaysMs[siteOf(network, from) ?? 0]?.[siteOf(network, to) ?? 0] ?? delay.meanMs;
-  const { roundMs } = world.dials.params;
+  const { roundMs } = world.config.params;
   const drawnMs = DISTRIBUTIONS[delay.kind](random, meanMs);
   if (world.healed) return Math.floor(Math.min(drawnMs, healedDelayMs));
   if (drawnMs > roundMs) world.faults.set("long delay", (world.faults.get("long delay") ?? 0) + 1);
@@ -117,7 +118,7 @@ function delayMs(world: World, random: Random, from: number, to: number): number
 /** Whether a partition, or the script of a Twins scenario, drops the message. */
 function isSilenced(world: World, from: number, to: number, message: WireMessage): boolean {
   if (world.cut.size > 0 && world.cut.has(`${from}>${to}`)) return true;
-  const { script, network } = world.dials;
+  const { script, network } = world.config;
   if (network.longHeights !== undefined && !world.healed) {
     const { absent, rounds } = network.longHeights;
     return from === absent || to === absent || (message.type === "proposal" && message.bundle.proposal.round < rounds);

@@ -2,7 +2,7 @@
 import { expect, test } from "vitest";
 import { submitTo } from "@/extras/simulator/hosts/load";
 import { createWorld } from "@/extras/simulator/world/build";
-import { calmDials } from "@/extras/simulator/world/dials";
+import { calmConfig } from "@/extras/simulator/world/config";
 import { happen } from "@/extras/simulator/world/events";
 import { peekMs, take } from "@/extras/simulator/world/heap";
 import { present } from "@/lib/base/assert";
@@ -19,7 +19,7 @@ test.each([
   // The first blocks are too large for the uplink, so their proposer is asked too.
   { bytes: 2_000, perSecond: 280, copies: 1.45 },
 ])("$perSecond transactions of $bytes bytes a second cross each link about once", ({ bytes, perSecond, copies }) => {
-  const calm = calmDials(4, unboundedParams(PRESETS.fast));
+  const calm = calmConfig(4, unboundedParams(PRESETS.fast));
   const sites = { ofHosts: [...SITES, 0], delaysMs: SITES.map((from) => SITES.map((to) => (from === to ? 1 : 25))) };
   const network = { ...calm.network, delay: { kind: "constant", meanMs: 25 }, sites, uplink: UPLINK } as const;
   const world = createWorld(

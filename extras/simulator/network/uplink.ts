@@ -3,7 +3,7 @@
  * votes overtake queued transactions and blocks, except those in the channel's buffer.
  */
 import { judgeCopies } from "@/extras/simulator/oracle/copies";
-import { siteOf } from "@/extras/simulator/world/dials";
+import { siteOf } from "@/extras/simulator/world/config";
 import { put } from "@/extras/simulator/world/heap";
 import { count, type Delivery, type Link, type Queued, type World } from "@/extras/simulator/world/world";
 import { priorityOf } from "@/lib/protocol/wire/message";
@@ -13,10 +13,10 @@ const TICK_MS = 4;
 /** As in lib/network/links/frames.ts. */
 const BUFFER_BYTES = 64 * 1024;
 
-const lineOf = ({ dials }: World, host: number): number => siteOf(dials.network, host) ?? host;
+const lineOf = ({ config }: World, host: number): number => siteOf(config.network, host) ?? host;
 
 export const takesUplink = (world: World, from: number, to: number): boolean =>
-  world.dials.network.uplink !== undefined && !world.healed && lineOf(world, from) !== lineOf(world, to);
+  world.config.network.uplink !== undefined && !world.healed && lineOf(world, from) !== lineOf(world, to);
 
 /** @param delayMs the time on the way, after the last byte has left */
 export function enqueue(world: World, link: Link, delivery: Delivery, delayMs: number): void {
@@ -49,7 +49,7 @@ export function runUplinks(world: World): void {
     lines.set(line, [...(lines.get(line) ?? []), ...links.values()].filter(isBusy));
   }
   for (const links of lines.values()) {
-    let budget = world.healed ? Number.MAX_SAFE_INTEGER : TICK_MS * (world.dials.network.uplink ?? 0);
+    let budget = world.healed ? Number.MAX_SAFE_INTEGER : TICK_MS * (world.config.network.uplink ?? 0);
     for (let busy = links; busy.length > 0 && budget >= 1; busy = busy.filter(isBusy)) {
       const share = budget / busy.length;
       budget = busy.reduce((left, link) => left + drain(world, link, share), 0);

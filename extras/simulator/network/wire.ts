@@ -24,7 +24,7 @@ export const encodedSizeOf = ({ table }: World, message: WireMessage): number =>
  * all messages are encoded, because a correct host may repeat such a value.
  */
 export function throughWire(world: World, from: Host, message: WireMessage): WireMessage | null {
-  if (world.dials.tier === "symbolic" && from.behaviours.length === 0 && !world.dials.boundaries) return message;
+  if (world.config.tier === "symbolic" && from.behaviours.length === 0 && !world.config.boundaries) return message;
   const wire = wireFor(world.table);
   const bytes = encoded(wire, from, message);
   if (bytes === null) return null;

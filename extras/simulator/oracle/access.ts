@@ -23,7 +23,7 @@ export function follows(world: World, host: Host): boolean {
 }
 
 export function judgeAccess(world: World, host: Host, to: readonly PeerId[], message: WireMessage): void {
-  if (world.dials.amendments === undefined) return;
+  if (world.config.amendments === undefined) return;
   const set = setOf(world, host);
   const height = heightIn(message);
   for (const peer of to) {

@@ -72,7 +72,7 @@ export function judgeAnchor(world: World, host: Host, anchor: Height): void {
 
 /** S24, for a new final block. */
 export function judgeAnswers(world: World, { header, txIds, body }: OpenerBlock): void {
-  if (world.dials.envelopes === undefined) return;
+  if (world.config.envelopes === undefined) return;
   const { answers, ordered } = world.oracle.envelopes;
   const proposer = keyAt(world, header.height, header.proposer) ?? 0;
   if ((world.oracle.faulty >> proposer) & 1) return;

@@ -17,7 +17,7 @@ const RESPONSES_PER_SECOND = 2;
 /** The host's state before the input, as far as the check needs it. */
 export interface Before {
   readonly greeted: boolean;
-  readonly answers: boolean;
+  readonly responds: boolean;
 }
 
 /** Reads that state, just before the host gets the input. */
@@ -32,19 +32,19 @@ export function lookBefore(world: World, host: Host, input: NodeInput): Before |
   const isListed = readers === undefined || [...readers, ...submitters].some((key) => key === peer.provenKey);
   const isExempt = peer.seat === null && !isListed;
   if (message.type === "hello")
-    return { greeted: isExempt || message.sealed === null || peer.network === "ours", answers: false };
+    return { greeted: isExempt || message.sealed === null || peer.network === "ours", responds: false };
   if (message.type !== "status") return null;
-  if (message.status.height > node.core.current.height) return { greeted: true, answers: false };
+  if (message.status.height > node.core.current.height) return { greeted: true, responds: false };
   const kind = message.status.height === node.core.current.height ? "level" : "behind";
-  return { greeted: true, answers: mayAnswer(world, host, `${from}/${kind}`) && !isExempt };
+  return { greeted: true, responds: mayRespond(world, host, `${from}/${kind}`) && !isExempt };
 }
 
-function mayAnswer(world: World, host: Host, key: string): boolean {
-  const { answered } = hostBook(world.oracle, host.index);
+function mayRespond(world: World, host: Host, key: string): boolean {
+  const { responded } = hostBook(world.oracle, host.index);
   const nowMs = Math.round(world.nowMs * host.clock.rate);
-  const recent = (answered.get(key) ?? []).filter((atMs) => nowMs - atMs < 1_000);
+  const recent = (responded.get(key) ?? []).filter((atMs) => nowMs - atMs < 1_000);
   if (recent.length >= RESPONSES_PER_SECOND) return false;
-  answered.set(key, [...recent, nowMs]);
+  responded.set(key, [...recent, nowMs]);
   return true;
 }
 
@@ -64,7 +64,7 @@ export function judgeBehaviour(
   if (message.type !== "status") return;
   if (message.status.voteFloor > message.status.height && effects.some(countsHeight))
     fail("P17", `host ${host.index} recovers from the height of ${from}, which has lost memory too`);
-  if (before.answers) judgeResponse(world, host, from, message.status, effects, says);
+  if (before.responds) judgeResponse(world, host, from, message.status, effects, says);
 }
 
 const countsHeight = (effect: NodeEffect): boolean =>

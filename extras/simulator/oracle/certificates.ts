@@ -34,8 +34,8 @@ export function judgeCertificate(world: World, certificate: Certificate): void {
 
 /** Checks the signatures over the oracle's own encoding. Real signatures are skipped: they were verified on receipt. */
 function checkSignatures(world: World, certificate: Certificate, name: string): void {
-  if (world.dials.tier === "real") return;
-  const { sign } = cryptoOf(world.dials.tier);
+  if (world.config.tier === "real") return;
+  const { sign } = cryptoOf(world.config.tier);
   const { type, height, round, signers, signatures } = certificate;
   for (const [i, seat] of signers.entries()) {
     const value = type === "nullify" ? Uint8Array.of(certificate.reasons[i] as number) : fromHex(certificate.blockId);

@@ -78,15 +78,15 @@ function judgeBlock(world: World, block: FinalBlock, txIds: readonly TxId[]): vo
     fail(isStamped ? "S30" : "S3", `height ${height} has a seed of its own`);
   judgeEnvelopes(world, { header, blockId, txIds, body });
   judgeAnswers(world, { header, blockId, txIds, body });
-  if (world.dials.forgery !== undefined || world.executors !== undefined) oracle.archive.push(block);
-  if (world.dials.window !== undefined)
+  if (world.config.forgery !== undefined || world.executors !== undefined) oracle.archive.push(block);
+  if (world.config.window !== undefined)
     for (const [i, tx] of body.entries()) oracle.log.bodies.set(txIds[i] as TxId, tx);
 }
 
 /** P15: a quorum attested the block, so its timestamp is at most maxDriftMs ahead of a correct validator's clock. */
 function judgeTime(world: World, { height, timestampMs }: Header, parentMs: number): void {
   if (timestampMs <= parentMs) fail("S3", `height ${height} is not later than its parent`);
-  const { offsetMs } = world.dials.node;
+  const { offsetMs } = world.config.node;
   const latest = Math.max(parentMs + 1, EPOCH_MS + world.nowMs + offsetMs + paramsAt(world, height).maxDriftMs + 1);
   if (timestampMs > latest) fail("S3", `height ${height} is ${timestampMs - latest} ms in the future`);
 }

@@ -56,7 +56,7 @@ export function judgeSecrecy(world: World, host: Host, message: WireMessage): vo
       if (!share || !equalBytes(share, payload.subarray(at, at + 32))) continue;
       const key = world.oracle.sets.find(({ hash }) => hash === envelope?.setHash)?.keys[found.seat];
       // An honest node may forward the share that a faulty validator has published.
-      if (world.dials.weak.some(({ seat }) => seat === key)) continue;
+      if (world.config.weak.some(({ seat }) => seat === key)) continue;
       fail(
         "S22",
         `host ${host.index} sends the share of seat ${found.seat} of envelope ${found.id}, which is not final`,
@@ -66,7 +66,7 @@ export function judgeSecrecy(world: World, host: Host, message: WireMessage): vo
 
 /** Checks a new final block, keeps it for the readers (readers.ts), and ends the secrecy of its envelopes. */
 export function judgeEnvelopes(world: World, block: OpenerBlock): void {
-  if (world.dials.envelopes === undefined) return;
+  if (world.config.envelopes === undefined) return;
   const { header, txIds, body } = block;
   const { sealed, secret, blocks } = world.oracle.envelopes;
   const { hash, params } = setAt(world.oracle, header.height);

@@ -1,14 +1,14 @@
 import { expect, test } from "vitest";
 import { play } from "@/extras/simulator/run";
 import { createWorld } from "@/extras/simulator/world/build";
-import { calmDials } from "@/extras/simulator/world/dials";
+import { calmConfig } from "@/extras/simulator/world/config";
 import { signerOf } from "@/extras/simulator/world/keys";
 import { present } from "@/lib/base/assert";
 import { PRESETS } from "@/lib/protocol/chain/params";
 import { judgeKnowledge } from "./evidence";
 
 test("S9: the invariant checker requires double-signing evidence to reach every node, unless its only holder has left", () => {
-  const world = createWorld(1, calmDials(4, PRESETS.fast));
+  const world = createWorld(1, calmConfig(4, PRESETS.fast));
   play(world);
   const accuser = present(world.hosts[0], "a host");
   const node = present(accuser.node, "a running node");
@@ -27,7 +27,7 @@ test.each([
   "S9: the invariant checker $verdict nodes that lack double-signing evidence for the $when height of a $set validator set",
   ({ set, ahead, isExcused }) => {
     const { awayMs: _, dedupWindow: __, ...fixed } = PRESETS.fast;
-    const world = createWorld(1, calmDials(4, set === "fixed" ? fixed : { ...fixed, awayMs: 0 }));
+    const world = createWorld(1, calmConfig(4, set === "fixed" ? fixed : { ...fixed, awayMs: 0 }));
     play(world);
     const [accuser, ...others] = world.hosts.map(({ node }) => present(node, "a running node"));
     const height = Math.max(...others.map(({ core }) => core.current.height)) + ahead;

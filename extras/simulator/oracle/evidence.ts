@@ -58,8 +58,8 @@ export function judgeNamed(world: World, host: Host, { seat, signingKey }: NodeN
 }
 
 /** Whether all links are up and have exchanged a hello after healing. */
-const isLinked = ({ nowMs, oracle, dials }: World): boolean =>
-  oracle.healedAt !== null && nowMs > oracle.healedAt.atMs + 3 * dials.network.healedDelayMs + LINKING_MS;
+const isLinked = ({ nowMs, oracle, config }: World): boolean =>
+  oracle.healedAt !== null && nowMs > oracle.healedAt.atMs + 3 * config.network.healedDelayMs + LINKING_MS;
 
 const slotValue = (message: SlotMessage): string =>
   message.type === "nullify"
@@ -104,7 +104,7 @@ function isMissing(world: World, host: Host, seat: Seat, height: Height): boolea
  * for good before its messages arrive takes the only copy with it.
  */
 export function judgeKnowledge(world: World): void {
-  const slackMs = 4 * world.dials.network.healedDelayMs + 200;
+  const slackMs = 4 * world.config.network.healedDelayMs + 200;
   for (const [key, atMs] of world.oracle.accusations) {
     if (atMs > world.nowMs - slackMs) continue;
     const correct = world.hosts.filter(isCorrect);

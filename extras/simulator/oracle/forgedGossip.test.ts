@@ -1,7 +1,7 @@
 /** S8, S16: altered gossip exempts only the transactions that it lies about. */
 import { expect, test } from "vitest";
 import { createWorld } from "@/extras/simulator/world/build";
-import { calmDials } from "@/extras/simulator/world/dials";
+import { calmConfig } from "@/extras/simulator/world/config";
 import { present } from "@/lib/base/assert";
 import { PRESETS } from "@/lib/protocol/chain/params";
 import { txIdOf } from "@/lib/protocol/chain/transaction";
@@ -13,7 +13,7 @@ const [A, B] = [txOf(1), txOf(2)];
 const REAL: TransactionsMessage = { type: "transactions", txs: [A, B], after: ["none", "previous"], pendingAt: 5 };
 
 function setUp() {
-  const world = createWorld(1, calmDials(1, PRESETS.fast));
+  const world = createWorld(1, calmConfig(1, PRESETS.fast));
   const honest = present(world.hosts[0], "a host");
   return { world, honest, liar: { ...honest, liar: true }, id: txIdOf(world.table.networkId, B) };
 }

@@ -25,7 +25,7 @@ export function judgeFetched(world: World, host: Host, blocks: readonly FinalBlo
     if (idOfHeader(block.header) !== final?.blockId) fail("S17", `${name} that is not the final one`);
     const ids = txIdsOf(world.table.networkId, block.body ?? []);
     if (ids.join() !== final.txIds.join()) fail("S17", `${name} with other transactions`);
-    if (world.dials.envelopes !== undefined) world.oracle.envelopes.fetched.add(`${host.index}/${height}`);
+    if (world.config.envelopes !== undefined) world.oracle.envelopes.fetched.add(`${host.index}/${height}`);
     const needsCertificate = block.certified || setAt(world.oracle, height + 1).from === height + 1;
     if (needsCertificate && !isCertified(world, block)) fail("S17", `${name} and relies on its invalid certificate`);
   }
@@ -47,7 +47,7 @@ function markFetched(world: World, { node }: Host, blocks: readonly FinalBlock[]
 function isCertified(world: World, { certificate, blockId, header: { height } }: FinalBlock): boolean {
   if (certificate?.blockId !== blockId || new Set(certificate.signers).size < quorumOf(sizeAt(world, height)))
     return false;
-  const { sign } = cryptoOf(world.dials.tier);
+  const { sign } = cryptoOf(world.config.tier);
   return certificate.signers.every((seat, i) => {
     const [key, signature] = [keyAt(world, height, seat), certificate.signatures[i]];
     const bytes = votedBytes(world, "finality", { height, round: certificate.round, seat }, fromHex(blockId));

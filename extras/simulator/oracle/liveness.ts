@@ -33,8 +33,8 @@ export function judgeEntry(world: World, host: Host, note: Entered): void {
   const step = [1, 2, 4, 8, 16].indexOf((deadlineMs - idleExtraMs) / roundMs);
   if (step < 0) fail("L1", `a round of ${deadlineMs} ms, ${idleExtraMs} of them rest, is no doubling of ${roundMs}`);
   const sameHeight = book.height === height;
-  const { admission, answered, silence } = book;
-  if (!sameHeight) world.oracle.hosts.set(host.index, { ...freshHostBook(), admission, answered, silence });
+  const { admission, responded, silence } = book;
+  if (!sameHeight) world.oracle.hosts.set(host.index, { ...freshHostBook(), admission, responded, silence });
   const entry = hostBook(world.oracle, host.index);
   // A host restores its own proposals from disk without a trace note. So does a second tab, on its first start.
   if (cause === "restart" || cause === "start")
@@ -89,7 +89,7 @@ const isReliedOn = (world: World, host: Host, height: Height): boolean =>
   seatAt(world, height, host) >= 0 &&
   isCorrect(host) &&
   !host.gone &&
-  !world.dials.weak.some(({ seat }) => seat === host.key);
+  !world.config.weak.some(({ seat }) => seat === host.key);
 
 /** A correct host has a nullification certificate for this round. Fails if the round should have decided. */
 export function judgeNullified(world: World, height: Height, round: Round): void {
@@ -157,7 +157,7 @@ function isGood(world: World, height: Height, round: Round): boolean {
 }
 
 /** The time for a message and the write before it. */
-const delayMs = ({ dials }: World): number => dials.network.healedDelayMs + dials.storage.writeMs[1] + PROVE_MS;
+const delayMs = ({ config }: World): number => config.network.healedDelayMs + config.storage.writeMs[1] + PROVE_MS;
 
 /**
  * The time that a round needs: the clearing time, the idle wait, four message delays, the wait for a block with a
@@ -165,12 +165,12 @@ const delayMs = ({ dials }: World): number => dials.network.healedDelayMs + dial
  */
 function neededMs(world: World, height: Height, round: Round): number {
   const { clearingMs, idleMs, maxDriftMs } = paramsAt(world, height);
-  const { offsetMs, driftPpm } = world.dials.node;
+  const { offsetMs, driftPpm } = world.config.node;
   const slowest = 1 - driftPpm / 1e6;
   const earlyMs = Math.max(0, 2 * offsetMs - maxDriftMs);
   // Pending transactions or a carried block may have to be fetched, and the first f peers may not respond.
   const attested = [...heightBook(world.oracle, height).certified.keys()].some((key) => key.startsWith("attest/"));
-  const mayHaveJunk = world.dials.probe !== undefined;
+  const mayHaveJunk = world.config.probe !== undefined;
   const fetches =
     world.oracle.waiting > 0 || mayHaveJunk || (round > 0 && attested) ? faultyMax(sizeAt(world, height)) + 2 : 0;
   const fetchMs = fetches * (RETRY_MS + 2 * delayMs(world));

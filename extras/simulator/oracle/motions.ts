@@ -9,7 +9,7 @@ import { type Host, isCorrect, mark, type World } from "@/extras/simulator/world
 import type { Height } from "@/lib/protocol/chain/ids";
 import { changeIdOf, type TableChange } from "@/lib/protocol/chain/seatChange";
 import { type Motion, motionIdOf, type Standing } from "@/lib/protocol/chain/standing";
-import { requestFault } from "@/lib/validator/machine/requests/requests";
+import { validateRequest } from "@/lib/validator/machine/requests/requests";
 import type { NodeInput } from "@/lib/validator/machine/state/effect";
 import { isFulfilled, isSameSubject, paramsAfter } from "./ownAmendment";
 import { quorumOf } from "./ownCodec";
@@ -31,7 +31,7 @@ export function noteRequest(world: World, host: Host, input: NodeInput): void {
     const key = world.hosts[indexOfPeer(input.from)]?.key;
     world.oracle.requests.told.set(`${host.index}<${key}`, input.message.motions.map(motionIdOf));
   } else if (input.type === "wish" && input.wish.type !== "revive") {
-    if (host.node === null || requestFault(host.node, input.wish) !== undefined) return;
+    if (host.node === null || validateRequest(host.node, input.wish) !== undefined) return;
     const motion = input.wish;
     const set = setOf(world, host);
     withdraw(world, host, (held) => isRival(held, motion));

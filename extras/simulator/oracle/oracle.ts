@@ -217,7 +217,7 @@ function onStandDown(world: World, host: Host, reason: StandDownReason): void {
   if (reason === "replaced") return mark(world, "somebody whose seat was given away went on watching");
   mark(world, reason === "another-signer" ? "a second signer was recognised" : "a small table was over");
   if (reason === "memory-lost" && host.lostHeight !== null) return;
-  if (!world.dials.weak.some(({ seat }) => seat === host.key)) fail("S5", `host ${host.index} stood down: ${reason}`);
+  if (!world.config.weak.some(({ seat }) => seat === host.key)) fail("S5", `host ${host.index} stood down: ${reason}`);
 }
 
 /** In a planned fork the oracle records the hosts that halt, and checks only that they stay halted (P24). */

@@ -59,9 +59,9 @@ export function readChange(networkId: string, payload: Bytes): OwnChange | null 
       return { seat, vouched: flag === 1, signature: take(SIGNATURE) };
     });
     return at === payload.length ? { ...about, amendment, newcomer, id, consent, approvals } : null;
-  } catch (fault) {
-    if (fault instanceof RangeError) return null;
-    throw fault;
+  } catch (error) {
+    if (error instanceof RangeError) return null;
+    throw error;
   }
 }
 

@@ -102,7 +102,7 @@ export function drawOf(world: World, height: Height, round: Round): Draw | null 
     bigEndian(round, 4),
     seed,
   );
-  const crypto = cryptoOf(world.dials.tier);
+  const crypto = cryptoOf(world.config.tier);
   const key = drawerOf(keys[committer] as number);
   const beta = crypto.beta(key, alpha);
   const proposer = Number(BigInt(`0x${toHex(beta)}`) % BigInt(fair ? n : n - 1));

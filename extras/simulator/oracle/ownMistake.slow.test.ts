@@ -2,7 +2,7 @@
 import { expect, test, vi } from "vitest";
 import { run } from "@/extras/simulator/run";
 import { replay, traceOfFailure } from "@/extras/simulator/traces/traceFile";
-import { calmDials } from "@/extras/simulator/world/dials";
+import { calmConfig } from "@/extras/simulator/world/config";
 import type { happen } from "@/extras/simulator/world/events";
 import { AssertionError } from "@/lib/base/assert";
 import { PRESETS } from "@/lib/protocol/chain/params";
@@ -19,17 +19,17 @@ vi.mock("@/extras/simulator/world/events", async (original) => {
 });
 
 const SEED = 7;
-const dials = calmDials(4, PRESETS.fast);
+const config = calmConfig(4, PRESETS.fast);
 
 test("a simulation that fails an internal assertion can be rerun from its saved event log, with identical events", () => {
-  const { text } = traceOfFailure(SEED, dials, "assertion");
+  const { text } = traceOfFailure(SEED, config, "assertion");
   const line = JSON.parse(text.trimEnd().split("\n").at(-1) ?? "");
   expect(line).toEqual({ type: "violation", atMs: line.atMs, invariant: "assertion", detail: "our own mistake" });
   expect(replay(text)).toMatchObject({ ok: true, value: { equal: true, differsAt: null } });
 });
 
 test("a run that fails an internal assertion reports the message and the stack trace", () => {
-  expect(run(SEED, dials).violation).toMatchObject({
+  expect(run(SEED, config).violation).toMatchObject({
     detail: "our own mistake",
     stack: expect.stringMatching(/^AssertionError: our own mistake\n.*ownMistake\./s),
   });

@@ -2,7 +2,7 @@
 import { expect, test } from "vitest";
 import { play } from "@/extras/simulator/run";
 import { createWorld } from "@/extras/simulator/world/build";
-import { calmDials } from "@/extras/simulator/world/dials";
+import { calmConfig } from "@/extras/simulator/world/config";
 import { present } from "@/lib/base/assert";
 import type { TxId } from "@/lib/protocol/chain/ids";
 import { PRESETS } from "@/lib/protocol/chain/params";
@@ -10,7 +10,7 @@ import { type Rejection, reject } from "@/lib/protocol/chain/rejection";
 import { hashOf } from "@/lib/protocol/chain/testing/samples";
 import { judgeResponses } from "./pool";
 
-const played = createWorld(1, { ...calmDials(2, PRESETS.fast), chaosMs: 1_000 });
+const played = createWorld(1, { ...calmConfig(2, PRESETS.fast), chaosMs: 1_000 });
 play(played);
 
 /** A host that is still writing its newest block accepts a transaction that is final, but not on the host's disk. */

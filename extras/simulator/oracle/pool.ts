@@ -59,7 +59,7 @@ function isInUnstoredBlock({ final }: Oracle, { disk, node }: Host, id: TxId): b
 
 /** S21: only a host without the listed key may refuse to submit, and at a table that never changes no validator may. */
 function judgeExclusion(world: World, host: Host): void {
-  const isSeated = host.seat !== null && world.dials.seating === undefined;
+  const isSeated = host.seat !== null && world.config.seating === undefined;
   if (isSeated || isListed(world, host)) fail("S21", `host ${host.index} refuses a submission, although it may submit`);
 }
 
@@ -90,13 +90,13 @@ export function judgePool(world: World, host: Host): void {
   for (const [id, keeper] of world.oracle.accepted) if (keeper === host.index) judgeKept(world, host, id);
 }
 
-function judgeKept({ oracle, dials }: World, { index, disk, node, writes }: Host, id: TxId): void {
+function judgeKept({ oracle, config }: World, { index, disk, node, writes }: Host, id: TxId): void {
   // A host reports its stored list of expired transactions when it starts.
   if (disk.places.has(id) || disk.expired.includes(id)) return;
   // P40: the host is about to report the transaction as expired.
   if (oracle.requests.reserved.has(id) && node?.expired.has(id)) return;
   // The host may have pruned the ID, or skipped it by an anchor.
-  if (dials.window !== undefined && (oracle.final.get(id) ?? Number.POSITIVE_INFINITY) <= disk.blocks.length) return;
+  if (config.window !== undefined && (oracle.final.get(id) ?? Number.POSITIVE_INFINITY) <= disk.blocks.length) return;
   if (!disk.pool.has(id)) fail("S8", `host ${index} has lost ${id} from its disk`);
   const isFinal = writes.some(({ batch }) => batch.final?.blocks.some(({ txIds }) => txIds.includes(id)));
   if (node !== null && !node.pool.laneOf.has(id) && !isFinal) fail("S8", `host ${index} has lost ${id} from its pool`);

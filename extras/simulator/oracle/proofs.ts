@@ -62,7 +62,7 @@ function isCertified(world: World, { header, certificate }: FinalBlock): boolean
   const { height, round, blockId, signers, signatures } = certificate;
   const { keys } = setAt(world.oracle, height);
   if (height !== header.height || new Set(signers).size < quorumOf(keys.length)) return false;
-  const { sign } = cryptoOf(world.dials.tier);
+  const { sign } = cryptoOf(world.config.tier);
   const isSignedBy = (seat: number, i: number): boolean => {
     const [key, signature] = [keys[seat], signatures[i]];
     const bytes = votedBytes(world, "finality", { height, round, seat }, fromHex(blockId));

@@ -20,7 +20,7 @@ import { fail } from "./state";
 import { logSizeAt, windowOf } from "./window";
 
 /** The history that the host may drop. Of the hosts that never prune, those at odd indices may skip it, as a tab does. */
-export function retentionOf({ dials: { window } }: World, { index }: Host): Retention {
+export function retentionOf({ config: { window } }: World, { index }: Host): Retention {
   const entries = window?.keep[index % window.keep.length] ?? null;
   if (entries === null) return { entries, ageMs: 0, maySkip: index % 2 === 1 };
   return { entries, ageMs: window?.keepForMs ?? 0, maySkip: true };
@@ -30,7 +30,7 @@ const keepOf = (world: World, host: Host): number | null => retentionOf(world, h
 
 /** S19: checks a write of a correct host before the disk performs it. */
 export function judgeWrite(world: World, host: Host, { batch, vote }: Extract<NodeEffect, { type: "write" }>): void {
-  if (world.dials.window === undefined) return;
+  if (world.config.window === undefined) return;
   const { log, sets, chain } = world.oracle;
   // After an anchor, a host passes through decided heights, at which its votes cannot make an invalid block final.
   if (vote !== null && !chain.has(vote.height)) judgeVoter(world, host, vote.height);
@@ -99,7 +99,7 @@ export function judgeStore(world: World, host: Host): void {
   const { disk, index } = host;
   const { chain, sets } = world.oracle;
   // The oracle learns of a synced block only after its write.
-  if (world.dials.window === undefined || disk.blocks.length > chain.size) return;
+  if (world.config.window === undefined || disk.blocks.length > chain.size) return;
   const size = logSizeAt(world, disk.blocks.length);
   // Two tabs share one store, and either tab may prune it or adopt an anchor.
   const tabs = world.hosts.filter((tab) => tab.disk === disk);

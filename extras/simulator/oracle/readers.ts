@@ -83,7 +83,7 @@ function add(world: World, opener: Opener, block: OpenerBlock): void {
   opener.addAnswers(height, block.txIds, block.body);
 }
 
-const openerOf = ({ dials, oracle }: World): Opener => createOpener(primitivesOf(dials), latestSet(oracle).params);
+const openerOf = ({ config, oracle }: World): Opener => createOpener(primitivesOf(config), latestSet(oracle).params);
 
 const tableAt = (world: World, height: Height) => sealTableOf(world, setAt(world.oracle, height));
 
@@ -94,16 +94,16 @@ export function payloadOf({ oracle }: World, height: Height, id: TxId): Bytes | 
 }
 
 /** Changes of the set can leave a table with more than f faulty seats. Those can keep any envelope from opening. */
-function isTolerable({ oracle, dials }: World, height: Height): boolean {
+function isTolerable({ oracle, config }: World, height: Height): boolean {
   const { keys } = setAt(oracle, height);
-  return dials.weak.filter(({ seat }) => keys.includes(seat)).length <= faultyMax(keys.length);
+  return config.weak.filter(({ seat }) => keys.includes(seat)).length <= faultyMax(keys.length);
 }
 
 /** A malformed envelope may need q answers, so it waits for all 256 heights if too many of its validators have left. */
 function mustResolve(world: World, height: Height, id: TxId): boolean {
   if (payloadOf(world, height, id) !== null) return isTolerable(world, height);
   const { keys } = setAt(world.oracle, height);
-  const able = keys.filter((key) => !world.hosts[key]?.gone && !world.dials.weak.some(({ seat }) => seat === key));
+  const able = keys.filter((key) => !world.hosts[key]?.gone && !world.config.weak.some(({ seat }) => seat === key));
   return able.length >= quorumOf(keys.length);
 }
 

@@ -59,7 +59,7 @@ export function judgeRevival(world: World, host: Host, { height, round, finalRou
   for (const at of hasNext ? [height, height + 1] : [height])
     continued.set(at, Math.max(round, continued.get(at) ?? 0));
   mark(world, absent.length === 0 ? "a table was revived" : "a table was revived without an absent validator");
-  const liar = world.dials.amendments?.loss?.liar?.seat;
+  const liar = world.config.amendments?.loss?.liar?.seat;
   if (liar !== undefined && absent.includes(liar)) mark(world, "a table was revived without a liar that kept running");
   else if (liar !== undefined) mark(world, "a table was revived with a participant that lied");
   if (oracle.chain.has(height) && world.hosts.every(({ disk, node }) => node === null || disk.blocks.length < height))

@@ -2,7 +2,7 @@
 import { expect, test } from "vitest";
 import { play } from "@/extras/simulator/run";
 import { createWorld } from "@/extras/simulator/world/build";
-import { calmDials } from "@/extras/simulator/world/dials";
+import { calmConfig } from "@/extras/simulator/world/config";
 import { signerOf } from "@/extras/simulator/world/keys";
 import { present } from "@/lib/base/assert";
 import { PRESETS } from "@/lib/protocol/chain/params";
@@ -11,7 +11,7 @@ import { noteDecision, noteSharedVouches, scopesOf } from "./seating";
 const NEWCOMER = 4;
 
 test("if two tabs share storage, the invariant checker counts one tab's approval of a new validator for the other only after a restart", () => {
-  const world = createWorld(1, calmDials(2, PRESETS.fast));
+  const world = createWorld(1, calmConfig(2, PRESETS.fast));
   play(world);
   const [first, second] = [present(world.hosts[0], "a host"), present(world.hosts[1], "a host")];
   const key = signerOf(NEWCOMER).publicKey;

@@ -106,7 +106,7 @@ function groundFor(world: World, host: Host, owner: number | null, newcomer: num
 
 /** Checks that correct validators really gave the approvals of a change (S13), and marks the coverage goals. */
 export function judgeOutcome(world: World, set: SetBook, next: SetBook, { id, does, approvals }: OwnChange): void {
-  const { oracle, hosts, dials } = world;
+  const { oracle, hosts, config } = world;
   const grounds = approvals.map(({ seat }) => oracle.grounds.get(`${id}/${seat}`));
   for (const [i, { seat }] of approvals.entries()) {
     const approver = hosts[set.keys[seat] as number] as Host;
@@ -122,5 +122,5 @@ export function judgeOutcome(world: World, set: SetBook, next: SetBook, { id, do
       world,
       grounds.includes("silence") ? "a seat was taken over after an absence" : "a seat was handed over by click",
     );
-  if (next.keys.every((key) => key >= dials.seats)) mark(world, "none of the founders had a seat any more");
+  if (next.keys.every((key) => key >= config.seats)) mark(world, "none of the founders had a seat any more");
 }

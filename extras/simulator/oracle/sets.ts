@@ -128,7 +128,7 @@ function effectOf(world: World, set: SetBook, height: Height, first: Transaction
 
 /** Whether the newcomer's consent and all approvals have valid signatures. */
 function isMeant(world: World, { keys }: SetBook, { id, newcomer, consent, approvals }: OwnChange): boolean {
-  const { sign } = cryptoOf(world.dials.tier);
+  const { sign } = cryptoOf(world.config.tier);
   const isBy = (key: number, bytes: Uint8Array<ArrayBuffer>, signature: Uint8Array): boolean =>
     toHex(sign(signerOf(key), bytes)) === toHex(signature);
   const consents =

@@ -115,7 +115,7 @@ function onEntered(world: World, host: Host, note: Extract<NodeNote, { type: "en
 }
 
 const skipsRoundZero = (world: World, { index }: Host, height: number): boolean =>
-  paramsAt(world, height).clearingMs === 0 || (((world.dials.skipping ?? 0) >> index) & 1) === 1;
+  paramsAt(world, height).clearingMs === 0 || (((world.config.skipping ?? 0) >> index) & 1) === 1;
 
 function clear(world: World, { marks }: SilenceBook, seat: Seat): void {
   if (marks.delete(seat)) mark(world, "a silent leader was heard again");

@@ -262,7 +262,7 @@ export interface HostBook {
   /** The seats from which the host has received conflicting votes. The host must accuse them. */
   readonly conflicts: Set<Seat>;
   /** "peer/kind" → the times of the last two Status messages that the host answered (P13). */
-  readonly answered: Map<string, readonly number[]>;
+  readonly responded: Map<string, readonly number[]>;
 }
 
 export const createOracle = (judging: boolean, first: SetBook): Oracle => ({
@@ -354,7 +354,7 @@ export const freshHostBook = (): HostBook => ({
   proposed: new Set(),
   heard: new Map(),
   conflicts: new Set(),
-  answered: new Map(),
+  responded: new Map(),
 });
 
 export function hostBook({ hosts }: Oracle, host: number): HostBook {

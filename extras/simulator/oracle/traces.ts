@@ -11,8 +11,8 @@ import { fail } from "./state";
 /** A trace file can begin with the view after any event, but reading a view costs as much as hundreds of events. */
 const VIEW_EVERY = 500;
 
-export function judgeTraces({ dials, recording, hosts }: World): void {
-  if (!dials.boundaries || recording === null) return;
+export function judgeTraces({ config, recording, hosts }: World): void {
+  if (!config.boundaries || recording === null) return;
   for (const host of hosts.filter(isCorrect)) {
     const events = recording.lines.flatMap((line) =>
       line.type === "host" && line.host === host.index ? line.event : [],
@@ -31,11 +31,11 @@ export function judgeTraces({ dials, recording, hosts }: World): void {
 }
 
 /** A real validator also traces its agenda, which repeats what the standings of its peers say. */
-export function judgeAgenda({ dials }: World, host: Host, input: NodeInput): void {
-  if (!dials.boundaries || host.node === null || input.type !== "message" || input.message.type !== "standing") return;
-  const fault = agenda(agendaViewOf(host.node), "agenda");
-  if (fault !== null) unreadable(host, fault);
+export function judgeAgenda({ config }: World, host: Host, input: NodeInput): void {
+  if (!config.boundaries || host.node === null || input.type !== "message" || input.message.type !== "standing") return;
+  const error = agenda(agendaViewOf(host.node), "agenda");
+  if (error !== null) unreadable(host, error);
 }
 
-const unreadable = ({ index }: Host, fault: string): never =>
-  fail("S39", `the trace of host ${index} is unreadable: ${fault}`);
+const unreadable = ({ index }: Host, error: string): never =>
+  fail("S39", `the trace of host ${index} is unreadable: ${error}`);

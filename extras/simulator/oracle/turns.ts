@@ -21,7 +21,7 @@ export function judgeLags({ hosts, oracle }: World): void {
 /** A seat's share is measured against its draws in round 0 of the heights above `from`, so luck plays no part. */
 export function judgeShares(world: World, from: Height): void {
   const blocks = [...world.oracle.chain].filter(([height]) => height > from);
-  for (let seat = 0; seat < world.dials.seats; seat++) {
+  for (let seat = 0; seat < world.config.seats; seat++) {
     const turns = blocks.filter(([height]) => drawOf(world, height, 0)?.proposer === seat);
     const proposed = turns.filter(([, { proposer }]) => proposer === seat).length;
     if (proposed < Math.floor(SHARE_MIN * turns.length))

@@ -159,7 +159,7 @@ export function judgeStored(world: World, host: Host, message: SlotMessage): voi
   if (message.type === "finality") judgeSkippedVotes(world, height, round, book.votes.get(what) ?? 0);
   if (
     host.role === "newcomer" &&
-    world.dials.amendments?.rotation &&
+    world.config.amendments?.rotation &&
     world.hosts.some(({ gone, seat }) => gone && seat !== null)
   )
     mark(world, "a rotated key voted while other validators had failed");
@@ -193,9 +193,9 @@ export function judgeSent(world: World, host: Host, message: WireMessage): void 
 }
 
 /** Records any proposal that is sent, since others may attest it. */
-export function onProposalSeen({ oracle, dials }: World, { proposal, header, txIds }: ProposalBundle): void {
+export function onProposalSeen({ oracle, config }: World, { proposal, header, txIds }: ProposalBundle): void {
   const book = heightBook(oracle, proposal.height);
-  if (dials.window !== undefined && !book.contents.has(proposal.blockId)) book.contents.set(proposal.blockId, txIds);
+  if (config.window !== undefined && !book.contents.has(proposal.blockId)) book.contents.set(proposal.blockId, txIds);
   noteProposal(book, proposal, header.round);
 }
 

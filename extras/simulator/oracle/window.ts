@@ -57,7 +57,7 @@ function judgeRepeat(world: World, { height, proposer }: Header, id: TxId, age: 
   if (spendForgedCopy(world, id)) return;
   // A twin runs the correct code, so only the other liars are excused.
   const key = keyAt(world, height, proposer);
-  const isTwin = world.dials.weak.some(({ seat, kind }) => seat === key && kind === "twin");
+  const isTwin = world.config.weak.some(({ seat, kind }) => seat === key && kind === "twin");
   if (isTwin || !hosts.some((host) => host.key === key && host.liar))
     fail("S8", `${where}, although no client submitted it again after the window`);
 }
@@ -82,7 +82,7 @@ function allowRepeats(world: World, submitted: readonly TxId[]): void {
 }
 
 export function markStaleGossip(world: World, host: Host, input: NodeInput): void {
-  if (input.type !== "message" || input.message.type !== "transactions" || world.dials.window === undefined) return;
+  if (input.type !== "message" || input.message.type !== "transactions" || world.config.window === undefined) return;
   const { txs, pendingAt } = input.message;
   const size = logSizeOf(world, host);
   const isOld = (id: TxId): boolean => (ageOf(world, id, size) ?? 0) > windowOf(world);

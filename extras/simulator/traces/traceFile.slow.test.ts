@@ -2,21 +2,21 @@
 import { beforeAll, expect, test } from "vitest";
 import { forkOf } from "@/extras/simulator/campaigns/twins";
 import { run } from "@/extras/simulator/run";
-import type { Dials } from "@/extras/simulator/world/dials";
+import type { SimConfig } from "@/extras/simulator/world/config";
 import { parseHeader, replay, traceOfFailure } from "./traceFile";
 import type { TraceHeader, TraceLine } from "./traceLines";
 
 const SEED = 3;
 
 /** More twins than four seats tolerate, so the run always forks, plus other faults that the fork does not need. */
-function noisyFork(): Dials {
-  const dials = forkOf(4, SEED);
+function noisyFork(): SimConfig {
+  const config = forkOf(4, SEED);
   return {
-    ...dials,
+    ...config,
     load: { transactions: 5, sizeMax: 300 },
-    network: { ...dials.network, duplication: 0.05, bandwidth: 1_000 },
-    storage: { ...dials.storage, fullEveryMs: 10_000, fullMs: 10 },
-    node: { ...dials.node, driftPpm: 200 },
+    network: { ...config.network, duplication: 0.05, bandwidth: 1_000 },
+    storage: { ...config.storage, fullEveryMs: 10_000, fullMs: 10 },
+    node: { ...config.node, driftPpm: 200 },
   };
 }
 
@@ -38,17 +38,17 @@ beforeAll(() => {
 }, MINIMISE_MS);
 
 test("minimizing a failed run keeps only the faults that are needed to reproduce the failure", () => {
-  const { dials, spared } = lines[0] as TraceHeader;
-  expect(dials.weak).toHaveLength(2);
-  expect(dials.load.transactions).toBe(0);
-  expect(dials.network).toMatchObject({ duplication: 0, bandwidth: 0 });
-  expect(dials.storage.fullEveryMs).toBe(0);
-  expect(dials.node.driftPpm).toBe(0);
+  const { dials: config, spared } = lines[0] as TraceHeader;
+  expect(config.weak).toHaveLength(2);
+  expect(config.load.transactions).toBe(0);
+  expect(config.network).toMatchObject({ duplication: 0, bandwidth: 0 });
+  expect(config.storage.fullEveryMs).toBe(0);
+  expect(config.node.driftPpm).toBe(0);
   // Of the remaining faults the two twins are needed: without either there is no fork.
-  expect(needed.filter((fault) => fault.startsWith("twin"))).toHaveLength(2);
-  for (const fault of needed) {
-    const without = run(SEED, dials, { spared: new Set([...spared, fault]) });
-    expect(without.violation?.invariant, fault).not.toBe(invariant);
+  expect(needed.filter((error) => error.startsWith("twin"))).toHaveLength(2);
+  for (const error of needed) {
+    const without = run(SEED, config, { spared: new Set([...spared, error]) });
+    expect(without.violation?.invariant, error).not.toBe(invariant);
   }
 });
 

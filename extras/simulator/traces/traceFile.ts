@@ -5,7 +5,7 @@
 
 import { type Minimised, minimise } from "@/extras/simulator/campaigns/minimise";
 import { type RunResult, run } from "@/extras/simulator/run";
-import { calmDials, type Dials } from "@/extras/simulator/world/dials";
+import { calmConfig, type SimConfig } from "@/extras/simulator/world/config";
 import { toHex } from "@/lib/base/bytes";
 import { boundedJson, JSON_LIMITS, JsonOverLimit } from "@/lib/base/json";
 import { canonicalText } from "@/lib/base/plainText";
@@ -21,16 +21,16 @@ export interface FailureTrace {
 }
 
 /** Minimises the failing run and returns its trace. */
-export function traceOfFailure(seed: number, dials: Dials, invariant: string): FailureTrace {
-  const small = minimise(seed, dials, invariant);
+export function traceOfFailure(seed: number, config: SimConfig, invariant: string): FailureTrace {
+  const small = minimise(seed, config, invariant);
   return { text: textOf([headerOf(seed, small), ...small.result.trace]), needed: small.needed };
 }
 
-const headerOf = (seed: number, { dials, spared, result: { digest } }: Minimised): TraceHeader => ({
+const headerOf = (seed: number, { config, spared, result: { digest } }: Minimised): TraceHeader => ({
   type: "run",
   version: TRACE_VERSION,
   seed,
-  dials,
+  dials: config,
   spared: [...spared],
   digest,
   rules: RULES_VERSION,
@@ -54,8 +54,8 @@ export interface Replayed {
 export function replay(text: string): Result<Replayed, string> {
   const header = parseHeader(text);
   if (!header.ok) return header;
-  const { seed, dials, spared, digest } = header.value;
-  const again = run(seed, dials, { spared: new Set(spared), recorded: true });
+  const { seed, dials: config, spared, digest } = header.value;
+  const again = run(seed, config, { spared: new Set(spared), recorded: true });
   return ok({ run: again, equal: again.digest === digest, differsAt: firstDifference(text, again.trace) });
 }
 
@@ -78,24 +78,24 @@ function saysSame(line: string, want: string): boolean {
 }
 
 /** Example dials, against which the field types of a header are checked. */
-const SHAPE: Dials = calmDials(1, PRESETS.fast);
+const SHAPE: SimConfig = calmConfig(1, PRESETS.fast);
 
 export function parseHeader(text: string): Result<TraceHeader, string> {
   const [first = ""] = text.split("\n", 1);
   let header: Partial<TraceHeader> | null;
   try {
     header = boundedJson(first, JSON_LIMITS.message) as Partial<TraceHeader> | null;
-  } catch (fault) {
-    return err(`line 1: ${fault instanceof JsonOverLimit ? fault.message : "got no JSON, want the run"}`);
+  } catch (error) {
+    return err(`line 1: ${error instanceof JsonOverLimit ? error.message : "got no JSON, want the run"}`);
   }
   if (header?.type !== "run") return err("line 1: want the run, whose type is run");
   if (header.version !== TRACE_VERSION) return err(`line 1: got version ${header.version}, want ${TRACE_VERSION}`);
-  const { seed, dials, spared, digest } = header;
+  const { seed, dials: config, spared, digest } = header;
   if (!Number.isSafeInteger(seed)) return err(`line 1: got seed ${seed}, want an integer`);
   if (typeof digest !== "string") return err("line 1: want the digest of the run");
   if (!Array.isArray(spared) || spared.some((name) => typeof name !== "string"))
     return err("line 1: want the names of the faults it was spared");
-  const missing = unlike(dials, SHAPE, "dials");
+  const missing = unlike(config, SHAPE, "dials");
   return missing === null ? ok(header as TraceHeader) : err(`line 1: want ${missing}`);
 }
 

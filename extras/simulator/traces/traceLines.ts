@@ -1,6 +1,6 @@
 /** The lines of a trace file, one JSON value each: the run, then its events in order. */
 
-import type { Dials } from "@/extras/simulator/world/dials";
+import type { SimConfig } from "@/extras/simulator/world/config";
 import type { TxId } from "@/lib/protocol/chain/ids";
 import type { TraceEvent } from "@/lib/trace/trace";
 
@@ -12,7 +12,7 @@ export interface TraceHeader {
   readonly type: "run";
   readonly version: typeof TRACE_VERSION;
   readonly seed: number;
-  readonly dials: Dials;
+  readonly dials: SimConfig;
   /** The IDs of the faults that were disabled in the run. */
   readonly spared: readonly string[];
   /** The digest of the whole run (digest.ts). A replay with the same code gives the same digest on any machine. */

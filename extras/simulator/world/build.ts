@@ -18,7 +18,7 @@ import { createRecording } from "@/extras/simulator/traces/traceLines";
 import { type ChainConfig, configOf, type Genesis, genesisVersionOf } from "@/lib/protocol/chain/genesis";
 import { freshMemory } from "@/lib/validator/faults/behaviour";
 import { EPOCH_MS } from "./clock";
-import type { Dials } from "./dials";
+import type { SimConfig } from "./config";
 import { again } from "./events";
 import { createHeap, put } from "./heap";
 import { identityOf } from "./keys";
@@ -36,11 +36,11 @@ export interface RunOptions {
   readonly crashAt?: { readonly host: number; readonly effect: number };
 }
 
-export function createWorld(seed: number, dials: Dials, options: RunOptions = {}): World {
-  const table = tableOf(dials);
+export function createWorld(seed: number, config: SimConfig, options: RunOptions = {}): World {
+  const table = tableOf(config);
   const world: World = {
     seed,
-    dials,
+    config,
     table,
     signedGenesis: { genesis: table.genesis, attempt: 0, acknowledgements: [] },
     nowMs: 0,
@@ -62,7 +62,7 @@ export function createWorld(seed: number, dials: Dials, options: RunOptions = {}
     marks: new Map(),
     spared: options.spared ?? new Set(),
     digest: [0x811c9dc5, seed | 0],
-    recording: options.recorded || dials.boundaries ? createRecording() : null,
+    recording: options.recorded || config.boundaries ? createRecording() : null,
   };
   seatHosts(world);
   if (options.crashAt !== undefined) (world.hosts[options.crashAt.host] as Host).crashAfter = options.crashAt.effect;
@@ -74,21 +74,21 @@ export function createWorld(seed: number, dials: Dials, options: RunOptions = {}
 
 /** Creates the founders in seat order, then newcomers, observers, twins, second tabs and faulty observers. */
 function seatHosts(world: World): void {
-  const { dials, oracle } = world;
+  const { config, oracle } = world;
   const hosts = world.hosts as Host[];
   const add = (key: number | null, role: Host["role"]) => hosts.push(createHost(world, hosts.length, key, role));
-  for (let seat = 0; seat < dials.seats; seat++) add(seat, "seat");
-  for (let i = 0; i < (dials.seating?.newcomers ?? 0); i++) add(dials.seats + i, "newcomer");
-  if (dials.probe !== undefined) {
-    const key = dials.seating === undefined ? null : hosts.length;
+  for (let seat = 0; seat < config.seats; seat++) add(seat, "seat");
+  for (let i = 0; i < (config.seating?.newcomers ?? 0); i++) add(config.seats + i, "newcomer");
+  if (config.probe !== undefined) {
+    const key = config.seating === undefined ? null : hosts.length;
     const joiner = createHost(world, hosts.length, key, key === null ? "observer" : "newcomer");
     hosts.push({ ...joiner, joinsForProbe: true, present: false, gone: true });
   }
   const absent = { present: false, gone: true };
-  if (dials.forgery)
+  if (config.forgery)
     hosts.push({ ...createHost(world, hosts.length, null, "observer"), joinsForProbe: true, ...absent });
-  for (let i = 0; i < dials.observers; i++) add(null, "observer");
-  for (const { seat, kind } of dials.weak) {
+  for (let i = 0; i < config.observers; i++) add(null, "observer");
+  for (const { seat, kind } of config.weak) {
     if (kind === "liar" || kind === "twin") oracle.faulty |= 1 << seat;
     if (kind === "twin" && injectFault(world, "twin", `seat ${seat}`)) add(seat, "twin");
     if (kind !== "secondTab") continue;
@@ -96,21 +96,21 @@ function seatHosts(world: World): void {
     (hosts[tab - 1] as Host).disk = (hosts[seat] as Host).disk;
     (hosts[tab - 1] as Host).present = false;
   }
-  for (const observerFaults of dials.probe?.faultyObservers ?? []) {
+  for (const observerFaults of config.probe?.faultyObservers ?? []) {
     // With a key, its validator asks for a seat like any newcomer. No correct user vouches for it.
-    const asks = dials.seating !== undefined && observerFaults.includes("unvouched seat request");
+    const asks = config.seating !== undefined && observerFaults.includes("unvouched seat request");
     const key = asks && injectFault(world, "unvouched seat request", `host ${hosts.length}`) ? hosts.length : null;
     hosts.push({ ...createHost(world, hosts.length, key, "faultyObserver"), seat: null, liar: true, observerFaults });
   }
-  if (dials.repeats?.hasObserver)
+  if (config.repeats?.hasObserver)
     hosts.push({ ...createHost(world, hosts.length, null, "faultyObserver"), liar: true });
-  if (dials.forgery) hosts.push({ ...createHost(world, hosts.length, null, "forger"), liar: true, ...absent });
+  if (config.forgery) hosts.push({ ...createHost(world, hosts.length, null, "forger"), liar: true, ...absent });
 }
 
 export function createHost(world: World, index: number, key: number | null, role: Host["role"]): Host {
   const random = streamOf(world, `host ${index}`);
-  const { offsetMs, driftPpm, cpuMs } = world.dials.node;
-  const weakness = world.dials.weak.find((weak) => weak.seat === key);
+  const { offsetMs, driftPpm, cpuMs } = world.config.node;
+  const weakness = world.config.weak.find((weak) => weak.seat === key);
   const rate = 1 + (Math.round(driftPpm * (2 * unit(random) - 1)) || 0) / 1e6;
   if (offsetMs > 0) injectFault(world, "wrong clock", `host ${index}`);
   if (driftPpm > 0) injectFault(world, "drifting clock", `host ${index}`);
@@ -128,7 +128,7 @@ export function createHost(world: World, index: number, key: number | null, role
     liar: weakness?.kind === "liar" || weakness?.kind === "twin",
     damaged: false,
     lostHeight: null,
-    disk: role === "newcomer" && world.dials.keyFiles ? markedDisk(world) : genesisDisk(world),
+    disk: role === "newcomer" && world.config.keyFiles ? markedDisk(world) : genesisDisk(world),
     unreadable: new Set(),
     startHeight: 0,
     copies: [],
@@ -161,29 +161,29 @@ const REPEATED: readonly RepeatedFault[] = ["split", "crash", "pause", "clog", "
 const FILLABLE_ROUND_MS = 2_000;
 
 function scheduleFaults(world: World): void {
-  const { dials } = world;
+  const { config } = world;
   const random = streamOf(world, "plan");
-  const during = (share: number): number => Math.floor(share * dials.chaosMs);
-  for (let number = 0; number < dials.load.transactions; number++)
+  const during = (share: number): number => Math.floor(share * config.chaosMs);
+  for (let number = 0; number < config.load.transactions; number++)
     put(world.heap, during(unit(random)), { type: "submit", number });
-  const { crowds = 0 } = dials.load;
+  const { crowds = 0 } = config.load;
   for (let number = 0; number < crowds; number++)
     put(world.heap, during(unit(streamOf(world, "crowds"))), { type: "crowd", number });
   // A last crowd comes after healing, when no crash empties the admission queue before the next block.
-  if (crowds > 0 && dials.params.roundMs <= FILLABLE_ROUND_MS)
-    put(world.heap, dials.chaosMs + 1, { type: "crowd", number: crowds });
+  if (crowds > 0 && config.params.roundMs <= FILLABLE_ROUND_MS)
+    put(world.heap, config.chaosMs + 1, { type: "crowd", number: crowds });
   for (const type of REPEATED) again(world, type, 0);
   startPeople(world);
   startOperators(world);
   scheduleAttack(world, 0);
   scheduleRepeat(world, 0);
-  if (chance(random, dials.node.allCrash)) put(world.heap, during(unit(random)), { type: "crashAll" });
+  if (chance(random, config.node.allCrash)) put(world.heap, during(unit(random)), { type: "crashAll" });
   scheduleHistoryFault(world, 0);
   startWindowFaults(world);
   scheduleEnvelopes(world);
-  const late = integer(random, 0, dials.seats - 1);
-  if (chance(random, dials.node.late)) comeLate(world, world.hosts[late] as Host, during(unit(random)));
-  for (const weakness of dials.weak) {
+  const late = integer(random, 0, config.seats - 1);
+  if (chance(random, config.node.late)) comeLate(world, world.hosts[late] as Host, during(unit(random)));
+  for (const weakness of config.weak) {
     if (weakness.kind === "liar" || weakness.kind === "twin") continue;
     const { seat, kind, atMs, forMs } = weakness;
     if (kind !== "secondTab") put(world.heap, atMs, { type: "damage", host: seat });
@@ -206,7 +206,7 @@ function comeLate(world: World, host: Host, atMs: number): void {
   put(world.heap, atMs, { type: "arrive", host: host.index });
 }
 
-export function tableOf({ seats, variant, params, names }: Dials): ChainConfig {
+export function tableOf({ seats, variant, params, names }: SimConfig): ChainConfig {
   const validators = Array.from({ length: seats }, (_, seat) => identityOf(seat, names?.[seat] ?? `seat ${seat}`));
   const genesis: Genesis = {
     version: genesisVersionOf(params),

@@ -2,8 +2,8 @@
 import { expect, test } from "vitest";
 import { PRESETS } from "@/lib/protocol/chain/params";
 import { createWorld } from "./build";
+import { calmConfig } from "./config";
 import { copyWorld } from "./copy";
-import { calmDials } from "./dials";
 import { digestOf } from "./digest";
 import { happen } from "./events";
 import { take } from "./heap";
@@ -22,7 +22,7 @@ function run(world: World, events: number): World {
   return world;
 }
 
-const begun = (): World => run(createWorld(7, calmDials(4, PRESETS.fast), { recorded: true, judging: false }), EVENTS);
+const begun = (): World => run(createWorld(7, calmConfig(4, PRESETS.fast), { recorded: true, judging: false }), EVENTS);
 
 test("copyWorld gives the same simulation state as structuredClone", () => {
   const world = begun();

@@ -244,8 +244,8 @@ function onTimer(world: World, host: Host, { timer, dueMs }: Extract<Incarnation
 }
 
 /** Computation takes no simulated time, so half of the large tables with near validators report the timer lag of busy CPUs. */
-const isBusy = ({ dials, seed }: World): boolean =>
-  dials.network.near === true && isLarge(dials.seats) && seed % 2 === 1;
+const isBusy = ({ config, seed }: World): boolean =>
+  config.network.near === true && isLarge(config.seats) && seed % 2 === 1;
 const BUSY_LAG_MS = 6;
 
 /**
@@ -314,7 +314,7 @@ function repeat(world: World, { type, number }: Extract<SimEvent, { type: Repeat
 
 /** Schedules the next fault of a kind. */
 export function again(world: World, type: RepeatedFault, number: number): void {
-  const { network, storage, node } = world.dials;
+  const { network, storage, node } = world.config;
   const everyMs = {
     split: network.partitionEveryMs,
     clog: network.clogEveryMs,

@@ -14,7 +14,7 @@ import type { SignatureCheck } from "@/lib/protocol/chain/votes";
 import { type VrfKey, vrfKey, vrfProofToHash, vrfProve, vrfVerify } from "@/lib/protocol/crypto/ecvrf";
 import { verifyZip215 } from "@/lib/protocol/crypto/ed25519";
 import { signWith } from "@/lib/protocol/crypto/signer";
-import type { Tier } from "./dials";
+import type { Tier } from "./config";
 
 const SIGNATURE_BYTES = 64;
 

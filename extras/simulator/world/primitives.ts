@@ -5,7 +5,7 @@
 import { present } from "@/lib/base/assert";
 import { type Bytes, concatBytes, equalBytes } from "@/lib/base/bytes";
 import { NOBLE_PRIMITIVES, type Primitives } from "@/lib/protocol/envelope/primitives";
-import type { Dials, Tier } from "./dials";
+import type { SimConfig, Tier } from "./config";
 import { expand, mac, SYMBOLIC, secretOf, secretOfSeed } from "./keys";
 
 const KEY_BYTES = 32;
@@ -13,10 +13,10 @@ const TAG_BYTES = 16;
 const SIGNATURE_BYTES = 64;
 
 /** A sandbox has no envelope dials. Its envelopes come from a page, so they always need the real primitives. */
-export const sealingTierOf = ({ envelopes, tier }: Dials): Tier => (envelopes === undefined ? "real" : tier);
+export const sealingTierOf = ({ envelopes, tier }: SimConfig): Tier => (envelopes === undefined ? "real" : tier);
 
-export const primitivesOf = (dials: Dials): Primitives =>
-  sealingTierOf(dials) === "real" ? NOBLE_PRIMITIVES : SYMBOLIC_PRIMITIVES;
+export const primitivesOf = (config: SimConfig): Primitives =>
+  sealingTierOf(config) === "real" ? NOBLE_PRIMITIVES : SYMBOLIC_PRIMITIVES;
 
 const SYMBOLIC_PRIMITIVES: Primitives = {
   encryptTo(vrfKey, info, ikmE, plain) {

@@ -24,14 +24,14 @@ import type { NodeEffect, NodeInput, NodeTimer } from "@/lib/validator/machine/s
 import type { NodeState } from "@/lib/validator/machine/state/state";
 import type { MessageAllowance } from "@/lib/validator/runtime/allowance";
 import type { MemoryTables } from "@/lib/validator/storage/tables";
-import type { Dials } from "./dials";
+import type { SimConfig } from "./config";
 import type { Heap } from "./heap";
 import type { Random } from "./random";
 
 export interface World {
   readonly seed: number;
   /** Replaced when the user of a sandbox changes the network. */
-  dials: Dials;
+  config: SimConfig;
   readonly table: ChainConfig;
   readonly signedGenesis: SignedGenesis;
   nowMs: number;
@@ -286,5 +286,5 @@ export const mark = (world: World, what: Mark): void => {
 export const isCorrect = ({ liar, damaged }: Host): boolean => !liar && !damaged;
 
 /** A twin counts as a liar, but runs the correct code. */
-export const isTwin = ({ dials }: World, { key }: Host): boolean =>
-  dials.weak.some(({ seat, kind }) => seat === key && kind === "twin");
+export const isTwin = ({ config }: World, { key }: Host): boolean =>
+  config.weak.some(({ seat, kind }) => seat === key && kind === "twin");

@@ -41,8 +41,8 @@ export function writeDurablySync(path: string, content: Content, mode = modeOf(p
   const folder = openSync(dirname(path), "r");
   try {
     fsyncSync(folder);
-  } catch (fault) {
-    ignoreUnsupported(fault);
+  } catch (error) {
+    ignoreUnsupported(error);
   } finally {
     closeSync(folder);
   }
@@ -72,9 +72,9 @@ export async function createFlushed(path: string, content: Content, mode?: numbe
   try {
     const written = file.writeFile(content).then(() => file.sync());
     await written.finally(() => file.close());
-  } catch (fault) {
+  } catch (error) {
     await removeFile(path);
-    throw fault;
+    throw error;
   }
 }
 
@@ -95,16 +95,16 @@ function replaceSync(path: string, content: Content, options: { mode: number; fl
   try {
     writeFileSync(draft, content, options);
     renameWithRetrySync(draft, path);
-  } catch (fault) {
+  } catch (error) {
     removeFileSync(draft);
-    throw fault;
+    throw error;
   }
 }
 
 const modeOf = (path: string): number => (statSync(path, { throwIfNoEntry: false })?.mode ?? 0o666) & 0o777;
 
 /** Some network and virtual file systems cannot flush a folder. */
-function ignoreUnsupported(fault: unknown): void {
-  const { code } = fault as NodeJS.ErrnoException;
-  if (code !== "EINVAL" && code !== "ENOTSUP") throw fault;
+function ignoreUnsupported(error: unknown): void {
+  const { code } = error as NodeJS.ErrnoException;
+  if (code !== "EINVAL" && code !== "ENOTSUP") throw error;
 }

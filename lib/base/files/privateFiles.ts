@@ -21,8 +21,8 @@ export function makeFolder(path: string): void {
   if (parent !== path) makeFolder(parent);
   try {
     mkdirSync(path, { mode: FOLDER_MODE });
-  } catch (fault) {
-    if (codeOf(fault) !== "EEXIST" || !isFolder(path)) throw fault; // Another process was faster.
+  } catch (error) {
+    if (codeOf(error) !== "EEXIST" || !isFolder(path)) throw error; // Another process was faster.
   }
 }
 
@@ -44,8 +44,8 @@ export function makePrivate(path: string): void {
   try {
     const { mode } = statSync(path);
     if ((mode & OTHERS_BITS) !== 0) chmodSync(path, mode & OWNER_BITS);
-  } catch (fault) {
-    if (!UNCHANGEABLE.includes(codeOf(fault))) throw fault;
+  } catch (error) {
+    if (!UNCHANGEABLE.includes(codeOf(error))) throw error;
   }
 }
 

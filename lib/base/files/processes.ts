@@ -2,16 +2,16 @@
 import { readFileSync } from "node:fs";
 
 /** The `code` of a system error: ENOENT, EEXIST, ENOSPC … */
-export const codeOf = (fault: unknown): string | undefined =>
-  fault instanceof Error && "code" in fault && typeof fault.code === "string" ? fault.code : undefined;
+export const codeOf = (error: unknown): string | undefined =>
+  error instanceof Error && "code" in error && typeof error.code === "string" ? error.code : undefined;
 
 export const PROCESSES = {
   isRunning(pid: number): boolean {
     try {
       process.kill(pid, 0);
       return !isZombieOrThread(pid);
-    } catch (fault) {
-      return codeOf(fault) === "EPERM"; // It runs under another user.
+    } catch (error) {
+      return codeOf(error) === "EPERM"; // It runs under another user.
     }
   },
 };

@@ -19,7 +19,7 @@ describe.each(Object.entries(withRetry))("%s", (_, move) => {
     });
     const ended = await (async () => move("a", "b"))().then(
       () => "done",
-      (fault) => fault.code,
+      (error) => error.code,
     );
     expect([ended, rename.mock.calls.length]).toEqual([outcome, attempts]);
   });

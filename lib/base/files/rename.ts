@@ -30,8 +30,8 @@ async function retry(act: () => Promise<void>, refusals = REFUSALS): Promise<voi
   for (let attempt = 0; ; attempt++) {
     try {
       return await act();
-    } catch (fault) {
-      await sleep(pauseMsAfter(fault, attempt, refusals));
+    } catch (error) {
+      await sleep(pauseMsAfter(error, attempt, refusals));
     }
   }
 }
@@ -41,16 +41,16 @@ function retrySync(act: () => void, refusals = REFUSALS): void {
     try {
       act();
       return;
-    } catch (fault) {
-      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, pauseMsAfter(fault, attempt, refusals));
+    } catch (error) {
+      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, pauseMsAfter(error, attempt, refusals));
     }
   }
 }
 
 /** @throws the fault, if it is not worth another attempt */
-function pauseMsAfter(fault: unknown, attempt: number, refusals: readonly string[]): number {
-  const { code = "" } = fault as NodeJS.ErrnoException;
+function pauseMsAfter(error: unknown, attempt: number, refusals: readonly string[]): number {
+  const { code = "" } = error as NodeJS.ErrnoException;
   const pauseMs = PAUSES_MS[attempt];
-  if (pauseMs === undefined || !refusals.includes(code)) throw fault;
+  if (pauseMs === undefined || !refusals.includes(code)) throw error;
   return pauseMs;
 }

@@ -7,7 +7,7 @@ import { readFileSync, statSync } from "node:fs";
 import Module from "node:module";
 import { hostname } from "node:os";
 import { join } from "node:path";
-import { fileFault } from "@/lib/base/fileFault";
+import { describeFileError } from "@/lib/base/fileError";
 import { err, ok, type Result } from "@/lib/base/result";
 import { textOfFile } from "@/lib/base/savedText";
 import { IS_PACKAGE, ROOT } from "@/lib/cli/tools";
@@ -59,8 +59,8 @@ export function readEnvFiles(
       }
       files.names.push(file);
       files.warnings.push(...lostText(text, { ...known, ...env }).map((warning) => `${file}, ${warning}`));
-    } catch (fault) {
-      return err(`${file} cannot be read: ${fileFault(fault)}`);
+    } catch (error) {
+      return err(`${file} cannot be read: ${describeFileError(error)}`);
     }
   }
   return ok(files);

@@ -35,7 +35,7 @@ export async function listen(
   const hint: Hint = (port) =>
     isOption ? ` ${typed(command, `--port ${port}`)}` : withVariable("PORT", port, typed(command));
   if (await isTakenLocally(hostname, wanted)) return err(portInUse(wanted, hint));
-  const server = createServer(command === "dev" ? DEVELOPMENT_OPTIONS : FRONT_OPTIONS, answerNotYet);
+  const server = createServer(command === "dev" ? DEVELOPMENT_OPTIONS : FRONT_OPTIONS, respondNotYet);
   try {
     server.listen(wanted, hostname);
     await once(server, "listening");
@@ -50,7 +50,7 @@ export async function listen(
   return ok({ server, hostname, port, origin });
 }
 
-export function answerNotYet(_request: IncomingMessage, response: ServerResponse): void {
+export function respondNotYet(_request: IncomingMessage, response: ServerResponse): void {
   response.writeHead(503, { "content-type": "text/plain; charset=utf-8", refresh: "2", "retry-after": "2" });
   response.end("Roundtable is starting. This page reloads automatically.");
 }

@@ -5,15 +5,15 @@ import { resolve } from "node:path";
 import { buildBundle, isBundleFresh } from "@/lib/cli/build/bundle";
 import { openOffers, publishedManual } from "@/lib/cli/build/offers";
 import { IS_PACKAGE, NO_ENV_FILES, ROOT } from "@/lib/cli/tools";
-import { answerApi, isForApi } from "@/lib/server/front/api";
-import { type AnswerFile, createFiles } from "@/lib/server/front/files";
+import { isForApi, serveApi } from "@/lib/server/front/api";
+import { createFiles, type ServeFile } from "@/lib/server/front/files";
 import { createFront, type FrontDeps, type Handle } from "@/lib/server/front/front";
 import { offerPackages } from "@/lib/server/front/packages";
 import { trackResponses, waitUpTo } from "@/lib/server/http/openResponses";
 import { routes } from "@/lib/server/instance";
 import { setManualSource } from "@/lib/server/published/files";
 import { closeReader } from "@/lib/server/streams/stream";
-import { answerNotYet, type Listening } from "./listen";
+import { type Listening, respondNotYet } from "./listen";
 import { hidingAddedFiles } from "./publicFiles";
 
 export interface Served
@@ -32,15 +32,15 @@ const FINISH_MS = 2_000;
 /** Returns a function that stops the server. Stop the gateway first, because its observers need the server. */
 export function serve({ server, hostname }: Listening, { pages, endpoints, ...deps }: Served): () => Promise<void> {
   const stopping = new AbortController();
-  const api: Handle = (request, response) => answerApi(routes, request, response);
+  const api: Handle = (request, response) => serveApi(routes, request, response);
   const handlerOf = (url = ""): Handle => (isForApi(url) ? (endpoints?.get(url) ?? api) : pages);
   // In development, Next.js serves the files and the API too, so that edits apply. It may compile for a long time.
   const isBuilt = deps.hotReload === undefined;
-  const own = isBuilt ? { answerFile: builtFiles(deps.rpcTable !== undefined, stopping.signal) } : { isPatient: true };
+  const own = isBuilt ? { serveFile: builtFiles(deps.rpcTable !== undefined, stopping.signal) } : { isPatient: true };
   const front = createFront(server, { ...deps, ...own, hostname });
   const receive = front(isBuilt ? (request, response) => handlerOf(request.url)(request, response) : pages);
   const responses = trackResponses(server);
-  server.off("request", answerNotYet);
+  server.off("request", respondNotYet);
   server.on("request", (request, response) => {
     // Next skips proxy.ts if this header contains the build's key, and the key of a published package is not secret.
     delete request.headers["x-prerender-revalidate"];
@@ -55,7 +55,7 @@ export function serve({ server, hostname }: Listening, { pages, endpoints, ...de
     // Clients reconnect when their event streams and long polls end.
     await waitUpTo(FINISH_MS, () => {
       for (const stream of hub.streams.byId.values()) closeReader(stream, hub.now());
-      for (const answer of hub.longPolls) answer();
+      for (const respond of hub.longPolls) respond();
       return responses.areSent();
     });
     stopping.abort();
@@ -64,7 +64,7 @@ export function serve({ server, hostname }: Listening, { pages, endpoints, ...de
 }
 
 /** Serves the build's static files and its packages. */
-function builtFiles(isDevnet: boolean, stopping: AbortSignal): AnswerFile {
+function builtFiles(isDevnet: boolean, stopping: AbortSignal): ServeFile {
   const readFiles = () => createFiles(resolve(ROOT, ".next", "static"));
   // Most installed devnets never serve a page. Other servers read the files now, before a build or an upgrade replaces them.
   let files = IS_PACKAGE && isDevnet ? null : readFiles();

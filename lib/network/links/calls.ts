@@ -15,9 +15,9 @@ import {
   keyOf,
   type PeerSet,
   type Purpose,
+  peerClassOf,
   reachesSeat,
   servedCount,
-  standingOf,
 } from "./peerSet";
 import { type MeshDialMessage, NO_CONNECTION } from "./ports";
 import { knock, onNotice } from "./readers";
@@ -221,5 +221,5 @@ function purposeOf(set: PeerSet, member: Member): Purpose | undefined {
   const current = connectionsTo(set, member.session)[0];
   if (current !== undefined) return current.purpose;
   if (isStranger(set, member)) return undefined;
-  return serves(self, member, servedCount(set, standingOf(set, member)), reachesSeat(set)) ? "served" : undefined;
+  return serves(self, member, servedCount(set, peerClassOf(set, member)), reachesSeat(set)) ? "served" : undefined;
 }

@@ -22,15 +22,15 @@ import {
   keyOf,
   type PeerSet,
   type Purpose,
+  peerClassOf,
   peerOf,
   seatCount,
-  standingOf,
 } from "./peerSet";
 import type { ConnectionId } from "./ports";
 import { type Member, supersedes } from "./roster";
 import { encryptedBody, withFeatures } from "./sdp";
 import { offers } from "./topology";
-import { encryptedLinks, isRelayed, loseWay, onRelayed, usesNeighbour } from "./ways";
+import { encryptedLinks, isIndirect, loseWay, onForwarded, usesNeighbour } from "./ways";
 
 /**
  * When a direct link is tried again in place of a relayed one. The first retry leaves a new table time to start, and the pause
@@ -115,12 +115,12 @@ function takeBudget(set: PeerSet, member: Member, isEncrypted: boolean): boolean
   // A WebRTC attempt and its fallback take one place.
   const places = [...set.connections.values()].filter(({ beside }) => !beside || !set.connections.has(beside.id));
   if (places.length + reservedFrom(set, member) >= LIVE_MAX) return false;
-  const isOptional = !isEncrypted && isRelayedTo(set, member);
-  return spend(set.dials, keyOf(member), standingOf(set, member), set.deps.world.nowMs(), isOptional);
+  const isOptional = !isEncrypted && isIndirectTo(set, member);
+  return spend(set.dials, keyOf(member), peerClassOf(set, member), set.deps.world.nowMs(), isOptional);
 }
 
-const isRelayedTo = (set: PeerSet, { session }: Member): boolean =>
-  connectionsTo(set, session).some((each) => isSound(each) && isRelayed(set, each));
+const isIndirectTo = (set: PeerSet, { session }: Member): boolean =>
+  connectionsTo(set, session).some((each) => isSound(each) && isIndirect(set, each));
 
 /** The WebRTC attempt with this peer that is under way, unless it has a fallback already. */
 const withoutFallback = (set: PeerSet, { session }: Member): Connection | undefined =>
@@ -144,7 +144,7 @@ export function retryDirectly(set: PeerSet): void {
   if (nowMs - set.retriedAtMs < RETRY_MS.apart) return;
   for (const each of set.connections.values()) {
     const { member, liveSinceMs, retryMs } = each;
-    const isDue = liveSinceMs !== null && nowMs - liveSinceMs >= retryMs && isRelayed(set, each);
+    const isDue = liveSinceMs !== null && nowMs - liveSinceMs >= retryMs && isIndirect(set, each);
     if (!isDue || !offers(set.deps.self.session, member.session)) continue;
     const hasDirectWay = set.deps.links !== null || isDialable(set, member);
     const asksServer = usesNeighbour(set, each) && !(hasDirectWay && each.hasRetriedServer);
@@ -171,7 +171,7 @@ export function needsEncrypted(set: PeerSet, member: Member): boolean {
   // The first release has no encrypted links.
   if (!set.addresses.has(member.session)) return false;
   const last = set.pathless.get(member);
-  if (isRelayedTo(set, member)) return last !== "encrypted" && isDialable(set, member);
+  if (isIndirectTo(set, member)) return last !== "encrypted" && isDialable(set, member);
   return last === undefined ? isDialable(set, member) : last === "webrtc";
 }
 
@@ -196,7 +196,7 @@ function onLive(set: PeerSet, connection: Connection): void {
   const isLate = others.some((other) => other.peerLink.isLive && replaces(other, connection));
   if (isLate) return drop(set, connection, REPLACED);
   connection.liveSinceMs = deps.world.nowMs();
-  if (!isRelayed(set, connection)) {
+  if (!isIndirect(set, connection)) {
     set.direct.set(connection.member.session, connection);
     set.pathless.delete(connection.member);
   }
@@ -215,7 +215,7 @@ const replaces = (newer: Connection, older: Connection): boolean =>
 
 function onMessage(set: PeerSet, connection: Connection, lane: Lane, bytes: Bytes): void {
   const { deps } = set;
-  if (lane === "relayed") onRelayed(set, connection, bytes);
+  if (lane === "forwarded") onForwarded(set, connection, bytes);
   else if (lane === "mesh") deps.onMeshMessage(connection.member.session, bytes);
   else deps.emit({ type: "bytes", peer: peerOf(connection), priority: lane, bytes });
 }
@@ -237,10 +237,10 @@ function onEnded(set: PeerSet, connection: Connection, reason: LinkDownReason): 
   if (lacksPath && direct.get(session)?.peerLink.health !== "well") pathless.set(member, kind);
   // The backoff starts after WebRTC has had its turn too, so that a relay that never works does not halve WebRTC's attempts.
   const isWebRtcNext = lacksPath && kind === "encrypted" && !needsEncrypted(set, member);
-  const isFault = reason.code === "fault";
-  if (isFault || (isFailure && !isWebRtcNext)) failed(dials, keyOf(member), isFault, chance(deps.world), nowMs);
+  const isBlamed = reason.code === "fault";
+  if (isBlamed || (isFailure && !isWebRtcNext)) failed(dials, keyOf(member), isBlamed, chance(deps.world), nowMs);
   // While the WebRTC attempt goes on, no other dial would replace a fallback that was lost.
-  if (beside !== undefined && liveSinceMs !== null && !isFault) beside.hasFallback = false;
+  if (beside !== undefined && liveSinceMs !== null && !isBlamed) beside.hasFallback = false;
   if (liveSinceMs !== null) deps.emit({ type: "linkDown", peer: peerOf(connection), reason });
   else if (isFailure && !hasUntriedWay) deps.emit({ type: "unreached", session, seatKey, reason });
   if (!direct.has(session)) loseWay(set, session);

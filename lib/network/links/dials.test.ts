@@ -1,14 +1,15 @@
 import { describe, expect, test } from "vitest";
 import { createDials, failed, held, isBanned, isDue, spend } from "./dials";
-import type { Standing } from "./topology";
+import type { PeerClass } from "./topology";
 
 const MINUTE_MS = 60_000;
 
 describe("rate limits for dialing peers (P23)", () => {
   test("allow 126 dials to validators at once and then one a second, but fewer dials to non-voting peers", () => {
     const dials = createDials();
-    const made = (standing: Standing, nowMs: number): number =>
-      Array.from({ length: 200 }, (_, at) => spend(dials, `${standing}${at}`, standing, nowMs)).filter(Boolean).length;
+    const made = (peerClass: PeerClass, nowMs: number): number =>
+      Array.from({ length: 200 }, (_, at) => spend(dials, `${peerClass}${at}`, peerClass, nowMs)).filter(Boolean)
+        .length;
     expect(made("observer", 0)).toBe(40);
     expect(made("seat", 0)).toBe(2 * 63);
     expect(made("seat", 999)).toBe(0);
@@ -80,7 +81,7 @@ test("a misbehaving peer is banned for a minute, and for longer the next time, e
   held(dials, "eve");
   failed(dials, "eve", true, 1, MINUTE_MS);
   expect(isBanned(dials, "eve", 3 * MINUTE_MS - 1)).toBe(true);
-  for (let fault = 0; fault < 20; fault++) failed(dials, "eve", true, 1, 3 * MINUTE_MS);
+  for (let error = 0; error < 20; error++) failed(dials, "eve", true, 1, 3 * MINUTE_MS);
   expect(isBanned(dials, "eve", 13 * MINUTE_MS)).toBe(false);
 });
 

@@ -8,7 +8,7 @@
 import { doubled } from "@/lib/base/doubled";
 import { remember } from "@/lib/base/recent";
 import { fullBucket, spend as spendTokens, type TokenBucket, type TokenRate, tokensAt } from "@/lib/base/tokenBucket";
-import type { Standing } from "./topology";
+import type { PeerClass } from "./topology";
 
 /**
  * Connections at one time: to 63 other seats and 24 peers without one, and a few more of seats that are just coming back.
@@ -28,20 +28,20 @@ const NEIGHBOUR_DIALS: TokenRate = { burst: 6, perSecond: 6 / 60 };
 const RETRY_FIRST_MS = 500;
 const RETRY_MAX_MS = 30_000;
 /** Bans after a provable fault. */
-const FAULT_FIRST_MS = 60_000;
-const FAULT_MAX_MS = 600_000;
+const BAN_FIRST_MS = 60_000;
+const BAN_MAX_MS = 600_000;
 /** Neighbours remembered: more than a room has sessions. */
 const NEIGHBOURS_MAX = 256;
 
 export interface Dials {
-  readonly budgets: Readonly<Record<Standing, TokenBucket>>;
+  readonly budgets: Readonly<Record<PeerClass, TokenBucket>>;
   readonly neighbours: Map<string, Neighbour>;
 }
 
 interface Neighbour {
   readonly bucket: TokenBucket;
   failures: number;
-  faults: number;
+  bans: number;
   notBeforeMs: number;
 }
 
@@ -54,9 +54,9 @@ export const createDials = (): Dials => ({
  * Takes one connection out of both budgets that apply, or returns false and takes none.
  * @param isOptional the peer has a link already, so half of each budget is left for peers that have none
  */
-export function spend(dials: Dials, key: string, standing: Standing, nowMs: number, isOptional = false): boolean {
+export function spend(dials: Dials, key: string, peerClass: PeerClass, nowMs: number, isOptional = false): boolean {
   const budgets: readonly (readonly [TokenBucket, TokenRate])[] = [
-    [dials.budgets[standing], standing === "seat" ? SEAT_DIALS : OBSERVER_DIALS],
+    [dials.budgets[peerClass], peerClass === "seat" ? SEAT_DIALS : OBSERVER_DIALS],
     [neighbour(dials, key).bucket, NEIGHBOUR_DIALS],
   ];
   if (!budgets.every(([bucket, rate]) => tokensAt(bucket, rate, nowMs) >= 1 + (isOptional ? rate.burst / 2 : 0)))
@@ -74,15 +74,15 @@ export const failuresOf = (dials: Dials, key: string): number => dials.neighbour
 
 /** Whether `key` is banned after a provable fault: its offers and dial requests are refused too. */
 export const isBanned = (dials: Dials, key: string, nowMs: number): boolean =>
-  (dials.neighbours.get(key)?.faults ?? 0) > 0 && !isDue(dials, key, nowMs);
+  (dials.neighbours.get(key)?.bans ?? 0) > 0 && !isDue(dials, key, nowMs);
 
 /** @param chance from 0 to 1: spreads the next attempt over the second half of the pause. */
-export function failed(dials: Dials, key: string, isFault: boolean, chance: number, nowMs: number): void {
+export function failed(dials: Dials, key: string, isBlamed: boolean, chance: number, nowMs: number): void {
   const each = neighbour(dials, key);
   each.failures++;
-  if (isFault) each.faults++;
-  const pauseMs = isFault
-    ? doubled(FAULT_FIRST_MS, FAULT_MAX_MS, each.faults - 1)
+  if (isBlamed) each.bans++;
+  const pauseMs = isBlamed
+    ? doubled(BAN_FIRST_MS, BAN_MAX_MS, each.bans - 1)
     : doubled(RETRY_FIRST_MS, RETRY_MAX_MS, each.failures - 1);
   each.notBeforeMs = Math.max(each.notBeforeMs, nowMs + pauseMs * (0.5 + chance / 2));
 }
@@ -101,12 +101,12 @@ export function held(dials: Dials, key: string): void {
 /** The neighbour is known to be back: ends its backoff, unless it has ever been banned. Its budget stays as it is. */
 export function forgive(dials: Dials, key: string): void {
   const known = dials.neighbours.get(key);
-  if (known?.faults === 0) [known.failures, known.notBeforeMs] = [0, 0];
+  if (known?.bans === 0) [known.failures, known.notBeforeMs] = [0, 0];
 }
 
 /** Remembered from now on, instead of the one longest unheard of. */
 function neighbour({ neighbours }: Dials, key: string): Neighbour {
-  const known = neighbours.get(key) ?? { bucket: fullBucket(), failures: 0, faults: 0, notBeforeMs: 0 };
+  const known = neighbours.get(key) ?? { bucket: fullBucket(), failures: 0, bans: 0, notBeforeMs: 0 };
   remember(neighbours, key, known, NEIGHBOURS_MAX);
   return known;
 }

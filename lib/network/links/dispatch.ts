@@ -119,7 +119,7 @@ interface State {
   readonly stops: (() => void)[];
 }
 
-type RelayedSignal = { readonly presence: Presence } | { readonly envelope: DialMessage };
+type ForwardedSignal = { readonly presence: Presence } | { readonly envelope: DialMessage };
 
 /** The first dial is signaled through the server only; repeated ones also through neighbours. */
 const SERVER_CALLS = 1;
@@ -127,7 +127,7 @@ const SERVER_CALLS = 1;
 const KNOWN_MAX = 2 * ROOM_SESSIONS_MAX;
 /**
  * Presences that a new neighbour gets besides those of the other neighbours. Without the server, sessions that have ended
- * stay known, and would use up the neighbour's rate limit (signalRelay.ts).
+ * stay known, and would use up the neighbour's rate limit (signalForwarder.ts).
  */
 const UNLINKED_MAX = 32;
 
@@ -181,7 +181,7 @@ function onSignaling(state: State, event: SignalingEvent): void {
 }
 
 function onMesh(state: State, event: MeshEvent): void {
-  if (event.type === "relayedSignal") receive(state, event.bytes).catch(() => undefined);
+  if (event.type === "forwardedSignal") receive(state, event.bytes).catch(() => undefined);
   if (event.type === "introduced") {
     remember(state.introduced, event.presence.session, true, KNOWN_MAX);
     learnFromPeer(state, event.presence);
@@ -266,7 +266,7 @@ function learnFromPeer(state: State, presence: Presence): void {
   learn(state, presence);
 }
 
-function post({ mesh }: State, to: SessionId | null, signal: RelayedSignal): void {
+function post({ mesh }: State, to: SessionId | null, signal: ForwardedSignal): void {
   mesh?.post(to, encodeSignal(signal));
 }
 

@@ -112,7 +112,7 @@ describe("an encrypted link", () => {
       };
       const ways = {
         find: () => [WAY],
-        isRelayed: () => false,
+        isIndirect: () => false,
         isWatched: () => false,
         isPatient: false,
         close: () => undefined,

@@ -28,7 +28,7 @@ export interface Ways {
   /** Returns false if the way is gone, or takes nothing more. The caller reuses the buffer of `message`. */
   send(way: string, message: Bytes): boolean;
   /** Whether the way leads through a neighbour or the server, which have little room for each link. */
-  isRelayed(way: string): boolean;
+  isIndirect(way: string): boolean;
   /** Whether the way itself checks that the other machine answers, and is lost if it does not. */
   isWatched(way: string): boolean;
   /** The link has ended. */
@@ -206,7 +206,7 @@ function onRead(end: End, content: Bytes): void {
 }
 
 const bufferedBytes = ({ ways, way, window }: End): number =>
-  way !== null && ways.isRelayed(way) ? unreadBytes(window) : queuedBytes(window);
+  way !== null && ways.isIndirect(way) ? unreadBytes(window) : queuedBytes(window);
 
 function say(end: End, kind: number, content: Uint8Array): void {
   if (end.channel === null || end.way === null) return;

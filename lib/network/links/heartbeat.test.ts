@@ -1,7 +1,6 @@
 import { expect, test } from "vitest";
 import { CALM_PULSE_MS } from "@/lib/network/meshPort";
 import {
-  answered,
   beat,
   createHeartbeat,
   health,
@@ -9,6 +8,7 @@ import {
   MEASURED_EVERY,
   PING_MS,
   probe,
+  responded,
   SILENT_MS,
   STEADY_PING_MS,
   SUSPECT_MS,
@@ -41,7 +41,7 @@ test.each([
     if (id === undefined) continue;
     pingedAtMs.push(nowMs);
     heard(other, nowMs);
-    answered(heart, id, nowMs + rttMs);
+    responded(heart, id, nowMs + rttMs);
   }
   expect(pingedAtMs).toEqual([0, everyMs, 2 * everyMs]);
 });
@@ -59,9 +59,9 @@ test("outgoing messages replace pings, except those that measure RTT, and pings 
 
 test("a slow round trip is measured again with the next ping, however many messages go out", () => {
   const heart = createHeartbeat(0);
-  answered(heart, beat(heart, 0) ?? -1, 399);
+  responded(heart, beat(heart, 0) ?? -1, 399);
   spoke(heart, PING_MS);
-  answered(heart, beat(heart, PING_MS) ?? -1, PING_MS + 3);
+  responded(heart, beat(heart, PING_MS) ?? -1, PING_MS + 3);
   expect(heart.rttMs).toBe(3);
   spoke(heart, 2 * PING_MS);
   expect(beat(heart, 2 * PING_MS)).toBeUndefined();
@@ -82,7 +82,7 @@ test.each([
 test("a pong updates the RTT, but does not reset the peer's liveness timeout", () => {
   const heart = createHeartbeat(0);
   const id = beat(heart, 1_000) ?? -1;
-  answered(heart, id, 1_030);
+  responded(heart, id, 1_030);
   expect(heart.rttMs).toBe(30);
   expect(health(heart, SILENT_MS)).toBe("silent");
 });
@@ -91,7 +91,7 @@ test("a pong for an outdated ping does not update the RTT", () => {
   const heart = createHeartbeat(0);
   const first = beat(heart, 0) ?? -1;
   beat(heart, PING_MS);
-  answered(heart, first, PING_MS + 5);
+  responded(heart, first, PING_MS + 5);
   expect(heart.rttMs).toBeNull();
 });
 

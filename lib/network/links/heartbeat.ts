@@ -140,7 +140,7 @@ function nextPing(heart: Heartbeat, nowMs: number): number {
 }
 
 /** Measures the round trip. Only the response to the last ping counts. */
-export function answered(heart: Heartbeat, id: number, nowMs: number): void {
+export function responded(heart: Heartbeat, id: number, nowMs: number): void {
   if (id !== heart.pingId) return;
   heart.probedAtMs = null;
   heart.rttMs = nowMs - heart.pingedAtMs;

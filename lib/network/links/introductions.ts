@@ -135,7 +135,7 @@ function onSignal(set: PeerSet, introduction: Introduction, from: SessionId, mes
   if (++introduction.signals > SIGNALS_MAX) return;
   const dialMessage = parse(dialMessageSchema, jsonObject(message).envelope);
   if (dialMessage.ok && dialMessage.value.from === from)
-    set.deps.emit({ type: "relayedSignal", bytes: encodeSignal({ envelope: dialMessage.value }) });
+    set.deps.emit({ type: "forwardedSignal", bytes: encodeSignal({ envelope: dialMessage.value }) });
 }
 
 function withoutLink({ introductions, encrypted }: PeerSet): Introduction[] {

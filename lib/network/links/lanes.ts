@@ -1,6 +1,6 @@
 /**
  * The lanes of a link, one for each kind of message, and their limits (P23). Four belong to the validator; `mesh` carries
- * the messages of the pages, and `relayed` what neighbours say to each other through this tab (ways.ts). A lane's window is how many bytes a sender may have sent that the receiver has not
+ * the messages of the pages, and `forwarded` what neighbours say to each other through this tab (ways.ts). A lane's window is how many bytes a sender may have sent that the receiver has not
  * consumed yet. The windows together bound the memory that one neighbour can occupy in a tab.
  */
 import type { Priority } from "@/lib/network/meshPort";
@@ -8,9 +8,9 @@ import type { Priority } from "@/lib/network/meshPort";
 export type Lane = PageLane | Priority;
 
 /** They never go over the data channel that belongs to the validator. */
-export type PageLane = "mesh" | "relayed";
+export type PageLane = "mesh" | "forwarded";
 
-export const isOfPages = (lane: Lane): lane is PageLane => lane === "mesh" || lane === "relayed";
+export const isOfPages = (lane: Lane): lane is PageLane => lane === "mesh" || lane === "forwarded";
 
 export interface LaneLimits {
   /** The lane's number in a frame. */
@@ -79,7 +79,7 @@ export const LANES = {
     whenFull: "drop",
   },
   /** A frame of an encrypted link in each message. 63 neighbours have 80 KiB each under way, and wait for the other end then. */
-  relayed: {
+  forwarded: {
     code: 5,
     messageBytesMax: 64 * KIB,
     aheadBytes: 256 * KIB,
@@ -106,5 +106,5 @@ export const perLane = <T>(make: (lane: Lane) => T): Record<Lane, T> => ({
   votes: make("votes"),
   blocks: make("blocks"),
   sync: make("sync"),
-  relayed: make("relayed"),
+  forwarded: make("forwarded"),
 });

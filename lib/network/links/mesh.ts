@@ -11,7 +11,7 @@ import { sayMistake } from "@/lib/network/signaling/isolate";
 import type { PeersDeps } from "./peerSet";
 import { createPeers, type Peers } from "./peers";
 import type { MeshEvent } from "./ports";
-import { createSignalRelay, forget, post, receive } from "./signalRelay";
+import { createSignalForwarder, forget, post, receive } from "./signalForwarder";
 
 export interface MeshDeps extends Omit<PeersDeps, "emit" | "onMeshMessage"> {
   /** Calls `run` on `pagehide`; returns how to unsubscribe. */
@@ -45,28 +45,35 @@ export interface Mesh
 
 export function createMesh(deps: MeshDeps): Mesh {
   const { add, tell: emit } = createListeners<MeshEvent>(sayMistake);
-  const relay = createSignalRelay(deps.self.session, (session) => peers.mayRead(session));
+  const forwarder = createSignalForwarder(deps.self.session, (session) => peers.mayRead(session));
   const peers: Peers = createPeers({
     ...deps,
     emit,
     onMeshMessage(from, bytes) {
-      const { signal, forward } = receive(relay, from, bytes, peers.neighbours(), deps.world.nowMs(), peers.meshed());
+      const { signal, forward } = receive(
+        forwarder,
+        from,
+        bytes,
+        peers.neighbours(),
+        deps.world.nowMs(),
+        peers.meshed(),
+      );
       peers.sendMesh(forward);
-      if (signal !== null) emit({ type: "relayedSignal", bytes: signal });
+      if (signal !== null) emit({ type: "forwardedSignal", bytes: signal });
     },
   });
   const stopListening = deps.onPageHide(() => peers.close());
   return {
     ...peers,
     onLeft(session) {
-      forget(relay, session);
+      forget(forwarder, session);
       peers.onLeft(session);
     },
     on: add,
     obey: (command) => obey(peers, command),
     post(to, signal) {
       const neighbours = peers.neighbours();
-      peers.sendMesh(post(relay, to, signal, neighbours));
+      peers.sendMesh(post(forwarder, to, signal, neighbours));
       if (to !== null && !neighbours.includes(to)) peers.sendIntroduced(to, signal);
     },
     close() {

@@ -45,7 +45,7 @@ export function createMux(
   const inbox = createInbox();
   let sentAtMs = world.nowMs();
   let dropped = 0;
-  const fault = (detail: string): void => events.broken({ code: "fault", detail });
+  const error = (detail: string): void => events.broken({ code: "fault", detail });
 
   function pump(nowMs = world.nowMs()): void {
     while (outbox.waitingBytes > 0 && link.bufferedBytes < BUFFER_HIGH_BYTES) {
@@ -69,13 +69,13 @@ export function createMux(
       if (frame.type === "credit") {
         if (credit(outbox, frame.lane, frame.bytes, nowMs)) pump(nowMs);
         else
-          fault(
+          error(
             `got credit for ${frame.bytes} bytes of ${frame.lane}, which is more than was sent or below the minimum`,
           );
         return;
       }
       const accepted = accept(inbox, frame, nowMs);
-      if (!accepted.ok) fault(accepted.error);
+      if (!accepted.ok) error(accepted.error);
       else if (accepted.value !== null) events.message(accepted.value.lane, accepted.value.bytes);
     },
     consumed(lane, bytes) {

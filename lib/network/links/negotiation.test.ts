@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { PULSE_MS } from "@/lib/network/meshPort";
-import { ANSWER_MS } from "@/lib/network/signaling/signalingOutbox";
+import { RESPONSE_MS } from "@/lib/network/signaling/signalingOutbox";
 import { CONNECT_MS, createNegotiation } from "./negotiation";
 import { encryptedBody } from "./sdp";
 
@@ -29,18 +29,18 @@ function offerer(isMutual = true) {
 
 test("an offer is repeated until it is answered", () => {
   const { state, negotiation, wait } = offerer();
-  wait(2 * ANSWER_MS);
+  wait(2 * RESPONSE_MS);
   expect(state.said).toEqual(["offer", "offer", "offer"]);
   negotiation.hear("answer", ANSWER);
   negotiation.repeat();
-  wait(ANSWER_MS);
+  wait(RESPONSE_MS);
   expect(state.said).toHaveLength(3);
   expect(negotiation.fingerprints).toEqual({ self: "ab".repeat(32), remote: "cd".repeat(32) });
 });
 
 test("dialing a peer that is not obliged to accept fails after 5 s without an SDP answer", () => {
   const { state, wait } = offerer(false);
-  wait(ANSWER_MS);
+  wait(RESPONSE_MS);
   expect(state.failures).toEqual(["no answer within 5000 ms"]);
 });
 

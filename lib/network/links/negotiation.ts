@@ -6,7 +6,7 @@
  */
 
 import { PULSE_MS } from "@/lib/network/meshPort";
-import { ANSWER_MS } from "@/lib/network/signaling/signalingOutbox";
+import { RESPONSE_MS } from "@/lib/network/signaling/signalingOutbox";
 import type { LinkDownCode } from "@/lib/trace/linkFacts";
 import type { Role } from "./handshake";
 import type { Link } from "./ports";
@@ -96,12 +96,12 @@ export function createNegotiation({ role, isMutual, link, nowMs, signal, failed 
     repeat,
     tick() {
       const isAnswered = fingerprints.remote !== null;
-      const limitMs = isAnswered || isMutual ? CONNECT_MS : ANSWER_MS;
+      const limitMs = isAnswered || isMutual ? CONNECT_MS : RESPONSE_MS;
       // What this tab could not do while it was kept from running is no fault of the other side.
       waitedMs += Math.min(nowMs() - tickedAtMs, TICK_MS_MAX);
       tickedAtMs = nowMs();
       if (waitedMs >= limitMs) failed("unreachable", `no ${isAnswered ? "connection" : "answer"} within ${limitMs} ms`);
-      else if (!isAnswered && said !== null && nowMs() - said.atMs >= ANSWER_MS) repeat();
+      else if (!isAnswered && said !== null && nowMs() - said.atMs >= RESPONSE_MS) repeat();
     },
     isOverdue: () => role === "offerer" && fingerprints.remote !== null && waitedMs >= PATH_MS,
     fingerprints,

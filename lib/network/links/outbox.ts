@@ -1,6 +1,6 @@
 /**
  * The sending half of the mux as a pure state machine: messages go into lanes, frames come out, the most urgent first.
- * `mesh`, `control`, `votes` and `relayed` have strict priority; `blocks` and `sync` share the rest three to one; two messages of
+ * `mesh`, `control`, `votes` and `forwarded` have strict priority; `blocks` and `sync` share the rest three to one; two messages of
  * `votes` or `sync` are interleaved chunk by chunk. A message is started only when the receiver's window has room for all of it,
  * so every started message can be finished. mux.ts decides when a frame is sent.
  */
@@ -59,9 +59,9 @@ export function push(outbox: Outbox, lane: Lane, bytes: Uint8Array, nowMs: numbe
 
 /** The next frame to send, or undefined when nothing waits or every window is full. */
 export function nextFrame(outbox: Outbox, nowMs: number): Frame | undefined {
-  const { mesh, control, votes, relayed, blocks, sync } = outbox.lanes;
+  const { mesh, control, votes, forwarded, blocks, sync } = outbox.lanes;
   const from = (out: OutLane) => (out.waitingBytes > 0 ? chunkOf(outbox, out, nowMs) : undefined);
-  const urgent = from(mesh) ?? from(control) ?? from(votes) ?? from(relayed);
+  const urgent = from(mesh) ?? from(control) ?? from(votes) ?? from(forwarded);
   if (urgent !== undefined) return urgent;
   const frame = outbox.bulkTurn < BLOCKS_SHARE ? (from(blocks) ?? from(sync)) : (from(sync) ?? from(blocks));
   if (frame !== undefined) outbox.bulkTurn = (outbox.bulkTurn + 1) % BULK_CYCLE;

@@ -66,7 +66,7 @@ export function createPageMessages(kind: PageMessageKind, deps: PageMessagesDeps
 
   const stop = mesh.on((event) => {
     // Whatever is no such message is for others.
-    if (event.type === "relayedSignal") receive(event.bytes).catch(() => undefined);
+    if (event.type === "forwardedSignal") receive(event.bytes).catch(() => undefined);
   });
   return {
     send: (to, query) => void send(to, query).catch(() => undefined),

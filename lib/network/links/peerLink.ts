@@ -12,7 +12,6 @@ import type { DataPath, OpenData } from "./dataPath";
 import { BUFFER_HIGH_BYTES, decodeFrame, encodeFrame, type Frame, NONCE_BYTES } from "./frames";
 import { createHandshake, HANDSHAKE_MS, type Handshake, type HandshakeFrame, type Role } from "./handshake";
 import {
-  answered,
   beat,
   canWait,
   createHeartbeat,
@@ -23,6 +22,7 @@ import {
   heard,
   lostReach,
   probe,
+  responded,
   spoke,
 } from "./heartbeat";
 import { isOfPages, type Lane } from "./lanes";
@@ -266,7 +266,7 @@ function onLiveFrame(core: Core, { mux, heart }: Stage & { type: "live" }, frame
       if (core.link.bufferedBytes < BUFFER_HIGH_BYTES) sendFrame(core, encodeFrame({ type: "pong", id: frame.id }));
       return;
     case "pong":
-      return answered(heart, frame.id, nowMs);
+      return responded(heart, frame.id, nowMs);
     case "start":
       if (core.link.data !== null && !isOfPages(frame.lane))
         return end(core, "fault", `got a message of ${frame.lane} on the pages' data channel`);

@@ -31,7 +31,7 @@ import type {
 } from "./ports";
 import { createRoster, type Member, type Roster } from "./roster";
 import { createServerWay, type ServerWay } from "./serverWay";
-import type { Self, Standing } from "./topology";
+import type { PeerClass, Self } from "./topology";
 
 export interface PeersDeps {
   /** Its `seatKey` is null while the session has released its seat. */
@@ -253,7 +253,7 @@ export function seatCount({ seats, roster }: PeerSet): number {
 export const reachesSeat = (set: PeerSet): boolean =>
   isSeat(set) || liveConnections(set).some(({ member }) => member.seatKey !== null);
 
-export function standingOf({ vouched, readers }: PeerSet, { seatKey, claimedKey, provenKey }: Member): Standing {
+export function peerClassOf({ vouched, readers }: PeerSet, { seatKey, claimedKey, provenKey }: Member): PeerClass {
   if (seatKey !== null) return "seat";
   if (readers !== null) {
     // P42: only listed keys have the observers' places and dials.
@@ -265,16 +265,16 @@ export function standingOf({ vouched, readers }: PeerSet, { seatKey, claimedKey,
 }
 
 export const mayRead = (set: PeerSet, member: Member | undefined): boolean =>
-  set.readers === null || (member !== undefined && standingOf(set, member) !== "newcomer");
+  set.readers === null || (member !== undefined && peerClassOf(set, member) !== "newcomer");
 
 /** True for a peer that may not read, unless it is a former validator that has yet to learn of its removal. */
 export const isStranger = (set: PeerSet, member: Member): boolean =>
   !mayRead(set, member) && !set.readers?.former.some((key) => key === member.claimedKey);
 
 /** The peers of this standing that are served. A newcomer that gets a seat frees its place. */
-export function servedCount(set: PeerSet, standing: Standing): number {
+export function servedCount(set: PeerSet, peerClass: PeerClass): number {
   const served = [...set.connections.values()].filter(
-    ({ purpose, member }) => purpose === "served" && standingOf(set, member) === standing,
+    ({ purpose, member }) => purpose === "served" && peerClassOf(set, member) === peerClass,
   );
   return new Set(served.map(({ member }) => member.session)).size;
 }

@@ -46,13 +46,13 @@ export type MeshEvent =
   /** A peer has sent this verified presence over TCP, and has proved its session key (introductions.ts). */
   | { readonly type: "introduced"; readonly presence: Presence }
   /** A signal relayed by a neighbour: unparsed and unverified. */
-  | { readonly type: "relayedSignal"; readonly bytes: Bytes };
+  | { readonly type: "forwardedSignal"; readonly bytes: Bytes };
 
 export interface ServerWayUse {
   /** The peers whose links go through the server. */
   readonly sessions: readonly SessionId[];
   /** Why the relay cannot be used, in whole sentences; null if it works or has not been needed. */
-  readonly fault: string | null;
+  readonly error: string | null;
 }
 
 /** Makes one end of a link. No event is emitted before the call returns. */

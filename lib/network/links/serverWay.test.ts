@@ -32,7 +32,7 @@ async function isolated(seed: number, count = 4) {
 }
 
 const useOf = ({ events }: Tab): ServerWayUse =>
-  events.findLast((event) => event.type === "serverWay") ?? { sessions: [], fault: null };
+  events.findLast((event) => event.type === "serverWay") ?? { sessions: [], error: null };
 const relayedOf = (tabs: readonly Tab[]): number[] => tabs.map((tab) => useOf(tab).sessions.length);
 const complaintsOf = (tabs: readonly Tab[]) =>
   tabs.flatMap(({ events }) => events.filter(({ type }) => type === "unreached"));
@@ -181,10 +181,10 @@ describe("peers without a direct path", () => {
     expect(complaintsOf(tabs), "while WebRTC is still being tried").toEqual([]);
     await elapse(table, 5_000);
     expect(complaintsOf(tabs)).not.toEqual([]);
-    expect(tabs.map((tab) => useOf(tab).fault)).toEqual(Array(2).fill(table.relay.refusal));
+    expect(tabs.map((tab) => useOf(tab).error)).toEqual(Array(2).fill(table.relay.refusal));
     table.relay.refusal = null;
     expect(await table.whenReady(() => isFullMesh(tabs), 60_000)).toBe(true);
-    expect(tabs.map((tab) => useOf(tab).fault)).toEqual([null, null]);
+    expect(tabs.map((tab) => useOf(tab).error)).toEqual([null, null]);
   });
 
   test("are also linked if they are observers, or browsers without WebRTC", async () => {
@@ -226,8 +226,8 @@ describe.each([
   test.each([
     ["is off", { refusal: "The relay is off." }],
     ["never responds", { openingMs: 1e9 }],
-  ])("use the fourth if the server's relay %s", async (_, fault) => {
-    const { tabs } = await star(({ relay }) => Object.assign(relay, fault));
+  ])("use the fourth if the server's relay %s", async (_, error) => {
+    const { tabs } = await star(({ relay }) => Object.assign(relay, error));
     expect(relayedOf(tabs)).toEqual([0, 0, 0, 0]);
   });
 
@@ -309,7 +309,7 @@ test.each([
       const decoded = decodeFrame(frame);
       // Only the packets that find a way are short enough to pass unchanged.
       const isSpoilt =
-        name === "cai" && decoded.ok && decoded.value.type === "start" && decoded.value.lane === "relayed";
+        name === "cai" && decoded.ok && decoded.value.type === "start" && decoded.value.lane === "forwarded";
       if (isSpoilt && frame.length > 100) {
         frame.fill(0, -16);
         corrupted++;

@@ -27,7 +27,7 @@ export interface ServerWay {
   /** Whether the socket is open without a link that needs it. Nothing checks that such a socket still works. */
   readonly isIdle: boolean;
   /** Why the last socket failed, in whole sentences; null if it has not, or if a later socket has carried a packet. */
-  readonly fault: string | null;
+  readonly error: string | null;
 }
 
 interface Route {
@@ -64,7 +64,7 @@ interface State {
   readonly links: Map<string, () => EncryptedLink>;
   socket: RelaySocket | null;
   isOpen: boolean;
-  fault: string | null;
+  error: string | null;
   /** The links that ended with an earlier socket. Their peers may not know that, so the next socket tells them. */
   readonly lostLinks: string[];
   /** Ticks until the next socket may be opened. */
@@ -88,7 +88,7 @@ export function createServerWay(self: SessionId, open: OpenRelay, onSilent: () =
     links: new Map(),
     socket: null,
     isOpen: false,
-    fault: null,
+    error: null,
     lostLinks: [],
     retryTicks: 0,
     failures: 0,
@@ -110,19 +110,19 @@ export function createServerWay(self: SessionId, open: OpenRelay, onSilent: () =
     prepare: () => prepare(state),
     renew() {
       hangUp(state);
-      Object.assign(state, { retryTicks: 0, failures: 0, fault: null });
+      Object.assign(state, { retryTicks: 0, failures: 0, error: null });
       if (state.lostLinks.length > 0) prepare(state);
     },
     tick: () => tick(state),
     close: () => hangUp(state),
     get isUsable() {
-      return state.isOpen || (state.fault === null && (state.socket !== null || state.retryTicks > 0));
+      return state.isOpen || (state.error === null && (state.socket !== null || state.retryTicks > 0));
     },
     get isIdle() {
       return state.isOpen && state.idleTicks > 0;
     },
-    get fault() {
-      return state.fault;
+    get error() {
+      return state.error;
     },
   };
 }
@@ -134,7 +134,7 @@ const headerOf = (name: string): Bytes => concatBytes(Uint8Array.of(ROUTE.onward
 function prepare(state: State): void {
   if (state.socket !== null || state.retryTicks > 0) return;
   const socket = state.open();
-  if (socket === "none") state.fault = NO_RELAY;
+  if (socket === "none") state.error = NO_RELAY;
   if (socket === null || socket === "none") return;
   Object.assign(state, { socket, silentTicks: 0, idleTicks: 0 });
   let error: string | undefined;
@@ -155,8 +155,8 @@ function prepare(state: State): void {
     if (state.socket !== socket) return;
     // A relay that cannot be reached is not retried for these alone.
     state.lostLinks.length = 0;
-    if (!state.isOpen) state.fault = error ?? NO_SOCKET;
-    else state.fault = REFUSALS.includes(code) ? reason : null;
+    if (!state.isOpen) state.error = error ?? NO_SOCKET;
+    else state.error = REFUSALS.includes(code) ? reason : null;
     hangUp(state);
   });
 }
@@ -169,7 +169,7 @@ function send(state: State, header: Bytes, message: Bytes): boolean {
 
 function receive(state: State, packet: Bytes): void {
   state.silentTicks = 0;
-  state.fault = null;
+  state.error = null;
   state.failures = 0;
   const name = toHex(packet.subarray(1, PACKET_HEADER_BYTES));
   const link = state.links.get(name)?.();
@@ -192,7 +192,7 @@ function tick(state: State): void {
   const { silentTicks } = state;
   const isDead = silentTicks >= (state.isOpen ? SILENT_TICKS : OPENING_TICKS);
   if (state.isOpen && silentTicks === PROBE_TICKS) state.socket.send(headerOf(nameOf(state.self, NO_CONNECTION)));
-  if (!state.isOpen && silentTicks >= SILENT_TICKS) state.fault = NO_SOCKET;
+  if (!state.isOpen && silentTicks >= SILENT_TICKS) state.error = NO_SOCKET;
   if (isDead && state.isOpen) state.onSilent();
   if (isDead && !state.isOpen) state.lostLinks.length = 0;
   if (isDead || state.idleTicks >= IDLE_TICKS) hangUp(state);
@@ -201,7 +201,7 @@ function tick(state: State): void {
 /** Closes the socket, and ends the links that use it. */
 function hangUp(state: State): void {
   state.socket?.close();
-  const retryTicks = doubled(RETRY_TICKS, RETRY_TICKS_MAX, state.fault === null ? 0 : state.failures++);
+  const retryTicks = doubled(RETRY_TICKS, RETRY_TICKS_MAX, state.error === null ? 0 : state.failures++);
   Object.assign(state, { socket: null, isOpen: false, retryTicks });
   const lost = [...state.links].filter(([, link]) => link().way === SERVER);
   state.lostLinks.push(...lost.map(([name]) => name));

@@ -12,7 +12,7 @@ async function room(names: number, change = (bytes: Bytes) => bytes) {
   const clock = { nowMs: 0 };
   const posted: Bytes[] = [];
   const deliver = (bytes: Bytes) => {
-    for (const handler of [...handlers]) handler({ type: "relayedSignal", bytes: change(bytes) });
+    for (const handler of [...handlers]) handler({ type: "forwardedSignal", bytes: change(bytes) });
   };
   const tabs = [];
   for (let at = 0; at < names; at++) {

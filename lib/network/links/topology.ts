@@ -20,7 +20,7 @@ export const SERVED_MAX = 8;
  * quorum to get a seat (P31), so observers do not share its places or its dials. Anyone can claim a key, so newcomers that
  * a validator has vouched for do not share them either.
  */
-export type Standing = "seat" | "vouched" | "newcomer" | "observer";
+export type PeerClass = "seat" | "vouched" | "newcomer" | "observer";
 
 export interface Self {
   readonly session: SessionId;

@@ -15,7 +15,7 @@ import type { Member } from "./roster";
 import { SERVER } from "./serverWay";
 
 const SESSION_BYTES = 32;
-/** Of a message of the `relayed` lane: the route, a session, and the id of the connection between both ends. */
+/** Of a message of the `forwarded` lane: the route, a session, and the id of the connection between both ends. */
 const HEADER_BYTES = 1 + SESSION_BYTES + 16;
 /** The server is asked so many times, in about two seconds, before the neighbours, because both sockets may have to open. */
 const SERVER_FINDS = 4;
@@ -28,17 +28,17 @@ export const encryptedLinks =
     const to = member.session;
     const header = headerOf(ROUTE.onward, to, id);
     const route = server.route(to, id, () => link);
-    let relayFinds = 0;
+    let indirectFinds = 0;
     const ways: Ways = {
       find() {
         const introduction = introductionOf(set, to);
         if (introduction !== undefined) return [introduction.way];
         const wired = wires?.dial(addresses.get(to) ?? "", id) ?? [];
         const leavesNeighbour = connectionsTo(set, to).some((each) => isSound(each) && usesNeighbour(set, each));
-        if (!leavesNeighbour && !mayRelay(set, member, id)) return wired;
+        if (!leavesNeighbour && !mayGoIndirectly(set, member, id)) return wired;
         server.prepare();
         if (leavesNeighbour) return [...wired, SERVER];
-        const waitsForServer = relayFinds++ < SERVER_FINDS && server.isUsable;
+        const waitsForServer = indirectFinds++ < SERVER_FINDS && server.isUsable;
         return [...wired, SERVER, ...(waitsForServer ? [] : neighboursFor(set, member))];
       },
       isPatient,
@@ -47,7 +47,7 @@ export const encryptedLinks =
         if (direct.has(way as SessionId)) return say(set, way as SessionId, header, message);
         return wires?.send(way, id, message) ?? false;
       },
-      isRelayed: (way) => isRelay(set, way),
+      isIndirect: (way) => isIndirectTransport(set, way),
       isWatched: (way) => way === SERVER,
       close() {
         route.close();
@@ -62,7 +62,7 @@ export const encryptedLinks =
   };
 
 /** A process first gives TCP some time. A peer with a healthy link needs no further relay. */
-const mayRelay = (set: PeerSet, member: Member, id: ConnectionId): boolean =>
+const mayGoIndirectly = (set: PeerSet, member: Member, id: ConnectionId): boolean =>
   !isLinked(set, member.session) &&
   (set.wires === null || set.pathless.has(member) || set.connections.get(id)?.peerLink.isOverdue === true);
 
@@ -75,8 +75,8 @@ function neighboursFor(set: PeerSet, { session, seatKey }: Member): SessionId[] 
   );
 }
 
-/** A message of the `relayed` lane. What cannot be passed on is said to come back. */
-export function onRelayed(set: PeerSet, { member }: Connection, message: Bytes): void {
+/** A message of the `forwarded` lane. What cannot be passed on is said to come back. */
+export function onForwarded(set: PeerSet, { member }: Connection, message: Bytes): void {
   if (message.length < HEADER_BYTES) return;
   const from = member.session;
   const session = toHex(message.subarray(1, 1 + SESSION_BYTES)) as SessionId;
@@ -96,12 +96,14 @@ export function onRelayed(set: PeerSet, { member }: Connection, message: Bytes):
 }
 
 /** Whether a link goes through a neighbour or the server. */
-export const isRelayed = (set: PeerSet, connection: Connection): boolean => isRelay(set, wayOf(set, connection) ?? "");
+export const isIndirect = (set: PeerSet, connection: Connection): boolean =>
+  isIndirectTransport(set, wayOf(set, connection) ?? "");
 
 export const usesNeighbour = (set: PeerSet, connection: Connection): boolean =>
-  isRelayed(set, connection) && wayOf(set, connection) !== SERVER;
+  isIndirect(set, connection) && wayOf(set, connection) !== SERVER;
 
-const isRelay = ({ direct }: PeerSet, way: string): boolean => way === SERVER || direct.has(way as SessionId);
+const isIndirectTransport = ({ direct }: PeerSet, way: string): boolean =>
+  way === SERVER || direct.has(way as SessionId);
 
 const wayOf = ({ encrypted }: PeerSet, { id }: Connection): string | null => encrypted.get(id)?.way ?? null;
 
@@ -116,12 +118,12 @@ export function tickWays(set: PeerSet): void {
 
 /** Tells the page which links go through the server, if that has changed. */
 export function tellServerWay(set: PeerSet): void {
-  const relayed = liveConnections(set).filter((each) => wayOf(set, each) === SERVER);
-  const [sessions, { fault }] = [relayed.map(({ member }) => member.session), set.server];
-  const told = sessions.join() + (fault ?? "");
+  const throughServer = liveConnections(set).filter((each) => wayOf(set, each) === SERVER);
+  const [sessions, { error }] = [throughServer.map(({ member }) => member.session), set.server];
+  const told = sessions.join() + (error ?? "");
   if (told === set.toldServerWay) return;
   set.toldServerWay = told;
-  set.deps.emit({ type: "serverWay", sessions, fault });
+  set.deps.emit({ type: "serverWay", sessions, error });
 }
 
 /** Ends the links that go by a way. */
@@ -133,7 +135,7 @@ const NOTHING = new Uint8Array(0);
 
 function say({ direct }: PeerSet, to: SessionId, header: Bytes, rest: Uint8Array): boolean {
   const link = direct.get(to)?.peerLink;
-  return link?.isLive === true && link.send("relayed", concatBytes(header, rest));
+  return link?.isLive === true && link.send("forwarded", concatBytes(header, rest));
 }
 
 const headerOf = (route: number, session: SessionId, id: ConnectionId): Bytes =>

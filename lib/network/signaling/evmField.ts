@@ -1,4 +1,4 @@
-/** The JSON of the parameter `evm`. `paramsFault` checks its ranges and the order of its accounts. */
+/** The JSON of the parameter `evm`. `validateParams` checks its ranges and the order of its accounts. */
 import * as z from "zod/mini";
 import {
   ALLOC_PIECES_MAX,

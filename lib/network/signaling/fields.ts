@@ -10,7 +10,7 @@ import { err, ok, type Result } from "@/lib/base/result";
 import { type Codec, mapped, type Part, u8 } from "@/lib/protocol/chain/codec";
 import { type Genesis, genesisCodec } from "@/lib/protocol/chain/genesis";
 import type { NetworkId, PublicKey } from "@/lib/protocol/chain/ids";
-import { ROOM_CODE, recordedNameFault, tidyName } from "@/lib/protocol/chain/names";
+import { ROOM_CODE, tidyName, validateRecordedName } from "@/lib/protocol/chain/names";
 import { type SignedGenesis, signedGenesisCodec } from "@/lib/protocol/chain/signedGenesis";
 import { SEATS_MAX } from "@/lib/protocol/chain/validatorSet";
 import { type Refusal, refuse } from "./problem";
@@ -60,10 +60,10 @@ export const roomField = z.custom<RoomCode>((value) => typeof value === "string"
 });
 
 export const nameField = z.custom<string>(
-  (value) => typeof value === "string" && recordedNameFault(value) === undefined,
+  (value) => typeof value === "string" && validateRecordedName(value) === undefined,
   {
     error: ({ input }) =>
-      typeof input === "string" ? (recordedNameFault(input) ?? "") : `got ${quoted(input)}, want a name`,
+      typeof input === "string" ? (validateRecordedName(input) ?? "") : `got ${quoted(input)}, want a name`,
   },
 );
 

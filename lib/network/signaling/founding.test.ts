@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { PRESETS, paramsFault, unboundedParams, withSealing } from "@/lib/protocol/chain/params";
+import { PRESETS, unboundedParams, validateParams, withSealing } from "@/lib/protocol/chain/params";
 import { begin, come, draftOf, played, room } from "./testing/roomFixtures";
 
 const params = withSealing(unboundedParams(PRESETS.live), 7);
@@ -15,6 +15,6 @@ test.each([
     const arrivals = Array.from({ length: seats }, (_, at) => come(at + 1));
     const { genesis } = draftOf(played(room({ params, seatsMax: 7 }), [...arrivals, begin]).room);
     expect(genesis.params.sealedMax).toBe(sealedMax);
-    expect(paramsFault(genesis.params, seats)).toBeUndefined();
+    expect(validateParams(genesis.params, seats)).toBeUndefined();
   },
 );

@@ -36,8 +36,8 @@ export function readIceServers(text: string | undefined): Result<IceServers, Ref
   }
   const servers = parse(iceServersSchema, json);
   if (!servers.ok) return misconfigured(servers.error.detail);
-  const fault = servers.value.map(faultOf).find((why) => why !== undefined);
-  return fault === undefined ? servers : misconfigured(fault);
+  const error = servers.value.map(errorOf).find((why) => why !== undefined);
+  return error === undefined ? servers : misconfigured(error);
 }
 
 /** RFC 7064 §3.1 and RFC 7065 §3.1. */
@@ -48,7 +48,7 @@ const PORT_MAX = 65_535;
  * Why RTCPeerConnection would throw with this server in its configuration
  * (https://www.w3.org/TR/webrtc/#set-the-configuration).
  */
-function faultOf({ urls, username, credential }: IceServers[number]): string | undefined {
+function errorOf({ urls, username, credential }: IceServers[number]): string | undefined {
   for (const asked of [urls].flat()) {
     const [form, scheme = "", port, transport] = URL_FORM.exec(asked) ?? [];
     const isTurn = /^turn/i.test(scheme);

@@ -35,8 +35,8 @@ export function enter(step: RoomStep, presence: Presence, reports: boolean, nowM
   const { room } = step;
   const known = room.members.get(presence.session);
   if (known !== undefined && known.presence.seq === presence.seq) return see(step, [presence.session], nowMs);
-  const fault = entryFault(room, presence, known);
-  if (fault !== undefined) return { ...step, refused: fault };
+  const error = validateEntry(room, presence, known);
+  if (error !== undefined) return { ...step, refused: error };
   const replaced = speakerFor(room, presence);
   const cleared = replaced === undefined ? step : depart(step, replaced.session, "replaced");
   const members = new Map(cleared.room.members).set(presence.session, {
@@ -130,14 +130,14 @@ function speakerFor(room: Room, { session, seatKey }: Presence): Presence | unde
   return members.find((other) => other.session !== session && other.seatKey === seatKey);
 }
 
-function entryFault(room: Room, presence: Presence, known: Member | undefined): Refusal | undefined {
+function validateEntry(room: Room, presence: Presence, known: Member | undefined): Refusal | undefined {
   const lastSeq = known?.presence.seq ?? room.departed.get(presence.session) ?? -1;
   if (presence.seq <= lastSeq) return refuse("stale", `got presence number ${presence.seq}, want more than ${lastSeq}`);
   const other = speakerFor(room, presence);
   if (other !== undefined && !isNewer(presence, other))
     return refuse("replaced", "the room already has a newer presence for this seat");
-  const fault = networkFault(room, presence) ?? roleFault(room, presence);
-  if (fault !== undefined) return refuse(...fault);
+  const error = validateNetwork(room, presence) ?? validateRole(room, presence);
+  if (error !== undefined) return refuse(...error);
   if (known !== undefined || other !== undefined) return undefined;
   // Joiners that wait to be admitted count as observers, so that they cannot keep an admitted key out.
   const isSeatless = (member: Presence): boolean => member.role !== "seat" || isUnadmitted(room, member);
@@ -151,10 +151,10 @@ function entryFault(room: Room, presence: Presence, known: Member | undefined): 
     : undefined;
 }
 
-type Fault = readonly [ProblemCode, string];
+type Failure = readonly [ProblemCode, string];
 
 /** Refuses a session that belongs to another network than the room's (P25). */
-function networkFault({ phase }: Room, { networkId }: Presence): Fault | undefined {
+function validateNetwork({ phase }: Room, { networkId }: Presence): Failure | undefined {
   if (phase.type === "closed") return ["room-closed", "the room was closed after being empty for a day"];
   if (networkId === null) return undefined;
   const ids = phase.type === "sealed" ? phase.records.map((record) => record.networkId) : [];
@@ -162,9 +162,9 @@ function networkFault({ phase }: Room, { networkId }: Presence): Fault | undefin
   return ["wrong-network", `got network ${networkId}, want ${ids.length === 0 ? "none yet" : ids.join(" or ")}`];
 }
 
-function roleFault(room: Room, presence: Presence): Fault | undefined {
+function validateRole(room: Room, presence: Presence): Failure | undefined {
   if (presence.role === "observer") return undefined;
-  if (presence.role === "seat") return seatFault(room, presence);
+  if (presence.role === "seat") return validateSeat(room, presence);
   // The newcomer of a pinned table may arrive before the founders have started it.
   if (room.pinned !== undefined) return undefined;
   const canChange =
@@ -173,7 +173,7 @@ function roleFault(room: Room, presence: Presence): Fault | undefined {
   return canChange ? undefined : ["room-sealed", "this table has a fixed validator set and accepts no stand-ins"];
 }
 
-function seatFault(room: Room, { seatKey, vrfKey, networkId }: Presence): Fault | undefined {
+function validateSeat(room: Room, { seatKey, vrfKey, networkId }: Presence): Failure | undefined {
   const { phase, seats, seatsMax } = room;
   if (phase.type === "sealed") {
     const own = phase.records.filter((proven) => networkId === null || networkId === proven.networkId);

@@ -6,7 +6,7 @@ import type { SessionId, SignatureHex } from "./fields";
 import { BATCH_MAX, BODY_BYTES_MAX, type SignalMessage, type SignalResponse } from "./messages";
 import { type Problem, type ProblemCode, problemOf, refuse } from "./problem";
 import { createBackoff } from "./signalingBackoff";
-import { ANSWER_MS, createOutbox, OUTBOX_MAX, type Outbox } from "./signalingOutbox";
+import { createOutbox, OUTBOX_MAX, type Outbox, RESPONSE_MS } from "./signalingOutbox";
 
 const taken: Result<SignalResponse, Problem> = ok({ refused: [], unknown: [] });
 const no = (code: ProblemCode, retryAfterMs?: number): Problem =>
@@ -177,20 +177,20 @@ describe("a failed request", () => {
     outbox.push(leave(1));
     await settled();
     answer = () => taken;
-    await pass(ANSWER_MS + 1);
+    await pass(RESPONSE_MS + 1);
     expect(refused).toEqual([[0, "unreachable"]]);
     expect(numbers().at(-1)).toEqual([1]);
   });
 
   test("is retried with a recent WebRTC signaling message, even if a full batch of older ones has expired", async () => {
-    answer = () => err(no("rate-limited", ANSWER_MS));
+    answer = () => err(no("rate-limited", RESPONSE_MS));
     for (let n = 0; n < BATCH_MAX; n++) outbox.push(dialMessage(n));
     await settled();
-    nowMs += ANSWER_MS / 2;
+    nowMs += RESPONSE_MS / 2;
     outbox.push(dialMessage(BATCH_MAX));
     await settled();
     answer = () => taken;
-    await pass(ANSWER_MS / 2 + 1);
+    await pass(RESPONSE_MS / 2 + 1);
     expect(numbers()).toEqual([[0], [BATCH_MAX]]);
   });
 });

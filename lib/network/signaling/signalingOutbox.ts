@@ -42,7 +42,7 @@ export const OUTBOX_MAX = 512;
  * Timeout from an offer to its answer, after which the offer is repeated. A dial message that was queued for this long is
  * dropped: what it says was said again and would only delay other dial messages.
  */
-export const ANSWER_MS = 5_000;
+export const RESPONSE_MS = 5_000;
 /** Bytes of a request's body that messages may take. */
 const MESSAGES_BYTES_MAX = BODY_BYTES_MAX - 1_024;
 
@@ -97,7 +97,7 @@ export function createOutbox(deps: OutboxDeps): Outbox {
     resume,
     push(message) {
       const bytes = encoder.encode(JSON.stringify(toJson(signalMessageSchema, message))).length + 1;
-      const untilMs = message.type === "envelope" ? deps.now() + ANSWER_MS : Number.POSITIVE_INFINITY;
+      const untilMs = message.type === "envelope" ? deps.now() + RESPONSE_MS : Number.POSITIVE_INFINITY;
       const others = message.type === "presence" ? queue.filter((queued) => queued.message.type !== "presence") : queue;
       queue = [...others, { message, bytes, untilMs }];
       if (queue.length > OUTBOX_MAX) {
@@ -137,11 +137,11 @@ function outcomeOf(batch: readonly QueuedSignal[], response: Result<SignalRespon
     return { keep: [], refused: batch.map((queued) => [queued, response.error]), next: "go" };
   }
   const problems = new Map(response.value.refused.map(({ index, problem }) => [index, problem]));
-  const answered = batch.map((queued, index) => [queued, problems.get(index)] as const);
-  const again = answered.filter(
+  const responded = batch.map((queued, index) => [queued, problems.get(index)] as const);
+  const again = responded.filter(
     ([, problem]) => problem !== undefined && (isUnknown(problem) || problem.code === "rate-limited"),
   );
-  const refused = answered.flatMap(([queued, problem]) =>
+  const refused = responded.flatMap(([queued, problem]) =>
     problem === undefined || again.some(([other]) => other === queued) ? [] : [[queued, problem] as const],
   );
   return {

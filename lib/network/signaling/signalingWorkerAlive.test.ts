@@ -37,7 +37,7 @@ test.each([
   ["knows all sessions, the worker notifies no tab", () => Response.json({ refused: [], unknown: [] }), [false, false]],
 ])("if a keep-alive shows that the server %s", async (_what, answer, told) => {
   const tabs = [realm.enter("ada"), realm.enter("ben")];
-  realm.server.answer = async () => answer();
+  realm.server.respond = async () => answer();
   await realm.pass(15_000);
   expect(tabs.map(({ heard }) => heard.some(({ type }) => type === "unknown"))).toEqual(told);
 });
@@ -45,7 +45,7 @@ test.each([
 test("if a keep-alive request fails, the worker reopens its connection", async () => {
   const ada = realm.enter("ada");
   realm.receive({ type: "hello", sessions: ["ada"] });
-  realm.server.answer = () => Promise.reject(new TypeError("Failed to fetch"));
+  realm.server.respond = () => Promise.reject(new TypeError("Failed to fetch"));
   await realm.pass(15_000);
   expect(realm.sources[0]?.closed).toBe(true);
   expect(ada.heard.at(-1)).toEqual({ type: "offline" });

@@ -41,9 +41,9 @@ function listenIfFree(port: number): Promise<Server | null> {
   const server = createServer().listen(port, "127.0.0.1");
   return once(server, "listening").then(
     () => server,
-    (fault: NodeJS.ErrnoException) => {
+    (error: NodeJS.ErrnoException) => {
       // Windows gives EACCES for the ports that it has reserved.
-      if (fault.code !== "EADDRINUSE" && fault.code !== "EACCES") throw fault;
+      if (error.code !== "EADDRINUSE" && error.code !== "EACCES") throw error;
       return null;
     },
   );

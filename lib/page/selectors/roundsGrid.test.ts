@@ -8,7 +8,7 @@ import { block, counted, drawn, entered, peerUp, proposed, tableOf, viewOf } fro
 import type { BlockSummary, TraceFact } from "@/lib/trace/trace";
 import type { View } from "@/lib/trace/view";
 import { gridPlan } from "./gridPlan";
-import { gridColumns, isOutdated, pausedAt, standingColumns, steadyView } from "./roundsGrid";
+import { fixedColumns, gridColumns, isOutdated, pausedAt, steadyView } from "./roundsGrid";
 
 const final = (height: number, about?: Partial<BlockSummary>): TraceFact => ({
   type: "final",
@@ -153,7 +153,7 @@ test("frozen grid columns keep their positions and votes while the chain advance
   const drawn = gridColumns(viewOf([...HEALTHY, ...decided(1)]), 3);
   const later = (blocks: number) =>
     viewOf([...HEALTHY, ...Array.from({ length: blocks }, (_, at) => decided(at + 1)).flat()]);
-  const standing = standingColumns(standingColumns(drawn, later(5), 3), later(99), 3);
+  const standing = fixedColumns(fixedColumns(drawn, later(5), 3), later(99), 3);
   expect(standing.map(({ height, outcome, isRecorded }) => [height, outcome, isRecorded])).toEqual(
     [1, 2, 3].map((height) => [height, "final", true]),
   );

@@ -57,7 +57,7 @@ export function steadyView(held: Place, drawn: View, live: View, displayed: View
 }
 
 /** The drawn columns in their places, with what has happened in their rounds since, and newer ones where there is room. */
-export function standingColumns(drawn: readonly Column[], view: View, count: number): readonly Column[] {
+export function fixedColumns(drawn: readonly Column[], view: View, count: number): readonly Column[] {
   const [first = null, last] = [drawn[0], drawn.at(-1)];
   const fresh = gridColumns(view, count, first);
   // The view forgets the votes of old rounds.

@@ -4,10 +4,10 @@ import {
   AMENDED_KEYS_MAX,
   type Amendment,
   amendedParams,
-  amendmentFormFault,
   amendmentPart,
   NO_CHANGE,
   sortedAmendment,
+  validateAmendmentForm,
 } from "./amendment";
 import { defaultEvm, EVM_MAX_TX_BYTES } from "./evmParams";
 import { withSet } from "./genesis";
@@ -108,7 +108,7 @@ describe("P40: an amendment of a running table's parameters", () => {
       setting({}, ...many),
       setting({ roundMs: -1 }),
     ];
-    for (const amendment of odd) expect(amendmentFormFault(amendment)).toMatch(/^got .*, want /);
+    for (const amendment of odd) expect(validateAmendmentForm(amendment)).toMatch(/^got .*, want /);
     expect(() => unpack(amendmentPart, fromHex(`000000000000000200${B}0100${A}01`))).toThrow("out of order");
   });
 

@@ -4,10 +4,10 @@ import { err, ok, type Result } from "@/lib/base/result";
 import { flag, listUpTo, mapped, refine, struct, textUpTo, u8, u64 } from "./codec";
 import type { EvmParams } from "./evmParams";
 import { isAmendable } from "./features";
-import { harmFault } from "./harm";
+import { validateHarm } from "./harm";
 import { type PublicKey, publicKeyPart } from "./ids";
 import { pack } from "./packing";
-import { DEDUP_WINDOW, type Params, paramsFault } from "./params";
+import { DEDUP_WINDOW, type Params, validateParams } from "./params";
 import { unboundedParamsPart } from "./paramsCodec";
 
 /** Both lists ascend, so that equal amendments have equal bytes. {@link sortedAmendment} puts them in order. */
@@ -42,8 +42,8 @@ export const AMENDED_KEYS_MAX = 32;
 /** The parameters after an amendment that an operator asks for, or why a validator refuses the request. */
 export function amendedParams(before: Params, seats: number, amendment: Amendment): Result<Params, string> {
   const after = appliedParams(before, seats, amendment);
-  const fault = after.ok ? harmFault(before, after.value) : undefined;
-  return fault === undefined ? after : err(fault);
+  const error = after.ok ? validateHarm(before, after.value) : undefined;
+  return error === undefined ? after : err(error);
 }
 
 /** The parameters after an approved amendment, or why it has no effect. All releases must agree on the result. */
@@ -65,8 +65,8 @@ export function appliedParams(before: Params, seats: number, { values, keys }: A
     else if (others !== undefined) params = { ...params, [list]: others };
   }
   // No amendment changes the window, and the simulator has windows that a genesis could not have.
-  const fault = paramsFault({ ...params, dedupWindow: DEDUP_WINDOW }, seats) ?? loweringFault(before, params);
-  if (fault !== undefined) return err(fault);
+  const error = validateParams({ ...params, dedupWindow: DEDUP_WINDOW }, seats) ?? validateLowering(before, params);
+  if (error !== undefined) return err(error);
   return equalBytes(pack(unboundedParamsPart, before), pack(unboundedParamsPart, params)) ? err(NO_CHANGE) : ok(params);
 }
 
@@ -103,7 +103,7 @@ function withEvmValue(evm: EvmParams, name: Amendable, value: number): Result<Ev
     : ok({ ...evm, rules: { ...evm.rules, ...field } });
 }
 
-function loweringFault(before: Params, after: Params): string | undefined {
+function validateLowering(before: Params, after: Params): string | undefined {
   if (after.maxTxBytes < before.maxTxBytes)
     return `got maxTxBytes ${after.maxTxBytes}, want at least ${before.maxTxBytes}, because accepted transactions must still fit`;
   return before.sealedMax && !after.sealedMax
@@ -122,7 +122,7 @@ export const sortedAmendment = ({ values, keys }: Amendment): Amendment => ({
 });
 
 /** Why the amendment cannot be encoded, or undefined. */
-export function amendmentFormFault({ values, keys }: Amendment): string | undefined {
+export function validateAmendmentForm({ values, keys }: Amendment): string | undefined {
   if (keys.length > AMENDED_KEYS_MAX)
     return `got ${keys.length} keys, want at most ${AMENDED_KEYS_MAX} in one amendment`;
   const odd = values.find(({ value }) => !Number.isSafeInteger(value) || value < 0);
@@ -152,5 +152,5 @@ export const amendmentPart = refine(
       struct<Amendment["keys"][number]>({ list: keyListPart, key: publicKeyPart, isListed: flag }),
     ),
   }),
-  amendmentFormFault,
+  validateAmendmentForm,
 );

@@ -3,10 +3,10 @@ import { toHex } from "@/lib/base/bytes";
 import {
   type Certificate,
   certificateCodec,
-  certificateFault,
   certificateFrom,
   certificateKey,
   certificateParts,
+  validateCertificate,
   votesIn,
 } from "./certificate";
 import { codec } from "./codec";
@@ -42,7 +42,7 @@ describe("P26: a certificate", () => {
     ["all validators", attestedBy([0, 1, 2, 3])],
     ["nullify voters with one reason each", nullifiedBy([1, 2, 3])],
   ])("signed by %s is well-formed", (_, certificate) => {
-    expect(certificateFault(certificate, table)).toBeUndefined();
+    expect(validateCertificate(certificate, table)).toBeUndefined();
   });
 
   test.each<readonly [string, Certificate, string]>([
@@ -59,14 +59,14 @@ describe("P26: a certificate", () => {
     ],
     ["fewer nullify reasons than signers", { ...nullifiedBy([0, 1, 2]), reasons: [1, 2] }, "2 reasons"],
   ])("with %s is malformed", (_, certificate, why) => {
-    expect(certificateFault(certificate, table)).toContain(why);
+    expect(validateCertificate(certificate, table)).toContain(why);
   });
 
   test.each([1, 2, 3, 4, 5, 7, 8, 9, 13, 64])("for %i validators needs q signers", (n) => {
     const wide = sampleTable(n);
     const seats = Array.from({ length: n }, (_, seat) => seat);
-    expect(certificateFault(attestedBy(seats.slice(n - wide.q)), wide)).toBeUndefined();
-    expect(certificateFault(attestedBy(seats.slice(n - wide.q + 1)), wide)).toContain("signers");
+    expect(validateCertificate(attestedBy(seats.slice(n - wide.q)), wide)).toBeUndefined();
+    expect(validateCertificate(attestedBy(seats.slice(n - wide.q + 1)), wide)).toContain("signers");
   });
 
   test("is built from votes in any order, and splits into the same votes", () => {

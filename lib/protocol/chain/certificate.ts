@@ -86,7 +86,7 @@ export function votesIn(certificate: Certificate): Vote[] {
 }
 
 /** What is wrong with the form of a certificate on this chain, or undefined. Signatures are checked elsewhere. */
-export function certificateFault(certificate: Certificate, { n, q }: ChainConfig): string | undefined {
+export function validateCertificate(certificate: Certificate, { n, q }: ChainConfig): string | undefined {
   const { signers, signatures } = certificate;
   if (signers.length < q) return `got ${signers.length} signers, want at least ${q}`;
   if (signers.length !== signatures.length) return `got ${signatures.length} signatures for ${signers.length} signers`;

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { checkpointFault, identityText, readIdentity } from "./checkpoint";
+import { identityText, readIdentity, validateCheckpoint } from "./checkpoint";
 import type { BlockId } from "./ids";
 import { hashOf } from "./testing/samples";
 
@@ -7,10 +7,13 @@ const checkpoint = { height: 14, blockId: hashOf<BlockId>("block 14") };
 
 describe("P34: a checkpoint", () => {
   test("rejects a different block at its height, and allows any block at other heights", () => {
-    expect(checkpointFault(checkpoint, 14, checkpoint.blockId)).toBeUndefined();
-    for (const height of [13, 15]) expect(checkpointFault(checkpoint, height, hashOf("another"))).toBeUndefined();
-    expect(checkpointFault(null, 14, hashOf("another"))).toBeUndefined();
-    expect(checkpointFault(checkpoint, 14, hashOf("another"))).toMatchObject({ code: "wrong-chain", action: "reject" });
+    expect(validateCheckpoint(checkpoint, 14, checkpoint.blockId)).toBeUndefined();
+    for (const height of [13, 15]) expect(validateCheckpoint(checkpoint, height, hashOf("another"))).toBeUndefined();
+    expect(validateCheckpoint(null, 14, hashOf("another"))).toBeUndefined();
+    expect(validateCheckpoint(checkpoint, 14, hashOf("another"))).toMatchObject({
+      code: "wrong-chain",
+      action: "reject",
+    });
   });
 
   test("round-trips through text together with the network ID", () => {

@@ -11,7 +11,7 @@ export interface Checkpoint {
 }
 
 /** Why this block is not of the chain that the checkpoint names; undefined if it may be. */
-export const checkpointFault = (
+export const validateCheckpoint = (
   checkpoint: Checkpoint | null,
   height: Height,
   blockId: BlockId,

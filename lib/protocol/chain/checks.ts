@@ -6,7 +6,7 @@
 
 import { type Bytes, equalBytes, fromHex } from "@/lib/base/bytes";
 import { err, ok, type Result } from "@/lib/base/result";
-import { type Certificate, certificateFault, votesIn } from "./certificate";
+import { type Certificate, validateCertificate, votesIn } from "./certificate";
 import { committerOf } from "./delegation";
 import type { ChainConfig } from "./genesis";
 import { blockIdOf } from "./header";
@@ -17,7 +17,7 @@ import { approvalCheck, changeIdOf, consentCheck, type SeatMessage } from "./sea
 import { vrfAlpha } from "./seed";
 import type { Status } from "./status";
 import { type SubmitterProof, submitterBytes } from "./submitter";
-import { idsFault } from "./validity";
+import { validateIds } from "./validity";
 import { type Commitment, type SignatureCheck, type SignedMessage, sameValue, signedBytes, type Vote } from "./votes";
 
 export interface VrfCheck {
@@ -152,7 +152,7 @@ function bundleChecks(bundle: ProposalBundle, context: CheckContext): Result<Che
   // Of later heights the host only admits proposals signed by our own seat. The signature alone proves lost memory
   // (P17).
   if (height > context.height) return signatures([proposal], withGuess(context, height));
-  const ids = idsFault(header, bundle.txIds);
+  const ids = validateIds(header, bundle.txIds);
   if (ids !== undefined) return err(ids);
   const led = commitmentChecks(commitment, context);
   if (!led.ok) return led;
@@ -182,8 +182,8 @@ function certificateChecks(certificates: readonly Certificate[], context: CheckC
     if (certificate.height < 1) return err(HEIGHT_ZERO);
     const table = context.tableAt(certificate.height);
     if (table === "unknown") return err(UNKNOWN_SET);
-    const fault = certificateFault(certificate, table);
-    if (fault !== undefined) return err(reject("bad-certificate", fault));
+    const error = validateCertificate(certificate, table);
+    if (error !== undefined) return err(reject("bad-certificate", error));
     if (context.holds(certificate)) continue;
     for (const vote of votesIn(certificate)) if (!isSameVote(context.counted(vote), vote)) votes.push(vote);
   }

@@ -194,9 +194,9 @@ export const nullable = <T>(part: Part<T>): Part<T | null> => ({
 });
 
 /** Refuses values for which `fault` returns what is wrong, when encoding as well as decoding. */
-export function refine<T>(part: Part<T>, fault: (value: T) => string | undefined): Part<T> {
+export function refine<T>(part: Part<T>, error: (value: T) => string | undefined): Part<T> {
   const checked = (value: T): T => {
-    const why = fault(value);
+    const why = error(value);
     if (why !== undefined) throw new RangeError(why);
     return value;
   };

@@ -19,7 +19,7 @@ export interface Accusation extends Evidence {
 }
 
 /** Why two messages are no evidence, or undefined if they are. Signatures are checked elsewhere. */
-export function evidenceFault({ first, second }: Evidence): string | undefined {
+export function validateEvidence({ first, second }: Evidence): string | undefined {
   const [a, b] = [slotOf(first), slotOf(second)];
   if (first.seat !== second.seat) return `got seats ${first.seat} and ${second.seat}, want one seat`;
   if (a.height !== b.height || a.round !== b.round || a.kind !== b.kind) return "got two slots, want one";
@@ -39,7 +39,7 @@ const valueKey = (message: SlotMessage): string =>
 
 export const evidencePart = refine(
   struct<Evidence>({ first: slotMessagePart, second: slotMessagePart }),
-  evidenceFault,
+  validateEvidence,
 );
 
 /** P23: further evidence against one validator is only counted. */

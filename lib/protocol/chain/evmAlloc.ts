@@ -32,7 +32,7 @@ const SUPPLY_MAX = 2n ** 255n;
 
 export const supplyOf = (alloc: Alloc): bigint => alloc.reduce((sum, { balance }) => sum + BigInt(`0x${balance}`), 0n);
 
-function allocFault(alloc: Alloc): string | undefined {
+function validateAlloc(alloc: Alloc): string | undefined {
   for (const [at, { address, code, storage }] of alloc.entries()) {
     if (address <= (alloc[at - 1]?.address ?? "")) return `got the account 0x${address} twice or out of order`;
     if (code.length > CODE_BYTES_MAX)
@@ -56,12 +56,12 @@ const accountPart = struct<AllocAccount>({
   code: bytesUpTo(CODE_BYTES_MAX),
   storage: listUpTo(BYTES_MAX, struct({ slot: word, value: word })),
 });
-const allocCodec = codec("accounts", refine(listUpTo(BYTES_MAX, accountPart), allocFault));
+const allocCodec = codec("accounts", refine(listUpTo(BYTES_MAX, accountPart), validateAlloc));
 
 /** The payloads that carry the accounts, or what is wrong with the accounts. */
 export function piecesOf(alloc: Alloc): Result<readonly Bytes[], string> {
-  const fault = allocFault(alloc);
-  if (fault !== undefined) return err(fault);
+  const error = validateAlloc(alloc);
+  if (error !== undefined) return err(error);
   const bytes = allocCodec.encode(alloc);
   if (bytes.length > BYTES_MAX) return err(`got accounts that take ${bytes.length} bytes, want at most ${BYTES_MAX}`);
   const length = Math.ceil(bytes.length / ALLOC_PIECE_BYTES);

@@ -4,7 +4,7 @@ import { ascii } from "@/lib/protocol/crypto/hash";
 import { amendedParams } from "./amendment";
 import { defaultRules, EVM_MAX_TX_BYTES, type EvmParams, evmPart } from "./evmParams";
 import { pack, unpack } from "./packing";
-import { PRESETS, paramsFault, unboundedParams } from "./params";
+import { PRESETS, unboundedParams, validateParams } from "./params";
 import { unboundedParamsPart } from "./paramsCodec";
 
 const account = (byte: string, balance = "256") => ({ address: `0x${byte.repeat(20)}` as const, balance });
@@ -26,7 +26,7 @@ test("EVM parameters encode to the bytes of the specification", () => {
 test("genesis accounts are sorted, and EVM parameters round-trip through the encoding", () => {
   const accounts = [account("ab", String(2n ** 128n - 1n)), account("01")];
   const params = unboundedParams({ ...PRESETS.fast, evm: { ...evm, accounts } });
-  expect(paramsFault(params, 4)).toBeUndefined();
+  expect(validateParams(params, 4)).toBeUndefined();
   expect(unpack(unboundedParamsPart, pack(unboundedParamsPart, params))).toEqual(params);
 });
 
@@ -57,12 +57,12 @@ test.each<[string, Partial<EvmParams>, RegExp]>([
   ["an upper-case address", { accounts: [account("AB")] }, /malformed/],
   ["a balance with a leading zero", { accounts: [account("ab", "01")] }, /balance/],
   ["a balance of 2^128", { accounts: [account("ab", String(2n ** 128n))] }, /balance/],
-])("EVM parameter validation refuses %s", (_, change, fault) => {
-  expect(paramsFault({ ...base, evm: { ...evm, ...change } }, 4)).toMatch(fault);
+])("EVM parameter validation refuses %s", (_, change, error) => {
+  expect(validateParams({ ...base, evm: { ...evm, ...change } }, 4)).toMatch(error);
 });
 
 test("EVM parameters require genesis version 3", () => {
-  expect(paramsFault({ ...PRESETS.fast, evm }, 4)).toMatch(/version 3/);
+  expect(validateParams({ ...PRESETS.fast, evm }, 4)).toMatch(/version 3/);
 });
 
 test("E21: a chain carried over from another table may have a 32-bit ID, but no genesis accounts", () => {
@@ -74,12 +74,12 @@ test("E21: a chain carried over from another table may have a 32-bit ID, but no 
   expect(unpack(unboundedParamsPart, bytes).evm).toEqual(carried);
   const fields = [networkId, "0000000000000001", logRoot, "0000000000000002", blockHash, stateRoot, remainderHash];
   expect(toHex(bytes)).toContain(`${toHex(ascii("evmCarriedFrom"))}000000b0${fields.join("")}`);
-  const faultWith = (change: Partial<EvmParams>) => paramsFault({ ...base, evm: { ...carried, ...change } }, 4);
-  expect(faultWith({})).toBeUndefined();
-  expect(faultWith({ carriedFrom: undefined })).toContain("got evm.chainId");
-  expect(faultWith({ rules: defaultRules() })).toContain("got evm.chainId 0");
-  expect(faultWith({ rules: undefined })).toContain("only with evm.rules");
-  expect(faultWith({ accounts: evm.accounts })).toContain("without first accounts");
+  const errorWith = (change: Partial<EvmParams>) => validateParams({ ...base, evm: { ...carried, ...change } }, 4);
+  expect(errorWith({})).toBeUndefined();
+  expect(errorWith({ carriedFrom: undefined })).toContain("got evm.chainId");
+  expect(errorWith({ rules: defaultRules() })).toContain("got evm.chainId 0");
+  expect(errorWith({ rules: undefined })).toContain("only with evm.rules");
+  expect(errorWith({ accounts: evm.accounts })).toContain("without first accounts");
 });
 
 const l1 = { chainId: 900, deadlineSeconds: 60 };
@@ -87,7 +87,7 @@ const settling = { ...base, maxTxBytes: EVM_MAX_TX_BYTES, evm: { ...evm, account
 
 test("the Layer 1 settings are encoded as the separate parameter `evmL1`", () => {
   const bytes = pack(unboundedParamsPart, settling);
-  expect(paramsFault(settling, 4)).toBeUndefined();
+  expect(validateParams(settling, 4)).toBeUndefined();
   expect(toHex(bytes)).toContain(`${toHex(ascii("evmL1"))}0000000c00000000000003840000003c`);
   expect(unpack(unboundedParamsPart, bytes)).toEqual(settling);
 });
@@ -101,8 +101,8 @@ test.each<[string, Partial<EvmParams>, RegExp]>([
   ["a genesis allocation", { rules: { ...defaultRules(), alloc: ["5a".repeat(32)] } }, /from deposits/],
   ["funded genesis accounts", { accounts: evm.accounts }, /from deposits/],
   ["a faucet", { faucet: true }, /from deposits/],
-])("on a table with a Layer 1, parameter validation refuses %s", (_, change, fault) => {
-  expect(paramsFault({ ...settling, evm: { ...settling.evm, ...change } }, 4)).toMatch(fault);
+])("on a table with a Layer 1, parameter validation refuses %s", (_, change, error) => {
+  expect(validateParams({ ...settling, evm: { ...settling.evm, ...change } }, 4)).toMatch(error);
 });
 
 test("an amendment keeps the Layer 1, and cannot add a faucet", () => {

@@ -122,7 +122,7 @@ const isBalance = (text: string): boolean =>
   /^[1-9]\d{0,38}$/.test(text) && BigInt(text) < 2n ** BigInt(8 * BALANCE_BYTES);
 
 /** What is wrong with this parameter, or undefined. */
-export function evmFault(evm: EvmParams, maxTxBytes: number): string | undefined {
+export function validateEvm(evm: EvmParams, maxTxBytes: number): string | undefined {
   const { namespace, gasLimit, accounts, rules, carriedFrom, l1 } = evm;
   if (!Number.isInteger(namespace) || namespace < 0 || namespace > NAMESPACE_MAX)
     return `got evm.namespace ${namespace}, want an integer from 0 to ${NAMESPACE_MAX}`;
@@ -141,18 +141,18 @@ export function evmFault(evm: EvmParams, maxTxBytes: number): string | undefined
   if (rules?.alloc !== undefined && maxTxBytes < EVM_MAX_TX_BYTES)
     return `got maxTxBytes ${maxTxBytes}, want at least ${EVM_MAX_TX_BYTES} with evm.alloc`;
   return (
-    (l1 && l1Fault(evm, l1, maxTxBytes)) ??
-    (carriedFrom === undefined ? rules && rulesFault(rules) : carriedFault(evm, carriedFrom))
+    (l1 && validateL1(evm, l1, maxTxBytes)) ??
+    (carriedFrom === undefined ? rules && validateRules(rules) : validateCarried(evm, carriedFrom))
   );
 }
 
-function l1Fault(evm: EvmParams, l1: L1Params, maxTxBytes: number): string | undefined {
+function validateL1(evm: EvmParams, l1: L1Params, maxTxBytes: number): string | undefined {
   const { faucet, accounts, rules, carriedFrom } = evm;
   if (l1.chainId === 1)
     return "got evm.l1.chainId 1, which is Ethereum's mainnet; this is a committee bridge for test networks";
   if (rules === undefined) return "got evm.l1, want it only with evm.rules";
-  const fault = rangeFault("evm.l1", L1_RANGES, l1);
-  if (fault !== undefined) return fault;
+  const error = validateRange("evm.l1", L1_RANGES, l1);
+  if (error !== undefined) return error;
   if (l1.portal !== undefined && l1.portal !== 2) return `got evm.l1.portal ${l1.portal}, want 2 or none`;
   if (l1.chainId === rules.chainId) return `got ${l1.chainId} as evm.l1.chainId and as evm.chainId, want two IDs`;
   if (faucet || accounts.length > 0 || rules.alloc !== undefined || carriedFrom !== undefined)
@@ -163,17 +163,17 @@ function l1Fault(evm: EvmParams, l1: L1Params, maxTxBytes: number): string | und
 }
 
 /** A chain that began with the first rules has an ID of 32 bits. */
-function carriedFault({ accounts, rules }: EvmParams, { height, blockNumber }: CarriedFrom): string | undefined {
+function validateCarried({ accounts, rules }: EvmParams, { height, blockNumber }: CarriedFrom): string | undefined {
   if (rules === undefined || rules.alloc !== undefined || accounts.length > 0)
     return "got evm.carriedFrom, want it only with evm.rules, and without first accounts";
   if (!Number.isInteger(rules.chainId) || rules.chainId < 1 || rules.chainId >= 2 ** 32)
     return `got evm.chainId ${rules.chainId} with evm.carriedFrom, want an integer from 1 to ${2 ** 32 - 1}`;
   if (![height, blockNumber].every((value) => Number.isSafeInteger(value) && value >= 0))
     return "got a height or a block number in evm.carriedFrom that is negative or no integer";
-  return rulesFault({ ...rules, chainId: 0 });
+  return validateRules({ ...rules, chainId: 0 });
 }
 
-function rangeFault<Name extends string>(
+function validateRange<Name extends string>(
   prefix: string,
   ranges: Readonly<Record<Name, readonly [number, number]>>,
   values: Readonly<Record<NoInfer<Name>, number>>,
@@ -186,9 +186,9 @@ function rangeFault<Name extends string>(
   return undefined;
 }
 
-function rulesFault(rules: EvmRules): string | undefined {
-  const fault = rangeFault("evm", EVM_RULES_RANGES, rules);
-  if (fault !== undefined) return fault;
+function validateRules(rules: EvmRules): string | undefined {
+  const error = validateRange("evm", EVM_RULES_RANGES, rules);
+  if (error !== undefined) return error;
   const pieces = rules.alloc?.length ?? 1;
   return pieces < 1 || pieces > ALLOC_PIECES_MAX
     ? `got ${pieces} hashes in evm.alloc, want 1 to ${ALLOC_PIECES_MAX}`

@@ -2,7 +2,7 @@ import { describe, expect, test } from "vitest";
 import { concatBytes, toHex } from "@/lib/base/bytes";
 import { vrfKey } from "@/lib/protocol/crypto/ecvrf";
 import { ascii, sha256 } from "@/lib/protocol/crypto/hash";
-import { type Genesis, genesisCodec, genesisFault, networkIdOf, openChainConfig, seatOf } from "./genesis";
+import { type Genesis, genesisCodec, networkIdOf, openChainConfig, seatOf, validateGenesis } from "./genesis";
 import type { PublicKey } from "./ids";
 import { PRESETS } from "./params";
 import { hashOf } from "./testing/samples";
@@ -96,7 +96,7 @@ describe("P1: a genesis", () => {
     ],
   ])("with %s is rejected", (_, genesis, why) => {
     expect(openChainConfig(genesis)).toMatchObject({ ok: false, error: { code: "bad-genesis", action: "reject" } });
-    expect(genesisFault(genesis)).toContain(why);
+    expect(validateGenesis(genesis)).toContain(why);
   });
 
   test(`has at most ${SEATS_MAX} seats`, () => {
@@ -105,7 +105,7 @@ describe("P1: a genesis", () => {
       vrfKey: hashOf<PublicKey>(`vrf ${seat}`),
       name: "x",
     }));
-    expect(genesisFault({ ...GENESIS, validators })).toContain("65 seats");
+    expect(validateGenesis({ ...GENESIS, validators })).toContain("65 seats");
     expect(() => genesisCodec.encode({ ...GENESIS, validators })).toThrow();
   });
 });

@@ -7,12 +7,12 @@
 import { err, ok, type Result } from "@/lib/base/result";
 import { codec, listUpTo, type Part, struct, u8, u64 } from "./codec";
 import { type Height, idOf, type NetworkId, type PublicKey, type Seat, type SetHash } from "./ids";
-import { namePart, ROOM_CODE, recordedNameFault, roomCodePart } from "./names";
-import { type Params, paramsFault } from "./params";
+import { namePart, ROOM_CODE, roomCodePart, validateRecordedName } from "./names";
+import { type Params, validateParams } from "./params";
 import { fixedSetParamsPart, paramsPart, unboundedParamsPart } from "./paramsCodec";
-import { faultsMax, quorum } from "./quorum";
+import { faultyMax, quorum } from "./quorum";
 import { type Rejection, reject } from "./rejection";
-import { SEATS_MAX, seatsFault, setHashOf, type Validator, type ValidatorSet, validatorPart } from "./validatorSet";
+import { SEATS_MAX, setHashOf, type Validator, type ValidatorSet, validateSeats, validatorPart } from "./validatorSet";
 
 /** The validator set is fixed. */
 export const FIXED_SET_VERSION = 1;
@@ -97,8 +97,8 @@ export const networkIdOf = (genesis: Genesis): NetworkId =>
 
 /** Checks a genesis and derives its configuration, with its own validators. */
 export function openChainConfig(genesis: Genesis): Result<ChainConfig, Rejection> {
-  const fault = genesisFault(genesis);
-  return fault === undefined ? ok(configOf(genesis)) : err(reject("bad-genesis", fault));
+  const error = validateGenesis(genesis);
+  return error === undefined ? ok(configOf(genesis)) : err(reject("bad-genesis", error));
 }
 
 /** The configuration at height 1. @param genesis a checked one */
@@ -122,7 +122,7 @@ export function withSet(
     from: set.from,
     setHash: genesis.version === FIXED_SET_VERSION ? null : setHashOf(networkId, set),
     n,
-    f: faultsMax(n),
+    f: faultyMax(n),
     q: quorum(n),
   };
 }
@@ -131,7 +131,7 @@ export function withSet(
 export const isChanging = ({ genesis }: Pick<ChainConfig, "genesis">): boolean => genesis.version !== FIXED_SET_VERSION;
 
 /** What is wrong with a genesis, or undefined. */
-export function genesisFault(genesis: Genesis): string | undefined {
+export function validateGenesis(genesis: Genesis): string | undefined {
   const { version, params, validators } = genesis;
   if (!PARTS.has(version)) return unknownVersion(version);
   if (!ROOM_CODE.test(genesis.roomCode))
@@ -139,15 +139,15 @@ export function genesisFault(genesis: Genesis): string | undefined {
   if (!Number.isSafeInteger(genesis.genesisTimeMs) || genesis.genesisTimeMs < 0)
     return `got genesis time ${genesis.genesisTimeMs}`;
   return (
-    recordedNameFault(genesis.name) ??
-    seatsFault(validators) ??
-    paramsFault(params, validators.length) ??
-    versionFault(version, params)
+    validateRecordedName(genesis.name) ??
+    validateSeats(validators) ??
+    validateParams(params, validators.length) ??
+    validateVersion(version, params)
   );
 }
 
 /** Exactly the tables whose set can change have `awayMs`, and exactly those of version 3 have `dedupWindow`. */
-function versionFault(version: number, { awayMs, dedupWindow }: Params): string | undefined {
+function validateVersion(version: number, { awayMs, dedupWindow }: Params): string | undefined {
   if ((version === UNBOUNDED_LOG_VERSION) !== (dedupWindow !== undefined))
     return `got ${dedupWindow === undefined ? "no" : "a"} dedupWindow in genesis version ${version}, want it only in version 3`;
   if (version === FIXED_SET_VERSION)

@@ -15,22 +15,22 @@ const DEADLINE_ROUNDS_MIN = 10;
 const DEPOSIT_WORK_MIN = 17_000_000;
 
 /** A new table is refused only for this, because its founders may want a short deadline to try an escape. */
-export const driftFault = ({ evm, maxDriftMs }: Params): string | undefined =>
+export const validateDrift = ({ evm, maxDriftMs }: Params): string | undefined =>
   evm !== undefined && maxDriftMs > EVM_DRIFT_MS_MAX
     ? `got maxDriftMs ${maxDriftMs}, want at most ${EVM_DRIFT_MS_MAX}, because one proposer with a fast clock could stop the Ethereum chain's time`
     : undefined;
 
 /** The first value of a genesis or a running table that no amendment could have set. */
-export const harmIn = (params: Params): string | undefined => driftFault(params) ?? portalFault(params);
+export const harmIn = (params: Params): string | undefined => validateDrift(params) ?? validatePortal(params);
 
-export function harmFault(before: Params, after: Params): string | undefined {
+export function validateHarm(before: Params, after: Params): string | undefined {
   const startsClock = after.evm?.rules !== undefined && before.evm?.rules === undefined;
-  const drift = after.maxDriftMs > before.maxDriftMs || startsClock ? driftFault(after) : undefined;
-  return drift ?? portalFault(after, before);
+  const drift = after.maxDriftMs > before.maxDriftMs || startsClock ? validateDrift(after) : undefined;
+  return drift ?? validatePortal(after, before);
 }
 
 /** @param before values that the table may keep */
-function portalFault({ evm, roundMs, maxBlockTxs }: Params, before?: Params): string | undefined {
+function validatePortal({ evm, roundMs, maxBlockTxs }: Params, before?: Params): string | undefined {
   if (evm?.l1 === undefined) return undefined;
   const freezes = "because a deposit could miss its deadline, which freezes the portal permanently";
   const roundMsMax = (1_000 * evm.l1.deadlineSeconds) / DEADLINE_ROUNDS_MIN;

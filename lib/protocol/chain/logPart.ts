@@ -24,7 +24,7 @@ export const logPartOf = (idsMax: number): Part<LogPart> =>
   struct<LogPart>({ filled: listUpTo(idsMax, filledPart), ids: listUpTo(idsMax, txIdPart) });
 
 /** What is wrong with a part that should be of blocks from `from` up to, not including, `until`. */
-export function logPartFault({ filled, ids }: LogPart, from: Height, until: Height): Rejection | undefined {
+export function validateLogPart({ filled, ids }: LogPart, from: Height, until: Height): Rejection | undefined {
   let next = from;
   let count = 0;
   for (const block of filled) {

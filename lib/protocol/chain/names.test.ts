@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { codec } from "./codec";
-import { nameFault, namePart, ROOM_CODE, recordedNameFault, roomCodePart, tidyName } from "./names";
+import { namePart, ROOM_CODE, roomCodePart, tidyName, validateName, validateRecordedName } from "./names";
 
 describe("P26: a display name", () => {
   test.each([
@@ -16,7 +16,7 @@ describe("P26: a display name", () => {
     ["right-to-left letters, which need no mark", "שלום"],
     ["two words with a space", "Ada Lovelace"],
   ])("may be %s", (_, name) => {
-    expect(recordedNameFault(name)).toBeUndefined();
+    expect(validateRecordedName(name)).toBeUndefined();
     expect(codec("name", namePart).decode(codec("name", namePart).encode(name))).toEqual({ ok: true, value: name });
   });
 
@@ -41,7 +41,7 @@ describe("P26: a display name", () => {
     ["a right-to-left mark", "a\u200fb", "control or direction"],
     ["text with the invisible Arabic letter mark", "a\u061cb", "control or direction"],
   ])("may not be %s", (_, name, why) => {
-    expect(recordedNameFault(name)).toContain(why);
+    expect(validateRecordedName(name)).toContain(why);
     expect(() => codec("name", namePart).encode(name)).toThrow();
   });
 
@@ -59,8 +59,8 @@ describe("P26: a display name", () => {
 test.each(["\u3164", "\u2800", "\u200d", " "])(
   "the invisible name %j is refused for new use, but stays valid in existing records",
   (name) => {
-    expect(nameFault(name)).toBe("got a name without visible characters");
-    expect(recordedNameFault(name)).toBeUndefined();
+    expect(validateName(name)).toBe("got a name without visible characters");
+    expect(validateRecordedName(name)).toBeUndefined();
   },
 );
 

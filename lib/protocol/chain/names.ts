@@ -20,7 +20,7 @@ const BLANK = /^[\p{Z}\p{Cc}\p{Cf}\p{Default_Ignorable_Code_Point}\u2800]*$/u;
 
 /**
  * Normalises a typed or pasted name to the form in which names are compared and signed; empty if no character of it is
- * visible. {@link nameFault} checks the result.
+ * visible. {@link validateName} checks the result.
  */
 export function tidyName(typed: string): string {
   // NFC comes last, because a removed character may have stood between a letter and its accent.
@@ -33,14 +33,14 @@ export function tidyName(typed: string): string {
 }
 
 /** What is wrong with a new name, or undefined: it must be visible and fit a signed record. */
-export const nameFault = (name: string): string | undefined =>
-  name !== "" && BLANK.test(name) ? "got a name without visible characters" : recordedNameFault(name);
+export const validateName = (name: string): string | undefined =>
+  name !== "" && BLANK.test(name) ? "got a name without visible characters" : validateRecordedName(name);
 
 /**
  * What is wrong with a name in a signed record, or undefined: 1 to 40 characters, NFC, no control or direction
  * characters. Invisible names are accepted here, because existing genesis records contain some.
  */
-export function recordedNameFault(name: string): string | undefined {
+export function validateRecordedName(name: string): string | undefined {
   if (name === "") return "got an empty name, want at least one character";
   const count = characters(name);
   if (count > NAME_CHARS_MAX) return `got a name of ${count} characters, want at most ${NAME_CHARS_MAX}`;
@@ -54,7 +54,7 @@ export function recordedNameFault(name: string): string | undefined {
 /** 8 characters of Crockford's base32, about 10¹² rooms. */
 export const ROOM_CODE = CODE;
 
-export const namePart: Part<string> = refine(textUpTo(NAME_BYTES_MAX), recordedNameFault);
+export const namePart: Part<string> = refine(textUpTo(NAME_BYTES_MAX), validateRecordedName);
 
 export const roomCodePart: Part<string> = refine(textUpTo(8), (code) =>
   ROOM_CODE.test(code) ? undefined : `got room code ${code}, want 8 characters of Crockford base32`,

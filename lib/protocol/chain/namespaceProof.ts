@@ -55,7 +55,7 @@ function pathsIn(entries: readonly NamespaceEntry[]): (index: number) => readonl
  * it does.
  * @param txIds of the namespace, in the block's order
  */
-export function namespaceProofFault(
+export function validateNamespaceProof(
   header: Pick<Header, "namespaceCount" | "namespaceRoot">,
   namespace: number,
   txIds: readonly TxId[],
@@ -75,13 +75,13 @@ export function namespaceProofFault(
   if (txIds.length > 0) return `got ${txIds.length} transactions with a proof that there are none`;
   const { neighbours } = proof;
   return (
-    gapFault(neighbours, namespace, size) ??
-    neighbours.map((entry) => isLeaf(entry, entry.index, entry.path)).find((fault) => fault !== undefined)
+    validateGap(neighbours, namespace, size) ??
+    neighbours.map((entry) => isLeaf(entry, entry.index, entry.path)).find((error) => error !== undefined)
   );
 }
 
 /** Whether these entries leave no room for the namespace in a tree of `size` leaves. */
-function gapFault(neighbours: readonly ProvenEntry[], namespace: number, size: number): string | undefined {
+function validateGap(neighbours: readonly ProvenEntry[], namespace: number, size: number): string | undefined {
   const [first, second, ...more] = neighbours;
   if (more.length > 0) return `got ${neighbours.length} neighbours, want at most 2`;
   if (first === undefined)

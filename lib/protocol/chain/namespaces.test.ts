@@ -3,7 +3,7 @@ import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { toHex } from "@/lib/base/bytes";
 import type { NetworkId } from "./ids";
-import { type NamespaceProof, namespaceProofFault, proveNamespace } from "./namespaceProof";
+import { type NamespaceProof, proveNamespace, validateNamespaceProof } from "./namespaceProof";
 import { entryHash, namespaceEntries, namespacesOf } from "./namespaces";
 import { unsaltedTx } from "./testing/samples";
 import { type Transaction, txIdOf } from "./transaction";
@@ -59,11 +59,11 @@ describe("P27: a proof for one namespace", () => {
         const own = txIds.filter((_, i) => body[i]?.namespace === namespace);
         const proof = proveNamespace(namespace, namespaceEntries(txIds, body));
         expect(proof.type).toBe(own.length > 0 ? "present" : "absent");
-        expect(namespaceProofFault(header, namespace, own, proof)).toBeUndefined();
+        expect(validateNamespaceProof(header, namespace, own, proof)).toBeUndefined();
         if (own.length === 0) return;
         const without = own.filter((_, i) => i !== at % own.length);
-        expect(namespaceProofFault(header, namespace, without, proof)).toMatch(/^got /);
-        expect(namespaceProofFault(header, namespace, [...own, own[0] as (typeof own)[0]], proof)).toMatch(/^got /);
+        expect(validateNamespaceProof(header, namespace, without, proof)).toMatch(/^got /);
+        expect(validateNamespaceProof(header, namespace, [...own, own[0] as (typeof own)[0]], proof)).toMatch(/^got /);
       }),
     );
   });
@@ -86,7 +86,7 @@ describe("P27: a proof for one namespace", () => {
           ...leaves.map((leaf) => ({ type: "absent", neighbours: [leaf] }) as const),
           ...leaves.flatMap((a) => leaves.map((b) => ({ type: "absent", neighbours: [a, b] }) as const)),
         ];
-        for (const claim of claims) expect(namespaceProofFault(header, namespace, [], claim)).toMatch(/^got /);
+        for (const claim of claims) expect(validateNamespaceProof(header, namespace, [], claim)).toMatch(/^got /);
       }),
     );
   });

@@ -73,7 +73,7 @@ export const extensionOf = (
 };
 
 /** Checks what a header says of the namespaces in its block; nothing in version 1. */
-export function namespacesFault(
+export function validateNamespaces(
   header: Pick<Header, "namespaceCount" | "namespaceRoot">,
   txIds: readonly TxId[],
   body: readonly Transaction[],

@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { AWAY_MS, AWAY_RANGE_MS, PARAM_RANGES, type Params, PRESETS, paramsFault } from "./params";
+import { AWAY_MS, AWAY_RANGE_MS, PARAM_RANGES, type Params, PRESETS, validateParams } from "./params";
 import { paramsCodec } from "./paramsCodec";
 
 /** Parameters in range everywhere, for tests of one bound at a time. */
@@ -11,10 +11,10 @@ describe("P1: parameter validation", () => {
     const others =
       name === "roundMs" || name === "maxBlockBytes" ? {} : { maxBlockBytes: PARAM_RANGES.maxBlockBytes[1] };
     const at = (value: number): Params => ({ ...WIDE, ...others, [name]: value });
-    expect(paramsFault(at(min), 4)).toBeUndefined();
-    expect(paramsFault(at(max), 4)).toBeUndefined();
+    expect(validateParams(at(min), 4)).toBeUndefined();
+    expect(validateParams(at(max), 4)).toBeUndefined();
     for (const value of [min - 1, max + 1, min + 0.5, Number.NaN, Number.POSITIVE_INFINITY, -1])
-      expect(paramsFault(at(value), 4)).toContain(`got ${name} ${value}`);
+      expect(validateParams(at(value), 4)).toContain(`got ${name} ${value}`);
   });
 
   test.each<readonly [string, number, number, number, boolean]>([
@@ -27,20 +27,20 @@ describe("P1: parameter validation", () => {
   ])(
     "the waits before a proposal are %s 3/4 of the round (roundMs %i, clearingMs %i, idleMs %i)",
     (_, roundMs, clearingMs, idleMs, fits) => {
-      const fault = paramsFault({ ...WIDE, roundMs, clearingMs, idleMs }, 4);
-      if (fits) expect(fault).toBeUndefined();
-      else expect(fault).toContain("3/4 of roundMs");
+      const error = validateParams({ ...WIDE, roundMs, clearingMs, idleMs }, 4);
+      if (fits) expect(error).toBeUndefined();
+      else expect(error).toContain("3/4 of roundMs");
     },
   );
 
   test("maxTxBytes above maxBlockBytes is rejected", () => {
-    expect(paramsFault({ ...WIDE, maxTxBytes: 2048, maxBlockBytes: 2047 }, 4)).toContain("maxTxBytes");
-    expect(paramsFault({ ...WIDE, maxTxBytes: 2048, maxBlockBytes: 2048 }, 4)).toBeUndefined();
+    expect(validateParams({ ...WIDE, maxTxBytes: 2048, maxBlockBytes: 2047 }, 4)).toContain("maxTxBytes");
+    expect(validateParams({ ...WIDE, maxTxBytes: 2048, maxBlockBytes: 2048 }, 4)).toBeUndefined();
   });
 
   test("P4: whitepaper delegation, which divides by n - 1, requires at least two seats", () => {
-    expect(paramsFault({ ...WIDE, delegation: "whitepaper" }, 1)).toContain("want at least 2 seats");
-    expect(paramsFault({ ...WIDE, delegation: "whitepaper" }, 2)).toBeUndefined();
+    expect(validateParams({ ...WIDE, delegation: "whitepaper" }, 1)).toContain("want at least 2 seats");
+    expect(validateParams({ ...WIDE, delegation: "whitepaper" }, 2)).toBeUndefined();
   });
 });
 
@@ -63,7 +63,7 @@ describe("P1: the presets", () => {
       maxLogSize: 16_777_216,
       delegation: "fair",
     });
-    expect(paramsFault(PRESETS[name], 1)).toBeUndefined();
+    expect(validateParams(PRESETS[name], 1)).toBeUndefined();
   });
 });
 

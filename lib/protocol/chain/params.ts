@@ -1,5 +1,5 @@
 /** The parameters of a chain (P1): part of the genesis, and so of the network id. */
-import { type EvmParams, evmFault, sortedEvm } from "./evmParams";
+import { type EvmParams, sortedEvm, validateEvm } from "./evmParams";
 import { hasUnboundedLog, isGenesisVersion3 } from "./features";
 import type { PublicKey } from "./ids";
 
@@ -119,7 +119,7 @@ export const unboundedParams = ({ submitters, readers, evm, sealedMax, ...params
 export function withSealing(params: Params, seats: number): Params {
   if (params.sealedMax !== undefined || seats > SEALED_SEATS_DEFAULT_MAX) return params;
   const sealed = { ...params, sealedMax: SEALED_MAX_DEFAULT };
-  return sealingFault(sealed, seats) === undefined ? sealed : params;
+  return validateSealing(sealed, seats) === undefined ? sealed : params;
 }
 
 /** P20: the first log position that a block must not repeat, if the log before the block has `logSize` entries. */
@@ -142,7 +142,7 @@ export const PARAM_RANGES = {
 >;
 
 /** What is wrong with these parameters for `seats` validators, or undefined. */
-export function paramsFault(params: Params, seats: number): string | undefined {
+export function validateParams(params: Params, seats: number): string | undefined {
   for (const [name, [min, max]] of Object.entries(PARAM_RANGES)) {
     if (name === "maxLogSize" && hasUnboundedLog(params)) continue;
     const value = params[name as keyof typeof PARAM_RANGES];
@@ -161,21 +161,23 @@ export function paramsFault(params: Params, seats: number): string | undefined {
   if (params.maxTxBytes > params.maxBlockBytes)
     return `got maxTxBytes ${params.maxTxBytes}, want at most maxBlockBytes ${params.maxBlockBytes}`;
   return (
-    seatCountFault(params, seats) ?? unboundedFault(params) ?? (params.evm && evmFault(params.evm, params.maxTxBytes))
+    validateSeatCount(params, seats) ??
+    validateUnbounded(params) ??
+    (params.evm && validateEvm(params.evm, params.maxTxBytes))
   );
 }
 
-/** The rules of {@link paramsFault} that depend on the number of seats, and that a set change can break. */
-export const seatCountFault = (params: Params, seats: number): string | undefined =>
-  delegationFault(params, seats) ?? sealingFault(params, seats);
+/** The rules of {@link validateParams} that depend on the number of seats, and that a set change can break. */
+export const validateSeatCount = (params: Params, seats: number): string | undefined =>
+  validateDelegation(params, seats) ?? validateSealing(params, seats);
 
-const delegationFault = ({ delegation }: Params, seats: number): string | undefined =>
+const validateDelegation = ({ delegation }: Params, seats: number): string | undefined =>
   delegation === "whitepaper" && seats < 2 ? "got whitepaper delegation for 1 seat, want at least 2 seats" : undefined;
 
 /** The least `maxTxBytes` with `sealedMax`: room for an envelope's slot for each seat, its other fields and a payload. */
 export const sealedTxBytesMin = (seats: number): number => 2 * KIB + 128 * seats;
 
-function sealingFault({ sealedMax = 0, maxTxBytes }: Params, seats: number): string | undefined {
+function validateSealing({ sealedMax = 0, maxTxBytes }: Params, seats: number): string | undefined {
   if (sealedMax === 0) return undefined;
   const [min, max] = SEALED_MAX_RANGE;
   if (!Number.isSafeInteger(sealedMax) || sealedMax < min || sealedMax > max)
@@ -188,7 +190,7 @@ function sealingFault({ sealedMax = 0, maxTxBytes }: Params, seats: number): str
 }
 
 /** Checks the parameters of genesis version 3. */
-function unboundedFault(params: Params): string | undefined {
+function validateUnbounded(params: Params): string | undefined {
   const { submitters, readers, evm, sealedMax, maxLogSize, awayMs } = params;
   if (!isGenesisVersion3(params)) {
     if (readers) return "got readers without dedupWindow, want genesis version 3";
@@ -202,10 +204,10 @@ function unboundedFault(params: Params): string | undefined {
     return `got dedupWindow ${dedupWindow}, want an integer from ${min} to ${max}`;
   if (maxLogSize !== UNBOUNDED_LOG_SIZE) return `got maxLogSize ${maxLogSize}, want none in genesis version 3`;
   if (awayMs === undefined) return "got no awayMs in genesis version 3, want one";
-  return listFault("submitters", submitters) ?? listFault("readers", readers);
+  return validateList("submitters", submitters) ?? validateList("readers", readers);
 }
 
-function listFault(name: string, keys: readonly PublicKey[] = []): string | undefined {
+function validateList(name: string, keys: readonly PublicKey[] = []): string | undefined {
   if (keys.length > SUBMITTERS_MAX) return `got ${keys.length} ${name}, want at most ${SUBMITTERS_MAX}`;
   const isAscending = keys.every((key, i) => key > (keys[i - 1] ?? ""));
   return isAscending ? undefined : `got ${name} that are repeated or out of order, want ascending keys`;

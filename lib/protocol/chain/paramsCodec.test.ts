@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { fromHex, toHex } from "@/lib/base/bytes";
 import { codec } from "./codec";
 import type { PublicKey } from "./ids";
-import { DEDUP_WINDOW, PRESETS, paramsFault, unboundedParams, withSealing } from "./params";
+import { DEDUP_WINDOW, PRESETS, unboundedParams, validateParams, withSealing } from "./params";
 import { unboundedParamsPart } from "./paramsCodec";
 import { hashOf } from "./testing/samples";
 
@@ -65,6 +65,6 @@ test.each([
     64,
   ],
   ["a genesis older than version 3", "want genesis version 3", { ...PRESETS.fast, sealedMax: 1 }, 4],
-])("P1: sealed transactions cannot be enabled with %s", (_, fault, given, seats) => {
-  expect(paramsFault(given, seats)).toContain(fault);
+])("P1: sealed transactions cannot be enabled with %s", (_, error, given, seats) => {
+  expect(validateParams(given, seats)).toContain(error);
 });

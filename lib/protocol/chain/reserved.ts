@@ -2,11 +2,11 @@
 import { ANSWERS_NAMESPACE, isAnswer } from "./envelopeTags";
 import type { Params } from "./params";
 import { type Rejection, reject } from "./rejection";
-import { type Transaction, transactionFault } from "./transaction";
+import { type Transaction, validateTransaction } from "./transaction";
 
 /** Why no node accepts this transaction from a client, or undefined. */
-export const submissionFault = (tx: Transaction, params: Params): Rejection | undefined =>
-  transactionFault(tx, params) ?? (isReserved(params, tx) ? RESERVED : undefined);
+export const validateSubmission = (tx: Transaction, params: Params): Rejection | undefined =>
+  validateTransaction(tx, params) ?? (isReserved(params, tx) ? RESERVED : undefined);
 
 /** If a genesis has put its Ethereum chain into the answers' namespace, only the tag of an answer is reserved. */
 export const isReserved = (params: Params, tx: Transaction): boolean =>

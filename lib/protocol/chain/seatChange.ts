@@ -20,9 +20,9 @@ import {
   setHashPart,
 } from "./ids";
 import { pack } from "./packing";
-import { seatCountFault } from "./params";
+import { validateSeatCount } from "./params";
 import { TRANSACTION_VERSION, type Transaction } from "./transaction";
-import { SEATS_MAX, seatsFault, type Validator, type ValidatorSet, validatorPart } from "./validatorSet";
+import { SEATS_MAX, type Validator, type ValidatorSet, validateSeats, validatorPart } from "./validatorSet";
 import type { SignatureCheck } from "./votes";
 
 /** The namespace of changes: the last one. */
@@ -123,7 +123,7 @@ export type VouchScope = Seat | "handover" | "any";
 /** How many of the approving seats must vouch: as many as could fork the chain (P2). */
 export const vouchersNeeded = ({ n, q }: Pick<ChainConfig, "n" | "q">): number => 2 * q - n;
 
-/** The set after a change that is final at this height. @param change has no {@link changeFault} */
+/** The set after a change that is final at this height. @param change has no {@link validateChange} */
 export function changedSet(table: ChainConfig, change: TableChange, height: Height): ValidatorSet {
   const { validators, params, n, isAmended } = table;
   const from = height + 1;
@@ -147,7 +147,7 @@ function changedSeats({ validators }: ChainConfig, change: SeatChange): readonly
 }
 
 /** Why a change cannot take effect in a block of this height, whoever approves it; undefined if it can. */
-export function changeFault(table: ChainConfig, change: TableChange, height: Height): string | undefined {
+export function validateChange(table: ChainConfig, change: TableChange, height: Height): string | undefined {
   const { n, setHash, params } = table;
   if (change.before !== setHash) return `got a change of set ${change.before}, want ${setHash}`;
   if (height > change.until) return `got a change until height ${change.until}, want at least ${height}`;
@@ -158,7 +158,7 @@ export function changeFault(table: ChainConfig, change: TableChange, height: Hei
   const isThere = change.type === "add" ? change.seat === n : change.seat < n;
   if (!isThere) return `got seat ${change.seat}, want ${change.type === "add" ? n : `one below ${n}`}`;
   const seats = changedSeats(table, change);
-  return seatsFault(seats) ?? seatCountFault(params, seats.length);
+  return validateSeats(seats) ?? validateSeatCount(params, seats.length);
 }
 
 /**
@@ -199,7 +199,7 @@ export function pendingChange(
   const approved = table.setHash === null ? null : changeIn(first);
   if (approved === null) return null;
   const { change, consent, approvals } = approved;
-  if (changeFault(table, change, height) !== undefined || !isQuorum(table, approvals)) return null;
+  if (validateChange(table, change, height) !== undefined || !isQuorum(table, approvals)) return null;
   const id = changeIdOf(table.networkId, change);
   const checks = approvals.map((approval) => approvalCheck(table, id, approval));
   if ("newcomer" in change) checks.push(consentCheck(change.newcomer, id, consent));

@@ -93,7 +93,7 @@ export const txIdsOf = (networkId: NetworkId, body: readonly Transaction[]): TxI
   body.map(namerOf(networkId).idOf);
 
 /** Why a transaction can never be valid on a chain with these parameters, or undefined. */
-export function transactionFault(tx: Transaction, params: Params): Rejection | undefined {
+export function validateTransaction(tx: Transaction, params: Params): Rejection | undefined {
   const size = encodedTxBytes(tx);
   if (tx.payload.length === 0) return reject("malformed", "got an empty payload, want at least 1 byte");
   if (size > params.maxTxBytes)

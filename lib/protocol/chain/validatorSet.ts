@@ -7,7 +7,7 @@ import { remember } from "@/lib/base/recent";
 import { isAcceptableKey } from "@/lib/protocol/crypto/ed25519";
 import { codec, listUpTo, struct, u64 } from "./codec";
 import { type Height, idOf, type NetworkId, type PublicKey, publicKeyPart, type SetHash } from "./ids";
-import { namePart, recordedNameFault } from "./names";
+import { namePart, validateRecordedName } from "./names";
 import type { Params } from "./params";
 
 /** Each height takes about n² vote messages, which is too much for a browser tab with more seats. */
@@ -40,13 +40,13 @@ export const setHashOf = (networkId: NetworkId, set: ValidatorSet): SetHash =>
   idOf<SetHash>("rt/seats/v1", fromHex(networkId), validatorSetCodec.encode(set));
 
 /** What P1 finds wrong with these seats, or undefined. */
-export function seatsFault(seats: readonly Validator[]): string | undefined {
+export function validateSeats(seats: readonly Validator[]): string | undefined {
   if (seats.length < 1 || seats.length > SEATS_MAX) return `got ${seats.length} seats, want 1 to ${SEATS_MAX}`;
   for (const { name } of seats) {
-    const fault = recordedNameFault(name);
-    if (fault !== undefined) return fault;
+    const error = validateRecordedName(name);
+    if (error !== undefined) return error;
   }
-  return keysFault(seats);
+  return validateKeys(seats);
 }
 
 /**
@@ -63,7 +63,7 @@ function isAcceptable(key: PublicKey): boolean {
 }
 
 /** Every key must be unique in the set: no signature may count for two seats or two purposes. */
-function keysFault(seats: readonly Validator[]): string | undefined {
+function validateKeys(seats: readonly Validator[]): string | undefined {
   const seen = new Set<PublicKey>();
   for (const [seat, { signingKey, vrfKey }] of seats.entries()) {
     for (const key of [signingKey, vrfKey]) {

@@ -4,8 +4,8 @@ import type { BlockId, LogRoot, TxId } from "./ids";
 import { extensionOf } from "./namespaces";
 import { BETA_BYTES, nextSeed } from "./seed";
 import { hashOf, sampleBytes, sampleTable, seededDraw, unsaltedTx } from "./testing/samples";
-import { encodedTxBytes, type Transaction, transactionCodec, transactionFault, txIdOf } from "./transaction";
-import { bodyFault, drawFault, genesisTip, headerFault, idsFault, tipOf } from "./validity";
+import { encodedTxBytes, type Transaction, transactionCodec, txIdOf, validateTransaction } from "./transaction";
+import { genesisTip, tipOf, validateBody, validateDraw, validateHeader, validateIds } from "./validity";
 
 const draw = seededDraw(1);
 const table = sampleTable(4, { maxTxBytes: 1024, maxBlockBytes: 1100, maxBlockTxs: 3, maxLogSize: 5 });
@@ -38,10 +38,10 @@ function drawnBy(bytes: Uint8Array): number {
 
 describe("P20: a header checked against its parent", () => {
   test("is valid if its height, parent ID, timestamp and total transaction count follow from the parent", () => {
-    expect(headerFault(HEADER, parent, table)).toBeUndefined();
+    expect(validateHeader(HEADER, parent, table)).toBeUndefined();
     const tip = tipOf(HEADER, hashOf<BlockId>("block 7"));
     const child = { ...HEADER, height: 8, parentId: tip.id, timestampMs: tip.timestampMs + 1, txCount: 0, logSize: 4 };
-    expect(headerFault(child, tip, table)).toBeUndefined();
+    expect(validateHeader(child, tip, table)).toBeUndefined();
   });
 
   test.each<readonly [string, Partial<Header>, string]>([
@@ -58,15 +58,15 @@ describe("P20: a header checked against its parent", () => {
     ["rejected if the chain exceeds its transaction limit", { txCount: 3, logSize: 6 }, "log-full"],
   ])("is %s", (_, change, code) => {
     const at = code === "log-full" ? { ...parent, logSize: 3 } : parent;
-    const fault = headerFault({ ...HEADER, ...change }, at, table);
-    if (code === "") expect(fault).toBeUndefined();
-    else expect(fault).toMatchObject({ code, action: "reject" });
+    const error = validateHeader({ ...HEADER, ...change }, at, table);
+    if (code === "") expect(error).toBeUndefined();
+    else expect(error).toMatchObject({ code, action: "reject" });
   });
 });
 
 describe("P20: the check of the proposer election", () => {
   test("accepts the proposer and the next seed that follow from the VRF output", () => {
-    expect(drawFault(HEADER, parent, table, beta)).toBeUndefined();
+    expect(validateDraw(HEADER, parent, table, beta)).toBeUndefined();
   });
 
   test.each<readonly [string, Partial<Header>, string]>([
@@ -74,15 +74,15 @@ describe("P20: the check of the proposer election", () => {
     ["an arbitrary seed", { seedAfter: hashOf("chosen") }, "wrong-seed"],
     ["a header that reuses its parent's VRF seed", { seedAfter: parent.seed }, "wrong-seed"],
   ])("refuses %s", (_, change, code) => {
-    expect(drawFault({ ...HEADER, ...change }, parent, table, beta)).toMatchObject({ code });
+    expect(validateDraw({ ...HEADER, ...change }, parent, table, beta)).toMatchObject({ code });
   });
 });
 
 describe("P20: a block body", () => {
   test("is valid if its transactions match the IDs in order", () => {
-    expect(idsFault(HEADER, IDS)).toBeUndefined();
-    expect(bodyFault(table, HEADER, IDS, BODY)).toBeUndefined();
-    expect(bodyFault(table, extensionOf(table, [], []), [], [])).toBeUndefined();
+    expect(validateIds(HEADER, IDS)).toBeUndefined();
+    expect(validateBody(table, HEADER, IDS, BODY)).toBeUndefined();
+    expect(validateBody(table, extensionOf(table, [], []), [], [])).toBeUndefined();
   });
 
   test.each<readonly [string, readonly TxId[], string]>([
@@ -90,7 +90,7 @@ describe("P20: a block body", () => {
     ["more ids than the header counts", [...IDS, hashOf<TxId>("third")], "bad-count"],
     ["a duplicate transaction ID", [IDS[0] as TxId, IDS[0] as TxId], "duplicate-transaction"],
   ])("is refused for %s", (_, ids, code) => {
-    expect(idsFault(HEADER, ids)).toMatchObject({ code });
+    expect(validateIds(HEADER, ids)).toMatchObject({ code });
   });
 
   const big = (bytes: number): Transaction => ({ ...txOf("x"), payload: new Uint8Array(bytes - 13) });
@@ -102,7 +102,7 @@ describe("P20: a block body", () => {
     ["a transaction over its bound", [big(1025), BODY[1] as Transaction], "oversize"],
     ["an empty transaction", [BODY[0] as Transaction, txOf("")], "malformed"],
   ])("is refused for %s", (_, body, code) => {
-    expect(bodyFault(table, HEADER, IDS, body)).toMatchObject({ code });
+    expect(validateBody(table, HEADER, IDS, body)).toMatchObject({ code });
   });
 
   test.each([
@@ -111,8 +111,8 @@ describe("P20: a block body", () => {
   ])("with transactions of %i and %i bytes is refused only if their sum exceeds 1100", (first, second, code) => {
     const body = [big(first), big(second)];
     const ids = body.map((tx) => txIdOf(networkId, tx));
-    const fault = bodyFault(table, extensionOf(table, ids, body), ids, body);
-    expect(fault?.code).toBe(code);
+    const error = validateBody(table, extensionOf(table, ids, body), ids, body);
+    expect(error?.code).toBe(code);
   });
 });
 
@@ -149,7 +149,7 @@ describe("P19: a transaction", () => {
     ["valid at exactly the size limit", { ...txOf("x"), payload: new Uint8Array(1011) }, undefined],
     ["rejected at one byte over the size limit", { ...txOf("x"), payload: new Uint8Array(1012) }, "oversize"],
   ])("is %s", (_, tx, code) => {
-    expect(transactionFault(tx, table.params)?.code).toBe(code);
+    expect(validateTransaction(tx, table.params)?.code).toBe(code);
   });
 
   test.each<readonly [string, Transaction]>([

@@ -10,11 +10,11 @@ import { isEnvelope } from "./envelopeTags";
 import type { ChainConfig } from "./genesis";
 import { type Header, headerVersionOf } from "./header";
 import { type BlockId, genesisBlockId, type Height, type LogRoot, type Seed, type TxId } from "./ids";
-import { namespacesFault } from "./namespaces";
+import { validateNamespaces } from "./namespaces";
 import { type Rejection, reject } from "./rejection";
 import { genesisSeed, nextSeed } from "./seed";
 import { isStamped, stemOf } from "./stamp";
-import { encodedTxBytes, type Transaction, transactionFault, txIdOf } from "./transaction";
+import { encodedTxBytes, type Transaction, txIdOf, validateTransaction } from "./transaction";
 
 /** What the next block depends on of the last final block. */
 export interface Tip {
@@ -49,7 +49,7 @@ export const tipOf = (header: Header, id: BlockId): Tip => ({
 /**
  * Checks the header against its parent; everything but the proposer, the seed, the body, the log root and the next set.
  */
-export function headerFault(header: Header, parent: Tip, table: ChainConfig): Rejection | undefined {
+export function validateHeader(header: Header, parent: Tip, table: ChainConfig): Rejection | undefined {
   const { n, params } = table;
   if (header.height !== parent.height + 1)
     return reject("wrong-parent", `got height ${header.height}, want ${parent.height + 1}`);
@@ -69,7 +69,7 @@ export function headerFault(header: Header, parent: Tip, table: ChainConfig): Re
 }
 
 /** Checks proposer and seed against the VRF output of the commitment in the header (P3, P6). */
-export function drawFault(header: Header, parent: Tip, table: ChainConfig, beta: Bytes): Rejection | undefined {
+export function validateDraw(header: Header, parent: Tip, table: ChainConfig, beta: Bytes): Rejection | undefined {
   const drawn = proposerOf(table, beta);
   if (header.proposer !== drawn)
     return reject("wrong-proposer", `got proposer ${header.proposer}, the draw says ${drawn}`);
@@ -82,7 +82,7 @@ export function drawFault(header: Header, parent: Tip, table: ChainConfig, beta:
 }
 
 /** Checks the listed ids against the header, before any transaction is fetched. */
-export function idsFault(header: Header, txIds: readonly TxId[]): Rejection | undefined {
+export function validateIds(header: Header, txIds: readonly TxId[]): Rejection | undefined {
   if (txIds.length !== header.txCount)
     return reject("bad-count", `got ${txIds.length} transaction ids, want ${header.txCount}`);
   if (new Set(txIds).size !== txIds.length)
@@ -91,7 +91,7 @@ export function idsFault(header: Header, txIds: readonly TxId[]): Rejection | un
 }
 
 /** Checks the transactions against the listed ids, the limits, and what the header says of their namespaces. */
-export function bodyFault(
+export function validateBody(
   table: ChainConfig,
   header: Pick<Header, "namespaceCount" | "namespaceRoot">,
   txIds: readonly TxId[],
@@ -101,17 +101,17 @@ export function bodyFault(
   let size = 0;
   for (let i = 0; i < body.length; i++) {
     const tx = body[i] as Transaction;
-    const fault = transactionFault(tx, table.params);
-    if (fault !== undefined) return fault;
+    const error = validateTransaction(tx, table.params);
+    if (error !== undefined) return error;
     if (txIdOf(table.networkId, tx) !== txIds[i])
       return reject("bad-body", `got another transaction than id ${txIds[i]}`);
     size += encodedTxBytes(tx);
   }
-  return bytesFault(size, table) ?? namespacesFault(header, txIds, body);
+  return validateBytes(size, table) ?? validateNamespaces(header, txIds, body);
 }
 
 /** A block has at most `sealedMax` envelopes, and none if it changes the set. */
-export function envelopesFault(
+export function validateEnvelopes(
   { params, setHash }: ChainConfig,
   { seatsAfter }: Pick<Header, "seatsAfter">,
   body: readonly Transaction[],
@@ -124,7 +124,7 @@ export function envelopesFault(
 }
 
 /** Checks the total size of the transactions, or of those that have arrived. */
-export const bytesFault = (bytes: number, { params }: ChainConfig): Rejection | undefined =>
+export const validateBytes = (bytes: number, { params }: ChainConfig): Rejection | undefined =>
   bytes > params.maxBlockBytes
     ? reject("block-too-large", `got ${bytes} bytes of transactions, want at most ${params.maxBlockBytes}`)
     : undefined;

@@ -2,7 +2,7 @@ import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { toHex } from "@/lib/base/bytes";
 import { ascii } from "@/lib/protocol/crypto/hash";
-import { type Evidence, evidenceFault, evidenceOf } from "./evidence";
+import { type Evidence, evidenceOf, validateEvidence } from "./evidence";
 import type { BlockId, NetworkId } from "./ids";
 import { hashOf, sampleSigned, sampleSlotMessage, seededDraw } from "./testing/samples";
 import { type SignedMessage, type SlotMessage, sameValue, signedBytes, slotOf } from "./votes";
@@ -123,7 +123,7 @@ describe("P18: evidence of double signing", () => {
     ["two finality votes", evidenceOf(finality(A), finality(B))],
     ["a nullify vote and a finality vote", evidenceOf(nullify(2), finality(A))],
   ])("is valid with %s that conflict, from one validator in one round", (_, evidence) => {
-    expect(evidenceFault(evidence)).toBeUndefined();
+    expect(validateEvidence(evidence)).toBeUndefined();
   });
 
   test.each<readonly [string, Evidence, string]>([
@@ -136,7 +136,7 @@ describe("P18: evidence of double signing", () => {
     ["a proposal and an attestation", { first: propose(A), second: attest(B) }, "two slots"],
     ["an attestation and a nullify vote", { first: attest(A), second: nullify(1) }, "two slots"],
   ])("is invalid if it consists of %s", (_, evidence, why) => {
-    expect(evidenceFault(evidence)).toContain(why);
+    expect(validateEvidence(evidence)).toContain(why);
   });
 
   test("is the same whichever message was seen first", () => {

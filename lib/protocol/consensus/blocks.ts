@@ -19,17 +19,17 @@ export function wantBlock(context: StepContext, { blockId, header, txIds, holder
 /** The host has checked the block. A verdict about another parent than the present tip is dropped (P20). */
 export function onBlockChecked(
   context: StepContext,
-  { blockId, parentId, header, txIds, fault }: Extract<Input, { type: "blockChecked" }>,
+  { blockId, parentId, header, txIds, fault: error }: Extract<Input, { type: "blockChecked" }>,
 ): void {
   const { current, tip } = context.state;
   if (parentId !== tip.id || current.blocks.get(blockId)?.verdict !== "checking") return;
-  setBlock(context, blockId, { header, txIds, verdict: fault ?? "valid" });
+  setBlock(context, blockId, { header, txIds, verdict: error ?? "valid" });
   const { height, round } = header;
-  if (fault !== null)
-    note(context, { type: "refused", height, round, blockId, code: fault.code, detail: fault.detail });
+  if (error !== null)
+    note(context, { type: "refused", height, round, blockId, code: error.code, detail: error.detail });
 }
 
-export function onAnswered(context: StepContext, blockId: BlockId): void {
+export function onReplied(context: StepContext, blockId: BlockId): void {
   const block = context.state.current.blocks.get(blockId);
   if (block !== undefined) setBlock(context, blockId, { ...block, isAnswered: true });
 }

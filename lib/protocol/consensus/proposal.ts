@@ -38,9 +38,9 @@ export function takeProposal(
   for (const certificate of [attestation, ...nullifications])
     if (certificate !== null) takeCertificate(context, certificate);
   countProposal(context, proposal);
-  const fault = proposalFault(context, bundle);
-  if (fault !== undefined)
-    return note(context, { type: "refused", height, round, blockId, code: "wrong-proposer", detail: fault });
+  const error = validateProposal(context, bundle);
+  if (error !== undefined)
+    return note(context, { type: "refused", height, round, blockId, code: "wrong-proposer", detail: error });
   if (roundOf(context, round).proposal !== null) return;
   draftRound(context, round).proposal = { proposal, from, asked: false, atMs: context.now.monotonicMs };
   const { carriedFrom } = proposal;
@@ -61,7 +61,7 @@ function countProposal(context: StepContext, proposal: Proposal): void {
  * Why no correct seat may attest this proposal, whatever certificates it knows; undefined if there is no such reason.
  * The reason names the seat, because such a proposal does not become the round's.
  */
-function proposalFault(
+function validateProposal(
   context: StepContext,
   { proposal, header, commitment }: ProposalBundle<CheckedCommitment>,
 ): string | undefined {

@@ -5,9 +5,9 @@ import type { Certificate } from "@/lib/protocol/chain/certificate";
 import type { Evidence } from "@/lib/protocol/chain/evidence";
 import type { VerifiedMessage } from "@/lib/protocol/chain/messages";
 import { takeCommitment, takeProposal } from "./proposal";
-import { onStatus } from "./recovery/answerStatus";
 import { haltIfForked } from "./recovery/fork";
 import { failsDoubleSignCheck } from "./recovery/memory";
+import { onStatus } from "./recovery/respondToStatus";
 import { emit, type StepContext } from "./stepContext";
 import { accuse, countVote, takeCertificate } from "./tally";
 

@@ -21,14 +21,14 @@
  *     }
  */
 import type { ChainConfig } from "@/lib/protocol/chain/genesis";
-import { onAnswered, onBlockChecked } from "./blocks";
+import { onBlockChecked, onReplied } from "./blocks";
 import type { Effect } from "./effect";
 import { onBuilt, onProved, onStored } from "./hostReplies";
 import type { Input, Instant } from "./input";
 import { onMessage } from "./receive";
-import { answerStatus } from "./recovery/answerStatus";
 import { onForked } from "./recovery/fork";
 import { enterAmnesia, onFloorRaised } from "./recovery/memory";
+import { respondToStatus } from "./recovery/respondToStatus";
 import { onRevival } from "./recovery/revival";
 import { broadcastStatus, sendStatus } from "./recovery/status";
 import { checkOwnVotes, enterHeight, postponeIdle } from "./rounds";
@@ -58,7 +58,7 @@ function apply(context: StepContext, input: Input): void {
     case "message":
       return onMessage(context, input.from, input.message);
     case "untrustedStatus":
-      return answerStatus(context, input.from, input.status);
+      return respondToStatus(context, input.from, input.status);
     case "timer":
       return onTimer(context, input.timer, input.lateMs);
     case "stored":
@@ -72,7 +72,7 @@ function apply(context: StepContext, input: Input): void {
     case "tellHeight":
       return input.peer === undefined ? broadcastStatus(context) : sendStatus(context, input.peer);
     case "answered":
-      return onAnswered(context, input.blockId);
+      return onReplied(context, input.blockId);
     case "decided":
       if (input.seating !== undefined) changeSeats(context, input.seating, input.certificate);
       else checkOwnVotes(context, input.certificate);

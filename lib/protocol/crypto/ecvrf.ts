@@ -17,7 +17,7 @@ const VRF_SECRET_KEY_BYTES = 32;
 export const VRF_PROOF_BYTES = 80;
 export const VRF_OUTPUT_BYTES = 64;
 
-export type VrfFault = "vrf-key-invalid" | "vrf-proof-malformed" | "vrf-proof-wrong";
+export type VrfError = "vrf-key-invalid" | "vrf-proof-malformed" | "vrf-proof-wrong";
 
 /** A secret key with what RFC 9381 §5.1 step 1 derives from it and allows to cache. It never leaves the worker. */
 export interface VrfKey {
@@ -61,7 +61,7 @@ export function vrfVerify(
   alpha: Uint8Array,
   proof: Uint8Array,
   curve: Curve = NOBLE_CURVE,
-): Result<Bytes, VrfFault> {
+): Result<Bytes, VrfError> {
   const Y = curve.decode(publicKey); // steps 1, 2
   if (Y === undefined || curve.isSmallOrder(Y)) return err("vrf-key-invalid"); // step 3, §5.4.5
   const decoded = decodeProof(curve, proof); // steps 4 to 6
@@ -77,7 +77,7 @@ export function vrfVerify(
 }
 
 /** ECVRF_proof_to_hash: β of a proof already known to be valid. It verifies nothing. RFC 9381 §5.2. */
-export function vrfProofToHash(proof: Uint8Array, curve: Curve = NOBLE_CURVE): Result<Bytes, VrfFault> {
+export function vrfProofToHash(proof: Uint8Array, curve: Curve = NOBLE_CURVE): Result<Bytes, VrfError> {
   const decoded = decodeProof(curve, proof); // steps 1 to 3
   return decoded === undefined ? err("vrf-proof-malformed") : ok(proofToHash(curve, decoded.Gamma));
 }

@@ -24,7 +24,7 @@ export interface SigningKey {
   readonly stored: StoredSigningKey;
 }
 
-export interface SigningKeyFault {
+export interface SigningKeyError {
   readonly code: "signing-key-malformed" | "signing-key-unusable";
   readonly detail: string;
 }
@@ -39,17 +39,17 @@ export async function generateSigningKey(subtle?: SubtleCrypto): Promise<Signing
 export async function openSigningKey(
   stored: StoredSigningKey,
   subtle?: SubtleCrypto,
-): Promise<Result<SigningKey, SigningKeyFault>> {
+): Promise<Result<SigningKey, SigningKeyError>> {
   if (stored.type === "raw") {
     const got = stored.secretKey.length;
     if (got !== SECRET_KEY_BYTES)
-      return fault("signing-key-malformed", `got a secret key of ${got} bytes, want ${SECRET_KEY_BYTES}`);
+      return error("signing-key-malformed", `got a secret key of ${got} bytes, want ${SECRET_KEY_BYTES}`);
     const imported = subtle === undefined ? undefined : await importedKey(stored, subtle);
     return imported ?? selfTested(rawKey(stored));
   }
-  if (subtle === undefined) return fault("signing-key-unusable", "got a WebCrypto key where WebCrypto is missing");
+  if (subtle === undefined) return error("signing-key-unusable", "got a WebCrypto key where WebCrypto is missing");
   if (isAcceptableKey(stored.publicKey)) return selfTested(webCryptoKey(stored, subtle), subtle);
-  return fault("signing-key-malformed", "got a public key that is not an acceptable point");
+  return error("signing-key-malformed", "got a public key that is not an acceptable point");
 }
 
 /** A non-extractable key, or undefined where the platform has no working Ed25519. */
@@ -84,7 +84,7 @@ function rawKey(stored: StoredSigningKey & { type: "raw" }): SigningKey {
 async function importedKey(
   stored: StoredSigningKey & { type: "raw" },
   subtle: SubtleCrypto,
-): Promise<Result<SigningKey, SigningKeyFault> | undefined> {
+): Promise<Result<SigningKey, SigningKeyError> | undefined> {
   try {
     const privateKey = await subtle.importKey("pkcs8", pkcs8Of(stored.secretKey), ALGORITHM, false, ["sign"]);
     const { publicKey } = rawKey(stored);
@@ -101,16 +101,16 @@ async function importedKey(
 /** Signs synchronously with 32 raw bytes (RFC 8032 §5.1.6), as the simulator needs it. */
 export const signWith = (secretKey: Bytes, message: Bytes): Bytes => ed25519.sign(message, secretKey);
 
-async function selfTested(key: SigningKey, subtle?: SubtleCrypto): Promise<Result<SigningKey, SigningKeyFault>> {
+async function selfTested(key: SigningKey, subtle?: SubtleCrypto): Promise<Result<SigningKey, SigningKeyError>> {
   try {
     if (await createVerifier(subtle).verify(await key.sign(SELF_TEST), SELF_TEST, key.publicKey)) return ok(key);
-    return fault("signing-key-unusable", "got a signature that the public key does not verify");
+    return error("signing-key-unusable", "got a signature that the public key does not verify");
   } catch (cause) {
-    return fault("signing-key-unusable", `got ${String(cause)} when signing`);
+    return error("signing-key-unusable", `got ${String(cause)} when signing`);
   }
 }
 
-const fault = (code: SigningKeyFault["code"], detail: string) => err<SigningKeyFault>({ code, detail });
+const error = (code: SigningKeyError["code"], detail: string) => err<SigningKeyError>({ code, detail });
 
 const ALGORITHM = { name: "Ed25519" } as const;
 

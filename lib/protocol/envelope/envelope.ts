@@ -8,7 +8,7 @@ import { type Bytes, equalBytes, fromHex } from "@/lib/base/bytes";
 import { ANSWERS_NAMESPACE } from "@/lib/protocol/chain/envelopeTags";
 import type { Seat } from "@/lib/protocol/chain/ids";
 import type { Params } from "@/lib/protocol/chain/params";
-import { faultsMax } from "@/lib/protocol/chain/quorum";
+import { faultyMax } from "@/lib/protocol/chain/quorum";
 import { encodedTxBytes, TRANSACTION_VERSION, type Transaction } from "@/lib/protocol/chain/transaction";
 import type { SignatureCheck } from "@/lib/protocol/chain/votes";
 import { AEAD_NONCE_BYTES, type AeadKey, aeadDecrypt, aeadEncrypt } from "@/lib/protocol/crypto/chacha";
@@ -48,7 +48,7 @@ export function seal(p: Primitives, table: SealTable, plain: Plain, secret: Byte
   if (payload.length === 0) throw new RangeError("got an empty payload, want at least 1 byte");
   if (namespace >= ANSWERS_NAMESPACE) throw new RangeError(`got namespace ${namespace}, want one that is not reserved`);
   // With f = 0, every share would be the seed itself.
-  if (faultsMax(seats) === 0) throw new RangeError(`got ${seats} seats, want at least 4 for sealing`);
+  if (faultyMax(seats) === 0) throw new RangeError(`got ${seats} seats, want at least 4 for sealing`);
   if (table.setHash === null) throw new RangeError("got a table of genesis version 1, want one that allows sealing");
   const context = contextHash({ networkId: table.networkId, setHash: table.setHash, namespace, salt });
   const envelope = envelopeOf(p, table, context, seedOf(context, secret, payload), payload);
@@ -88,7 +88,7 @@ function envelopeOf(p: Primitives, table: SealTable, context: Bytes, seed: Bytes
   const keys = keysOf(context, seed);
   const signingSecret = keys.signingSecret();
   const oneTimeKey = p.publicKeyOf(signingSecret);
-  const coefficients = keys.coefficients(faultsMax(validators.length));
+  const coefficients = keys.coefficients(faultyMax(validators.length));
   const slots = validators.map(({ vrfKey }, seat) => {
     const share = shareAt(seed, coefficients, seat + 1);
     return {
@@ -108,10 +108,10 @@ export interface CheckedEnvelope {
 }
 
 /** Why validators do not answer an envelope, and readers find it void at once. */
-export type EnvelopeFault = "malformed" | "former-set" | "bad-signature";
+export type EnvelopeError = "malformed" | "former-set" | "bad-signature";
 
 /** The checks that need no secret. Validators (P38) and readers (P39) make the same ones. Never throws. */
-export function checkEnvelope(p: Primitives, table: SealTable, tx: Transaction): CheckedEnvelope | EnvelopeFault {
+export function checkEnvelope(p: Primitives, table: SealTable, tx: Transaction): CheckedEnvelope | EnvelopeError {
   return verified(p, unverifiedIn(table, tx));
 }
 
@@ -120,7 +120,7 @@ export function checkEnvelopes(
   p: Primitives,
   table: SealTable,
   txs: readonly Transaction[],
-): (CheckedEnvelope | EnvelopeFault)[] {
+): (CheckedEnvelope | EnvelopeError)[] {
   const all = txs.map((tx) => unverifiedIn(table, tx));
   const checks = all.flatMap((each) => (typeof each === "string" ? [] : each.check));
   const areValid = checks.length > 1 && p.verifyBatch?.(checks) === true;
@@ -133,12 +133,12 @@ interface Unverified {
   readonly ifValid: CheckedEnvelope;
 }
 
-function verified(p: Primitives, unverified: Unverified | EnvelopeFault): CheckedEnvelope | EnvelopeFault {
+function verified(p: Primitives, unverified: Unverified | EnvelopeError): CheckedEnvelope | EnvelopeError {
   if (typeof unverified === "string") return unverified;
   return p.verify(unverified.check) ? unverified.ifValid : "bad-signature";
 }
 
-function unverifiedIn(table: SealTable, tx: Transaction): Unverified | EnvelopeFault {
+function unverifiedIn(table: SealTable, tx: Transaction): Unverified | EnvelopeError {
   const envelope = envelopeIn(tx);
   if (envelope === null) return "malformed";
   const { setHash, oneTimeKey, slots, signature } = envelope;

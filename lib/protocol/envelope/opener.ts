@@ -9,10 +9,10 @@ import { ANSWER_HEIGHTS_MAX, isEnvelope } from "@/lib/protocol/chain/envelopeTag
 import type { Header } from "@/lib/protocol/chain/header";
 import type { BlockId, Height, Seat, TxId } from "@/lib/protocol/chain/ids";
 import type { Params } from "@/lib/protocol/chain/params";
-import { faultsMax, quorum } from "@/lib/protocol/chain/quorum";
+import { faultyMax, quorum } from "@/lib/protocol/chain/quorum";
 import type { Transaction } from "@/lib/protocol/chain/transaction";
 import { type Answer, answerCheck, answerIn } from "./answer";
-import { type CheckedEnvelope, checkEnvelopes, type EnvelopeFault, fits, open } from "./envelope";
+import { type CheckedEnvelope, checkEnvelopes, type EnvelopeError, fits, open } from "./envelope";
 import type { Primitives, SealTable } from "./types";
 
 /**
@@ -21,7 +21,7 @@ import type { Primitives, SealTable } from "./types";
  * - `too-few-shares`: q seats have answered, with at most f fitting shares.
  * - `unanswered`: none of this has happened within 256 heights.
  */
-export type VoidReason = EnvelopeFault | "inconsistent" | "too-few-shares" | "unanswered";
+export type VoidReason = EnvelopeError | "inconsistent" | "too-few-shares" | "unanswered";
 
 export type Opening =
   | {
@@ -199,6 +199,6 @@ function outcomeOf(p: Primitives, { checked, answered, shares, answers }: Tally)
   return answered.size >= quorum(checked.table.validators.length) ? voided("too-few-shares") : null;
 }
 
-const sharesNeeded = (table: SealTable): number => faultsMax(table.validators.length) + 1;
+const sharesNeeded = (table: SealTable): number => faultyMax(table.validators.length) + 1;
 
 const voided = (reason: VoidReason): Opening => ({ state: "void", reason });

@@ -7,7 +7,7 @@ import { expect, test } from "vitest";
 import { assert, present } from "@/lib/base/assert";
 import { type Bytes, concatBytes, equalBytes, toHex } from "@/lib/base/bytes";
 import type { Seat } from "@/lib/protocol/chain/ids";
-import { faultsMax, quorum } from "@/lib/protocol/chain/quorum";
+import { faultyMax, quorum } from "@/lib/protocol/chain/quorum";
 import type { Transaction } from "@/lib/protocol/chain/transaction";
 import { ascii, sha256 } from "@/lib/protocol/crypto/hash";
 import { shareAt } from "@/lib/protocol/crypto/shamir";
@@ -97,7 +97,7 @@ type Case = ReturnType<ReturnType<typeof worldOf>["caseOf"]>;
 function worldOf(n: number) {
   const t = sealedTable(cached(real), n);
   const sender = senderOf(t, PLAIN, named("secret"));
-  const coefficients = sender.keys.coefficients(faultsMax(n));
+  const coefficients = sender.keys.coefficients(faultyMax(n));
   const trueShare = (seat: Seat) => shareAt(sender.seed, coefficients, seat + 1);
   const committed = (kinds: readonly SlotKind[], seat: Seat) =>
     kinds[seat] === "inconsistent" ? shareOffPolynomial(seat) : trueShare(seat);
@@ -219,7 +219,7 @@ function readerAfter({ n, p, table, kinds, txId, block, idOf }: Case, before: re
       if (!isTrue) throw new Error(`Not true for ${kinds} after [${log.map(({ name }) => name).join("; ")}]: ${fact}`);
     };
     check(
-      Boolean(opening) === (shares.size > faultsMax(n) || answered.size >= quorum(n)),
+      Boolean(opening) === (shares.size > faultyMax(n) || answered.size >= quorum(n)),
       "resolved when the rule says",
     );
     if (!opening) {

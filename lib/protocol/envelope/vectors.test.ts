@@ -2,7 +2,7 @@
 import { expect, test } from "vitest";
 import { present } from "@/lib/base/assert";
 import { type Bytes, fromHex, toHex } from "@/lib/base/bytes";
-import { faultsMax } from "@/lib/protocol/chain/quorum";
+import { faultyMax } from "@/lib/protocol/chain/quorum";
 import type { Transaction } from "@/lib/protocol/chain/transaction";
 import { ascii } from "@/lib/protocol/crypto/hash";
 import { shareAt } from "@/lib/protocol/crypto/shamir";
@@ -60,7 +60,7 @@ const setOf = ({ table, secrets }: SealedTable) => ({
 function sealingOf(t: SealedTable, salt: Bytes, payload: Bytes, seats: readonly number[]) {
   const input = { namespace: 7, salt, payload, secret: named("secret") };
   const { tx, envelope, context, seed, keys } = senderOf(t, input, input.secret);
-  const coefficients = keys.coefficients(faultsMax(envelope.slots.length));
+  const coefficients = keys.coefficients(faultyMax(envelope.slots.length));
   const { oneTimeKey, ciphertext, signature } = envelope;
   const slots = envelope.slots.map((slot, seat) => ({
     share: shareAt(seed, coefficients, seat + 1),

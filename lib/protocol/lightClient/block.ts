@@ -7,13 +7,13 @@ import { blockIdOf } from "@/lib/protocol/chain/header";
 import type { BlockDetail } from "@/lib/protocol/chain/proof";
 import { vrfAlpha } from "@/lib/protocol/chain/seed";
 import {
-  bodyFault,
-  drawFault,
   genesisTip,
-  headerFault,
-  idsFault,
   type Tip,
   tipOf,
+  validateBody,
+  validateDraw,
+  validateHeader,
+  validateIds,
 } from "@/lib/protocol/chain/validity";
 import { vrfVerify } from "@/lib/protocol/crypto/ecvrf";
 import type { Verifier } from "@/lib/protocol/crypto/verifier";
@@ -78,8 +78,8 @@ export function verifyBlock(
 const same = (got: string, want: string): Finding => (got === want ? holds(got) : fails(`got ${got}, want ${want}`));
 
 function checkParent({ header, parent }: BlockDetail, table: ChainConfig): Finding {
-  const fault = headerFault(header, before(parent, table), table);
-  return fault === undefined ? holds(header.parentId) : fails(fault.detail);
+  const error = validateHeader(header, before(parent, table), table);
+  return error === undefined ? holds(header.parentId) : fails(error.detail);
 }
 
 function ecvrfOutput({ key, alpha, proof }: VrfCheck): Bytes | null {
@@ -90,8 +90,8 @@ function ecvrfOutput({ key, alpha, proof }: VrfCheck): Bytes | null {
 /** Proposer and seed must follow from the VRF output (P6, P3). */
 function checkDraw({ header, parent }: BlockDetail, table: ChainConfig, beta: Bytes | null): Finding {
   if (beta === null) return fails("got a VRF proof without a valid output");
-  const fault = drawFault(header, before(parent, table), table, beta);
-  if (fault !== undefined) return fails(fault.detail);
+  const error = validateDraw(header, before(parent, table), table, beta);
+  if (error !== undefined) return fails(error.detail);
   return holds(`0x${toHex(beta).slice(0, 8)}… mod ${drawModulus(table)} = ${header.proposer}`);
 }
 
@@ -102,8 +102,8 @@ const before = (parent: BlockDetail["parent"], table: ChainConfig): Tip =>
  * The transactions must be within the limits, and appending their ids must give the log root of the header (P20, P21).
  */
 function checkLog({ header, txIds, body, rangeBefore }: BlockDetail, table: ChainConfig): Finding {
-  const fault = idsFault(header, txIds) ?? (body === null ? undefined : bodyFault(table, header, txIds, body));
-  if (fault !== undefined) return fails(fault.detail);
+  const error = validateIds(header, txIds) ?? (body === null ? undefined : validateBody(table, header, txIds, body));
+  if (error !== undefined) return fails(error.detail);
   const range = { size: header.logSize - header.txCount, hashes: rangeBefore };
   if (!isRange(range))
     return fails(

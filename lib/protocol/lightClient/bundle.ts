@@ -94,9 +94,9 @@ export function bundleFromText(text: string): Result<InclusionBundle, string> {
   let json: unknown;
   try {
     json = boundedJson(text, JSON_LIMITS.message);
-  } catch (fault) {
-    if (fault instanceof JsonOverLimit) return err(fault.message);
-    const why = text.trim() === "" ? "nothing" : `invalid JSON (${messageOf(fault)})`;
+  } catch (error) {
+    if (error instanceof JsonOverLimit) return err(error.message);
+    const why = text.trim() === "" ? "nothing" : `invalid JSON (${messageOf(error)})`;
     return err(`got ${why}, want a Roundtable proof file`);
   }
   const { format, seats, bytes, ...more } = (typeof json === "object" && json !== null ? json : {}) as Record<

@@ -2,7 +2,7 @@
 
 import { err, ok, type Result } from "@/lib/base/result";
 import { countOf } from "@/lib/base/words";
-import { type Certificate, certificateFault, votesIn } from "@/lib/protocol/chain/certificate";
+import { type Certificate, validateCertificate, votesIn } from "@/lib/protocol/chain/certificate";
 import { signatureChecks } from "@/lib/protocol/chain/checks";
 import type { ChainConfig } from "@/lib/protocol/chain/genesis";
 import type { BlockId, Height } from "@/lib/protocol/chain/ids";
@@ -16,10 +16,10 @@ export function checkForm(certificate: Certificate, table: ChainConfig, height: 
   if (certificate.height !== height) return fails(`got a certificate of height ${certificate.height}, want ${height}`);
   if (certificate.blockId !== blockId)
     return fails(`got a certificate of block ${certificate.blockId}, want ${blockId}`);
-  const fault = certificateFault(certificate, table);
-  return fault === undefined
+  const error = validateCertificate(certificate, table);
+  return error === undefined
     ? holds(`${certificate.signers.length} of ${countOf(table.n, "seat")}, quorum is ${table.q}`)
-    : fails(fault);
+    : fails(error);
 }
 
 /** Checks all signatures of a certificate. */

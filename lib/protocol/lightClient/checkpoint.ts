@@ -7,10 +7,13 @@ import { blockIdOf } from "@/lib/protocol/chain/header";
 import type { InclusionBundle, Receipt } from "@/lib/protocol/chain/proof";
 
 /** `unknown`: the file alone cannot tell. The headers between its block and the checkpoint are needed. */
-export type Standing = "connected" | "contradicted" | "unknown";
+export type CheckpointResult = "connected" | "contradicted" | "unknown";
 
 /** @param proof one that has been verified */
-export function standingOf(proof: Receipt | InclusionBundle, { height, blockId }: Checkpoint): Standing {
+export function checkpointResultOf(
+  proof: Receipt | InclusionBundle,
+  { height, blockId }: Checkpoint,
+): CheckpointResult {
   const headers = "headers" in proof ? proof.headers : [proof.header];
   // The transaction's block is the checkpoint or one of its ancestors.
   const descended = headers.find((header) => header.height === height);

@@ -8,7 +8,7 @@ import other from "./testing/receiptVersion3.json";
 import saved from "./testing/receiptVersion4.json";
 
 /** The first complaint about a file, or null. */
-async function faultOf(json: object): Promise<string | null> {
+async function errorOf(json: object): Promise<string | null> {
   const read = proofFromText(JSON.stringify(json));
   if (!read.ok) return read.error;
   let found = "";
@@ -24,7 +24,7 @@ test.each([
 ])(
   "a sealed transaction's saved receipt from %s proves the decrypted payload, and re-serializes unchanged",
   async (_, file) => {
-    expect(await faultOf(file)).toBeNull();
+    expect(await errorOf(file)).toBeNull();
     const read = proofFromText(JSON.stringify(file));
     if (!read.ok || !isOpened(read.value)) throw new Error("the receipt has no opening");
     expect(openedPayloadOf(read.value)).toEqual(new TextEncoder().encode("buy 5 at 101"));
@@ -56,5 +56,5 @@ test.each([
     /got opening, want no such field/,
   ],
 ])("a sealed transaction's receipt with %s is refused", async (_, file, why) => {
-  expect(await faultOf(file)).toMatch(why);
+  expect(await errorOf(file)).toMatch(why);
 });

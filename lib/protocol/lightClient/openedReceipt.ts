@@ -120,9 +120,9 @@ export function anyReceiptFromText(file: string): Result<Receipt | OpenedReceipt
   if (!envelope.ok) return envelope;
   try {
     return ok({ ...envelope.value, opening: openingForm(opening, "opening", "refused") });
-  } catch (fault) {
-    if (fault instanceof Misformed) return err(fault.message);
-    throw fault;
+  } catch (error) {
+    if (error instanceof Misformed) return err(error.message);
+    throw error;
   }
 }
 

@@ -39,8 +39,8 @@ export function proofFromText(file: string): Result<ProofFile, string> {
 function fieldsOf(file: string): Result<Readonly<Record<string, unknown>>, string> {
   try {
     return ok(Object(boundedJson(file, JSON_LIMITS.message)));
-  } catch (fault) {
-    return fault instanceof JsonOverLimit ? err(fault.message) : ok({});
+  } catch (error) {
+    return error instanceof JsonOverLimit ? err(error.message) : ok({});
   }
 }
 

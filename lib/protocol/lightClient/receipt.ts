@@ -175,9 +175,9 @@ export function receiptFromJson(json: unknown, known?: KnownGenesis): Result<Rec
     const want = receiptFormatOf(receipt.sealed);
     if (format !== want) return err(`got format ${format}, want ${want} for this table's genesis version`);
     return receipt.headers.length === 0 ? err("got no headers, want 1 to 16") : ok(receipt);
-  } catch (fault) {
-    if (fault instanceof Misformed) return err(fault.message);
-    throw fault;
+  } catch (error) {
+    if (error instanceof Misformed) return err(error.message);
+    throw error;
   }
 }
 

@@ -22,9 +22,9 @@ export function parseSaved(
     const json = boundedJson(text, limits);
     const twice = repeatedName(text);
     return twice === null ? ok(json) : err(`got ${twice.slice(0, 40)} twice, want each field once`);
-  } catch (fault) {
-    if (fault instanceof JsonOverLimit) return err(fault.message);
-    return err(`got invalid JSON (${messageOf(fault)}), want ${what}`);
+  } catch (error) {
+    if (error instanceof JsonOverLimit) return err(error.message);
+    return err(`got invalid JSON (${messageOf(error)}), want ${what}`);
   }
 }
 

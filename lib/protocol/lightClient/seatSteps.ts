@@ -41,11 +41,11 @@ async function stepTo(table: ChainConfig, step: SeatStep, verifier: Verifier): P
     return err(`got validator set ${next.setHash}, want ${header.seatsAfter} after height ${header.height}`);
   if (next.setHash === table.setHash)
     return err(`got an unchanged validator set at height ${header.height}, want a change`);
-  const fault = await certifiedFault(table, header, certificate, verifier);
-  return fault === undefined ? ok(next) : err(fault);
+  const error = await validateCertified(table, header, certificate, verifier);
+  return error === undefined ? ok(next) : err(error);
 }
 
-async function certifiedFault(
+async function validateCertified(
   table: ChainConfig,
   header: Header,
   certificate: FinalityCertificate,

@@ -271,10 +271,10 @@ test("P23: a transaction that arrived out of order is requested again if the one
 test.each([
   ["before it is relayed, the next local submission is ordered after it", false, "d"],
   ["after it was relayed, the next local submission does not depend on it", true, "x"],
-])("S16: if a peer's transaction is also submitted locally %s", (_, isRelayed, expected) => {
+])("S16: if a peer's transaction is also submitted locally %s", (_, isIndirect, expected) => {
   const { pool, receive } = createProposer();
   receive("guest 0", "d", null);
-  if (isRelayed) predecessorToSend(pool, "d" as TxId);
+  if (isIndirect) predecessorToSend(pool, "d" as TxId);
   for (const id of "xdy") submitToPool(pool, id as TxId, txOf());
   for (const id of "xdy") confirm(pool, id as TxId);
   expect(predecessorToSend(pool, "y" as TxId)).toBe(expected);

@@ -5,7 +5,7 @@ import { err, type Result } from "@/lib/base/result";
 export const LOG_SIZE_MAX = Number.MAX_SAFE_INTEGER;
 
 /** Why an argument or proof is wrong; `detail` has the form "got X, want Y". */
-export interface MerkleFault {
+export interface MerkleError {
   readonly code:
     | "out-of-range"
     | "hash-malformed"
@@ -16,7 +16,7 @@ export interface MerkleFault {
   readonly detail: string;
 }
 
-export const fault = (code: MerkleFault["code"], detail: string): Result<never, MerkleFault> => err({ code, detail });
+export const error = (code: MerkleError["code"], detail: string): Result<never, MerkleError> => err({ code, detail });
 
 /** The fault of an integer outside [min, max], or undefined. */
 export function outOfRange(
@@ -24,7 +24,7 @@ export function outOfRange(
   got: number,
   min: number,
   max: number,
-): Result<never, MerkleFault> | undefined {
+): Result<never, MerkleError> | undefined {
   if (Number.isSafeInteger(got) && got >= min && got <= max) return undefined;
-  return fault("out-of-range", `got ${name} ${got}, want an integer from ${min} to ${max}`);
+  return error("out-of-range", `got ${name} ${got}, want an integer from ${min} to ${max}`);
 }

@@ -6,7 +6,7 @@
 import type { Bytes } from "@/lib/base/bytes";
 import { ok, type Result } from "@/lib/base/result";
 import { highestBit } from "./bits";
-import { fault, LOG_SIZE_MAX, type MerkleFault, outOfRange } from "./bounds";
+import { error, LOG_SIZE_MAX, type MerkleError, outOfRange } from "./bounds";
 import { coverage, foldRight, type NodeId } from "./range";
 
 /**
@@ -16,7 +16,7 @@ import { coverage, foldRight, type NodeId } from "./range";
 export type ProofPlan = readonly (readonly NodeId[])[];
 
 /** PATH(index, D[size]), RFC 9162 §2.1.3.1: the siblings on the way from the leaf to the root. */
-export function planInclusion(index: number, size: number): Result<ProofPlan, MerkleFault> {
+export function planInclusion(index: number, size: number): Result<ProofPlan, MerkleError> {
   const bad = outOfRange("size", size, 1, LOG_SIZE_MAX) ?? outOfRange("index", index, 0, size - 1);
   if (bad !== undefined) return bad;
   const path: (readonly NodeId[])[] = [];
@@ -38,7 +38,7 @@ export function planInclusion(index: number, size: number): Result<ProofPlan, Me
  * PROOF(first, D[second]), RFC 9162 §2.1.4.1. The RFC wants 0 < first; here an empty log is consistent with every log
  * by an empty proof, since the first block of a chain grows from it.
  */
-export function planConsistency(first: number, second: number): Result<ProofPlan, MerkleFault> {
+export function planConsistency(first: number, second: number): Result<ProofPlan, MerkleError> {
   const bad = outOfRange("second size", second, 0, LOG_SIZE_MAX) ?? outOfRange("first size", first, 0, second);
   if (bad !== undefined) return bad;
   if (first === 0) return ok([]);
@@ -64,13 +64,13 @@ export function planConsistency(first: number, second: number): Result<ProofPlan
 export function assembleProof(
   plan: ProofPlan,
   hashOf: (node: NodeId) => Bytes | undefined,
-): Result<readonly Bytes[], MerkleFault> {
+): Result<readonly Bytes[], MerkleError> {
   const proof: Bytes[] = [];
   for (const nodes of plan) {
     const hashes: Bytes[] = [];
     for (const node of nodes) {
       const hash = hashOf(node);
-      if (hash === undefined) return fault("node-missing", `got no hash of node ${node.index} of level ${node.level}`);
+      if (hash === undefined) return error("node-missing", `got no hash of node ${node.index} of level ${node.level}`);
       hashes.push(hash);
     }
     proof.push(foldRight(hashes));

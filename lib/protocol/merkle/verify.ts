@@ -6,7 +6,7 @@ import { type Bytes, equalBytes, toHex } from "@/lib/base/bytes";
 import { ok, type Result } from "@/lib/base/result";
 import { HASH_BYTES } from "@/lib/protocol/crypto/hash";
 import { countOnes, shiftRight, trailingZeros } from "./bits";
-import { fault, LOG_SIZE_MAX, type MerkleFault, outOfRange } from "./bounds";
+import { error, LOG_SIZE_MAX, type MerkleError, outOfRange } from "./bounds";
 import { EMPTY_ROOT, nodeHash } from "./hasher";
 
 /** One step from a leaf towards the root: the sibling, its side, and the hash of the two. */
@@ -23,7 +23,7 @@ export function verifyInclusion(
   size: number,
   proof: readonly Bytes[],
   root: Bytes,
-): Result<void, MerkleFault> {
+): Result<void, MerkleError> {
   const steps = inclusionSteps(leafHash, index, size, proof);
   if (!steps.ok) return steps;
   return matches("root", steps.value.at(-1)?.hash ?? leafHash, root); // Step 5, "compare r against the root_hash".
@@ -35,7 +35,7 @@ export function inclusionSteps(
   index: number,
   size: number,
   proof: readonly Bytes[],
-): Result<readonly InclusionStep[], MerkleFault> {
+): Result<readonly InclusionStep[], MerkleError> {
   // 1. Compare leaf_index against tree_size; fail unless it is smaller.
   const bad =
     outOfRange("size", size, 1, LOG_SIZE_MAX) ?? outOfRange("index", index, 0, size - 1) ?? malformed(leafHash, proof);
@@ -44,13 +44,13 @@ export function inclusionSteps(
   let r = leafHash; // 3.
   const steps: InclusionStep[] = [];
   for (const p of proof) {
-    if (sn === 0) return fault("proof-too-long", `got ${proof.length} hashes, want ${steps.length}`); // 4.1
+    if (sn === 0) return error("proof-too-long", `got ${proof.length} hashes, want ${steps.length}`); // 4.1
     const side = fn & 1 || fn === sn ? "left" : "right"; // 4.2
     r = side === "left" ? nodeHash(p, r) : nodeHash(r, p); // 4.2.1, or 4.2 "otherwise"
     steps.push({ sibling: p, side, hash: r });
     [fn, sn] = stepUp(fn, sn); // 4.2.2, 4.3
   }
-  if (sn !== 0) return fault("proof-too-short", `got ${proof.length} hashes, want more`); // 5.
+  if (sn !== 0) return error("proof-too-short", `got ${proof.length} hashes, want more`); // 5.
   return ok(steps);
 }
 
@@ -64,14 +64,14 @@ export function verifyConsistency(
   firstRoot: Bytes,
   secondRoot: Bytes,
   proof: readonly Bytes[],
-): Result<void, MerkleFault> {
+): Result<void, MerkleError> {
   const bad =
     outOfRange("second size", second, 0, LOG_SIZE_MAX) ??
     outOfRange("first size", first, 0, second) ??
     malformed(firstRoot, [secondRoot, ...proof]);
   if (bad !== undefined) return bad;
   if (first === 0 || first === second) {
-    if (proof.length > 0) return fault("proof-too-long", `got ${proof.length} hashes, want 0`);
+    if (proof.length > 0) return error("proof-too-long", `got ${proof.length} hashes, want 0`);
     if (first === 0) {
       const empty = matches("first root", EMPTY_ROOT, firstRoot);
       if (!empty.ok || second > 0) return empty;
@@ -88,15 +88,15 @@ function climb(
   firstRoot: Bytes,
   secondRoot: Bytes,
   proof: readonly Bytes[],
-): Result<void, MerkleFault> {
+): Result<void, MerkleError> {
   // 1. An empty consistency_path fails. 2. If first is an exact power of two, first_hash is put before it.
-  if (proof.length === 0) return fault("proof-too-short", "got 0 hashes, want more");
+  if (proof.length === 0) return error("proof-too-short", "got 0 hashes, want more");
   const [head = firstRoot, ...path] = countOnes(first) === 1 ? [firstRoot, ...proof] : proof;
   let [fn, sn] = [first - 1, second - 1]; // 3.
   while (fn & 1) [fn, sn] = [shiftRight(fn, 1), shiftRight(sn, 1)]; // 4.
   let [fr, sr] = [head, head]; // 5.
   for (const c of path) {
-    if (sn === 0) return fault("proof-too-long", `got ${proof.length} hashes, want fewer`); // 6.1
+    if (sn === 0) return error("proof-too-long", `got ${proof.length} hashes, want fewer`); // 6.1
     if (fn & 1 || fn === sn) {
       fr = nodeHash(c, fr); // 6.2.1
       sr = nodeHash(c, sr); // 6.2.2
@@ -105,7 +105,7 @@ function climb(
     }
     [fn, sn] = stepUp(fn, sn); // 6.2.3, 6.3
   }
-  if (sn !== 0) return fault("proof-too-short", `got ${proof.length} hashes, want more`); // 7.
+  if (sn !== 0) return error("proof-too-short", `got ${proof.length} hashes, want more`); // 7.
   const begins = matches("first root", fr, firstRoot);
   return begins.ok ? matches("second root", sr, secondRoot) : begins;
 }
@@ -116,12 +116,12 @@ function stepUp(fn: number, sn: number): [fn: number, sn: number] {
   return [shiftRight(fn, lone + 1), shiftRight(sn, lone + 1)];
 }
 
-function malformed(first: Bytes, rest: readonly Bytes[]): Result<never, MerkleFault> | undefined {
+function malformed(first: Bytes, rest: readonly Bytes[]): Result<never, MerkleError> | undefined {
   const wrong = [first, ...rest].find((hash) => hash.length !== HASH_BYTES);
-  return wrong && fault("hash-malformed", `got a hash of ${wrong.length} bytes, want ${HASH_BYTES}`);
+  return wrong && error("hash-malformed", `got a hash of ${wrong.length} bytes, want ${HASH_BYTES}`);
 }
 
-function matches(name: string, computed: Bytes, given: Bytes): Result<void, MerkleFault> {
+function matches(name: string, computed: Bytes, given: Bytes): Result<void, MerkleError> {
   if (equalBytes(computed, given)) return ok(undefined);
-  return fault("root-mismatch", `got ${name} ${toHex(given)}, want ${toHex(computed)}`);
+  return error("root-mismatch", `got ${name} ${toHex(given)}, want ${toHex(computed)}`);
 }

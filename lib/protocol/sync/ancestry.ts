@@ -61,7 +61,7 @@ export function ancestorAt(ancestry: Ancestry | null, height: Height): BlockId |
 }
 
 /** Why this block is not on the checkpoint's chain; undefined if it may be. */
-export function ancestryFault(ancestry: Ancestry | null, height: Height, blockId: BlockId): Rejection | undefined {
+export function validateAncestry(ancestry: Ancestry | null, height: Height, blockId: BlockId): Rejection | undefined {
   const known = ancestorAt(ancestry, height);
   return known === null || known === blockId
     ? undefined

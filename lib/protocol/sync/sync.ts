@@ -171,12 +171,12 @@ export function ban(sync: Sync, peer: PeerId): void {
 
 /** True if this range was requested from this peer and has not arrived yet. */
 export const isAwaited = ({ requests, overdue }: Sync, peer: PeerId, range: Range | Outline): boolean =>
-  answers(range, overdue.get(peer)) || answers(range, requests.get(peer));
+  respondsTo(range, overdue.get(peer)) || respondsTo(range, requests.get(peer));
 
 /** Accepts a range that was requested, even if it is late. Returns false for any other. */
 export function arrive(sync: Sync, peer: PeerId, range: Range | Outline, nowMs: number): boolean {
   // If the peer was asked for this range twice, the response counts for the first request.
-  const all = [sync.overdue, sync.requests].filter((requests) => answers(range, requests.get(peer)));
+  const all = [sync.overdue, sync.requests].filter((requests) => respondsTo(range, requests.get(peer)));
   const request = all[0]?.get(peer);
   if (request === undefined) return false;
   // Only a complete and timely response adjusts the timeout. Otherwise a faulty peer could lengthen the timeout.
@@ -217,7 +217,7 @@ function putLast(sync: Sync, peer: PeerId, nowMs: number): void {
 
 const bounded = (timeoutMs: number): number => Math.min(TIMEOUT_MAX_MS, Math.max(TIMEOUT_MIN_MS, timeoutMs));
 
-const answers = (range: Range | Outline, request: Request | undefined): boolean => {
+const respondsTo = (range: Range | Outline, request: Request | undefined): boolean => {
   const count = countIn(range);
   const [least, most] = range.type === "range" ? [0, RANGE_BLOCKS_MAX] : [1, Number.POSITIVE_INFINITY];
   return (

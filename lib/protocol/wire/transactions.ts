@@ -49,10 +49,10 @@ export const transactionsPart: Part<TransactionsMessage> = refine<TransactionsMe
       return { type: "transactions", txs, after, ...pendingAt, toAll: true };
     },
   },
-  faultOf,
+  errorOf,
 );
 
-function faultOf({ txs, after, pendingAt, toAll }: TransactionsMessage): string | undefined {
+function errorOf({ txs, after, pendingAt, toAll }: TransactionsMessage): string | undefined {
   if (after === undefined && toAll) return "got a flag without predecessors";
   if (after === undefined) return pendingAt === undefined ? undefined : "got a log size without predecessors";
   if (after.length !== txs.length) return `got ${after.length} predecessors, want ${txs.length}`;

@@ -155,8 +155,8 @@ function start(during: () => unknown): Action {
       () => {
         state = "done";
       },
-      (fault: unknown) => {
-        [state, cause] = ["thrown", fault];
+      (error: unknown) => {
+        [state, cause] = ["thrown", error];
       },
     );
   return {

@@ -6,10 +6,10 @@ import { sleep } from "@/lib/base/sleep";
 import { closeServer, listenLocally } from "@/lib/network/testing/loopback";
 import { createRoutes, type Routes } from "@/lib/server/routes";
 import { startServer } from "@/lib/server/testing/serverFixtures";
-import { answerApi } from "./api";
+import { serveApi } from "./api";
 
 let routes: Routes;
-const server = createServer((request, response) => void answerApi(routes, request, response));
+const server = createServer((request, response) => void serveApi(routes, request, response));
 const url = (path: string): string => `http://127.0.0.1:${(server.address() as AddressInfo).port}${path}`;
 
 beforeEach(async () => {

@@ -9,7 +9,7 @@ import type { Routes } from "@/lib/server/routes";
 
 export const isForApi = (url: string): boolean => url.startsWith("/api/");
 
-export async function answerApi(routes: Routes, request: IncomingMessage, response: ServerResponse): Promise<void> {
+export async function serveApi(routes: Routes, request: IncomingMessage, response: ServerResponse): Promise<void> {
   const reply = await routes(apiRequest(request));
   const text = textOf(reply);
   response.writeHead(reply.status, {

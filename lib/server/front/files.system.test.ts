@@ -24,10 +24,10 @@ beforeAll(async () => {
   writeFileSync(join(folder, "chunks", "r", "a~b-1.js"), SCRIPT);
   writeFileSync(join(folder, "font.woff2"), FONT);
   writeFileSync(join(folder, "source.ts"), "");
-  const answerFile = createFiles(folder);
+  const serveFile = createFiles(folder);
   rmSync(folder, { recursive: true });
   server = createServer(FRONT_OPTIONS);
-  const front = createFront(server, { hub: startServer().hub, trustsProxy: false, answerFile });
+  const front = createFront(server, { hub: startServer().hub, trustsProxy: false, serveFile });
   const receive = front(async (_request, response) => void response.writeHead(404).end());
   server.on("request", (request, response) => void receive(request, response));
   origin = `http://127.0.0.1:${await listenLocally(server)}`;

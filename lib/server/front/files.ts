@@ -11,7 +11,7 @@ import { brotliCompress, constants, gzip } from "node:zlib";
 import { FILE_POLICY, SECURITY_HEADERS } from "@/lib/server/http/policy";
 
 /** Serves a request for a static file. @returns false if the request is for something else */
-export type AnswerFile = (request: IncomingMessage, response: ServerResponse) => boolean;
+export type ServeFile = (request: IncomingMessage, response: ServerResponse) => boolean;
 
 const FILES_PATH = "/_next/static/";
 /** Other file types are left to Next; no page loads them. */
@@ -56,7 +56,7 @@ interface File {
 }
 
 /** @param folder the build's `static` folder; each build in it, current or earlier, takes about 4 MB */
-export function createFiles(folder: string): AnswerFile {
+export function createFiles(folder: string): ServeFile {
   const files = new Map<string, File>();
   for (const entry of readdirSync(folder, { recursive: true, withFileTypes: true })) {
     const known = TYPES[extname(entry.name)];
@@ -74,7 +74,7 @@ export function createFiles(folder: string): AnswerFile {
     const { method, url = "", headers } = request;
     const file = files.get(url.split("?", 1)[0] as string);
     if (file === undefined || (method !== "GET" && method !== "HEAD")) return false;
-    answer(file, String(headers["accept-encoding"]), response).catch(() => response.destroy());
+    respond(file, String(headers["accept-encoding"]), response).catch(() => response.destroy());
     return true;
   };
 }
@@ -89,7 +89,7 @@ function packOnce(content: Buffer): File["packed"] {
 }
 
 /** Node omits the body from a response to HEAD. */
-async function answer({ content, type, packed }: File, accepts: string, response: ServerResponse): Promise<void> {
+async function respond({ content, type, packed }: File, accepts: string, response: ServerResponse): Promise<void> {
   const encoding = packed && ENCODINGS.find(({ accepted }) => accepted.test(accepts));
   const body = packed && encoding ? await packed(encoding) : content;
   response.writeHead(200, {

@@ -13,7 +13,7 @@ import {
 import { allowBody, discardBody, isUnread } from "@/lib/server/http/body";
 import { CLIENT_HEADER, downRefusal, GATEWAY_DOWN, type GatewayDoor } from "@/lib/server/http/gatewayDoor";
 import { afterEarlierResponses } from "@/lib/server/http/pipelined";
-import { answerRefusal } from "@/lib/server/http/refusals";
+import { respondWithRefusal } from "@/lib/server/http/refusals";
 
 /**
  * Closes idle connections long before the gateway does, so that no request is sent on a closing connection. Node disables
@@ -31,7 +31,7 @@ function forward(door: Door, address: string, request: IncomingMessage, response
   // The client may have disconnected while the request waited.
   if (response.destroyed) return;
   const place = door?.place ?? null;
-  if (place === null) return answerRefusal(request, response, downRefusal(door?.disk?.()));
+  if (place === null) return respondWithRefusal(request, response, downRefusal(door?.disk?.()));
   const headers = Object.assign(withoutHops(request.headers), framingOf(request.headers));
   headers[CLIENT_HEADER] = `${place.pass} ${address}`;
   const { host, port } = place;
@@ -40,12 +40,12 @@ function forward(door: Door, address: string, request: IncomingMessage, response
   upstream.on("continue", () => allowBody(request, response));
   upstream.on("response", (reply) => {
     stopSending();
-    relay(reply, request, response);
+    passOn(reply, request, response);
   });
   upstream.on("error", () => {
     stopSending();
     // Does nothing if the gateway has already responded. The error then concerns the rest of a refused request.
-    answerRefusal(request, response, GATEWAY_DOWN);
+    respondWithRefusal(request, response, GATEWAY_DOWN);
   });
   response.on("close", () => {
     // A client that disconnects cancels its request to the gateway. After a complete exchange the connection is reused.
@@ -53,7 +53,7 @@ function forward(door: Door, address: string, request: IncomingMessage, response
   });
 }
 
-function relay(reply: IncomingMessage, request: IncomingMessage, response: ServerResponse): void {
+function passOn(reply: IncomingMessage, request: IncomingMessage, response: ServerResponse): void {
   const headers = withoutHops(reply.headers);
   const discarded = isUnread(request) ? discardBody(request) : null;
   if (discarded === null) request.resume();

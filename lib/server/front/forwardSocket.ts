@@ -46,7 +46,7 @@ export function forwardSocket(place: GatewayPlace | null, address: string, { req
       socket.destroy();
       gateway.destroy();
     }
-    pipeline(socket, gateway, (fault) => fault && end());
+    pipeline(socket, gateway, (error) => error && end());
     pipeline(gateway, socket, end);
   });
   upstream.end();

@@ -16,7 +16,7 @@ import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } fro
 import { parse } from "@/lib/network/signaling/fields";
 import { problemSchema } from "@/lib/network/signaling/problem";
 import { closeServer, listenLocally } from "@/lib/network/testing/loopback";
-import { API_BUCKET, ENDPOINT_COST, FAULT_BUCKET } from "@/lib/server/costs";
+import { API_BUCKET, ENDPOINT_COST, REFUSAL_BUCKET } from "@/lib/server/costs";
 import { FRONT_OPTIONS } from "@/lib/server/http/serverOptions";
 import { createRoutes, type Routes } from "@/lib/server/routes";
 import { RAW_REQUESTS } from "@/lib/server/testing/rawRequests";
@@ -249,7 +249,7 @@ describe("the front server", () => {
 
   test("delays its errors after repeated non-HTTP input, and serves valid requests meanwhile", async () => {
     const noise = RAW_REQUESTS[0]?.bytes ?? "";
-    for (let i = 0; i < FAULT_BUCKET.burst; i++) expect(codeIn(await front.say(noise))).toBe("malformed");
+    for (let i = 0; i < REFUSAL_BUCKET.burst; i++) expect(codeIn(await front.say(noise))).toBe("malformed");
     const order: string[] = [];
     // The delay cannot run out while the other request is served, however long that takes.
     vi.useFakeTimers({ toFake: ["setTimeout"] });
@@ -264,7 +264,7 @@ describe("the front server", () => {
   });
 
   test("refuses pages to an address that has sent too many malformed requests", async () => {
-    for (let i = 0; i <= FAULT_BUCKET.burst; i++) await front.say(RAW_REQUESTS[0]?.bytes ?? "");
+    for (let i = 0; i <= REFUSAL_BUCKET.burst; i++) await front.say(RAW_REQUESTS[0]?.bytes ?? "");
     expect(await front.say(HEALTH.replace("/api/health", "/"))).toMatch(/^HTTP\/1\.1 429 /);
     expect(front.passed).toEqual([]);
   });
@@ -272,15 +272,15 @@ describe("the front server", () => {
   test("still serves pages to an address with many reset or unused connections", async () => {
     const hall = await startFront({ headersTimeout: 500, connectionsCheckingInterval: 50 });
     onTestFinished(hall.stop);
-    const faults: unknown[] = [];
-    hall.server.on("clientError", ({ code }: NodeJS.ErrnoException) => faults.push(code));
-    for (let i = 0; i <= FAULT_BUCKET.burst; i++) {
+    const errors: unknown[] = [];
+    hall.server.on("clientError", ({ code }: NodeJS.ErrnoException) => errors.push(code));
+    for (let i = 0; i <= REFUSAL_BUCKET.burst; i++) {
       const [socket] = await Promise.all([hall.open(), once(hall.server, "connection")]);
       if (i % 2 === 0) socket.resetAndDestroy();
       else socket.resume();
     }
-    await expect.poll(() => faults.length, { timeout: 10_000 }).toBeGreaterThan(FAULT_BUCKET.burst);
-    expect(faults).toEqual(expect.arrayContaining(["ECONNRESET", "ERR_HTTP_REQUEST_TIMEOUT"]));
+    await expect.poll(() => errors.length, { timeout: 10_000 }).toBeGreaterThan(REFUSAL_BUCKET.burst);
+    expect(errors).toEqual(expect.arrayContaining(["ECONNRESET", "ERR_HTTP_REQUEST_TIMEOUT"]));
     hall.server.headersTimeout = 10_000;
     await hall.say(HEALTH.replace("/api/health", "/"));
     expect(hall.passed).toEqual(["GET /"]);

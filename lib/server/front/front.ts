@@ -12,8 +12,8 @@ import type { Duplex } from "node:stream";
 import { err } from "@/lib/base/result";
 import { type Refusal, refuse } from "@/lib/network/signaling/problem";
 import { relayRoomIn } from "@/lib/network/signaling/relayPacket";
-import { FAULT_BUCKET } from "@/lib/server/costs";
-import { deferContinue, encodingFault, hasBody, withBody } from "@/lib/server/http/body";
+import { REFUSAL_BUCKET } from "@/lib/server/costs";
+import { deferContinue, hasBody, validateEncoding, withBody } from "@/lib/server/http/body";
 import { type Buckets, createBuckets } from "@/lib/server/http/buckets";
 import { credentialOf } from "@/lib/server/http/credential";
 import {
@@ -28,20 +28,20 @@ import { CLIENT_HEADER, isForGateway, withoutRpcAlias } from "@/lib/server/http/
 import { FORWARDED } from "@/lib/server/http/lending";
 import { createHostCheck, DECLARE_PROXY, markLocal } from "@/lib/server/http/local";
 import {
-  answerClientError,
-  answerExpectation,
-  answerRefusal,
-  answerTooBusy,
-  hostFault,
+  respondToClientError,
+  respondToExpectation,
+  respondTooBusy,
+  respondWithRefusal,
+  validateHost,
 } from "@/lib/server/http/refusals";
 import { isHotReloadUrl, originForm, STUCK_MS } from "@/lib/server/http/serverOptions";
 import { watchClients } from "@/lib/server/http/timeouts";
 import type { Hub } from "@/lib/server/hub";
 import { createRelay, type Relay, type RelaySettings } from "@/lib/server/relay/relay";
-import { answerAlive } from "@/lib/server/rooms/alive";
+import { respondToAlive } from "@/lib/server/rooms/alive";
 import { ROUTES } from "@/lib/server/routes";
 import { isForApi } from "./api";
-import type { AnswerFile } from "./files";
+import type { ServeFile } from "./files";
 import { handOn } from "./forward";
 import { forwardSocket, type Handshake, refuseHandshake } from "./forwardSocket";
 import { createGate, type Gate } from "./gate";
@@ -60,7 +60,7 @@ export interface FrontDeps {
   /** The Strict-Transport-Security header for HTTPS responses; null to send none. */
   readonly hsts?: string | null;
   /** Serves static files. If absent, Next serves them. */
-  readonly answerFile?: AnswerFile;
+  readonly serveFile?: ServeFile;
   /** Takes the WebSockets of Next's hot reloading. Only the development server has it. */
   readonly hotReload?: ((request: IncomingMessage, socket: Duplex, head: Buffer) => void) | undefined;
   /** The table whose JSON-RPC endpoint is also served at `/rpc`. */
@@ -107,7 +107,7 @@ interface Front extends FrontDeps {
   readonly pageLanes: Lanes;
   readonly responseDelay: ResponseDelay;
   /** Counts malformed requests per address. */
-  readonly faults: Buckets;
+  readonly refusals: Buckets;
   readonly transfers: Transfers;
   /** Connections that are waiting for a delayed response. */
   readonly waiting: WeakSet<Duplex>;
@@ -118,15 +118,15 @@ interface Front extends FrontDeps {
 
 /** Installs the front on `server`. @returns a function that wraps Next's request handler */
 export function createFront(server: Server, deps: FrontDeps): (handle: Handle) => Handle {
-  const faults = createBuckets(FAULT_BUCKET);
+  const refusals = createBuckets(REFUSAL_BUCKET);
   const front: Front = {
     ...deps,
-    gate: createGate(deps.hub, faults),
+    gate: createGate(deps.hub, refusals),
     relay: createRelay(deps.hub, deps.relaying ?? { isOn: true }),
     lanes: createLanes(deps.hub.rooms.isShared ? SHARED_LANES : LANES),
     pageLanes: createLanes(PAGE_LANES),
     responseDelay: createResponseDelay(HOLD),
-    faults,
+    refusals,
     transfers: createTransfers(),
     waiting: new WeakSet(),
     server,
@@ -139,11 +139,11 @@ export function createFront(server: Server, deps: FrontDeps): (handle: Handle) =
   if (!deps.trustsProxy) boundSockets(server, deps.socketsPerAddressMax);
   watchClients(
     server,
-    (fault, socket) => onClientError(front, fault, socket),
+    (error, socket) => onClientError(front, error, socket),
     deps.stuckMs ?? STUCK_MS,
     deps.isPatient,
   );
-  server.on("checkExpectation", answerExpectation);
+  server.on("checkExpectation", respondToExpectation);
   deferContinue(server);
   server.on("upgrade", front.onUpgrade);
   return (handle) => (request, response) => receive(front, handle, request, response);
@@ -151,7 +151,7 @@ export function createFront(server: Server, deps: FrontDeps): (handle: Handle) =
 
 async function receive(front: Front, handle: Handle, request: IncomingMessage, response: ServerResponse) {
   const badHost = front.foreignHost(request);
-  if (badHost !== undefined) return answerRefusal(request, response, badHost);
+  if (badHost !== undefined) return respondWithRefusal(request, response, badHost);
   lendWhenBusy(front.hub.gateway, request, response, front.rpcTable);
   const address = identifyClient(front, request);
   request.url = withoutRpcAlias(request, originForm(request), front.rpcTable);
@@ -161,18 +161,18 @@ async function receive(front: Front, handle: Handle, request: IncomingMessage, r
     response.setHeader("strict-transport-security", front.hsts);
   const isForPrograms = isForGateway(url);
   // The gateway checks bodies itself, and adds CORS headers to its refusals.
-  const fault = hostFault(request) ?? (isForPrograms || !hasBody(request) ? undefined : encodingFault(headers));
+  const error = validateHost(request) ?? (isForPrograms || !hasBody(request) ? undefined : validateEncoding(headers));
   // A request with a valid API key is rate-limited by the gateway, which allows more per key than per address.
-  if (fault === undefined && isForPrograms && front.hub.gateway?.knows(credentialOf(request)))
+  if (error === undefined && isForPrograms && front.hub.gateway?.knows(credentialOf(request)))
     return toGateway(front.hub, address, request, response);
   // The gateway also enforces its own limits on body size.
   const contentLength = isForPrograms ? undefined : headers["content-length"];
-  const paid = fault === undefined ? front.gate({ url, address, contentLength }) : err(fault);
+  const paid = error === undefined ? front.gate({ url, address, contentLength }) : err(error);
   if (!paid.ok) return turnAway(front, request, response, paid.error);
   if (isForPrograms) return toGateway(front.hub, address, request, response);
   // The fault is a proxy's, so it does not count against the address, which would then get no pages.
-  if (relayRoomIn(url) !== null) return answerRefusal(request, response, front.relay.noUpgrade());
-  if (front.answerFile?.(request, response)) return;
+  if (relayRoomIn(url) !== null) return respondWithRefusal(request, response, front.relay.noUpgrade());
+  if (front.serveFile?.(request, response)) return;
   if (!isForApi(url) && !admitPageRequest(request, response)) return;
   headers[CHARGED_HEADER] = receiptOf(front.hub.pass, paid.value);
   const body = hasBody(request) ? await front.transfers.receive(address, request, response) : NOTHING;
@@ -180,7 +180,7 @@ async function receive(front: Front, handle: Handle, request: IncomingMessage, r
   if (isMomentRead(request) && !(await front.transfers.reserveMoment(address, request, response))) return;
   // Keep-alives skip the queue. Otherwise a burst of new arrivals could make idle members time out.
   if (url === ROUTES.alive.path && request.method === "POST")
-    return void answerAlive(front.hub, address, { request, body }, response).catch(() => response.destroy());
+    return void respondToAlive(front.hub, address, { request, body }, response).catch(() => response.destroy());
   const whole = body === NOTHING ? request : withBody(request, body);
   const isPage = kindOf(url.split("?", 1)[0] ?? "").kind === "page";
   const entered = (isPage ? front.pageLanes : front.lanes).enter(address, (done) => {
@@ -197,7 +197,7 @@ async function receive(front: Front, handle: Handle, request: IncomingMessage, r
     handle(whole, response).catch(() => response.destroy());
     keepUpgrades(front);
   });
-  if (!entered) answerTooBusy(request, response);
+  if (!entered) respondTooBusy(request, response);
 }
 
 async function toGateway({ gateway }: Hub, address: string, request: IncomingMessage, response: ServerResponse) {
@@ -233,22 +233,22 @@ const addressOf = ({ headers }: Pick<IncomingMessage, "headers">): string =>
 function turnAway(front: Front, request: IncomingMessage, response: ServerResponse, refusal: Refusal): void {
   const address = addressOf(request);
   const isLate = refusal.code === "rate-limited" || !mayErr(front, address);
-  answerInTurn(front, { address, socket: request.socket, isLate }, () => answerRefusal(request, response, refusal));
+  serveInTurn(front, { address, socket: request.socket, isLate }, () => respondWithRefusal(request, response, refusal));
 }
 
 /** Responds to data that is not a valid request. Behind a proxy, the sender is the proxy, so no client is charged. */
-function onClientError(front: Front, fault: NodeJS.ErrnoException, socket: Socket): void {
+function onClientError(front: Front, error: NodeJS.ErrnoException, socket: Socket): void {
   const address = addressKey(socket.remoteAddress ?? "");
   // Only the parser's errors count. Browsers reset connections, and slow networks cause timeouts.
-  const isMalformed = fault.code?.startsWith("HPE_") === true;
+  const isMalformed = error.code?.startsWith("HPE_") === true;
   const isLate = isMalformed && !front.trustsProxy && !mayErr(front, address);
-  answerInTurn(front, { address, socket, isLate }, () => answerClientError(fault, socket));
+  serveInTurn(front, { address, socket, isLate }, () => respondToClientError(error, socket));
 }
 
 /** Counts a malformed request, even beyond the limit, so that the address stays in debt while it floods. */
-function mayErr({ faults, hub }: Front, address: string): boolean {
-  faults.owe(address, 1, hub.now());
-  return faults.take(address, 0, hub.now()) === 0;
+function mayErr({ refusals, hub }: Front, address: string): boolean {
+  refusals.owe(address, 1, hub.now());
+  return refusals.take(address, 0, hub.now()) === 0;
 }
 
 interface PendingResponse {
@@ -261,13 +261,13 @@ interface PendingResponse {
  * Responds immediately, or after a delay if `isLate`. A client that sends another request during the delay is
  * disconnected, because no legitimate client needs to do that.
  */
-function answerInTurn(
+function serveInTurn(
   { waiting, responseDelay }: Front,
   { address, socket, isLate }: PendingResponse,
-  answer: () => void,
+  respond: () => void,
 ): void {
   if (waiting.has(socket)) return void socket.destroy();
-  if (!isLate) return answer();
+  if (!isLate) return respond();
   waiting.add(socket);
   // Further requests stay in the sender's buffers meanwhile.
   socket.pause();
@@ -275,7 +275,7 @@ function answerInTurn(
     waiting.delete(socket);
     if (socket.destroyed) return;
     socket.resume();
-    answer();
+    respond();
   });
 }
 

@@ -6,7 +6,7 @@ import { API_BUCKET } from "@/lib/server/costs";
 import { FRONT_OPTIONS } from "@/lib/server/http/serverOptions";
 import { createRoutes } from "@/lib/server/routes";
 import { startServer, streamId } from "@/lib/server/testing/serverFixtures";
-import { answerApi } from "./api";
+import { serveApi } from "./api";
 import { createFront } from "./front";
 
 const WAITING = 20;
@@ -59,7 +59,7 @@ test.each([
 ])("the fast path for /api/alive responds like the regular route to %s", async (_what, body, headers) => {
   const routes = createRoutes(() => table.hub);
   const direct = createServer((request, response) => {
-    request.once("readable", () => void answerApi(routes, request, response));
+    request.once("readable", () => void serveApi(routes, request, response));
   });
   const port = await listenLocally(direct);
   const read = async (response: Response) => {

@@ -1,14 +1,21 @@
 /** Which addresses pass, what they cost, and from which bucket: what Next would read otherwise does not get through. */
 import { beforeEach, describe, expect, test } from "vitest";
 import { BODY_BYTES_MAX } from "@/lib/network/signaling/messages";
-import { API_BUCKET, ENDPOINT_COST, FAULT_BUCKET, OTHER_PATH_COST, PAGE_BUCKET, RELAY_COST } from "@/lib/server/costs";
+import {
+  API_BUCKET,
+  ENDPOINT_COST,
+  OTHER_PATH_COST,
+  PAGE_BUCKET,
+  REFUSAL_BUCKET,
+  RELAY_COST,
+} from "@/lib/server/costs";
 import { createBuckets } from "@/lib/server/http/buckets";
 import { startServer } from "@/lib/server/testing/serverFixtures";
 import { createGate, type Gate } from "./gate";
 
 let gate: Gate;
 beforeEach(() => {
-  gate = createGate(startServer().hub, createBuckets(FAULT_BUCKET));
+  gate = createGate(startServer().hub, createBuckets(REFUSAL_BUCKET));
 });
 
 const ask = (url: string) => gate({ url, address: "203.0.113.7", contentLength: undefined });
@@ -125,12 +132,12 @@ test("pages and the API have separate rate limits, which a path with dot segment
 
 test("an address that has sent too many malformed requests gets no pages for ten seconds at most", () => {
   let nowMs = 0;
-  const faults = createBuckets(FAULT_BUCKET);
-  const strict = createGate({ ...startServer().hub, now: () => nowMs }, faults);
+  const refusals = createBuckets(REFUSAL_BUCKET);
+  const strict = createGate({ ...startServer().hub, now: () => nowMs }, refusals);
   const ask = (url: string, address = "flooder") => strict({ url, address, contentLength: undefined });
-  faults.owe("flooder", FAULT_BUCKET.burst, nowMs);
+  refusals.owe("flooder", REFUSAL_BUCKET.burst, nowMs);
   expect(ask("/").ok).toBe(true);
-  faults.owe("flooder", 1_000_000, nowMs);
+  refusals.owe("flooder", 1_000_000, nowMs);
   expect(ask("/")).toMatchObject({ error: { code: "rate-limited", detail: expect.stringContaining("malformed") } });
   expect([ask("/", "other"), ask("/api/health"), ask("/stream.js")].map(({ ok }) => ok)).toEqual([true, true, true]);
   nowMs += 10_000;

@@ -6,7 +6,7 @@
 import { err, ok, type Result } from "@/lib/base/result";
 import { pollOf } from "@/lib/network/signaling/polls";
 import { type Refusal, refuse } from "@/lib/network/signaling/problem";
-import { eventsCost, FAULT_BUCKET, FILE_BUCKET, PAGE_BUCKET } from "@/lib/server/costs";
+import { eventsCost, FILE_BUCKET, PAGE_BUCKET, REFUSAL_BUCKET } from "@/lib/server/costs";
 import { tooLarge } from "@/lib/server/http/body";
 import { type Buckets, createBuckets } from "@/lib/server/http/buckets";
 import { charge, type Hub } from "@/lib/server/hub";
@@ -24,7 +24,7 @@ export interface Asked {
 export type Gate = (asked: Asked) => Result<number, Refusal>;
 
 /** @param faults an address that is in debt here, for too many malformed requests, gets no pages */
-export function createGate(hub: Hub, faults: Buckets): Gate {
+export function createGate(hub: Hub, refusals: Buckets): Gate {
   const pages = createBuckets(PAGE_BUCKET);
   const files = createBuckets(FILE_BUCKET);
 
@@ -36,8 +36,8 @@ export function createGate(hub: Hub, faults: Buckets): Gate {
       return refusal === undefined ? ok(tokens) : err(refusal);
     }
     // Of all requests in a flood, the pages take most of the thread, and each one delays another address's page.
-    const debtMs = kind === "page" ? faults.take(address, 0, hub.now()) : 0;
-    if (debtMs > 0) return err(tooMany("malformed", FAULT_BUCKET.perSecond, debtMs));
+    const debtMs = kind === "page" ? refusals.take(address, 0, hub.now()) : 0;
+    if (debtMs > 0) return err(tooMany("malformed", REFUSAL_BUCKET.perSecond, debtMs));
     const [bucket, { perSecond }] = kind === "page" ? [pages, PAGE_BUCKET] : [files, FILE_BUCKET];
     const retryAfterMs = bucket.take(address, cost, hub.now());
     return retryAfterMs === 0 ? ok(0) : err(tooMany(kind, perSecond, retryAfterMs));

@@ -6,7 +6,7 @@
 import { createHash } from "node:crypto";
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { DATA_POLICY, SECURITY_HEADERS } from "@/lib/server/http/policy";
-import type { AnswerFile } from "./files";
+import type { ServeFile } from "./files";
 
 export type PackageName = "roundtable" | "roundtable-sdk";
 
@@ -39,7 +39,7 @@ export function packagePath(name: PackageName): string | null {
 }
 
 /** @param offers null if the build has no packages @param report receives a line for the log */
-export function offerPackages(offers: Offers | PendingOffers | null, report: (line: string) => void): AnswerFile {
+export function offerPackages(offers: Offers | PendingOffers | null, report: (line: string) => void): ServeFile {
   if (offers === null || !("made" in offers)) return offerMade(offers, report);
   shared.roundtableOffers = { roundtable: { file: offers.file }, "roundtable-sdk": { file: "roundtable-sdk.tgz" } };
   const answering = offers.made.then((made) => offerMade(made, report));
@@ -48,15 +48,15 @@ export function offerPackages(offers: Offers | PendingOffers | null, report: (li
     // The server would otherwise take a long wait for a client that has stopped reading.
     const { timeout = 0 } = request.socket;
     request.socket.setTimeout(0);
-    void answering.then((answer) => {
+    void answering.then((respond) => {
       request.socket.setTimeout(timeout);
-      answer(request, response);
+      respond(request, response);
     });
     return true;
   };
 }
 
-function offerMade(offers: Offers | null, report: (line: string) => void): AnswerFile {
+function offerMade(offers: Offers | null, report: (line: string) => void): ServeFile {
   shared.roundtableOffers = offers;
   const offered = Object.entries(offers ?? {}).map(([name, offer]) => ({ name, file: offer.file, load: once(offer) }));
   const current = offered.map(({ file }) => `${FOLDER}${file}`).join(" and ") || "no packages";
@@ -65,16 +65,16 @@ function offerMade(offers: Offers | null, report: (line: string) => void): Answe
     if (!path.startsWith(FOLDER)) return false;
     const asked = path.slice(FOLDER.length);
     const offer = offered.find(({ name, file }) => asked === file || asked === `${name}.tgz`);
-    if (offer === undefined) answerText(response, 404, `No such package. This server offers ${current}.`);
+    if (offer === undefined) serveText(response, 404, `No such package. This server offers ${current}.`);
     else if (request.method !== "GET" && request.method !== "HEAD")
-      answerText(response, 405, "Use GET or HEAD.", { allow: "GET, HEAD" });
-    else if (asked !== offer.file) answerText(response, 302, offer.file, { location: offer.file });
+      serveText(response, 405, "Use GET or HEAD.", { allow: "GET, HEAD" });
+    else if (asked !== offer.file) serveText(response, 302, offer.file, { location: offer.file });
     else
       offer.load().then(
-        (tarball) => answerTarball(request, response, tarball),
+        (tarball) => serveTarball(request, response, tarball),
         (failure: Error) => {
           report(`${offer.file} could not be built: ${failure.message}`);
-          answerText(response, 503, "The package could not be built. See the server's log for the reason.");
+          serveText(response, 503, "The package could not be built. See the server's log for the reason.");
         },
       );
     return true;
@@ -102,7 +102,7 @@ function once({ read }: Offer): () => Promise<Tarball> {
 }
 
 /** `no-cache` makes caches revalidate every time, so that they stop serving a package when the server does. */
-function answerTarball({ headers }: IncomingMessage, response: ServerResponse, { content, etag }: Tarball): void {
+function serveTarball({ headers }: IncomingMessage, response: ServerResponse, { content, etag }: Tarball): void {
   const caching = { ...HEADERS, "cache-control": "no-cache, no-transform", etag };
   const known = headers["if-none-match"] ?? "";
   if (known === "*" || known.includes(etag)) response.writeHead(304, caching).end();
@@ -112,7 +112,7 @@ function answerTarball({ headers }: IncomingMessage, response: ServerResponse, {
       .end(content);
 }
 
-function answerText(response: ServerResponse, status: number, text: string, headers = {}): void {
+function serveText(response: ServerResponse, status: number, text: string, headers = {}): void {
   const type = "text/plain; charset=utf-8";
   response
     .writeHead(status, { ...HEADERS, "content-type": type, "cache-control": "no-store", ...headers })

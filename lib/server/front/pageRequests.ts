@@ -4,7 +4,7 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { refuse } from "@/lib/network/signaling/problem";
 import { SECURITY_HEADERS } from "@/lib/server/http/policy";
-import { answerRefusal } from "@/lib/server/http/refusals";
+import { respondWithRefusal } from "@/lib/server/http/refusals";
 import { MISSING_ICON } from "./paths";
 
 /** Next responds with 500 where these headers call for 412 or 416. Its files are small, so the whole file is sent. */
@@ -22,6 +22,6 @@ export function admitPageRequest(request: IncomingMessage, response: ServerRespo
   if (method === "GET" || method === "HEAD") return true;
   response.setHeader("allow", "GET, HEAD, OPTIONS");
   if (method === "OPTIONS") response.writeHead(204, SECURITY_HEADERS).end();
-  else answerRefusal(request, response, refuse("method-not-allowed", `got ${method}, want GET or HEAD`));
+  else respondWithRefusal(request, response, refuse("method-not-allowed", `got ${method}, want GET or HEAD`));
   return false;
 }

@@ -19,7 +19,7 @@ export function createResponseDelay({ leastMs, apartMs }: Pace): ResponseDelay {
   /** Per address: when its last response is due, in monotonic milliseconds, and how many responses are waiting. */
   const queues = new Map<string, { dueMs: number; waiting: number }>();
   return {
-    hold(address, answer) {
+    hold(address, respond) {
       const nowMs = performance.now();
       const queue = queues.get(address) ?? { dueMs: 0, waiting: 0 };
       queues.set(address, queue);
@@ -27,7 +27,7 @@ export function createResponseDelay({ leastMs, apartMs }: Pace): ResponseDelay {
       queue.waiting++;
       setTimeout(() => {
         if (--queue.waiting === 0) queues.delete(address);
-        answer();
+        respond();
       }, queue.dueMs - nowMs).unref();
     },
   };

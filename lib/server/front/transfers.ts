@@ -5,7 +5,7 @@ import { MOMENT_BYTES_MAX } from "@/lib/network/signaling/moment";
 import { allowBody, readBody } from "@/lib/server/http/body";
 import { createBudget } from "@/lib/server/http/budget";
 import { afterEarlierResponses } from "@/lib/server/http/pipelined";
-import { answerRefusal, answerTooBusy } from "@/lib/server/http/refusals";
+import { respondTooBusy, respondWithRefusal } from "@/lib/server/http/refusals";
 import { endpointAt } from "@/lib/server/routes";
 import { bodyBytesMax } from "./paths";
 
@@ -39,14 +39,14 @@ export function createTransfers(): Transfers {
       const bytes = Math.max(BODY_BYTES_MAX, Number(request.headers["content-length"] ?? limit));
       const lease = receiving.tryTake(address, bytes);
       if (lease === null) {
-        answerTooBusy(request, response);
+        respondTooBusy(request, response);
         return null;
       }
       allowBody(request, response);
       const body = await readBody(request, limit);
       lease.release();
       if (body?.ok) return body.value;
-      if (body !== null) answerRefusal(request, response, body.error);
+      if (body !== null) respondWithRefusal(request, response, body.error);
       return null;
     },
     async reserveMoment(address, request, response) {
@@ -56,7 +56,7 @@ export function createTransfers(): Transfers {
       const closed = new AbortController();
       response.once("close", () => closed.abort());
       const lease = await sending.take(address, MOMENT_BYTES_MAX, SENDING_WAIT_MS, closed.signal);
-      if (lease === null) answerTooBusy(request, response);
+      if (lease === null) respondTooBusy(request, response);
       else if (closed.signal.aborted) lease.release();
       else response.once("close", lease.release);
       return lease !== null && !closed.signal.aborted;

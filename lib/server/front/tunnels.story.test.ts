@@ -12,7 +12,7 @@ import { openTunnel, type TunnelOptions } from "@/lib/network/testing/tunnel";
 import { FRONT_OPTIONS } from "@/lib/server/http/serverOptions";
 import { createRoutes } from "@/lib/server/routes";
 import { startServer, streamId } from "@/lib/server/testing/serverFixtures";
-import { answerApi } from "./api";
+import { serveApi } from "./api";
 import { createFront } from "./front";
 
 const LAN = "192.168.1.20";
@@ -29,7 +29,7 @@ async function serve(trustsProxy: boolean, options: TunnelOptions) {
   hub.stun = { address: "0.0.0.0", port: 3478 };
   const routes = createRoutes(() => hub);
   const server = createServer(FRONT_OPTIONS);
-  const receive = createFront(server, { hub, trustsProxy })((asked, response) => answerApi(routes, asked, response));
+  const receive = createFront(server, { hub, trustsProxy })((asked, response) => serveApi(routes, asked, response));
   server.on("request", (asked, response) => void receive(asked, response));
   const local = `http://127.0.0.1:${await listenLocally(server)}`;
   const tunnel = await openTunnel(local, { scheme: "https", ...options });

@@ -37,8 +37,8 @@ const decoder = new TextDecoder("utf-8", { fatal: true });
 export function jsonIn(bytes: Uint8Array): Result<unknown, BodyRefusal> {
   try {
     return ok(boundedJson(decoder.decode(bytes), JSON_LIMITS.request));
-  } catch (fault) {
-    if (fault instanceof JsonOverLimit) return err({ code: "malformed", detail: fault.message });
+  } catch (error) {
+    if (error instanceof JsonOverLimit) return err({ code: "malformed", detail: error.message });
     return err({
       code: "malformed",
       detail: `got a body of ${countOf(bytes.length, "byte", "bytes")} that is not JSON in UTF-8`,
@@ -47,7 +47,7 @@ export function jsonIn(bytes: Uint8Array): Result<unknown, BodyRefusal> {
 }
 
 /** Refuses a compressed body, which would otherwise be parsed as if it were plain (RFC 9110 §8.4, RFC 9112 §6.1). */
-export function encodingFault(headers: IncomingMessage["headers"]): BodyRefusal | undefined {
+export function validateEncoding(headers: IncomingMessage["headers"]): BodyRefusal | undefined {
   const [content, transfer] = [headers["content-encoding"] ?? "", headers["transfer-encoding"] ?? "chunked"];
   if (!/^chunked$/i.test(transfer))
     return { code: "malformed", detail: `got Transfer-Encoding ${transfer.slice(0, 40)}, want chunked` };

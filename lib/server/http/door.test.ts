@@ -1,10 +1,10 @@
 /** Who may ask from a page: only our own, however it is reached. */
 import { expect, test } from "vitest";
-import { clientAddress, originFault, originFaultIn } from "./door";
+import { clientAddress, validateOrigin, validateOriginIn } from "./door";
 import { CLIENT_HEADER } from "./gatewayDoor";
 
-const faultOf = (headers: Readonly<Record<string, string>>): string | undefined =>
-  originFault(new Request("http://127.0.0.1:3000/api/rooms", { method: "POST", headers }))?.detail;
+const errorOf = (headers: Readonly<Record<string, string>>): string | undefined =>
+  validateOrigin(new Request("http://127.0.0.1:3000/api/rooms", { method: "POST", headers }))?.detail;
 
 const HIDDEN = { origin: "https://table.example", host: "127.0.0.1:3000" };
 const FORWARDED = { "x-forwarded-host": "table.example", "x-forwarded-proto": "https" };
@@ -17,27 +17,27 @@ const PROXIES = [
 ] as const;
 
 test.each(PROXIES)("behind a proxy that %s, same-origin requests pass and cross-site ones fail", (_what, headers) => {
-  expect(faultOf(headers)).toBeUndefined();
-  expect(faultOf({ ...headers, "sec-fetch-site": "same-origin" })).toBeUndefined();
+  expect(errorOf(headers)).toBeUndefined();
+  expect(errorOf({ ...headers, "sec-fetch-site": "same-origin" })).toBeUndefined();
   for (const origin of ["https://evil.example", "https://table.example:8443", "http://localhost:3001", "null"])
-    expect(faultOf({ ...headers, origin })).toContain(`got a request from ${origin}`);
+    expect(errorOf({ ...headers, origin })).toContain(`got a request from ${origin}`);
   // A tunnel may rewrite every Origin, and its other customers are of the same site.
   for (const site of ["cross-site", "same-site"])
-    expect(faultOf({ ...headers, "sec-fetch-site": site })).toContain(`another site (${site})`);
+    expect(errorOf({ ...headers, "sec-fetch-site": site })).toContain(`another site (${site})`);
 });
 
 test("if a proxy hides Host, the origin check uses Sec-Fetch-Site, or else fails and names the headers to set", () => {
-  expect(faultOf({ ...HIDDEN, "sec-fetch-site": "same-origin" })).toBeUndefined();
-  expect(faultOf(HIDDEN)).toMatch(/keep the Host header or set X-Forwarded-Host/);
+  expect(errorOf({ ...HIDDEN, "sec-fetch-site": "same-origin" })).toBeUndefined();
+  expect(errorOf(HIDDEN)).toMatch(/keep the Host header or set X-Forwarded-Host/);
 });
 
 test("the error for a cross-site request has no advice about proxies", () => {
-  const detail = faultOf({ ...HIDDEN, origin: "https://evil.example", "sec-fetch-site": "cross-site" });
+  const detail = errorOf({ ...HIDDEN, origin: "https://evil.example", "sec-fetch-site": "cross-site" });
   expect(detail).toBe("got a request from https://evil.example, want http://127.0.0.1:3000");
 });
 
 test("the origin check refuses a page's request with an invalid Host header", () => {
-  expect(originFaultIn({ origin: "https://table.example", host: "[" })?.code).toBe("foreign-origin");
+  expect(validateOriginIn({ origin: "https://table.example", host: "[" })?.code).toBe("foreign-origin");
 });
 
 test.each([

@@ -33,8 +33,8 @@ export async function readJson(request: ApiRequest): Promise<Result<unknown, Ref
 export async function readBytes(request: ApiRequest, limit: number): Promise<Result<Uint8Array, Refusal>> {
   if (Number(request.headers.get("content-length") ?? 0) > limit) return err(tooLarge(limit));
   if (request.body instanceof Uint8Array) return request.body.length > limit ? err(tooLarge(limit)) : ok(request.body);
-  return boundedBytes(request.body, limit).then(ok, (fault: unknown) =>
-    err(fault instanceof BodyOverLimit ? tooLarge(limit) : BROKEN_OFF),
+  return boundedBytes(request.body, limit).then(ok, (error: unknown) =>
+    err(error instanceof BodyOverLimit ? tooLarge(limit) : BROKEN_OFF),
   );
 }
 
@@ -44,7 +44,7 @@ export async function readBytes(request: ApiRequest, limit: number): Promise<Res
  * Origin. Browsers omit it over plain http, and Chromium also in WebSocket handshakes. Origin then decides. Programs send
  * neither header and are accepted.
  */
-export function originFault(request: Pick<ApiRequest, "url" | "headers">): Refusal | undefined {
+export function validateOrigin(request: Pick<ApiRequest, "url" | "headers">): Refusal | undefined {
   const origin = request.headers.get("origin");
   const site = request.headers.get("sec-fetch-site") ?? "none";
   if (site === "same-origin") return undefined;
@@ -56,8 +56,9 @@ export function originFault(request: Pick<ApiRequest, "url" | "headers">): Refus
   return refuse("foreign-origin", `got a request from ${who}, want ${originOf(request)}${advice}`);
 }
 
-/** {@link originFault} for the headers of Node's request. */
-export const originFaultIn = (headers: IncomingHttpHeaders): Refusal | undefined => originFault(requestWith(headers));
+/** {@link validateOrigin} for the headers of Node's request. */
+export const validateOriginIn = (headers: IncomingHttpHeaders): Refusal | undefined =>
+  validateOrigin(requestWith(headers));
 
 /** The URL only stands in for a missing or invalid Host header. */
 export const requestWith = (headers: IncomingHttpHeaders): Pick<ApiRequest, "url" | "headers"> => ({
@@ -65,16 +66,16 @@ export const requestWith = (headers: IncomingHttpHeaders): Pick<ApiRequest, "url
   headers: { get: (name) => headers[name]?.toString() ?? null },
 });
 
-/** {@link originFault} for the endpoints that only the server's own pages may call. Logs the refusal of another site's page. */
+/** {@link validateOrigin} for the endpoints that only the server's own pages may call. Logs the refusal of another site's page. */
 export function refuseOtherSites(request: Pick<ApiRequest, "url" | "headers">): Refusal | undefined {
-  const fault = originFault(request);
+  const error = validateOrigin(request);
   const origin = request.headers.get("origin");
-  if (fault !== undefined && origin !== null)
+  if (error !== undefined && origin !== null)
     logRefusedSite(
       `Refused a request from ${origin.slice(0, 100)} to an endpoint for this server's own pages. ${PROXY_WORDS}. ` +
         "Other sites can call only /api/v1, if API_ORIGINS lists them.",
     );
-  return fault;
+  return error;
 }
 
 /**

@@ -38,7 +38,7 @@ export const isProgramCall = (
 export const isTurnedAway = ({ statusCode }: ServerResponse): boolean => statusCode === 401 || statusCode === 429;
 
 /** For each connection, the total size in bytes of the requests that this process has answered. */
-const answered = new WeakMap<Socket, number>();
+const responded = new WeakMap<Socket, number>();
 
 /**
  * Calls `run` after the response is sent. The connection is idle if it is open and every byte that was read belongs to
@@ -52,10 +52,10 @@ export function afterExchange(
   const { socket } = request;
   const bytes = sizeOf(request);
   response.once("finish", () => {
-    const sum = (answered.get(socket) ?? 0) + bytes;
+    const sum = (responded.get(socket) ?? 0) + bytes;
     // A sum that is too high would later match when a part of the next request has been read.
     const total = sum > socket.bytesRead ? Number.POSITIVE_INFINITY : sum;
-    answered.set(socket, total);
+    responded.set(socket, total);
     // Until the end of this turn, Node may still resume the socket.
     setImmediate(() => run(socket.writable && socket.bytesRead === total));
   });

@@ -19,7 +19,7 @@ const HEADERS = {
   "cache-control": "no-store",
 };
 
-export function answerRefusal(request: IncomingMessage, response: ServerResponse, refusal: Refusal): void {
+export function respondWithRefusal(request: IncomingMessage, response: ServerResponse, refusal: Refusal): void {
   if (response.headersSent) return;
   const problem = problemOf(refusal);
   // Only browser navigations accept HTML explicitly (RFC 9110 §12.5.1).
@@ -38,23 +38,31 @@ export function answerRefusal(request: IncomingMessage, response: ServerResponse
   void discardBody(request).then(() => response.end());
 }
 
-export const answerTooBusy = (request: IncomingMessage, response: ServerResponse): void =>
-  answerRefusal(request, response, refuse("server-full", "got too many requests at once", { retryAfterMs: BUSY_MS }));
+export const respondTooBusy = (request: IncomingMessage, response: ServerResponse): void =>
+  respondWithRefusal(
+    request,
+    response,
+    refuse("server-full", "got too many requests at once", { retryAfterMs: BUSY_MS }),
+  );
 
 /** For the event `checkExpectation`. Node's own response gives no reason. */
-export const answerExpectation = (request: IncomingMessage, response: ServerResponse): void =>
-  answerRefusal(request, response, refuse("malformed", "got an unsupported Expect header, want none or 100-continue"));
+export const respondToExpectation = (request: IncomingMessage, response: ServerResponse): void =>
+  respondWithRefusal(
+    request,
+    response,
+    refuse("malformed", "got an unsupported Expect header, want none or 100-continue"),
+  );
 
 /** RFC 9112 §3.2. */
-export const hostFault = ({ headers, httpVersion }: IncomingMessage): Refusal | undefined =>
+export const validateHost = ({ headers, httpVersion }: IncomingMessage): Refusal | undefined =>
   headers.host === undefined && httpVersion !== "1.0" ? refuse("malformed", "the Host header is missing") : undefined;
 
 /** Responds to data that never became a request: invalid HTTP, oversized headers, or a timeout. */
-export function answerClientError(fault: NodeJS.ErrnoException, socket: Duplex): void {
-  if (fault.code === "ECONNRESET" || !socket.writable) return void socket.destroy();
+export function respondToClientError(error: NodeJS.ErrnoException, socket: Duplex): void {
+  if (error.code === "ECONNRESET" || !socket.writable) return void socket.destroy();
   if (isDiscarding(socket)) return void socket.end();
   const problem = problemOf(
-    CLIENT_ERRORS[fault.code ?? ""] ?? refuse("malformed", "got data that is not a valid HTTP request"),
+    CLIENT_ERRORS[error.code ?? ""] ?? refuse("malformed", "got data that is not a valid HTTP request"),
   );
   const body = JSON.stringify(problem);
   const headers = { ...HEADERS, "content-length": String(body.length), connection: "close" };

@@ -44,7 +44,7 @@ export const FRONT_OPTIONS: ServerOptions = {
   keepAliveTimeout: 125_000,
   connectionsCheckingInterval: 2_000,
   maxHeaderSize: 16 * 1024,
-  /** Disabled because Node's own refusal gives no reason. `hostFault` performs the check instead. */
+  /** Disabled because Node's own refusal gives no reason. `validateHost` performs the check instead. */
   requireHostHeader: false,
 };
 

@@ -5,7 +5,7 @@ import { type AddressInfo, connect, type Socket } from "node:net";
 import { text } from "node:stream/consumers";
 import { setImmediate as nextTurn, setTimeout as sleep } from "node:timers/promises";
 import { describe, expect, onTestFinished, test } from "vitest";
-import { answerClientError } from "./refusals";
+import { respondToClientError } from "./refusals";
 import { FRONT_OPTIONS, STUCK_MS } from "./serverOptions";
 import { repeatAfterReading, watchClients } from "./timeouts";
 
@@ -18,7 +18,7 @@ const respond: RequestListener = (request, response) => request.resume().on("end
 
 async function open(options: ServerOptions = BRIEF, listener = respond, stuckMs = STUCK_MS, isPatient = false) {
   const server = createServer({ ...FRONT_OPTIONS, ...options }, listener).listen(0, "127.0.0.1");
-  watchClients(server, answerClientError, stuckMs, isPatient);
+  watchClients(server, respondToClientError, stuckMs, isPatient);
   await once(server, "listening");
   const client = connect((server.address() as AddressInfo).port, "127.0.0.1");
   onTestFinished(() => void server.close().closeAllConnections());

@@ -20,17 +20,17 @@ const overdue = new WeakSet<Duplex>();
  */
 export function watchClients(
   server: Server,
-  refuse: (fault: NodeJS.ErrnoException, socket: Socket) => void,
+  refuse: (error: NodeJS.ErrnoException, socket: Socket) => void,
   stuckMs: number,
   isPatient = false,
 ): void {
   const responses = new WeakMap<Socket, ServerResponse>();
   if (isPatient) server.on("request", ({ socket }, response) => responses.set(socket, response));
-  server.on("clientError", (fault: NodeJS.ErrnoException, socket: Socket) => {
-    if (fault.code !== "ERR_HTTP_REQUEST_TIMEOUT") refuse(fault, socket);
+  server.on("clientError", (error: NodeJS.ErrnoException, socket: Socket) => {
+    if (error.code !== "ERR_HTTP_REQUEST_TIMEOUT") refuse(error, socket);
     // A busy client connects long before it writes, and would take a refusal for the response to its request. Node starts the
     // timeout again at the first byte, and a connection that stays silent counts as stuck.
-    else if (socket.bytesRead > 0) awaitRest(socket, () => refuse(fault, socket));
+    else if (socket.bytesRead > 0) awaitRest(socket, () => refuse(error, socket));
   });
   // Event streams are pinged more often than this.
   server.setTimeout(stuckMs, (socket) => {

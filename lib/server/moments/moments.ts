@@ -100,9 +100,9 @@ export function createMoments(
       spaceBytes = (spaceBytes ?? 0) - counted;
       try {
         await store.write(id, bytes, dateMs());
-      } catch (fault) {
+      } catch (error) {
         return err(
-          refuse("not-stored", `storing the moment failed with ${fault instanceof Error ? nameOf(fault) : "an error"}`),
+          refuse("not-stored", `storing the moment failed with ${error instanceof Error ? nameOf(error) : "an error"}`),
         );
       }
       return ok({ id, untilMs: dateMs() + MOMENT_KEPT_MS });
@@ -122,5 +122,5 @@ export function createMoments(
 const DIGITS = "0123456789abcdefghjkmnpqrstvwxyz";
 
 /** The code of a file system error, such as ENOSPC. The message is not used because it would reveal the path. */
-const nameOf = (fault: Error & { code?: unknown }): string =>
-  typeof fault.code === "string" ? fault.code : fault.name;
+const nameOf = (error: Error & { code?: unknown }): string =>
+  typeof error.code === "string" ? error.code : error.name;

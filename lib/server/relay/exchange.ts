@@ -108,7 +108,7 @@ function forward(deps: ExchangeDeps, sender: Member): boolean {
   if (receiver === undefined) {
     deps.counts.unrouted++;
     deps.onNoRoute(room.code);
-    answerNone(sender, peer, packet);
+    respondWithNone(sender, peer, packet);
   } else {
     deps.counts.packets++;
     deps.counts.bytes += packet.length;
@@ -145,7 +145,7 @@ function shed({ limits, counts, rooms, onCrowded }: ExchangeDeps, receiver: Memb
     const packets = to.outbox.drop(from);
     counts.dropped += packets.length;
     // Other links of the pair notice the gap at their next packet.
-    if (from !== to) answerNone(from, peerOf(to.session), packets.at(-1) as Uint8Array);
+    if (from !== to) respondWithNone(from, peerOf(to.session), packets.at(-1) as Uint8Array);
     return true;
   }
   if ((receiver.outbox.queues.get(sender)?.bytes ?? 0) > limits.queueBytesMax) drop(receiver, sender);
@@ -158,7 +158,7 @@ function shed({ limits, counts, rooms, onCrowded }: ExchangeDeps, receiver: Memb
   }
 }
 
-function answerNone(sender: Member, peer: string, packet: Uint8Array): void {
+function respondWithNone(sender: Member, peer: string, packet: Uint8Array): void {
   sender.outbox.push(sender, addressed(packet.subarray(0, PACKET_HEADER_BYTES), ROUTE.none, peer));
 }
 

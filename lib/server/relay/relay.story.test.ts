@@ -9,7 +9,7 @@ import { present } from "@/lib/base/assert";
 import type { SessionId, StreamId } from "@/lib/network/signaling/fields";
 import { PACKET_BYTES_MAX, ROUTE, relayPath } from "@/lib/network/signaling/relayPacket";
 import { createPerson } from "@/lib/network/signaling/testing/fixtures";
-import { FAULT_BUCKET } from "@/lib/server/costs";
+import { REFUSAL_BUCKET } from "@/lib/server/costs";
 import { createFront } from "@/lib/server/front/front";
 import { FRONT_OPTIONS } from "@/lib/server/http/serverOptions";
 import type { RelayNews } from "@/lib/server/hub";
@@ -175,7 +175,7 @@ test("if a proxy strips the Upgrade header, the server warns once, counts the re
   const warn = spyOnWarnings();
   const relay = await startRelay();
   const { code, session, stream } = await relay.join(await relay.room());
-  const retries = FAULT_BUCKET.burst + 1;
+  const retries = REFUSAL_BUCKET.burst + 1;
   for (let retry = 0; retry < retries; retry++) {
     const response = await fetch(`http://${relay.host}${relayPath(code, session, stream)}`);
     expect(await response.json()).toMatchObject({ status: 400, detail: expect.stringContaining("headers Upgrade") });

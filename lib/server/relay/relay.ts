@@ -12,7 +12,7 @@ import { type Refusal, refuse } from "@/lib/network/signaling/problem";
 import { PACKET_BYTES_MAX, PACKET_HEADER_BYTES, ROUTE, relayRoomIn } from "@/lib/network/signaling/relayPacket";
 import { type Handshake, refuseHandshake } from "@/lib/server/front/forwardSocket";
 import { createBuckets } from "@/lib/server/http/buckets";
-import { originFaultIn } from "@/lib/server/http/door";
+import { validateOriginIn } from "@/lib/server/http/door";
 import type { Hub } from "@/lib/server/hub";
 import { keyOf, owns, type StreamKey } from "@/lib/server/rooms/entry";
 import { unknownRoom, unreached } from "@/lib/server/rooms/rooms";
@@ -106,7 +106,7 @@ export function createRelay(hub: Hub, settings: RelaySettings) {
     async upgrade({ request, socket: wire, head }: Handshake, address: string): Promise<void> {
       const ticket = await ticketOf(hub, request).catch(unreached);
       if (!ticket.ok) return turnAway(wire, ticket.error);
-      const foreign = handshakeOriginFault(request);
+      const foreign = validateHandshakeOrigin(request);
       if (foreign !== undefined) {
         advice.foreignOrigin();
         return turnAway(wire, foreign);
@@ -143,9 +143,9 @@ async function ticketOf(hub: Hub, { url = "" }: IncomingMessage): Promise<Result
 }
 
 /** A tunnel may rewrite its own origin to the server's local one, and a handshake may lack the Sec-Fetch-Site that would show it. */
-function handshakeOriginFault({ headers, socket }: IncomingMessage): Refusal | undefined {
+function validateHandshakeOrigin({ headers, socket }: IncomingMessage): Refusal | undefined {
   const isRewritten = isProxied(headers) && headers.origin === `http://localhost:${socket.localPort}`;
-  return originFaultIn(isRewritten ? { ...headers, origin: undefined } : headers);
+  return validateOriginIn(isRewritten ? { ...headers, origin: undefined } : headers);
 }
 
 const isProxied = (headers: IncomingHttpHeaders): boolean =>

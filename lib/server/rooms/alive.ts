@@ -11,7 +11,7 @@ import { ENDPOINT_COST } from "@/lib/server/costs";
 import { jsonIn } from "@/lib/server/http/body";
 import { refuseOtherSites, requestWith } from "@/lib/server/http/door";
 import { DATA_POLICY, SECURITY_HEADERS } from "@/lib/server/http/policy";
-import { answerRefusal } from "@/lib/server/http/refusals";
+import { respondWithRefusal } from "@/lib/server/http/refusals";
 import { bill, type Hub } from "@/lib/server/hub";
 import { keyOf } from "./entry";
 import { unreached } from "./rooms";
@@ -39,7 +39,7 @@ const HEADERS = Object.entries({
 }).flat();
 
 /** @param request a request that the front has admitted, and whose body it has read */
-export async function answerAlive(
+export async function respondToAlive(
   hub: Hub,
   address: string,
   { request, body }: { readonly request: IncomingMessage; readonly body: Uint8Array },
@@ -48,7 +48,7 @@ export async function answerAlive(
   const foreign = refuseOtherSites(requestWith(request.headers));
   const said = foreign === undefined ? jsonIn(body) : err(foreign);
   const reply = said.ok ? await hearAlive(hub, address, said.value).catch(unreached) : said;
-  if (!reply.ok) return answerRefusal(request, response, reply.error);
+  if (!reply.ok) return respondWithRefusal(request, response, reply.error);
   const text = JSON.stringify(reply.value);
   response.writeHead(200, [...HEADERS, "content-length", String(text.length)]);
   response.end(text);

@@ -5,8 +5,8 @@ import type { Created, CreateRoom, RoomSnapshot } from "@/lib/network/signaling/
 import { type Refusal, refuse } from "@/lib/network/signaling/problem";
 import { newRoom, snapshotOf } from "@/lib/network/signaling/state";
 import { defaultRules, type EvmParams, PORTAL_VERSION } from "@/lib/protocol/chain/evmParams";
-import { driftFault } from "@/lib/protocol/chain/harm";
-import { type Params, PRESETS, paramsFault, unboundedParams } from "@/lib/protocol/chain/params";
+import { validateDrift } from "@/lib/protocol/chain/harm";
+import { type Params, PRESETS, unboundedParams, validateParams } from "@/lib/protocol/chain/params";
 import type { Hub } from "@/lib/server/hub";
 import { newEntry } from "./entry";
 import { codeFrom, defaultName } from "./ownCode";
@@ -55,8 +55,8 @@ function paramsOf({ preset, params: asked = {}, delegation, seats }: CreateRoom)
     ...PRESETS[preset],
     ...Object.fromEntries(given.filter(([, value]) => value !== undefined)),
   });
-  const fault = paramsFault(params, seats) ?? driftFault(params);
-  return fault === undefined ? ok(params) : err(fault);
+  const error = validateParams(params, seats) ?? validateDrift(params);
+  return error === undefined ? ok(params) : err(error);
 }
 
 /**

@@ -58,8 +58,8 @@ export function entryStep(entry: RoomEntry, input: EntryInput, nowMs: number, da
     );
     return { entry, events, refused: null };
   }
-  const fault = bindingFault(entry, input);
-  if (fault !== undefined) return { entry, events: [], refused: refuse(...fault) };
+  const error = validateBinding(entry, input);
+  if (error !== undefined) return { entry, events: [], refused: refuse(...error) };
   const { room, events, refused } = roomStep(entry.room, input, nowMs, dateMs);
   if (refused !== null) return { entry, events: [], refused };
   if (room === entry.room) return { entry, events, refused };
@@ -72,7 +72,7 @@ export const owns = ({ streams }: RoomEntry, stream: StreamKey, session: Session
   streams.get(session) === stream;
 
 /** The sender may have left, or rejoined with another stream, since its request was checked. */
-function bindingFault({ room, streams }: RoomEntry, input: EntryInput): [ProblemCode, string] | undefined {
+function validateBinding({ room, streams }: RoomEntry, input: EntryInput): [ProblemCode, string] | undefined {
   if (input.type === "links" && !streams.has(input.session))
     return ["unknown-session", "got a link report from a session that has left"];
   if (input.type !== "presence") return undefined;

@@ -46,8 +46,8 @@ export interface Caller extends Asked {
  * - `members-full`, `server-full`, `rate-limited`, `misconfigured`: a limit was reached, or ICE_SERVERS is not valid.
  */
 export async function join(hub: Hub, code: string, body: Join, caller: Caller): Promise<Result<Joined, Refusal>> {
-  const fault = doorFault(hub, code, body);
-  if (fault !== undefined) return err(fault);
+  const error = validateEntry(hub, code, body);
+  if (error !== undefined) return err(error);
   const presence = await hub.checks.presence(body.presence);
   if (!presence.ok) return presence;
   const pinned = body.record === undefined ? body.pinned : undefined;
@@ -56,13 +56,13 @@ export async function join(hub: Hub, code: string, body: Join, caller: Caller): 
   return closed === undefined ? enter(hub, presence.value, body, caller) : err(closed);
 }
 
-function doorFault(hub: Hub, code: string, { presence }: Join): Refusal | undefined {
+function validateEntry(hub: Hub, code: string, { presence }: Join): Refusal | undefined {
   if (presence.room !== code) return refuse("malformed", `got a presence for room ${presence.room}, want ${code}`);
-  return clockFault(hub, presence.issuedAtMs) ?? chargeSession(hub, presence.session);
+  return validateClock(hub, presence.issuedAtMs) ?? chargeSession(hub, presence.session);
 }
 
 /** Refuses with `clock-off` a time too far ahead of the server's clock. */
-export function clockFault(hub: Hub, issuedAtMs: number): Refusal | undefined {
+export function validateClock(hub: Hub, issuedAtMs: number): Refusal | undefined {
   const aheadMs = issuedAtMs - hub.dateMs();
   if (aheadMs <= CLOCK_AHEAD_MAX_MS) return undefined;
   return refuse("clock-off", `got a time ${aheadMs} ms ahead of the server's, want at most ${CLOCK_AHEAD_MAX_MS} ms`, {

@@ -22,7 +22,7 @@ export async function withOwnCode(genesis: Genesis): Promise<Genesis> {
   });
   const salt = `roundtable/room-code/${isUnnamed ? "unnamed" : "named"}`;
   const bytes = await new Promise<Uint8Array>((resolve, reject) =>
-    scrypt(networkIdOf(withCode(NO_CODE)), salt, 8, COST, (fault, key) => (fault ? reject(fault) : resolve(key))),
+    scrypt(networkIdOf(withCode(NO_CODE)), salt, 8, COST, (error, key) => (error ? reject(error) : resolve(key))),
   );
   return withCode(codeFrom(bytes));
 }

@@ -20,7 +20,7 @@ import {
 import { ROOM_IDLE_MS } from "@/lib/network/signaling/members";
 import { createRoomSchema } from "@/lib/network/signaling/messages";
 import { newRoom, type Room } from "@/lib/network/signaling/state";
-import { type Params, PRESETS, paramsFault } from "@/lib/protocol/chain/params";
+import { type Params, PRESETS, validateParams } from "@/lib/protocol/chain/params";
 import { newEntry, type RoomEntry } from "./entry";
 import { entryFromJson, entryToJson } from "./storedRoom";
 
@@ -51,8 +51,8 @@ export function createRoomFiles(folder: string, port: number, complain: (what: s
   function attempt(change: () => void): void {
     try {
       change();
-    } catch (fault) {
-      if (!hasFailed) complain(`Tables will not survive a restart: ${String(fault)}`);
+    } catch (error) {
+      if (!hasFailed) complain(`Tables will not survive a restart: ${String(error)}`);
       hasFailed = true;
     }
   }
@@ -177,8 +177,8 @@ function readLobby(stored: Stored, aliveMs: number): Result<RoomEntry, string> {
   if (!attempt.ok) return err(attempt.error.detail);
   const { name = code.value, seats, params: given = {} } = asked.value;
   const params = { ...PRESETS.live, ...given } as Params;
-  const fault = paramsFault(params, seats) ?? drafted.find((id) => !id.ok)?.error.detail;
-  if (fault !== undefined) return err(fault);
+  const error = validateParams(params, seats) ?? drafted.find((id) => !id.ok)?.error.detail;
+  if (error !== undefined) return err(error);
   const room = newRoom({ code: code.value, name, params, seatsMax: seats }, aliveMs);
   const networks = drafted.flatMap((id) => (id.ok ? [id.value] : []));
   return ok(newEntry({ ...room, attempt: attempt.value, drafted: networks }, starter.value));

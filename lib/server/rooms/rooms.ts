@@ -68,8 +68,8 @@ export type OnChange = (
  * class.
  * @throws any other error
  */
-export function unreached(fault: unknown): Result<never, Refusal> {
-  if (!(fault instanceof Error) || fault.name !== "Unreachable") throw fault;
+export function unreached(error: unknown): Result<never, Refusal> {
+  if (!(error instanceof Error) || error.name !== "Unreachable") throw error;
   return err(refuse("not-stored", "the database did not respond", { retryAfterMs: 1_000 }));
 }
 

@@ -14,7 +14,7 @@ import { longestSeated } from "@/lib/network/signaling/starter";
 import { linkageOf } from "@/lib/network/signaling/state";
 import { bill, chargeSession, type Hub } from "@/lib/server/hub";
 import { type EntryInput, keyOf, owns, type RoomEntry, type StreamKey } from "./entry";
-import { clockFault } from "./join";
+import { validateClock } from "./join";
 import { unknownRoom } from "./rooms";
 
 /** An older dial message belongs to a dial that was given up long ago. The limit is generous because clocks differ. */
@@ -105,8 +105,8 @@ async function take(sender: Sender, message: SignalMessage): Promise<Refusal | u
   switch (message.type) {
     case "presence": {
       const { presence } = message;
-      const fault = senderFault(sender, presence.session) ?? clockFault(hub, presence.issuedAtMs);
-      if (fault !== undefined) return fault;
+      const error = validateSender(sender, presence.session) ?? validateClock(hub, presence.issuedAtMs);
+      if (error !== undefined) return error;
       if (presence.room !== sender.code)
         return refuse("malformed", `got a presence for another room, ${presence.room}`);
       const checked = await hub.checks.presence(presence);
@@ -117,20 +117,20 @@ async function take(sender: Sender, message: SignalMessage): Promise<Refusal | u
       return undefined;
     }
     case "leave":
-      return senderFault(sender, message.session) ?? apply(sender, { type: "leave", session: message.session });
+      return validateSender(sender, message.session) ?? apply(sender, { type: "leave", session: message.session });
     case "links":
-      return senderFault(sender, message.session) ?? apply(sender, message);
+      return validateSender(sender, message.session) ?? apply(sender, message);
     case "envelope":
       return check(sender, message.envelope);
     case "acknowledge": {
-      const fault = someoneFault(sender);
-      if (fault !== undefined) return fault;
+      const error = validateSenderIsMember(sender);
+      if (error !== undefined) return error;
       const checked = await hub.checks.acknowledgement(message.acknowledgement);
       return checked.ok ? apply(sender, { type: "acknowledge", acknowledgement: checked.value }) : checked.error;
     }
     case "sealed": {
-      const fault = someoneFault(sender);
-      if (fault !== undefined) return fault;
+      const error = validateSenderIsMember(sender);
+      if (error !== undefined) return error;
       const proven = await hub.checks.record(message.record);
       return proven.ok ? apply(sender, { type: "record", proven: proven.value }) : proven.error;
     }
@@ -159,8 +159,8 @@ async function apply({ hub, code }: Sender, input: EntryInput): Promise<Refusal 
 /** Verifies a dial message and adds it to the batch to be delivered. The recipient verifies it again. */
 async function check(sender: Sender, dialMessage: DialMessage): Promise<Refusal | undefined> {
   const { hub, code } = sender;
-  const fault = senderFault(sender, dialMessage.from) ?? ageFault(hub, dialMessage);
-  if (fault !== undefined) return fault;
+  const error = validateSender(sender, dialMessage.from) ?? validateAge(hub, dialMessage);
+  if (error !== undefined) return error;
   if (dialMessage.room !== code) return refuse("malformed", `got a dial message for another room, ${dialMessage.room}`);
   const checked = await hub.checks.dialMessage(dialMessage);
   if (!checked.ok) return checked.error;
@@ -177,16 +177,16 @@ async function handOn(sender: Sender): Promise<void> {
   if (dialMessages.length > 0) await apply(sender, { type: "envelopes", envelopes: dialMessages });
 }
 
-function ageFault(hub: Hub, { issuedAtMs }: DialMessage): Refusal | undefined {
+function validateAge(hub: Hub, { issuedAtMs }: DialMessage): Refusal | undefined {
   const ageMs = hub.dateMs() - issuedAtMs;
-  if (ageMs <= DIAL_MESSAGE_AGE_MAX_MS) return clockFault(hub, issuedAtMs);
+  if (ageMs <= DIAL_MESSAGE_AGE_MAX_MS) return validateClock(hub, issuedAtMs);
   return refuse("clock-off", `got a dial message ${ageMs} ms old, want at most ${DIAL_MESSAGE_AGE_MAX_MS} ms`, {
     limit: DIAL_MESSAGE_AGE_MAX_MS,
   });
 }
 
 /** Refuses a message for a session that is not bound to the sender's stream. */
-function senderFault({ hub, code, stream }: Sender, session: SessionId): Refusal | undefined {
+function validateSender({ hub, code, stream }: Sender, session: SessionId): Refusal | undefined {
   const bound = hub.rooms.get(code)?.streams.get(session);
   if (bound === stream) return chargeSession(hub, session);
   if (bound === undefined) return refuse("unknown-session", `session ${session} has not joined the room`);
@@ -194,7 +194,7 @@ function senderFault({ hub, code, stream }: Sender, session: SessionId): Refusal
 }
 
 /** The check for messages that carry their own signatures, which any session in the room may send. */
-function someoneFault({ hub, code, stream }: Sender): Refusal | undefined {
+function validateSenderIsMember({ hub, code, stream }: Sender): Refusal | undefined {
   for (const [session, bound] of hub.rooms.get(code)?.streams ?? [])
     if (bound === stream) return chargeSession(hub, session);
   return refuse("unknown-session", "this event stream has no session in the room");

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { fromHex, toHex } from "@/lib/base/bytes";
-import { answerStun, REQUEST_BYTES_MAX, RESPONSE_BYTES_MAX } from "./stun";
+import { REQUEST_BYTES_MAX, RESPONSE_BYTES_MAX, respondToStun } from "./stun";
 
 const COOKIE = "2112a442";
 /** That of the test vectors in RFC 5769. */
@@ -11,7 +11,7 @@ const u16 = (value: number): string => value.toString(16).padStart(4, "0");
 const requestOf = (attributes = "", type = "0001", cookie = COOKIE): string =>
   `${type}${u16(attributes.length / 2)}${cookie}${TRANSACTION}${attributes}`;
 const answerTo = (request: string, asker = ADA): string | undefined => {
-  const response = answerStun(fromHex(request), asker);
+  const response = respondToStun(fromHex(request), asker);
   return response && toHex(response as ReturnType<typeof fromHex>);
 };
 

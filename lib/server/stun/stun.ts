@@ -35,7 +35,7 @@ export interface Asker {
 }
 
 /** The response to a datagram; undefined if the datagram is ignored. */
-export function answerStun(request: Uint8Array, { address, port }: Asker): Uint8Array | undefined {
+export function respondToStun(request: Uint8Array, { address, port }: Asker): Uint8Array | undefined {
   const unknown = unknownAttributes(request);
   if (unknown === undefined) return undefined;
   const transaction = request.subarray(4, HEADER_BYTES);

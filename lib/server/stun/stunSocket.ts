@@ -11,7 +11,7 @@ import { err, ok, type Result } from "@/lib/base/result";
 import { type BucketSize, createBuckets } from "@/lib/server/http/buckets";
 import { addressKey } from "@/lib/server/http/door";
 import { type Interfaces, isEveryInterface } from "@/lib/server/http/reach";
-import { answerStun } from "./stun";
+import { respondToStun } from "./stun";
 
 /** The port registered for STUN. */
 export const STUN_PORT_DEFAULT = 3478;
@@ -125,7 +125,7 @@ function createListener(): Listen {
       const nowMs = performance.now();
       const isDue = askers.take(addressKey(asker.address), 1, nowMs) === 0 && total.take("", 1, nowMs) === 0;
       // `send` throws for port 0, which a forged datagram can name as its source.
-      const response = isDue && asker.port !== 0 ? answerStun(request, asker) : undefined;
+      const response = isDue && asker.port !== 0 ? respondToStun(request, asker) : undefined;
       // Send errors are ignored: clients repeat unanswered requests.
       if (response !== undefined) socket.send(response, asker.port, asker.address, () => undefined);
     });

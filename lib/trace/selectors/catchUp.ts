@@ -1,5 +1,5 @@
 /** What a page says of a validator that catches up, and which blocks it shows meanwhile. lib/trace decides when that is. */
-import { BEHIND_MIN, isStandingStill, presentUnknown } from "@/lib/trace/phase";
+import { BEHIND_MIN, isAtStandstill, presentUnknown } from "@/lib/trace/phase";
 import type { BlockSummary } from "@/lib/trace/trace";
 import type { View } from "@/lib/trace/view";
 
@@ -27,7 +27,7 @@ const SHOWN_MS = 6_000;
 export function caughtUpWords(view: View): string | null {
   const { caughtUp, at } = view;
   if (caughtUp === undefined || Math.abs(at - caughtUp.at) > SHOWN_MS) return null;
-  if (presentUnknown(view) !== null || isStandingStill(view)) return null;
+  if (presentUnknown(view) !== null || isAtStandstill(view)) return null;
   const { from, to } = caughtUp;
   return `Caught up: fetched and verified ${from === to ? `block ${to}` : `blocks ${from} to ${to}`}.`;
 }

@@ -1,5 +1,5 @@
 /** Which seats have stopped voting, judged by the rounds alone. Links cannot tell, because a paused validator keeps them. */
-import { isStandingStill, presentRound } from "@/lib/trace/phase";
+import { isAtStandstill, presentRound } from "@/lib/trace/phase";
 import type { RoundView, View } from "@/lib/trace/view";
 import { failureOf } from "./failure";
 import { failedRounds } from "./rounds";
@@ -12,14 +12,14 @@ export function hasLapsed(view: View, seat: number): boolean {
 }
 
 /** P13: after the deadline, validators answer a Status with each other's votes. It is sent half a round later. */
-const RELAYED_AT = 1.5;
-const ANSWER_MS = 2_000;
+const FORWARDED_AT = 1.5;
+const RESPONSE_MS = 2_000;
 
 /** The seats that have voted to end a round that is long overdue; null if the round is not. */
 export function stalledVoters(view: View): readonly number[] | null {
   const round = presentRound(view);
-  if (round === undefined || isStandingStill(view)) return null;
-  if (view.at < round.enteredAt + RELAYED_AT * round.deadlineMs + ANSWER_MS) return null;
+  if (round === undefined || isAtStandstill(view)) return null;
+  if (view.at < round.enteredAt + FORWARDED_AT * round.deadlineMs + RESPONSE_MS) return null;
   return [...round.nullified, ...round.finality].map(({ seat }) => seat);
 }
 

@@ -1,12 +1,12 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { memoryStorage } from "@/lib/base/testing/memoryStorage";
-import { nameFault } from "@/lib/protocol/chain/names";
+import { validateName } from "@/lib/protocol/chain/names";
 import {
   atStart,
   calledIn,
+  describeNameError,
   friendlyName,
-  nameFaultWords,
   nameParts,
   ownName,
   practiceName,
@@ -17,7 +17,7 @@ describe("validator names", () => {
   test("a generated name is valid in a genesis", () => {
     fc.assert(
       fc.property(fc.double({ min: 0, max: 1, maxExcluded: true, noNaN: true }), (dice) => {
-        expect(nameFault(friendlyName(() => dice))).toBeUndefined();
+        expect(validateName(friendlyName(() => dice))).toBeUndefined();
       }),
     );
   });
@@ -33,9 +33,9 @@ describe("validator names", () => {
   });
 
   test("the suffix “(practice)” is reserved for extra in-page validators, whose names avoid those of users", () => {
-    expect(nameFaultWords("Ada (practice)")).toMatch(/practice validators/);
-    expect(nameFaultWords("Ada")).toBeUndefined();
-    expect(nameFaultWords("\u3164")).toMatch(/visible character/);
+    expect(describeNameError("Ada (practice)")).toMatch(/practice validators/);
+    expect(describeNameError("Ada")).toBeUndefined();
+    expect(describeNameError("\u3164")).toMatch(/visible character/);
     const remembers = memoryStorage();
     rememberName(remembers, "Ada (practice)");
     expect(ownName(remembers, () => 0)).toBe("Amber Badger");
@@ -75,7 +75,7 @@ describe("validator names", () => {
     for (let seat = 0; seat < 16; seat++) names.push(practiceName(names));
     expect(new Set(names).size).toBe(16);
     for (const name of names) {
-      expect(nameFault(name)).toBeUndefined();
+      expect(validateName(name)).toBeUndefined();
       expect(nameParts(name).isPractice).toBe(true);
     }
     expect(nameParts("Ada (practice)").short).toBe("Ada");

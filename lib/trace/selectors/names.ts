@@ -2,7 +2,7 @@
  * Default names of people and practice validators. A practice validator is marked in its name, because the name is part
  * of the genesis: so everybody sees it, also after its page has closed.
  */
-import { nameFault, tidyName } from "@/lib/protocol/chain/names";
+import { tidyName, validateName } from "@/lib/protocol/chain/names";
 
 const FIRST = ["Amber", "Brisk", "Calm", "Clear", "Deft", "Early", "Fair", "Glad", "Keen", "Lucid", "Mild", "Noble"];
 const MORE = ["Open", "Plain", "Quick", "Quiet", "Ready", "Solid", "Spry", "Tidy", "True", "Vivid", "Warm", "Wise"];
@@ -66,13 +66,13 @@ export function calledIn(validators: readonly { readonly name: string }[] | unde
 export const atStart = (words: string): string => words.replace(/^seat (?=\d)/, "Seat ");
 
 /** What is wrong with a typed name, as a sentence; undefined if it is valid. Its `tidyName` is stored. */
-export function nameFaultWords(typed: string, taken: readonly string[] = []): string | undefined {
+export function describeNameError(typed: string, taken: readonly string[] = []): string | undefined {
   const name = tidyName(typed);
   if (name === "") return "A name needs at least one visible character.";
   if (nameParts(name).isPractice) return "That name ending is reserved for practice validators.";
   if (taken.includes(name)) return "That name is taken at this table. Add an initial.";
-  const fault = nameFault(name);
-  return fault && `${fault.charAt(0).toUpperCase()}${fault.slice(1)}.`;
+  const error = validateName(name);
+  return error && `${error.charAt(0).toUpperCase()}${error.slice(1)}.`;
 }
 
 export type NameMemory = Pick<Storage, "getItem" | "setItem">;
@@ -82,7 +82,7 @@ const KEY = "roundtable/name";
 /** This person's name, generated once and then remembered. @param remembers null where nothing can be stored */
 export function ownName(remembers: NameMemory | null, random: () => number): string {
   const known = read(remembers);
-  if (known !== null && nameFaultWords(known) === undefined) return tidyName(known);
+  if (known !== null && describeNameError(known) === undefined) return tidyName(known);
   return rememberName(remembers, friendlyName(random));
 }
 

@@ -1,5 +1,5 @@
 /** P28: who had which seat at an earlier height. */
-import { faultsMax, quorum } from "@/lib/protocol/chain/quorum";
+import { faultyMax, quorum } from "@/lib/protocol/chain/quorum";
 import type { View } from "@/lib/trace/view";
 
 /** The view with the validators that decided a height, as far back as it knows them. */
@@ -9,5 +9,5 @@ export function asOf(view: View, height: number): View {
   const validators = (past.findLast(({ from }) => from <= height) ?? past[0])?.validators;
   if (validators === undefined) return view;
   const n = validators.length;
-  return { ...view, table: { ...table, n, f: faultsMax(n), q: quorum(n), validators } };
+  return { ...view, table: { ...table, n, f: faultyMax(n), q: quorum(n), validators } };
 }

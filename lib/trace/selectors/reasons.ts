@@ -1,6 +1,6 @@
 /** Why the protocol has each of its rules, with the numbers of a table. Every sentence holds for any number of seats. */
 import { countOf } from "@/lib/base/words";
-import { faultsMax, quorum } from "@/lib/protocol/chain/quorum";
+import { faultyMax, quorum } from "@/lib/protocol/chain/quorum";
 
 export interface Reason {
   readonly text: string;
@@ -72,7 +72,7 @@ export type Topic = keyof typeof REASONS;
 /** @param n the number of seats */
 export function reasonFor(topic: Topic, n: number): Reason {
   const [rule, text] = REASONS[topic];
-  return { rule, text: text({ n, q: quorum(n), f: faultsMax(n), shared: 2 * quorum(n) - n }) };
+  return { rule, text: text({ n, q: quorum(n), f: faultyMax(n), shared: 2 * quorum(n) - n }) };
 }
 
 function quorumWords({ n, q, f, shared }: Numbers): string {

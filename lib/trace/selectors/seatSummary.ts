@@ -4,7 +4,7 @@
  */
 
 import type { BlockId, PublicKey } from "@/lib/protocol/chain/ids";
-import { hasOnlyOldNews, isStandingStill, presentRound } from "@/lib/trace/phase";
+import { hasOnlyOldNews, isAtStandstill, presentRound } from "@/lib/trace/phase";
 import { LINKING_MS } from "@/lib/trace/reduceCatchUp";
 import { movedSeat } from "@/lib/trace/seating";
 import { isLongSilence } from "@/lib/trace/silence";
@@ -122,7 +122,7 @@ export function linkOf(view: View, seat: number, known: ServerPresence): SeatLin
   if (link !== "self" && hasOnlyOldNews(view)) {
     // Such a tab knows only which of its own links are open.
     if (view.peers.some((it) => it.seat === seat)) return "linked";
-    return link === "present" ? link : isStandingStill(view) ? "unknown" : "linking";
+    return link === "present" ? link : isAtStandstill(view) ? "unknown" : "linking";
   }
   if (link !== "linked" && link !== "present") return link;
   const isPaused = known.controlled?.some((it) => it.seat === seat && it.isPaused) === true;

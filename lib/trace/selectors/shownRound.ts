@@ -3,7 +3,7 @@
  * during the next clearing phase, in which nothing else happens. At a pace too fast to follow, it stays until the next
  * round has finished.
  */
-import { currentRound, isStandingStill, presentUnknown, skippedNow } from "@/lib/trace/phase";
+import { currentRound, isAtStandstill, presentUnknown, skippedNow } from "@/lib/trace/phase";
 import type { BlockSummary } from "@/lib/trace/trace";
 import type { FailedRoundView, RoundView, View } from "@/lib/trace/view";
 import { failedRounds, isFailure } from "./rounds";
@@ -62,7 +62,7 @@ const OVERLONG_MS = 1_500;
 export function lingerMs(view: View, nowMs: number, isFullSpeed = true): number {
   const [finished, current] = [lastFinished(view), currentRound(view)];
   if (finished === undefined || current === undefined) return 0;
-  if (isStandingStill(view) || presentUnknown(view) !== null) return 0;
+  if (isAtStandstill(view) || presentUnknown(view) !== null) return 0;
   const after = finished.height === view.height ? finished.round : -1;
   const next = view.rounds.find(({ round, enteredAt }) => round > after && enteredAt > 0) ?? current;
   const params = view.table?.params;

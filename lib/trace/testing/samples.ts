@@ -1,7 +1,7 @@
 /** Tables and moments for tests of what the page says and draws: made of the same events that a validator reports. */
 import type { BlockId, LogRoot, NetworkId, TxId } from "@/lib/protocol/chain/ids";
 import { PRESETS } from "@/lib/protocol/chain/params";
-import { faultsMax, quorum } from "@/lib/protocol/chain/quorum";
+import { faultyMax, quorum } from "@/lib/protocol/chain/quorum";
 import { hexId, keyOf, NAMES, STARTED_MS } from "@/lib/protocol/chain/testing/samples";
 import { emptyView, reduce } from "@/lib/trace/reduce";
 import type { BlockSummary, EventOf, TableView, TraceFact } from "@/lib/trace/trace";
@@ -14,7 +14,7 @@ export const tableOf = (n = 4): TableView => ({
   params: PRESETS.lecture,
   genesisTimeMs: STARTED_MS,
   n,
-  f: faultsMax(n),
+  f: faultyMax(n),
   q: quorum(n),
   validators: NAMES.slice(0, n).map((name, seat) => ({ name, signingKey: keyOf(seat) })),
 });

@@ -4,7 +4,7 @@
  * sign, and makes the validator build another.
  */
 import { toHex } from "@/lib/base/bytes";
-import { TRANSACTION_VERSION, type Transaction, transactionFault, txIdOf } from "@/lib/protocol/chain/transaction";
+import { TRANSACTION_VERSION, type Transaction, txIdOf, validateTransaction } from "@/lib/protocol/chain/transaction";
 import { deadlineMs } from "@/lib/protocol/consensus/clock";
 import { type Assembled, assembled } from "@/lib/protocol/gossip/assembly";
 import { addToPool, createPool, isOwn } from "@/lib/protocol/mempool/pool";
@@ -51,7 +51,7 @@ export const frontRun = choosing("puts its own swaps before and after each swap 
     if (victim === null || victim.trader === attackerName(proposer)) return [tx];
     const [front, back] = sandwichAround(victim, attackerName(proposer));
     const three = [own(front, index), tx, own(back, index)];
-    return three.some((each) => transactionFault(each, liar.node.table.params) !== undefined) ? [tx] : three;
+    return three.some((each) => validateTransaction(each, liar.node.table.params) !== undefined) ? [tx] : three;
   });
 });
 

@@ -10,7 +10,7 @@ import type { WireMessage } from "@/lib/protocol/wire/message";
 import { FORWARD_RATE } from "@/lib/validator/machine/mempool/spreading";
 import type { NodeEffect } from "@/lib/validator/machine/state/effect";
 import { VOUCH_NEWS_RATE } from "@/lib/validator/machine/state/requestState";
-import { RELAY_RATE } from "@/lib/validator/machine/state/seatingState";
+import { ASK_FORWARD_RATE } from "@/lib/validator/machine/state/seatingState";
 import { txOf } from "@/lib/validator/machine/testing/testChain";
 import { createTestNode, sentTo, type TestNode } from "@/lib/validator/machine/testing/testNode";
 import { admit } from "./admit";
@@ -107,7 +107,7 @@ test("P23: a peer cannot bypass the rate limit on relayed validator set change r
     ];
   }
   const flood = Array.from({ length: 100 }, (_, at) => askOnNewLink(100 + at)).flat();
-  expect(typesTo(flood, BYSTANDER)).toEqual(Array(RELAY_RATE.burst).fill("ask"));
+  expect(typesTo(flood, BYSTANDER)).toEqual(Array(ASK_FORWARD_RATE.burst).fill("ask"));
   validator.wait(1_000);
   expect(typesTo(askOnNewLink(200), BYSTANDER)).toEqual(["ask"]);
 });
@@ -117,8 +117,8 @@ test("P23: after a peer has sent another network's genesis, even its correct han
   connect(validator);
   const { node, signedGenesis } = validator;
   const foreign = { ...signedGenesis, genesis: { ...signedGenesis.genesis, name: "another table" } };
-  const admissions = [signedGenesis, foreign, signedGenesis].map((sealed) =>
-    admit(node, GUEST, { type: "hello", sealed }, 0),
+  const admissions = [signedGenesis, foreign, signedGenesis].map((signedGenesis) =>
+    admit(node, GUEST, { type: "hello", sealed: signedGenesis }, 0),
   );
   expect(admissions).toMatchObject(["deliver", { code: "wrong-network" }, { code: "wrong-network" }]);
 });

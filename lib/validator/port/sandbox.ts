@@ -151,7 +151,7 @@ export type FromSandbox =
   /** `snapshot` null: the events go on from the last batch. */
   | {
       readonly type: "batch";
-      readonly standing: Standing;
+      readonly status: SandboxStatus;
       readonly snapshot: View | null;
       readonly events: readonly TraceEvent[];
     }
@@ -176,7 +176,7 @@ export interface Submitted {
   readonly duplicate: boolean;
 }
 
-export interface Standing {
+export interface SandboxStatus {
   readonly instant: Instant;
   readonly seat: Seat;
   /** The table's wall clock, milliseconds since the Unix epoch. */

@@ -6,7 +6,7 @@
  */
 
 import { canonicalText } from "@/lib/base/plainText";
-import { certificateFault, votesIn } from "@/lib/protocol/chain/certificate";
+import { validateCertificate, votesIn } from "@/lib/protocol/chain/certificate";
 import { signatureChecks } from "@/lib/protocol/chain/checks";
 import type { ChainConfig } from "@/lib/protocol/chain/genesis";
 import type { SignatureCheck, SignedMessage } from "@/lib/protocol/chain/votes";
@@ -191,7 +191,7 @@ function* accusationsIn(node: NodeState, { effects }: Step): Generator<readonly 
     if (effect.type !== "halt") continue;
     for (const certificate of effect.certificates) {
       const table = finalTableAt(node, certificate.height);
-      yield certificateFault(certificate, table) === undefined ? signedBy(votesIn(certificate), table) : null;
+      yield validateCertificate(certificate, table) === undefined ? signedBy(votesIn(certificate), table) : null;
     }
   }
 }

@@ -58,9 +58,9 @@ export function replayRecording(lines: Iterable<string>, replay?: Replay): Verdi
         step = again(node, read);
         digest = digestAfter(digest, step);
       }
-    } catch (fault) {
-      if (!(fault instanceof AssertionError || fault instanceof TypeError || fault instanceof RangeError)) throw fault;
-      return { ok: false, step: at, seq: read.seq, detail: `the validator cannot do this: ${fault.message}` };
+    } catch (error) {
+      if (!(error instanceof AssertionError || error instanceof TypeError || error instanceof RangeError)) throw error;
+      return { ok: false, step: at, seq: read.seq, detail: `the validator cannot do this: ${error.message}` };
     }
     if (digest !== read.digest)
       return {

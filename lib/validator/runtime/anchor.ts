@@ -79,8 +79,8 @@ export function* anchorBlock(
 export function* unlessDamaged<T>(read: () => T | Promise<T>): Procedure<T | null> {
   try {
     return yield* wait(read());
-  } catch (fault) {
-    if (isUnreadable(fault)) return null;
-    throw fault;
+  } catch (error) {
+    if (isUnreadable(error)) return null;
+    throw error;
   }
 }

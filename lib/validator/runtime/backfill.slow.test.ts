@@ -86,7 +86,7 @@ function withoutPast(
         for (const peer of to) void respond(peer, decoded.value.from, decoded.value.count);
       },
       consumed: ignore,
-      fault: ignore,
+      ban: ignore,
     },
     watch: {
       note: (note) => void (note.type === "missing" && told.push(note)),

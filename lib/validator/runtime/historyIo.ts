@@ -47,8 +47,8 @@ export function* performHistoryIo(
         yield* wait(store.restore(io.block));
         return { type: "stored" };
     }
-  } catch (fault) {
-    if (!(fault instanceof StorageError)) throw fault;
+  } catch (error) {
+    if (!(error instanceof StorageError)) throw error;
     if (io.type === "findAnchor") return { type: "anchorFound", header: null };
     return io.type === "readMissing"
       ? { type: "missingRead", read: io.read, missing: "unreadable" }
@@ -73,8 +73,8 @@ function* lastHeader(store: BlockStore, { from, until }: Span): Procedure<Header
   for (let below = until; below > from; below--)
     try {
       return (yield* wait(store.lastBlock({ from, until: below }, Number.MAX_SAFE_INTEGER)))?.header ?? null;
-    } catch (fault) {
-      if (!isUnreadable(fault) || until - below >= DAMAGED_MAX) throw fault;
+    } catch (error) {
+      if (!isUnreadable(error) || until - below >= DAMAGED_MAX) throw error;
     }
   return null;
 }
@@ -122,8 +122,8 @@ function* logEntries(store: BlockStore, from: number, until: number): Procedure<
   try {
     const { ids } = yield* wait(store.log(from, until));
     if (ids.length === until - from) return { ids };
-  } catch (fault) {
-    if (!isUnreadable(fault)) throw fault;
+  } catch (error) {
+    if (!isUnreadable(error)) throw error;
   }
   const nodes = Array.from({ length: until - from }, (_, i) => ({ level: 0, index: from + i }));
   const tiles = new Map<string, Bytes | null>();

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { present } from "@/lib/base/assert";
-import { type LogPart, logPartFault } from "@/lib/protocol/chain/logPart";
+import { type LogPart, validateLogPart } from "@/lib/protocol/chain/logPart";
 import { genesisTip } from "@/lib/protocol/chain/validity";
 import { peerOf } from "@/lib/protocol/consensus/testing/testMessages";
 import type { Outline } from "@/lib/protocol/wire/message";
@@ -154,7 +154,7 @@ describe("P22: an outline (the transaction IDs of many blocks) that a node serve
       log: async (from, until) => ({ ...(await store.log(from, until)), filled: disorder.slice(0, until - from) }),
     }));
     expect(outline?.skipped).toEqual({ filled: [{ height: 4, count: 3 }], ids: [...at(2).txIds, ...at(4).txIds] });
-    expect(outline && logPartFault(outline.skipped, 2, outline.last.header.height)).toBeUndefined();
+    expect(outline && validateLogPart(outline.skipped, 2, outline.last.header.height)).toBeUndefined();
   });
 
   test("is null if the requested height is above the node's tip", async () => {

@@ -50,9 +50,9 @@ export function* outlineFor(
       until = header.height;
     }
     return null;
-  } catch (fault) {
-    if (isUnreadable(fault)) return null;
-    throw fault;
+  } catch (error) {
+    if (isUnreadable(error)) return null;
+    throw error;
   }
 }
 

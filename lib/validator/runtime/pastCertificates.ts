@@ -44,8 +44,8 @@ export function* certificateToServe(source: CertificateSource, height: Height): 
 function* readBlock({ store, onDamaged }: CertificateSource, height: Height): Procedure<FinalBlock | null> {
   try {
     return yield* wait(store.block(height));
-  } catch (fault) {
-    if (!isUnreadable(fault)) throw fault;
+  } catch (error) {
+    if (!isUnreadable(error)) throw error;
     onDamaged(height);
     return null;
   }

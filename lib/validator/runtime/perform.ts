@@ -19,7 +19,7 @@ import { performHistoryIo } from "./historyIo";
 import { proveAndSign } from "./messageVerifier";
 import { type CertificateSource, certificateToServe, conflictWith } from "./pastCertificates";
 import { responseTo } from "./respond";
-import { answer, halt, type ServeRange, type ValidatorRuntime } from "./validatorRuntime";
+import { halt, respond, type ServeRange, type ValidatorRuntime } from "./validatorRuntime";
 import { wholeStore } from "./wholeStore";
 
 /** Handles an input, unless the validator has stopped; while it is paused the input waits. */
@@ -113,7 +113,7 @@ function carryOut(runtime: ValidatorRuntime, effect: NodeEffect): void {
     case "reconsider":
       return runtime.reconsider(effect.from, effect.message);
     case "respond":
-      return answer(runtime, effect.request, effect.responses);
+      return respond(runtime, effect.request, effect.responses);
     case "blame":
       return blame(runtime, effect.peer, effect.rejection);
     case "standDown":
@@ -218,7 +218,7 @@ const certificateSource = (runtime: ValidatorRuntime): CertificateSource => ({
 
 export function blame({ deps }: ValidatorRuntime, peer: PeerId, rejection: Rejection): void {
   deps.watch.blamed(peer, rejection);
-  deps.link.fault(peer, rejection);
+  deps.link.ban(peer, rejection);
 }
 
 /**

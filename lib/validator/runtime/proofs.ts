@@ -11,7 +11,7 @@ import type { BlockDetail, InclusionBundle, SeatStep } from "@/lib/protocol/chai
 import { stepOf } from "@/lib/protocol/chain/seatStep";
 import type { SignedGenesis } from "@/lib/protocol/chain/signedGenesis";
 import type { ValidatorSet } from "@/lib/protocol/chain/validatorSet";
-import type { MerkleFault } from "@/lib/protocol/merkle/bounds";
+import type { MerkleError } from "@/lib/protocol/merkle/bounds";
 import { assembleProof, type ProofPlan, planConsistency, planInclusion } from "@/lib/protocol/merkle/proof";
 import { coverage, type NodeId } from "@/lib/protocol/merkle/range";
 import { readNode, tileKey, tileOf, tilesOf } from "@/lib/protocol/merkle/tiles";
@@ -94,8 +94,8 @@ async function logSizeAt(store: Store, height: Height): Promise<number | null> {
 /** Reads the hashes of a planned proof, or returns the reason why the proof does not exist. */
 export async function prove(
   store: TileSource,
-  plan: Result<ProofPlan, MerkleFault>,
-): Promise<Result<readonly Bytes[], MerkleFault>> {
+  plan: Result<ProofPlan, MerkleError>,
+): Promise<Result<readonly Bytes[], MerkleError>> {
   if (!plan.ok) return plan;
   const nodes = plan.value.flat();
   const hashes = await readNodes(store, nodes);

@@ -17,15 +17,15 @@ afterEach(() => network.stop());
 /** The record of one block can't be read until it is written anew. */
 function damaged(height: number, restored: () => void) {
   let isDamaged = true;
-  const fault = () => new StorageError("failed", `record blocks/${height} is damaged`);
+  const error = () => new StorageError("failed", `record blocks/${height} is damaged`);
   return (store: Store): Store => ({
     ...store,
     async block(at) {
-      if (isDamaged && at === height) throw fault();
+      if (isDamaged && at === height) throw error();
       return store.block(at);
     },
     async blocks(from, count, bytes) {
-      if (isDamaged && from <= height && height < from + count) throw fault();
+      if (isDamaged && from <= height && height < from + count) throw error();
       return store.blocks(from, count, bytes);
     },
     async restore(block) {

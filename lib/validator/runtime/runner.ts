@@ -13,7 +13,7 @@ import type { VouchScope } from "@/lib/protocol/chain/seatChange";
 import type { SignedGenesis } from "@/lib/protocol/chain/signedGenesis";
 import { TRANSACTION_VERSION } from "@/lib/protocol/chain/transaction";
 import { wireOf } from "@/lib/protocol/wire/codec";
-import { requestFault } from "@/lib/validator/machine/requests/requests";
+import { validateRequest } from "@/lib/validator/machine/requests/requests";
 import type { RequestId, SubmitResponse } from "@/lib/validator/machine/state/admissionState";
 import type { NodeEffect, OperatorRequest } from "@/lib/validator/machine/state/effect";
 import type { NodeState } from "@/lib/validator/machine/state/state";
@@ -121,9 +121,9 @@ export function createRunner(deps: RunnerDeps): Runner {
     vouch: (key, seat) => dispatch(runtime, { type: "vouch", key, seat }),
     handOver: (successor) => dispatch(runtime, { type: "leave", successor }),
     request(request) {
-      const fault = requestFault(runtime.deps.node, request);
-      if (fault === undefined) dispatch(runtime, { type: "wish", wish: request });
-      return fault;
+      const error = validateRequest(runtime.deps.node, request);
+      if (error === undefined) dispatch(runtime, { type: "wish", wish: request });
+      return error;
     },
     retract: (id) => dispatch(runtime, { type: "retract", id }),
     requestsStored: () => requestsStored(runtime),

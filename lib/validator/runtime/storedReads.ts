@@ -58,14 +58,14 @@ export function withRestoring(store: Store, lack: (height: Height) => void): Sto
   return {
     ...store,
     block: (height) =>
-      store.block(height).catch((fault) => {
-        if (isUnreadable(fault)) lack(height);
-        throw fault;
+      store.block(height).catch((error) => {
+        if (isUnreadable(error)) lack(height);
+        throw error;
       }),
     blocks: (from, countMax, bytesMax) =>
-      store.blocks(from, countMax, bytesMax).catch(async (fault) => {
-        const before = isUnreadable(fault) ? await readable(store, from, countMax, lack) : [];
-        if (before.length === 0) throw fault;
+      store.blocks(from, countMax, bytesMax).catch(async (error) => {
+        const before = isUnreadable(error) ? await readable(store, from, countMax, lack) : [];
+        if (before.length === 0) throw error;
         return before;
       }),
   };

@@ -34,7 +34,7 @@ test.each([
     tip,
     0,
   ],
-])("%s", async (_, tipCertificate, faults) => {
+])("%s", async (_, tipCertificate, errors) => {
   network = await createTestNetwork(4, { awayMs: 0 });
   const [host] = network.hosts;
   const { runner, blamed } = present(host, "a host");
@@ -44,8 +44,8 @@ test.each([
   const said = wireOf(runner.node.table).encode({ type: "status", status });
   runner.packet(present(neighbour, "a neighbour"), "votes", said);
   const { height } = runner.node.core.tip;
-  await network.until(() => runner.node.core.tip.height > height + 1 && blamed.length >= faults);
-  expect(blamed).toHaveLength(faults);
+  await network.until(() => runner.node.core.tip.height > height + 1 && blamed.length >= errors);
+  expect(blamed).toHaveLength(errors);
 });
 
 test.each([

@@ -53,7 +53,7 @@ export interface Link {
   /** The caller must not use `bytes` afterwards. */
   send(to: readonly PeerId[], priority: Priority, bytes: Bytes): void;
   consumed(peer: PeerId, priority: Priority, bytes: number): void;
-  fault(peer: PeerId, rejection: Rejection): void;
+  ban(peer: PeerId, rejection: Rejection): void;
 }
 
 export type Stop =
@@ -118,7 +118,7 @@ interface Pause {
   readonly end: () => void;
 }
 
-export function answer({ requests }: ValidatorRuntime, request: RequestId, said: readonly SubmitResponse[]): void {
+export function respond({ requests }: ValidatorRuntime, request: RequestId, said: readonly SubmitResponse[]): void {
   const open = requests.get(request);
   open?.cancel?.();
   open?.resolve(said);
@@ -144,7 +144,7 @@ export function end(runtime: ValidatorRuntime): void {
     // The first transactions of a request may be durable, or even final.
     const given = runtime.deps.node.admission.requests.get(request)?.responses;
     const responses = refusals(count, STOPPED).map((refusal, at) => given?.[at] ?? refusal);
-    answer(runtime, request, responses);
+    respond(runtime, request, responses);
   }
 }
 

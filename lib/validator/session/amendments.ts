@@ -6,11 +6,11 @@ import {
   type Amendable,
   type Amendment,
   amendedParams,
-  amendmentFormFault,
   KEY_LISTS,
   type KeyList,
   NO_CHANGE,
   sortedAmendment,
+  validateAmendmentForm,
 } from "@/lib/protocol/chain/amendment";
 import { readSigningKey } from "@/lib/protocol/chain/identityLine";
 import { changesBetween, choicesOf, type ParamChange } from "@/lib/trace/paramChanges";
@@ -63,8 +63,8 @@ export function readAmendment(input: AmendmentInput): Result<Amendment, string> 
   const opened = keys.find(({ list }) => values.some(({ name, value }) => name === list && value === 0));
   if (opened !== undefined) return err(`got ${opened.list}=any and a key of that list, want one of them`);
   const amendment = sortedAmendment({ values, keys });
-  const fault = amendmentFormFault(amendment);
-  return fault === undefined ? ok(amendment) : err(fault);
+  const error = validateAmendmentForm(amendment);
+  return error === undefined ? ok(amendment) : err(error);
 }
 
 const isList = (name: string): name is KeyList => KEY_LISTS.some((list) => list === name);

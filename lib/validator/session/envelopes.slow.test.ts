@@ -16,7 +16,7 @@ const plainOf = (text: string) => ({ namespace: 7, salt: new Uint8Array(0), payl
 const opened = (text: string) => ({ state: "opened", payload: plainOf(text).payload });
 
 test("a tab reports each stage of a sealed transaction: pending, collecting decryption shares, and decrypted", async () => {
-  const { session, finals, idOf, add, answer } = createChain();
+  const { session, finals, idOf, add, respond: answer } = createChain();
   const tx = await sealFor(session, plainOf("bid 42"));
   const seen: EnvelopeStatus[] = [];
   const opening = openingOf(session, idOf(tx), (status) => seen.push(status));
@@ -32,7 +32,7 @@ test("a tab reports each stage of a sealed transaction: pending, collecting decr
 });
 
 test("a sealed transaction from before a validator set change is decrypted once the block with its shares is backfilled", async () => {
-  const { session, state, idOf, add, answer, addSeat } = createChain();
+  const { session, state, idOf, add, respond: answer, addSeat } = createChain();
   const tx = await sealFor(session, plainOf("old"));
   const block = add([tx]);
   add([answer(block, 0), answer(block, 1)]);
@@ -46,7 +46,7 @@ test("a sealed transaction from before a validator set change is decrypted once 
 });
 
 test("a tab encrypts and submits its sealed transaction again if a validator set change has made it undecryptable", async () => {
-  const { session, state, idOf, add, answer, addSeat } = createChain();
+  const { session, state, idOf, add, respond: answer, addSeat } = createChain();
   const own = ownEnvelopesOf(session);
   const resealed: TxId[] = [];
   const { txId } = await own.submit(plainOf("twice"), { onResealed: (id) => resealed.push(id) });
@@ -118,7 +118,7 @@ test.each([
 );
 
 test("a lagging tab catches up before it re-encrypts a sealed transaction that a validator set change made undecryptable", async () => {
-  const { session, state, add, answer, addSeat } = createChain();
+  const { session, state, add, respond: answer, addSeat } = createChain();
   const own = ownEnvelopesOf(session);
   const { txId } = await own.submit(plainOf("late"));
   state.behindMs = 3_600_000;
@@ -126,7 +126,7 @@ test("a lagging tab catches up before it re-encrypts a sealed transaction that a
   add(state.submitted.splice(0));
   await expect.poll(() => own.store.getState().get(txId)?.status.type).toBe("resolved");
   await nextTask();
-  expect([state.submitted, own.store.getState().get(txId)?.fault]).toEqual([[], undefined]);
+  expect([state.submitted, own.store.getState().get(txId)?.error]).toEqual([[], undefined]);
   state.behindMs = 0;
   add([]);
   await expect.poll(() => state.submitted.length).toBe(1);
@@ -136,7 +136,7 @@ test("a lagging tab catches up before it re-encrypts a sealed transaction that a
 });
 
 test("decrypting eight sealed transactions of one block reads each block only once, and yields to the event loop", async () => {
-  const { session, state, idOf, add, answer } = createChain();
+  const { session, state, idOf, add, respond: answer } = createChain();
   const texts = Array.from({ length: 8 }, (_, at) => `bid ${at}`);
   const body = await Promise.all(texts.map((text) => sealFor(session, plainOf(text))));
   const block = add(body);

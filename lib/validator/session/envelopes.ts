@@ -25,8 +25,8 @@ export async function sealWhenCurrent(session: SealingSession, plain: Plain): Pr
   for (;;) {
     try {
       return await sealFor(session, plain);
-    } catch (fault) {
-      if (!(fault instanceof NodeError && fault.code === "stale")) nullIfTransient(fault);
+    } catch (error) {
+      if (!(error instanceof NodeError && error.code === "stale")) nullIfTransient(error);
     }
     const news = nextNews(session, undefined);
     await news.arrived;
@@ -78,9 +78,9 @@ export async function openingOf(
 
 const TRANSIENT: readonly string[] = ["busy", "not-started", "paused"];
 
-function nullIfTransient(fault: unknown): null {
-  if (fault instanceof NodeError && TRANSIENT.includes(fault.code)) return null;
-  throw fault;
+function nullIfTransient(error: unknown): null {
+  if (error instanceof NodeError && TRANSIENT.includes(error.code)) return null;
+  throw error;
 }
 
 /** A block may become readable without an event: after backfill, a repair, or the end of a pause. */
@@ -127,9 +127,9 @@ async function loadReader(session: SealingSession): Promise<EnvelopeReader> {
       import("@/lib/protocol/envelope/primitives"),
     ]);
     return createEnvelopeReader(session, await loadPrimitives());
-  } catch (fault) {
+  } catch (error) {
     // The next call tries again.
     readers.delete(session.store);
-    throw new NodeError("not-loaded", `could not load the code for sealed transactions: ${String(fault)}`);
+    throw new NodeError("not-loaded", `could not load the code for sealed transactions: ${String(error)}`);
   }
 }

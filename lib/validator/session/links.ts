@@ -10,8 +10,8 @@ import { createLinkFactory } from "@/lib/network/links/link";
 import { createMesh, type Mesh } from "@/lib/network/links/mesh";
 import { createPageMessages, type PageMessages } from "@/lib/network/links/pageMessages";
 import type { Greeter } from "@/lib/network/links/ports";
-import { handOver, relay } from "@/lib/network/links/relay";
 import { createSights, type Sights } from "@/lib/network/links/sights";
+import { connectWorker, handOver } from "@/lib/network/links/workerPort";
 import { batchPort, type MeshBatchPort, type Port } from "@/lib/network/meshPort";
 import type { SignalChecks } from "@/lib/network/signaling/checks";
 import { ROOM_SEATS_MAX, type SessionId } from "@/lib/network/signaling/fields";
@@ -108,7 +108,7 @@ export function createLinks(deps: LinksDeps): TabLinks {
   const looks = createPageMessages("look", page);
   const roots = createPageMessages("root", page);
   if (seatKey !== null) reportLinks(mesh, signaling);
-  const stop = relay(mesh, toWorker, (run) => void Promise.resolve().then(run));
+  const stop = connectWorker(mesh, toWorker, (run) => void Promise.resolve().then(run));
   return {
     mesh,
     sights,

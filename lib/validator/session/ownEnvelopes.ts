@@ -21,7 +21,7 @@ export interface OwnEnvelope {
   /** The envelope that replaces this one after a change of the validator set. */
   readonly successor?: TxId;
   /** Why this tab could not follow the envelope, or could not seal its payload again. */
-  readonly fault?: string;
+  readonly error?: string;
 }
 
 /** The outcome of a payload, and the ID of its last envelope. */
@@ -79,9 +79,9 @@ function createOwnEnvelopes(session: SealingSession): OwnEnvelopes {
     store.setState(all, true);
     const followed = follow(id, plain, events);
     remember(outcomes, id, followed, OUTCOMES_MAX);
-    followed.catch((fault: unknown) => {
+    followed.catch((error: unknown) => {
       outcomes.delete(id);
-      note(id, { fault: messageOf(fault) });
+      note(id, { error: messageOf(error) });
     });
     return followed;
   }

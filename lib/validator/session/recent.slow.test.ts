@@ -10,7 +10,7 @@ import { createChain } from "./testing/sealingSession";
 const plainOf = (text: string) => ({ namespace: 7, salt: new Uint8Array(0), payload: new TextEncoder().encode(text) });
 
 test("the recent transactions label sealed ones, and the validators' answers take none of the 20 places", async () => {
-  const { session, state, idOf, add, answer, addSeat } = createChain();
+  const { session, state, idOf, add, respond: answer, addSeat } = createChain();
   const sealed = (text: string) => sealFor(session, plainOf(text));
   const [opened, late, pooled] = await Promise.all([sealed("bid 42"), sealed("late"), sealed("pooled")]);
   const plain = Array.from({ length: 18 }, (_, at) => ({ version: TRANSACTION_VERSION, ...plainOf(`order ${at}`) }));

@@ -90,10 +90,10 @@ async function withOpening(
   entry: ListedTransaction,
 ): Promise<ListedTransaction> {
   if (entry.sealed === undefined) return entry;
-  const status = await envelopeStatusOf(session, id, height).catch((fault: unknown) => {
+  const status = await envelopeStatusOf(session, id, height).catch((error: unknown) => {
     // One envelope that the validator cannot open must not cost the whole list.
-    if (fault instanceof NodeError) return null;
-    throw fault;
+    if (error instanceof NodeError) return null;
+    throw error;
   });
   if (status?.type !== "resolved") return entry;
   const { opening } = status;

@@ -1,7 +1,7 @@
 /** P41, P43: requests, a stuck table and its revival in sentences. The page and the commands share them. */
 import { countOf } from "@/lib/base/words";
 import type { PublicKey, Seat } from "@/lib/protocol/chain/ids";
-import { faultsMax } from "@/lib/protocol/chain/quorum";
+import { faultyMax } from "@/lib/protocol/chain/quorum";
 import type { Motion } from "@/lib/protocol/chain/standing";
 import { type Decision, replaces } from "@/lib/protocol/chain/subjects";
 import type { RequestView, StuckView, TableView } from "@/lib/trace/trace";
@@ -13,7 +13,7 @@ export const namesOf = ({ validators }: Pick<TableView, "validators">, seats: re
   seats.map((seat) => validators[seat]?.name ?? `seat ${seat}`).join(", ");
 
 /** True if the table tolerates fewer faulty validators after it has lost a seat. */
-const lowersTolerance = ({ n }: Pick<TableView, "n">): boolean => n > 1 && faultsMax(n - 1) < faultsMax(n);
+const lowersTolerance = ({ n }: Pick<TableView, "n">): boolean => n > 1 && faultyMax(n - 1) < faultyMax(n);
 
 /** All that the removal of this seat does, in sentences. */
 export function removalEffect(table: TableView, seat: Seat): string {

@@ -8,7 +8,7 @@ import type { ActiveSession } from "./activeSession";
 import type { UserError } from "./state";
 import { storageWarningIn } from "./storageWarning";
 import type { TabStore } from "./store";
-import { relayFaultWords, userErrorOf, userErrorOfProblem } from "./userError";
+import { describeRelayError, userErrorOf, userErrorOfProblem } from "./userError";
 
 /** The part of a session that events of the room read and change. */
 export interface RoomSide extends Pick<ActiveSession, "store" | "networkId" | "hasRefused" | "isFounded" | "refresh"> {
@@ -64,15 +64,15 @@ export async function onSignaling(active: RoomSide, event: SignalingEvent): Prom
  */
 export function onMesh({ store }: Pick<ActiveSession, "store">, event: MeshEvent, needsRelay = false): void {
   const { trouble, view, serverWay, online } = store.getState();
-  if (event.type === "serverWay") store.setState({ serverWay: { sessions: event.sessions, fault: event.fault } });
+  if (event.type === "serverWay") store.setState({ serverWay: { sessions: event.sessions, error: event.error } });
   // A link that comes up after all clears the error that there was none.
   if (event.type === "linkUp" && OF_LINKS.includes(trouble?.code ?? "")) store.setState({ trouble: null });
   if (event.type !== "unreached" || view.peers.length > 0 || event.reason.code !== "unreachable") return;
   const error = userErrorOf("no-route", event.reason.detail);
-  if (serverWay.fault === null) return store.setState({ trouble: error });
-  if (needsRelay && online) return store.setState({ trouble: userErrorOf("no-webrtc", serverWay.fault) });
-  const text = `${relayFaultWords(serverWay.fault)} This tab keeps retrying.`;
-  store.setState({ trouble: { ...error, text, detail: `${error.detail}. ${serverWay.fault}` } });
+  if (serverWay.error === null) return store.setState({ trouble: error });
+  if (needsRelay && online) return store.setState({ trouble: userErrorOf("no-webrtc", serverWay.error) });
+  const text = `${describeRelayError(serverWay.error)} This tab keeps retrying.`;
+  store.setState({ trouble: { ...error, text, detail: `${error.detail}. ${serverWay.error}` } });
 }
 
 /** Shows why the table did not start, until the lobby changes. */

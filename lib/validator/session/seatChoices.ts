@@ -5,7 +5,7 @@
 import { err, ok, type Result } from "@/lib/base/result";
 import { countOf } from "@/lib/base/words";
 import type { Seat } from "@/lib/protocol/chain/ids";
-import { faultsMax, quorum } from "@/lib/protocol/chain/quorum";
+import { faultyMax, quorum } from "@/lib/protocol/chain/quorum";
 import type { VouchScope } from "@/lib/protocol/chain/seatChange";
 import type { StandInView, TableView, ValidatorView } from "@/lib/trace/trace";
 import type { View } from "@/lib/trace/view";
@@ -71,4 +71,4 @@ export function handOverEffect(table: TableView, seat: Seat, successor: Validato
 }
 
 export const sizeWords = (n: number): string =>
-  `the table has ${countOf(n, "seat")}, needs ${quorum(n)} for a quorum, and tolerates ${countOf(faultsMax(n), "faulty validator")}`;
+  `the table has ${countOf(n, "seat")}, needs ${quorum(n)} for a quorum, and tolerates ${countOf(faultyMax(n), "faulty validator")}`;

@@ -85,7 +85,7 @@ export function createSession(options: SessionOptions): Session {
     try {
       active = await openActiveSession(options, wish, store, drawn.tell);
     } catch (error) {
-      return store.setState({ trouble: userErrorOfFault(error) });
+      return store.setState({ trouble: userErrorOfThrown(error) });
     }
     // The tab left while its seat was being opened.
     if (store.getState().left) return close();
@@ -178,8 +178,8 @@ function trackVisibility(platform: TabPlatform, tell: (visible: boolean) => void
   return () => visible || tell(false);
 }
 
-const userErrorOfFault = (fault: unknown): UserError =>
-  fault instanceof NodeError ? userErrorOf(fault.code, fault.message) : userErrorOf("crash", String(fault));
+const userErrorOfThrown = (error: unknown): UserError =>
+  error instanceof NodeError ? userErrorOf(error.code, error.message) : userErrorOf("crash", String(error));
 
 function absent(hasLeft: boolean): never {
   if (hasLeft) throw new NodeError("left", "this tab has left the table");

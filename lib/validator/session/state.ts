@@ -134,7 +134,7 @@ export const initialState = (roomCode: string, name: string, networkId: NetworkI
   checkpoint: null,
   record: null,
   online: null,
-  serverWay: { sessions: [], fault: null },
+  serverWay: { sessions: [], error: null },
   trouble: null,
   unlisted: null,
   view: emptyView(null, null, { height: 0, id: "" as BlockId }),

@@ -207,5 +207,5 @@ const GONE: readonly string[] = ["unknown-room", "room-closed", "wrong-network"]
 export const userErrorOfProblem = ({ code, detail }: Problem): UserError => userErrorOf(code, detail);
 
 /** @param fault why the server's relay cannot be used, as `TabState.serverWay` has it */
-export const relayFaultWords = (fault: string): string =>
-  `There is no direct path so far. ${fault} Another network may help.`;
+export const describeRelayError = (error: string): string =>
+  `There is no direct path so far. ${error} Another network may help.`;

@@ -4,18 +4,18 @@ import { createWatchers } from "./watchers";
 
 test("when an event handler throws, the other handlers still get the event, and the error is logged to the console", () => {
   const complaints = vi.spyOn(console, "error").mockImplementation(() => undefined);
-  const fault = new Error("a fault of mine");
+  const error = new Error("a fault of mine");
   const heard: string[] = [];
   const watchers = createWatchers(() => undefined);
   watchers.on("final", () => heard.push("before"));
   watchers.on("final", () => {
-    throw fault;
+    throw error;
   });
   watchers.on("final", () => heard.push("after"));
   const final = { type: "final" } as TraceEvent;
   watchers.tell([final, final]);
   expect(heard).toEqual(["before", "after", "before", "after"]);
-  expect(complaints.mock.calls).toEqual([[fault], [fault]]);
+  expect(complaints.mock.calls).toEqual([[error], [error]]);
   complaints.mockRestore();
 });
 

@@ -149,9 +149,9 @@ async function withBody(reader: Reader, { blockId, header, ids }: CandidateRecor
   const pieces = await reader.entries("bodies", within(blockKey(header.height, blockId)));
   try {
     return { ...candidate, body: openBody(pieces) };
-  } catch (fault) {
-    if (fault instanceof StorageError) return undefined;
-    throw fault;
+  } catch (error) {
+    if (error instanceof StorageError) return undefined;
+    throw error;
   }
 }
 

@@ -137,9 +137,9 @@ async function isFinalBody(reader: Reader, piece: Put): Promise<boolean> {
     const ids = await hashesOf(reader, openBody(pieces.map((other) => (other.key === piece.key ? piece : other))));
     const { txCount, logSize } = block.header;
     return ids.length === txCount && (await areInLog(reader, logSize - txCount, ids));
-  } catch (fault) {
-    if (fault instanceof StorageError) return false;
-    throw fault;
+  } catch (error) {
+    if (error instanceof StorageError) return false;
+    throw error;
   }
 }
 

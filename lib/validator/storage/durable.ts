@@ -9,7 +9,7 @@ import { applyBatch, type TipMark } from "./apply";
 import { type Birth, readBootImage } from "./boot";
 import type { Change, Engine } from "./engine";
 import { readFormat, refuseNewer } from "./format";
-import { answerEach, createGroupCommit, type JobResult } from "./groupCommit";
+import { createGroupCommit, type JobResult, settleEach } from "./groupCommit";
 import { type IdIndex, openIdIndex } from "./idIndex";
 import { unpackIds } from "./idsRecord";
 import { isInWindow, isPrunable } from "./kept";
@@ -122,10 +122,10 @@ async function withReserve<T>(reserve: Reserve, batches: readonly WriteBatch[], 
   if (isSubmitted && reserve.isFull()) throw new StorageError("quota", "the disk is almost full");
   try {
     return await write();
-  } catch (fault) {
-    if (!isQuota(fault)) throw fault;
+  } catch (error) {
+    if (!isQuota(error)) throw error;
     if (isSubmitted) reserve.noteFull();
-    if (isSubmitted || !(await reserve.spend())) throw fault;
+    if (isSubmitted || !(await reserve.spend())) throw error;
     return write();
   }
 }
@@ -173,7 +173,7 @@ const commitFully = (
   engine.write(scopeOf(batches, tidied.length > 0), "strict", async (reader) => {
     const reads = await loadReadSet(reader, batches, memory.tip?.header.height ?? 0, engine.isAlone);
     const writes = createWriteSet(reads, memory.tip, pool);
-    const responses = answerEach(batches, (batch) => {
+    const responses = settleEach(batches, (batch) => {
       if (batch.final !== undefined) refuseOvertaken(memory, reads.tipHeight);
       return applyBatch(writes.tables, batch);
     });
@@ -232,9 +232,9 @@ async function openPoolIndex(engine: Engine): Promise<PoolIndex> {
 async function rebuiltPool(engine: Engine, key: string): Promise<readonly PoolEntry[] | undefined> {
   const read = () =>
     engine.read(["pool"], async (reader) => openWhole("pool", key, poolRecord, await reader.get("pool", key)));
-  return rebuilding(engine, read).catch((fault) => {
-    if (fault instanceof DamagedRecord) return undefined;
-    throw fault;
+  return rebuilding(engine, read).catch((error) => {
+    if (error instanceof DamagedRecord) return undefined;
+    throw error;
   });
 }
 

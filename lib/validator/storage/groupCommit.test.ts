@@ -1,16 +1,16 @@
 import { describe, expect, test } from "vitest";
 import { ok } from "@/lib/base/result";
-import { answerEach, createGroupCommit } from "./groupCommit";
+import { createGroupCommit, settleEach } from "./groupCommit";
 import { StorageError } from "./store";
 
 /** A disk whose commits end when the test says so. */
-function slowDisk(fault: (jobs: readonly number[]) => unknown = () => undefined) {
+function slowDisk(error: (jobs: readonly number[]) => unknown = () => undefined) {
   const commits: (readonly number[])[] = [];
   const waiting: (() => void)[] = [];
   const group = createGroupCommit<number, string>(async (jobs) => {
     commits.push(jobs);
     await new Promise<void>((resolve) => waiting.push(resolve));
-    const trouble = fault(jobs);
+    const trouble = error(jobs);
     if (trouble !== undefined) throw trouble;
     return jobs.map((job) => ok(`${job} done`));
   });
@@ -93,9 +93,9 @@ describe("group commit", () => {
 });
 
 test("a StorageError fails only its own write in a group, and any other error is rethrown", () => {
-  const act = (fault: unknown) => () => {
-    throw fault;
+  const act = (error: unknown) => () => {
+    throw error;
   };
-  expect(answerEach([1], act(new StorageError("conflict", "x")))).toMatchObject([{ ok: false }]);
-  expect(() => answerEach([1], act(new TypeError("our own")))).toThrow("our own");
+  expect(settleEach([1], act(new StorageError("conflict", "x")))).toMatchObject([{ ok: false }]);
+  expect(() => settleEach([1], act(new TypeError("our own")))).toThrow("our own");
 });

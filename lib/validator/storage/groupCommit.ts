@@ -46,19 +46,19 @@ export function createGroupCommit<Job, T>(
     }
   }
 
-  async function attempt(jobs: readonly Job[]): Promise<readonly (JobResult<T> | Fault)[]> {
+  async function attempt(jobs: readonly Job[]): Promise<readonly (JobResult<T> | Failure)[]> {
     if (closed) return jobs.map(() => err(CLOSED));
     try {
       return await commit(jobs);
-    } catch (fault) {
+    } catch (error) {
       // A vote must not fail because it shared a transaction with something large.
-      if (jobs.length > 1 && fault instanceof StorageError && fault.code === "quota") return oneByOne(jobs);
-      return jobs.map(() => ({ ok: false, error: fault }));
+      if (jobs.length > 1 && error instanceof StorageError && error.code === "quota") return oneByOne(jobs);
+      return jobs.map(() => ({ ok: false, error }));
     }
   }
 
-  async function oneByOne(jobs: readonly Job[]): Promise<readonly (JobResult<T> | Fault)[]> {
-    const responses: (JobResult<T> | Fault)[] = [];
+  async function oneByOne(jobs: readonly Job[]): Promise<readonly (JobResult<T> | Failure)[]> {
+    const responses: (JobResult<T> | Failure)[] = [];
     for (const job of jobs) responses.push(...(await attempt([job])));
     return responses;
   }
@@ -78,13 +78,13 @@ export function createGroupCommit<Job, T>(
 }
 
 /** Runs `act` on each job. A StorageError is the result of that job alone; any other error fails the group. */
-export function answerEach<Job, T>(jobs: readonly Job[], act: (job: Job) => T): JobResult<T>[] {
+export function settleEach<Job, T>(jobs: readonly Job[], act: (job: Job) => T): JobResult<T>[] {
   return jobs.map((job) => {
     try {
       return ok(act(job));
-    } catch (fault) {
-      if (fault instanceof StorageError) return err(fault);
-      throw fault;
+    } catch (error) {
+      if (error instanceof StorageError) return err(error);
+      throw error;
     }
   });
 }
@@ -92,10 +92,10 @@ export function answerEach<Job, T>(jobs: readonly Job[], act: (job: Job) => T): 
 interface Waiting<Job, T> {
   readonly job: Job;
   readonly resolve: (value: T) => void;
-  readonly reject: (fault: unknown) => void;
+  readonly reject: (error: unknown) => void;
 }
 
-interface Fault {
+interface Failure {
   readonly ok: false;
   readonly error: unknown;
 }

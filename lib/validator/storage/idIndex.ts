@@ -64,9 +64,9 @@ export function openIdIndex(engine: Engine, secret: Bytes, shape = SHAPE): IdInd
   function begin(task: () => Promise<void>): Promise<void> {
     const begun = serially(task);
     reloading = begun;
-    begun.catch((fault) => {
+    begun.catch((error) => {
       if (reloading === begun) reloading = undefined;
-      ignoreFault(fault);
+      ignoreError(error);
     });
     return begun;
   }
@@ -75,7 +75,7 @@ export function openIdIndex(engine: Engine, secret: Bytes, shape = SHAPE): IdInd
   async function growSoon(): Promise<void> {
     if (growing || !hasFullRun(index)) return;
     growing = true;
-    await serially(() => grow(index)).catch(ignoreFault);
+    await serially(() => grow(index)).catch(ignoreError);
     growing = false;
   }
 
@@ -98,16 +98,16 @@ export function openIdIndex(engine: Engine, secret: Bytes, shape = SHAPE): IdInd
     },
     add(first, part) {
       addToTail(index, first, part);
-      load().then(growSoon, ignoreFault);
+      load().then(growSoon, ignoreError);
     },
     dropBelow(logIndex) {
       const isRunGone = Math.floor(logIndex / shape.runIds) > Math.floor(index.from / shape.runIds);
       forgetBelow(index, logIndex);
       // Runs that a failure or a crash leaves on the disk go with the next run.
-      if (isRunGone) serially(() => dropRunsBelow(engine, shape, logIndex)).catch(ignoreFault);
+      if (isRunGone) serially(() => dropRunsBelow(engine, shape, logIndex)).catch(ignoreError);
     },
     async settled() {
-      await reloading?.catch(ignoreFault);
+      await reloading?.catch(ignoreError);
       await serially(async () => undefined);
     },
   };
@@ -240,6 +240,6 @@ async function loadTail(index: Index, from: number): Promise<number | undefined>
 }
 
 /** Storage errors are harmless here, because the ids are still in memory. All other errors are bugs. */
-function ignoreFault(fault: unknown): void {
-  if (!(fault instanceof StorageError)) throw fault;
+function ignoreError(error: unknown): void {
+  if (!(error instanceof StorageError)) throw error;
 }

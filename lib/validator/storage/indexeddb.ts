@@ -16,23 +16,23 @@ export interface Schema extends DBSchema, Record<TableName, { key: string; value
 
 export interface IndexedDbEngine extends Engine {
   /** Called once, when the connection is closed for whatever reason. */
-  onClosed(listener: (fault: StorageError) => void): void;
+  onClosed(listener: (error: StorageError) => void): void;
   /** Closes the connection; all further calls reject with `lost`. */
   lose(why: string): void;
 }
 
 export function createIndexedDbEngine(database: IDBPDatabase<Schema>): IndexedDbEngine {
   let lost: StorageError | undefined;
-  const listeners: ((fault: StorageError) => void)[] = [];
+  const listeners: ((error: StorageError) => void)[] = [];
 
   /** Translates a database error into a StorageError; other errors pass unchanged. */
-  function explain(fault: unknown): unknown {
-    if (!(fault instanceof DOMException)) return fault;
+  function explain(error: unknown): unknown {
+    if (!(error instanceof DOMException)) return error;
     if (lost !== undefined) return lost;
-    if (fault.name === "QuotaExceededError") return new StorageError("quota", "the disk is full", { cause: fault });
+    if (error.name === "QuotaExceededError") return new StorageError("quota", "the disk is full", { cause: error });
     // https://w3c.github.io/IndexedDB/#dom-idbdatabase-transaction: the connection is closing.
-    if (fault.name === "InvalidStateError") return new StorageError("lost", fault.message, { cause: fault });
-    return new StorageError("failed", `${fault.name}: ${fault.message}`, { cause: fault });
+    if (error.name === "InvalidStateError") return new StorageError("lost", error.message, { cause: error });
+    return new StorageError("failed", `${error.name}: ${error.message}`, { cause: error });
   }
 
   function lose(why: string): void {
@@ -49,8 +49,8 @@ export function createIndexedDbEngine(database: IDBPDatabase<Schema>): IndexedDb
         const transaction = database.transaction(tables, "readonly");
         transaction.done.catch(ignore);
         return await body(readerOf(transaction));
-      } catch (fault) {
-        throw explain(fault);
+      } catch (error) {
+        throw explain(error);
       }
     },
 
@@ -59,8 +59,8 @@ export function createIndexedDbEngine(database: IDBPDatabase<Schema>): IndexedDb
       try {
         const transaction = database.transaction(tables, "readwrite", { durability });
         return await carryOut(transaction, () => body(readerOf(transaction)));
-      } catch (fault) {
-        throw explain(fault);
+      } catch (error) {
+        throw explain(error);
       }
     },
 
@@ -72,10 +72,10 @@ export function createIndexedDbEngine(database: IDBPDatabase<Schema>): IndexedDb
         record.catch(ignore);
         await finish(transaction, changes, fresh);
         return { seen: await record };
-      } catch (fault) {
+      } catch (error) {
         // Chromium does not always say why it has undone a transaction that was being committed.
-        if (lost === undefined && fault instanceof DOMException && UNDONE.includes(fault.name)) return undefined;
-        throw explain(fault);
+        if (lost === undefined && error instanceof DOMException && UNDONE.includes(error.name)) return undefined;
+        throw explain(error);
       }
     },
 
@@ -121,28 +121,28 @@ async function carryOut<T>(
     const { changes, value } = await body();
     await finish(transaction, changes);
     return value;
-  } catch (fault) {
+  } catch (error) {
     abort(transaction);
-    throw fault;
+    throw error;
   }
 }
 
 /** @param fresh records that must not be there yet */
 async function finish(transaction: Writing, changes: readonly Change[], fresh: readonly Put[] = []): Promise<void> {
-  const faults: unknown[] = [];
+  const errors: unknown[] = [];
   transaction.done.catch(ignore);
   // Without a promise for each of them: a range of blocks has a thousand.
   const raw = unwrap(transaction);
-  raw.addEventListener("error", ({ target }) => faults.push((target as IDBRequest).error));
+  raw.addEventListener("error", ({ target }) => errors.push((target as IDBRequest).error));
   try {
     for (const { table, key, value } of fresh) raw.objectStore(table).add(value, key);
     for (const change of changes) perform(raw, change);
     transaction.commit();
     await transaction.done;
-  } catch (fault) {
+  } catch (error) {
     abort(transaction);
     // The transaction's own error only says that it was aborted; the cause is in its requests.
-    throw [...faults, transaction.error].find(isTelling) ?? fault;
+    throw [...errors, transaction.error].find(isTelling) ?? error;
   }
 }
 
@@ -162,7 +162,7 @@ function abort(transaction: Writing): void {
 
 const UNDONE: readonly string[] = ["ConstraintError", "AbortError"];
 const TELLING: readonly string[] = ["QuotaExceededError", "ConstraintError"];
-const isTelling = (fault: unknown): boolean => fault instanceof DOMException && TELLING.includes(fault.name);
+const isTelling = (error: unknown): boolean => error instanceof DOMException && TELLING.includes(error.name);
 // A range that ends where it begins is an error to IndexedDB.
 const isEmpty = ({ from, until }: KeyRange): boolean => from >= until;
 const bound = ({ from, until }: KeyRange): IDBKeyRange => IDBKeyRange.bound(from, until, false, true);

@@ -2,5 +2,5 @@
 import { StorageError } from "./store";
 
 /** True if a seat could not be created for this reason; with a key of raw bytes it can. */
-export const isKeyRefused = (fault: unknown): boolean =>
-  fault instanceof StorageError && fault.cause instanceof DOMException && fault.cause.name === "DataCloneError";
+export const isKeyRefused = (error: unknown): boolean =>
+  error instanceof StorageError && error.cause instanceof DOMException && error.cause.name === "DataCloneError";

@@ -39,8 +39,8 @@ export function createPruner(engine: Engine, onPruned: (kept: Kept) => void): Pr
         if (kept === null) reached = height;
         else onPruned(kept);
       }
-    } catch (fault) {
-      if (!(fault instanceof StorageError)) throw fault;
+    } catch (error) {
+      if (!(error instanceof StorageError)) throw error;
     } finally {
       [goal, running] = [0, null];
     }

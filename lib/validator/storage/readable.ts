@@ -15,8 +15,8 @@ export function* readableBlocks(
 ): Procedure<readonly FinalBlock[]> {
   try {
     return yield* wait(store.blocks(from, count, RANGE_BYTES));
-  } catch (fault) {
-    if (!isUnreadable(fault)) throw fault;
+  } catch (error) {
+    if (!isUnreadable(error)) throw error;
     if (count > 1) return yield* readableBlocks(store, from, Math.floor(count / 2), onDamaged);
     onDamaged?.(from);
     return [];
@@ -27,4 +27,4 @@ export const readable = (...args: Parameters<typeof readableBlocks>): Promise<re
   runAsync(readableBlocks(...args));
 
 /** For reads that no vote depends on: a record is damaged, or this one read failed. */
-export const isUnreadable = (fault: unknown): boolean => fault instanceof StorageError && fault.code === "failed";
+export const isUnreadable = (error: unknown): boolean => error instanceof StorageError && error.code === "failed";

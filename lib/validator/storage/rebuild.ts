@@ -35,11 +35,11 @@ export async function rebuilding<T>(engine: Engine, read: () => Promise<T>): Pro
   for (const rebuilt = new Set<string>(); ; ) {
     try {
       return await read();
-    } catch (fault) {
+    } catch (error) {
       // A record that is damaged again right after it was written lies on a broken disk.
-      if (!(fault instanceof DamagedRecord) || rebuilt.has(fault.message)) throw fault;
-      if (!(await rebuild(engine, fault))) throw fault;
-      rebuilt.add(fault.message);
+      if (!(error instanceof DamagedRecord) || rebuilt.has(error.message)) throw error;
+      if (!(await rebuild(engine, error))) throw error;
+      rebuilt.add(error.message);
     }
   }
 }

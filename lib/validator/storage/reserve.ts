@@ -62,9 +62,9 @@ export function createReserve(engine: Engine, pauseMs = PAUSE_MS): Reserve {
         if (isSpent())
           throw new StorageError("quota", "the reserved disk space was needed before it was fully allocated");
       }
-    } catch (fault) {
+    } catch (error) {
       await change({ type: "remove", table: "marks", range: within(side) });
-      throw fault;
+      throw error;
     }
     await change(...old.map((key): Change => ({ type: "remove", table: "marks", range: only(key) })));
   }
@@ -86,8 +86,8 @@ export function createReserve(engine: Engine, pauseMs = PAUSE_MS): Reserve {
       try {
         if (!isThere) await write();
         state = "kept";
-      } catch (fault) {
-        if (!isQuota(fault)) throw fault;
+      } catch (error) {
+        if (!isQuota(error)) throw error;
         state = before === "full" ? "full" : "spent";
       }
       return state === "kept";
@@ -101,7 +101,7 @@ export function createReserve(engine: Engine, pauseMs = PAUSE_MS): Reserve {
   };
 }
 
-export const isQuota = (fault: unknown): boolean => fault instanceof StorageError && fault.code === "quota";
+export const isQuota = (error: unknown): boolean => error instanceof StorageError && error.code === "quota";
 
 /** A file system may compress what it stores. */
 function incompressible(length: number): Uint8Array<ArrayBuffer> {

@@ -58,7 +58,7 @@ export function connect(
         engine = createIndexedDbEngine(database);
         resolve({ engine, database });
       },
-      (cause) => reject(openingFault(name, cause)),
+      (cause) => reject(openingError(name, cause)),
     );
   });
 }
@@ -74,17 +74,17 @@ export async function openConnected(
     const birth = { identity: identity as Identity, whole: bornWhole(identity as Identity, mark as Bytes | undefined) };
     const files = await options.openFiles?.(database.name);
     return await openDurableStore(files ? await openJournaled(engine, files) : engine, birth, options);
-  } catch (fault) {
+  } catch (error) {
     database.close();
-    throw fault;
+    throw error;
   }
 }
 
-function openingFault(name: string, cause: unknown): StorageError {
-  const fault = cause instanceof DOMException ? cause.name : "";
-  if (fault === "QuotaExceededError") return new StorageError("quota", "the disk is full", { cause });
-  if (fault === "VersionError") return new StorageError("newer", `${name} was written by a newer release`, { cause });
-  if (fault === "AbortError") return new StorageError("lost", `there is no seat ${name}`, { cause });
+function openingError(name: string, cause: unknown): StorageError {
+  const error = cause instanceof DOMException ? cause.name : "";
+  if (error === "QuotaExceededError") return new StorageError("quota", "the disk is full", { cause });
+  if (error === "VersionError") return new StorageError("newer", `${name} was written by a newer release`, { cause });
+  if (error === "AbortError") return new StorageError("lost", `there is no seat ${name}`, { cause });
   return new StorageError("failed", `${name} cannot be opened: ${String(cause)}`, { cause });
 }
 

@@ -68,7 +68,7 @@ describe("a validator's IndexedDB store", () => {
     const stuck = await openDB(name);
     vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] });
     const blocked = vi.spyOn(globalThis, "setTimeout");
-    const deleted = deleteSeat(name).catch((fault: StorageError) => fault.code);
+    const deleted = deleteSeat(name).catch((error: StorageError) => error.code);
     await expect.poll(() => blocked).toHaveBeenCalled();
     vi.advanceTimersByTime(10_000);
     expect(await deleted).toBe("blocked");

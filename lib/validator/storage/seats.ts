@@ -55,9 +55,9 @@ export async function createSeat(
       refusal ??= cause;
     });
   });
-  const connected = await connecting.catch((fault) => {
+  const connected = await connecting.catch((error) => {
     throw refusal === undefined
-      ? fault
+      ? error
       : new StorageError("failed", `${name} could not be initialized`, { cause: refusal });
   });
   if (created) return openConnected(connected, options);

@@ -7,7 +7,7 @@ import type { Height } from "@/lib/protocol/chain/ids";
 import type { WriteBatch, WriteResult } from "@/lib/validator/records/writes";
 import { applyBatch, type TipMark } from "./apply";
 import type { Change, Engine, Put } from "./engine";
-import { answerEach, type JobResult } from "./groupCommit";
+import { type JobResult, settleEach } from "./groupCommit";
 import type { PoolWrites } from "./poolWrites";
 import { floorIn, type ReadSet, scopeOf } from "./readSet";
 import { createWriteSet, type WriteSet } from "./writeSet";
@@ -39,7 +39,7 @@ export async function commitVotes(
   const areAbove = (floor: Height): boolean => votes.every(({ height }) => height >= floor);
   if (engine.add === undefined || votes.length === 0 || !areAbove(voteFloor) || !batches.every(isQuick)) return null;
   const writes = createWriteSet({ ...NOTHING, tipHeight: tip?.header.height ?? 0 }, tip, pool);
-  const responses = answerEach(batches, (batch) => applyBatch(writes.tables, batch));
+  const responses = settleEach(batches, (batch) => applyBatch(writes.tables, batch));
   const fills = (change: Change): change is Put => change.type === "put" && change.table === "slots";
   const others = writes.changes.filter((change) => !fills(change));
   const scope = scopeOf(batches, besides.length > 0);

@@ -46,7 +46,7 @@ function open() {
           return true;
         },
         consumed: (peer, priority, bytes) => void through.push({ type: "consumed", peer, priority, bytes }),
-        fault: (peer, code, detail) => void through.push({ type: "fault", peer, code, detail }),
+        ban: (peer, code, detail) => void through.push({ type: "fault", peer, code, detail }),
         broken: (peer, reason) => void through.push({ type: "broken", peer, reason }),
         restrict: () => undefined,
         pulse: (traffic = new Map()) => void through.push({ type: "pulse", traffic }),

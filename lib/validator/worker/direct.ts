@@ -51,11 +51,11 @@ export const direct =
       ...port,
       send(to, priority, bytes) {
         if (paths.size === 0) return to.length === 0 || port.send([...to], priority, bytes);
-        const relayed = to.filter((peer) => !paths.has(peer));
+        const forwarded = to.filter((peer) => !paths.has(peer));
         // The port transfers its buffer, which a path may still be cutting into chunks.
-        const own = relayed.length < to.length && relayed.length > 0 ? bytes.slice() : bytes;
+        const own = forwarded.length < to.length && forwarded.length > 0 ? bytes.slice() : bytes;
         for (const peer of to) paths.get(peer)?.send(priority, bytes);
-        return relayed.length === 0 || port.send(relayed, priority, own);
+        return forwarded.length === 0 || port.send(forwarded, priority, own);
       },
       consumed(peer, priority, bytes) {
         const path = paths.get(peer);

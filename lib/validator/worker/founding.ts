@@ -19,7 +19,7 @@ export function waitBeforeSigningMs(pinned: PinnedGenesis, attempt: number, nowM
  * Why a draft must not be acknowledged, or undefined. A store signs only attempts whose time lies between its creation
  * and now, so it never signs an attempt that an earlier store of the same key has signed.
  */
-export function pinnedDraftFault(
+export function validatePinnedDraft(
   pinned: PinnedGenesis,
   { networkId }: ChainConfig,
   attempt: number,

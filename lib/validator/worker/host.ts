@@ -5,7 +5,7 @@
 
 import { equalBytes } from "@/lib/base/bytes";
 import type { Port } from "@/lib/network/meshPort";
-import { checkpointFault } from "@/lib/protocol/chain/checkpoint";
+import { validateCheckpoint } from "@/lib/protocol/chain/checkpoint";
 import { type ChainConfig, openChainConfig } from "@/lib/protocol/chain/genesis";
 import type { BlockId } from "@/lib/protocol/chain/ids";
 import type { PinnedGenesis } from "@/lib/protocol/chain/pinned";
@@ -29,7 +29,7 @@ import type { LateCurve } from "./lateCurve";
 import { createLinks, type Links, type OpenMesh } from "./links";
 import { createLobby, type Introducer, type Lobby } from "./lobby";
 import { createPulse, type Pulse } from "./pulse";
-import { answerTo } from "./responses";
+import { respondTo } from "./responses";
 import { begin, close, createSupervisor, restart, type Supervisor, setPaused } from "./supervisor";
 
 export interface Platform extends Omit<IdentityPlatform, "warn" | "pause"> {
@@ -205,7 +205,7 @@ async function onMessage(host: Host, message: ToNode): Promise<void> {
     case "witness":
       return host.tracer.record(message.fact);
     case "ask":
-      await Promise.all(message.asked.map((asked) => answer(host, asked)));
+      await Promise.all(message.asked.map((asked) => reply(host, asked)));
       return;
     case "close":
       host.pulse.stop();
@@ -215,16 +215,16 @@ async function onMessage(host: Host, message: ToNode): Promise<void> {
   }
 }
 
-async function answer(host: Host, { id, question }: Asked): Promise<void> {
+async function reply(host: Host, { id, question }: Asked): Promise<void> {
   const { supervisor, tracer, respond } = host;
   const { running, injector } = supervisor;
   try {
-    respond({ id, response: await answerTo(question, running && { runner: running.runner, tracer, injector }) });
-  } catch (fault) {
+    respond({ id, response: await respondTo(question, running && { runner: running.runner, tracer, injector }) });
+  } catch (error) {
     // A store that a restart has closed fails like one that is lost. The next run responds, if the restart succeeds.
-    if (!running?.isStoreClosed || !(fault instanceof StorageError)) throw fault;
+    if (!running?.isStoreClosed || !(error instanceof StorageError)) throw error;
     await supervisor.inTurn(async () => undefined);
-    if (supervisor.running !== running) return answer(host, { id, question });
+    if (supervisor.running !== running) return reply(host, { id, question });
     respond({ id, response: { type: "error", code: "not-started", detail: "the validator cannot open its store" } });
   }
 }
@@ -258,16 +258,18 @@ function take(host: Host, record: SignedGenesis, introducedBy: Introducer): Prom
 
 async function resume(host: Host, signedGenesis: SignedGenesis): Promise<void> {
   const table = openChainConfig(signedGenesis.genesis);
-  const fault = table.ok ? (host.lobby.tableFault(table.value, "store") ?? (await chainFault(host))) : table.error;
-  if (table.ok && fault === undefined) await start(host, table.value, signedGenesis, true);
-  else if (fault !== undefined) refuse(host, fault);
+  const error = table.ok
+    ? (host.lobby.validateTable(table.value, "store") ?? (await validateChain(host)))
+    : table.error;
+  if (table.ok && error === undefined) await start(host, table.value, signedGenesis, true);
+  else if (error !== undefined) refuse(host, error);
 }
 
 /** P34: whether the stored chain is not the one of the invitation. */
-async function chainFault({ opened, supervisor }: Host): Promise<Rejection | undefined> {
+async function validateChain({ opened, supervisor }: Host): Promise<Rejection | undefined> {
   const { checkpoint } = supervisor.deps;
   const stored = checkpoint === null ? null : await opened.store.block(checkpoint.height);
-  return stored === null ? undefined : checkpointFault(checkpoint, stored.header.height, stored.blockId);
+  return stored === null ? undefined : validateCheckpoint(checkpoint, stored.header.height, stored.blockId);
 }
 
 function refuse({ platform }: Host, { action, code, detail }: Rejection): void {

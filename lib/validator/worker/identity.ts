@@ -181,9 +181,9 @@ async function openExisting(name: string, release: () => void, opening: Opening)
   const { seats, search } = opening;
   const booted = await search
     .patiently(name, () => boot(seats, name))
-    .catch((fault) => {
+    .catch((error) => {
       release();
-      throw fault;
+      throw error;
     });
   const held = { ...booted, name, release };
   return withStranded(held, await closingOnError(held, () => withKeys(held, opening)), opening);
@@ -198,10 +198,10 @@ async function withStranded(held: Held, opened: Opened, { seats, search }: Openi
 }
 
 const closingOnError = <T>({ store, release }: Held, attempt: () => Promise<T>): Promise<T> =>
-  attempt().catch((fault) => {
+  attempt().catch((error) => {
     store.close();
     release();
-    throw fault;
+    throw error;
   });
 
 async function withKeys({ name, store, image, release }: Held, platform: IdentityPlatform): Promise<Opened> {
@@ -236,8 +236,8 @@ async function createNew(purpose: Identity["purpose"], opening: Opening): Promis
   opening.search.refuseNew();
   try {
     return await createWith(subtle, purpose, opening);
-  } catch (fault) {
-    if (subtle === undefined || !isKeyRefused(fault)) throw fault;
+  } catch (error) {
+    if (subtle === undefined || !isKeyRefused(error)) throw error;
     return createWith(undefined, purpose, opening);
   }
 }
@@ -262,11 +262,11 @@ async function createWith(
   const release = (await seats.hold(name, 0)) ?? (() => {});
   try {
     (await search.patiently(name, () => seats.create(identity, publicKey))).close();
-  } catch (fault) {
+  } catch (error) {
     // An attempt that found the disk full may have created the store and only failed to open it.
-    if (!(fault instanceof StorageError && fault.code === "conflict")) {
+    if (!(error instanceof StorageError && error.code === "conflict")) {
       release();
-      throw fault;
+      throw error;
     }
   }
   return openExisting(name, release, opening);
@@ -286,8 +286,8 @@ async function watch(why: ObserverReason, opening: Opening): Promise<Opened> {
   try {
     const found = (await openFree(isFollowing, opening)) ?? (await openFree(isObserver, opening));
     return { ...(found ?? (await createNew("observer", opening))), why };
-  } catch (fault) {
-    if (opening.seats.isOfProcess) throw fault;
+  } catch (error) {
+    if (opening.seats.isOfProcess) throw error;
     return watchFromMemory(why, opening);
   }
 }

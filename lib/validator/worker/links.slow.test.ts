@@ -15,7 +15,7 @@ afterEach(() => void vi.useRealTimers());
 function open() {
   const tracer = createTracer(viewOf([]), () => 0);
   let tell = (_: MeshMessage): void => undefined;
-  const port = { send: () => true, consumed() {}, fault() {}, broken() {}, restrict() {}, pulse() {} };
+  const port = { send: () => true, consumed() {}, ban() {}, broken() {}, restrict() {}, pulse() {} };
   const links = createLinks(
     (onMessage) => {
       tell = onMessage;

@@ -145,8 +145,8 @@ export function createLinks(
 const linkOver = (mesh: MeshPort, isSpared: (peer: PeerId) => boolean): Link => ({
   send: (to, priority, bytes) => void mesh.send(to, priority, bytes),
   consumed: mesh.consumed,
-  fault(peer, { code, detail }) {
-    if (!isSpared(peer)) mesh.fault(peer, code, detail);
+  ban(peer, { code, detail }) {
+    if (!isSpared(peer)) mesh.ban(peer, code, detail);
   },
 });
 
@@ -160,13 +160,13 @@ const newcomer = ({ session, seatKey }: Extract<MeshToNode, { type: "linkUp" }>)
 
 /** Records the links' statistics every {@link FIGURES_MS}. */
 function createTeller(tracer: Tracer, isPulseSlow: () => boolean): (links: readonly LinkStats[]) => void {
-  let told = { atMs: 0, standing: "" };
+  let told = { atMs: 0, peerClass: "" };
   return (links) => {
     const atMs = performance.now();
-    const standing = links.map(({ peer, suspect, rttMs }) => `${peer} ${suspect} ${rttMs !== null}`).join("\n");
+    const peerClass = links.map(({ peer, suspect, rttMs }) => `${peer} ${suspect} ${rttMs !== null}`).join("\n");
     const everyMs = isPulseSlow() ? SLOW_FIGURES_MS : FIGURES_MS;
-    if (links.length === 0 || (standing === told.standing && atMs - told.atMs < everyMs)) return;
-    told = { atMs, standing };
+    if (links.length === 0 || (peerClass === told.peerClass && atMs - told.atMs < everyMs)) return;
+    told = { atMs, peerClass };
     tracer.record({ type: "links", links });
   };
 }

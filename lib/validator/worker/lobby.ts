@@ -15,7 +15,7 @@ import type { Verifier } from "@/lib/protocol/crypto/verifier";
 import type { ToNode } from "@/lib/validator/port/port";
 import type { WriteBatch } from "@/lib/validator/records/writes";
 import { StorageError, type Store } from "@/lib/validator/storage/store";
-import { pinnedDraftFault } from "./founding";
+import { validatePinnedDraft } from "./founding";
 import { type Opened, publicKeysOf } from "./identity";
 
 export interface Acknowledged {
@@ -29,7 +29,7 @@ export interface Lobby {
   /** The table of a signed genesis that is valid and the one to follow, after the record is durable. */
   take(record: SignedGenesis, introducedBy: Introducer): Promise<Result<ChainConfig, Rejection>>;
   /** Why a valid table is not the one to follow; undefined if it is. */
-  tableFault(table: ChainConfig, introducedBy: Introducer): Rejection | undefined;
+  validateTable(table: ChainConfig, introducedBy: Introducer): Rejection | undefined;
 }
 
 /**
@@ -57,15 +57,15 @@ export function createLobby(
   // One after another: else a table could begin between the check of a draft and its signature.
   const inTurn = createSerialQueue();
 
-  function draftFault(genesis: Genesis, attempt: number, table: ChainConfig): string | undefined {
+  function validateDraft(genesis: Genesis, attempt: number, table: ChainConfig): string | undefined {
     const seat = signingKey === null ? null : seatOf(table, signingKey);
     if (genesis.roomCode !== roomCode) return `got a draft for room ${genesis.roomCode}, want ${roomCode}`;
     if (seat === null || genesis.validators[seat]?.vrfKey !== vrfKey) return "got a draft without this seat's keys";
-    const fault =
+    const error =
       pinned === undefined
-        ? composedDraftFault(genesis, opened, wallMs())
-        : pinnedDraftFault(pinned, table, attempt, { createdAtMs, nowMs: wallMs() });
-    if (fault !== undefined) return fault;
+        ? validateComposedDraft(genesis, opened, wallMs())
+        : validatePinnedDraft(pinned, table, attempt, { createdAtMs, nowMs: wallMs() });
+    if (error !== undefined) return error;
     if (begun) return `got a draft for attempt ${attempt}, but this validator has already started`;
     const isAgain = attempt === promised && table.networkId === promisedNetwork;
     if (attempt <= promised && !isAgain)
@@ -73,14 +73,14 @@ export function createLobby(
     return undefined;
   }
 
-  const tableFault: Lobby["tableFault"] = (table, introducedBy) =>
-    faultOf(table, introducedBy, { roomCode, wanted, signingKey });
+  const validateTable: Lobby["validateTable"] = (table, introducedBy) =>
+    errorOf(table, introducedBy, { roomCode, wanted, signingKey });
 
   async function acknowledge(genesis: Genesis, attempt: number): Promise<Result<Acknowledged, Rejection>> {
     const table = openChainConfig(genesis);
     if (!table.ok) return table;
-    const fault = draftFault(genesis, attempt, table.value);
-    if (fault !== undefined || keys === null) return err(reject("bad-genesis", fault ?? "got a draft for an observer"));
+    const error = validateDraft(genesis, attempt, table.value);
+    if (error !== undefined || keys === null) return err(reject("bad-genesis", error ?? "got a draft for an observer"));
     const { networkId } = table.value;
     [promised, promisedNetwork] = [attempt, networkId];
     await store.write({ promisedAttempt: attempt, promisedNetwork: networkId }); // Durable before it is signed.
@@ -91,8 +91,8 @@ export function createLobby(
     const { attempt } = record;
     const opened = openSignedGenesis(record);
     if (!opened.ok) return opened;
-    const fault = tableFault(opened.value.table, introducedBy);
-    if (fault !== undefined) return err(fault);
+    const error = validateTable(opened.value.table, introducedBy);
+    if (error !== undefined) return err(error);
     const stale = () =>
       err(
         reject(
@@ -117,13 +117,13 @@ export function createLobby(
 
   return {
     acknowledge: (genesis, attempt) => inTurn(() => acknowledge(genesis, attempt)),
-    tableFault,
+    validateTable,
     take: (record, introducedBy) => inTurn(() => take(record, introducedBy)),
   };
 }
 
 /** Checks a draft that the server has composed. */
-function composedDraftFault({ genesisTimeMs, params }: Genesis, opened: Opened, nowMs: number): string | undefined {
+function validateComposedDraft({ genesisTimeMs, params }: Genesis, opened: Opened, nowMs: number): string | undefined {
   if (opened.isOfKeyFile) return "got a draft, but a key file founds a table only together with a genesis file";
   const offMs = Math.abs(genesisTimeMs - nowMs);
   return offMs > params.maxDriftMs
@@ -140,7 +140,7 @@ interface Seeker {
   readonly signingKey: PublicKey | null;
 }
 
-function faultOf(
+function errorOf(
   table: ChainConfig,
   introducedBy: Introducer,
   { roomCode, wanted, signingKey }: Seeker,

@@ -101,7 +101,7 @@ async function openSeat(seats = seatsInMemory()): Promise<Seated> {
       nowMs: Date.now,
       clock: realClock,
       defer: queueMicrotask,
-      openMesh: () => () => ({ send: () => true, consumed() {}, fault() {}, broken() {}, restrict() {}, pulse() {} }),
+      openMesh: () => () => ({ send: () => true, consumed() {}, ban() {}, broken() {}, restrict() {}, pulse() {} }),
       post(message) {
         heard.push(message);
         for (const look of [...waiting]) look();

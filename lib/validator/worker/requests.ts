@@ -1,7 +1,7 @@
 /** P41: passes the user's requests to the validator, and responds when they are durable. */
 
 import type { RequestView } from "@/lib/trace/trace";
-import { requestFault } from "@/lib/validator/machine/requests/requests";
+import { validateRequest } from "@/lib/validator/machine/requests/requests";
 import type { NodeResponse, Question } from "@/lib/validator/port/port";
 import { agendaViewOf } from "@/lib/validator/recording/agenda";
 import type { Runner } from "@/lib/validator/runtime/runner";
@@ -19,8 +19,8 @@ export async function takeRequest(
     runner.retract(question.id);
   } else {
     if (seat === null) return error("no-seat", "got a tab without a seat, want one of a validator");
-    const fault = pass(runner, question.request, question.dryRun === true);
-    if (fault !== undefined) return error("refused", fault);
+    const thrown = pass(runner, question.request, question.dryRun === true);
+    if (thrown !== undefined) return error("refused", thrown);
   }
   return (await runner.requestsStored())
     ? { type: question.type, agenda: agendaViewOf(runner.node) }
@@ -31,7 +31,7 @@ export async function takeRequest(
 function pass(runner: Runner, request: RequestView, isDryRun: boolean): string | undefined {
   if (request.type === "motion" || request.type === "revive") {
     const asked = request.type === "motion" ? request.motion : request;
-    return isDryRun ? requestFault(runner.node, asked) : runner.request(asked);
+    return isDryRun ? validateRequest(runner.node, asked) : runner.request(asked);
   }
   if (isDryRun) return undefined;
   if (request.type === "vouch") runner.vouch(request.key, request.scope);

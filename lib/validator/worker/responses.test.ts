@@ -10,7 +10,7 @@ import { createAgedChain } from "@/lib/validator/runtime/testing/agedChain";
 import { createTestNetwork, finalHeight, type TestHost } from "@/lib/validator/runtime/testing/testNetwork";
 import { StorageError } from "@/lib/validator/storage/store";
 import { emptyTables, writeTo } from "@/lib/validator/storage/tables";
-import { answerTo } from "./responses";
+import { respondTo } from "./responses";
 
 const NO_FAULTS = { inject: () => err({ code: "no-seat", detail: "" } as const), heal: () => 0 };
 
@@ -23,7 +23,7 @@ test("a query for a damaged block fails with `storage-failed`, and the validator
     block: () => Promise.reject(new StorageError("failed", "record blocks/1 is damaged")),
   }));
   const { runner, tracer } = host;
-  const response = await answerTo({ type: "block", height: 1 }, { runner, tracer, injector: NO_FAULTS });
+  const response = await respondTo({ type: "block", height: 1 }, { runner, tracer, injector: NO_FAULTS });
   network.stop();
   expect(response).toEqual({ type: "error", code: "storage-failed", detail: expect.stringContaining("is damaged") });
   expect(host.stops).toEqual([]);
@@ -39,7 +39,7 @@ test("P19: a transaction is unknown while only its ID has arrived, in a proposal
   const txId = present((await sender.runner.submit(txOf("on one disk"))).id, "the id");
   const [{ runner, tracer }] = others;
   await network.until(() => runner.node.assembly.missing.has(txId));
-  const response = await answerTo({ type: "transaction", txId }, { runner, tracer, injector: NO_FAULTS });
+  const response = await respondTo({ type: "transaction", txId }, { runner, tracer, injector: NO_FAULTS });
   network.stop();
   expect(response).toEqual({ type: "transaction", status: { type: "unknown" } });
 });
@@ -48,7 +48,7 @@ test("a transaction's content is read from the mempool, and then from its block"
   const network = await createTestNetwork(4);
   const [host] = network.hosts as [TestHost];
   const { runner, tracer } = host;
-  const ask = (txId: TxId) => answerTo({ type: "content", txId }, { runner, tracer, injector: NO_FAULTS });
+  const ask = (txId: TxId) => respondTo({ type: "content", txId }, { runner, tracer, injector: NO_FAULTS });
   const tx = txOf("Eve pays Dee 5");
   const txId = present((await runner.submit(tx)).id, "the id");
   expect(tracer.view.final).toBe(0);
@@ -70,7 +70,7 @@ test("P22: a query for a pruned block or proof fails with `pruned`, and names th
   host.options = { retention: KEEP_WINDOW };
   network.restart(0);
   await network.until(() => host.tables.kept.height > 1);
-  const ask = (question: Question) => answerTo(question, { ...host, injector: NO_FAULTS });
+  const ask = (question: Question) => respondTo(question, { ...host, injector: NO_FAULTS });
   const [old, kept] = [idIn(network.table, txOf("2 0")), idIn(network.table, txOf("3 0"))];
   const questions: Question[] = [
     { type: "block", height: 2 },

@@ -37,20 +37,20 @@ export interface Responder {
 const error = (code: string, detail: string): NodeResponse => ({ type: "error", code, detail });
 
 /** @param responder null before the table has started */
-export async function answerTo(question: Question, responder: Responder | null): Promise<NodeResponse> {
+export async function respondTo(question: Question, responder: Responder | null): Promise<NodeResponse> {
   if (responder === null) return error("not-started", "this call is not available before the table has started");
   const { node } = responder.runner;
   const { kept } = node;
   try {
     if (lowestHeightOf(question) < kept.height) return pruned(node);
-    const response = await answerFrom(question, responder);
+    const response = await respondFrom(question, responder);
     return isLost(node, question, response) ? pruned(node) : response;
-  } catch (fault) {
+  } catch (thrown) {
     // P22: the validator may have pruned a record between two reads for this response.
-    if (node.kept !== kept) return answerTo(question, responder);
+    if (node.kept !== kept) return respondTo(question, responder);
     // A damaged record fails this response only; the validator goes on.
-    if (isUnreadable(fault)) return error("storage-failed", String(fault));
-    throw fault;
+    if (isUnreadable(thrown)) return error("storage-failed", String(thrown));
+    throw thrown;
   }
 }
 
@@ -75,7 +75,7 @@ function isLost({ kept, pool }: NodeState, question: Question, response: NodeRes
   return isEmpty && kept.logIndex > 0 && "txId" in question && pooledTx(pool, question.txId) === undefined;
 }
 
-async function answerFrom(question: Question, responder: Responder): Promise<NodeResponse> {
+async function respondFrom(question: Question, responder: Responder): Promise<NodeResponse> {
   const { runner, tracer, injector } = responder;
   const { whole: store } = runner;
   switch (question.type) {

@@ -50,13 +50,13 @@ export function createSearch(roomCode: string, deps: SearchDeps, waitsForRoom: b
         const value = await attempt();
         if (isWaiting) warn(null);
         return value;
-      } catch (fault) {
-        const code = fault instanceof StorageError ? fault.code : null;
+      } catch (error) {
+        const code = error instanceof StorageError ? error.code : null;
         if (code === "blocked" && seats.isOfProcess) warn({ code: "store-busy", detail: `${name} is locked` });
         else if (code === "quota" && waitsForRoom) warn({ code: "disk-full", detail: `${name} cannot be written` });
         else {
           if (isWaiting) warn(null);
-          throw fault;
+          throw error;
         }
       }
       await deps.pause();
@@ -68,12 +68,12 @@ export function createSearch(roomCode: string, deps: SearchDeps, waitsForRoom: b
     if (release === null) return null;
     try {
       return { ...(await patiently(name, () => boot(seats, name))), name, release };
-    } catch (fault) {
+    } catch (error) {
       release();
       // A browser may still list a database that it has deleted.
-      const isGone = !seats.isOfProcess && fault instanceof StorageError && fault.code === "lost";
-      hasNewer ||= fault instanceof StorageError && fault.code === "newer";
-      if (!isGone) unreadable.set(name, messageOf(fault));
+      const isGone = !seats.isOfProcess && error instanceof StorageError && error.code === "lost";
+      hasNewer ||= error instanceof StorageError && error.code === "newer";
+      if (!isGone) unreadable.set(name, messageOf(error));
       return null;
     }
   }
@@ -104,9 +104,9 @@ export async function boot(seats: Seats, name: string): Promise<Booted> {
   const store = await seats.open(name);
   try {
     return { store, image: await store.boot() };
-  } catch (fault) {
+  } catch (error) {
     store.close();
-    throw fault;
+    throw error;
   }
 }
 

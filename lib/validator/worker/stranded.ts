@@ -60,9 +60,9 @@ async function takeover({ store, image }: Booted, other: BootImage): Promise<Wri
 async function write(store: Store, batch: WriteBatch): Promise<void> {
   try {
     await store.write(batch);
-  } catch (fault) {
+  } catch (error) {
     // A store that has found its disk full takes submissions again only after it has looked for room.
-    if (isQuota(fault)) await store.usage();
-    throw fault;
+    if (isQuota(error)) await store.usage();
+    throw error;
   }
 }

@@ -45,8 +45,8 @@ export const isExact = (measurement: Measurement): boolean =>
 
 export function apiTable({ runs }: Pick<ApiResults, "runs">): string {
   const rows = runs.flatMap(rowsOf).map(({ what, result, of }) => {
-    const faults = (["refused", "lost", "duplicated"] as const).filter((name) => sum(of, name) > 0);
-    return [what, [result, ...faults.map((name) => `${figure(sum(of, name))} ${name}`)].join(", ")];
+    const errors = (["refused", "lost", "duplicated"] as const).filter((name) => sum(of, name) > 0);
+    return [what, [result, ...errors.map((name) => `${figure(sum(of, name))} ${name}`)].join(", ")];
   });
   return markdownTable([["measurement", "result"], ...rows]);
 }

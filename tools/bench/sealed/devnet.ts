@@ -32,10 +32,10 @@ export async function startReader(client: Client) {
   const from = (await client.getHead()).header.height + 1;
   const pending = new Set<string>();
   const keyOf = (payload: Uint8Array): string => Buffer.from(payload).toString("latin1");
-  let fault: Error | null = null;
+  let thrown: Error | null = null;
   let wake = (): void => {};
   function fail(error: Error): void {
-    fault = error;
+    thrown = error;
     wake();
   }
   const stop = client.watchNamespace({
@@ -62,10 +62,10 @@ export async function startReader(client: Client) {
       new Promise<void>((done, reject) => {
         const timer = setTimeout(() => reject(new Error(`${pending.size} transactions were not read.`)), STALL_MS);
         wake = () => {
-          if (fault === null && pending.size > count) return;
+          if (thrown === null && pending.size > count) return;
           clearTimeout(timer);
-          if (fault === null) done();
-          else reject(fault);
+          if (thrown === null) done();
+          else reject(thrown);
         };
         wake();
       }),

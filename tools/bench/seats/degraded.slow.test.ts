@@ -1,7 +1,7 @@
 /** P19, P35, P44: latencies in virtual time, which are the same on every machine. One delay between sites is 50 ms. */
 import { expect, test } from "vitest";
 import { createWorld } from "@/extras/simulator/world/build";
-import { calmDials } from "@/extras/simulator/world/dials";
+import { calmConfig } from "@/extras/simulator/world/config";
 import { present } from "@/lib/base/assert";
 import { PRESETS } from "@/lib/protocol/chain/params";
 import { SITUATIONS, simulateDegraded } from "./degraded";
@@ -25,14 +25,14 @@ test.each([
 
 test("with the timing preset 'live', median latency drops once f + 1 validators skip a crashed validator's rounds", () => {
   const p50 = (skipping: number): number | null =>
-    simulateDegraded({ name: "live", seats: 4, down: "crashed", dials: { params: PRESETS.live, skipping } }).finalityMs
+    simulateDegraded({ name: "live", seats: 4, down: "crashed", config: { params: PRESETS.live, skipping } }).finalityMs
       .p50;
   expect(p50(0b001)).toBeGreaterThan(1_000);
   expect(p50(0b011)).toBeLessThan(450);
 });
 
 test("a distant validator proposes again after a temporary partition, although the nearby validators form a faster quorum", () => {
-  const calm = calmDials(4, PRESETS.fast);
+  const calm = calmConfig(4, PRESETS.fast);
   const sites = {
     ofHosts: [0, 0, 0, 1],
     delaysMs: [

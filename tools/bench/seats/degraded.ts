@@ -2,7 +2,7 @@
 
 import { stop } from "@/extras/simulator/faults/failures";
 import { createWorld } from "@/extras/simulator/world/build";
-import { calmDials, type Dials } from "@/extras/simulator/world/dials";
+import { calmConfig, type SimConfig } from "@/extras/simulator/world/config";
 import { integer, randomStream } from "@/extras/simulator/world/random";
 import { present } from "@/lib/base/assert";
 import { PRESETS } from "@/lib/protocol/chain/params";
@@ -19,7 +19,7 @@ export interface Situation {
   /** Default: 250. */
   readonly bytes?: number;
   /** Overrides, for the tests of other presets and of tables in which only some validators skip. */
-  readonly dials?: Pick<Partial<Dials>, "params" | "skipping">;
+  readonly config?: Pick<Partial<SimConfig>, "params" | "skipping">;
 }
 
 export interface DegradedRun {
@@ -46,7 +46,7 @@ const DRAIN_ROUNDS = 20;
 
 export function simulateDegraded(situation: Situation): DegradedRun {
   const { name, seats, down, bytes } = situation;
-  const world = createWorld(1, dialsOf(situation), { judging: false });
+  const world = createWorld(1, configOf(situation), { judging: false });
   const [last, gateway] = [present(world.hosts[seats - 1], "a seat"), present(world.hosts[seats], "the gateway")];
   advance(world, WARM_MS, () => undefined);
   if (down === "crashed") stop(world, last);
@@ -60,19 +60,19 @@ export function simulateDegraded(situation: Situation): DegradedRun {
     watch.submit(number, gateway);
     until(world.nowMs + integer(random, 0, 2 * GAP_MS));
   }
-  const endMs = world.nowMs + DRAIN_ROUNDS * world.dials.params.roundMs;
+  const endMs = world.nowMs + DRAIN_ROUNDS * world.config.params.roundMs;
   while (watch.finalityMs.length < TRANSACTIONS && world.nowMs < endMs) until(world.nowMs + GAP_MS);
   if (watch.finalityMs.length < TRANSACTIONS) throw new Error(`${name}: not every transaction has become final.`);
   return { name, finalityMs: percentiles(watch.finalityMs, 50, 90) };
 }
 
-function dialsOf({ seats, seatsPerSite = 1, dials }: Situation): Dials {
-  const calm = calmDials(seats, PRESETS.fast);
+function configOf({ seats, seatsPerSite = 1, config }: Situation): SimConfig {
+  const calm = calmConfig(seats, PRESETS.fast);
   const all = Array.from({ length: seats }, (_, seat) => seat);
   const sites = {
     ofHosts: [...all.map((seat) => Math.floor(seat / seatsPerSite)), 0],
     delaysMs: all.map((from) => all.map((to) => (from === to ? 0 : DELAY_MS))),
   };
   const network = { ...calm.network, delay: { kind: "constant", meanMs: DELAY_MS }, sites } as const;
-  return { ...calm, observers: 1, network, chaosMs: Number.MAX_SAFE_INTEGER, ...dials };
+  return { ...calm, observers: 1, network, chaosMs: Number.MAX_SAFE_INTEGER, ...config };
 }

@@ -65,8 +65,8 @@ export function openHouse(): House {
   const residents = startProcess(process.execPath, args, { ipc: true, stdout: "inherit" });
   return {
     async ask(asked) {
-      const { value, fault } = await residents.ask<{ readonly value: never; readonly fault?: string }>(asked);
-      if (fault !== undefined) throw new Error(fault);
+      const { value, fault: error } = await residents.ask<{ readonly value: never; readonly fault?: string }>(asked);
+      if (error !== undefined) throw new Error(error);
       return value;
     },
     end: () => void residents.end("SIGKILL"),

@@ -37,7 +37,7 @@ async function loadRtc(): Promise<WebRtc> {
 }
 
 async function open({ origin, room, folder, names, others, links }: Wanted): Promise<void> {
-  const isRelayed = links === "server";
+  const isIndirect = links === "server";
   async function load() {
     rtc ??= await loadRtc();
     return ok(rtc);
@@ -45,7 +45,7 @@ async function open({ origin, room, folder, names, others, links }: Wanted): Pro
   for (const name of names) {
     const about = { roomCode: room, networkId: null, origin, folder: `${folder}/${name}`, name, watch: false };
     const opened = await openHeadless(
-      isRelayed ? { ...about, addresses: { isTcpOnly: true } } : about,
+      isIndirect ? { ...about, addresses: { isTcpOnly: true } } : about,
       load,
       links === "tcp" ? countWires(listenForWires, sends) : async () => ok(null),
     );
@@ -65,7 +65,7 @@ async function open({ origin, room, folder, names, others, links }: Wanted): Pro
       if (event.type === "certified" && event.certificate.type === "nullify") resident.failedRounds++;
     });
     await session.start();
-    if (!isRelayed) await untilLinked(others);
+    if (!isIndirect) await untilLinked(others);
   }
 }
 
@@ -119,7 +119,7 @@ async function chains(height: number): Promise<readonly Chain[]> {
   );
 }
 
-async function answer(asked: Asked): Promise<unknown> {
+async function respond(asked: Asked): Promise<unknown> {
   if (asked.type === "open") return open(asked.wanted);
   if (asked.type === "load") return submit(asked);
   return asked.type === "chains" ? chains(asked.height) : look();
@@ -127,8 +127,8 @@ async function answer(asked: Asked): Promise<unknown> {
 
 process.on("disconnect", () => process.exit());
 process.on("message", (asked: Asked) => {
-  answer(asked).then(
+  respond(asked).then(
     (value) => process.send?.({ value }),
-    (fault) => process.send?.({ fault: String(fault) }),
+    (error) => process.send?.({ fault: String(error) }),
   );
 });

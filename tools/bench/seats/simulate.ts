@@ -5,7 +5,7 @@
 
 import { dispatch } from "@/extras/simulator/hosts/host";
 import { createWorld } from "@/extras/simulator/world/build";
-import { calmDials, type Dials } from "@/extras/simulator/world/dials";
+import { calmConfig, type SimConfig } from "@/extras/simulator/world/config";
 import { happen } from "@/extras/simulator/world/events";
 import { peekMs, take } from "@/extras/simulator/world/heap";
 import type { SimEvent, World } from "@/extras/simulator/world/world";
@@ -35,8 +35,8 @@ export const WARM_MS = 3_000;
 const SEED = 1;
 
 export function simulateSeats(seats: number, seconds: number): SeatsRun {
-  const calm = calmDials(seats, PRESETS.fast);
-  const network: Dials["network"] = { ...calm.network, delay: { kind: "log-normal", meanMs: SEATS_LOAD.delayMs } };
+  const calm = calmConfig(seats, PRESETS.fast);
+  const network: SimConfig["network"] = { ...calm.network, delay: { kind: "log-normal", meanMs: SEATS_LOAD.delayMs } };
   const world = createWorld(SEED, { ...calm, network, chaosMs: Number.MAX_SAFE_INTEGER }, { judging: false });
   advance(world, WARM_MS, () => undefined);
   const [traffic, watch] = [createTraffic(world), createWatch(world)];

@@ -2,7 +2,7 @@
 
 import { dispatch } from "@/extras/simulator/hosts/host";
 import { createWorld } from "@/extras/simulator/world/build";
-import { calmDials, type DelayKind, type Dials } from "@/extras/simulator/world/dials";
+import { calmConfig, type DelayKind, type SimConfig } from "@/extras/simulator/world/config";
 import { happen } from "@/extras/simulator/world/events";
 import { peekMs, take } from "@/extras/simulator/world/heap";
 import { integer, randomStream } from "@/extras/simulator/world/random";
@@ -45,7 +45,7 @@ const BYTES_PER_MS_OF_MEGABIT = 125;
 
 /** The validators behave as tabs do. Computation takes no simulated time. */
 export function createTable(setup: Setup, seed: number) {
-  const world = createWorld(seed, dialsOf(setup, seed), { judging: false });
+  const world = createWorld(seed, configOf(setup, seed), { judging: false });
   const random = randomStream(seed, "script");
   const blocks: FinalBlock[] = [];
   /** From the submission until the submitting host has stored the block. */
@@ -105,10 +105,10 @@ export function createTable(setup: Setup, seed: number) {
   return { world, blocks, latenciesMs, pending, host, pass, submit, load, any };
 }
 
-function dialsOf(setup: Setup, seed: number): Dials {
+function configOf(setup: Setup, seed: number): SimConfig {
   const { seats = 4, farMs = 25, delay = "constant", megabits, pace = "fast", late = [] } = setup;
   const ofHosts = setup.sites ?? Array<number>(seats).fill(0);
-  const calm = calmDials(seats, unboundedParams(PRESETS[pace]));
+  const calm = calmConfig(seats, unboundedParams(PRESETS[pace]));
   const delaysMs = ofHosts.map((_, from) => ofHosts.map((_, to) => (from === to ? NEAR_MS : farMs)));
   const uplink = megabits === undefined ? {} : { uplink: megabits * BYTES_PER_MS_OF_MEGABIT };
   return {

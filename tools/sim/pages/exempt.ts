@@ -77,7 +77,7 @@ export const EXEMPT: Readonly<Record<string, Readonly<Record<string, string>>>> 
     explain: "countdown",
     hashes: "ends faceOf hueOf shortHash",
     names:
-      "atStart calledIn freeName friendlyName isGivenName isSeatNumber nameFaultWords nameParts ownName practiceName rememberName sharesWord",
+      "atStart calledIn freeName friendlyName isGivenName isSeatNumber describeNameError nameParts ownName practiceName rememberName sharesWord",
     payload: "decodePayload formsOf lineOf payloadCopy payloadLine payloadText",
     reasons: "reasonFor",
     rounds: "letterOf listWords someNames",
@@ -103,7 +103,7 @@ export const EXEMPT: Readonly<Record<string, Readonly<Record<string, string>>>> 
     markChoice: "chooseMarks",
     renderInterval: "untilRenderMs untilUpdateMs",
     rounds: "nextChangeMs",
-    roundsGrid: "isOutdated isSamePlace standingColumns steadyView",
+    roundsGrid: "isOutdated isSamePlace fixedColumns steadyView",
     rowPlan: "rowPlan rowWidths",
     rowWindow: "rowWindow",
     shownRound: "lingerMs",

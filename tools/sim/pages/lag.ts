@@ -96,7 +96,7 @@ export function isBehind(world: World, host: Host, lag: Lag, { tip }: View): boo
   const isReturning = lag.missedUntil - tip.height >= LAG_MIN;
   if (isReturning && world.nowMs - lag.returnedMs < GLANCE_MS) return true;
   // A node that has not been away may take a round, or two glances, to notice that it is overloaded.
-  const waitedMs = GLANCE_MS + (isReturning ? 0 : Math.max(2 * GLANCE_MS, world.dials.params.roundMs));
+  const waitedMs = GLANCE_MS + (isReturning ? 0 : Math.max(2 * GLANCE_MS, world.config.params.roundMs));
   return Math.max(lag.proved, unreadHeight(world, host, world.nowMs - waitedMs)) - tip.height >= LAG_MIN;
 }
 

@@ -1,6 +1,6 @@
 /** The page oracle accepts "since #h" for a validator whose votes do not arrive, but still finds a wrong height. */
 import { expect, test, vi } from "vitest";
-import { dialsFor } from "@/extras/simulator/campaigns/campaign";
+import { configFor } from "@/extras/simulator/campaigns/campaign";
 import { missedSince, stoppedSince } from "@/lib/page/selectors/roundsGrid";
 import { failureOf } from "@/lib/trace/selectors/failure";
 import { runWithPages } from "./runs";
@@ -11,7 +11,7 @@ test.each([
   ["whose first vote after its return is on its way", "swarm", 446161161],
   ["that votes behind a broken link", "envelope", 446161166],
 ] as const)("the oracle accepts the height of the missed turn of a validator %s", (_, kind, seed) => {
-  expect(runWithPages(seed, dialsFor(kind, seed, null)).violation).toBeNull();
+  expect(runWithPages(seed, configFor(kind, seed, null)).violation).toBeNull();
 });
 
 const firstMissedTurn: typeof missedSince = (view, signingKey) =>
@@ -24,5 +24,5 @@ test.each([
 ])("the oracle finds a page that says that a validator stopped at %s", (_, planted) => {
   vi.mocked(missedSince).mockImplementation(planted);
   const seed = 446161166;
-  expect(runWithPages(seed, dialsFor("envelope", seed, null)).violation?.detail).toContain("page rule 4");
+  expect(runWithPages(seed, configFor("envelope", seed, null)).violation?.detail).toContain("page rule 4");
 });

@@ -1,7 +1,7 @@
 /** The page oracle excuses a late first link, a vote floor and a late founder, but nothing else. */
 import { afterEach, expect, test, vi } from "vitest";
 import { noticesOf } from "@/components/notices/notices";
-import { dialsFor } from "@/extras/simulator/campaigns/campaign";
+import { configFor } from "@/extras/simulator/campaigns/campaign";
 import { PRESETS } from "@/lib/protocol/chain/params";
 import { followCatchUp, passTime } from "@/lib/trace/reduceCatchUp";
 import { countSilence } from "@/lib/trace/reduceSeats";
@@ -15,7 +15,7 @@ afterEach(() => vi.resetAllMocks());
 
 /** The table is idle and heals at block 18. Seat 14 has lost its votes, and votes again from block 22. */
 const FLOOR_SEED = 740852991;
-const foundAtFloor = () => runWithPages(FLOOR_SEED, dialsFor("swarm", FLOOR_SEED, null)).violation?.detail;
+const foundAtFloor = () => runWithPages(FLOOR_SEED, configFor("swarm", FLOOR_SEED, null)).violation?.detail;
 
 test("the oracle finds a page that catches up at every new link", () => {
   vi.mocked(followCatchUp).mockImplementation((view, event) => {
@@ -50,6 +50,6 @@ test("the oracle finds a page that takes a restart during the founding for a fir
   vi.mocked(followCatchUp).mockImplementation((view, event, before) => {
     if (event.type !== "entered" || event.cause !== "restart") real.followCatchUp(view, event, before);
   });
-  const { violation } = runWithPages(740852491, dialsFor("envelope", 740852491, null));
+  const { violation } = runWithPages(740852491, configFor("envelope", 740852491, null));
   expect(violation?.detail).toContain("rule 7: a page that is behind shows");
 });

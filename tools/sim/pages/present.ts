@@ -15,7 +15,7 @@ import { lackWords, rowTop } from "@/lib/page/selectors/blockRow";
 import { failureStory } from "@/lib/page/selectors/failureStory";
 import { quorumOf, votingOf, votingShare, votingWords } from "@/lib/page/selectors/quorum";
 import { gridColumns } from "@/lib/page/selectors/roundsGrid";
-import { isCatchingUp, isStandingStill, phaseOf } from "@/lib/trace/phase";
+import { isAtStandstill, isCatchingUp, phaseOf } from "@/lib/trace/phase";
 import { caughtUpWords, isOnItsWay, newestBlocks } from "@/lib/trace/selectors/catchUp";
 import { announcement, explain, headline, plain } from "@/lib/trace/selectors/explain";
 import { seatName } from "@/lib/trace/selectors/rounds";
@@ -38,7 +38,7 @@ export interface Witness {
 export function* falsePresent(world: World, state: TabState, page: Witness): Claims {
   const { view } = state;
   const { host, lag } = page;
-  const behind = !isStandingStill(view) && isBehind(world, host, lag, view);
+  const behind = !isAtStandstill(view) && isBehind(world, host, lag, view);
   const where = `at #${view.tip.height} of ${world.oracle.chain.size}`;
   if (behind || isCatchingUp(view))
     for (const what of narration(state, page.checked)) yield [7, `a page that is behind shows ${what}`, where];

@@ -1,6 +1,6 @@
 /** The page of a slow validator that returns says nothing false, and "Catching up" neither sticks nor flickers. */
 import { expect, test } from "vitest";
-import { dialsFor } from "@/extras/simulator/campaigns/campaign";
+import { configFor } from "@/extras/simulator/campaigns/campaign";
 import { PRESETS } from "@/lib/protocol/chain/params";
 import { presentUnknown } from "@/lib/trace/phase";
 import { BRISK, type Return, returnWithPages } from "./returns";
@@ -27,7 +27,7 @@ test.each([
   ["a lost response before a change of the validator set", "history", 734623523],
   ["a checkpoint before a change of the validator set", "envelope", 734623578],
 ] as const)("no page makes a false claim in a run with %s", (_, kind, seed) => {
-  expect(runWithPages(seed, dialsFor(kind, seed, null)).violation).toBeNull();
+  expect(runWithPages(seed, configFor(kind, seed, null)).violation).toBeNull();
 });
 
 test.each<[string, Partial<Return>, ReturnType<typeof presentUnknown>]>([

@@ -4,7 +4,7 @@ import { crash, pauseFor } from "@/extras/simulator/faults/failures";
 import { dispatch } from "@/extras/simulator/hosts/host";
 import { advance } from "@/extras/simulator/run";
 import { createWorld } from "@/extras/simulator/world/build";
-import { calmDials } from "@/extras/simulator/world/dials";
+import { calmConfig } from "@/extras/simulator/world/config";
 import { put } from "@/extras/simulator/world/heap";
 import { chance, integer, pick, randomStream } from "@/extras/simulator/world/random";
 import type { Host, World } from "@/extras/simulator/world/world";
@@ -55,9 +55,9 @@ const AFTER_MS = 30_000;
 const ROUSE_MS = 5_000;
 
 export function returnWithPages(seed: number, plan = returnOf(seed), afterMs = AFTER_MS) {
-  const calm = calmDials(plan.seats, unboundedParams(plan.params));
-  const dials = { ...calm, variant: seed, observers: plan.isObserver ? 1 : 0, chaosMs: Number.MAX_SAFE_INTEGER };
-  const world = createWorld(seed, dials, { recorded: true });
+  const calm = calmConfig(plan.seats, unboundedParams(plan.params));
+  const config = { ...calm, variant: seed, observers: plan.isObserver ? 1 : 0, chaosMs: Number.MAX_SAFE_INTEGER };
+  const world = createWorld(seed, config, { recorded: true });
   const host = present(world.hosts.at(-1), "a host");
   const watch = watchPages(world, plan.how === "freeze" ? host : undefined);
   pass(world, plan, BEFORE_MS);

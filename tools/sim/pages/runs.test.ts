@@ -1,10 +1,10 @@
 /** The pages of honest nodes say nothing false in a few runs, and the page oracle notices if they do. */
 import { expect, test } from "vitest";
-import { dialsFor } from "@/extras/simulator/campaigns/campaign";
+import { configFor } from "@/extras/simulator/campaigns/campaign";
 import { advance, play } from "@/extras/simulator/run";
 import { recordFact } from "@/extras/simulator/traces/recording";
 import { createWorld } from "@/extras/simulator/world/build";
-import { calmDials } from "@/extras/simulator/world/dials";
+import { calmConfig } from "@/extras/simulator/world/config";
 import { PRESETS } from "@/lib/protocol/chain/params";
 import { REASON } from "@/lib/protocol/chain/votes";
 import { returnWithPages } from "./returns";
@@ -15,7 +15,7 @@ test.each([
   ["a change of the set", "changes", 1],
   ["a liar's false reason", "twins", 24],
 ] as const)("no page makes a false claim in a run with %s", (_, kind, seed) => {
-  const { violation, counts } = runWithPages(seed, dialsFor(kind, seed, null));
+  const { violation, counts } = runWithPages(seed, configFor(kind, seed, null));
   expect(violation).toBeNull();
   expect(counts["pages checked"]).toBeGreaterThan(0);
 });
@@ -38,7 +38,7 @@ test("an honest validator that has signed both blocks of a fork across rounds is
 });
 
 test("the oracle reports a vote that was not cast, and a warning that does not end", () => {
-  const world = createWorld(1, { ...calmDials(4, PRESETS.fast), chaosMs: 500 }, { recorded: true });
+  const world = createWorld(1, { ...calmConfig(4, PRESETS.fast), chaosMs: 500 }, { recorded: true });
   const watch = watchPages(world);
   advance(world, 1, () => false);
   const vote = { kind: "nullify", height: 1, round: 0, seat: 1, blockId: null, reason: REASON.noQuorum } as const;

@@ -6,7 +6,7 @@ import { finalIn } from "@/extras/simulator/hosts/finals";
 import { type Broken, play, type RunResult, run } from "@/extras/simulator/run";
 import { recordFact } from "@/extras/simulator/traces/recording";
 import { createWorld } from "@/extras/simulator/world/build";
-import type { Dials } from "@/extras/simulator/world/dials";
+import type { SimConfig } from "@/extras/simulator/world/config";
 import { happen } from "@/extras/simulator/world/events";
 import { peekMs, take } from "@/extras/simulator/world/heap";
 import type { Delivery } from "@/extras/simulator/world/world";
@@ -33,9 +33,9 @@ export async function runPartWithPages(part: Part): Promise<Tally> {
 }
 
 /** A false claim does not end the run, so it cannot hide a violation of the protocol. */
-export function runWithPages(seed: number, dials: Dials): RunResult {
+export function runWithPages(seed: number, config: SimConfig): RunResult {
   let verdict: Broken | null = null;
-  const result = run(seed, dials, { recorded: true }, (world) => {
+  const result = run(seed, config, { recorded: true }, (world) => {
     const watch = watchPages(world);
     play(world);
     if (world.oracle.isOver) awaitCalm(world, watch);
@@ -51,9 +51,9 @@ const FORK_MS_MAX = 2_000;
  * not learn the result, and goes on in the other half. The pages then show the halt for the two certificates.
  */
 export function forkWithPages(seed: number): { readonly violation: Broken | null; readonly signedBoth: boolean } {
-  const dials = forkOf(4, seed);
-  const halves = [...(dials.script?.groups[0] ?? [])];
-  const world = createWorld(seed, { ...dials, script: null }, { judging: false, recorded: true });
+  const config = forkOf(4, seed);
+  const halves = [...(config.script?.groups[0] ?? [])];
+  const world = createWorld(seed, { ...config, script: null }, { judging: false, recorded: true });
   const watch = watchPages(world);
   const mover = world.hosts.findIndex(({ liar, index }) => !liar && halves[index] === 0);
   const proofOf = (half: number) =>

@@ -80,12 +80,12 @@ export function watchPages(world: World, frozen?: Host): Watch {
       followLag(world, page.host, page.lag, line.event);
       checkLog(world, watch, page, line.event);
       const events = page.host === frozen ? asFrozen(line.event, page.lag) : [line.event];
-      const isDue = page.unread.push(...events) > EVENTS_PER_SEAT * world.dials.seats || isRare(page, line.event);
+      const isDue = page.unread.push(...events) > EVENTS_PER_SEAT * world.config.seats || isRare(page, line.event);
       // A frozen page draws nothing.
       if (isDue && events.length > 0) due.add(page);
     }
     // S39 needs the whole trace.
-    if (!world.dials.boundaries) lines.length = 0;
+    if (!world.config.boundaries) lines.length = 0;
     read = lines.length;
     for (const page of due) check(world, watch, page);
     due.clear();
@@ -176,7 +176,7 @@ export function awaitCalm(world: World, watch: Watch, withinMs = WARNING_MS_MAX)
   while (lasting.length > 0) {
     const height = chain.size + 1;
     const barred = world.hosts.filter(({ node }) => height <= lastBarred && height < (node?.core.voteFloor ?? 0));
-    advance(world, world.nowMs + world.dials.params.roundMs / 4, () => false);
+    advance(world, world.nowMs + world.config.params.roundMs / 4, () => false);
     lasting = lasting.filter(({ page, warning }) => warningsOf(world, page).includes(warning));
     for (const it of lasting) {
       const { page, warning } = it;

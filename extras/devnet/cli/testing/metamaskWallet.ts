@@ -140,7 +140,7 @@ async function send(params: unknown): Promise<unknown> {
   );
 }
 
-function answer({ method, params }: WalletRequest): Promise<unknown> {
+function respond({ method, params }: WalletRequest): Promise<unknown> {
   if (method === "send") return send(params[0]);
   // The block tracker does this every 20 seconds.
   if (method === "pollBlock") return blockTracker.checkForLatestBlock();
@@ -149,9 +149,9 @@ function answer({ method, params }: WalletRequest): Promise<unknown> {
 }
 
 process.on("message", (request: WalletRequest) =>
-  answer(request).then(
+  respond(request).then(
     (result) => say({ type: "response", result }),
-    (fault) => say({ type: "response", error: { ...fault, message: fault.message } }),
+    (error) => say({ type: "response", error: { ...error, message: error.message } }),
   ),
 );
 process.on("disconnect", () => process.exit(0));

@@ -75,10 +75,10 @@ export function parseAbi(json: unknown): Result<Abi, string> {
     return chars > ABI_CHARS_MAX
       ? err(`it has ${chars} characters, and the limit is ${ABI_CHARS_MAX}`)
       : ok(abiOf(parsed.data));
-  } catch (fault) {
-    if (fault instanceof UnknownType) return err(fault.message);
-    if (fault instanceof RangeError) return err("its types are nested too deeply");
-    throw fault;
+  } catch (error) {
+    if (error instanceof UnknownType) return err(error.message);
+    if (error instanceof RangeError) return err("its types are nested too deeply");
+    throw error;
   }
 }
 

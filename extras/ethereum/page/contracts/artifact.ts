@@ -41,8 +41,8 @@ export async function readArtifact(file: File): Promise<Result<Artifact, string>
 function parseJson(text: string): Result<unknown, string> {
   try {
     return ok(JSON.parse(text));
-  } catch (fault) {
-    return err(messageOf(fault));
+  } catch (error) {
+    return err(messageOf(error));
   }
 }
 

@@ -75,8 +75,8 @@ test.each([
   ["(uint8 x, uint8 y)", "{x: 1}", "The field “y” is missing."],
   ["(uint8 x, uint8 y)", "{x: 1, y: 2, z: 3}", "There is no field “z”."],
   ["(uint8 x, bool y)[]", "[{x: 1, y: 2}]", "At [0].y: Enter true or false."],
-])("an argument of type %s typed as “%s” is refused with a reason", (type, text, fault) => {
-  expect(read(type, text)).toMatchObject({ error: { args: [expect.stringContaining(fault)] } });
+])("an argument of type %s typed as “%s” is refused with a reason", (type, text, error) => {
+  expect(read(type, text)).toMatchObject({ error: { args: [expect.stringContaining(error)] } });
 });
 
 test("the ether sent to a payable function may be blank or zero, and is refused above the balance", () => {

@@ -23,7 +23,7 @@ export interface Encoded {
 }
 
 /** A sentence for each field that is wrong. */
-export interface Faults {
+export interface InputErrors {
   readonly args: readonly (string | undefined)[];
   readonly ether: string | undefined;
 }
@@ -34,22 +34,22 @@ export const blankForm = ({ inputs }: Callable): Typed => ({
 });
 
 /** @param balance of the sender, in wei */
-export function readForm({ inputs }: Callable, typed: Typed, balance: bigint): Result<Encoded, Faults> {
+export function readForm({ inputs }: Callable, typed: Typed, balance: bigint): Result<Encoded, InputErrors> {
   const args = inputs.map(({ type }, at) => readValue(type, typed.args[at] ?? ""));
   const isFree = /^0*[.,]?0*$/.test(typed.ether.trim());
   const ether = isFree ? ok(0n) : readAmount(typed.ether, { symbol: "ETH", decimals: 18, balance });
   const values = collect(args);
   if (values.ok && ether.ok) return ok({ args: encodeValues(inputs, values.value), value: ether.value });
-  return err({ args: args.map(faultOf), ether: faultOf(ether) });
+  return err({ args: args.map(errorOf), ether: errorOf(ether) });
 }
 
 type Read = Result<Value, string>;
 
-const faultOf = (read: Read): string | undefined => (read.ok ? undefined : read.error);
+const errorOf = (read: Read): string | undefined => (read.ok ? undefined : read.error);
 
 function collect(reads: readonly Read[]): Result<readonly Value[], string> {
-  const fault = reads.map(faultOf).find((it) => it !== undefined);
-  return fault === undefined ? ok(reads.flatMap((it) => (it.ok ? [it.value] : []))) : err(fault);
+  const error = reads.map(errorOf).find((it) => it !== undefined);
+  return error === undefined ? ok(reads.flatMap((it) => (it.ok ? [it.value] : []))) : err(error);
 }
 
 /** A string, or anything else between the signs of JSON. */
@@ -75,7 +75,7 @@ function readValue(type: AbiType, text: string): Read {
 
 /** @param path of the value within its field, such as `[2].owner` */
 function readJson(type: AbiType, json: unknown, path: string): Read {
-  const refuse = (fault: string) => err(path === "" ? fault : `At ${path.replace(/^\./, "")}: ${fault}`);
+  const refuse = (error: string) => err(path === "" ? error : `At ${path.replace(/^\./, "")}: ${error}`);
   if (type.kind === "array") {
     if (!Array.isArray(json)) return refuse(`Enter a list, such as ${exampleOf(type)}.`);
     if (type.length !== null && json.length !== type.length)

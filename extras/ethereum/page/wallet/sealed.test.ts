@@ -103,7 +103,7 @@ test("after a reload, a new payment waits for a pending sealed payment, and reus
 });
 
 test("a sealed payment that a validator set change makes undecryptable is sealed again with the same nonce", async () => {
-  const { session, networkId, state, idOf, add, answer, addSeat } = createChain();
+  const { session, networkId, state, idOf, add, respond: answer, addSeat } = createChain();
   const sealer = createSealer(session, networkId, 7);
   const openingOf = vi.spyOn(sealer, "openingOf");
   const { wallet, server, stages, open } = await fundedWallet({}, sealer);

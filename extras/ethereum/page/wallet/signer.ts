@@ -84,8 +84,8 @@ export function signerOf(account: Account, chainId: number): Signer {
 function ofTypedData<T>(step: () => T): T {
   try {
     return step();
-  } catch (fault) {
-    throw new ProviderError(INVALID_PARAMS, `invalid typed data: ${messageOf(fault)}`);
+  } catch (error) {
+    throw new ProviderError(INVALID_PARAMS, `invalid typed data: ${messageOf(error)}`);
   }
 }
 

@@ -101,19 +101,19 @@ function DeployForm({ wallet, state, artifact, code, onAdd }: WalletProps & Addi
 }
 
 function AttachForm({ provider, onAdd }: Pick<ArtifactProps, "provider" | "onAdd">) {
-  const [form, setForm] = useState<{ readonly text: string; readonly fault?: string }>({ text: "" });
+  const [form, setForm] = useState<{ readonly text: string; readonly error?: string }>({ text: "" });
   const finding = useAction();
   function submit(event: FormEvent): void {
     event.preventDefault();
     finding.run(async () => {
       const address = await findContract(provider, form.text);
       if (address.ok) onAdd(address.value);
-      else setForm(({ text }) => ({ text, fault: address.error }));
+      else setForm(({ text }) => ({ text, error: address.error }));
     });
   }
   return (
     <form onSubmit={submit} noValidate className="flex flex-col gap-2">
-      <Field label="Contract address" hint="Such as a contract that another visitor has deployed." fault={form.fault}>
+      <Field label="Contract address" hint="Such as a contract that another visitor has deployed." error={form.error}>
         {(aria) => (
           <Input
             {...aria}

@@ -53,12 +53,12 @@ export function CallForm(props: CallFormProps) {
           label={labelOf(name, at)}
           type={type}
           text={typed.args[at] ?? ""}
-          fault={faults?.args[at]}
+          error={faults?.args[at]}
           onChange={(text) => setTyped({ ...typed, args: typed.args.with(at, text) })}
         />
       ))}
       {callable.isPayable && (
-        <Field label="Ether to send" fault={faults?.ether}>
+        <Field label="Ether to send" error={faults?.ether}>
           {(aria) => (
             <Input
               {...aria}
@@ -84,11 +84,11 @@ interface ArgumentProps {
   readonly label: string;
   readonly type: AbiType;
   readonly text: string;
-  readonly fault: string | undefined;
+  readonly error: string | undefined;
   readonly onChange: (text: string) => void;
 }
 
-function ArgumentField({ label, type, text, fault, onChange }: ArgumentProps) {
+function ArgumentField({ label, type, text, error, onChange }: ArgumentProps) {
   const control = {
     value: text,
     onChange: ({ target }: { readonly target: { readonly value: string } }) => onChange(target.value),
@@ -101,7 +101,7 @@ function ArgumentField({ label, type, text, fault, onChange }: ArgumentProps) {
           {label} <span className="font-mono font-normal text-muted text-xs">{type.text}</span>
         </>
       }
-      fault={fault}
+      error={error}
     >
       {(aria) =>
         type.kind === "bool" ? (

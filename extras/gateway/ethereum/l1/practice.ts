@@ -43,7 +43,7 @@ export function keepPracticeL1({ folder, settings, report }: L1Deps): L1Service 
         isDamaged: false,
       },
       heapMib: BOUNDS.heapMib,
-      warn: (fault) => report(fault instanceof Error ? fault : new Error(String(fault))),
+      warn: (error) => report(error instanceof Error ? error : new Error(String(error))),
       // The thread makes its own blocks, and has no sockets.
       source: () => ({ read: () => ({ blocks: [] }), tip: () => 0, close() {} }),
       submit: async () => [],

@@ -1,7 +1,7 @@
 /** Passes the reads of seats on to the operator's `L1_URL`. The URL may hold a key, so no text of the endpoint's errors is passed back. */
 import { httpCall, RpcRefusal } from "@/extras/bridge/l1/call";
 import { CODES, RpcError, unavailable } from "@/extras/ethereum/rpc/errors";
-import { answer } from "@/extras/ethereum/rpc/jsonRpc";
+import { respond } from "@/extras/ethereum/rpc/jsonRpc";
 import { createPlaces } from "./places";
 import { type L1Service, READ_METHODS } from "./types";
 
@@ -18,8 +18,8 @@ export function proxyL1(url: string): L1Service {
     try {
       // A third parameter of eth_call would override the state.
       return await call(method, params.slice(0, 2));
-    } catch (fault) {
-      throw fault instanceof RpcRefusal ? withoutText(fault) : unavailable("the server's L1 endpoint does not answer");
+    } catch (error) {
+      throw error instanceof RpcRefusal ? withoutText(error) : unavailable("the server's L1 endpoint does not answer");
     } finally {
       places.release(client);
     }
@@ -28,7 +28,7 @@ export function proxyL1(url: string): L1Service {
   const lookupFor = (client: string) => (name: string) =>
     READ_METHODS.includes(name) ? pass.bind(null, client, name) : undefined;
   return {
-    handle: (text, { client }) => answer(text, lookupFor(client), () => undefined),
+    handle: (text, { client }) => respond(text, lookupFor(client), () => undefined),
     close: async () => undefined,
   };
 }

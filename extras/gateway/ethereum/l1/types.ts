@@ -4,7 +4,7 @@ import type { Settings } from "@/extras/gateway/settings";
 export interface L1Deps {
   readonly folder: string;
   readonly settings: Pick<Settings, "l1Url" | "devnet" | "evmChains" | "evmDiskMib">;
-  report(fault: Error): void;
+  report(error: Error): void;
 }
 
 export interface L1Service {

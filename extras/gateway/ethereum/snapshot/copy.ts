@@ -45,8 +45,8 @@ export async function copyChain(wanted: CopyWanted): Promise<States & { readonly
   // A failed copy leaves the table's empty folder.
   if (namesIn(data).some((name) => name !== roomCode) || namesIn(folder).length > 0)
     throw new SnapshotError(`${data} is not empty. Pass a new folder as --data, and start a gateway with it.`);
-  const lock = await acquireLock(join(from, "lock")).catch((fault) => {
-    if (!(fault instanceof StorageError)) throw fault;
+  const lock = await acquireLock(join(from, "lock")).catch((error) => {
+    if (!(error instanceof StorageError)) throw error;
     throw new SnapshotError(`A running process uses ${from}. Stop that validator, and start it again after the copy.`);
   });
   try {
@@ -80,8 +80,8 @@ function checkedCopy(source: string, target: string, { from, networkId, block }:
     copyDatabase(source, target);
     // Opening a storage can upgrade it, so the validator's own file is not opened as one.
     found = readChain(target);
-  } catch (fault) {
-    throw new SnapshotError(`Cannot copy ${source}: ${fault instanceof Error ? fault.message : fault}.`);
+  } catch (error) {
+    throw new SnapshotError(`Cannot copy ${source}: ${error instanceof Error ? error.message : error}.`);
   }
   if (found === null) throw new SnapshotError(`${from} has not loaded the Ethereum chain yet. Use another validator.`);
   if (found.networkId !== networkId)

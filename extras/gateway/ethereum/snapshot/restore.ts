@@ -45,8 +45,8 @@ export async function restoreSnapshot(
 /** A running node would not notice the new file. */
 async function refuseRunning(lock: string): Promise<void> {
   if (!existsSync(lock)) return;
-  const held = await acquireLock(lock).catch((fault) => {
-    if (!(fault instanceof StorageError)) throw fault;
+  const held = await acquireLock(lock).catch((error) => {
+    if (!(error instanceof StorageError)) throw error;
     throw new SnapshotError(`A running process holds ${lock}. Stop that node before you restore its chain.`);
   });
   await held.release();

@@ -1,7 +1,7 @@
 /** The commands' side of the control socket: asks a running validator, has the operator confirm, and waits for a result. */
 import { createInterface } from "node:readline";
 import { setTimeout as sleep } from "node:timers/promises";
-import { fileFault } from "@/lib/base/fileFault";
+import { describeFileError } from "@/lib/base/fileError";
 import { codeOf } from "@/lib/base/files/processes";
 import { heldUpLines } from "./heldUp";
 import { approvalLines } from "./listing";
@@ -19,12 +19,14 @@ export const isAtTerminal = (): boolean => process.stdin.isTTY && process.stdout
 
 /** Only the owner of the data folder can listen on this socket. */
 export const send = async ({ folder }: Control, request: SeatsRequest): Promise<SeatsResponse> =>
-  (await askControl(folder, request).catch((fault) => unreached(folder, fault))) as SeatsResponse;
+  (await askControl(folder, request).catch((error) => unreached(folder, error))) as SeatsResponse;
 
-function unreached(folder: string, fault: unknown): SeatsResponse {
-  if (codeOf(fault) === "ENOENT" || codeOf(fault) === "ECONNREFUSED")
+function unreached(folder: string, error: unknown): SeatsResponse {
+  if (codeOf(error) === "ENOENT" || codeOf(error) === "ECONNREFUSED")
     return { error: { code: "not-running", detail: `no validator is running with the data folder ${folder}` } };
-  return { error: { code: "unreachable", detail: `cannot reach the validator of ${folder}: ${fileFault(fault)}` } };
+  return {
+    error: { code: "unreachable", detail: `cannot reach the validator of ${folder}: ${describeFileError(error)}` },
+  };
 }
 
 export type Reviewed = Extract<SeatsRequest, { action: "vouch" | "hand-over" | "amend" | "remove" | "revive" }>;

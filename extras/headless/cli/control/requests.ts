@@ -64,9 +64,9 @@ export async function planAmendment(
     await dryRun(request);
     const named: NamedMotion | undefined = plan.motion && { ...plan.motion, canBeUndone: true };
     return { request, motion: named, effect: `${plan.effect}\n${CORRECTS}` };
-  } catch (fault) {
-    if (fault instanceof NodeError && ["refused", "no-seat"].includes(fault.code)) return plan;
-    throw fault;
+  } catch (error) {
+    if (error instanceof NodeError && ["refused", "no-seat"].includes(error.code)) return plan;
+    throw error;
   }
 }
 
@@ -130,8 +130,8 @@ function dangerOf({ view, execution }: Vitals, mayLoseBlocks: boolean) {
     return { code: "no-chain", detail, remedy: `${FIND_BLOCKS}, or write a new genesis file` };
   }
   if (tableOf(view).params.evm?.l1 === undefined || execution?.status?.bridge?.isFrozen) return null;
-  if (execution?.newestOutput !== undefined && !execution.l1Fault) return null;
-  const why = execution?.l1Fault ?? "its Ethereum chain has not loaded, or has no portal yet";
+  if (execution?.newestOutput !== undefined && !execution.l1Error) return null;
+  const why = execution?.l1Error ?? "its Ethereum chain has not loaded, or has no portal yet";
   const detail = `this validator cannot tell whether the portal has an output that the chain lacks: ${why}`;
   return { code: "portal-unread", detail, remedy: "Check --l1-url and the validator's log, and run the command again" };
 }

@@ -25,7 +25,7 @@ test.each<[string, Vitals, string]>([
   ["before the Layer 1 contract has been read", settling(ALL_LOST, { newestOutput: undefined }), "portal-unread"],
   [
     "while the Layer 1 endpoint is down",
-    settling(ALL_LOST, { newestOutput: NO_OUTPUT, l1Fault: "down" }),
+    settling(ALL_LOST, { newestOutput: NO_OUTPUT, l1Error: "down" }),
     "portal-unread",
   ],
 ])("reviving a halted table %s needs --accept-loss, and then prints warnings", (_, vitals, code) => {
@@ -38,7 +38,7 @@ test.each<[string, Vitals]>([
   ["of a chain that lacks no state posted to Layer 1", settling(ALL_LOST, { newestOutput: NO_OUTPUT })],
   [
     "with enough surviving disks but no Layer 1 endpoint",
-    settling(STUCK, { newestOutput: undefined, l1Fault: "down" }),
+    settling(STUCK, { newestOutput: undefined, l1Error: "down" }),
   ],
 ])("a revival %s does not need --accept-loss", (_, vitals) => {
   expect(planRevival(vitals, []).request).toMatchObject({ type: "revive" });

@@ -103,9 +103,9 @@ export async function respondTo(line: string, validator: Controlled): Promise<Se
     await standIn(validator, before);
     // After `stand-in`, the process is still joining again, and has no list yet.
     return validator.api.seats.list() === null ? { ...before, self: selfOf(validator) } : stateOf(validator);
-  } catch (fault) {
-    const code = fault instanceof NodeError ? fault.code : fault instanceof SyntaxError ? "malformed" : "crash";
-    return { error: { code, detail: messageOf(fault) } };
+  } catch (error) {
+    const code = error instanceof NodeError ? error.code : error instanceof SyntaxError ? "malformed" : "crash";
+    return { error: { code, detail: messageOf(error) } };
   }
 }
 

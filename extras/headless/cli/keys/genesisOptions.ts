@@ -19,10 +19,10 @@ import {
   PORTAL_VERSION,
   sortedEvm,
 } from "@/lib/protocol/chain/evmParams";
-import { type Genesis, genesisFault, UNBOUNDED_LOG_VERSION } from "@/lib/protocol/chain/genesis";
-import { driftFault } from "@/lib/protocol/chain/harm";
+import { type Genesis, UNBOUNDED_LOG_VERSION, validateGenesis } from "@/lib/protocol/chain/genesis";
+import { validateDrift } from "@/lib/protocol/chain/harm";
 import { parseIdentity, readSigningKey } from "@/lib/protocol/chain/identityLine";
-import { nameFault, tidyName } from "@/lib/protocol/chain/names";
+import { tidyName, validateName } from "@/lib/protocol/chain/names";
 import { EVM_DEDUP_WINDOW, type Params, PRESET_NAMES, PRESETS, unboundedParams } from "@/lib/protocol/chain/params";
 import type { Validator } from "@/lib/protocol/chain/validatorSet";
 import { defaultName, NO_CODE } from "@/lib/server/rooms/ownCode";
@@ -160,9 +160,9 @@ function pinnedOf(
     genesisTimeMs: Date.now(),
     validators,
   };
-  const fault = genesisFault(genesis) ?? driftFault(genesis.params);
-  if (fault !== undefined)
-    return err(inherited ? `${fault}; with --from, the old table's parameters are the defaults` : fault);
+  const error = validateGenesis(genesis) ?? validateDrift(genesis.params);
+  if (error !== undefined)
+    return err(inherited ? `${error}; with --from, the old table's parameters are the defaults` : error);
   return ok({ genesis, api: values.api ?? false, alloc: allocated?.alloc });
 }
 
@@ -171,8 +171,8 @@ function readValidator(text: string): Result<Validator, string> {
   const at = text.lastIndexOf("=");
   if (at < 0) return err(`got --validator ${text.slice(0, 20)}, want NAME=IDENTITY`);
   const name = tidyName(text.slice(0, at));
-  const fault = nameFault(name);
-  if (fault !== undefined) return err(`--validator: ${fault}`);
+  const error = validateName(name);
+  if (error !== undefined) return err(`--validator: ${error}`);
   const identity = parseIdentity(text.slice(at + 1));
   return identity.ok ? ok({ ...identity.value, name }) : err(`--validator ${name}: ${identity.error}`);
 }

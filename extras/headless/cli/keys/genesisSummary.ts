@@ -4,7 +4,7 @@ import { chainIdOf } from "@/extras/ethereum/chain/chainId";
 import { allocRows, evmRows } from "@/extras/headless/ethereum/evmOptions";
 import { type GenesisFile, genesisJson } from "@/extras/headless/keys/genesisFile";
 import { countOf } from "@/lib/base/words";
-import { faultsMax, quorum } from "@/lib/protocol/chain/quorum";
+import { faultyMax, quorum } from "@/lib/protocol/chain/quorum";
 import { canRecover } from "@/lib/protocol/consensus/recovery/memory";
 
 export function genesisSummary(pinned: GenesisFile): readonly string[] {
@@ -32,7 +32,7 @@ export function genesisSummary(pinned: GenesisFile): readonly string[] {
     ["Created", genesisTime],
     [
       "Quorum",
-      `${quorum(n)} of ${n}; tolerates ${countOf(faultsMax(n), "faulty validator")}${canRecover(n) ? "" : ", and cannot recover from a lost data folder"}`,
+      `${quorum(n)} of ${n}; tolerates ${countOf(faultyMax(n), "faulty validator")}${canRecover(n) ? "" : ", and cannot recover from a lost data folder"}`,
     ],
     ["Sealing", values.sealedMax ? "clients can submit sealed transactions" : "no sealed transactions"],
     [

@@ -22,8 +22,8 @@ export const notingHalt =
     if (existsSync(path)) return tell({ event: "warning", code: "halted", detail });
     try {
       writeFileSync(path, `${detail}\n`, { mode: FILE_MODE });
-    } catch (fault) {
-      tell({ event: "warning", code: "storage", detail: String(fault) });
+    } catch (error) {
+      tell({ event: "warning", code: "storage", detail: String(error) });
     }
     tell({ ...event, detail });
   };

@@ -79,7 +79,7 @@ const GAUGES: readonly (readonly [
   [
     "l1_unreadable",
     "1 while the validator cannot read the Layer 1, and so reports no deposits; NaN without one",
-    (_, { execution }) => (execution?.l1Fault === undefined ? null : execution.l1Fault !== null),
+    (_, { execution }) => (execution?.l1Error === undefined ? null : execution.l1Error !== null),
   ],
   ...STATE_GAUGES.map(
     ([name, help, read]) =>

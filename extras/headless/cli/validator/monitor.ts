@@ -2,7 +2,7 @@
 
 import { ok, type Result } from "@/lib/base/result";
 import type { MonitorAddress } from "@/lib/cli/monitorAddress";
-import { type Answer, type MonitorServer, serveMonitor } from "@/lib/cli/monitorServer";
+import { type MonitorServer, type Reply, serveMonitor } from "@/lib/cli/monitorServer";
 import { createValidatorMetrics, type ValidatorMetrics } from "./metrics";
 import { missingIn, type Unready, type Vitals, whyNotReady, whyUnhealthy } from "./readiness";
 
@@ -20,11 +20,11 @@ export async function openMonitor(
   restarts: number,
 ): Promise<Result<Monitor, string>> {
   const metrics = createValidatorMetrics(vitals, restarts);
-  const server = await serveMonitor(address, metrics, (path) => answerTo(path, vitals()));
+  const server = await serveMonitor(address, metrics, (path) => respondTo(path, vitals()));
   return server.ok ? ok({ ...server.value, count: metrics.count }) : server;
 }
 
-function answerTo(path: string, vitals: Vitals): Answer | null {
+function respondTo(path: string, vitals: Vitals): Reply | null {
   const check = CHECKS.get(path);
   if (check === undefined) return null;
   const unready = check(vitals);

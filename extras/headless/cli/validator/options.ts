@@ -8,7 +8,7 @@ import { err, ok, type Result } from "@/lib/base/result";
 import { type OptionSpec, type Options, parseOptions, usage } from "@/lib/cli/arguments";
 import { PASSPHRASE_VARIABLES } from "@/lib/cli/passphrase";
 import { ALLOW_UNKNOWN, requireNetwork, TABLE_OPTIONS } from "@/lib/cli/tableOptions";
-import { nameFault, tidyName } from "@/lib/protocol/chain/names";
+import { tidyName, validateName } from "@/lib/protocol/chain/names";
 import { variableRows } from "@/lib/server/settings/read";
 import { LOG, MONITOR, SUPERVISE, VOLUME, WEBRTC } from "@/lib/server/settings/variables";
 import { KEEP_OPTIONS, readKeep } from "./keep";
@@ -92,8 +92,8 @@ export function readWanted(args: readonly string[]): Result<Wanted, string> {
   if (!named.ok) return named;
   if (params?.evm?.l1 && !l1.value && !isObserver) return err(missingL1(params.evm.l1));
   const shown = tidyName(name);
-  const fault = name === "" ? undefined : nameFault(shown === "" ? name : shown);
-  if (fault !== undefined) return err(`--name: ${fault}`);
+  const error = name === "" ? undefined : validateName(shown === "" ? name : shown);
+  if (error !== undefined) return err(`--name: ${error}`);
   return ok({
     ...place,
     folder: data === "" ? `.data/${place.roomCode}` : data,

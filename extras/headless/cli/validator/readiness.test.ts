@@ -81,7 +81,7 @@ test.each<[string, Vitals, string]>([
   ["loads a snapshot", LOADING, "executor-loading"],
   ["replays its Ethereum chain", executing({ isReady: false }), "executor-loading"],
   ["has an executor that hangs", lagging(60_000), "executor-behind"],
-  ["cannot read its Layer 1", executing({}, { l1Fault: "the endpoint is down" }), "l1-unreadable"],
+  ["cannot read its Layer 1", executing({}, { l1Error: "the endpoint is down" }), "l1-unreadable"],
   ["has waited an hour for a state to be posted to Layer 1", settling(3_600_000), "l1-behind"],
   [
     "has waited half of the bridge's deadline for a state to be posted to Layer 1",

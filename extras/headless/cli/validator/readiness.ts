@@ -193,7 +193,7 @@ const CHECKS = {
     execution?.status?.bridge?.isFrozen === true &&
     "the portal is frozen, so the Ethereum chain has ended, and users must escape",
   "l1-unreadable": ({ execution }) =>
-    typeof execution?.l1Fault === "string" && `the validator cannot read the Layer 1: ${execution.l1Fault}`,
+    typeof execution?.l1Error === "string" && `the validator cannot read the Layer 1: ${execution.l1Error}`,
   "l1-behind"({ execution, view }) {
     // The seat's reports of the Layer 1 count only once its own chain has executed them.
     if (view.behindBy > 0 || conflictIn(execution) !== null) return false;

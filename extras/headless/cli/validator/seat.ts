@@ -12,7 +12,7 @@ import { exportForks } from "@/extras/headless/forkFile";
 import { type Headless, openHeadless } from "@/extras/headless/headless";
 import { createServerFetch } from "@/extras/headless/serverFetch";
 import { reportWaits } from "@/extras/headless/waiting";
-import { fileFault } from "@/lib/base/fileFault";
+import { describeFileError } from "@/lib/base/fileError";
 import { err, ok, type Result } from "@/lib/base/result";
 import { countOf } from "@/lib/base/words";
 import { readMonitorAddress } from "@/lib/cli/monitorAddress";
@@ -166,9 +166,9 @@ async function seedIfWanted(
       if (steps++ === 0) tell({ event: "waiting", what: "executor", detail: `the import of ${from}` });
     });
     return null;
-  } catch (fault) {
+  } catch (error) {
     if (stopping.signal.aborted) return ending;
-    console.error(`Cannot start from the snapshot ${from}: ${fileFault(fault)}`);
+    console.error(`Cannot start from the snapshot ${from}: ${describeFileError(error)}`);
     return 1;
   }
 }
@@ -177,8 +177,12 @@ async function seedIfWanted(
 const openControl = ({ folder, identity, origin }: Wanted, headless: Headless, vitals: () => Vitals, tell: Tell) =>
   serveControl(folder, (line) =>
     respondTo(line, { ...headless, vitals, origin, hasKeyFile: identity !== undefined }),
-  ).catch((fault) => {
-    tell({ event: "warning", code: "no-control", detail: `the seats command will not work: ${fileFault(fault)}` });
+  ).catch((error) => {
+    tell({
+      event: "warning",
+      code: "no-control",
+      detail: `the seats command will not work: ${describeFileError(error)}`,
+    });
     return (): void => undefined;
   });
 

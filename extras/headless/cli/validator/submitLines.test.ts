@@ -97,11 +97,11 @@ test("a short input line does not overtake a long line when the mempool's byte l
 
 test("the retry of an unanswered submission carries the chain's transaction count from before that attempt, to detect a duplicate", async () => {
   const attempts: (number | undefined)[] = [];
-  const faults = ["pool-full", "not-started", "not-started", "expired"];
+  const errors = ["pool-full", "not-started", "not-started", "expired"];
   const told: HeadlessEvent[] = [];
   await submitLines(from([lineOf("one")]), {
     async submit(_payload, _salt, retryFrom) {
-      throw new NodeError(faults[attempts.push(retryFrom) - 1] ?? "", "");
+      throw new NodeError(errors[attempts.push(retryFrom) - 1] ?? "", "");
     },
     logSize: () => 1_000 * attempts.length,
     tell: (event) => told.push(event),

@@ -38,7 +38,7 @@ const SHOWN = 80;
 /** Refusals after which the same line may be accepted later. */
 export const LATER: readonly string[] = ["pool-full", "not-started", "busy", "left"];
 /** Refusals by a validator that has stopped, possibly after it had stored the line. */
-const UNANSWERED: readonly string[] = ["not-started", "left"];
+const NO_RESPONSE: readonly string[] = ["not-started", "left"];
 
 interface Entry {
   readonly line: SaltedLine;
@@ -63,7 +63,7 @@ export async function submitLines(lines: AsyncIterable<SaltedLine>, deps: LineDe
   }
 
   async function attempt(entry: Entry): Promise<void> {
-    entry.response = await answerTo(entry, deps);
+    entry.response = await respondTo(entry, deps);
     for (let response = queue[0]?.response; response; response = queue[0]?.response) {
       queue.shift();
       tell(response);
@@ -101,7 +101,7 @@ function batchOf(queue: readonly Entry[], count: number): readonly Entry[] {
 }
 
 /** Null if the line is to be submitted again. */
-async function answerTo(entry: Entry, { submit, logSize }: LineDeps): Promise<HeadlessEvent | null> {
+async function respondTo(entry: Entry, { submit, logSize }: LineDeps): Promise<HeadlessEvent | null> {
   const { bytes, length, salt } = entry.line;
   const sizeBefore = logSize?.();
   const refused = (code: string, detail: string): HeadlessEvent => ({
@@ -116,16 +116,16 @@ async function answerTo(entry: Entry, { submit, logSize }: LineDeps): Promise<He
   try {
     const { id, duplicate } = await submit(bytes, salt, entry.retryFrom);
     return { event: "accepted", id, duplicate };
-  } catch (fault) {
-    const { code, detail } = refusalOf(fault);
-    if (UNANSWERED.includes(code)) entry.retryFrom ??= sizeBefore;
+  } catch (error) {
+    const { code, detail } = refusalOf(error);
+    if (NO_RESPONSE.includes(code)) entry.retryFrom ??= sizeBefore;
     return LATER.includes(code) ? null : refused(code, detail);
   }
 }
 
-export const refusalOf = (fault: unknown): { readonly code: string; readonly detail: string } => ({
-  code: fault instanceof Error && "code" in fault ? String(fault.code) : "unknown",
-  detail: messageOf(fault),
+export const refusalOf = (error: unknown): { readonly code: string; readonly detail: string } => ({
+  code: error instanceof Error && "code" in error ? String(error.code) : "unknown",
+  detail: messageOf(error),
 });
 
 export const notStarted = (): NodeError => new NodeError("not-started", "the validator is not running");

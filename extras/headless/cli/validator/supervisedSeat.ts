@@ -128,7 +128,7 @@ export async function serveSupervisor(
     for (const [request, payload, salt, retryFrom] of submissions)
       (seat?.submit(payload, salt, retryFrom) ?? Promise.reject(notStarted())).then(
         (accepted) => send({ type: "accepted", request, accepted }),
-        (fault) => send({ type: "refused", request, ...refusalOf(fault) }),
+        (error) => send({ type: "refused", request, ...refusalOf(error) }),
       );
   }
 

@@ -57,5 +57,5 @@ export const executing = (status: Partial<ExecutorStatus>, changes: Partial<Exec
 /** Ada's chain has made no output, and the portal has one. */
 export const IN_CONFLICT: Vitals = executing(
   { bridge: { open: null, certified: [], deadlineSeconds: 60, isFrozen: false } as unknown as BridgeView },
-  { l1Fault: null, newestOutput: { number: 3, l2BlockNumber: 2, outputRoot: "0x11", hasBlock: false } },
+  { l1Error: null, newestOutput: { number: 3, l2BlockNumber: 2, outputRoot: "0x11", hasBlock: false } },
 );

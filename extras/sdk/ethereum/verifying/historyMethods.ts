@@ -135,8 +135,8 @@ async function proveTableHeight(ask: Ask, transport: Transport, block: ProvenBlo
     const { headers } = await headersAt(transport, Number(tableHeight), 1);
     const isNamed = headers.some((header) => `0x${blockIdOf(header)}` === block.parentBeaconBlockRoot);
     return isNamed ? { tableHeight: quantity(tableHeight) } : {};
-  } catch (fault) {
-    if (hasCode(fault, "pruned") || hasCode(fault, "stale")) return {};
-    throw fault;
+  } catch (error) {
+    if (hasCode(error, "pruned") || hasCode(error, "stale")) return {};
+    throw error;
   }
 }

@@ -145,9 +145,9 @@ test.each([
   ["signer keys registered for another network", { boundFor: "ab".repeat(32) }, /^not-proven.* 0 valid votes/],
   ["votes for another state", { altered: { timestampMs: Date.now() } }, /^not-proven.* 0 valid votes/],
   ["an age of ten minutes", { ageMs: 600_000 }, /^stale.* s old/],
-])("E17: the client rejects a state certificate with %s", async (_, fault, error) => {
+])("E17: the client rejects a state certificate with %s", async (_, thrown, error) => {
   const { certify, clientOf } = await setUp();
-  await certify(fault);
+  await certify(thrown);
   expect(await failureOf(clientOf(IMPATIENT).getBalance(ALICE))).toMatch(error);
 });
 

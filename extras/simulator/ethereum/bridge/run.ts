@@ -8,7 +8,7 @@ import { withSettlement } from "@/extras/bridge/chain/settlement";
 import type { Deposit } from "@/extras/bridge/format/deposit";
 import { PASSER } from "@/extras/bridge/portal/passer";
 import type { CallResult, Engine } from "@/extras/ethereum/engine/types";
-import { statesOf } from "@/extras/simulator/ethereum/dials";
+import { statesOf } from "@/extras/simulator/ethereum/config";
 import { every, playStates, runExecutors } from "@/extras/simulator/ethereum/run";
 import { addressOf, SENDERS } from "@/extras/simulator/ethereum/traffic";
 import type { StateRun } from "@/extras/simulator/ethereum/types";
@@ -17,7 +17,7 @@ import { noise } from "@/extras/simulator/faults/envelopeMakers";
 import { faultyMax, quorumOf } from "@/extras/simulator/oracle/ownCodec";
 import { fail } from "@/extras/simulator/oracle/state";
 import { enforce, type RunResult } from "@/extras/simulator/run";
-import type { Dials, Topic } from "@/extras/simulator/world/dials";
+import type { SimConfig, Topic } from "@/extras/simulator/world/config";
 import { chance, integer, pick, type Random, randomStream, shuffled } from "@/extras/simulator/world/random";
 import { streamOf } from "@/extras/simulator/world/streams";
 import { mark } from "@/extras/simulator/world/world";
@@ -39,11 +39,11 @@ export const runBridge = (seed: number, seats?: number): Promise<RunResult> =>
 const TOPICS: readonly Topic[] = ["timing", "chain", "submitters", "readers"];
 
 /** In half of the runs, operators amend the table, and may give it lists of submitters and readers. */
-function withL1(seed: number, { amendments: _, envelopes, params, ...dials }: Dials): Dials {
+function withL1(seed: number, { amendments: _, envelopes, params, ...config }: SimConfig): SimConfig {
   const topics = shuffled(randomStream(seed, "bridge's amendments"), TOPICS).slice(0, 2);
   const { rules = defaultRules(), ...evm } = present(params.evm, "the parameter of an Ethereum chain");
   return {
-    ...dials,
+    ...config,
     ...(seed % 4 >= 2 && { amendments: { topics, motionEveryMs: 3_000 } }),
     ...(params.sealedMax !== undefined && envelopes && { envelopes }),
     params: {
@@ -70,7 +70,7 @@ function withSharedCalls(engine: Engine): Engine {
 
 function playBridge(states: StateRun): void {
   const { world, nodes, reference } = states;
-  const { seats, seating, chaosMs } = world.dials;
+  const { seats, seating, chaosMs } = world.config;
   const random = streamOf(world, "bridge");
   const liarCount = seating === undefined && chance(random, 0.5) ? quorumOf(seats) - 1 : faultyMax(seats);
   const [leaversWait, isAbandoned] = [chance(random, 0.85), chance(random, 0.2)];
@@ -97,7 +97,7 @@ function playBridge(states: StateRun): void {
   every(world, pick(random, [500, 1_500]), () => world.healed || deposit(run));
   // L4 needs a moment without pending transactions, and some tables order only two in a block.
   every(world, 700, () => (world.healed && world.oracle.waiting > 0) || attack(run));
-  every(world, pick(random, [300, 2_000, 9_000]), () => (isAbandoned && world.nowMs > chaosMs / 2) || relay(run));
+  every(world, pick(random, [300, 2_000, 9_000]), () => (isAbandoned && world.nowMs > chaosMs / 2) || runRelayer(run));
   every(world, 2_500, () => world.healed || reorg(run));
   const rival = streamOf(world, "lost chain");
   if (chance(rival, 0.15)) every(world, 1_000, () => world.nowMs < chaosMs / 2 || submitForeign(run, rival));
@@ -142,7 +142,7 @@ function reorg({ world, l1 }: BridgeRun): void {
 }
 
 /** Submits what a random node serves. That node may lag, or have a wrong chain. */
-function relay(run: BridgeRun): void {
+function runRelayer(run: BridgeRun): void {
   const { world, l1, nodes } = run;
   const { worker, health } = pick(streamOf(world, "relayer"), nodes);
   const view = health === "wrong" ? null : worker?.chain?.bridge();

@@ -61,11 +61,11 @@ export function tendSeat(run: BridgeRun, { host, worker }: EvmNode): void {
   if (agent === undefined) return;
   const random = streamOf(world, `endpoint ${host.index}`);
   const isReading = view.portal !== null && (isBound || isHandingOver) && chance(random, 0.25);
-  const answer = isReading ? readEndpoint(run, host, view) : null;
-  if (answer !== null && worker.chain) {
-    const isOlder = agent.newest !== null && (answer.newest?.number ?? 0) < agent.newest.number;
-    agent.newest = compared(worker.chain, isOlder ? agent.newest : answer.newest);
-    if (isBound) agent.reading = agent.steady(answer.reading);
+  const response = isReading ? readEndpoint(run, host, view) : null;
+  if (response !== null && worker.chain) {
+    const isOlder = agent.newest !== null && (response.newest?.number ?? 0) < agent.newest.number;
+    agent.newest = compared(worker.chain, isOlder ? agent.newest : response.newest);
+    if (isBound) agent.reading = agent.steady(response.reading);
   }
   for (const payload of agent.seat.next(view, agent.reading, agent.newest, instantOf(world, host).monotonicMs)) {
     const isVote = decodeMessage(genesis.networkId, payload)?.body.type === "vote";
@@ -104,7 +104,7 @@ export function hasQuorum(run: BridgeRun, counts: (host: Host) => boolean): bool
 function isLying(run: BridgeRun, host: Host): boolean {
   const { world, liars } = run;
   const { keys } = latestSet(world.oracle);
-  if (!liars.includes(host) || (world.dials.seating !== undefined && keys.length < 4)) return false;
+  if (!liars.includes(host) || (world.config.seating !== undefined && keys.length < 4)) return false;
   const isHonest = (other: Host) => !other.gone && !liars.includes(other);
   const honest = world.hosts.filter((other) => keys.includes(other.index) && isHonest(other));
   const canVote = (other: Host) => isHonest(other) && isAdmitted(world, other);

@@ -68,7 +68,7 @@ export interface Server {
   readonly delayOf?: (dialMessage: MeshDialMessage) => number | undefined;
 }
 
-type RelayedSignal =
+type ForwardedSignal =
   | { readonly presence: MeshPresence }
   | { readonly to: SessionId; readonly envelope: MeshDialMessage };
 
@@ -249,13 +249,13 @@ function observe(tab: Tab, event: MeshEvent): void {
   tab.events.push(event);
   if (event.type === "linkUp") tab.links.set(event.peer, event.session as SessionId);
   if (event.type === "linkDown") tab.links.delete(event.peer);
-  if (event.type !== "relayedSignal") return;
-  const signal = JSON.parse(new TextDecoder().decode(event.bytes)) as RelayedSignal;
+  if (event.type !== "forwardedSignal") return;
+  const signal = JSON.parse(new TextDecoder().decode(event.bytes)) as ForwardedSignal;
   if ("presence" in signal) tab.mesh.onPresence(signal.presence);
   else if (signal.to === tab.session) tab.mesh.onDialMessage(signal.envelope);
 }
 
-const encode = (signal: RelayedSignal): Bytes => new TextEncoder().encode(JSON.stringify(signal)) as Bytes;
+const encode = (signal: ForwardedSignal): Bytes => new TextEncoder().encode(JSON.stringify(signal)) as Bytes;
 
 /** The server sends the newcomer's presence to all others, and theirs to the newcomer. */
 function join(table: Table, tab: Tab, presence: MeshPresence): void {

@@ -201,8 +201,8 @@ interface Relayed {
 
 /** Two ends of the server's own, each forwarding what it receives to the other. */
 function standBetween(stage: Stage, toAda: Say, toBen: Say): { fromAda: Say; fromBen: Say } {
-  const nearAda: Relayed = relayed(stage, false, toAda, () => nearBen);
-  const nearBen: Relayed = relayed(stage, true, toBen, () => nearAda);
+  const nearAda: Relayed = forwarded(stage, false, toAda, () => nearBen);
+  const nearBen: Relayed = forwarded(stage, true, toBen, () => nearAda);
   const signal =
     ({ link }: Relayed): Say =>
     (kind, body) => {
@@ -213,7 +213,7 @@ function standBetween(stage: Stage, toAda: Say, toBen: Say): { fromAda: Say; fro
   return { fromAda: signal(nearAda), fromBen: signal(nearBen) };
 }
 
-function relayed(stage: Stage, initiator: boolean, signal: Say, far: () => Relayed): Relayed {
+function forwarded(stage: Stage, initiator: boolean, signal: Say, far: () => Relayed): Relayed {
   const end: Relayed = {
     isOpen: false,
     waiting: [],

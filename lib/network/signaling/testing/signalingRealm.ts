@@ -28,7 +28,7 @@ export interface Realm {
   readonly posts: RealmPost[];
   /** Lock requests that were not granted yet, the worker's own among them; calling grants. */
   readonly locks: Map<string, () => void>;
-  readonly server: { answer: (url: string) => Promise<Response> };
+  readonly server: { respond: (url: string) => Promise<Response> };
   /** The latest connection. */
   source(): RealmSource;
   receive(event: object, lastEventId?: string): void;
@@ -47,13 +47,13 @@ export function createRealm(run: (globals: Record<string, unknown>) => void): Re
   const posts: RealmPost[] = [];
   const locks = new Map<string, () => void>();
   const listeners = new Map<string, (event: unknown) => void>();
-  const server: Realm["server"] = { answer: async () => Response.json({ refused: [], unknown: [] }) };
+  const server: Realm["server"] = { respond: async () => Response.json({ refused: [], unknown: [] }) };
   run({
     self: { addEventListener: (kind: string, listener: (event: unknown) => void) => listeners.set(kind, listener) },
     EventSource: eventSourceInto(sources),
     fetch: async (url: string, init: { body: string }) => {
       posts.push({ url, body: JSON.parse(init.body) });
-      return server.answer(url);
+      return server.respond(url);
     },
     navigator: { locks: { request: async (name: string, granted: () => void) => void locks.set(name, granted) } },
     ...clock.globals,

@@ -41,11 +41,11 @@ export interface MomentPlatform {
 export async function shareMoment(
   platform: MomentPlatform,
   moment: Pick<Moment, "read">,
-): Promise<Result<MomentLink, MomentFault>> {
+): Promise<Result<MomentLink, MomentError>> {
   const key = crypto.getRandomValues(new Uint8Array(AES_KEY_BYTES));
   for (const spanMs of SPANS_MS) {
     const text = await moment.read(spanMs);
-    if (text === null) return err(momentFault("gone", "got an event that is no longer in the history"));
+    if (text === null) return err(momentError("gone", "got an event that is no longer in the history"));
     const packed = await compress(text);
     // Encryption adds 16 bytes.
     if (packed.length > MOMENT_BYTES_MAX - 16) continue;
@@ -54,10 +54,10 @@ export async function shareMoment(
     const { id, untilMs } = stored.value;
     return ok({ path: `/m/${id}#${toHex(key)}`, untilMs });
   }
-  return err(momentFault("too-large", "got no excerpt that fits into a link"));
+  return err(momentError("too-large", "got no excerpt that fits into a link"));
 }
 
-async function store(fetch: typeof globalThis.fetch, body: Bytes): Promise<Result<SharedMoment, MomentFault>> {
+async function store(fetch: typeof globalThis.fetch, body: Bytes): Promise<Result<SharedMoment, MomentError>> {
   try {
     const response = await fetch("/api/moments", {
       method: "POST",
@@ -72,7 +72,7 @@ async function store(fetch: typeof globalThis.fetch, body: Bytes): Promise<Resul
     }
     const problem = parse(problemSchema, reply);
     return err(
-      problem.ok ? momentFault(problem.value.code, problem.value.detail) : unreachable(`got status ${response.status}`),
+      problem.ok ? momentError(problem.value.code, problem.value.detail) : unreachable(`got status ${response.status}`),
     );
   } catch (cause) {
     return err(unreachable(messageOf(cause)));
@@ -84,31 +84,31 @@ export async function openMoment(
   { fetch, subtle }: MomentPlatform,
   id: string,
   hash: string,
-): Promise<Result<string, MomentFault>> {
+): Promise<Result<string, MomentError>> {
   const key = momentKeyIn(hash);
-  if (key === null) return err(momentFault("wrong-key", `got ${hash.length} characters that are not a valid key`));
+  if (key === null) return err(momentError("wrong-key", `got ${hash.length} characters that are not a valid key`));
   try {
     const response = await fetch(`/api/moments/${encodeURIComponent(id)}`, { signal: AbortSignal.timeout(REQUEST_MS) });
     if (!response.ok) {
       const problem = parse(problemSchema, await response.json());
       return err(
         problem.ok
-          ? momentFault(problem.value.code, problem.value.detail)
+          ? momentError(problem.value.code, problem.value.detail)
           : unreachable(`got status ${response.status}`),
       );
     }
     const packed = await decryptOnce(subtle, fromHex(key), new Uint8Array(await response.arrayBuffer()));
-    if (packed === null) return err(momentFault("wrong-key", "got another moment's key"));
+    if (packed === null) return err(momentError("wrong-key", "got another moment's key"));
     return ok(await decompress(packed));
   } catch (cause) {
     return err(unreachable(messageOf(cause)));
   }
 }
 
-const unreachable = (detail: string): MomentFault => momentFault("unreachable", detail);
+const unreachable = (detail: string): MomentError => momentError("unreachable", detail);
 
 /** Why a moment could not be stored or opened, with the text that the page shows. */
-export interface MomentFault {
+export interface MomentError {
   readonly code: string;
   readonly detail: string;
   readonly title: string;
@@ -133,7 +133,7 @@ const WORDS: Readonly<Record<string, readonly [title: string, text: string]>> = 
   ],
 };
 
-function momentFault(code: string, detail: string): MomentFault {
+function momentError(code: string, detail: string): MomentError {
   const [title, text] = WORDS[code] ?? ["The server refused it", AS_FILE];
   return { code, detail, title, text };
 }

@@ -34,8 +34,8 @@ export function useAsking(): Asking {
     try {
       await attempt();
       return true;
-    } catch (fault) {
-      setRefusal(messageOf(fault));
+    } catch (error) {
+      setRefusal(messageOf(error));
       return false;
     }
   }

@@ -24,8 +24,8 @@ function stage() {
         waiting.splice(waiting.indexOf(timer), 1);
         try {
           timer.run();
-        } catch (fault) {
-          thrown.push(fault);
+        } catch (error) {
+          thrown.push(error);
         }
       }
       return thrown;

@@ -47,9 +47,9 @@ export function createTimers(dateMs: () => number, start: (run: () => void, dela
 function runApart(run: () => void, start: (run: () => void, delayMs: number) => () => void): void {
   try {
     run();
-  } catch (fault) {
+  } catch (error) {
     start(() => {
-      throw fault;
+      throw error;
     }, 0);
   }
 }

@@ -9,7 +9,7 @@ import { block, counted, entered } from "@/lib/trace/testing/samples";
 import { numbered, TEST_TABLE } from "@/lib/trace/testing/testFacts";
 import type { TraceEvent, TraceFact } from "@/lib/trace/trace";
 import type { View } from "@/lib/trace/view";
-import { type FromSandbox, SETTINGS, type Standing, type ToSandbox } from "@/lib/validator/port/sandbox";
+import { type FromSandbox, type SandboxStatus, SETTINGS, type ToSandbox } from "@/lib/validator/port/sandbox";
 import { NodeError } from "@/lib/validator/session/node";
 import type { Session } from "@/lib/validator/session/session";
 import { initialState, type Self } from "@/lib/validator/session/state";
@@ -135,14 +135,14 @@ describe("a sandbox", () => {
       async tell(snapshot: View | null, events: readonly TraceEvent[]) {
         if (snapshot !== null) [base, told] = [snapshot, []];
         told = [...told, ...events];
-        post({ type: "batch", standing: standingOf(snapshot ?? base), snapshot, events });
+        post({ type: "batch", status: standingOf(snapshot ?? base), snapshot, events });
         await new Promise((resolve) => setImmediate(resolve));
         pass();
       },
     };
   }
 
-  const standingOf = (view: View): Standing => ({
+  const standingOf = (view: View): SandboxStatus => ({
     instant: { settings: SETTINGS, commands: [], events: view.seq },
     seat: 0,
     wallMs: view.at,

@@ -60,7 +60,7 @@ export function usePooledEnvelopes(pending: readonly { readonly id: TxId }[]): (
 export type Content =
   | { readonly type: "plain"; readonly payload: Bytes }
   /** `fault` says why this tab cannot open the envelope. */
-  | { readonly type: "envelope"; readonly status: EnvelopeStatus; readonly fault: string | null }
+  | { readonly type: "envelope"; readonly status: EnvelopeStatus; readonly error: string | null }
   /** P40: what a transaction in the form of an amendment asks for. Its block shows whether it took effect. */
   | { readonly type: "amendment"; readonly lines: readonly string[] }
   /** P38. `words` repeat what the answer claims. Only the opener checks its signature. */
@@ -73,12 +73,12 @@ export function useContent(id: TxId, tx: Transaction, height: Height): Content {
     if (isEnvelope(params, tx)) return "envelope";
     return isAnswer(params, tx) ? "answer" : "plain";
   });
-  const { status: newest, fault } = useFollowed(type === "envelope" ? id : null, height);
+  const { status: newest, error } = useFollowed(type === "envelope" ? id : null, height);
   const status = useDisplayedStatus(newest);
   const words = useAnswerWords(type === "answer" ? tx : null);
   const change = changeIn(tx)?.change;
   if (change?.type === "amend") return { type: "amendment", lines: amendmentLines(change.amendment) };
-  if (type === "envelope") return { type, status, fault };
+  if (type === "envelope") return { type, status, error };
   return type === "answer" && words !== null ? { type, words } : { type: "plain", payload: tx.payload };
 }
 
@@ -95,7 +95,7 @@ function useDisplayedStatus(status: EnvelopeStatus): EnvelopeStatus {
 
 interface Followed {
   readonly status: EnvelopeStatus;
-  readonly fault: string | null;
+  readonly error: string | null;
 }
 
 function useFollowed(id: TxId | null, height: Height): Followed {
@@ -104,12 +104,12 @@ function useFollowed(id: TxId | null, height: Height): Followed {
   useAsync(
     async ({ signal }) => {
       if (id === null) return;
-      await openingOf(session, id, (status) => setKnown({ id, status, fault: null }), { height, signal });
+      await openingOf(session, id, (status) => setKnown({ id, status, error: null }), { height, signal });
     },
     [session, id, height],
-    (fault) => id !== null && setKnown({ id, status: PENDING, fault: messageOf(fault) }),
+    (error) => id !== null && setKnown({ id, status: PENDING, error: messageOf(error) }),
   );
-  return known !== null && known.id === id ? known : { status: PENDING, fault: null };
+  return known !== null && known.id === id ? known : { status: PENDING, error: null };
 }
 
 /** Null if the transaction has an answer's tag but not its format. */

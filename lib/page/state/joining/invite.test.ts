@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import type { BlockId, NetworkId } from "@/lib/protocol/chain/ids";
-import { askedBy, askedFor, identityFault, identityOf, inviteUrl } from "./invite";
+import { askedBy, askedFor, identityOf, inviteUrl, validateIdentity } from "./invite";
 
 const ID = "ab".repeat(32);
 
@@ -81,5 +81,5 @@ describe("links to a table", () => {
       `got “x${ID.slice(1)}”, want 64 digits from 0 to f`,
     ],
     ["are rejected if the network ID is a word", "elsewhere", "got “elsewhere”, want 64 digits from 0 to f"],
-  ])("%s", (_, identity, fault) => expect(identityFault(identity)).toBe(fault));
+  ])("%s", (_, identity, error) => expect(validateIdentity(identity)).toBe(error));
 });

@@ -56,7 +56,7 @@ export function askedBy(
 const IDENTITY_DIGITS = 64;
 
 /** What is wrong with the network id in a link, as {@link identityIn} reads it; undefined if it is valid or absent. */
-export function identityFault(identity: string): string | undefined {
+export function validateIdentity(identity: string): string | undefined {
   if (identity === "" || readIdentity(identity) !== null) return undefined;
   const isCut = /^[0-9a-f]+$/i.test(identity);
   return `got ${isCut ? countOf(identity.length, "digit") : `“${identity.slice(0, 80)}”`}, want ${IDENTITY_DIGITS} digits from 0 to f`;

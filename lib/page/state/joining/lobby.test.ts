@@ -135,7 +135,7 @@ describe("the lobby", () => {
   });
 
   test("suggests another network only if WebRTC is available and the server is reachable", () => {
-    const serverWay = { sessions: [], fault: "The relay is off." };
+    const serverWay = { sessions: [], error: "The relay is off." };
     const wordsOf = (changes: Partial<TabState>) =>
       lobbyOf(stateOf({ linkage: linkageOf([0, 1]), serverWay, ...changes })).unreached;
     expect(wordsOf({})).toMatch(/The relay is off\. Another network may help\. A tab that was closed/);

@@ -7,7 +7,7 @@ import { quorum } from "@/lib/protocol/chain/quorum";
 import { freeName, isGivenName, nameParts, sharesWord } from "@/lib/trace/selectors/names";
 import { listWords } from "@/lib/trace/selectors/rounds";
 import type { TabState } from "@/lib/validator/session/state";
-import { relayFaultWords } from "@/lib/validator/session/userError";
+import { describeRelayError } from "@/lib/validator/session/userError";
 import type { HostPresence } from "./hostPresence";
 
 export interface LobbySeat {
@@ -213,11 +213,11 @@ function unreachedWords({ seats, unlinked }: Linkage, taken: readonly Taken[], r
   return said.length === 0 ? null : [...said, remedy].join(" ").trim();
 }
 
-function remedyOf({ serverWay: { fault }, online, trouble }: Pick<Known, "serverWay" | "online" | "trouble">): string {
+function remedyOf({ serverWay: { error }, online, trouble }: Pick<Known, "serverWay" | "online" | "trouble">): string {
   // In these two cases, a notice says what to do.
   if (online === false) return "";
-  if (trouble?.code === "no-webrtc") return fault ?? "";
-  return `${fault === null ? TRYING : relayFaultWords(fault)} A tab that was closed frees its seat within a minute.`;
+  if (trouble?.code === "no-webrtc") return error ?? "";
+  return `${error === null ? TRYING : describeRelayError(error)} A tab that was closed frees its seat within a minute.`;
 }
 
 /** Maximum number of sentences. Further missing connections are listed once these are established. */

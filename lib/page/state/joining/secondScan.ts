@@ -15,12 +15,12 @@ type Message =
   | ({ readonly type: "held" } & HeldSeat)
   | { readonly type: "release"; readonly signingKey: PublicKey | null };
 
-const ANSWER_MS = 1_000;
+const RESPONSE_MS = 1_000;
 
 const channelOf = (roomCode: string) => new BroadcastChannel(`roundtable/scan/1/${roomCode}`);
 
 /** Answers for this tab's seat until the returned function is called. */
-export function answerScans({ store, leave }: Pick<Session, "store" | "leave">): () => void {
+export function respondToScans({ store, leave }: Pick<Session, "store" | "leave">): () => void {
   const channel = channelOf(store.getState().roomCode);
   channel.onmessage = ({ data }: MessageEvent<Message>) => {
     const { self, name, left } = store.getState();
@@ -35,7 +35,7 @@ export function answerScans({ store, leave }: Pick<Session, "store" | "leave">):
 export function findHeldSeat(roomCode: string): Promise<HeldSeat | null> {
   const channel = channelOf(roomCode);
   return new Promise<HeldSeat | null>((resolve) => {
-    setTimeout(resolve, ANSWER_MS, null);
+    setTimeout(resolve, RESPONSE_MS, null);
     channel.onmessage = ({ data }: MessageEvent<Message>) => data.type === "held" && resolve(data);
     channel.postMessage({ type: "who" } satisfies Message);
   }).finally(() => channel.close());

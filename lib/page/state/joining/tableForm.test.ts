@@ -3,8 +3,8 @@ import { PRESET_NAMES } from "@/lib/protocol/chain/params";
 import { SEATS_MAX } from "@/lib/protocol/chain/validatorSet";
 import {
   emptyForm,
-  faultsOf,
-  firstFaultOf,
+  errorsOf,
+  firstErrorOf,
   PARAM_TEXTS,
   PRESET_TEXTS,
   paramsOf,
@@ -20,7 +20,7 @@ const form = (changes: Partial<TableForm>): TableForm => ({ ...emptyForm, ...cha
 describe("the form for a new table", () => {
   test.each(PRESET_NAMES)("the preset %s is offered, and valid with its defaults", (preset) => {
     expect(PRESET_TEXTS.map((text) => text.preset)).toContain(preset);
-    expect(firstFaultOf(faultsOf(form({ preset })))).toBeUndefined();
+    expect(firstErrorOf(errorsOf(form({ preset })))).toBeUndefined();
   });
 
   test("lists nine distinct parameters", () => {
@@ -36,7 +36,7 @@ describe("the form for a new table", () => {
       256,
       undefined,
     ]);
-    expect(seats.every((n) => !firstFaultOf(faultsOf(form({ seats: n }))))).toBe(true);
+    expect(seats.every((n) => !firstErrorOf(errorsOf(form({ seats: n }))))).toBe(true);
     expect(paramsOf(form({ overrides: { sealedMax: "0" } })).sealedMax).toBe(0);
     expect(paramsOf(form({ seats: 20, overrides: { sealedMax: "32" } })).sealedMax).toBe(32);
   });
@@ -63,9 +63,9 @@ describe("the form for a new table", () => {
     ["the whitepaper's proposer selection with one seat", { seats: 1, delegation: "whitepaper" }, /at least 2 seats/],
     ["a block size limit below the transaction size limit", { overrides: { maxBlockBytes: "2048" } }, /maxTxBytes/],
   ])("rejects %s, and says why", (_, changes, words) => {
-    const faults = faultsOf(form(changes));
-    expect(firstFaultOf(faults)).toBeDefined();
-    expect(JSON.stringify(faults)).toMatch(words);
+    const errors = errorsOf(form(changes));
+    expect(firstErrorOf(errors)).toBeDefined();
+    expect(JSON.stringify(errors)).toMatch(words);
   });
 
   test("the slider offers every seat count up to 16, and the maximum as its last step", () => {
@@ -88,8 +88,8 @@ describe("the form for a new table", () => {
 });
 
 test("P40: the form rejects a clock drift limit of one hour only if the table has an Ethereum chain", () => {
-  const faultOf = (ethereum: boolean) => faultsOf(form({ ethereum, overrides: { maxDriftMs: "3600000" } })).together;
-  expect([faultOf(false), faultOf(true)]).toEqual([undefined, expect.stringContaining("at most 60000")]);
+  const errorOf = (ethereum: boolean) => errorsOf(form({ ethereum, overrides: { maxDriftMs: "3600000" } })).together;
+  expect([errorOf(false), errorOf(true)]).toEqual([undefined, expect.stringContaining("at most 60000")]);
 });
 
 test.each<[Partial<TableForm>, RegExp]>([
@@ -98,5 +98,5 @@ test.each<[Partial<TableForm>, RegExp]>([
   [{ overrides: { roundMs: "soon" } }, /^Correct “Round, ms” under “All parameters”: A whole number from/],
   [{ overrides: { roundMs: "1000", clearingMs: "2000" } }, /^Correct “All parameters”: \w/],
 ])("the reason why a table cannot start names the invalid option (%#)", (changes, reason) => {
-  expect(firstFaultOf(faultsOf(form(changes)))).toMatch(reason);
+  expect(firstErrorOf(errorsOf(form(changes)))).toMatch(reason);
 });

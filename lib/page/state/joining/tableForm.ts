@@ -4,8 +4,8 @@ import { numberIn } from "@/lib/base/pasted";
 import { countOf } from "@/lib/base/words";
 import type { EvmParams } from "@/lib/protocol/chain/evmParams";
 import { defaultEvm, EVM_MAX_TX_BYTES } from "@/lib/protocol/chain/evmParams";
-import { driftFault } from "@/lib/protocol/chain/harm";
-import { nameFault, tidyName } from "@/lib/protocol/chain/names";
+import { validateDrift } from "@/lib/protocol/chain/harm";
+import { tidyName, validateName } from "@/lib/protocol/chain/names";
 import {
   DEDUP_WINDOW_RANGE,
   type Delegation,
@@ -13,13 +13,13 @@ import {
   type Params,
   PRESETS,
   type Preset,
-  paramsFault,
   SEALED_MAX_RANGE,
   SEALED_SEATS_MIN,
   unboundedParams,
+  validateParams,
   withSealing,
 } from "@/lib/protocol/chain/params";
-import { faultsMax, quorum } from "@/lib/protocol/chain/quorum";
+import { faultyMax, quorum } from "@/lib/protocol/chain/quorum";
 import type { UserError } from "@/lib/validator/session/state";
 
 /** The form makes tables of genesis version 3, which have a deduplication window and no limit on the log. */
@@ -151,7 +151,7 @@ export function paramsOf(form: TableForm): Params {
   return withSealing(params, seats);
 }
 
-export interface FormFaults {
+export interface FormErrors {
   readonly name?: string;
   readonly seats?: string;
   readonly params: Readonly<Partial<Record<ParamName, string>>>;
@@ -159,7 +159,7 @@ export interface FormFaults {
   readonly together?: string;
 }
 
-export function faultsOf(form: TableForm): FormFaults {
+export function errorsOf(form: TableForm): FormErrors {
   const params = paramsOf(form);
   const outOfRange = PARAM_TEXTS.flatMap(({ name, unit }) => {
     const [min, max] = RANGES[name];
@@ -169,9 +169,9 @@ export function faultsOf(form: TableForm): FormFaults {
   });
   const seatsFine = Number.isInteger(form.seats) && form.seats >= 1 && form.seats <= SEAT_CHOICES_MAX;
   const together =
-    outOfRange.length === 0 && seatsFine ? (paramsFault(params, form.seats) ?? driftFault(params)) : undefined;
+    outOfRange.length === 0 && seatsFine ? (validateParams(params, form.seats) ?? validateDrift(params)) : undefined;
   const called = tidyName(form.name);
-  const name = called === "" ? undefined : nameFault(called);
+  const name = called === "" ? undefined : validateName(called);
   return {
     ...(name === undefined ? {} : { name: sentence(name) }),
     ...(seatsFine ? {} : { seats: `From 1 to ${SEAT_CHOICES_MAX} seats.` }),
@@ -181,20 +181,20 @@ export function faultsOf(form: TableForm): FormFaults {
 }
 
 /** Why the table cannot start. It names the field, which may be folded away or out of sight. */
-export function firstFaultOf({ name, seats, params, together }: FormFaults): string | undefined {
+export function firstErrorOf({ name, seats, params, together }: FormErrors): string | undefined {
   const fields = [
     ["“Name”", name],
     ["“Seats”", seats],
     ...PARAM_TEXTS.map((it) => [`“${it.title}, ${it.unit}” under “All parameters”`, params[it.name]]),
     ["“All parameters”", together],
   ];
-  const [field, fault] = fields.find(([, it]) => it !== undefined) ?? [];
-  return fault && `Correct ${field}: ${fault}`;
+  const [field, error] = fields.find(([, it]) => it !== undefined) ?? [];
+  return error && `Correct ${field}: ${error}`;
 }
 
 /** What this number of seats means for quorum and failures (P2), as a sentence. */
 export function quorumSentence(seats: number): string {
-  const [q, away] = [quorum(seats), faultsMax(seats)];
+  const [q, away] = [quorum(seats), faultyMax(seats)];
   if (seats === 1) return "One seat decides alone: fine for a quick look, but no fault tolerance.";
   if (away === 0) return `All ${seats} must agree. The table stops if a validator is offline.`;
   const faulty = away === 1 ? "one validator is" : `${countOf(away, "validator")} are`;
@@ -203,4 +203,4 @@ export function quorumSentence(seats: number): string {
 
 const readInteger = (text: string): number => numberIn(text) ?? Number.NaN;
 
-const sentence = (fault: string): string => `${fault.charAt(0).toUpperCase()}${fault.slice(1)}.`;
+const sentence = (error: string): string => `${error.charAt(0).toUpperCase()}${error.slice(1)}.`;

@@ -22,9 +22,9 @@ export async function performOnMarket(session: SealingSession, act: MarketAct): 
     try {
       const opening = await openingOf(session, parseTxId(act.envelope), undefined, { signal });
       if (opening.state === "opened") opened.set(act.envelope, opening.payload);
-    } catch (fault) {
+    } catch (error) {
       if (signal.aborted) return null;
-      throw fault;
+      throw error;
     }
   }
   const read: ReadBlock[] = [];

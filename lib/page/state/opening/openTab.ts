@@ -17,7 +17,7 @@ import { watchOffers } from "@/lib/page/state/joining/offers";
 import { openSession } from "@/lib/page/state/joining/open";
 import { rememberTable } from "@/lib/page/state/joining/recentTables";
 import { searchFor, seatIn, seatQuery } from "@/lib/page/state/joining/seatAddress";
-import { answerScans } from "@/lib/page/state/joining/secondScan";
+import { respondToScans } from "@/lib/page/state/joining/secondScan";
 import { starterOf } from "@/lib/page/state/joining/starter";
 import { holdFailures } from "@/lib/page/state/lab/holdFailures";
 import { createPractice } from "@/lib/page/state/lab/practice";
@@ -76,7 +76,7 @@ export function openTab(
     ...opened.map(({ close }) => close),
     holdFailures(controls.lab, timeTravel.walk),
     closeControls,
-    answerScans(session),
+    respondToScans(session),
     watchOffers(page, session.store, after),
     onRestored(page, () => {
       session.leave();

@@ -26,5 +26,5 @@ export function ownTransactions({ view, held }: Moment, noticed: readonly Submis
  * Whether the validator's current response was already true at the displayed moment. For a held view, that is known
  * only if the transaction's block was final by then.
  */
-export const wasTrueAt = (answered: TxStatus, { view, held }: Moment): boolean =>
-  !held || (answered.type === "final" && answered.height <= view.tip.height);
+export const wasTrueAt = (responded: TxStatus, { view, held }: Moment): boolean =>
+  !held || (responded.type === "final" && responded.height <= view.tip.height);

@@ -39,6 +39,6 @@ test("after a reload, a sealed transaction is listed, and gets its text when it 
   const texts = reloaded(chain, [envelope]);
   await expect.poll(texts).toEqual(["Sealed transaction"]);
   const block = chain.add([envelope]);
-  chain.add([chain.answer(block, 0), chain.answer(block, 1)]);
+  chain.add([chain.respond(block, 0), chain.respond(block, 1)]);
   await expect.poll(texts).toEqual(["bid 42"]);
 });

@@ -1,4 +1,4 @@
-/** P13: making and sending Status. The reaction to the Status of a peer is in answerStatus.ts. */
+/** P13: making and sending Status. The reaction to the Status of a peer is in respondToStatus.ts. */
 
 import type { PeerId } from "@/lib/base/peer";
 import { roundsToBitmap, type SeenOfRound, type Status } from "@/lib/protocol/chain/status";

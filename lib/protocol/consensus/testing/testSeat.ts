@@ -42,7 +42,7 @@ export interface TestSeat {
   /** Votes and proposals asked of the disk and not answered yet. */
   readonly asked: readonly Persist[];
   /** The host has checked the block; without a fault it is valid. */
-  check(block: BuiltBlock, fault?: Rejection | null): readonly Effect[];
+  check(block: BuiltBlock, error?: Rejection | null): readonly Effect[];
 }
 
 export interface TestSeatOptions extends Partial<Durable> {
@@ -96,8 +96,8 @@ export function createTestSeat(options: TestSeatOptions = {}): TestSeat {
       return responses;
     },
     storeInstead: (message) => answerDisk(bench, message),
-    check: ({ blockId, header, txIds }, fault = null) =>
-      dispatch(bench, { type: "blockChecked", blockId, parentId: bench.state.tip.id, header, txIds, fault }),
+    check: ({ blockId, header, txIds }, error = null) =>
+      dispatch(bench, { type: "blockChecked", blockId, parentId: bench.state.tip.id, header, txIds, fault: error }),
   };
 }
 

@@ -3,7 +3,7 @@
 import { present } from "@/lib/base/assert";
 import { type Bytes, equalBytes, fromHex } from "@/lib/base/bytes";
 import type { PeerId } from "@/lib/base/peer";
-import { checkpointFault } from "@/lib/protocol/chain/checkpoint";
+import { validateCheckpoint } from "@/lib/protocol/chain/checkpoint";
 import { committerOf } from "@/lib/protocol/chain/delegation";
 import { isEnvelope } from "@/lib/protocol/chain/envelopeTags";
 import { blockIdOf, type Header } from "@/lib/protocol/chain/header";
@@ -17,7 +17,14 @@ import { nextSeed, vrfAlpha } from "@/lib/protocol/chain/seed";
 import { provesParams, stamped } from "@/lib/protocol/chain/stamp";
 import { encodedTxBytes, type Transaction } from "@/lib/protocol/chain/transaction";
 import { setHashOf } from "@/lib/protocol/chain/validatorSet";
-import { bodyFault, bytesFault, drawFault, envelopesFault, headerFault, idsFault } from "@/lib/protocol/chain/validity";
+import {
+  validateBody,
+  validateBytes,
+  validateDraw,
+  validateEnvelopes,
+  validateHeader,
+  validateIds,
+} from "@/lib/protocol/chain/validity";
 import type { CheckBlock } from "@/lib/protocol/consensus/effect";
 import type { BuiltBlock } from "@/lib/protocol/consensus/input";
 import { type Assembling, abandon, begin, bodyIn, supply } from "@/lib/protocol/gossip/assembly";
@@ -170,14 +177,14 @@ const ID_BYTES = 32;
 export function onBlockContent(context: Context, from: PeerId, header: Header, txIds: readonly TxId[]): void {
   const blockId = blockIdOf(header);
   if (context.node.assembly.blocks.get(blockId)?.header !== null) return;
-  const fault =
-    idsFault(header, txIds) ??
+  const error =
+    validateIds(header, txIds) ??
     (take(context, { blockId, header, txIds }, [from])
       ? undefined
       : reject("bad-log", `got transaction ids that do not lead to the log root of block ${blockId}`));
   // Blame the peer that sent the response, but do not reject the block, which may be valid. The request stays open and
   // goes to the next peer.
-  if (fault !== undefined) context.out.push({ type: "blame", peer: from, rejection: fault });
+  if (error !== undefined) context.out.push({ type: "blame", peer: from, rejection: error });
 }
 
 /**
@@ -194,8 +201,8 @@ function take(context: Context, block: BuiltBlock, holders: readonly PeerId[]): 
     return true;
   }
   const draw =
-    headerFault(header, tip, node.table) ??
-    checkpointFault(node.checkpoint, header.height, blockId) ??
+    validateHeader(header, tip, node.table) ??
+    validateCheckpoint(node.checkpoint, header.height, blockId) ??
     judgeDraw(context, block);
   const isBad = draw !== undefined && draw !== null;
   const grown = isBad ? null : growLog(node.log, txIds);
@@ -237,15 +244,15 @@ function proceed(context: Context, blockId: BlockId): void {
   if (!hasWindow(node)) return;
   const { draw, repeats, parentId } = examination;
   if (draw === undefined || (draw === null && repeats === undefined)) return;
-  const fault = draw ?? repeats ?? bytesFault(block.bytes, node.table) ?? null;
-  if (fault === null && block.lacking > 0) return fetchBodies(context, block, examination.holders);
+  const error = draw ?? repeats ?? validateBytes(block.bytes, node.table) ?? null;
+  if (error === null && block.lacking > 0) return fetchBodies(context, block, examination.holders);
   const { header, txIds, body } = block;
   const whole = body as readonly Transaction[];
   const verdict =
-    fault ??
-    bodyFault(node.table, header, txIds, whole) ??
-    envelopesFault(node.table, header, whole) ??
-    nextSetFault(context, header, txIds, whole);
+    error ??
+    validateBody(node.table, header, txIds, whole) ??
+    validateEnvelopes(node.table, header, whole) ??
+    validateNextSet(context, header, txIds, whole);
   if (verdict === "checking") return;
   // Cancel the requests for the transactions of an invalid block.
   if (verdict !== null) for (const id of abandon(node.assembly, blockId)) got(node.txWants, id);
@@ -256,7 +263,7 @@ function proceed(context: Context, blockId: BlockId): void {
  * P29: checks that the header names the right validator set for the next height. The set changes only if the block's
  * first transaction is a valid change.
  */
-function nextSetFault(
+function validateNextSet(
   context: Context,
   { height, seatsAfter, seedAfter }: Header,
   [id]: readonly TxId[],
@@ -299,7 +306,7 @@ function judgeDraw({ node, out }: Context, { blockId, header }: BuiltBlock): Rej
   const { tip, current } = node.core;
   const seen = current.rounds.get(header.round)?.commitment;
   if (seen && equalBytes(seen.proof, header.commitmentProof))
-    return drawFault(header, tip, node.table, seen.beta) ?? null;
+    return validateDraw(header, tip, node.table, seen.beta) ?? null;
   const committer = committerOf(node.table, header.height, header.round);
   const key = fromHex((node.table.validators[committer] as { vrfKey: string }).vrfKey);
   const alpha = vrfAlpha(node.table.networkId, header.height, header.round, tip.seed);
@@ -313,7 +320,7 @@ export function onDrawVerified(context: Context, blockId: BlockId, beta: Bytes |
   const header = node.assembly.blocks.get(blockId)?.header;
   if (examination === undefined || !header) return;
   const wrong = reject("bad-vrf", `got a VRF proof that does not verify in block ${blockId.slice(0, 8)}`);
-  examination.draw = beta === null ? wrong : (drawFault(header, node.core.tip, node.table, beta) ?? null);
+  examination.draw = beta === null ? wrong : (validateDraw(header, node.core.tip, node.table, beta) ?? null);
   proceed(context, blockId);
 }
 

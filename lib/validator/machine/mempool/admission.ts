@@ -8,7 +8,7 @@ import { present } from "@/lib/base/assert";
 import { fromHex } from "@/lib/base/bytes";
 import type { TxId } from "@/lib/protocol/chain/ids";
 import { type Rejection, reject } from "@/lib/protocol/chain/rejection";
-import { submissionFault } from "@/lib/protocol/chain/reserved";
+import { validateSubmission } from "@/lib/protocol/chain/reserved";
 import { type ApprovedChange, changeIn, changeTransaction } from "@/lib/protocol/chain/seatChange";
 import { encodedTxBytes, type Transaction, txIdOf } from "@/lib/protocol/chain/transaction";
 import { isOwn, LANE_LIMITS, ownBytes, pooledTx } from "@/lib/protocol/mempool/pool";
@@ -60,8 +60,8 @@ export function onSubmit(context: Context, input: Extract<NodeInput, { type: "su
   const ofNode = nodeRefusal(node);
   const entries: Entry[] = [];
   const responses = txs.map((tx, at): SubmitResponse | null => {
-    const fault = refusal ?? submissionFault(tx, table.params) ?? ofNode;
-    if (fault !== undefined) return { ok: false, id: null, rejection: fault };
+    const error = refusal ?? validateSubmission(tx, table.params) ?? ofNode;
+    if (error !== undefined) return { ok: false, id: null, rejection: error };
     const id = txIdOf(table.networkId, tx);
     // The rest of the request shares this refusal, so that nothing overtakes the refused envelope.
     refusal = quota?.(id, tx);
@@ -105,7 +105,7 @@ export function onSubmitLookedUp(
   // Transactions that are final or already accepted need no room in the mempool, and cannot overtake others.
   if (request.entries.every(({ id, isFinal }) => isFinal || (isOwn(node.pool, id) && !node.pool.unwritten.has(id))))
     for (const entry of removeRest(node, id))
-      answer(context, id, entry.at, { ok: true, id: entry.id, duplicate: true });
+      respond(context, id, entry.at, { ok: true, id: entry.id, duplicate: true });
 }
 
 function notePlaces(node: NodeState, entries: readonly Entry[], places: readonly (TxPlace | null)[]): void {
@@ -178,11 +178,11 @@ function take(context: Context, request: RequestId, { retryFrom, isCovered }: Re
   // The first attempt of a retried submission may have become final below the window.
   const isLate = !isCovered && retryFrom !== null && !node.pool.laneOf.has(id) && isStale(node, retryFrom);
   // P40: an amendment may have turned sealing on while the transaction waited.
-  const refusal = isLate ? LATE_RETRY : (nodeRefusal(node) ?? submissionFault(tx, node.table.params));
+  const refusal = isLate ? LATE_RETRY : (nodeRefusal(node) ?? validateSubmission(tx, node.table.params));
   const added = isFinal ? null : (refusal ?? addSubmission(node, id, tx));
   if (typeof added === "string") return { request, at, id, duplicate: added === "duplicate" };
-  if (added === null) answer(context, request, at, { ok: true, id, duplicate: true });
-  else answer(context, request, at, { ok: false, id, rejection: added });
+  if (added === null) respond(context, request, at, { ok: true, id, duplicate: true });
+  else respond(context, request, at, { ok: false, id, rejection: added });
   if (added?.code === "pool-full") refuseRest(context, request, added);
   return null;
 }
@@ -214,7 +214,7 @@ export function onChangeLookedUp(context: Context, id: TxId, tx: Transaction, is
   if (isFinal || changeIn(tx)?.change.before !== node.table.setHash) return;
   const added = addSubmission(context.node, id, tx, true);
   if (typeof added === "string") write(context, [{ request: NO_REQUEST, at: 0, id, duplicate: added === "duplicate" }]);
-  else answer(context, NO_REQUEST, 0, { ok: false, id, rejection: added });
+  else respond(context, NO_REQUEST, 0, { ok: false, id, rejection: added });
 }
 
 function write({ node, now, out }: Context, taken: readonly Storing[]): void {
@@ -231,14 +231,14 @@ export function onSubmitted(context: Context, { taken }: Submitted): void {
   context.node.admission.writes--;
   const ids = taken.map(({ id }) => id);
   confirmStored(context, ids);
-  for (const { request, at, id, duplicate } of taken) answer(context, request, at, { ok: true, id, duplicate });
+  for (const { request, at, id, duplicate } of taken) respond(context, request, at, { ok: true, id, duplicate });
   if (context.node.table.isAmended) expireReserved(context, ids);
 }
 
 export function onNotWritten(context: Context, { taken }: Submitted): void {
   context.node.admission.writes--;
   dropUnstored(context, taken);
-  for (const { request, at, id } of taken) answer(context, request, at, { ok: false, id, rejection: NOT_WRITTEN });
+  for (const { request, at, id } of taken) respond(context, request, at, { ok: false, id, rejection: NOT_WRITTEN });
 }
 
 /** True if the queue waits for more than a lookup or a write. */
@@ -270,7 +270,7 @@ function wakeAt({ node: { admission }, now, out }: Context, dueMs: number): void
 
 /** Refuses the transactions of a request that are still waiting. */
 function refuseRest(context: Context, id: RequestId, rejection: Rejection): void {
-  for (const { at } of removeRest(context.node, id)) answer(context, id, at, { ok: false, id: null, rejection });
+  for (const { at } of removeRest(context.node, id)) respond(context, id, at, { ok: false, id: null, rejection });
 }
 
 /** Removes a request from the queue, and returns its transactions that were still waiting. */
@@ -286,7 +286,7 @@ function removeRest({ admission: { requests, turns } }: NodeState, id: RequestId
 }
 
 /** Responds to a request once each of its transactions has a response. */
-function answer({ node: { admission }, out }: Context, id: RequestId, at: number, response: SubmitResponse): void {
+function respond({ node: { admission }, out }: Context, id: RequestId, at: number, response: SubmitResponse): void {
   if (id === NO_REQUEST) return void out.push({ type: "respond", request: id, responses: [response] });
   const request = present(admission.requests.get(id), "a request without a response");
   request.responses[at] = response;

@@ -11,7 +11,7 @@ import { isAmendable } from "@/lib/protocol/chain/features";
 import type { TxId } from "@/lib/protocol/chain/ids";
 import { reject } from "@/lib/protocol/chain/rejection";
 import { isReserved } from "@/lib/protocol/chain/reserved";
-import { encodedTxBytes, type Transaction, transactionFault, txIdOf } from "@/lib/protocol/chain/transaction";
+import { encodedTxBytes, type Transaction, txIdOf, validateTransaction } from "@/lib/protocol/chain/transaction";
 import { bodyIn } from "@/lib/protocol/gossip/assembly";
 import { forgetAnnounced, got, noteDelivery, noteStream, want } from "@/lib/protocol/gossip/fetcher";
 import {
@@ -66,7 +66,7 @@ export function onTransactions(context: Context, from: PeerId, message: Transact
   const answers: Candidate[] = [];
   for (let i = 0; i < message.txs.length; i++) {
     const tx = message.txs[i] as Transaction;
-    if (transactionFault(tx, node.table.params) !== undefined) {
+    if (validateTransaction(tx, node.table.params) !== undefined) {
       const rejection = reject("oversize", "got a transaction larger than the genesis allows");
       // P40: the sender may have applied an amendment that this node has not reached.
       if (!isAmendable(node.table.params)) out.push({ type: "blame", peer: from, rejection });

@@ -6,11 +6,11 @@ import type { ChangeId, Height, Seat } from "@/lib/protocol/chain/ids";
 import { quorum } from "@/lib/protocol/chain/quorum";
 import {
   type Approval,
-  changeFault,
   changeIdOf,
   changeTransaction,
   NO_CONSENT,
   type TableChange,
+  validateChange,
 } from "@/lib/protocol/chain/seatChange";
 import type { Motion } from "@/lib/protocol/chain/standing";
 import { sharesSubject } from "@/lib/protocol/chain/subjects";
@@ -86,13 +86,13 @@ function renewChange({ table, core: { tip } }: NodeState, held: HeldMotion): Mot
 }
 
 /** Why this validator refuses its operator's motion, or undefined. */
-export function motionFault(node: NodeState, motion: Motion): string | undefined {
+export function validateMotion(node: NodeState, motion: Motion): string | undefined {
   const { table, core } = node;
   if (!isChanging(table)) return "got a table with a fixed validator set, want genesis version 2 or 3";
   const change = changeOf(table, motion, core.tip.height);
   if (change === null) return "got a key that has no seat, want a current validator";
-  const fault = changeFault(table, change, core.tip.height + 1);
-  if (fault !== undefined) return fault;
+  const error = validateChange(table, change, core.tip.height + 1);
+  if (error !== undefined) return error;
   const amended = motion.type === "amend" ? amendedParams(table.params, table.n, motion.amendment) : null;
   if (amended?.ok === false) return amended.error;
   const approvals = Array<Approval>(table.q).fill({ seat: 0, vouched: true, signature: NO_CONSENT });
@@ -112,7 +112,7 @@ export function obstacleOf(context: Pick<Context, "node" | "features">, motion: 
   const staying = votingSeats(node).filter((seat) => seat !== leaver).length;
   const needed = quorum(table.n - (leaver === null ? 0 : 1));
   return (
-    motionFault(node, motion) ??
+    validateMotion(node, motion) ??
     (leaver === null ? undefined : approvalObstacle(context, leaver)) ??
     (staying < needed ? `got ${staying} voting validators that stay, want a quorum of ${needed}` : undefined)
   );

@@ -21,34 +21,34 @@ import type { Neighbour, NodeState } from "@/lib/validator/machine/state/state";
 import type { Request, StoredRequests } from "@/lib/validator/records/requests";
 import type { WriteBatch } from "@/lib/validator/records/writes";
 import { endAmendedSubjects, endOvertaken, endReplaced, isFulfilled, replacedBy, retract } from "./ending";
-import { correctedBy, motionFault, pumpMotions, signedAndValid } from "./motions";
-import { boundOf, extendReach, heldSeat, lostUntilOf, pumpRevival, requestRevival, revivalFault } from "./reviving";
+import { correctedBy, pumpMotions, signedAndValid, validateMotion } from "./motions";
+import { boundOf, extendReach, heldSeat, lostUntilOf, pumpRevival, requestRevival, validateRevival } from "./reviving";
 import { reviewAsks, tellStandIns } from "./seating";
 
 /** Why this node refuses its operator's request, or undefined. */
-export function requestFault(node: NodeState, request: OperatorRequest): string | undefined {
+export function validateRequest(node: NodeState, request: OperatorRequest): string | undefined {
   if (node.core.mode.type === "stopped") return "this validator has halted at a fork for good: create a new table";
   if (heldSeat(node) === null) return "got a node without a seat, want a validator";
   return request.type === "revive"
-    ? revivalFault(node, request.tipId, request.without)
-    : motionRequestFault(node, request);
+    ? validateRevival(node, request.tipId, request.without)
+    : validateMotionRequest(node, request);
 }
 
-function motionRequestFault(node: NodeState, motion: Motion): string | undefined {
+function validateMotionRequest(node: NodeState, motion: Motion): string | undefined {
   const replaced = replacedBy(node, { type: "motion", motion });
   const isPresent = isFulfilled(node, motion);
   const isReversal = isPresent && correctedBy(node, motion).length > 0;
   // An operator who asks for the present values still takes back the requests that would change them.
   if (isPresent && !isReversal && replaced.length > 0) return undefined;
   const { motions } = node.seating.requests;
-  const fault = isReversal ? undefined : motionFault(node, motion);
+  const error = isReversal ? undefined : validateMotion(node, motion);
   const kept = motions.size - replaced.filter(({ type }) => type === "motion").length;
-  if (fault !== undefined || kept < MOTIONS_MAX || motions.has(motionIdOf(motion))) return fault;
+  if (error !== undefined || kept < MOTIONS_MAX || motions.has(motionIdOf(motion))) return error;
   return `got more than ${MOTIONS_MAX} amendments and removals at a time, want one withdrawn first`;
 }
 
 export function onRequest(context: Context, request: OperatorRequest): void {
-  if (requestFault(context.node, request) !== undefined) return;
+  if (validateRequest(context.node, request) !== undefined) return;
   if (request.type === "revive") requestRevival(context, request.without);
   else addMotion(context.node, request);
   reviewAsks(context);

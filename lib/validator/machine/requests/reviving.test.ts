@@ -8,7 +8,7 @@ import { ROUNDS_MAX } from "@/lib/protocol/chain/status";
 import { hashOf } from "@/lib/protocol/chain/testing/samples";
 import { attested, nullifyVote, status } from "@/lib/protocol/consensus/testing/testMessages";
 import { createTestNode, effectsOf, sentTo, type TestNode } from "@/lib/validator/machine/testing/testNode";
-import { revivalFault, stuckOf, weakenedOf } from "./reviving";
+import { stuckOf, validateRevival, weakenedOf } from "./reviving";
 
 const OTHERS = [0, 2, 3];
 const BLANK: Standing = {
@@ -111,8 +111,8 @@ test("if all peers claim that a revival has begun, a request for a second reviva
     stuck: null,
     weakened: { lost: [], apart: [1] },
   });
-  expect(revivalFault(node, node.core.tip.id, [])).toMatch(/not stuck/);
-  expect(revivalFault(node, node.core.tip.id, [liar])).toBeUndefined();
+  expect(validateRevival(node, node.core.tip.id, [])).toMatch(/not stuck/);
+  expect(validateRevival(node, node.core.tip.id, [liar])).toBeUndefined();
 });
 
 /** All four have opened the plan for round 2, and have then nullified that round. */

@@ -90,7 +90,7 @@ function lacksKeptBlock({ core: { revival, current } }: NodeState): boolean {
 }
 
 /** Why this validator refuses its operator's request for a revival after this block, or undefined. */
-export function revivalFault(node: NodeState, tipId: BlockId, without: readonly PublicKey[]): string | undefined {
+export function validateRevival(node: NodeState, tipId: BlockId, without: readonly PublicKey[]): string | undefined {
   const { table, core, signingKey } = node;
   if (stuckOf(node, without) === null)
     return "got a table that is not stuck, want one that lost stores keep from a quorum";

@@ -12,14 +12,14 @@ import { remember } from "@/lib/base/recent";
 import { takeToken } from "@/lib/base/tokenBucket";
 import type { ChainConfig } from "@/lib/protocol/chain/genesis";
 import type { ChangeId, PublicKey, Seat } from "@/lib/protocol/chain/ids";
-import { faultsMax, quorum } from "@/lib/protocol/chain/quorum";
+import { faultyMax, quorum } from "@/lib/protocol/chain/quorum";
 import {
   type Approval,
-  changeFault,
   changeIdOf,
   type SeatChange,
   type SeatMessage,
   type VouchScope,
+  validateChange,
 } from "@/lib/protocol/chain/seatChange";
 import { VOUCHES_MAX } from "@/lib/protocol/chain/standing";
 import { heightsUntilIdle } from "@/lib/protocol/consensus/clock";
@@ -43,7 +43,12 @@ import {
   requestsOf,
   scopeAfter,
 } from "@/lib/validator/machine/state/requestState";
-import { ASK_HEIGHTS_MAX, LAG_MAX, RELAY_RATE, type SeatRequest } from "@/lib/validator/machine/state/seatingState";
+import {
+  ASK_FORWARD_RATE,
+  ASK_HEIGHTS_MAX,
+  LAG_MAX,
+  type SeatRequest,
+} from "@/lib/validator/machine/state/seatingState";
 import type { NodeState } from "@/lib/validator/machine/state/state";
 import { isAway, LOOK_MS, renewAbsence, silentSince, updateAbsenceWatch, votingSeats } from "./absence";
 import { repeatApproval, signApproval } from "./approvals";
@@ -76,7 +81,7 @@ export function onAsk(context: Context, from: PeerId | null, message: Extract<Se
   for (const [other] of earlier) asks.delete(other);
   if (earlier.length === 0) inviteAgain(context, change);
   // P23: a newcomer does not depend on the relay, because it repeats its request to every validator that can approve it.
-  const isQuiet = from !== null && !takeToken(node.seating.relayed, RELAY_RATE, context.now.monotonicMs);
+  const isQuiet = from !== null && !takeToken(node.seating.relayed, ASK_FORWARD_RATE, context.now.monotonicMs);
   keepAsk(node, { id, change, consent, approvals: new Map(), ...(isQuiet && { isQuiet }) });
   if (!isQuiet) {
     sendTo(context, othersThan(context, from), message);
@@ -198,7 +203,8 @@ function isPossible(context: Context, change: SeatChange): boolean {
   const { node } = context;
   const { table, core, seating, peers } = node;
   const next = core.tip.height + 1;
-  if (changeFault(table, change, next) !== undefined || change.until > core.tip.height + ASK_HEIGHTS_MAX) return false;
+  if (validateChange(table, change, next) !== undefined || change.until > core.tip.height + ASK_HEIGHTS_MAX)
+    return false;
   if (approvalObstacle(context, change.type === "add" ? null : change.seat) !== undefined) return false;
   const n = table.n + (change.type === "add" ? 1 : change.type === "remove" ? -1 : 0);
   const staying = votingSeats(node).filter((seat) => change.type === "add" || seat !== change.seat).length;
@@ -216,7 +222,7 @@ function isPossible(context: Context, change: SeatChange): boolean {
   // Approve only if this validator first saw the newcomer's keys at least f + 2 blocks ago. This delay prevents the
   // newcomer from choosing keys that would win the upcoming proposer draws (P3).
   const since = seating.knownSince.get(keysOf(newcomer));
-  return here && since !== undefined && core.tip.height - since >= faultsMax(table.n) + 2;
+  return here && since !== undefined && core.tip.height - since >= faultyMax(table.n) + 2;
 }
 
 /** Tells the UI that the seat requests have changed, and lists the validators that the UI should show as absent. */

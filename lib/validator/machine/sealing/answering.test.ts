@@ -5,11 +5,11 @@ import { present } from "@/lib/base/assert";
 import { ANSWER_HEIGHTS_MAX } from "@/lib/protocol/chain/envelopeTags";
 import {
   changedSet,
-  changeFault,
   changeIdOf,
   changeIn,
   changeTransaction,
   type SeatChange,
+  validateChange,
 } from "@/lib/protocol/chain/seatChange";
 import { setHashOf } from "@/lib/protocol/chain/validatorSet";
 import { genesisTip } from "@/lib/protocol/chain/validity";
@@ -330,6 +330,6 @@ test.each([
 
 test("P29: a table with sealed transactions refuses a removal that would leave fewer than four validators", () => {
   const removal: SeatChange = { type: "remove", before: ADDITION.before, until: ADDITION.until, seat: 0 };
-  expect(changeFault(table, removal, 1)).toBe("got 3 seats, want at least 4 on a table with sealedMax");
-  expect(changeFault({ ...table, params: { ...params, sealedMax: undefined } }, removal, 1)).toBeUndefined();
+  expect(validateChange(table, removal, 1)).toBe("got 3 seats, want at least 4 on a table with sealedMax");
+  expect(validateChange({ ...table, params: { ...params, sealedMax: undefined } }, removal, 1)).toBeUndefined();
 });

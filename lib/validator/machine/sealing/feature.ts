@@ -26,7 +26,7 @@ export const SEALING: Feature = {
       for (const { id, tx } of [...arrivals.values()]) if (isReserved(table.params, tx)) resolve(early, id);
     expireReserved(context, [...pool.laneOf.keys()]);
   },
-  onHandled: [answer, clearBlocks],
+  onHandled: [respond, clearBlocks],
   keepFrom(node, isShort) {
     const own = firstNeeded(node.answering);
     const from = isShort ? own : Math.min(own, firstUnresolved(node));
@@ -39,7 +39,7 @@ export const SEALING: Feature = {
       : { reason: "this validator's answers to sealed transactions must be final first", stopsApproval: false },
 };
 
-function answer(context: Context, { input: { type }, height }: Handled): void {
+function respond(context: Context, { input: { type }, height }: Handled): void {
   const { node } = context;
   if (!node.table.params.sealedMax) return;
   pumpAnswering(context, node.core.tip.height > height);

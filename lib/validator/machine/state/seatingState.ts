@@ -41,7 +41,7 @@ export interface SeatingState {
 }
 
 export interface SeatRequest extends OpenChange<SeatChange> {
-  /** Set if the request came in above {@link RELAY_RATE}. The node then passes on neither the request nor its approvals. */
+  /** Set if the request came in above {@link ASK_FORWARD_RATE}. The node then passes on neither the request nor its approvals. */
   readonly isQuiet?: true;
   /**
    * The IDs of the transactions that this validator accepted from clients and that are not final yet. If `change`
@@ -66,7 +66,7 @@ export const ASKS_MAX = 8;
  */
 export const ASK_RATE = { burst: 2 * ASKS_MAX, perSecond: 0.2 } as const;
 /** P23: a peer gets a new {@link ASK_RATE} with each link, so the node also limits what it passes on for all peers together. */
-export const RELAY_RATE = { burst: 4 * ASKS_MAX, perSecond: 1 } as const;
+export const ASK_FORWARD_RATE = { burst: 4 * ASKS_MAX, perSecond: 1 } as const;
 /**
  * P31: how many blocks a newcomer may lag behind the tip and still be approved. Some lag must be allowed, because a
  * newcomer is always a few blocks behind under load.

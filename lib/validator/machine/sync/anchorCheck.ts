@@ -3,7 +3,7 @@
  * validator set changes, or the anchor: a block, the right edge of the log before that block, and a certified header
  * that proves that the block is at least a whole window old.
  */
-import { certificateFault, votesIn } from "@/lib/protocol/chain/certificate";
+import { validateCertificate, votesIn } from "@/lib/protocol/chain/certificate";
 import { signatureChecks } from "@/lib/protocol/chain/checks";
 import { type ChainConfig, withSet } from "@/lib/protocol/chain/genesis";
 import { blockIdOf, headerVersionOf } from "@/lib/protocol/chain/header";
@@ -13,11 +13,11 @@ import { type Rejection, reject } from "@/lib/protocol/chain/rejection";
 import { changeIn } from "@/lib/protocol/chain/seatChange";
 import { namesSet, setOfStep } from "@/lib/protocol/chain/seatStep";
 import { txIdsOf } from "@/lib/protocol/chain/transaction";
-import { seatsFault } from "@/lib/protocol/chain/validatorSet";
-import { bodyFault, idsFault } from "@/lib/protocol/chain/validity";
+import { validateSeats } from "@/lib/protocol/chain/validatorSet";
+import { validateBody, validateIds } from "@/lib/protocol/chain/validity";
 import type { SignatureCheck } from "@/lib/protocol/chain/votes";
 import { openTiles, tileKey } from "@/lib/protocol/merkle/tiles";
-import { ancestorAt, ancestryFault } from "@/lib/protocol/sync/ancestry";
+import { ancestorAt, validateAncestry } from "@/lib/protocol/sync/ancestry";
 import type { AnchorStart, CertifiedHeader } from "@/lib/protocol/wire/message";
 import { isBelowCheckpoint, type OpenedAnchor } from "@/lib/validator/machine/state/joinState";
 import { growLog, openLog } from "@/lib/validator/machine/state/log";
@@ -52,9 +52,9 @@ export function checkSteps(
     const { height } = step.header;
     if (height < Math.max(from, table.from))
       return reject("wrong-set", `got a change at height ${height}, want one from ${Math.max(from, table.from)}`);
-    const fault = certifiedFault(step, table);
-    if (fault !== undefined) return fault;
-    if (!namesSet(table.networkId, step.header, setOfStep(step)) || seatsFault(step.seats) !== undefined)
+    const error = validateCertified(step, table);
+    if (error !== undefined) return error;
+    if (!namesSet(table.networkId, step.header, setOfStep(step)) || validateSeats(step.seats) !== undefined)
       return reject("wrong-set", `got validators or parameters that block ${height} does not name`);
     checks.push(...signatureChecks(votesIn(step.certificate), table));
     table = withSet(table, setOfStep(step));
@@ -73,12 +73,12 @@ export function checkAnchor(
     return reject("malformed", `got block ${header.height} as an anchor for block ${head.header.height}`);
   const [table, headTable] = [tableWith(node, steps, header.height), tableWith(node, steps, head.header.height)];
   const txIds = txIdsOf(table.networkId, body);
-  const fault =
-    certifiedFault({ header, certificate }, table) ??
-    certifiedFault(head, headTable) ??
-    idsFault(header, txIds) ??
-    bodyFault(table, header, txIds, body);
-  if (fault !== undefined) return fault;
+  const error =
+    validateCertified({ header, certificate }, table) ??
+    validateCertified(head, headTable) ??
+    validateIds(header, txIds) ??
+    validateBody(table, header, txIds, body);
+  if (error !== undefined) return error;
   if (header.seatsAfter !== tableWith(node, steps, header.height + 1).setHash)
     return reject("wrong-set", `got block ${header.height} as an anchor, without the change that it makes`);
   // Such a header names only the next set, and the same validators may have signed a change that the peer has omitted.
@@ -124,8 +124,8 @@ export function judgeAnchor(
   if (first <= core.tip.height) return reject("wrong-chain", `got a set change at height ${first}, which has none`);
   if (ancestry === null || !isBelowCheckpoint(node)) return "ours";
   for (const { height, blockId } of [...steps.map((step) => step.certificate), certificate, head]) {
-    const fault = ancestryFault(ancestry, height, blockId);
-    if (fault !== undefined) return fault;
+    const error = validateAncestry(ancestry, height, blockId);
+    if (error !== undefined) return error;
   }
   const { height } = ancestry.checkpoint;
   if (certificate.height <= height && ancestorAt(ancestry, certificate.height) === null) return "unknown";
@@ -147,11 +147,11 @@ export function judgeAnchor(
 export const isConfirmed = ({ checkpoint, ancestry }: NodeState, { certificate }: SeatStep): boolean =>
   certificate.height >= (checkpoint?.height ?? 0) || ancestorAt(ancestry, certificate.height) === certificate.blockId;
 
-function certifiedFault({ header, certificate }: CertifiedHeader, table: ChainConfig): Rejection | undefined {
+function validateCertified({ header, certificate }: CertifiedHeader, table: ChainConfig): Rejection | undefined {
   if (headerVersionOf(header) !== table.genesis.version)
     return reject("malformed", `got a header of version ${headerVersionOf(header)}, want ${table.genesis.version}`);
-  const fault = certificateFault(certificate, table);
-  if (fault !== undefined) return reject("bad-certificate", fault);
+  const error = validateCertificate(certificate, table);
+  if (error !== undefined) return reject("bad-certificate", error);
   if (certificate.height !== header.height || certificate.blockId !== blockIdOf(header))
     return reject("bad-certificate", `got a certificate that is not that of block ${header.height}`);
   return undefined;

@@ -6,22 +6,22 @@
 
 import { present } from "@/lib/base/assert";
 import type { PeerId } from "@/lib/base/peer";
-import { certificateFault, votesIn } from "@/lib/protocol/chain/certificate";
+import { validateCertificate, votesIn } from "@/lib/protocol/chain/certificate";
 import { signatureChecks } from "@/lib/protocol/chain/checks";
 import { isAmendable } from "@/lib/protocol/chain/features";
 import { blockIdOf } from "@/lib/protocol/chain/header";
 import type { Height, TxId } from "@/lib/protocol/chain/ids";
-import { logPartFault } from "@/lib/protocol/chain/logPart";
-import { namespacesFault } from "@/lib/protocol/chain/namespaces";
+import { validateLogPart } from "@/lib/protocol/chain/logPart";
+import { validateNamespaces } from "@/lib/protocol/chain/namespaces";
 import { windowStart } from "@/lib/protocol/chain/params";
 import { type Rejection, reject } from "@/lib/protocol/chain/rejection";
 import { pendingChange } from "@/lib/protocol/chain/seatChange";
 import { namesSet } from "@/lib/protocol/chain/seatStep";
 import { encodedTxBytes, txIdsOf } from "@/lib/protocol/chain/transaction";
 import type { ValidatorSet } from "@/lib/protocol/chain/validatorSet";
-import { headerFault, type Tip, tipOf } from "@/lib/protocol/chain/validity";
+import { type Tip, tipOf, validateHeader } from "@/lib/protocol/chain/validity";
 import type { Assembled } from "@/lib/protocol/gossip/assembly";
-import { ancestryFault, isAncestryUnserved } from "@/lib/protocol/sync/ancestry";
+import { isAncestryUnserved, validateAncestry } from "@/lib/protocol/sync/ancestry";
 import { blocksOf } from "@/lib/protocol/sync/gaps";
 import { newestDue, takeNewest } from "@/lib/protocol/sync/newest";
 import { arrive, ban, nextRange, noteClaim, requestsDue, unserved } from "@/lib/protocol/sync/sync";
@@ -126,8 +126,8 @@ function begin(context: Context, peer: PeerId, range: Range | Outline): void {
   if (!last?.certificate)
     return refuse(context, peer, reject("bad-certificate", "got a range without a certificate at its end"));
   const { certificate, header } = last;
-  const fault = certificateFault(certificate, node.table);
-  if (fault !== undefined) return refuse(context, peer, reject("bad-certificate", fault));
+  const error = validateCertificate(certificate, node.table);
+  if (error !== undefined) return refuse(context, peer, reject("bad-certificate", error));
   if (certificate.height !== header.height || certificate.blockId !== blockIdOf(header))
     return refuse(context, peer, reject("bad-certificate", "got a certificate that is not the last block's"));
   const opened = open(context, range);
@@ -153,8 +153,8 @@ function open({ node }: Context, range: Range | Outline): Opened | Rejection {
   let { tip } = start;
   let set: ValidatorSet | null = null;
   for (const { header, body } of blocksOf(range)) {
-    const fault = headerFault(header, tip, table) ?? sizeFault(body, header.txCount, table.params.maxBlockBytes);
-    if (fault !== undefined) return fault;
+    const error = validateHeader(header, tip, table) ?? validateSize(body, header.txCount, table.params.maxBlockBytes);
+    if (error !== undefined) return error;
     const txIds = txIdsOf(table.networkId, body);
     // Only the last block of a range may change the validator set (P30). This node verifies only the last block's
     // certificate, so all blocks in the range must have been finalized by the same validator set.
@@ -169,7 +169,7 @@ function open({ node }: Context, range: Range | Outline): Opened | Rejection {
         );
     }
     const blockId = blockIdOf(header);
-    const foreign = ancestryFault(ancestry, header.height, blockId);
+    const foreign = validateAncestry(ancestry, header.height, blockId);
     if (foreign !== undefined) return foreign;
     blocks.push({ blockId, header, txIds, body });
     tip = tipOf(header, blockId);
@@ -183,8 +183,8 @@ function open({ node }: Context, range: Range | Outline): Opened | Rejection {
   const grown = growLog(node.log, ids);
   if (grown.root !== tip.logRoot) return reject("bad-log", `got log root ${tip.logRoot}, want ${grown.root}`);
   for (const { header, txIds, body } of blocks) {
-    const fault = namespacesFault(header, txIds, body);
-    if (fault !== undefined) return fault;
+    const error = validateNamespaces(header, txIds, body);
+    if (error !== undefined) return error;
   }
   return { skipped, blocks, grown, set };
 }
@@ -202,8 +202,8 @@ function skip(
   // P34: former validators could otherwise leave out the change that replaced them.
   if (from <= landmark && landmark < header.height)
     return reject("wrong-chain", `got an outline that skips the checkpoint at height ${landmark}`);
-  const fault = logPartFault(skipped, from, header.height);
-  if (fault !== undefined) return fault;
+  const error = validateLogPart(skipped, from, header.height);
+  if (error !== undefined) return error;
   if (header.height === from) return { skipped: null, tip };
   const logSize = tip.logSize + skipped.ids.length;
   return { skipped, tip: { ...tip, height: header.height - 1, id: header.parentId, logSize } };
@@ -240,7 +240,7 @@ function repeatedIn(ids: readonly TxId[], first: number, starts: readonly number
   });
 }
 
-function sizeFault(body: Assembled["body"], count: number, bytesMax: number): Rejection | undefined {
+function validateSize(body: Assembled["body"], count: number, bytesMax: number): Rejection | undefined {
   if (body.length !== count) return reject("bad-body", `got ${body.length} transactions, want ${count}`);
   const bytes = body.reduce((sum, tx) => sum + encodedTxBytes(tx), 0);
   if (bytes <= bytesMax) return undefined;

@@ -4,7 +4,7 @@
  * certificate alone, and ignores consensus messages, which former validators may have signed.
  */
 import type { PeerId } from "@/lib/base/peer";
-import { type Ancestry, ancestryFault, extendAncestry, nextSource } from "@/lib/protocol/sync/ancestry";
+import { type Ancestry, extendAncestry, nextSource, validateAncestry } from "@/lib/protocol/sync/ancestry";
 import { ban } from "@/lib/protocol/sync/sync";
 import { HEADERS_MAX } from "@/lib/protocol/wire/limits";
 import type { Headers } from "@/lib/protocol/wire/message";
@@ -61,6 +61,6 @@ export function onAncestryResponse(context: Context, peer: PeerId, response: Hea
   if (learned === HEADERS_MAX) source.askedAtMs = 0;
   if (node.joining.trial !== null) node.joining.trial.headers += learned;
   const { height, id } = node.core.tip;
-  const rejection = ancestryFault(ancestry, height, id);
+  const rejection = validateAncestry(ancestry, height, id);
   if (rejection !== undefined) out.push({ type: "wrongChain", rejection });
 }

@@ -7,7 +7,7 @@ import { equalBytes, fromHex } from "@/lib/base/bytes";
 import { blockIdOf } from "@/lib/protocol/chain/header";
 import type { TxId } from "@/lib/protocol/chain/ids";
 import { txIdsOf } from "@/lib/protocol/chain/transaction";
-import { idsFault } from "@/lib/protocol/chain/validity";
+import { validateIds } from "@/lib/protocol/chain/validity";
 import { leafHash } from "@/lib/protocol/merkle/hasher";
 import { ancestorAt } from "@/lib/protocol/sync/ancestry";
 import type { Range } from "@/lib/protocol/wire/message";
@@ -30,7 +30,7 @@ export function linkedBlocks({ table }: NodeState, range: Range): readonly Final
     const txIds = txIdsOf(table.networkId, body);
     const before = blocks.at(-1);
     if (header.height !== range.from + i) return [];
-    if (idsFault(header, txIds) !== undefined) return [];
+    if (validateIds(header, txIds) !== undefined) return [];
     if (before !== undefined && header.parentId !== before.blockId) return [];
     const own = certificate?.blockId === blockId ? certificate : null;
     blocks.push({ blockId, header, txIds, body, certificate: own, certified: false });

@@ -2,7 +2,7 @@
  * P22: verifies the chain's newest blocks while this node is far behind, so that the UI can show them during catch-up.
  */
 import type { PeerId } from "@/lib/base/peer";
-import { certificateFault, votesIn } from "@/lib/protocol/chain/certificate";
+import { validateCertificate, votesIn } from "@/lib/protocol/chain/certificate";
 import { signatureChecks } from "@/lib/protocol/chain/checks";
 import { blockIdOf } from "@/lib/protocol/chain/header";
 import { noteNewest } from "@/lib/protocol/sync/newest";
@@ -24,7 +24,7 @@ export function examineNewest({ node, out }: Context, peer: PeerId, { from, bloc
   if (!last || !certificate || !isChain || certificate.blockId !== last.blockId) return;
   // P33: these validators have decided the blocks only if the last header still names their set.
   if (last.header.seatsAfter !== node.table.setHash) return;
-  if (certificate.height !== last.header.height || certificateFault(certificate, node.table) !== undefined) return;
+  if (certificate.height !== last.header.height || validateCertificate(certificate, node.table) !== undefined) return;
   node.newest = { peer, from, headers, certificate };
   out.push({ type: "verifyRange", peer, from, checks: signatureChecks(votesIn(certificate), node.table) });
 }

@@ -1,5 +1,5 @@
 /** Determines which certificates can prove a final block to a client or a peer (P22, P30). */
-import { certificateFault, votesIn } from "@/lib/protocol/chain/certificate";
+import { validateCertificate, votesIn } from "@/lib/protocol/chain/certificate";
 import { signatureChecks } from "@/lib/protocol/chain/checks";
 import type { Height } from "@/lib/protocol/chain/ids";
 import type { SignatureCheck } from "@/lib/protocol/chain/votes";
@@ -44,5 +44,5 @@ export function certificateChecks(
 ): readonly SignatureCheck[] | null {
   if (certificate === null || certificate.blockId !== blockId || certificate.height !== header.height) return null;
   const table = finalTableAt(sets, header.height);
-  return certificateFault(certificate, table) === undefined ? signatureChecks(votesIn(certificate), table) : null;
+  return validateCertificate(certificate, table) === undefined ? signatureChecks(votesIn(certificate), table) : null;
 }

@@ -97,7 +97,7 @@ function createWorld() {
     consumed(_peer, _priority, bytes) {
       consumed += bytes;
     },
-    fault: (peer, { code }) => void blamed.push(`${peer} ${code}`),
+    ban: (peer, { code }) => void blamed.push(`${peer} ${code}`),
   };
   const watch: Watch = {
     note: ignored,

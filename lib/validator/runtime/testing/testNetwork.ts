@@ -228,7 +228,7 @@ function begin(
           });
       },
       consumed: () => undefined,
-      fault(_peer, rejection) {
+      ban(_peer, rejection) {
         host.blamed.push(rejection);
         for (const look of [...waiting]) look();
       },

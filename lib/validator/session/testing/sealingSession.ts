@@ -47,8 +47,8 @@ export function createChain(sealedMax = 256, preset: keyof typeof PRESETS = "liv
     behindMs: 0,
   };
   const steps: SeatStep[] = [];
-  const finals = createListeners<TraceEvent>((fault) => {
-    throw fault;
+  const finals = createListeners<TraceEvent>((error) => {
+    throw error;
   });
   const idOf = (tx: Transaction) => txIdOf(table.networkId, tx);
 
@@ -97,7 +97,7 @@ export function createChain(sealedMax = 256, preset: keyof typeof PRESETS = "liv
   }
 
   /** The answer of a seat of the current set. */
-  function answer({ header: { height }, blockId, body }: StoredBlock, seat: number): Transaction {
+  function reply({ header: { height }, blockId, body }: StoredBlock, seat: number): Transaction {
     const { vrf, signing } = present(secrets[seat], "the seat's secrets");
     const entries = (body ?? []).flatMap((tx) => answerTo(p, table, seat, vrf, idOf(tx), tx) ?? []);
     const unsigned = { height, blockId, seat, entries };
@@ -116,7 +116,7 @@ export function createChain(sealedMax = 256, preset: keyof typeof PRESETS = "liv
     node: () => node,
     onEvent: (_, handler) => finals.add(handler),
   };
-  return { session, networkId: table.networkId, state, finals, idOf, add, answer, addSeat };
+  return { session, networkId: table.networkId, state, finals, idOf, add, respond: reply, addSeat };
 }
 
 function workerOf(respond: (question: Question) => NodeResponse): WorkerLike {

@@ -25,7 +25,7 @@ test.each([
   const folder = { getFileHandle: async () => new Handle(), removeEntry: async () => undefined };
   vi.stubGlobal("FileSystemFileHandle", Handle);
   vi.stubGlobal("navigator", { storage: { getDirectory: async () => ({ getDirectoryHandle: async () => folder }) } });
-  const opened = openBrowserFiles("seat").catch((fault: unknown) => fault);
+  const opened = openBrowserFiles("seat").catch((error: unknown) => error);
   await vi.runAllTimersAsync();
   expect({ outcome: await opened }).toMatchObject({ outcome });
 });

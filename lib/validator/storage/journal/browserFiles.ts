@@ -23,10 +23,10 @@ export async function openBrowserFiles(seat: string): Promise<JournalFiles | nul
   try {
     one = await openFile(folder, first);
     return [one, await openFile(folder, second)];
-  } catch (fault) {
+  } catch (error) {
     one?.close();
     if (await opensNoFile(folder)) return null;
-    throw fault;
+    throw error;
   }
 }
 
@@ -39,8 +39,8 @@ async function opensNoFile(folder: FileSystemDirectoryHandle): Promise<boolean> 
   try {
     (await openFile(folder, name)).close();
     return false;
-  } catch (fault) {
-    return fault instanceof StorageError && nameOf(fault.cause) === "NotSupportedError";
+  } catch (error) {
+    return error instanceof StorageError && nameOf(error.cause) === "NotSupportedError";
   } finally {
     await folder.removeEntry(name).catch(() => undefined);
   }
@@ -48,8 +48,8 @@ async function opensNoFile(folder: FileSystemDirectoryHandle): Promise<boolean> 
 
 /** Deletes a file or a folder, if it exists. @throws StorageError `blocked` if a worker keeps it open */
 export async function removeWhenFree(folder: FileSystemDirectoryHandle, name: string): Promise<void> {
-  await untilFree(name, () => folder.removeEntry(name, { recursive: true })).catch((fault: unknown) => {
-    if (nameOf(fault) !== "NotFoundError") throw fault;
+  await untilFree(name, () => folder.removeEntry(name, { recursive: true })).catch((error: unknown) => {
+    if (nameOf(error) !== "NotFoundError") throw error;
   });
 }
 
@@ -96,12 +96,12 @@ async function untilFree<T>(name: string, act: () => Promise<T>): Promise<T> {
   for (const endMs = performance.now() + WAIT_MS; ; ) {
     try {
       return await act();
-    } catch (fault) {
-      if (!STILL_OPEN.includes(nameOf(fault))) throw fault;
-      if (performance.now() > endMs) throw new StorageError("blocked", `${name} is open elsewhere`, { cause: fault });
+    } catch (error) {
+      if (!STILL_OPEN.includes(nameOf(error))) throw error;
+      if (performance.now() > endMs) throw new StorageError("blocked", `${name} is open elsewhere`, { cause: error });
       await sleep(ASK_MS);
     }
   }
 }
 
-const nameOf = (fault: unknown): string => (fault instanceof DOMException ? fault.name : "");
+const nameOf = (error: unknown): string => (error instanceof DOMException ? error.name : "");

@@ -78,8 +78,8 @@ async function live(disk: Disk, steps: number, story: string): Promise<void> {
       await engine.write([table], "strict", async () => ({ changes, value: undefined }));
       disk.acknowledged.push([table, key]);
     }
-  } catch (fault) {
-    if (fault !== crash && !(fault instanceof Error && fault.cause === crash)) throw fault;
+  } catch (error) {
+    if (error !== crash && !(error instanceof Error && error.cause === crash)) throw error;
   }
   left = 0;
   vi.clearAllTimers();

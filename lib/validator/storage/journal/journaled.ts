@@ -27,7 +27,7 @@ const JOURNAL_BYTES_MAX = 2 ** 24;
 
 /** A database that tells when its connection is closed, for whatever reason. */
 export interface Closable extends Engine {
-  onClosed(listener: (fault: StorageError) => void): void;
+  onClosed(listener: (error: StorageError) => void): void;
 }
 
 interface State {
@@ -48,7 +48,7 @@ interface State {
   /** The database had no room. */
   isFull: boolean;
   /** What every call is answered from now on. */
-  fault: StorageError | null;
+  error: StorageError | null;
 }
 
 /** @throws StorageError as the database does, or `quota` */
@@ -64,11 +64,11 @@ export async function openJournaled(database: Closable, files: JournalFiles): Pr
     fresh: createPatch(),
     inTurn: createSerialQueue(),
     isFull: false,
-    fault: null,
+    error: null,
   };
   let timer: ReturnType<typeof setTimeout> | undefined;
-  database.onClosed((fault) => {
-    state.fault = fault;
+  database.onClosed((error) => {
+    state.error = error;
     clearTimeout(timer);
     journal.close();
   });
@@ -91,13 +91,13 @@ export async function openJournaled(database: Closable, files: JournalFiles): Pr
   return {
     isAlone: true,
     async read(tables, body) {
-      if (state.fault !== null) throw state.fault;
+      if (state.error !== null) throw state.error;
       const over = layers(state);
       return database.read(tables, (reader) => body(over(reader)));
     },
     write: (tables, durability, body) =>
       inScope(tables, async () => {
-        if (state.fault !== null) throw state.fault;
+        if (state.error !== null) throw state.error;
         if (durability === "relaxed") {
           if ([state.fresh, state.moving].some((patch) => patch?.touches(tables))) await settle(state);
           return database.write(tables, durability, body);
@@ -164,12 +164,12 @@ async function move(state: State): Promise<void> {
     await give(state, fresh.changes(), { applied });
     state.isFull = false;
     journal.turn();
-  } catch (fault) {
+  } catch (error) {
     for (const change of state.fresh.changes()) fresh.add(change);
     state.fresh = fresh;
-    state.isFull = fault instanceof StorageError && fault.code === "quota";
-    if (!state.isFull) state.fault ??= fault as StorageError;
-    throw fault;
+    state.isFull = error instanceof StorageError && error.code === "quota";
+    if (!state.isFull) state.error ??= error as StorageError;
+    throw error;
   } finally {
     state.moving = null;
   }

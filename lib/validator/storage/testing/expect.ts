@@ -4,8 +4,8 @@ import { StorageError } from "@/lib/validator/storage/store";
 
 /** Throws unless the two are equal all the way down; byte strings by their bytes. */
 export function same(got: unknown, want: unknown, what: string): void {
-  const fault = difference(got, want, what);
-  if (fault !== undefined) throw new Error(fault);
+  const error = difference(got, want, what);
+  if (error !== undefined) throw new Error(error);
 }
 
 export function holds(condition: boolean, what: string): void {
@@ -14,12 +14,12 @@ export function holds(condition: boolean, what: string): void {
 
 /** Throws unless the promise rejects with this StorageError. */
 export async function rejects(promise: Promise<unknown>, code: StorageError["code"], what: string): Promise<void> {
-  const fault = await promise.then(
+  const error = await promise.then(
     () => undefined,
     (reason: unknown) => reason,
   );
-  if (!(fault instanceof StorageError)) throw new Error(`${what}: got ${String(fault)}, want a StorageError`);
-  same(fault.code, code, what);
+  if (!(error instanceof StorageError)) throw new Error(`${what}: got ${String(error)}, want a StorageError`);
+  same(error.code, code, what);
 }
 
 function difference(got: unknown, want: unknown, path: string): string | undefined {

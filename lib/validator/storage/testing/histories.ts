@@ -80,9 +80,9 @@ export async function compare(store: Store, naive: Naive): Promise<void> {
   );
 }
 
-const codeOf = (fault: unknown): string => {
-  if (fault instanceof StorageError) return fault.code;
-  throw fault;
+const codeOf = (error: unknown): string => {
+  if (error instanceof StorageError) return error.code;
+  throw error;
 };
 
 const tipOf = ({ blocks }: Naive): Candidate | null => {

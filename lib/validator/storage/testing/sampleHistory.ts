@@ -45,6 +45,6 @@ export async function differs(store: Store, batches: readonly WriteBatch[]): Pro
   for (const batch of batches) writeNaive(naive, batch);
   return compare(store, naive).then(
     () => undefined,
-    (fault: Error) => fault.message,
+    (error: Error) => error.message,
   );
 }

@@ -215,7 +215,7 @@ function meshOf(index: number, links: ReadonlyMap<number, PeerId>, tabs: readonl
       return true;
     },
     consumed: () => undefined,
-    fault: () => undefined,
+    ban: () => undefined,
     broken: () => undefined,
     restrict: () => undefined,
     pulse: () => undefined,

@@ -32,16 +32,16 @@ export function onStatus(context: StepContext, from: PeerId, status: Status): vo
   // A height counts only with its certificate; height 1 needs none.
   if (peer.seat !== null && (status.tipCertificate !== null || status.height === 1))
     noteFinalHeight(context, peer.seat, status);
-  answerStatus(context, from, status);
+  respondToStatus(context, from, status);
 }
 
 /** Sends what the peer lacks, and learns nothing from its Status. */
-export function answerStatus(context: StepContext, from: PeerId, status: Status): void {
+export function respondToStatus(context: StepContext, from: PeerId, status: Status): void {
   const { current, peers } = context.state;
   const peer = peers.get(from);
   if (peer === undefined || status.height > current.height) return;
   const isLevel = status.height === current.height;
-  if (mayAnswer(context, from, peer, isLevel ? "level" : "behind")) answer(context, from, status);
+  if (mayRespond(context, from, peer, isLevel ? "level" : "behind")) respond(context, from, status);
   // No proposal can be made without the commitment, and a commitment is about as short as the Status that asks for it.
   else if (isLevel && !status.seen.commitment) sendCommitment(context, from, status.round);
 }
@@ -61,7 +61,7 @@ function learnIdleFrom(context: StepContext, { height, restFrom }: Status): void
 }
 
 /** The two kinds are counted separately, so that a peer that has just caught up still gets what it missed of this height. */
-function mayAnswer(context: StepContext, id: PeerId, peer: PeerState, kind: keyof PeerState["answeredAtMs"]): boolean {
+function mayRespond(context: StepContext, id: PeerId, peer: PeerState, kind: keyof PeerState["answeredAtMs"]): boolean {
   const { monotonicMs } = context.now;
   const recent = peer.answeredAtMs[kind].filter((at) => monotonicMs - at < 1_000);
   if (recent.length >= STATUS_RESPONSES_PER_SECOND_MAX) return false;
@@ -69,7 +69,7 @@ function mayAnswer(context: StepContext, id: PeerId, peer: PeerState, kind: keyo
   return true;
 }
 
-function answer(context: StepContext, to: PeerId, status: Status): void {
+function respond(context: StepContext, to: PeerId, status: Status): void {
   const { current } = context.state;
   if (status.height < current.height) return emit(context, { type: "serveDecision", peer: to, height: status.height });
   // The block is final, though its transactions are not here yet: the peer may have them (P12).
@@ -116,9 +116,11 @@ function sendCommitment(context: StepContext, to: PeerId, round: Round): void {
 function sendVotes(context: StepContext, to: PeerId, { round, nullified, seen }: Status): void {
   const { current } = context.state;
   const at = roundOf(context, round);
-  const relay = round < current.round || current.phase.deadlinePassed;
+  const forwards = round < current.round || current.phase.deadlinePassed;
   const lacking = (["attest", "nullify", "finality"] as const).flatMap((type) =>
-    votesOf(at, type).filter((vote) => !seen[type].includes(vote.seat) && (relay || vote.seat === context.state.seat)),
+    votesOf(at, type).filter(
+      (vote) => !seen[type].includes(vote.seat) && (forwards || vote.seat === context.state.seat),
+    ),
   );
   const ofOtherRounds = current.own.flatMap((vote): Vote[] =>
     vote.type !== "propose" && vote.round !== round && !bitmapHas(nullified, vote.round) ? [vote] : [],

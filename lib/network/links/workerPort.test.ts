@@ -11,8 +11,8 @@ import {
   openMeshPort,
   SEND_WINDOW_BYTES,
 } from "@/lib/network/meshPort";
-import { relay } from "./relay";
 import { elapse, type MemoryTable, seated, type Tab } from "./testing/memoryTable";
+import { connectWorker } from "./workerPort";
 
 const MIB = 1024 * 1024;
 
@@ -44,7 +44,7 @@ function employ({ time }: MemoryTable, tab: Tab, consumes = true): Worker {
     },
   };
   const port: MeshPort = openMeshPort(worker, receive, defer);
-  return { port, got, batches, stop: relay(tab.mesh, page, defer) };
+  return { port, got, batches, stop: connectWorker(tab.mesh, page, defer) };
 
   function receive(message: MeshToNode): void {
     got.push(message);
@@ -102,7 +102,7 @@ test("if one of a worker's network commands throws, the page runs the rest of th
       if (type === "pulse") throw new Error("ours");
     },
   };
-  relay(mesh, page, (run) => run());
+  connectWorker(mesh, page, (run) => run());
   const send = { type: "send", to: [], priority: "votes", bytes: new Uint8Array(MIB) } as const;
   page.onmessage?.({ data: [{ type: "pulse" }, send] });
   vi.unstubAllGlobals();

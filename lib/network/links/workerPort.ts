@@ -18,7 +18,7 @@ import type { MeshEvent } from "./ports";
  * Connects mesh and port; returns how to disconnect them.
  * @param defer runs a callback at the end of the current task
  */
-export function relay(
+export function connectWorker(
   mesh: Pick<Mesh, "on" | "obey">,
   port: MeshBatchPort,
   defer: (run: () => void) => void,
@@ -65,6 +65,6 @@ const FOR_PAGE = new Set<MeshEvent["type"]>([
   "streamSuspect",
   "turnedAway",
   "introduced",
-  "relayedSignal",
+  "forwardedSignal",
 ]);
 const isForWorker = (event: MeshEvent): event is MeshEvent & MeshToNode => !FOR_PAGE.has(event.type);

@@ -13,7 +13,7 @@ const WORDS: Readonly<Record<string, string>> = {
 };
 
 /** What is wrong with the path that an operation was given; the error's own message where it is of another kind. */
-export function fileFault(fault: unknown): string {
-  if (!(fault instanceof Error)) return String(fault);
-  return ("code" in fault && WORDS[String(fault.code)]) || fault.message;
+export function describeFileError(error: unknown): string {
+  if (!(error instanceof Error)) return String(error);
+  return ("code" in error && WORDS[String(error.code)]) || error.message;
 }

@@ -2,14 +2,14 @@ import { describe, expect, test } from "vitest";
 import type { Bytes } from "@/lib/base/bytes";
 import type { SessionId } from "@/lib/network/signaling/fields";
 import {
-  createSignalRelay,
+  createSignalForwarder,
   forget,
   type Outgoing,
   post,
   receive,
   SIGNAL_BYTES_MAX,
-  type SignalRelay,
-} from "./signalRelay";
+  type SignalForwarder,
+} from "./signalForwarder";
 
 const [ADA, BEN, CAI, DEE, EVE] = ["a1", "b2", "c3", "d4", "e5"].map((byte) => byte.repeat(32) as SessionId) as [
   SessionId,
@@ -27,11 +27,11 @@ function carry(
   to: SessionId | null,
   mesh: ReadonlySet<SessionId> = new Set(),
 ) {
-  const relays = new Map<SessionId, SignalRelay>();
-  const relayOf = (session: SessionId): SignalRelay => {
-    const relay = relays.get(session) ?? createSignalRelay(session);
-    relays.set(session, relay);
-    return relay;
+  const relays = new Map<SessionId, SignalForwarder>();
+  const relayOf = (session: SessionId): SignalForwarder => {
+    const forwarder = relays.get(session) ?? createSignalForwarder(session);
+    relays.set(session, forwarder);
+    return forwarder;
   };
   const neighbours = (session: SessionId) =>
     links.filter((link) => link.includes(session)).map(([one, other]) => (one === session ? other : one));
@@ -63,9 +63,9 @@ describe("a signaling message relayed by peers", () => {
     ["one recipient", EVE],
     ["all peers", null],
   ])("to %s is forwarded once, even if a copy with no hops left arrives first", (_, to) => {
-    const [direct] = post(createSignalRelay(ADA), to, SIGNAL, [BEN]) as [Outgoing];
-    const [detour] = receive(createSignalRelay(CAI), ADA, direct.bytes, [BEN], 0).forward as [Outgoing];
-    const ben = createSignalRelay(BEN);
+    const [direct] = post(createSignalForwarder(ADA), to, SIGNAL, [BEN]) as [Outgoing];
+    const [detour] = receive(createSignalForwarder(CAI), ADA, direct.bytes, [BEN], 0).forward as [Outgoing];
+    const ben = createSignalForwarder(BEN);
     const handled = [
       receive(ben, CAI, detour.bytes, [EVE], 0),
       receive(ben, ADA, direct.bytes, [EVE], 0),
@@ -149,26 +149,26 @@ describe("a signaling message received from a peer", () => {
     ["too many hops", bytesOf(3, ADA)],
     ["too many bytes", bytesOf(1, ADA, SIGNAL_BYTES_MAX + 1)],
   ])("is ignored if it has %s", (_, bytes) => {
-    expect(receive(createSignalRelay(ADA), BEN, bytes, [CAI], 0)).toEqual({ signal: null, forward: [] });
+    expect(receive(createSignalForwarder(ADA), BEN, bytes, [CAI], 0)).toEqual({ signal: null, forward: [] });
   });
 
   test("is never forwarded back to that peer", () => {
-    expect(receive(createSignalRelay(ADA), BEN, bytesOf(2, DEE), [BEN], 0).forward).toEqual([]);
+    expect(receive(createSignalForwarder(ADA), BEN, bytesOf(2, DEE), [BEN], 0).forward).toEqual([]);
   });
 
   test("is delivered once, even if duplicates arrive", () => {
-    const relay = createSignalRelay(ADA);
-    expect(receive(relay, BEN, bytesOf(1, ADA), [], 0).signal).not.toBeNull();
-    expect(receive(relay, CAI, bytesOf(2, ADA), [], 0).signal).toBeNull();
+    const forwarder = createSignalForwarder(ADA);
+    expect(receive(forwarder, BEN, bytesOf(1, ADA), [], 0).signal).not.toBeNull();
+    expect(receive(forwarder, CAI, bytesOf(2, ADA), [], 0).signal).toBeNull();
   });
 
   test("is rate-limited to a burst of 128 and then 8 a second", () => {
-    const relay = createSignalRelay(ADA);
+    const forwarder = createSignalForwarder(ADA);
     const readIn = (count: number, nowMs: number, salt: number): number =>
       Array.from({ length: count }, (_, at) => {
         const bytes = bytesOf(1, ADA, 8);
         new DataView(bytes.buffer).setUint32(33, 1_000 * salt + at);
-        return receive(relay, BEN, bytes, [], nowMs).signal;
+        return receive(forwarder, BEN, bytes, [], nowMs).signal;
       }).filter((signal) => signal !== null).length;
     expect(readIn(200, 0, 1)).toBe(128);
     expect(readIn(100, 1_000, 2)).toBe(8);
@@ -176,7 +176,7 @@ describe("a signaling message received from a peer", () => {
     // Steadily too many, each by itself: 20 a second.
     const steady = Array.from({ length: 200 }, (_, at) => readIn(1, 1_000_000 + 50 * (at + 1), 10 + at));
     expect(steady.filter((read) => read === 1)).toHaveLength(80);
-    forget(relay, BEN);
-    expect(relay.allowances.size).toBe(0);
+    forget(forwarder, BEN);
+    expect(forwarder.allowances.size).toBe(0);
   });
 });

@@ -18,7 +18,7 @@ export const RELAYER_REASONS = [
 
 export type RelayerReason = (typeof RELAYER_REASONS)[number];
 
-export class RelayerFault extends Error {
+export class RelayerError extends Error {
   readonly reason: RelayerReason;
 
   constructor(reason: RelayerReason, detail: string) {
@@ -28,5 +28,5 @@ export class RelayerFault extends Error {
 }
 
 /** Gives `reason` to an error that has none yet. */
-export const faultOf = (reason: RelayerReason, error: unknown): RelayerFault =>
-  error instanceof RelayerFault ? error : new RelayerFault(reason, messageOf(error));
+export const errorOf = (reason: RelayerReason, error: unknown): RelayerError =>
+  error instanceof RelayerError ? error : new RelayerError(reason, messageOf(error));

@@ -8,7 +8,7 @@ import type { Seat } from "@/lib/protocol/chain/ids";
 import type { Params } from "@/lib/protocol/chain/params";
 import type { BehaviourName } from "@/lib/validator/faults/catalogue";
 
-export interface Dials {
+export interface SimConfig {
   readonly seats: number;
   /** Goes into the genesis, so that different runs draw different proposers. */
   readonly variant: number;
@@ -20,28 +20,28 @@ export interface Dials {
   readonly tier: Tier;
   /** How long faults are injected. Then the network heals, and the run must finish. */
   readonly chaosMs: number;
-  readonly network: NetworkDials;
-  readonly storage: StorageDials;
-  readonly node: NodeDials;
-  readonly load: LoadDials;
+  readonly network: NetworkConfig;
+  readonly storage: StorageConfig;
+  readonly node: NodeConfig;
+  readonly load: LoadConfig;
   /** Outlines, backfill and repair (historyFaults.ts). Absent: the run has none of their faults. */
-  readonly history?: HistoryDials;
+  readonly history?: HistoryConfig;
   /** Pruning, long absences and repeated IDs (windowFaults.ts). Requires `dedupWindow` in the parameters. */
-  readonly window?: WindowDials;
+  readonly window?: WindowConfig;
   /** Clients that seal, and lies about envelopes (envelopeSenders.ts). Requires `sealedMax` in the parameters. */
-  readonly envelopes?: EnvelopeDials;
+  readonly envelopes?: EnvelopeConfig;
   /** The faulty seats, at most f: liars, and seats whose stored state or signer is tampered with. */
   readonly weak: readonly Weakness[];
   /** How the validator set changes; requires `awayMs` in the parameters. Absent if the validator set is fixed. */
-  readonly seating?: SeatingDials;
+  readonly seating?: SeatingConfig;
   /** P36: every host with keys has them in a key file. Absent: the keys are in the stores. */
   readonly keyFiles?: true;
   /** Faulty observers, and the probe of progress after healing (probe.ts). Absent: the run has neither. */
-  readonly probe?: ProbeDials;
+  readonly probe?: ProbeConfig;
   /** A forged chain for a host that joins from a checkpoint (forgeryProbe.ts). Requires `seating`, and excludes `probe`. */
-  readonly forgery?: ForgeryDials;
+  readonly forgery?: ForgeryConfig;
   /** Operators who amend and revive the table (operators.ts). Requires `window`. */
-  readonly amendments?: AmendmentDials;
+  readonly amendments?: AmendmentConfig;
   /** Liars and faulty observers repeat valid messages (repeaters.ts). `hasObserver` adds a faulty observer that does only that. */
   readonly repeats?: { readonly everyMs: number; readonly hasObserver: boolean };
   /** Liars send messages with boundary values (boundaryLiar.ts), and the run is recorded for S39. Requires `repeats`. */
@@ -60,7 +60,7 @@ export interface Dials {
  */
 export type Tier = "symbolic" | "codec" | "real";
 
-export interface NetworkDials {
+export interface NetworkConfig {
   readonly delay: { readonly kind: DelayKind; readonly meanMs: number };
   /** The maximum delay of a message after healing. */
   readonly healedDelayMs: number;
@@ -90,7 +90,7 @@ export interface NetworkDials {
 
 export type DelayKind = "constant" | "uniform" | "exponential" | "log-normal" | "pareto";
 
-export interface StorageDials {
+export interface StorageConfig {
   /** The minimum and maximum duration of a write. */
   readonly writeMs: readonly [number, number];
   /** Mean time between failed writes on a random disk. The data of a failed write may still be stored. */
@@ -100,7 +100,7 @@ export interface StorageDials {
   readonly fullMs: number;
 }
 
-export interface HistoryDials {
+export interface HistoryConfig {
   /** A host that lacks more blocks than this asks for an outline. The real threshold is 1,792. */
   readonly farBehind: number;
   /** Mean time until a host goes offline, a block record is damaged, or a client reads an old block. */
@@ -110,12 +110,12 @@ export interface HistoryDials {
   readonly falseResponses: number;
 }
 
-export interface WindowDials {
+export interface WindowConfig {
   /** The log entries that host i keeps, at index i mod length; null if the host never prunes. */
   readonly keep: readonly (number | null)[];
   /** The minimum age of the blocks that a host prunes. Default: 0. */
   readonly keepForMs?: number;
-  /** As in {@link HistoryDials}. */
+  /** As in {@link HistoryConfig}. */
   readonly farBehind: number;
   /** Mean time between two bursts of submissions, and the size of the largest burst. */
   readonly burstEveryMs: number;
@@ -130,7 +130,7 @@ export interface WindowDials {
   readonly lies: number;
 }
 
-export interface ForgeryDials {
+export interface ForgeryConfig {
   /** How much earlier the joining host meets the forger than the correct hosts. */
   readonly headStartMs: number;
   /**
@@ -139,11 +139,11 @@ export interface ForgeryDials {
    * `false change`: the checkpoint is an ordinary block, and the forger's anchor has another block for the last set change.
    */
   readonly tactic: "own chain" | "mixed" | "late anchor" | "true outline" | "false change";
-  /** As in {@link HistoryDials}. */
+  /** As in {@link HistoryConfig}. */
   readonly farBehind: number;
 }
 
-export interface EnvelopeDials {
+export interface EnvelopeConfig {
   /** The number of envelopes that clients submit one by one, and the probability that one is malformed. */
   readonly count: number;
   readonly malformed: number;
@@ -166,7 +166,7 @@ export interface EnvelopeDials {
 
 export type Topic = "timing" | "sizes" | "sealing" | "submitters" | "readers" | "invalid" | "chain";
 
-export interface AmendmentDials {
+export interface AmendmentConfig {
   /** What the amendments are about, and the mean time between two. */
   readonly topics: readonly Topic[];
   readonly motionEveryMs: number;
@@ -177,7 +177,7 @@ export interface AmendmentDials {
    * the newcomer loses its store that long after its first vote.
    */
   readonly rotation?: { readonly seat: Seat; readonly lateMs: number; readonly fails: "others" | "newcomer" };
-  readonly loss?: LossDials;
+  readonly loss?: LossConfig;
   /**
    * The lie that liars tell about every anchor. They falsify the steps' parameters, or they omit the first amendment and offer
    * the block of the second one as the anchor.
@@ -188,7 +188,7 @@ export interface AmendmentDials {
 export type RevivalLie = "hidden vote" | "invented vote" | "far round" | "two reports" | "restless" | "partial promise";
 
 /** Founders lose their stores or are absent, so that the table is stuck (lostStores.ts). Requires `keyFiles`. */
-export interface LossDials {
+export interface LossConfig {
   readonly lost: readonly Seat[];
   readonly absent: readonly Seat[];
   /** Null if the absent validators never return. */
@@ -209,7 +209,7 @@ export interface LossDials {
   readonly liar?: { readonly seat: Seat; readonly lie: RevivalLie; readonly patienceMs: number };
 }
 
-export interface NodeDials {
+export interface NodeConfig {
   /** Mean time between crashes of a random host. */
   readonly crashEveryMs: number;
   /** The probability that a crash happens between two effects instead of between two inputs. */
@@ -228,14 +228,14 @@ export interface NodeDials {
   readonly late: number;
 }
 
-export interface ProbeDials {
+export interface ProbeConfig {
   /** The faults of each faulty observer. */
   readonly faultyObservers: readonly (readonly ObserverFault[])[];
   /** Mean time between two attacks, of all observers together. */
   readonly attackEveryMs: number;
 }
 
-export interface LoadDials {
+export interface LoadConfig {
   /** The share of the transactions that a client submits to a second host too (S16). */
   readonly shared?: number;
   /** The share of the transactions that a client soon submits to the same host again, together with a new one (S8). */
@@ -250,7 +250,7 @@ export interface LoadDials {
  * What users do at a table whose validator set can change. After healing they still click, but start no new departure
  * or absence.
  */
-export interface SeatingDials {
+export interface SeatingConfig {
   /** The number of hosts that request a seat. Their key indexes follow those of the founders. */
   readonly newcomers: number;
   /** Mean time between two actions of a random user. */
@@ -294,7 +294,7 @@ export interface Script {
 }
 
 /** A run without faults, from which other settings are derived. */
-export const calmDials = (seats: number, params: Params): Dials => ({
+export const calmConfig = (seats: number, params: Params): SimConfig => ({
   seats,
   variant: 0,
   observers: 0,
@@ -332,5 +332,5 @@ export const calmDials = (seats: number, params: Params): Dials => ({
   script: null,
 });
 
-export const siteOf = ({ sites }: NetworkDials, host: number): number | undefined =>
+export const siteOf = ({ sites }: NetworkConfig, host: number): number | undefined =>
   sites?.ofHosts[host % sites.ofHosts.length];

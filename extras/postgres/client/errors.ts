@@ -2,7 +2,7 @@
  * Classifies the errors of the Postgres driver, and adds what the operator can change. The codes are SQLSTATEs
  * (https://www.postgresql.org/docs/current/errcodes-appendix.html) and Node's codes for sockets and TLS.
  */
-import { DatabaseFault, type Trouble } from "./health";
+import { DatabaseFailure, type Trouble } from "./health";
 
 export const codeIn = (error: unknown): string => (error instanceof Error && "code" in error ? String(error.code) : "");
 
@@ -16,13 +16,13 @@ export const NO_SUCH_TABLE = "42P01";
 export const NO_TLS = "The server does not support SSL connections";
 
 /** Why a connection could not be opened. */
-export function connectFault(error: unknown): DatabaseFault {
-  if (error instanceof DatabaseFault) return error;
+export function connectError(error: unknown): DatabaseFailure {
+  if (error instanceof DatabaseFailure) return error;
   const [code, message] = [codeIn(error), messageIn(error)];
   const isBusy = code === TOO_MANY_CONNECTIONS || /no more connections|timeout exceeded/.test(message);
   const hint = HINTS.find(([pattern]) => pattern.test(`${code} ${message}`))?.[1];
   const isPassing = isBusy || isHangUp(error) || NOT_YET.some((pattern) => pattern.test(`${code} ${message}`));
-  return new DatabaseFault(isBusy ? "busy" : "unreachable", hint ? `${message} (${hint})` : message, isPassing);
+  return new DatabaseFailure(isBusy ? "busy" : "unreachable", hint ? `${message} (${hint})` : message, isPassing);
 }
 
 /** A proxy, such as Docker's, accepts connections before the database behind it does, and then closes them. */
@@ -57,15 +57,15 @@ const HINTS: readonly (readonly [RegExp, string])[] = [
 ];
 
 /** What a failed statement says about the database; null if the statement or its one connection was at fault. */
-export function statementFault(error: unknown): DatabaseFault | null {
+export function statementError(error: unknown): DatabaseFailure | null {
   const code = codeIn(error);
   const trouble = STATEMENT_TROUBLES.find(([pattern]) => pattern.test(code))?.[1];
   if (trouble === undefined) return null;
-  if (code !== NO_PRIVILEGE) return new DatabaseFault(trouble, messageIn(error));
+  if (code !== NO_PRIVILEGE) return new DatabaseFailure(trouble, messageIn(error));
   const remedy = /must be owner/.test(messageIn(error))
     ? "an index is missing: start once as the owner of that table"
     : "grant the user CREATE on the schema and all on its tables";
-  return new DatabaseFault(trouble, `${messageIn(error)} (${remedy})`, false);
+  return new DatabaseFailure(trouble, `${messageIn(error)} (${remedy})`, false);
 }
 
 const NO_PRIVILEGE = "42501";

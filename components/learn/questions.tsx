@@ -27,7 +27,7 @@ const questionsAt = (
   ["What can a liar do?", "liar", "equivocation", "fork"],
 ];
 
-export function Answers() {
+export function Questions() {
   const own = useView(({ table }) => (table !== null && table.f > 0 ? { n: table.n, q: table.q } : null));
   const { n, q } = own ?? SMALLEST;
   return (

@@ -21,7 +21,7 @@ const SEEN_MAX = 1_024;
 /** Signals accepted from one neighbour: the presences of a full room at once, or many dials, then a steady rate. */
 const SIGNALS: TokenRate = { burst: 128, perSecond: 8 };
 
-export interface SignalRelay {
+export interface SignalForwarder {
   readonly self: SessionId;
   /** P42: a carrier can read what it forwards, which may be a message between pages. */
   readonly mayCarry: (neighbour: SessionId) => boolean;
@@ -41,7 +41,10 @@ export interface Incoming {
   readonly forward: readonly Outgoing[];
 }
 
-export const createSignalRelay = (self: SessionId, mayCarry: SignalRelay["mayCarry"] = () => true): SignalRelay => ({
+export const createSignalForwarder = (
+  self: SessionId,
+  mayCarry: SignalForwarder["mayCarry"] = () => true,
+): SignalForwarder => ({
   self,
   mayCarry,
   seen: new Map(),
@@ -50,14 +53,14 @@ export const createSignalRelay = (self: SessionId, mayCarry: SignalRelay["mayCar
 
 /** @param to null: to everybody. @param neighbours sessions with a healthy link */
 export function post(
-  relay: SignalRelay,
+  forwarder: SignalForwarder,
   to: SessionId | null,
   signal: Bytes,
   neighbours: readonly SessionId[],
 ): Outgoing[] {
   assert(signal.length > 0 && signal.length <= SIGNAL_BYTES_MAX, "a signal is within its bound");
-  noteCopy(relay, to, signal, HOPS_MAX);
-  return route(relay, to, signal, HOPS_MAX, neighbours);
+  noteCopy(forwarder, to, signal, HOPS_MAX);
+  return route(forwarder, to, signal, HOPS_MAX, neighbours);
 }
 
 /**
@@ -65,7 +68,7 @@ export function post(
  * @param mesh neighbours that have links with each other, as this tab has with them: seats, if it is one
  */
 export function receive(
-  relay: SignalRelay,
+  forwarder: SignalForwarder,
   from: SessionId,
   bytes: Bytes,
   neighbours: readonly SessionId[],
@@ -75,23 +78,23 @@ export function receive(
   const hops = bytes[0] ?? 0;
   const signal = bytes.slice(HEADER_BYTES);
   const isSound = hops >= 1 && hops <= HOPS_MAX && signal.length > 0 && signal.length <= SIGNAL_BYTES_MAX;
-  if (!isSound || !isAllowed(relay, from, nowMs)) return NOTHING;
+  if (!isSound || !isAllowed(forwarder, from, nowMs)) return NOTHING;
   const address = toHex(bytes.subarray(1, HEADER_BYTES)) as SessionId;
   const to = address === EVERYBODY ? null : address;
   // A copy on its last hop can overtake the sender's own copy, which must still be forwarded.
-  const hopsBefore = noteCopy(relay, to, signal, hops);
+  const hopsBefore = noteCopy(forwarder, to, signal, hops);
   if (hops <= hopsBefore) return NOTHING;
   const others = neighbours.filter((neighbour) => neighbour !== from);
-  const onward = to === null ? shareOf(relay.self, others, mesh) : others;
+  const onward = to === null ? shareOf(forwarder.self, others, mesh) : others;
   return {
-    signal: hopsBefore === 0 && (to === null || to === relay.self) ? signal : null,
-    forward: to === relay.self || hops === 1 ? [] : route(relay, to, signal, hops - 1, onward),
+    signal: hopsBefore === 0 && (to === null || to === forwarder.self) ? signal : null,
+    forward: to === forwarder.self || hops === 1 ? [] : route(forwarder, to, signal, hops - 1, onward),
   };
 }
 
 /** Drops the state of a neighbour that left. */
-export function forget(relay: SignalRelay, neighbour: SessionId): void {
-  relay.allowances.delete(neighbour);
+export function forget(forwarder: SignalForwarder, neighbour: SessionId): void {
+  forwarder.allowances.delete(neighbour);
 }
 
 const HEADER_BYTES = 33;
@@ -99,7 +102,7 @@ const EVERYBODY = "0".repeat(64);
 const NOTHING: Incoming = { signal: null, forward: [] };
 
 function route(
-  { mayCarry }: SignalRelay,
+  { mayCarry }: SignalForwarder,
   to: SessionId | null,
   signal: Bytes,
   hops: number,
@@ -123,17 +126,17 @@ function shareOf(self: SessionId, others: readonly SessionId[], mesh: ReadonlySe
 }
 
 /** Returns the most hops that an earlier copy had left, or 0 for a new signal. */
-function noteCopy(relay: SignalRelay, to: SessionId | null, signal: Bytes, hops: number): number {
+function noteCopy(forwarder: SignalForwarder, to: SessionId | null, signal: Bytes, hops: number): number {
   const id = toHex(sha256(concatBytes(fromHex(to ?? EVERYBODY), signal)));
-  const hopsBefore = relay.seen.get(id) ?? 0;
-  relay.seen.set(id, Math.max(hops, hopsBefore));
-  dropOldest(relay.seen, SEEN_MAX);
+  const hopsBefore = forwarder.seen.get(id) ?? 0;
+  forwarder.seen.set(id, Math.max(hops, hopsBefore));
+  dropOldest(forwarder.seen, SEEN_MAX);
   return hopsBefore;
 }
 
-function isAllowed(relay: SignalRelay, from: SessionId, nowMs: number): boolean {
-  const bucket = relay.allowances.get(from) ?? fullBucket();
-  relay.allowances.set(from, bucket);
+function isAllowed(forwarder: SignalForwarder, from: SessionId, nowMs: number): boolean {
+  const bucket = forwarder.allowances.get(from) ?? fullBucket();
+  forwarder.allowances.set(from, bucket);
   const isWithin = spend(bucket, SIGNALS, 1, nowMs) >= 0;
   // A refused signal costs nothing: a neighbour that sends too many gets its steady rate through.
   if (!isWithin) bucket.tokens++;
