@@ -1,7 +1,7 @@
 /** The addresses at which other devices reach the requested page, for its links and QR codes. */
 import { hostname, networkInterfaces } from "node:os";
 import { headers } from "next/headers";
-import { isHiddenByProxy } from "@/lib/server/http/door";
+import { isHiddenByProxy } from "@/lib/server/http/exchange";
 import { listenAddress, originsForOthers } from "@/lib/server/http/reach";
 
 /** Null if the page's own address works for others too. */

@@ -22,7 +22,7 @@ import { LivingPart } from "@/extras/sandbox/ui/startPage/livingPart";
 import { StillRing } from "@/extras/sandbox/ui/startPage/stillRing";
 import { VERSION } from "@/lib/base/version";
 import { packagePath } from "@/lib/server/front/packages";
-import { originOf } from "@/lib/server/http/door";
+import { originOf } from "@/lib/server/http/exchange";
 
 export default function LandingPage() {
   return (

@@ -3,7 +3,7 @@
 import { useState } from "react";
 import { Section } from "@/components/inspect/rows";
 import { Button } from "@/components/ui/button";
-import { countOf } from "@/lib/base/words";
+import { countOf } from "@/lib/base/format";
 import { useAsking, useIsOperator, useMayChange, withdraw } from "@/lib/page/state/actions/requests";
 import { useLiveView, useTab, useTabState } from "@/lib/page/state/useTab";
 import type { TableView } from "@/lib/trace/trace";

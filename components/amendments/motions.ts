@@ -6,12 +6,12 @@ import { SEALED_SEATS_MIN, validateSeatCount } from "@/lib/protocol/chain/params
 import type { Motion } from "@/lib/protocol/chain/standing";
 import type { ParamChange } from "@/lib/trace/paramChanges";
 import { lineOf } from "@/lib/trace/selectors/payload";
-import { listWords, seatName } from "@/lib/trace/selectors/rounds";
+import { formatList, seatName } from "@/lib/trace/selectors/rounds";
 import type { TableView } from "@/lib/trace/trace";
 import type { View } from "@/lib/trace/view";
 import { changesOf } from "@/lib/validator/session/amendments";
 import { amendmentWarnings } from "@/lib/validator/session/amendmentWarnings";
-import { endingLines, removalEffect, requestWords } from "@/lib/validator/session/requestWords";
+import { describeRequest, endingLines, removalEffect } from "@/lib/validator/session/requestText";
 
 export interface MotionCard {
   readonly id: string;
@@ -44,7 +44,7 @@ export function motionCards(view: View): readonly MotionCard[] {
       const error = changes?.ok === false ? changes.error : obstacle;
       const listed = changes?.ok ? changes.value : [];
       const leaver = table.validators.findIndex((it) => motion.type === "remove" && it.signingKey === motion.key);
-      const approvers = listWords(seats.map((seat) => seatName(view, seat)));
+      const approvers = formatList(seats.map((seat) => seatName(view, seat)));
       return {
         id,
         motion,
@@ -73,7 +73,7 @@ export const otherRequests = ({ table, agenda }: View) =>
   agenda.requests.flatMap(({ id, request, expiresAtMs }) =>
     table === null || request.type === "motion"
       ? []
-      : [{ id, expiresAtMs, words: requestWords(table, request).replace(/^./, (first) => first.toUpperCase()) }],
+      : [{ id, expiresAtMs, words: describeRequest(table, request).replace(/^./, (first) => first.toUpperCase()) }],
   );
 
 /** Why the table cannot be amended, or null. */

@@ -2,7 +2,7 @@
 import { ArrowRight, TriangleAlert } from "lucide-react";
 import type { ReactNode } from "react";
 import { Button, type ButtonProps } from "@/components/ui/button";
-import { dateWords, utcWords } from "@/lib/page/selectors/clockWords";
+import { formatDate, formatUtc } from "@/lib/page/selectors/clockText";
 import type { ParamChange } from "@/lib/trace/paramChanges";
 
 /** Old and new values. A key is shown whole, because operators compare it. */
@@ -51,8 +51,8 @@ export const Refusal = ({ title, cause }: { readonly title: string; readonly cau
   );
 
 export const Expiry = ({ atMs }: { readonly atMs: number }) => (
-  <time dateTime={new Date(atMs).toISOString()} title={utcWords(atMs)}>
-    {dateWords(atMs).slice(0, "2026-07-01 14:05".length)}
+  <time dateTime={new Date(atMs).toISOString()} title={formatUtc(atMs)}>
+    {formatDate(atMs).slice(0, "2026-07-01 14:05".length)}
   </time>
 );
 

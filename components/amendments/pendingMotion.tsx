@@ -1,7 +1,7 @@
 "use client";
 /** One pending amendment or removal: what it changes, who has approved it, and what this operator can do. */
 import { Button } from "@/components/ui/button";
-import { countOf } from "@/lib/base/words";
+import { countOf } from "@/lib/base/format";
 import {
   practiceBesides,
   requestAt,

@@ -4,9 +4,9 @@ import { useState } from "react";
 import { Dialog } from "@/components/ui/dialog";
 import { useAsking } from "@/lib/page/state/actions/requests";
 import { useTab, useTabState } from "@/lib/page/state/useTab";
-import { LINK_WORDS, seatSummaries } from "@/lib/trace/selectors/seatSummary";
+import { LINK_TEXTS, seatSummaries } from "@/lib/trace/selectors/seatSummary";
 import type { TableView } from "@/lib/trace/trace";
-import { removalEffect } from "@/lib/validator/session/requestWords";
+import { removalEffect } from "@/lib/validator/session/requestText";
 import { Choice, Confirm, Notes, Refusal } from "./parts";
 
 export function RemoveDialog({ table, onClose }: { readonly table: TableView; readonly onClose: () => void }) {
@@ -35,7 +35,7 @@ export function RemoveDialog({ table, onClose }: { readonly table: TableView; re
             <Choice key={signingKey} type="radio" isChosen={signingKey === key} onChange={() => choose(signingKey)}>
               <span className="truncate font-medium">{name}</span>
               <span className="font-mono text-muted text-xs">{signingKey.slice(0, 8)}</span>
-              <span className="ml-auto text-muted">{LINK_WORDS[link]}</span>
+              <span className="ml-auto text-muted">{LINK_TEXTS[link]}</span>
             </Choice>
           ))}
         </fieldset>

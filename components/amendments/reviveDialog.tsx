@@ -2,11 +2,11 @@
 /** P43: shows from which block a stuck table would continue, and asks for confirmation, as `roundtable revive` does. */
 import { useEffect, useState } from "react";
 import { Dialog } from "@/components/ui/dialog";
-import { countOf } from "@/lib/base/words";
+import { countOf } from "@/lib/base/format";
 import { practiceBesides, requestAt, useAsking } from "@/lib/page/state/actions/requests";
 import { useLiveView, useTab } from "@/lib/page/state/useTab";
 import { seatName } from "@/lib/trace/selectors/rounds";
-import { revivalOutlook } from "@/lib/validator/session/requestWords";
+import { revivalOutlook } from "@/lib/validator/session/requestText";
 import { Choice, Confirm, Notes, Refusal, toggled } from "./parts";
 
 export function ReviveDialog({ onClose }: { readonly onClose: () => void }) {

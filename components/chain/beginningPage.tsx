@@ -2,7 +2,7 @@
 /** What an address leads to whose id was cut: the only transaction that begins so, or a list of them. */
 import { useEffect, useState } from "react";
 import { Button } from "@/components/ui/button";
-import { prunedHistoryWords } from "@/lib/page/selectors/pruned";
+import { describePrunedHistory } from "@/lib/page/selectors/pruned";
 import type { ChainPage } from "@/lib/page/state/chain/chainPage";
 import { useLiveView, useView } from "@/lib/page/state/useTab";
 import type { BlockDetail } from "@/lib/protocol/chain/proof";
@@ -15,7 +15,7 @@ export interface BeginningPageProps {
 
 export function BeginningPage({ digits, onOpen }: BeginningPageProps) {
   const tip = useView((view) => view.tip.height);
-  const pruned = useLiveView(prunedHistoryWords);
+  const pruned = useLiveView(describePrunedHistory);
   const [last, search] = useState({ from: tip, above: 0 });
   const { found, isDone, goOn, tip: searched } = useChainSearch(digits, last);
   // The digits may also occur in a payload.

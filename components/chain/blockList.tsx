@@ -18,8 +18,8 @@ import { cn } from "@/components/ui/cn";
 import { Scroller } from "@/components/ui/scroller";
 import { Skeleton } from "@/components/ui/skeleton";
 import { useRowPx } from "@/components/ui/useRowPx";
-import { countOf } from "@/lib/base/words";
-import { tryWords } from "@/lib/page/selectors/finality";
+import { countOf } from "@/lib/base/format";
+import { describeTry } from "@/lib/page/selectors/finality";
 import { useView } from "@/lib/page/state/useTab";
 import { asOf } from "@/lib/trace/selectors/pastSeats";
 import { seatName } from "@/lib/trace/selectors/rounds";
@@ -158,7 +158,7 @@ function Line({ book, height, isSelected, href, onOpen }: LineProps) {
 function About({ row }: { readonly row: BlockRow }) {
   const proposer = useView((view) => seatName(asOf(view, row.height), row.proposer));
   const seats = useView(({ table }) => table?.n ?? 0);
-  const tries = tryWords(row.proposedRound);
+  const tries = describeTry(row.proposedRound);
   return (
     <span className="flex w-full items-center gap-1.5 text-muted text-xs">
       <Tick of={row.from} className="size-3" />

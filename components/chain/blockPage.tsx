@@ -6,7 +6,7 @@ import { Hash } from "@/components/glyphs/hash";
 import type { BlockBook } from "@/components/inspect/blockBook";
 import { BlockDetails } from "@/components/inspect/blockDetails";
 import { AmendmentLines } from "@/components/inspect/content";
-import { DrawWords } from "@/components/inspect/drawWords";
+import { DrawText } from "@/components/inspect/drawText";
 import { Missing } from "@/components/inspect/missing";
 import { LISTED_MAX, OrderList } from "@/components/inspect/orderList";
 import { Row, Rows, Section } from "@/components/inspect/rows";
@@ -17,9 +17,9 @@ import { Moment } from "@/components/ui/moment";
 import { Scroller } from "@/components/ui/scroller";
 import { Skeleton } from "@/components/ui/skeleton";
 import { Tabs } from "@/components/ui/tabs";
-import { countOf } from "@/lib/base/words";
-import { amendedBy } from "@/lib/page/selectors/amendmentWords";
-import { prunedBlockWords } from "@/lib/page/selectors/pruned";
+import { countOf } from "@/lib/base/format";
+import { amendedBy } from "@/lib/page/selectors/amendmentText";
+import { describePrunedBlock } from "@/lib/page/selectors/pruned";
 import { useParts, useTab, useView } from "@/lib/page/state/useTab";
 import type { BlockDetail } from "@/lib/protocol/chain/proof";
 import { presentUnknown } from "@/lib/trace/phase";
@@ -60,7 +60,7 @@ function StoredBlock({ book, height, onTransaction }: BlockPageProps) {
   const tip = useView((view) => view.tip.height);
   const isComing = useView((view) => isOnItsWay(view, height));
   const isUnknown = useView(presentUnknown) !== null;
-  const pruned = useView((view) => prunedBlockWords(view, height));
+  const pruned = useView((view) => describePrunedBlock(view, height));
   const asked = useBlock(book, height, height <= tip && pruned === null);
   const table = useView((view) => view.table);
   if (pruned !== null)
@@ -195,7 +195,7 @@ function Draw({ detail, facts }: { readonly detail: BlockDetail; readonly facts:
   const beta = simulated ?? facts.beta;
   return (
     <Section title="The draw">
-      <DrawWords table={table} draw={{ height: header.height, round: header.round, beta }} />
+      <DrawText table={table} draw={{ height: header.height, round: header.round, beta }} />
       <p className="mt-2 flex items-center gap-1 text-muted text-sm">
         VRF proof
         <span className="truncate font-mono text-xs">{`${proof.slice(0, 24)}…`}</span>

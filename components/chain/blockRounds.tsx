@@ -3,7 +3,7 @@
 import { Glyph } from "@/components/glyphs/glyph";
 import { Missing } from "@/components/inspect/missing";
 import { Section } from "@/components/inspect/rows";
-import { countOf } from "@/lib/base/words";
+import { countOf } from "@/lib/base/format";
 import { useWholeView } from "@/lib/page/state/useTab";
 import type { BlockDetail } from "@/lib/protocol/chain/proof";
 import { failureOf } from "@/lib/trace/selectors/failure";

@@ -8,7 +8,7 @@ import { cn } from "@/components/ui/cn";
 import { useWholeView } from "@/lib/page/state/useTab";
 import type { BlockDetail } from "@/lib/protocol/chain/proof";
 import { asOf } from "@/lib/trace/selectors/pastSeats";
-import { listWords, seatName } from "@/lib/trace/selectors/rounds";
+import { formatList, seatName } from "@/lib/trace/selectors/rounds";
 
 export function CertificateRow({ detail, facts }: { readonly detail: BlockDetail; readonly facts: BlockFacts }) {
   const view = asOf(useWholeView(), detail.header.height);
@@ -42,7 +42,7 @@ export function CertificateRow({ detail, facts }: { readonly detail: BlockDetail
       <p className="mt-1.5 text-muted text-sm">
         {missing.length === 0
           ? "All validators signed in time."
-          : `Not needed: ${listWords(missing.map((seat) => seatName(view, seat)))}. The certificate holds the first quorum of votes; later votes are not added.`}
+          : `Not needed: ${formatList(missing.map((seat) => seatName(view, seat)))}. The certificate holds the first quorum of votes; later votes are not added.`}
       </p>
     </Section>
   );

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { collected } from "@/lib/base/testing/collected";
-import { sealingAt } from "@/lib/page/selectors/envelopeWords";
+import { sealingAt } from "@/lib/page/selectors/envelopeText";
 import { heightIn } from "@/lib/page/selectors/finds";
 import { ENVELOPE_TAG } from "@/lib/protocol/chain/envelopeTags";
 import type { TxId } from "@/lib/protocol/chain/ids";

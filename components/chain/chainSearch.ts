@@ -2,7 +2,7 @@
  * Searches the chain for a block id, a transaction id, a prefix of either, or part of a payload. A full transaction id
  * is looked up directly. Otherwise the blocks are scanned, newest first, for as long as the caller wants more results.
  */
-import { sealingLabel } from "@/lib/page/selectors/envelopeWords";
+import { sealingLabel } from "@/lib/page/selectors/envelopeText";
 import { ID_DIGITS, idIn, type SearchResult } from "@/lib/page/selectors/finds";
 import { foldedMatcherOf } from "@/lib/page/selectors/textMatch";
 import type { TxId } from "@/lib/protocol/chain/ids";

@@ -3,7 +3,7 @@
  * Entries stay valid because a final block never changes.
  */
 
-import { sealingLabel } from "@/lib/page/selectors/envelopeWords";
+import { sealingLabel } from "@/lib/page/selectors/envelopeText";
 import { folded } from "@/lib/page/selectors/textMatch";
 import type { TxId } from "@/lib/protocol/chain/ids";
 import type { Params } from "@/lib/protocol/chain/params";

@@ -11,7 +11,7 @@ import { useChainPage, useNamedBlock } from "@/components/navigation/chainAddres
 import { Button } from "@/components/ui/button";
 import { cn } from "@/components/ui/cn";
 import { useMedia, useWide } from "@/components/ui/useWide";
-import { countOf } from "@/lib/base/words";
+import { countOf } from "@/lib/base/format";
 import type { ChainPage } from "@/lib/page/state/chain/chainPage";
 import { useTab, useView } from "@/lib/page/state/useTab";
 import { BeginningPage } from "./beginningPage";

@@ -48,11 +48,11 @@ export const CheckSteps = ({ label, steps, ...verdict }: CheckStepsProps) => (
 export const Verdict = ({ steps, holds, isSimulated = false }: CheckProps) => (
   <p role="status" className={cn("mb-1 flex items-center gap-2 font-medium", holds === false && "text-fail")}>
     {holds !== null && <Glyph kind={holds ? "final" : "failed"} />}
-    {holds && isSimulated ? "Valid in this sandbox" : verdictWords(steps, holds)}
+    {holds && isSimulated ? "Valid in this sandbox" : describeVerdict(steps, holds)}
   </p>
 );
 
-function verdictWords(steps: readonly CheckStep[], holds: boolean | null): string {
+function describeVerdict(steps: readonly CheckStep[], holds: boolean | null): string {
   if (holds === null) return "Checking…";
   const failed = steps.find(({ ok }) => !ok);
   if (!holds) return failed === undefined ? "Not valid" : `Not valid: the check failed at “${WORDS[failed.name]}”`;

@@ -3,9 +3,9 @@
  * It starts from the signed genesis, whose n signatures it verifies first (P25).
  */
 
+import { countOf } from "@/lib/base/format";
 import { messageOf } from "@/lib/base/messageOf";
 import { err, ok, type Result } from "@/lib/base/result";
-import { countOf } from "@/lib/base/words";
 import type { Tab } from "@/lib/page/state/tab";
 import { networkIdOf } from "@/lib/protocol/chain/genesis";
 import { blockIdOf } from "@/lib/protocol/chain/header";
@@ -35,7 +35,7 @@ import { receiptOf } from "@/lib/validator/session/receipts";
 export type { InclusionBundle, ProofFile, Receipt };
 export { entryOf, openedPayloadOf, PROOF_FILE_BYTES_MAX, provesEnvelope, tamperedGrowth };
 
-type Tell = (step: CheckStep) => void;
+type Emit = (step: CheckStep) => void;
 
 const nowMs = () => performance.now();
 /** One verifier for the page, because it caches imported keys. It also works without WebCrypto. */
@@ -46,26 +46,26 @@ function verifier(): Verifier {
 }
 
 /** Reports each step; true if the block is valid. */
-export async function checkBlock(tab: Tab, detail: BlockDetail, record: SignedGenesis, tell: Tell): Promise<boolean> {
-  const sets = await opened(tab, record, tell);
+export async function checkBlock(tab: Tab, detail: BlockDetail, record: SignedGenesis, emit: Emit): Promise<boolean> {
+  const sets = await opened(tab, record, emit);
   if (sets === null) return false;
-  return verifyBlock(detail, decidingSet(sets, detail.header) ?? lastSet(sets), verifier(), nowMs, tell);
+  return verifyBlock(detail, decidingSet(sets, detail.header) ?? lastSet(sets), verifier(), nowMs, emit);
 }
 
 /** Reports each step; true if the newer log extends the older one. */
-export async function checkGrowth(tab: Tab, growth: Growth, record: SignedGenesis, tell: Tell): Promise<boolean> {
-  const sets = await opened(tab, record, tell);
-  return sets !== null && verifyGrowth(growth, sets, verifier(), nowMs, tell);
+export async function checkGrowth(tab: Tab, growth: Growth, record: SignedGenesis, emit: Emit): Promise<boolean> {
+  const sets = await opened(tab, record, emit);
+  return sets !== null && verifyGrowth(growth, sets, verifier(), nowMs, emit);
 }
 
 /** Derives the validator sets, starting from the genesis. Each change is verified against the previous set (P30). */
-async function opened({ session }: Tab, record: SignedGenesis, tell: Tell): Promise<KnownSets | null> {
+async function opened({ session }: Tab, record: SignedGenesis, emit: Emit): Promise<KnownSets | null> {
   const fromMs = nowMs();
   const table = await openRecord(record, verifier());
   const found = table.ok
     ? `all ${countOf(table.value.n, "seat")} signed the genesis of network ${table.value.networkId}`
     : table.error;
-  tell({ name: "acknowledgements", ok: table.ok, found, tookMs: nowMs() - fromMs });
+  emit({ name: "acknowledgements", ok: table.ok, found, tookMs: nowMs() - fromMs });
   if (!table.ok) return null;
   let sets = firstSet(table.value);
   if (session.store.getState().view.past.length === 0) return sets;
@@ -74,12 +74,12 @@ async function opened({ session }: Tab, record: SignedGenesis, tell: Tell): Prom
     const next = await afterStep(sets, step, verifier());
     if (next.ok) sets = next.value;
     else {
-      tell({ name: "validators", ok: false, found: next.error, tookMs: nowMs() - fromMs });
+      emit({ name: "validators", ok: false, found: next.error, tookMs: nowMs() - fromMs });
       return null;
     }
   }
   const changes = `after ${countOf(steps.length, "change")}`;
-  tell({ name: "validators", ok: true, found: changes, tookMs: nowMs() - fromMs });
+  emit({ name: "validators", ok: true, found: changes, tookMs: nowMs() - fromMs });
   return sets;
 }
 
@@ -92,18 +92,18 @@ async function opened({ session }: Tab, record: SignedGenesis, tell: Tell): Prom
 export async function checkProof(
   { session }: Pick<Tab, "session">,
   proof: ProofFile,
-  tell: Tell,
+  emit: Emit,
   allowsUnknown = false,
 ): Promise<boolean> {
-  if (!(await verifyProof(proof, verifier(), nowMs, tell))) return false;
+  if (!(await verifyProof(proof, verifier(), nowMs, emit))) return false;
   const { record, view } = session.store.getState();
   const networkId = networkIdOf(proof.sealed.genesis);
   if (record === null || networkIdOf(record.genesis) !== networkId) {
     const found = `got network ${networkId}, which is not this tab's table: check the proof in a tab of the table that you expect`;
-    return allowsUnknown || runChecks([["network", async () => fails(found)]], nowMs, tell);
+    return allowsUnknown || runChecks([["network", async () => fails(found)]], nowMs, emit);
   }
   if (view.seatedFrom <= 1) return true;
-  return runChecks([["own chain", () => compareWithOwn(session, entryOf(proof).header)]], nowMs, tell);
+  return runChecks([["own chain", () => compareWithOwn(session, entryOf(proof).header)]], nowMs, emit);
 }
 
 async function compareWithOwn(session: Tab["session"], header: InclusionBundle["header"]): Promise<Finding> {

@@ -30,11 +30,11 @@ export function GrowthPanel({ detail }: { readonly detail: BlockDetail }) {
     setError(growth.ok ? null : growth.error);
     if (!growth.ok) return setCheck(null);
     const steps: CheckStep[] = [];
-    const tell = (step: CheckStep) => {
+    const emit = (step: CheckStep) => {
       steps.push(step);
       setCheck({ steps: [...steps], holds: null });
     };
-    const holds = await checkGrowth(tab, isTampered ? tamperedGrowth(growth.value) : growth.value, record, tell);
+    const holds = await checkGrowth(tab, isTampered ? tamperedGrowth(growth.value) : growth.value, record, emit);
     setCheck({ steps, holds });
   }
 

@@ -2,8 +2,8 @@
 import { namespacesOf } from "@/components/chain/selectors/namespaces";
 /** How many transactions of a block are in which namespace. */
 import { Section } from "@/components/inspect/rows";
-import { countOf } from "@/lib/base/words";
-import { isAnswersNamespace, sealingAt } from "@/lib/page/selectors/envelopeWords";
+import { countOf } from "@/lib/base/format";
+import { isAnswersNamespace, sealingAt } from "@/lib/page/selectors/envelopeText";
 import { useLiveView } from "@/lib/page/state/useTab";
 import type { BlockDetail } from "@/lib/protocol/chain/proof";
 

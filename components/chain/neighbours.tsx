@@ -4,7 +4,7 @@
 import { ContentLine } from "@/components/inspect/content";
 import { Section } from "@/components/inspect/rows";
 import { cn } from "@/components/ui/cn";
-import { countOf } from "@/lib/base/words";
+import { countOf } from "@/lib/base/format";
 import type { ChainPage } from "@/lib/page/state/chain/chainPage";
 import type { BlockDetail } from "@/lib/protocol/chain/proof";
 import { shortHash } from "@/lib/trace/selectors/hashes";

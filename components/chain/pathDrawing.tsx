@@ -4,7 +4,7 @@ import { useState } from "react";
 import { Section } from "@/components/inspect/rows";
 import { Button } from "@/components/ui/button";
 import { cn } from "@/components/ui/cn";
-import { countOf } from "@/lib/base/words";
+import { countOf } from "@/lib/base/format";
 import { type Flip, inclusionPath, type PathStep } from "@/lib/protocol/lightClient/inclusion";
 import type { InclusionBundle } from "./checking";
 

@@ -7,7 +7,7 @@ import { useState } from "react";
 import { Payload } from "@/components/inspect/payload";
 import { Row, Rows, Section } from "@/components/inspect/rows";
 import { Button } from "@/components/ui/button";
-import { countOf } from "@/lib/base/words";
+import { countOf } from "@/lib/base/format";
 import { useAsync } from "@/lib/page/state/useAsync";
 import { useTab, useTabState } from "@/lib/page/state/useTab";
 import type { CheckStep } from "@/lib/protocol/lightClient/steps";
@@ -107,11 +107,11 @@ function useCheck(proof: ProofFile, allowsUnknown = false): Check {
     async ({ signal }) => {
       const steps: CheckStep[] = [];
       const show = (holds: boolean | null) => signal.aborted || setCheck({ of: proof, steps: [...steps], holds });
-      const tell = (step: CheckStep): void => {
+      const emit = (step: CheckStep): void => {
         steps.push(step);
         show(null);
       };
-      await checkProof(tab, proof, tell, allowsUnknown).then(show);
+      await checkProof(tab, proof, emit, allowsUnknown).then(show);
     },
     [tab, proof, allowsUnknown],
   );

@@ -9,9 +9,9 @@ import { contentIn, useTransaction } from "@/components/inspect/useTransaction";
 import { Button } from "@/components/ui/button";
 import { CopyButton } from "@/components/ui/copyButton";
 import { Scroller } from "@/components/ui/scroller";
-import { countOf } from "@/lib/base/words";
-import { prunedHistoryWords } from "@/lib/page/selectors/pruned";
-import { isUncertain, statusWords } from "@/lib/page/selectors/txWords";
+import { countOf } from "@/lib/base/format";
+import { describePrunedHistory } from "@/lib/page/selectors/pruned";
+import { describeStatus, isUncertain } from "@/lib/page/selectors/txText";
 import type { ChainPage } from "@/lib/page/state/chain/chainPage";
 import { useDisplayed, useLiveView, useTab } from "@/lib/page/state/useTab";
 import type { BlockDetail } from "@/lib/protocol/chain/proof";
@@ -30,7 +30,7 @@ export function TransactionPage({ id, onOpen }: TransactionPageProps) {
   const { status, submission, block } = useTransaction(id);
   const { isSandbox, replay } = useTab();
   const held = useDisplayed((displayed) => displayed.held);
-  const pruned = useLiveView(prunedHistoryWords);
+  const pruned = useLiveView(describePrunedHistory);
   const content = contentIn(block, id);
   const tx = content?.tx;
   const height = status?.type === "final" ? status.height : null;
@@ -69,7 +69,7 @@ export function TransactionPage({ id, onOpen }: TransactionPageProps) {
         <Section title="Current state">
           <Rows>
             <Row name="Status" from={isUncertain(status) ? "unknown" : "verified"}>
-              {status === null ? (held ? "unknown for this point in time" : "asking…") : statusWords(status)}
+              {status === null ? (held ? "unknown for this point in time" : "asking…") : describeStatus(status)}
             </Row>
             {tx !== undefined && (
               <Row name="Namespace">{`${tx.namespace}, with ${countOf(tx.salt.length, "byte")} of salt`}</Row>

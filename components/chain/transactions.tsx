@@ -9,7 +9,7 @@ import { Button } from "@/components/ui/button";
 import { CopyButton } from "@/components/ui/copyButton";
 import { Scroller } from "@/components/ui/scroller";
 import { useRowPx } from "@/components/ui/useRowPx";
-import { countOf } from "@/lib/base/words";
+import { countOf } from "@/lib/base/format";
 import { useColumnChoice } from "@/lib/page/state/display/columnChoice";
 import { useTab } from "@/lib/page/state/useTab";
 import type { BlockDetail } from "@/lib/protocol/chain/proof";

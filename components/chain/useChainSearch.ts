@@ -2,7 +2,7 @@
 /** Searches the chain for the page's search field, and returns results as they are found. */
 import { useState } from "react";
 import { sleep } from "@/lib/base/sleep";
-import { sealingAt } from "@/lib/page/selectors/envelopeWords";
+import { sealingAt } from "@/lib/page/selectors/envelopeText";
 import type { SearchResult } from "@/lib/page/selectors/finds";
 import { useAsync } from "@/lib/page/state/useAsync";
 import { useTab } from "@/lib/page/state/useTab";

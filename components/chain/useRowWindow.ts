@@ -10,16 +10,16 @@ export function useRowWindow(scroller: RefObject<HTMLElement | null>, rows: numb
   useEffect(() => {
     const element = scroller.current;
     if (element === null) return;
-    const look = () => {
+    const poll = () => {
       const next = { abovePx: element.scrollTop, sightPx: element.clientHeight };
       setScrolled((last) => (isSame(last, next, rows, rowPx) ? last : next));
     };
-    look();
-    element.addEventListener("scroll", look, { passive: true });
-    const observer = new ResizeObserver(look);
+    poll();
+    element.addEventListener("scroll", poll, { passive: true });
+    const observer = new ResizeObserver(poll);
     observer.observe(element);
     return () => {
-      element.removeEventListener("scroll", look);
+      element.removeEventListener("scroll", poll);
       observer.disconnect();
     };
   }, [scroller, rows, rowPx]);

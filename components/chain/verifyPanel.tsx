@@ -39,7 +39,7 @@ export function VerifyPanel({ detail }: { readonly detail: BlockDetail }) {
     const steps: CheckStep[] = [];
     // Ignores the result if another change was chosen meanwhile.
     const show = (holds: boolean | null) => own === newest.current && setCheck({ steps: [...steps], holds });
-    const tell = (step: CheckStep) => {
+    const emit = (step: CheckStep) => {
       steps.push(step);
       show(null);
     };
@@ -49,7 +49,7 @@ export function VerifyPanel({ detail }: { readonly detail: BlockDetail }) {
       const checked = await tab.checkSimulated(block);
       steps.push(...checked.steps);
       show(checked.holds);
-    } else if (record !== null) show(await checkBlock(tab, block, record, tell));
+    } else if (record !== null) show(await checkBlock(tab, block, record, emit));
   }
 
   function choose(next: Tampering | "nothing"): void {

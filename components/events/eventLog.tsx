@@ -43,7 +43,7 @@ export function EventLog({ events, isAll }: EventLogProps) {
   // Must run after the virtualizer, which first scrolls to the top.
   const tail = useTail(frame, events, rowPx, held !== null);
   useHeldInSight(events, held, rows.scrollToIndex, tail.follow);
-  const { selected, active, onSelect, onKeyDown } = useWalk(events, held, rows.scrollToIndex);
+  const { selected, active, onSelect, onKeyDown } = useRoundStepper(events, held, rows.scrollToIndex);
   const lines = rows.getVirtualItems();
   // A line that was scrolled out of sight is not rendered, and cannot be referred to.
   const isRendered = active !== null && lines.some(({ index }) => events[index]?.seq === active);
@@ -105,7 +105,7 @@ export function EventLog({ events, isAll }: EventLogProps) {
  * Moves through the list by arrow keys. On a wide page the details follow; where they would cover the list, they open
  * with Enter.
  */
-function useWalk(events: readonly TraceEvent[], held: number | null, scrollTo: (index: number) => void) {
+function useRoundStepper(events: readonly TraceEvent[], held: number | null, scrollTo: (index: number) => void) {
   const [selection, select] = useSelection();
   const isWide = useWide();
   const selected = selection?.type === "message" ? selection.seq : null;

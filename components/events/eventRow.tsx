@@ -5,8 +5,8 @@ import type { ColumnName } from "@/components/dataGrid/columnsMenu";
 import { okOf } from "@/components/events/selectors/eventMatch";
 import { Glyph } from "@/components/glyphs/glyph";
 import { cn } from "@/components/ui/cn";
-import { preciseClockWords } from "@/lib/page/selectors/clockWords";
-import { eventLine } from "@/lib/page/selectors/eventWords";
+import { formatPreciseClock } from "@/lib/page/selectors/clockText";
+import { eventLine } from "@/lib/page/selectors/eventText";
 import type { Selection } from "@/lib/page/state/display/selection";
 import type { TraceEvent } from "@/lib/trace/trace";
 import type { View } from "@/lib/trace/view";
@@ -61,7 +61,7 @@ export const EventRow = memo(function EventRow(props: EventRowProps) {
           <span className="hidden w-14 shrink-0 text-right font-mono text-faint text-xs sm:block">{event.seq}</span>
         )}
         {!hidden.includes("at") && (
-          <time className="w-22 shrink-0 font-mono text-muted text-xs">{preciseClockWords(event.at)}</time>
+          <time className="w-22 shrink-0 font-mono text-muted text-xs">{formatPreciseClock(event.at)}</time>
         )}
         <span className="w-4 shrink-0">{sign !== null && <Glyph kind={sign} className="size-3.5" />}</span>
         <span className="min-w-0 flex-1 truncate">{text}</span>

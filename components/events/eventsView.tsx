@@ -9,7 +9,7 @@ import { type FoundEvents, findEvents } from "@/components/events/selectors/foun
 import { useRoutes } from "@/components/navigation/routes";
 import { Button } from "@/components/ui/button";
 import { Input } from "@/components/ui/field";
-import { countOf } from "@/lib/base/words";
+import { countOf } from "@/lib/base/format";
 import { useActiveSession, useTab, useTraceLog, useView } from "@/lib/page/state/useTab";
 import { nameParts } from "@/lib/trace/selectors/names";
 import { EventLog } from "./eventLog";
@@ -61,9 +61,9 @@ export function EventsView() {
 }
 
 /** Searches events that this browser keeps but the list does not hold. */
-const OlderButton = ({ older: { left, isLooking, look } }: { readonly older: OlderEvents }) =>
+const OlderButton = ({ older: { left, isLooking, look: poll } }: { readonly older: OlderEvents }) =>
   left === 0 ? null : (
-    <Button onClick={look} aria-disabled={isLooking}>
+    <Button onClick={poll} aria-disabled={isLooking}>
       <History /> {isLooking ? "Looking …" : `Search ${left} older`}
     </Button>
   );

@@ -2,8 +2,8 @@
 /** Exports the trace as a file, for bug reports and for the Replay page. */
 import { saveFile } from "@/components/ui/saveFile";
 import { SHOWN_MS, toast } from "@/components/ui/toaster";
+import { countOf } from "@/lib/base/format";
 import { messageOf } from "@/lib/base/messageOf";
-import { countOf } from "@/lib/base/words";
 import { traceOf } from "@/lib/page/state/history/tabTrace";
 import type { Tab } from "@/lib/page/state/tab";
 

@@ -53,7 +53,7 @@ export function useOlder(terms: readonly Term[], listed: readonly TraceEvent[]):
     setResponse({ ...known, until, found: [...known.found, ...forgotten].slice(-OLDER_EVENTS_MAX) });
   }, [known, listed, until]);
 
-  async function look(): Promise<void> {
+  async function poll(): Promise<void> {
     setLooking(terms);
     const more = await searchOlder(history, from, (event) => matches(terms, event, history.tableAt(event.seq)));
     setLooking((now) => (now === terms ? null : now));
@@ -66,6 +66,6 @@ export function useOlder(terms: readonly Term[], listed: readonly TraceEvent[]):
     looked: until - from,
     left: known.isLost || known.found.length >= OLDER_EVENTS_MAX ? 0 : Math.max(0, from - first),
     isLooking: looking === terms,
-    look: () => void look(),
+    look: () => void poll(),
   };
 }

@@ -11,7 +11,7 @@ import { messageOf } from "@/lib/base/messageOf";
 import { faultChoices } from "@/lib/page/selectors/faultChoices";
 import { useLiveView, useTab } from "@/lib/page/state/useTab";
 import type { Fault } from "@/lib/trace/fault";
-import { faultWords } from "@/lib/trace/selectors/faultWords";
+import { describeFault } from "@/lib/trace/selectors/faultText";
 import { isCutBetween } from "./links";
 
 export interface SeatMenuProps {
@@ -89,17 +89,17 @@ function Misbehaviours({ seat }: { readonly seat: number }) {
   const { faults } = useTab();
   const n = useLiveView(({ table }) => table?.n ?? 0);
   const active = useLiveView((view) => view.faults.filter((it) => it.seat === seat));
-  const wordsOf = (fault: Fault) => (fault.type === "cut" ? "isolated" : faultWords(fault));
+  const wordsOf = (fault: Fault) => (fault.type === "cut" ? "isolated" : describeFault(fault));
   return (
     <>
       <DropdownMenu.Separator className="my-1 h-px bg-line" />
       {faultChoices({ seat, n, isPractice: faults.practiceSeats().includes(seat) }).map((fault) => (
-        <Item key={faultWords(fault)} tone="text-fault" onSelect={() => reported(faults.inject(fault, seat))}>
+        <Item key={describeFault(fault)} tone="text-fault" onSelect={() => reported(faults.inject(fault, seat))}>
           {wordsOf(fault)}
         </Item>
       ))}
       {active.map((fault) => (
-        <Item key={fault.id} onSelect={() => reported(faults.heal(fault))}>{`End: ${faultWords(fault.fault)}`}</Item>
+        <Item key={fault.id} onSelect={() => reported(faults.heal(fault))}>{`End: ${describeFault(fault.fault)}`}</Item>
       ))}
       <DropdownMenu.Separator className="my-1 h-px bg-line" />
     </>

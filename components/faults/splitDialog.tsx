@@ -5,7 +5,7 @@ import { Button } from "@/components/ui/button";
 import { Dialog } from "@/components/ui/dialog";
 import { splitOf } from "@/lib/page/selectors/faultChoices";
 import { useSeatSummaries, useTab, useView } from "@/lib/page/state/useTab";
-import { listWords } from "@/lib/trace/selectors/rounds";
+import { formatList } from "@/lib/trace/selectors/rounds";
 import { useInject } from "./useInject";
 
 export interface SplitDialogProps {
@@ -52,7 +52,7 @@ export function SplitDialog({ onClose }: SplitDialogProps) {
         {isSplit
           ? leaks.length === 0 && sentence(side.length, n - side.length, q)
           : "Each side needs at least one seat."}
-        {leaks.length > 0 && <span className="text-warn">{leakWords(leaks)}</span>}
+        {leaks.length > 0 && <span className="text-warn">{describeLeak(leaks)}</span>}
       </p>
       {refused !== null && (
         <p role="alert" className="text-sm text-warn">
@@ -82,5 +82,5 @@ function sentence(one: number, other: number, q: number): string {
   return `The side with ${Math.max(one, other)} has a quorum of ${q} and continues; the other side waits.`;
 }
 
-const leakWords = (leaks: readonly (readonly [number, number])[]): string =>
-  `The split is incomplete: seats ${listWords([...new Set(leaks.flat())].toSorted((a, b) => a - b).map(String))} do not run in this page and can still reach each other.`;
+const describeLeak = (leaks: readonly (readonly [number, number])[]): string =>
+  `The split is incomplete: seats ${formatList([...new Set(leaks.flat())].toSorted((a, b) => a - b).map(String))} do not run in this page and can still reach each other.`;

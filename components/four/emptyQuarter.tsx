@@ -8,7 +8,7 @@ import { useFour, useHeld } from "@/components/four/state/useFour";
 import { Face } from "@/components/glyphs/face";
 import { BlockRow, ROW_FRAME } from "@/components/tile/blockRow";
 import { Button } from "@/components/ui/button";
-import { lackWords } from "@/lib/page/selectors/blockRow";
+import { describeLack } from "@/lib/page/selectors/blockRow";
 
 const WORDS = {
   closed: { badge: "closed", text: "Not running.", action: "Reopen" },
@@ -64,7 +64,7 @@ export function EmptyQuarter({ four, index, name }: EmptyQuarterProps) {
             <Button variant="primary" autoFocus onClick={() => four.reopen(index)}>
               {words.action}
             </Button>
-            <p className="text-muted ample:text-lg">{row ? `${words.text} ${lackWords(tip, top)}` : words.text}</p>
+            <p className="text-muted ample:text-lg">{row ? `${words.text} ${describeLack(tip, top)}` : words.text}</p>
           </>
         )}
       </div>

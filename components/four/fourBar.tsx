@@ -81,14 +81,14 @@ function Controls({ four, canInvite }: { readonly four: Four; readonly canInvite
 }
 
 const PRESSED = "aria-pressed:border-ink aria-pressed:bg-chosen";
-const SPLIT_WORDS = "Neither half has a quorum: a block needs 3 of the 4, so payments wait.";
+const SPLIT_TEXT = "Neither half has a quorum: a block needs 3 of the 4, so payments wait.";
 
 /** A second press cancels the edge case that runs, and heals the split. */
 function Failures({ four }: { readonly four: Four }) {
   const running = useFour(four, (state) => playingIn(state)?.id);
   const wait = useFour(four, (state) => playingIn(state)?.wait);
   const isCut = useFour(four, isSplit);
-  const obstacle = useFour(four, (state) => (isSplit(state) ? SPLIT_WORDS : obstacleIn(state)));
+  const obstacle = useFour(four, (state) => (isSplit(state) ? SPLIT_TEXT : obstacleIn(state)));
   const error = useFour(four, ({ edgeError }) => edgeError);
   const hasHalves = useFour(four, (state) => halvesOf(state) !== null);
   const hasPaused = useFour(four, ({ quarters }) => quarters.some(({ report }) => report?.isPaused));

@@ -4,7 +4,7 @@ import { ChevronLeft, ChevronRight, Radio } from "lucide-react";
 import { type Four, heightOf } from "@/components/four/state/four";
 import type { HeldTogether } from "@/components/four/state/stepper";
 import { useFour } from "@/components/four/state/useFour";
-import { whyWords } from "@/components/live/why";
+import { describeWhy } from "@/components/live/why";
 import { RuleLinks } from "@/components/navigation/ruleLinks";
 import { Button } from "@/components/ui/button";
 import { stepCount } from "@/lib/page/selectors/roundSteps";
@@ -29,7 +29,7 @@ export function StepBar({ four, held }: { readonly four: Four; readonly held: He
   const height = useFour(four, heightOf);
   const seats = useFour(four, ({ quarters }) => Math.max(...quarters.map(({ last }) => last?.validators.length ?? 1)));
   const isLast = at === steps.length - 1;
-  const all = steps.map(({ text, topic }) => ({ text, why: whyWords(topic, seats) }));
+  const all = steps.map(({ text, topic }) => ({ text, why: describeWhy(topic, seats) }));
   return (
     <section aria-label="Held round" data-steps className={BAR}>
       <div className="pt-[0.15em]">

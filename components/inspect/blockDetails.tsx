@@ -7,14 +7,14 @@ import { useSelection } from "@/components/navigation/address";
 import { useChainPage } from "@/components/navigation/chainAddress";
 import { Button } from "@/components/ui/button";
 import { Moment } from "@/components/ui/moment";
-import { countOf } from "@/lib/base/words";
-import { prunedBlockWords } from "@/lib/page/selectors/pruned";
+import { countOf } from "@/lib/base/format";
+import { describePrunedBlock } from "@/lib/page/selectors/pruned";
 import { useAsync } from "@/lib/page/state/useAsync";
 import { useTab, useWholeView } from "@/lib/page/state/useTab";
 import { presentUnknown } from "@/lib/trace/phase";
 import { isOnItsWay } from "@/lib/trace/selectors/catchUp";
 import { asOf } from "@/lib/trace/selectors/pastSeats";
-import { listWords, seatName } from "@/lib/trace/selectors/rounds";
+import { formatList, seatName } from "@/lib/trace/selectors/rounds";
 import type { BlockSummary } from "@/lib/trace/trace";
 import type { View } from "@/lib/trace/view";
 import { Missing } from "./missing";
@@ -25,7 +25,7 @@ import { useBlockBook } from "./useBlock";
 export function BlockDetails({ height }: { readonly height: number }) {
   const view = asOf(useWholeView(), height);
   const block = [...view.blocks, ...view.newest].find((it) => it.height === height);
-  const pruned = prunedBlockWords(view, height);
+  const pruned = describePrunedBlock(view, height);
   if (block === undefined && pruned !== null) return <Missing>{pruned}</Missing>;
   if (block === undefined && height <= view.tip.height) return <OlderBlock height={height} />;
   if (block === undefined)
@@ -99,8 +99,8 @@ function Certificate({ view, block: { signers } }: { readonly view: View; readon
         <Glyph kind="final" /> {`Final: ${signers.length} of ${countOf(n, "signature")}, verified by this tab`}
       </p>
       <p className="mt-1 text-muted">
-        {listWords(signers.map((seat) => seatName(view, seat)))}
-        {missing.length > 0 && `; not needed: ${listWords(missing.map((seat) => seatName(view, seat)))}`}
+        {formatList(signers.map((seat) => seatName(view, seat)))}
+        {missing.length > 0 && `; not needed: ${formatList(missing.map((seat) => seatName(view, seat)))}`}
       </p>
     </div>
   );

@@ -6,12 +6,12 @@
 import { KeyRound, Lock, LockOpen, ScrollText } from "lucide-react";
 import { type ReactNode, useMemo } from "react";
 import { Badge } from "@/components/ui/badge";
-import { sharesWords, voidCauseWords } from "@/lib/page/selectors/envelopeWords";
+import { describeShares, describeVoidCause } from "@/lib/page/selectors/envelopeText";
 import { type Content, useContent } from "@/lib/page/state/hooks/useSealing";
 import { useParts } from "@/lib/page/state/useTab";
 import type { BlockDetail } from "@/lib/protocol/chain/proof";
 import { payloadLine } from "@/lib/trace/selectors/payload";
-import { KIND_WORDS, Payload } from "./payload";
+import { KIND_TEXTS, Payload } from "./payload";
 
 export interface ContentProps {
   readonly id: BlockDetail["txIds"][number];
@@ -33,9 +33,9 @@ export function ContentLine({ id, tx, height, charsMax, hasSize = false }: Conte
   const Line = useParts().find(({ transactions }) => transactions?.namespace === tx.namespace)?.transactions?.Line;
   const plain = (
     <>
-      {hasSize && line !== null && content.type === "plain" && <Badge>{KIND_WORDS[line.kind]}</Badge>}
+      {hasSize && line !== null && content.type === "plain" && <Badge>{KIND_TEXTS[line.kind]}</Badge>}
       {line === null ? (
-        <span className="min-w-0 truncate text-muted text-xs">{lineWords(content)}</span>
+        <span className="min-w-0 truncate text-muted text-xs">{describeLine(content)}</span>
       ) : (
         <bdi className="min-w-0 truncate font-mono text-xs">{line.text}</bdi>
       )}
@@ -65,7 +65,7 @@ export function ContentDetails({ id, tx, height, fileName }: ContentProps & { re
       {content.type !== "plain" && (
         <p className="mb-2 flex max-w-prose items-start gap-2 text-muted text-sm">
           <ContentBadge content={content} />
-          <span className="min-w-0">{detailWords(content)}</span>
+          <span className="min-w-0">{describeDetail(content)}</span>
         </p>
       )}
       {content.type === "amendment" && <AmendmentLines lines={content.lines} />}
@@ -113,16 +113,16 @@ function ContentBadge({ content }: { readonly content: Content }): ReactNode {
 const stateOf = ({ status }: Extract<Content, { type: "envelope" }>) =>
   status.type === "resolved" ? status.opening.state : "sealed";
 
-function lineWords(content: Content): string {
+function describeLine(content: Content): string {
   if (content.type === "amendment") return content.lines.join(", ");
   if (content.type !== "envelope") return content.type === "answer" ? content.words : "";
   const { status, error } = content;
   if (error !== null) return "this tab cannot open it";
-  if (status.type === "waiting") return `${sharesWords(status)} shares have arrived`;
-  return status.type === "resolved" && status.opening.state === "void" ? voidCauseWords(status.opening.reason) : "";
+  if (status.type === "waiting") return `${describeShares(status)} shares have arrived`;
+  return status.type === "resolved" && status.opening.state === "void" ? describeVoidCause(status.opening.reason) : "";
 }
 
-function detailWords(content: Exclude<Content, { type: "plain" }>): string {
+function describeDetail(content: Exclude<Content, { type: "plain" }>): string {
   if (content.type === "amendment")
     return "An amendment takes effect only as the first transaction of a block, with a quorum's approvals. The block's page says if it did.";
   if (content.type === "answer")
@@ -131,8 +131,8 @@ function detailWords(content: Exclude<Content, { type: "plain" }>): string {
   if (error !== null) return `This tab cannot open this sealed transaction: ${error}.`;
   if (status.type === "pending") return "The payload is encrypted until enough validators have published their shares.";
   if (status.type === "waiting")
-    return `The payload is still encrypted. ${sharesWords(status)} needed shares have arrived.`;
+    return `The payload is still encrypted. ${describeShares(status)} needed shares have arrived.`;
   return status.opening.state === "void"
-    ? `${voidCauseWords(status.opening.reason)}. Every reader skips this transaction.`
+    ? `${describeVoidCause(status.opening.reason)}. Every reader skips this transaction.`
     : `This transaction was sealed until its place was final. The shares up to block ${status.height} opened it.`;
 }

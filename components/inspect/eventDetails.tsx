@@ -6,7 +6,7 @@ import { Button } from "@/components/ui/button";
 import { CopyButton } from "@/components/ui/copyButton";
 import { Moment } from "@/components/ui/moment";
 import { toHex } from "@/lib/base/bytes";
-import { eventLine } from "@/lib/page/selectors/eventWords";
+import { eventLine } from "@/lib/page/selectors/eventText";
 import { useAsync } from "@/lib/page/state/useAsync";
 import { useTab } from "@/lib/page/state/useTab";
 import { MessageBytes } from "./messageBytes";

@@ -6,7 +6,7 @@ import { Slider } from "@/components/ui/slider";
 import { faultChoices, othersOf } from "@/lib/page/selectors/faultChoices";
 import { useLiveView, useTab } from "@/lib/page/state/useTab";
 import type { Fault } from "@/lib/trace/fault";
-import { faultWords } from "@/lib/trace/selectors/faultWords";
+import { describeFault } from "@/lib/trace/selectors/faultText";
 import { Section } from "./rows";
 
 /** Links that are offered at a large table. */
@@ -28,8 +28,8 @@ export function FaultMenu({ seat }: { readonly seat: number }) {
     <Section title={`Inject a fault, ${isSandbox === true ? "until it is healed" : "for five minutes at most"}`}>
       <div className="flex flex-wrap gap-1.5">
         {choices.map((fault) => (
-          <Button key={faultWords(fault)} size="sm" className="text-fault!" onClick={() => inject(seat, fault)}>
-            {fault.type === "cut" ? "isolated" : faultWords(fault)}
+          <Button key={describeFault(fault)} size="sm" className="text-fault!" onClick={() => inject(seat, fault)}>
+            {fault.type === "cut" ? "isolated" : describeFault(fault)}
           </Button>
         ))}
       </div>

@@ -2,7 +2,7 @@
 /** The bytes of a received message. */
 import { CopyButton } from "@/components/ui/copyButton";
 import { toHex } from "@/lib/base/bytes";
-import { countOf } from "@/lib/base/words";
+import { countOf } from "@/lib/base/format";
 import { useAsync } from "@/lib/page/state/useAsync";
 import { useTab } from "@/lib/page/state/useTab";
 import { Section } from "./rows";

@@ -1,6 +1,6 @@
 "use client";
 /** The first transactions of an opened block, each with its position and its text. Payloads are displayed only as text. */
-import { countOf } from "@/lib/base/words";
+import { countOf } from "@/lib/base/format";
 import { lineParams, txLine } from "@/lib/page/selectors/blockRow";
 import { useTab, useView } from "@/lib/page/state/useTab";
 import { shortHash } from "@/lib/trace/selectors/hashes";

@@ -4,8 +4,8 @@ import { useState } from "react";
 import { Glyph } from "@/components/glyphs/glyph";
 import { useSelection } from "@/components/navigation/address";
 import { Tabs } from "@/components/ui/tabs";
-import { clockWords } from "@/lib/page/selectors/clockWords";
-import { eventLine, isMainEvent } from "@/lib/page/selectors/eventWords";
+import { formatClock } from "@/lib/page/selectors/clockText";
+import { eventLine, isMainEvent } from "@/lib/page/selectors/eventText";
 import { useTab, useTraceLog } from "@/lib/page/state/useTab";
 import { PeerList } from "./peerList";
 import { RoundList } from "./roundList";
@@ -57,7 +57,7 @@ function EventList() {
               onClick={() => select({ type: "message", seq: event.seq })}
               className="flex w-full items-baseline gap-2 px-4 py-1 pointer-coarse:py-3 text-left hover:bg-hover"
             >
-              <time className="shrink-0 font-mono text-faint text-xs">{clockWords(event.at)}</time>
+              <time className="shrink-0 font-mono text-faint text-xs">{formatClock(event.at)}</time>
               <span className="w-3.5 shrink-0 self-center">
                 {sign !== null && <Glyph kind={sign} className="size-3.5" />}
               </span>

@@ -11,11 +11,11 @@ import { CopyButton } from "@/components/ui/copyButton";
 import { saveFile } from "@/components/ui/saveFile";
 import { Segmented } from "@/components/ui/segmented";
 import type { Bytes } from "@/lib/base/bytes";
-import { countOf } from "@/lib/base/words";
+import { countOf } from "@/lib/base/format";
 import { type Decoded, decodePayload, formsOf, payloadCopy } from "@/lib/trace/selectors/payload";
 
-export const KIND_WORDS: Readonly<Record<Decoded["kind"], string>> = { json: "JSON", text: "text", bytes: "hex" };
-const FORM_WORDS = { json: "JSON", text: "Text", bytes: "Hex" } as const;
+export const KIND_TEXTS: Readonly<Record<Decoded["kind"], string>> = { json: "JSON", text: "text", bytes: "hex" };
+const FORM_TEXTS = { json: "JSON", text: "Text", bytes: "Hex" } as const;
 const ENDINGS = { json: "json", text: "txt", bytes: "bin" } as const;
 
 export interface PayloadProps {
@@ -38,13 +38,13 @@ export function Payload({ payload, fileName }: PayloadProps) {
     <div className="text-sm">
       <div className="mb-1 flex flex-wrap items-center gap-2 text-muted">
         {forms.length === 1 ? (
-          <Badge>{KIND_WORDS[kind]}</Badge>
+          <Badge>{KIND_TEXTS[kind]}</Badge>
         ) : (
           <Segmented
             label="Show the payload as"
             value={chosen}
             onChange={choose}
-            options={forms.map((form) => ({ value: form, label: FORM_WORDS[form] }))}
+            options={forms.map((form) => ({ value: form, label: FORM_TEXTS[form] }))}
           />
         )}
         {size}

@@ -5,12 +5,12 @@ import { Face } from "@/components/glyphs/face";
 import { useSelection } from "@/components/navigation/address";
 import { Badge } from "@/components/ui/badge";
 import { cn } from "@/components/ui/cn";
-import { countOf } from "@/lib/base/words";
+import { countOf } from "@/lib/base/format";
 import { usePausedSeats } from "@/lib/page/state/actions/pauses";
-import { useLinkWords } from "@/lib/page/state/hooks/useLinkWords";
+import { useLinkText } from "@/lib/page/state/hooks/useLinkText";
 import { useSeatSummaries, useView } from "@/lib/page/state/useTab";
 import { isSeatNumber } from "@/lib/trace/selectors/names";
-import { THROUGH_SERVER_WORDS } from "@/lib/trace/selectors/seatSummary";
+import { THROUGH_SERVER_TEXT } from "@/lib/trace/selectors/seatSummary";
 import { Section } from "./rows";
 
 export function PeerList() {
@@ -18,7 +18,7 @@ export function PeerList() {
   const seats = useSeatSummaries(({ seat, name, signingKey, head, link, rttMs, isPractice, isThroughServer }) => {
     return { seat, name, signingKey, head, link, rttMs, isPractice, isThroughServer };
   });
-  const linkWords = useLinkWords();
+  const linkText = useLinkText();
   const paused = usePausedSeats();
   const [selection, select] = useSelection();
   const observers = useView(({ peers }) => peers.filter(({ seat }) => seat === null).length);
@@ -49,7 +49,7 @@ export function PeerList() {
                 <Face signingKey={signingKey} head={head} className="size-5" />
                 <span className="min-w-0 truncate font-medium">{name}</span>
                 {isPractice && <Badge>practice</Badge>}
-                {isThroughServer && <span className="flex-1 truncate text-faint text-xs">{THROUGH_SERVER_WORDS}</span>}
+                {isThroughServer && <span className="flex-1 truncate text-faint text-xs">{THROUGH_SERVER_TEXT}</span>}
                 <span
                   className={cn(
                     "ml-auto shrink-0 tabular-nums",
@@ -60,7 +60,7 @@ export function PeerList() {
                     ? "paused"
                     : link === "linked" && rttMs !== null
                       ? `${rttMs.toFixed(0)} ms`
-                      : linkWords[link]}
+                      : linkText[link]}
                 </span>
               </button>
             </li>

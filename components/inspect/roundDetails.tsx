@@ -2,14 +2,14 @@
 /** The details of a round: committer, draw, proposal, votes, and how it ended. */
 import { Glyph } from "@/components/glyphs/glyph";
 import { Hash } from "@/components/glyphs/hash";
-import { REASON_WORDS } from "@/lib/page/selectors/eventWords";
+import { REASON_TEXTS } from "@/lib/page/selectors/eventText";
 import { useWholeView } from "@/lib/page/state/useTab";
 import { failureOf } from "@/lib/trace/selectors/failure";
 import { asOf } from "@/lib/trace/selectors/pastSeats";
-import { failedRound, isFailure, missingVoteWords, seatName, tallyOf } from "@/lib/trace/selectors/rounds";
+import { describeMissingVote, failedRound, isFailure, seatName, tallyOf } from "@/lib/trace/selectors/rounds";
 import type { RoundView, View } from "@/lib/trace/view";
 import { BlockDetails } from "./blockDetails";
-import { DrawWords } from "./drawWords";
+import { DrawText } from "./drawText";
 import { Missing } from "./missing";
 import { Row, Rows, Section } from "./rows";
 
@@ -34,7 +34,7 @@ export function RoundDetails({ height, round: number }: RoundDetailsProps) {
       )}
       <Section title="The draw">
         {view.table !== null && (
-          <DrawWords table={view.table} draw={{ height, round: number, beta: round.drawn?.beta ?? null }} />
+          <DrawText table={view.table} draw={{ height, round: number, beta: round.drawn?.beta ?? null }} />
         )}
         <DrawRows view={view} round={round} />
       </Section>
@@ -44,7 +44,7 @@ export function RoundDetails({ height, round: number }: RoundDetailsProps) {
           <VoteRow view={view} name="Voted final" kind="finality" round={round} isOver={failed !== undefined} />
           {round.nullified.map(({ seat, reason }) => (
             <Row key={seat} name="Voted to give up" from="verified">
-              {`${seatName(view, seat)}: ${REASON_WORDS[reason]}`}
+              {`${seatName(view, seat)}: ${REASON_TEXTS[reason]}`}
             </Row>
           ))}
         </Rows>
@@ -104,7 +104,7 @@ function VoteRow({ view, name, kind, round, isOver }: VoteRowProps) {
   return (
     <Row name={name} from={count === 0 ? "unknown" : "verified"}>
       {`${count} of ${of}`}
-      <span className="text-muted">{`, ${missingVoteWords(view, round, kind, isOver)}`}</span>
+      <span className="text-muted">{`, ${describeMissingVote(view, round, kind, isOver)}`}</span>
     </Row>
   );
 }

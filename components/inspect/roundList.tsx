@@ -3,7 +3,7 @@
 import { Glyph } from "@/components/glyphs/glyph";
 import { useSelection } from "@/components/navigation/address";
 import { usePhaseSign } from "@/components/rounds/phasePill";
-import { countOf } from "@/lib/base/words";
+import { countOf } from "@/lib/base/format";
 import { useView } from "@/lib/page/state/useTab";
 import { presentRound } from "@/lib/trace/phase";
 import { failureOf } from "@/lib/trace/selectors/failure";

@@ -6,9 +6,9 @@
 import type { ReactNode } from "react";
 import { Glyph, type GlyphKind } from "@/components/glyphs/glyph";
 import { phaseTimes, TIMED_PHASES, type TimedPhase } from "@/components/inspect/selectors/phaseTimes";
-import { failedWords, silencesOf } from "@/components/inspect/selectors/silences";
+import { describeFailed, silencesOf } from "@/components/inspect/selectors/silences";
 import { useSelection } from "@/components/navigation/address";
-import { countOf } from "@/lib/base/words";
+import { countOf } from "@/lib/base/format";
 import { useThrottledView } from "@/lib/page/state/hooks/useThrottledView";
 import { useTab } from "@/lib/page/state/useTab";
 import type { View } from "@/lib/trace/view";
@@ -65,7 +65,7 @@ function Silences({ view }: { readonly view: View }) {
   if (rounds === 0) return null;
   const most = Math.max(1, ...causes.map((cause) => cause.rounds));
   return (
-    <Section title={failedWords({ rounds, failed, skipped })}>
+    <Section title={describeFailed({ rounds, failed, skipped })}>
       <ul className="flex flex-col text-sm">
         {causes.map(({ seat, words, rounds: count }) => (
           <Bar

@@ -6,8 +6,8 @@ import { useChainPage, useOpenBlock } from "@/components/navigation/chainAddress
 import { Steps } from "@/components/submit/tracker";
 import { Button } from "@/components/ui/button";
 import { CopyButton } from "@/components/ui/copyButton";
-import { prunedHistoryWords } from "@/lib/page/selectors/pruned";
-import { isUncertain, statusWords } from "@/lib/page/selectors/txWords";
+import { describePrunedHistory } from "@/lib/page/selectors/pruned";
+import { describeStatus, isUncertain } from "@/lib/page/selectors/txText";
 import { usePooledEnvelopes } from "@/lib/page/state/hooks/useSealing";
 import type { Submission } from "@/lib/page/state/transactions/submissions";
 import { useDisplayed, useLiveView, useTab } from "@/lib/page/state/useTab";
@@ -22,7 +22,7 @@ export function TransactionDetails({ id }: { readonly id: Submission["id"] }) {
   const held = useDisplayed((displayed) => displayed.held);
   const openBlock = useOpenBlock();
   const [, openInChain] = useChainPage();
-  const pruned = useLiveView(prunedHistoryWords);
+  const pruned = useLiveView(describePrunedHistory);
   const content = contentIn(block, id);
   const isPending = status !== null && status.type !== "final" && !isUncertain(status);
   const isSealed = usePooledEnvelopes(useMemo(() => (isPending ? [{ id }] : []), [isPending, id]));
@@ -36,7 +36,7 @@ export function TransactionDetails({ id }: { readonly id: Submission["id"] }) {
           </span>
         </Row>
         <Row name="Status" from={isUncertain(status) ? "unknown" : "verified"}>
-          {status === null ? (held ? "unknown for this point in time" : "asking…") : statusWords(status)}
+          {status === null ? (held ? "unknown for this point in time" : "asking…") : describeStatus(status)}
         </Row>
         {isPending && isSealed(id) && <Row name="Payload">sealed</Row>}
         {status?.type === "final" && (

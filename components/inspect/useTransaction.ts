@@ -1,6 +1,6 @@
 "use client";
 /** What this tab knows of a transaction: its status, its block, and its own notes if it was submitted here. */
-import { finalIn } from "@/lib/page/selectors/txWords";
+import { finalIn } from "@/lib/page/selectors/txText";
 import { wasTrueAt } from "@/lib/page/state/transactions/ownTransactions";
 import type { Submission } from "@/lib/page/state/transactions/submissions";
 import { useAsync } from "@/lib/page/state/useAsync";

@@ -10,13 +10,13 @@ import { Badge } from "@/components/ui/badge";
 import { Button } from "@/components/ui/button";
 import { cn } from "@/components/ui/cn";
 import { CopyButton } from "@/components/ui/copyButton";
-import { bytesWords } from "@/lib/base/words";
+import { formatBytes } from "@/lib/base/format";
 import { usePausedSeats } from "@/lib/page/state/actions/pauses";
-import { peopleOf } from "@/lib/page/state/history/sight";
-import { useLinkWords } from "@/lib/page/state/hooks/useLinkWords";
+import { peopleOf } from "@/lib/page/state/history/sharedView";
+import { useLinkText } from "@/lib/page/state/hooks/useLinkText";
 import { useTab, useTabState, useWholeView } from "@/lib/page/state/useTab";
 import { currentRound } from "@/lib/trace/phase";
-import { seatSummaries, THROUGH_SERVER_WORDS } from "@/lib/trace/selectors/seatSummary";
+import { seatSummaries, THROUGH_SERVER_TEXT } from "@/lib/trace/selectors/seatSummary";
 import type { SeatView } from "@/lib/trace/view";
 import { EvidencePanel } from "./evidencePanel";
 import { FaultMenu } from "./faultMenu";
@@ -25,9 +25,9 @@ import { Row, Rows, Section } from "./rows";
 
 export function ValidatorDetails({ seat }: { readonly seat: number }) {
   const view = useWholeView();
-  const serverPresence = useTabState(({ members, online, serverWay }) => ({ members, online, serverWay }));
+  const serverPresence = useTabState(({ members, online, relayUse }) => ({ members, online, relayUse }));
   const summary = seatSummaries(view, serverPresence)[seat];
-  const linkWords = useLinkWords();
+  const linkText = useLinkText();
   const isPaused = usePausedSeats().includes(seat);
   const counted = view.seats[seat];
   const peer = view.peers.find((it) => it.seat === seat);
@@ -44,7 +44,7 @@ export function ValidatorDetails({ seat }: { readonly seat: number }) {
             <Badge>paused</Badge>
           ) : (
             <Badge tone={link === "linked" || link === "self" ? "final" : link === "present" ? "plain" : "warn"}>
-              {linkWords[link]}
+              {linkText[link]}
             </Badge>
           )}
           {evidence > 0 && <Badge tone="fail">signed twice</Badge>}
@@ -62,10 +62,10 @@ export function ValidatorDetails({ seat }: { readonly seat: number }) {
           <Row name="Last voted for" from={head === null ? "unknown" : "verified"}>
             {head === null ? "no vote received" : <Hash hash={head} />}
           </Row>
-          {summary.isThroughServer && <Row name="Link">{THROUGH_SERVER_WORDS}</Row>}
+          {summary.isThroughServer && <Row name="Link">{THROUGH_SERVER_TEXT}</Row>}
           <Row name="Round trip">{summary.rttMs === null ? "–" : `${summary.rttMs.toFixed(1)} ms`}</Row>
           {peer !== undefined && (
-            <Row name="In, out">{`${bytesWords(peer.bytesIn)}, ${bytesWords(peer.bytesOut)}`}</Row>
+            <Row name="In, out">{`${formatBytes(peer.bytesIn)}, ${formatBytes(peer.bytesOut)}`}</Row>
           )}
           {counted.blamed !== null && <Row name="Protocol violation">{counted.blamed.detail}</Row>}
         </Rows>

@@ -13,14 +13,14 @@ export function RecentTables() {
       const loading = Promise.all(extensions.flatMap(({ stored }) => stored?.() ?? []));
       const [{ StoredTables }, extras] = await Promise.all([import("./storedTables"), loading]);
       // The list watches for changes itself.
-      window.removeEventListener("storage", look);
+      window.removeEventListener("storage", poll);
       setList(<StoredTables extras={extras} />);
     }
-    const look = () =>
+    const poll = () =>
       void load().catch(() => setList(<p className="text-muted text-sm">Reload to see the tables in this browser.</p>));
-    look();
-    window.addEventListener("storage", look);
-    return () => window.removeEventListener("storage", look);
+    poll();
+    window.addEventListener("storage", poll);
+    return () => window.removeEventListener("storage", poll);
   }, [extensions]);
   return list;
 }

@@ -27,7 +27,7 @@ export function StoredLine({ table, onForget }: { readonly table: StoredTable; r
       </span>
       {isFour && <span className="shrink-0 text-muted text-sm">side by side</span>}
       <span className="flex basis-full gap-3 text-faint text-sm sm:ml-auto sm:basis-auto">
-        {seenAtMs > 0 && <time dateTime={new Date(seenAtMs).toISOString()}>{whenWords(seenAtMs)}</time>}
+        {seenAtMs > 0 && <time dateTime={new Date(seenAtMs).toISOString()}>{describeWhen(seenAtMs)}</time>}
         <span className="min-w-14 text-muted tabular-nums sm:text-right">{size}</span>
       </span>
     </>
@@ -85,5 +85,5 @@ function useSize(table: StoredTable): string {
   return size;
 }
 
-const whenWords = (atMs: number): string =>
+const describeWhen = (atMs: number): string =>
   new Intl.DateTimeFormat(undefined, { dateStyle: "medium", timeStyle: "short" }).format(atMs);

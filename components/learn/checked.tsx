@@ -4,7 +4,7 @@
 import { Glyph } from "@/components/glyphs/glyph";
 import { Tick } from "@/components/glyphs/provenance";
 import { RuleLinks } from "@/components/navigation/ruleLinks";
-import { countOf } from "@/lib/base/words";
+import { countOf } from "@/lib/base/format";
 import { useThrottledView } from "@/lib/page/state/hooks/useThrottledView";
 import type { CheckedView } from "@/lib/trace/view";
 

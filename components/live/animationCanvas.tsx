@@ -22,12 +22,12 @@ export function AnimationCanvas() {
       const { view } = session.store.getState();
       if (!isCatchingUp(view) && !isAtStandstill(view)) brush.take(events);
     });
-    const stops = [stopEvents, displayed.store.subscribe(brush.tellScene)];
-    window.addEventListener("focus", brush.tellScene);
-    window.addEventListener("blur", brush.tellScene);
+    const stops = [stopEvents, displayed.store.subscribe(brush.sendScene)];
+    window.addEventListener("focus", brush.sendScene);
+    window.addEventListener("blur", brush.sendScene);
     return () => {
-      window.removeEventListener("focus", brush.tellScene);
-      window.removeEventListener("blur", brush.tellScene);
+      window.removeEventListener("focus", brush.sendScene);
+      window.removeEventListener("blur", brush.sendScene);
       for (const stop of stops) stop();
       brush.close();
     };

@@ -13,7 +13,7 @@ export interface RingBrush {
   /** Passes on new events, whose messages are drawn. */
   take(events: readonly TraceEvent[]): void;
   /** Must be called when the displayed view or the speed of time may have changed. */
-  tellScene(): void;
+  sendScene(): void;
   close(): void;
 }
 
@@ -31,10 +31,10 @@ export function openBrush(place: HTMLElement, displayed: DisplayedView, wanted: 
   const isCostly = wanted === "full" && !hasGpu();
   document.documentElement.toggleAttribute("data-no-gpu", isCostly);
   const isRacing = (): boolean => displayed.racingMs() !== undefined;
-  const tell = (message: ToPainter) => port.postMessage(message);
+  const emit = (message: ToPainter) => port.postMessage(message);
   let wasBlank = false;
 
-  function tellScene(): void {
+  function sendScene(): void {
     const { view, lingers } = displayed.store.getState();
     const time = { displayedMs: displayed.nowMs(), wallMs: Date.now(), pace: displayed.pace() };
     const scene = sceneOf(view, time, handMotion(motion, isTiled), displayed.isBusy());
@@ -43,37 +43,37 @@ export function openBrush(place: HTMLElement, displayed: DisplayedView, wanted: 
     const round = isOver ? null : scene.round;
     // Painting an empty canvas again would cost a frame.
     const isBlank = round === null && motion !== "full";
-    if (!(isBlank && wasBlank)) tell({ type: "scene", scene: { ...scene, round, isCostly } });
+    if (!(isBlank && wasBlank)) emit({ type: "scene", scene: { ...scene, round, isCostly } });
     wasBlank = isBlank;
   }
 
   // The observer reports the size after layout; reading it earlier would force a layout.
   let isStyled = false;
   const resizing = new ResizeObserver(() => {
-    tell({ type: "size", pixels: Math.round(place.clientWidth * Math.min(PIXELS_MAX, window.devicePixelRatio)) });
-    if (!isStyled) tell({ type: "colors", colors: readColors(place) });
+    emit({ type: "size", pixels: Math.round(place.clientWidth * Math.min(PIXELS_MAX, window.devicePixelRatio)) });
+    if (!isStyled) emit({ type: "colors", colors: readColors(place) });
     isStyled = true;
   });
   resizing.observe(place);
   // A change of the theme changes the colours.
-  const restyling = new MutationObserver(() => tell({ type: "colors", colors: readColors(place) }));
+  const restyling = new MutationObserver(() => emit({ type: "colors", colors: readColors(place) }));
   restyling.observe(document.documentElement, { attributes: true, attributeFilter: ["data-theme"] });
-  tellScene();
+  sendScene();
 
   return {
     take(events) {
       if (displayed.store.getState().held || document.visibilityState === "hidden") return;
       // In a sandbox the clock may stand still, so each event updates the scene.
-      if (displayed.pace() !== 1) tellScene();
+      if (displayed.pace() !== 1) sendScene();
       if (motion !== "full" || (isRacing() && (isCostly || displayed.isBusy()))) return;
       const departures = departuresOf(events);
-      if (departures.length > 0) tell({ type: "departures", departures });
+      if (departures.length > 0) emit({ type: "departures", departures });
     },
-    tellScene,
+    sendScene,
     close() {
       resizing.disconnect();
       restyling.disconnect();
-      tell({ type: "close" });
+      emit({ type: "close" });
       canvas.remove();
     },
   };

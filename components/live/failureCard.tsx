@@ -4,18 +4,18 @@ import { ChevronRight } from "lucide-react";
 import { Glyph } from "@/components/glyphs/glyph";
 import { Button } from "@/components/ui/button";
 import { cn } from "@/components/ui/cn";
-import { failureStory, unseenFailureWords } from "@/lib/page/selectors/failureStory";
+import { describeUnseenFailure, failureStory } from "@/lib/page/selectors/failureStory";
 import { edgeObstacle, isEdgeCase } from "@/lib/page/state/actions/edgeCases";
 import { usePausedSeats } from "@/lib/page/state/actions/pauses";
+import { useRoundStepper } from "@/lib/page/state/hooks/useRoundStepper";
 import { useVoting } from "@/lib/page/state/hooks/useVoting";
-import { useWalk } from "@/lib/page/state/hooks/useWalk";
 import { useLab, useTab, useTabState, useView } from "@/lib/page/state/useTab";
 import { HeldRound } from "./heldRound";
-import { Why, whyWords } from "./why";
+import { describeWhy, Why } from "./why";
 
 /** @param hasDetails false where no panel could show the details of the round */
 export function FailureCard({ hasDetails = true }: { readonly hasDetails?: boolean }) {
-  const { held, missing } = useWalk((state) => state);
+  const { held, missing } = useRoundStepper((state) => state);
   const edge = useLab(({ play }) =>
     isEdgeCase(play) && play.failed === null ? { title: play.scenario.title, why: play.why } : null,
   );
@@ -62,11 +62,11 @@ function Coming() {
 }
 
 function LastFailure() {
-  const { walk } = useTab();
+  const { roundStepper } = useTab();
   const paused = usePausedSeats();
   const { quorum } = useVoting();
   const seats = useView(({ table }) => table?.n ?? 1);
-  const unseen = useView(unseenFailureWords);
+  const unseen = useView(describeUnseenFailure);
   const story = useView((view) => failureStory(view, paused, quorum === "missing"));
   if (story === null) return <p className="text-muted">{unseen ?? "When a round fails, the reason appears here."}</p>;
   const { height, round, text, isStuck } = story;
@@ -74,7 +74,7 @@ function LastFailure() {
     return (
       <div>
         <p>{`#${height} round ${round}: ${text}`}</p>
-        <Why text={whyWords("wait", seats)} />
+        <Why text={describeWhy("wait", seats)} />
       </div>
     );
   return (
@@ -82,7 +82,7 @@ function LastFailure() {
       variant="ghost"
       size="sm"
       className="-mx-1.5 h-auto! justify-start! whitespace-normal! px-1.5! py-1 text-left font-normal!"
-      onClick={() => walk.hold(height, round)}
+      onClick={() => roundStepper.hold(height, round)}
     >
       <Glyph kind="failed" className="size-4" />
       <span className="min-w-0 flex-1">{`Last failed: #${height} round ${round}, ${text}`}</span>

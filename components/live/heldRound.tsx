@@ -12,16 +12,16 @@ import { quorumOf } from "@/lib/page/selectors/quorum";
 import { stepCount } from "@/lib/page/selectors/roundSteps";
 import { isStopped } from "@/lib/page/state/actions/edgeCases";
 import { usePausable } from "@/lib/page/state/actions/pauses";
+import type { Held } from "@/lib/page/state/history/roundStepper";
 import { STEP_KEYS } from "@/lib/page/state/history/stepKeys";
-import type { Held } from "@/lib/page/state/history/walk";
-import { useCountedAsStepping } from "@/lib/page/state/hooks/useWalk";
+import { useCountedAsStepping } from "@/lib/page/state/hooks/useRoundStepper";
 import { useTab, useTabState, useView } from "@/lib/page/state/useTab";
 import { presentUnknown } from "@/lib/trace/phase";
 import { asOf } from "@/lib/trace/selectors/pastSeats";
-import { Why, whyWords } from "./why";
+import { describeWhy, Why } from "./why";
 
 export function HeldRound({ held, hasDetails }: { readonly held: Held; readonly hasDetails: boolean }) {
-  const { walk, replay } = useTab();
+  const { roundStepper, replay } = useTab();
   const [, select] = useSelection();
   const { height, round, of, failure, steps, at, isOpen } = held;
   const hasFailed = failure !== null && round === of.round;
@@ -47,7 +47,7 @@ export function HeldRound({ held, hasDetails }: { readonly held: Held; readonly 
       </div>
       <Step held={held} />
       <div className="flex flex-wrap items-center gap-x-1.5 gap-y-1">
-        <Button size="sm" aria-disabled={at === 0} data-repeats onClick={() => walk.step(-1)}>
+        <Button size="sm" aria-disabled={at === 0} data-repeats onClick={() => roundStepper.step(-1)}>
           <ChevronLeft /> Back
         </Button>
         <Button
@@ -55,12 +55,17 @@ export function HeldRound({ held, hasDetails }: { readonly held: Held; readonly 
           variant={isLast ? "secondary" : "primary"}
           aria-disabled={isLast}
           data-repeats
-          onClick={() => walk.step(1)}
+          onClick={() => roundStepper.step(1)}
         >
           Next <ChevronRight />
         </Button>
         <Meanwhile isAwaited={isLast && isOpen} />
-        <Button size="sm" variant={isLast && !isOpen ? "primary" : "secondary"} className="ml-auto" onClick={walk.live}>
+        <Button
+          size="sm"
+          variant={isLast && !isOpen ? "primary" : "secondary"}
+          className="ml-auto"
+          onClick={roundStepper.live}
+        >
           <Radio /> {replay === undefined ? "Go live" : "To the end"}
         </Button>
       </div>
@@ -76,7 +81,7 @@ function Step({ held }: { readonly held: Held }) {
   const all = steps.map(({ text, topic }, index) => ({
     number: `Step ${index + 1}${count}: `,
     text,
-    why: whyWords(topic, seats),
+    why: describeWhy(topic, seats),
   }));
   const shown = all[at];
   return (
@@ -99,12 +104,12 @@ function Step({ held }: { readonly held: Held }) {
 }
 
 function Verify({ height }: { readonly height: number }) {
-  const { walk } = useTab();
+  const { roundStepper } = useTab();
   const [, open] = useChainPage();
   const [, select] = useSelection();
   function verify(): void {
     // At an earlier step the block is not final yet.
-    walk.live();
+    roundStepper.live();
     askToVerify(height);
     open({ type: "block", height });
     // The block's details would replace the grid when the user returns.
@@ -139,17 +144,17 @@ const IN_GRID = "[aria-label=Rounds]";
 
 /** The keys of a presenter's clicker. Beyond the first and the last step they are left to the lesson or the slides. */
 function useStepKeys(): void {
-  const { walk } = useTab();
+  const { roundStepper } = useTab();
   useEffect(() => {
     function onKey(event: KeyboardEvent): void {
       const { key, target, shiftKey, altKey, ctrlKey, metaKey } = event;
       const step = shiftKey || altKey || ctrlKey || metaKey ? undefined : STEP_KEYS[key];
       const own = key === "ArrowUp" || key === "ArrowDown" ? `${HAS_OWN_KEYS}, ${IN_GRID}` : HAS_OWN_KEYS;
-      if (step === undefined || (target instanceof Element && target.closest(own)) || !walk.step(step)) return;
+      if (step === undefined || (target instanceof Element && target.closest(own)) || !roundStepper.step(step)) return;
       event.preventDefault();
       event.stopPropagation();
     }
     window.addEventListener("keydown", onKey, true);
     return () => window.removeEventListener("keydown", onKey, true);
-  }, [walk]);
+  }, [roundStepper]);
 }

@@ -9,7 +9,7 @@ import { later } from "@/components/ui/later";
 import { Loading } from "@/components/ui/loading";
 import { useIsTile } from "@/components/ui/useWide";
 import { isEdgeCase } from "@/lib/page/state/actions/edgeCases";
-import { useWalk } from "@/lib/page/state/hooks/useWalk";
+import { useRoundStepper } from "@/lib/page/state/hooks/useRoundStepper";
 import { useLab, useTab, useView } from "@/lib/page/state/useTab";
 import { EdgeCases } from "./edgeCases";
 import { FailureCard } from "./failureCard";
@@ -36,7 +36,7 @@ export function LivePanel({ className, hasGrid = true, ref }: LivePanelProps) {
   const { replay } = useTab();
   const { isPresenting } = useShell();
   const hasLesson = useLab(({ play }) => isPresenting && play !== null && !isEdgeCase(play));
-  const isHeld = useWalk(({ held }) => held !== null);
+  const isHeld = useRoundStepper(({ held }) => held !== null);
   // A tile has the card of a held round beside its ring.
   const isTile = useIsTile();
   return (

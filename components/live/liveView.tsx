@@ -18,7 +18,7 @@ import { Loading } from "@/components/ui/loading";
 import { useIsTile, useWide } from "@/components/ui/useWide";
 import { withholding } from "@/lib/page/selectors/withholding";
 import { useIsBeside } from "@/lib/page/state/four/useQuarter";
-import { useWalk } from "@/lib/page/state/hooks/useWalk";
+import { useRoundStepper } from "@/lib/page/state/hooks/useRoundStepper";
 import { useTab, useTabState, useView } from "@/lib/page/state/useTab";
 import { isCatchingUp } from "@/lib/trace/phase";
 import { FailureCard } from "./failureCard";
@@ -45,7 +45,7 @@ const UNLESS_TYPING = "not-has-[textarea:focus:not(:placeholder-shown)]:hidden";
 
 export function LiveView() {
   const { isSeatTable, isPresenting } = useShell();
-  const place = useWalk(({ held }) => held && `${held.height}/${held.round}`);
+  const place = useRoundStepper(({ held }) => held && `${held.height}/${held.round}`);
   const isHeld = place !== null;
   const [isWide, isTile, isBeside] = [useWide(), useIsTile(), useIsBeside()];
   const presentedWidth = usePresentedWidth();
@@ -126,7 +126,7 @@ function TileRing() {
 
 /** The bar above four quarters has the steps, so each quarter shows only its own part. */
 function TileStep() {
-  const held = useWalk((state) => state.held);
+  const held = useRoundStepper((state) => state.held);
   return useIsBeside() && held !== null ? <HeldPart held={held} /> : <FailureCard />;
 }
 

@@ -8,7 +8,7 @@ import { isCutBetween } from "@/components/faults/links";
 import { SeatMenu, SplitDialog } from "@/components/faults/parts";
 import { useSelection } from "@/components/navigation/address";
 import { usePausedSeats } from "@/lib/page/state/actions/pauses";
-import { useLinkWords } from "@/lib/page/state/hooks/useLinkWords";
+import { useLinkText } from "@/lib/page/state/hooks/useLinkText";
 import { useShownSeats } from "@/lib/page/state/hooks/useShown";
 import { useLab, useLiveView, useSeatSummaries, useTab, useView } from "@/lib/page/state/useTab";
 import { isShort } from "@/lib/trace/selectors/seatSummary";
@@ -103,9 +103,9 @@ interface SeatsProps {
 /** The seats have one tab stop; arrow keys move between them. */
 function Seats({ selected, onSelect, onMenu }: SeatsProps) {
   const seats = useShownSeats();
-  const linkWords = useLinkWords();
+  const linkText = useLinkText();
   // A seat behind a cut link may well be voting.
-  const cutWords = useMemo(() => ({ ...linkWords, suspect: "cut off" }), [linkWords]);
+  const cutText = useMemo(() => ({ ...linkText, suspect: "cut off" }), [linkText]);
   const cut = useView(({ seat: self, faults }) =>
     seats.flatMap(({ seat }) => (self !== null && isCutBetween(faults, self, seat) !== undefined ? [seat] : [])),
   );
@@ -140,7 +140,7 @@ function Seats({ selected, onSelect, onMenu }: SeatsProps) {
         <SeatNode
           key={summary.seat}
           summary={summary}
-          linkWords={cut.includes(summary.seat) ? cutWords : linkWords}
+          linkText={cut.includes(summary.seat) ? cutText : linkText}
           n={seats.length}
           isSelected={summary.seat === selected}
           isLiar={liars?.includes(summary.seat) === true}

@@ -2,7 +2,7 @@
 import { memo } from "react";
 import { cn } from "@/components/ui/cn";
 import { isSeatNumber } from "@/lib/trace/selectors/names";
-import { LINK_WORDS, type SeatSummary, THROUGH_SERVER_WORDS } from "@/lib/trace/selectors/seatSummary";
+import { LINK_TEXTS, type SeatSummary, THROUGH_SERVER_TEXT } from "@/lib/trace/selectors/seatSummary";
 import { isCrowd } from "./ringFrame";
 import { seatAngle } from "./ringPlan";
 
@@ -14,7 +14,7 @@ type SeatLabelProps = Pick<
   readonly isChosen: boolean;
   readonly isPaused: boolean;
   readonly isLiar: boolean;
-  readonly linkWords: typeof LINK_WORDS;
+  readonly linkText: typeof LINK_TEXTS;
   readonly n: number;
 };
 
@@ -24,8 +24,8 @@ export const SeatLabel = memo(function SeatLabel(props: SeatLabelProps) {
   const state = isPaused
     ? "paused"
     : link === "linked" && props.isThroughServer
-      ? THROUGH_SERVER_WORDS
-      : props.linkWords[link];
+      ? THROUGH_SERVER_TEXT
+      : props.linkText[link];
   return (
     <span
       aria-hidden
@@ -75,7 +75,7 @@ export const SeatLabel = memo(function SeatLabel(props: SeatLabelProps) {
               isPaused ? PAUSED : link === "suspect" ? "text-warn" : link === "reported" ? "text-fault" : "text-muted",
             )}
           >
-            {state !== LINK_WORDS.linked ? state : isPractice && "practice"}
+            {state !== LINK_TEXTS.linked ? state : isPractice && "practice"}
           </span>
         )}
       </span>

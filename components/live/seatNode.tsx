@@ -9,7 +9,7 @@ import { Face } from "@/components/glyphs/face";
 import { Glyph, type GlyphKind } from "@/components/glyphs/glyph";
 import { cn } from "@/components/ui/cn";
 import { useContextMenu } from "@/components/ui/useContextMenu";
-import { LINK_WORDS, type SeatLink, type SeatSummary, seatWords } from "@/lib/trace/selectors/seatSummary";
+import { describeSeat, LINK_TEXTS, type SeatLink, type SeatSummary } from "@/lib/trace/selectors/seatSummary";
 import { isCrowd, placeAt, seatSize } from "./ringFrame";
 import { seatPoint } from "./ringPlan";
 import { SeatLabel } from "./seatLabel";
@@ -25,7 +25,7 @@ export interface SeatNodeProps {
   readonly isLiar?: boolean;
   /** This browser runs the validator, and it is paused. */
   readonly isPaused?: boolean;
-  readonly linkWords?: typeof LINK_WORDS;
+  readonly linkText?: typeof LINK_TEXTS;
   readonly onSelect: (seat: number) => void;
   readonly onMenu: (seat: number, anchor: HTMLElement) => void;
 }
@@ -44,7 +44,7 @@ const LINKS: Readonly<Record<SeatLink, string>> = {
 export const SeatNode = memo(function SeatNode(props: SeatNodeProps) {
   const { summary, n, isSelected, tabIndex, isFocus, isLiar = false, isPaused = false, onSelect, onMenu } = props;
   const { seat, link, isCommitter, isProposer, nullified } = summary;
-  const { linkWords = LINK_WORDS } = props;
+  const { linkText = LINK_TEXTS } = props;
   const menu = useContextMenu((anchor) => onMenu(seat, anchor));
   const isHere = link === "self" || link === "linked" || link === "present" || link === "linking";
   return (
@@ -64,7 +64,7 @@ export const SeatNode = memo(function SeatNode(props: SeatNodeProps) {
           type="button"
           data-seat={seat}
           tabIndex={tabIndex}
-          aria-label={`${seatWords(summary, linkWords)}${isLiar ? ", liar" : ""}${isFocus ? ", the scenario is about it" : ""}`}
+          aria-label={`${describeSeat(summary, linkText)}${isLiar ? ", liar" : ""}${isFocus ? ", the scenario is about it" : ""}`}
           aria-haspopup="menu"
           aria-pressed={isSelected}
           onClick={() => onSelect(seat)}
@@ -100,7 +100,7 @@ export const SeatNode = memo(function SeatNode(props: SeatNodeProps) {
         </button>
       </div>
       <SeatLabel
-        linkWords={linkWords}
+        linkText={linkText}
         seat={seat}
         name={summary.name}
         link={link}

@@ -4,11 +4,11 @@
 import { type DataColumn, DataGrid } from "@/components/dataGrid/dataGrid";
 import { Glyph } from "@/components/glyphs/glyph";
 import { useSelection } from "@/components/navigation/address";
-import { REASON_WORDS } from "@/lib/page/selectors/eventWords";
+import { REASON_TEXTS } from "@/lib/page/selectors/eventText";
 import { usePausedSeats } from "@/lib/page/state/actions/pauses";
-import { useLinkWords } from "@/lib/page/state/hooks/useLinkWords";
+import { useLinkText } from "@/lib/page/state/hooks/useLinkText";
 import { useShown, useShownSeats } from "@/lib/page/state/hooks/useShown";
-import { type SeatSummary, THROUGH_SERVER_WORDS } from "@/lib/trace/selectors/seatSummary";
+import { type SeatSummary, THROUGH_SERVER_TEXT } from "@/lib/trace/selectors/seatSummary";
 
 export function SeatTable() {
   const summaries = useShownSeats();
@@ -36,7 +36,7 @@ const COLUMNS: readonly DataColumn<SeatSummary>[] = [
     className: "text-muted max-sm:whitespace-normal",
     cell: (summary) => <Link summary={summary} />,
   },
-  { id: "role", name: "Role", className: "max-sm:whitespace-normal", cell: roleWords },
+  { id: "role", name: "Role", className: "max-sm:whitespace-normal", cell: describeRole },
   {
     id: "attestation",
     name: "Attestation",
@@ -61,13 +61,13 @@ function Name({ summary: { seat, name, isPractice } }: { readonly summary: SeatS
 }
 
 function Link({ summary: { seat, link, rttMs, isThroughServer } }: { readonly summary: SeatSummary }) {
-  const linkWords = useLinkWords();
+  const linkText = useLinkText();
   if (usePausedSeats().includes(seat)) return "paused";
-  const words = link === "linked" && isThroughServer ? THROUGH_SERVER_WORDS : linkWords[link];
+  const words = link === "linked" && isThroughServer ? THROUGH_SERVER_TEXT : linkText[link];
   return rttMs === null ? words : `${words}, ${Math.round(rttMs)} ms`;
 }
 
-function roleWords({ isCommitter, hasCommitted, isProposer, hasProposed }: SeatSummary): string {
+function describeRole({ isCommitter, hasCommitted, isProposer, hasProposed }: SeatSummary): string {
   return [
     isCommitter && (hasCommitted ? "committed" : "must commit"),
     isProposer && (hasProposed ? "proposed" : "must propose"),
@@ -81,7 +81,7 @@ function Resolution({ summary: { votedFinal, nullified } }: { readonly summary: 
   if (nullified === null) return null;
   return (
     <span className="flex items-center gap-1.5 text-fail">
-      <Glyph kind="failed" label="voted to give up the round" /> {REASON_WORDS[nullified]}
+      <Glyph kind="failed" label="voted to give up the round" /> {REASON_TEXTS[nullified]}
     </span>
   );
 }

@@ -6,11 +6,11 @@ import { Countdown } from "@/components/motion/passing";
 import { Draw } from "@/components/tile/draw";
 import { Button } from "@/components/ui/button";
 import { cn } from "@/components/ui/cn";
-import { useLinkWords } from "@/lib/page/state/hooks/useLinkWords";
+import { useLinkText } from "@/lib/page/state/hooks/useLinkText";
 import { useShown } from "@/lib/page/state/hooks/useShown";
 import { useDisplayed, usePhase, useTab, useTabState, useView } from "@/lib/page/state/useTab";
-import { caughtUpWords } from "@/lib/trace/selectors/catchUp";
-import { shownDraw } from "@/lib/trace/selectors/drawWords";
+import { describeCaughtUp } from "@/lib/trace/selectors/catchUp";
+import { shownDraw } from "@/lib/trace/selectors/drawText";
 import { explain, explainOutcome, headline, type Part } from "@/lib/trace/selectors/explain";
 
 const AFTERWARDS = ["This was the state when this tab left the table."] as const;
@@ -38,7 +38,7 @@ export function Sentence({ className = "items-center text-center", size = "full"
   );
   const draw = useShown(headline);
   const equation = useShown((round, view) => (size === "tile" ? shownDraw(round, view) : null));
-  const caughtUp = useDisplayed(({ view, held }) => (held ? null : caughtUpWords(view)));
+  const caughtUp = useDisplayed(({ view, held }) => (held ? null : describeCaughtUp(view)));
   const isKnown = useShown((round) => round !== undefined);
   const isOver = hasLeft && !isHeld;
   // The button of idle mode needs the room.
@@ -72,7 +72,7 @@ export function Sentence({ className = "items-center text-center", size = "full"
 }
 
 function Parts({ parts, isCoarse = false }: { readonly parts: readonly Part[]; readonly isCoarse?: boolean }) {
-  const linkWords = useLinkWords();
+  const linkText = useLinkText();
   const self = useView(({ seat }) => seat);
   return parts.map((part, at) => {
     return (
@@ -83,7 +83,7 @@ function Parts({ parts, isCoarse = false }: { readonly parts: readonly Part[]; r
         ) : "untilMs" in part ? (
           <Countdown untilMs={part.untilMs} isInline isCoarse={isCoarse} />
         ) : (
-          <b className="font-semibold">{part.seat === self ? `${part.name} (${linkWords.self})` : part.name}</b>
+          <b className="font-semibold">{part.seat === self ? `${part.name} (${linkText.self})` : part.name}</b>
         )}
       </Fragment>
     );
@@ -111,7 +111,7 @@ function ExitIdle() {
   const isPaused = useView(({ mode }) => mode.type === "paused");
   if (replay !== undefined || isPaused) return null;
   return (
-    <Button variant="secondary" size="sm" className="ml-2 align-middle" onClick={session.rouse}>
+    <Button variant="secondary" size="sm" className="ml-2 align-middle" onClick={session.exitIdle}>
       Leave idle mode
     </Button>
   );

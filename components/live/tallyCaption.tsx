@@ -3,11 +3,11 @@
 
 import { Glyph } from "@/components/glyphs/glyph";
 import { cn } from "@/components/ui/cn";
-import { countOf } from "@/lib/base/words";
+import { countOf } from "@/lib/base/format";
 import { useShown } from "@/lib/page/state/hooks/useShown";
 import { usePhase } from "@/lib/page/state/useTab";
 import { type Phase, skippedNow } from "@/lib/trace/phase";
-import { missingVoteWords, tallyOf } from "@/lib/trace/selectors/rounds";
+import { describeMissingVote, tallyOf } from "@/lib/trace/selectors/rounds";
 
 export interface TallyCaptionProps {
   readonly kind: "attest" | "finality";
@@ -26,7 +26,7 @@ export function TallyCaption({ kind, className }: TallyCaptionProps) {
       of,
       need,
       isReached,
-      rest: missingVoteWords(
+      rest: describeMissingVote(
         view,
         round,
         kind,

@@ -14,7 +14,7 @@ export function useKeptPace(): void {
   const { session, isSandbox } = useTab();
   const occasion = useDisplayed(({ view, held }) => (held || isSandbox ? null : wakingOccasion(view)));
   useEffect(() => {
-    if (occasion !== null) session.rouse();
+    if (occasion !== null) session.exitIdle();
   }, [occasion, session]);
 }
 

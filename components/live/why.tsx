@@ -3,7 +3,7 @@
 import { RuleLinks } from "@/components/navigation/ruleLinks";
 import { reasonFor, type Topic } from "@/lib/trace/selectors/reasons";
 
-export function whyWords(topic: Topic, seats: number): string {
+export function describeWhy(topic: Topic, seats: number): string {
   const { text, rule } = reasonFor(topic, seats);
   return `${text} (${rule})`;
 }

@@ -134,8 +134,8 @@ function InviteButton() {
 }
 
 function lobbyPartOf(state: TabState) {
-  const { room, members, lobbySeats, acknowledged, self, freed, linkage, serverWay, online, trouble } = state;
-  return { room, members, lobbySeats, acknowledged, self, freed, linkage, serverWay, online, trouble };
+  const { room, members, lobbySeats, acknowledged, self, freed, linkage, relayUse, online, trouble } = state;
+  return { room, members, lobbySeats, acknowledged, self, freed, linkage, relayUse, online, trouble };
 }
 
 /** Whether an observer may still take a free seat. */

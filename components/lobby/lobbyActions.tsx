@@ -3,10 +3,10 @@
 import { Play, SquarePlus, Users } from "lucide-react";
 import { type ReactNode, useState } from "react";
 import { Button } from "@/components/ui/button";
-import { countOf } from "@/lib/base/words";
+import { countOf } from "@/lib/base/format";
 import { isTooFewToSeal } from "@/lib/page/state/actions/sealing";
 import { inviteUrl } from "@/lib/page/state/joining/invite";
-import { type Lobby, practiceWords, presentWords } from "@/lib/page/state/joining/lobby";
+import { describePractice, describePresent, type Lobby } from "@/lib/page/state/joining/lobby";
 import { starterOf } from "@/lib/page/state/joining/starter";
 import { PRACTICE_MAX } from "@/lib/page/state/lab/practice";
 import { useTab, useTabState } from "@/lib/page/state/useTab";
@@ -79,7 +79,7 @@ function Filling({ lobby }: Pick<LobbyActionsProps, "lobby">) {
             <Users />
             {isFilling ? "Joining…" : `${more === free ? "Fill with" : "Seat"} ${countOf(more, "practice validator")}`}
           </Button>
-          <Said>{practiceWords(lobby, more)}</Said>
+          <Said>{describePractice(lobby, more)}</Said>
         </>
       ) : (
         <p className="text-muted text-sm">
@@ -101,7 +101,7 @@ export function StartNow({ lobby }: Pick<LobbyActionsProps, "lobby">) {
       <Button size="lg" className={FITTED} disabled={isLost} onClick={() => void session.begin(starterOf(roomCode))}>
         <Play /> {`Start now with ${countOf(lobby.takenCount, "seat")}`}
       </Button>
-      <Said>{`Starts the table with only ${presentWords(lobby)}. The ${countOf(free, "free seat is", "free seats are")} removed.${losesSealing ? " With so few seats, the table has no sealed transactions." : ""}`}</Said>
+      <Said>{`Starts the table with only ${describePresent(lobby)}. The ${countOf(free, "free seat is", "free seats are")} removed.${losesSealing ? " With so few seats, the table has no sealed transactions." : ""}`}</Said>
     </>
   );
 }

@@ -3,8 +3,8 @@
 import { useState } from "react";
 import { sleep } from "@/lib/base/sleep";
 import { HOSTED_HEADER } from "@/lib/network/signaling/starter";
-import { patiently } from "@/lib/page/state/joining/patiently";
 import { starterOf } from "@/lib/page/state/joining/starter";
+import { withRetries } from "@/lib/page/state/joining/withRetries";
 import { useAsync } from "@/lib/page/state/useAsync";
 import { useTab, useTabState } from "@/lib/page/state/useTab";
 
@@ -19,7 +19,7 @@ export function useLobbyRole(): "host" | "guest" | null {
     async ({ signal }) => {
       if (role !== null || !isInLobby) return;
       while (!signal.aborted) {
-        const response = await patiently(() => fetch(`/api/rooms/${roomCode}`)).catch(() => null);
+        const response = await withRetries(() => fetch(`/api/rooms/${roomCode}`)).catch(() => null);
         if (response?.ok) return setRole(response.headers.has(HOSTED_HEADER) ? "guest" : "host");
         await sleep(RETRY_MS);
       }

@@ -30,7 +30,7 @@ export const MomentDialog = ({ onClose }: { readonly onClose: () => void }) => (
 function Sharing() {
   const tab = useTab();
   const [moment] = useState(() => {
-    const narrator = tab.walk.store.getState().held?.isLed ? quarterHost()?.narrator() : undefined;
+    const narrator = tab.roundStepper.store.getState().held?.isLed ? quarterHost()?.narrator() : undefined;
     return momentOf(tab, window.location.search, narrator?.history);
   });
   const [shared, setShared] = useState<Result<MomentLink, MomentError> | null>(null);

@@ -43,5 +43,5 @@ function next(): () => void {
 function tickAll(): void {
   callOff = next();
   if (document.visibilityState !== "visible") return;
-  listeners.tell();
+  listeners.emit();
 }

@@ -16,7 +16,7 @@ import {
   type ViewPaths,
 } from "@/lib/page/state/chain/tableAddress";
 import { formatSelection, parseSelection, type Selection } from "@/lib/page/state/display/selection";
-import { sightOf, sightUrl } from "@/lib/page/state/history/sight";
+import { sharedViewOf, sharedViewUrl } from "@/lib/page/state/history/sharedView";
 import { identityOf } from "@/lib/page/state/joining/invite";
 import { useTab } from "@/lib/page/state/useTab";
 import { selection, useSelection, useViewId, view } from "./address";
@@ -73,7 +73,7 @@ function detailsOf(page: ChainPage | null): Selection | null {
 }
 
 /** What the page displays, as another one can be sent it, and a function that displays what another one does. */
-export function useSight(): readonly [string, (sight: string) => void] {
+export function useSharedView(): readonly [string, (sight: string) => void] {
   const [{ page: written, sel }, set] = useQueryStates(PLACE);
   const [v] = useViewId();
   const { extensions } = useTab();
@@ -92,7 +92,7 @@ export function useSight(): readonly [string, (sight: string) => void] {
     },
     [set, extensions],
   );
-  return [sightOf(query), show];
+  return [sharedViewOf(query), show];
 }
 
 function canonicalPage(text: string, extra: readonly ViewPaths[]): string | null {
@@ -102,12 +102,12 @@ function canonicalPage(text: string, extra: readonly ViewPaths[]): string | null
 }
 
 /** A link that opens where this page stands, and takes no seat. */
-export function useSightUrl(): () => string {
+export function useSharedViewUrl(): () => string {
   const { roomCode, extensions } = useTab();
   const identity = useIdentity();
-  const [sight] = useSight();
+  const [sight] = useSharedView();
   const forOthers = useForOthers();
-  return () => forOthers(sightUrl(window.location.origin, roomCode, identity(), sight, pathsOf(extensions)));
+  return () => forOthers(sharedViewUrl(window.location.origin, roomCode, identity(), sight, pathsOf(extensions)));
 }
 
 /** Opens a block: in the Chain view its page, elsewhere its details. */

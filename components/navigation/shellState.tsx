@@ -7,7 +7,7 @@ import { present } from "@/lib/base/assert";
 import { quarterHost } from "@/lib/page/state/four/quarter";
 import { around } from "@/lib/page/state/four/useQuarter";
 import type { RoundPlace } from "@/lib/page/state/history/looks";
-import type { Person } from "@/lib/page/state/history/sight";
+import type { Person } from "@/lib/page/state/history/sharedView";
 
 export type DialogName =
   | "palette"

@@ -63,5 +63,5 @@ function updateUrl(query: URLSearchParams, how: "push" | "replace", paths: reado
   // The entries of a frame would belong to the page around it, which Back must leave in one step.
   if (how === "push" && quarterHost() === null) window.history.pushState(null, "", url);
   else window.history.replaceState(null, "", url);
-  written.tell();
+  written.emit();
 }

@@ -25,7 +25,7 @@ export function throughSeat(own: Tab, session: Session, page: Document): Tab {
   const displayed = createDisplayedView(session.store, clock, visibility);
   const submissions = createSubmissions();
   const timeTravel = createTimeTravel(session, displayed, clock, null, paymentReader(session, submissions), visibility);
-  const stops = [session.onEvents(submissions.take), holdFailures(own.lab, timeTravel.walk)];
+  const stops = [session.onEvents(submissions.take), holdFailures(own.lab, timeTravel.roundStepper)];
   // Practice validators report rarely unless their view is displayed.
   const report = (visible: boolean) => session.node().post({ type: "visible", visible });
   report(true);
@@ -36,7 +36,7 @@ export function throughSeat(own: Tab, session: Session, page: Document): Tab {
     submissions,
     log: timeTravel.log,
     history: timeTravel.history,
-    walk: timeTravel.walk,
+    roundStepper: timeTravel.roundStepper,
     player: timeTravel.player,
     meter: timeTravel.meter,
     submit: (text) => sendText({ session, submissions }, text),

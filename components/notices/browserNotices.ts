@@ -1,5 +1,5 @@
 /** Notices about the browser and its device: a wrong clock, unprotected keys, discarded tabs. */
-import { countOf } from "@/lib/base/words";
+import { countOf } from "@/lib/base/format";
 import type { Notice } from "@/lib/page/state/notices/notice";
 import type { TabState } from "@/lib/validator/session/state";
 
@@ -18,7 +18,7 @@ function clockNotice({ clockOffMs }: TabState): Notice | null {
   return {
     kind: "clock-off",
     tone: "warn",
-    title: `This clock is ${timeWords(Math.abs(clockOffMs))} ${clockOffMs > 0 ? "ahead of" : "behind"} the server's`,
+    title: `This clock is ${describeTime(Math.abs(clockOffMs))} ${clockOffMs > 0 ? "ahead of" : "behind"} the server's`,
     text: "Rounds do not depend on clocks, but validators reject a block whose timestamp is too far in the future. Correct this device's clock.",
     action: "none",
   };
@@ -31,7 +31,7 @@ const UNITS = [
 ] as const;
 
 /** Uses only the largest unit. */
-function timeWords(ms: number): string {
+function describeTime(ms: number): string {
   const [unitMs, unit] = UNITS.find(([atLeastMs]) => ms >= 0.95 * atLeastMs) ?? [0, ""];
   return unitMs === 0 ? `${(ms / 1_000).toFixed(1)} s` : countOf(Math.round(ms / unitMs), unit);
 }

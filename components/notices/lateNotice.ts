@@ -2,13 +2,13 @@
 
 import type { Notice } from "@/lib/page/state/notices/notice";
 import { seatDelays } from "@/lib/trace/lateness";
-import { listWords, seatName } from "@/lib/trace/selectors/rounds";
+import { formatList, seatName } from "@/lib/trace/selectors/rounds";
 import type { View } from "@/lib/trace/view";
 
 export function lateNotice(view: View): Notice | null {
   const late = seatDelays(view).filter(({ isLate }) => isLate);
   if (late.length === 0) return null;
-  const names = listWords(late.map(({ seat }) => seatName(view, seat)));
+  const names = formatList(late.map(({ seat }) => seatName(view, seat)));
   return {
     kind: "late-proposer",
     tone: "plain",

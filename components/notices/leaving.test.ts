@@ -1,14 +1,14 @@
 import { describe, expect, test } from "vitest";
 import { peerUp, viewOf } from "@/lib/trace/testing/samples";
 import type { View } from "@/lib/trace/view";
-import { isHandingOver, leaveWords, lossOf } from "./leaving";
+import { describeLeave, isHandingOver, lossOf } from "./leaving";
 
 describe("the warning before a user leaves", () => {
   test("mentions the tab's pending transactions, unless the chain has reached its transaction limit", () => {
     const view = viewOf([{ type: "pool", waiting: 5, own: 2 }]);
     const loss = (of: View) => lossOf({ view: of, left: false });
     expect(loss(view)).toContain("2 transactions that this tab accepted are not final yet");
-    expect(leaveWords({ view, members: [], online: true })).toContain("2 transactions");
+    expect(describeLeave({ view, members: [], online: true })).toContain("2 transactions");
     expect(loss(viewOf([{ type: "pool", waiting: 5, own: 0 }]))).toBeNull();
     expect(loss({ ...view, final: view.table?.params.maxLogSize ?? 0 })).toBeNull();
   });
@@ -34,13 +34,13 @@ describe("the warning before a user leaves", () => {
       "1 other is online and 3 are needed, so the table stalls until a validator returns.",
     ],
   ])("says that a table of four %s", (_, seats, words) => {
-    expect(leaveWords({ view: viewOf(seats.map(peerUp)), members: [], online: true })).toContain(words);
+    expect(describeLeave({ view: viewOf(seats.map(peerUp)), members: [], online: true })).toContain(words);
   });
 });
 
 test("a tab that leaves a lobby is promised neither a seat nor a quorum", () => {
   const view = { ...viewOf([]), table: null, seat: null };
-  expect(leaveWords({ view, members: [], online: true })).toMatch(/^This tab leaves the lobby/);
+  expect(describeLeave({ view, members: [], online: true })).toMatch(/^This tab leaves the lobby/);
 });
 
 test("a handover is shown only while the running validator holds the request", () => {

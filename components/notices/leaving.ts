@@ -4,7 +4,7 @@
  */
 
 import { removalRefusal } from "@/components/amendments/motions";
-import { countOf } from "@/lib/base/words";
+import { countOf } from "@/lib/base/format";
 import type { PublicKey } from "@/lib/protocol/chain/ids";
 import { logLevel } from "@/lib/protocol/chain/logCapacity";
 import { hasOnlyOldNews } from "@/lib/trace/phase";
@@ -27,7 +27,7 @@ export function pendingLoss({ table, pool, final }: View): string | null {
   return `${countOf(pool.own, "transaction that this tab accepted is", "transactions that this tab accepted are")} not final yet. Only this browser has stored ${them}, so ${they} can be lost unless you return to the table in this browser.`;
 }
 
-export function leaveWords(state: Pick<TabState, "view" | "members" | "online">): string {
+export function describeLeave(state: Pick<TabState, "view" | "members" | "online">): string {
   const { view } = state;
   if (view.table === null) return "This tab leaves the lobby and closes its links. The table can start without it.";
   if (view.seat === null)

@@ -2,7 +2,7 @@
 
 import type { Notice } from "@/lib/page/state/notices/notice";
 import { asOf } from "@/lib/trace/selectors/pastSeats";
-import { listWords, seatName } from "@/lib/trace/selectors/rounds";
+import { formatList, seatName } from "@/lib/trace/selectors/rounds";
 import type { Mode } from "@/lib/trace/trace";
 import type { View } from "@/lib/trace/view";
 
@@ -58,7 +58,7 @@ function haltedNotice(view: View): Notice {
   const proof =
     liars.length === 0
       ? "More than a third of the validators are faulty, but this tab cannot prove which."
-      : `These seats signed both blocks: ${listWords(liars)}.`;
+      : `These seats signed both blocks: ${formatList(liars)}.`;
   return {
     kind: "halted",
     tone: "fail",

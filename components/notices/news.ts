@@ -2,7 +2,7 @@
  * Notifications for a user who is not looking at the page: their transaction is final, or their validator has stopped
  * voting.
  */
-import { countOf } from "@/lib/base/words";
+import { countOf } from "@/lib/base/format";
 import type { Tab } from "@/lib/page/state/tab";
 import type { Submission } from "@/lib/page/state/transactions/submissions";
 import type { Mode } from "@/lib/trace/trace";
@@ -41,8 +41,8 @@ export function stoppedNews(before: Mode, now: Mode): News | null {
 }
 
 /** @returns a function that unsubscribes */
-export function watchNews({ session, submissions }: Pick<Tab, "session" | "submissions">, tell: (news: News) => void) {
-  const pass = (news: News | null) => news !== null && tell(news);
+export function watchNews({ session, submissions }: Pick<Tab, "session" | "submissions">, emit: (news: News) => void) {
+  const pass = (news: News | null) => news !== null && emit(news);
   const stops = [
     submissions.store.subscribe((now, before) => pass(finalNews(before, now))),
     session.store.subscribe(({ view: now, left }, { view: before }) => {

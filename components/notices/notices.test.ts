@@ -187,8 +187,8 @@ describe("notices", () => {
     const [split] = noticesOf(stateOf({ view, members: [memberOf(1), memberOf(2), memberOf(3)] }));
     expect(split?.title).toBe("No connection to Cai and Dee: 2 of 4 connected, 3 needed");
     expect(split?.text).toMatch(/^The server still lists them, and this tab keeps trying/);
-    const serverWay = { sessions: [], error: "The relay is off." };
-    const [refused] = noticesOf(stateOf({ view, members: [memberOf(1), memberOf(2), memberOf(3)], serverWay }));
+    const relayUse = { sessions: [], error: "The relay is off." };
+    const [refused] = noticesOf(stateOf({ view, members: [memberOf(1), memberOf(2), memberOf(3)], relayUse }));
     expect(refused?.text).toMatch(/^There is no direct path so far\. The relay is off\./);
     // Without the server, the tab cannot tell an offline validator from an unreachable one.
     expect(kinds({ view, members: [memberOf(2)], online: false })).toEqual(["no-quorum", "signaling-lost"]);

@@ -3,7 +3,7 @@
  * do. The page displays the first one.
  */
 
-import { countOf } from "@/lib/base/words";
+import { countOf } from "@/lib/base/format";
 import { linksOf, quorumOf } from "@/lib/page/selectors/quorum";
 import { isListedReader } from "@/lib/page/selectors/readers";
 import { missingSeatNotice } from "@/lib/page/state/notices/missingSeat";
@@ -101,7 +101,7 @@ function lacksRoute(state: TabState): boolean {
   // The other tabs may not have noticed yet that the server is back.
   if (state.isServerJustBack) return false;
   // The validator that did not answer may have closed its tab. No other notice tells an observer why the relay refuses it.
-  const isInDoubt = state.hasFreshLoss && (view.seat !== null || state.serverWay.error === null);
+  const isInDoubt = state.hasFreshLoss && (view.seat !== null || state.relayUse.error === null);
   return !isInDoubt && linksOf(state).some(isListed);
 }
 
@@ -200,15 +200,15 @@ function smallNotices(state: TabState): readonly (Notice | null)[] {
       : null,
     lateNotice(view),
     ...browserNotices(state),
-    serverWayNotice(state),
+    relayNotice(state),
   ];
 }
 
 const runsWithoutServer = (state: TabState): boolean =>
-  !isAtStandstill(state.view) && state.serverWay.sessions.length === 0 && quorumOf(state) !== "missing";
+  !isAtStandstill(state.view) && state.relayUse.sessions.length === 0 && quorumOf(state) !== "missing";
 
 /** The lobby has enough to say. */
-const serverWayNotice = ({ serverWay: { sessions }, view }: TabState): Notice | null =>
+const relayNotice = ({ relayUse: { sessions }, view }: TabState): Notice | null =>
   sessions.length === 0 || view.table === null
     ? null
     : {

@@ -9,7 +9,7 @@ import type { View } from "@/lib/trace/view";
 import { initialState, type TabState } from "@/lib/validator/session/state";
 import { createTabStore } from "@/lib/validator/session/store";
 import { userErrorOf } from "@/lib/validator/session/userError";
-import { leaveWords } from "./leaving";
+import { describeLeave } from "./leaving";
 import { noticesOf } from "./notices";
 
 const members = [1, 2, 3].map((seat) => ({ ...memberOf(seat), issuedAtMs: 0 }));
@@ -75,16 +75,16 @@ test("tabs get time to return to a server that was down, before the page shows a
 });
 
 test("if the server refuses to relay for a tab that has lost its links, the notice shows the reason at once", () => {
-  const serverWay = { sessions: [], error: "The allowance is used up." };
-  const [notice] = noticesOf(stateOf(viewOf([entered()]), { serverWay, hasFreshLoss: true }));
+  const relayUse = { sessions: [], error: "The allowance is used up." };
+  const [notice] = noticesOf(stateOf(viewOf([entered()]), { relayUse, hasFreshLoss: true }));
   expect(notice?.text).toMatch(/The allowance is used up\..* may be closed/);
-  const watching = { serverWay, hasFreshLoss: true, trouble: userErrorOf("no-route", "got x") };
+  const watching = { relayUse, hasFreshLoss: true, trouble: userErrorOf("no-route", "got x") };
   expect(noticesOf(stateOf(viewOf([entered()], { seat: null }), watching))[0]?.kind).toBe("trouble");
 });
 
 test("a tab whose links go through the server is not told that the table runs without the server", () => {
-  const titleWith = (...sessions: TabState["serverWay"]["sessions"]) =>
-    noticesOf(stateOf(viewOf(linked), { online: false, serverWay: { sessions, error: null } }))[0]?.title;
+  const titleWith = (...sessions: TabState["relayUse"]["sessions"]) =>
+    noticesOf(stateOf(viewOf(linked), { online: false, relayUse: { sessions, error: null } }))[0]?.title;
   expect(titleWith()).toBe("The server is unreachable, but the table keeps running");
   expect(titleWith(memberOf(1).session)).toBe("The server is unreachable");
 });
@@ -114,7 +114,7 @@ test("a non-voting tab is offered the start page if there is no quorum, and its 
   ]);
   const [left] = noticesOf(stateOf(view, { left: true }));
   const [offline] = noticesOf(stateOf({ ...view, peers: [] }, { online: false }));
-  for (const text of [left?.text, offline?.text, leaveWords(stateOf(view))]) expect(text).not.toContain("seat");
+  for (const text of [left?.text, offline?.text, describeLeave(stateOf(view))]) expect(text).not.toContain("seat");
 });
 
 test("while the server is unreachable, the no-quorum notice offers no action", () => {

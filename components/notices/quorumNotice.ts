@@ -1,10 +1,10 @@
 /** The notice of a table without a quorum: which validators are missing, and how the others can go on. */
 
-import { linksOf, quorumOf, votingOf, votingWords } from "@/lib/page/selectors/quorum";
+import { describeVoting, linksOf, quorumOf, votingOf } from "@/lib/page/selectors/quorum";
 import type { Notice } from "@/lib/page/state/notices/notice";
 import { isAtStandstill } from "@/lib/trace/phase";
 import { atStart, nameParts } from "@/lib/trace/selectors/names";
-import { listWords, seatName } from "@/lib/trace/selectors/rounds";
+import { formatList, seatName } from "@/lib/trace/selectors/rounds";
 import { isHere, isShort, type SeatLink } from "@/lib/trace/selectors/seatSummary";
 import type { View } from "@/lib/trace/view";
 import type { TabState } from "@/lib/validator/session/state";
@@ -22,21 +22,21 @@ export function quorumNotice(state: TabState, inSandbox: boolean, paused: readon
   if (reopening !== null && paused.length === 0) return reopening;
   // If only this tab's own vote is missing, the notice of its mode says why.
   if (quorumOf(known) !== "missing" || !isShort(links, table.q)) return null;
-  const title = `${votingWords(votingOf(known))}: the table waits`;
+  const title = `${describeVoting(votingOf(known))}: the table waits`;
   const resumed = links.map((link, seat) => (paused.includes(seat) ? "linked" : link));
   if (paused.length > 0 && !isShort(resumed, table.q)) {
-    const names = `${listWords(paused.map((seat) => seatName(view, seat)))} ${paused.length === 1 ? "is" : "are"}`;
+    const names = `${formatList(paused.map((seat) => seatName(view, seat)))} ${paused.length === 1 ? "is" : "are"}`;
     return {
       kind: "no-quorum",
       tone: "warn",
       title,
-      text: `${atStart(names)} paused. ${WAITING_WORDS}`,
+      text: `${atStart(names)} paused. ${WAITING_TEXT}`,
       action: "resumeAll",
     };
   }
   if (reopening !== null) return reopening;
   if (state.isServerJustBack && state.online === true)
-    return { kind: "no-quorum", tone: "warn", title, text: `${BACK_WORDS} ${WAITING_WORDS}`, action: "links" };
+    return { kind: "no-quorum", tone: "warn", title, text: `${BACK_TEXT} ${WAITING_TEXT}`, action: "links" };
   const named = (wanted: SeatLink) => links.flatMap((link, seat) => (link === wanted ? [seatName(view, seat)] : []));
   const [unlinked, silent] = [named("reported"), named("suspect")];
   const mayStartOver = !inSandbox && view.seat !== null && state.online === true;
@@ -46,18 +46,18 @@ export function quorumNotice(state: TabState, inSandbox: boolean, paused: readon
     return {
       kind: "partitioned",
       tone: "fault",
-      title: `No connection to ${listWords(unlinked)}: ${links.filter(isHere).length} of ${table.n} connected, ${table.q} needed`,
-      text: `${unlinkedWords(state)}${mayStartOver ? ` ${OVER_WORDS}` : ""}`,
+      title: `No connection to ${formatList(unlinked)}: ${links.filter(isHere).length} of ${table.n} connected, ${table.q} needed`,
+      text: `${describeUnlinked(state)}${mayStartOver ? ` ${OVER_TEXT}` : ""}`,
       // A phone that has just been unlocked lacks links for a moment, and shows only the first button.
       ...(mayStartOver && hasFreshLoss ? { action: "links", also: "startOver" } : ways("links")),
     };
   const isGuest = !inSandbox && view.seat === null;
   const text = [
     silent.length > 0 &&
-      `${listWords(silent)} ${silent.length === 1 ? "is" : "are"} connected but not voting: paused, asleep or gone.`,
-    inSandbox ? SANDBOX_WORDS : returnWords(view, links),
-    isGuest ? INVITED_WORDS : WAITING_WORDS,
-    mayStartOver && OVER_WORDS,
+      `${formatList(silent)} ${silent.length === 1 ? "is" : "are"} connected but not voting: paused, asleep or gone.`,
+    inSandbox ? SANDBOX_TEXT : describeReturn(view, links),
+    isGuest ? INVITED_TEXT : WAITING_TEXT,
+    mayStartOver && OVER_TEXT,
   ];
   return {
     kind: "no-quorum",
@@ -70,26 +70,26 @@ export function quorumNotice(state: TabState, inSandbox: boolean, paused: readon
   };
 }
 
-function unlinkedWords({ serverWay: { error }, hasFreshLoss }: TabState): string {
-  if (error === null) return hasFreshLoss ? LOSS_WORDS : LISTED_WORDS;
+function describeUnlinked({ relayUse: { error }, hasFreshLoss }: TabState): string {
+  if (error === null) return hasFreshLoss ? LOSS_TEXT : LISTED_TEXT;
   return `${describeRelayError(error)}${hasFreshLoss ? " Or their tabs may be closed." : ""}`;
 }
 
-const BACK_WORDS = "The server responds again, and links through it return within half a minute.";
-const LOSS_WORDS = "Their tabs may be closed, or their network may be down. This tab keeps retrying.";
-const LISTED_WORDS =
+const BACK_TEXT = "The server responds again, and links through it return within half a minute.";
+const LOSS_TEXT = "Their tabs may be closed, or their network may be down. This tab keeps retrying.";
+const LISTED_TEXT =
   "The server still lists them, and this tab keeps trying to connect, directly and through the server.";
-const WAITING_WORDS = "Nothing is lost: transactions stay in the mempool until there is a quorum again.";
-const SANDBOX_WORDS = "The other validators return when the clock runs, or when you heal their faults.";
-const INVITED_WORDS = "If a validator starts over with a new table, the invitation appears here.";
-const OVER_WORDS = "If the validators do not return, start over with a new table, where the chain starts again.";
+const WAITING_TEXT = "Nothing is lost: transactions stay in the mempool until there is a quorum again.";
+const SANDBOX_TEXT = "The other validators return when the clock runs, or when you heal their faults.";
+const INVITED_TEXT = "If a validator starts over with a new table, the invitation appears here.";
+const OVER_TEXT = "If the validators do not return, start over with a new table, where the chain starts again.";
 
 /** The remaining validators cannot decide without a quorum, because the absent ones may still be running elsewhere (P31). */
-function returnWords(view: View, links: readonly SeatLink[]): string {
+function describeReturn(view: View, links: readonly SeatLink[]): string {
   const absent = links.flatMap((link, seat) => (link === "away" ? [seat] : []));
   if (absent.length === 0) return "";
   const hasPractice = absent.some((seat) => nameParts(view.table?.validators[seat]?.name ?? "").isPractice);
-  const names = listWords(absent.map((seat) => seatName(view, seat)));
+  const names = formatList(absent.map((seat) => seatName(view, seat)));
   const how = `Opening this link restores a seat in a browser that still has its keys${hasPractice ? ", with the practice validators of its page" : ""}.`;
   return `${names} ${absent.length === 1 ? "has" : "have"} left. ${how}`;
 }

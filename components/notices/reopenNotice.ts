@@ -3,7 +3,7 @@
 import { linksOf, quorumOf } from "@/lib/page/selectors/quorum";
 import type { Notice } from "@/lib/page/state/notices/notice";
 import { atStart } from "@/lib/trace/selectors/names";
-import { listWords, seatName } from "@/lib/trace/selectors/rounds";
+import { formatList, seatName } from "@/lib/trace/selectors/rounds";
 import { isHere } from "@/lib/trace/selectors/seatSummary";
 import type { TabState } from "@/lib/validator/session/state";
 
@@ -11,7 +11,7 @@ export function reopenNotice(state: TabState): Notice | null {
   const { view, closed } = state;
   const tabs = tabsToReopen(state).length;
   if (tabs === 0) return null;
-  const names = atStart(listWords(closed.map(({ seat }) => seatName(view, seat))));
+  const names = atStart(formatList(closed.map(({ seat }) => seatName(view, seat))));
   const popUps = tabs > 1 ? " Each press opens one tab, unless you allow pop-ups for this site." : "";
   return {
     kind: "no-quorum",

@@ -1,11 +1,11 @@
 /** Notices for a tab that the table's readers do not include (P42), and for a table that is stuck (P43). */
 
 import type { Notice } from "@/lib/page/state/notices/notice";
-import { listWords, seatName } from "@/lib/trace/selectors/rounds";
+import { formatList, seatName } from "@/lib/trace/selectors/rounds";
 import { isLinking } from "@/lib/trace/selectors/seatSummary";
 import type { StuckView } from "@/lib/trace/trace";
 import type { View } from "@/lib/trace/view";
-import { revivalOutlook, stuckWords, withoutWords } from "@/lib/validator/session/requestWords";
+import { describeStuck, describeWithout, revivalOutlook } from "@/lib/validator/session/requestText";
 import type { TabState } from "@/lib/validator/session/state";
 
 export function unlistedNotice({ unlisted, left, view }: TabState): Notice | null {
@@ -40,21 +40,21 @@ export function stuckNotice({ view, left }: TabState): Notice | null {
   if (table === null || stuck === undefined || left || !isKnown) return null;
   const names = { validators: table.validators.map((it, seat) => ({ ...it, name: seatName(view, seat) })) };
   const doubt = agenda.stuck === null ? " If no block follows, another validator withholds its votes." : "";
-  const cause = `${stuckWords(names, stuck)}.${doubt}`;
+  const cause = `${describeStuck(names, stuck)}.${doubt}`;
   const title = `The table ${agenda.stuck === null ? "may be" : "is"} stuck after block ${tip.height}`;
   const about = { kind: "stuck", tone: "fail", title } as const;
   const own = agenda.revivers.find(({ seat }) => seat === agenda.seat);
   if (own === undefined) {
     const [first] = agenda.revivers;
     const asked =
-      first && ` ${seatName(view, first.seat)} has asked to revive it${withoutWords(table, first.without)}.`;
+      first && ` ${seatName(view, first.seat)} has asked to revive it${describeWithout(table, first.without)}.`;
     const text = `${cause}${asked ?? " Its operators can revive it."}`;
     return agenda.seat === null
       ? { ...about, text, action: "none" }
       : { ...about, text, action: "revive", also: "startOver" };
   }
   const waitingFor = revivalOutlook(table, view, own.without).waitingFor.map((seat) => seatName(view, seat));
-  const progress = waitingFor.length === 0 ? "All operators have." : `Waiting for ${listWords(waitingFor)}.`;
-  const text = `You have asked to revive it${withoutWords(table, own.without)}. ${progress}`;
+  const progress = waitingFor.length === 0 ? "All operators have." : `Waiting for ${formatList(waitingFor)}.`;
+  const text = `You have asked to revive it${describeWithout(table, own.without)}. ${progress}`;
   return { ...about, tone: "warn", text, action: "requests" };
 }

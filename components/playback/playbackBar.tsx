@@ -6,7 +6,7 @@ import { Button } from "@/components/ui/button";
 import { cn } from "@/components/ui/cn";
 import { Tooltip } from "@/components/ui/tooltip";
 import { SPEEDS, type Speed } from "@/lib/page/state/history/player";
-import { useIsStepping } from "@/lib/page/state/hooks/useWalk";
+import { useIsStepping } from "@/lib/page/state/hooks/useRoundStepper";
 import { usePlayer, useTab, useView } from "@/lib/page/state/useTab";
 
 export function PlaybackBar({ className }: { readonly className?: string }) {

@@ -2,10 +2,10 @@
 /** The bar above a recording: whose it is, and the result of its verification. */
 import { Check, FileClock, LoaderCircle, Play, TriangleAlert } from "lucide-react";
 import { Button } from "@/components/ui/button";
-import { countOf } from "@/lib/base/words";
+import { countOf } from "@/lib/base/format";
 import type { Replay } from "@/lib/page/state/tab";
 import { useLastSeq, usePlayer, useProof, useTab, useView } from "@/lib/page/state/useTab";
-import { coverWords } from "@/lib/trace/proof";
+import { describeCover } from "@/lib/trace/proof";
 import { seatName } from "@/lib/trace/selectors/rounds";
 import { useReplayActions } from "./replayControls";
 
@@ -21,7 +21,7 @@ export function ReplayBar({ replay }: { readonly replay: Replay }) {
         <FileClock className="size-4 text-frozen" aria-hidden />
         <Whose replay={replay} />
       </span>
-      {isMoment ? <PlayAll /> : <ProofWords replay={replay} />}
+      {isMoment ? <PlayAll /> : <ProofText replay={replay} />}
       {actions?.close == null ? (
         <a href="/" className="ml-auto underline underline-offset-4">
           What is Roundtable?
@@ -95,7 +95,7 @@ function Whose({ replay }: { readonly replay: Replay }) {
   );
 }
 
-function ProofWords({ replay }: { readonly replay: Replay }) {
+function ProofText({ replay }: { readonly replay: Replay }) {
   const proof = useProof(replay);
   switch (proof.type) {
     case "checking":
@@ -127,7 +127,7 @@ function ProofWords({ replay }: { readonly replay: Replay }) {
         <span className="flex flex-wrap items-center gap-x-2 text-final" role="status">
           <Check className="size-4" aria-hidden />
           {`Re-ran ${countOf(proof.steps, "step")}: the results match`}
-          {proof.covered !== null && <span className="text-muted">{coverWords(proof.covered)}</span>}
+          {proof.covered !== null && <span className="text-muted">{describeCover(proof.covered)}</span>}
           <code className="font-mono text-xs">{`digest ${proof.digest}`}</code>
         </span>
       );

@@ -1,7 +1,7 @@
 "use client";
 /** A slider over the whole history, with ticks at failed rounds. */
 import { cn } from "@/components/ui/cn";
-import { countOf } from "@/lib/base/words";
+import { countOf } from "@/lib/base/format";
 import { useShown } from "@/lib/page/state/hooks/useShown";
 import { useLastSeq, usePlayer, useTab } from "@/lib/page/state/useTab";
 import type { RoundMark } from "@/lib/trace/roundMarks";

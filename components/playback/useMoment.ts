@@ -4,7 +4,7 @@ import { parseAsInteger, parseAsString, useQueryStates } from "nuqs";
 import { useEffect, useRef, useState } from "react";
 import { toast } from "@/components/ui/toaster";
 import { formatStep, parsePosition, showPosition, stepPosition } from "@/lib/page/state/history/position";
-import { useWalk } from "@/lib/page/state/hooks/useWalk";
+import { useRoundStepper } from "@/lib/page/state/hooks/useRoundStepper";
 import type { Tab } from "@/lib/page/state/tab";
 import { useLab, useLastSeq, usePlayer, useTab } from "@/lib/page/state/useTab";
 
@@ -17,7 +17,7 @@ export function useMoment(): void {
   const [{ at, step }, set] = useQueryStates(POSITION);
   const { replay, isSandbox } = useTab();
   const isOpening = useLinkedPosition();
-  const heldStep = useWalk(({ held }) => held && formatStep(stepPosition(held)));
+  const heldStep = useRoundStepper(({ held }) => held && formatStep(stepPosition(held)));
   const isNarrated = useLab(({ isWaiting }) => isWaiting) || heldStep !== null;
   const held = usePlayer(({ mode, seq }) => (mode === "held" && !isNarrated ? seq : null));
   const isLive = usePlayer(({ mode }) => mode === "live");

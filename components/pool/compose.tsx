@@ -9,8 +9,8 @@ import { useSubmit } from "@/components/submit/useSubmit";
 import { Button } from "@/components/ui/button";
 import { Field, Input, VERBATIM } from "@/components/ui/field";
 import { Segmented } from "@/components/ui/segmented";
+import { countOf } from "@/lib/base/format";
 import { numberIn } from "@/lib/base/pasted";
-import { countOf } from "@/lib/base/words";
 import { sendSealed } from "@/lib/page/state/actions/sealing";
 import { useSealChoice } from "@/lib/page/state/hooks/useSealing";
 import {
@@ -86,13 +86,13 @@ export function Compose() {
           </Button>
         </div>
         <SealHint {...seal} className="-mt-3" />
-        <p className="min-h-8 break-all font-mono text-muted text-xs">{idWords(draft, seal.choice.isOn)}</p>
+        <p className="min-h-8 break-all font-mono text-muted text-xs">{formatId(draft, seal.choice.isOn)}</p>
       </form>
     </Section>
   );
 }
 
-function idWords(draft: Draft | null, isSealed: boolean): string {
+function formatId(draft: Draft | null, isSealed: boolean): string {
   if (isSealed) return "The id is known after sealing.";
   return draft === null ? "The transaction id appears here." : `id ${draft.id}, ${countOf(draft.bytes, "byte")}`;
 }

@@ -17,7 +17,7 @@ const STEPS = 50 * Math.log10(RATE_MAX / RATE_MIN);
 const rateAt = (step: number): number => RATE_MIN * (RATE_MAX / RATE_MIN) ** (step / STEPS);
 const stepOf = (rate: number): number =>
   Math.round((STEPS * Math.log10(rate / RATE_MIN)) / Math.log10(RATE_MAX / RATE_MIN));
-const rateWords = (rate: number): string => `${rate < 10 ? rate.toFixed(1) : Math.round(rate)} tx/s`;
+const formatRate = (rate: number): string => `${rate < 10 ? rate.toFixed(1) : Math.round(rate)} tx/s`;
 
 export function LoadPanel() {
   const { load } = useTab();
@@ -27,7 +27,7 @@ export function LoadPanel() {
   return (
     <Section title="Load generator">
       <label htmlFor={id} className="flex items-baseline justify-between text-sm">
-        Rate <output className="font-mono">{rateWords(state.rate)}</output>
+        Rate <output className="font-mono">{formatRate(state.rate)}</output>
       </label>
       <input
         id={id}
@@ -35,7 +35,7 @@ export function LoadPanel() {
         min={0}
         max={STEPS}
         value={stepOf(state.rate)}
-        aria-valuetext={rateWords(state.rate)}
+        aria-valuetext={formatRate(state.rate)}
         onChange={({ target }) => load.setRate(rateAt(Number(target.value)))}
         className="slider"
       />
@@ -80,7 +80,7 @@ function Report({ state }: { readonly state: LoadState }) {
           `Stops automatically after ${LOAD_MS / 1_000} s.`
         )}
         {running && share < 0.9 && (
-          <span className="text-warn">{`The page lags by ${Math.round(lagMs)} ms: slowed to ${rateWords(rate * share)}.`}</span>
+          <span className="text-warn">{`The page lags by ${Math.round(lagMs)} ms: slowed to ${formatRate(rate * share)}.`}</span>
         )}
       </p>
       {sent > 0 && (

@@ -3,7 +3,7 @@
 import { memo } from "react";
 import { Glyph } from "@/components/glyphs/glyph";
 import { hashStyle } from "@/components/glyphs/hash";
-import { pendingWords } from "@/components/pool/selectors/pendingWords";
+import { describePending } from "@/components/pool/selectors/pendingText";
 import { cn } from "@/components/ui/cn";
 import { useView } from "@/lib/page/state/useTab";
 import { presentRound } from "@/lib/trace/phase";
@@ -22,7 +22,7 @@ export const PendingCube = memo(function PendingCube({ isSelected, onSelect }: P
   const attested = useView((view) => tallyOf(view, presentRound(view)?.attested ?? []));
   const finality = useView((view) => tallyOf(view, presentRound(view)?.finality ?? []));
   const waiting = useView(({ pool }) => pool.waiting);
-  const words = useView(pendingWords);
+  const words = useView(describePending);
   const share = attested.of === 0 ? 0 : (attested.count + finality.count) / (2 * attested.of);
   return (
     <button

@@ -1,6 +1,6 @@
 /** Draws curves over time with uPlot, in the colours of the theme. */
 import uPlot from "uplot";
-import { clockWords } from "@/lib/page/selectors/clockWords";
+import { formatClock } from "@/lib/page/selectors/clockText";
 
 export interface Series {
   readonly label: string;
@@ -41,7 +41,7 @@ function optionsOf(element: HTMLElement, { series, span, isSparse }: Shape): uPl
       y: { range: (_plot, _min, max) => [0, Math.max(1, (max ?? 0) * 1.1)] },
     },
     axes: [
-      { ...axis, space: CLOCK_PX, values: (_plot, moments) => moments.map((atS) => clockWords(atS * 1_000)) },
+      { ...axis, space: CLOCK_PX, values: (_plot, moments) => moments.map((atS) => formatClock(atS * 1_000)) },
       { ...axis, size: 44 },
     ],
     series: [

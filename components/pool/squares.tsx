@@ -4,7 +4,7 @@ import { Lock } from "lucide-react";
 import type { CSSProperties } from "react";
 import { useSelection } from "@/components/navigation/address";
 import { cn } from "@/components/ui/cn";
-import { countOf } from "@/lib/base/words";
+import { countOf } from "@/lib/base/format";
 import { usePooledEnvelopes } from "@/lib/page/state/hooks/useSealing";
 import { useThrottledView } from "@/lib/page/state/hooks/useThrottledView";
 import type { PooledTxView } from "@/lib/trace/view";

@@ -8,7 +8,7 @@ import { entered, viewOf } from "@/lib/trace/testing/samples";
 import type { TraceFact } from "@/lib/trace/trace";
 import { moveOn, readScreen, screenOf, tapOf } from "./lesson";
 
-const { walk } = tabAt({ view: viewOf([]) });
+const { roundStepper } = tabAt({ view: viewOf([]) });
 
 /** A table with one seat, which can run only the first scenario. Calling `look` advances time. */
 function createStage() {
@@ -18,7 +18,7 @@ function createStage() {
     const view = viewOf(facts);
     return { nowMs: view.at, view, cast: [0], liars: [], views: new Map([[0, view]]) };
   };
-  const lab = createLab({ sight, perform: async () => null, rouse: () => undefined }, (_delayMs, next) => {
+  const lab = createLab({ sight, perform: async () => null, exitIdle: () => undefined }, (_delayMs, next) => {
     run = next;
     return () => undefined;
   });
@@ -31,10 +31,10 @@ function createStage() {
 
 test("one press of the presenter's button starts the first scenario, and the phone shows its status", async () => {
   const { lab, look } = createStage();
-  expect(screenOf(lab, walk)).toEqual({ title: null, said: "", state: "waiting", next: "Happy path" });
-  moveOn(lab, walk);
+  expect(screenOf(lab, roundStepper)).toEqual({ title: null, said: "", state: "waiting", next: "Happy path" });
+  moveOn(lab, roundStepper);
   await look();
-  expect(screenOf(lab, walk)).toMatchObject({
+  expect(screenOf(lab, roundStepper)).toMatchObject({
     title: "Happy path",
     state: "running",
     said: expect.stringMatching(/./),
@@ -42,25 +42,25 @@ test("one press of the presenter's button starts the first scenario, and the pho
   expect(lab.store.getState().isAuto).toBe(false);
   // Pressing the button too early changes nothing.
   const before = lab.store.getState().play?.at;
-  moveOn(lab, walk);
+  moveOn(lab, roundStepper);
   expect(lab.store.getState().play?.at).toBe(before);
   lab.clear();
 });
 
 test("the presenter's button continues a waiting step, or starts the next scenario after the end", () => {
   const { lab } = createStage();
-  moveOn(lab, walk);
+  moveOn(lab, roundStepper);
   lab.store.setState({ isWaiting: true });
-  expect(screenOf(lab, walk).state).toBe("reading");
-  moveOn(lab, walk);
+  expect(screenOf(lab, roundStepper).state).toBe("reading");
+  moveOn(lab, roundStepper);
   expect(lab.store.getState().isWaiting).toBe(false);
   const { play } = lab.store.getState();
   if (play === null) return expect.fail("no scenario runs");
   lab.store.setState({ play: { ...play, state: "passed" } });
-  expect(screenOf(lab, walk)).toMatchObject({ title: "Happy path", state: "over" });
-  const { next } = screenOf(lab, walk);
-  moveOn(lab, walk);
-  expect(screenOf(lab, walk).title).toBe(next);
+  expect(screenOf(lab, roundStepper)).toMatchObject({ title: "Happy path", state: "over" });
+  const { next } = screenOf(lab, roundStepper);
+  moveOn(lab, roundStepper);
+  expect(screenOf(lab, roundStepper).title).toBe(next);
   lab.clear();
 });
 

@@ -5,16 +5,16 @@
 
 import { parse } from "@/lib/network/signaling/fields";
 import { type Screen, screenSchema, type Tap, tapSchema } from "@/lib/network/signaling/remote";
-import type { Walk } from "@/lib/page/state/history/walk";
+import type { RoundStepper } from "@/lib/page/state/history/roundStepper";
 import type { Lab } from "@/lib/page/state/lab/lab";
 import { SCENARIOS, withAdded } from "@/lib/scenarios/all";
 import type { Scenario } from "@/lib/scenarios/scenario";
 
 /** Steps through a held round, continues after a text that waits for the reader, or begins the next scenario when none is running. */
-export function moveOn(lab: Lab, walk: Walk): void {
-  const { held } = walk.store.getState();
+export function moveOn(lab: Lab, roundStepper: RoundStepper): void {
+  const { held } = roundStepper.store.getState();
   if (held !== null) {
-    if (!walk.step(1) && !held.isOpen) walk.live();
+    if (!roundStepper.step(1) && !held.isOpen) roundStepper.live();
     return;
   }
   const { play, isWaiting } = lab.store.getState();
@@ -29,10 +29,10 @@ export function moveOn(lab: Lab, walk: Walk): void {
 }
 
 /** What the presenter's phone shows of the lesson. */
-export function screenOf(lab: Lab, walk: Walk): Screen {
+export function screenOf(lab: Lab, roundStepper: RoundStepper): Screen {
   const { play, isWaiting } = lab.store.getState();
   const next = nextOf(lab)?.title ?? null;
-  const { held } = walk.store.getState();
+  const { held } = roundStepper.store.getState();
   if (held !== null)
     return {
       title: `#${held.height} round ${held.round}`,

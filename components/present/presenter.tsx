@@ -86,7 +86,7 @@ function PhoneLink({ id }: { readonly id: string }) {
 
 /** Connects the lab with the phone, while it is mounted. @returns whether a phone has opened its page */
 function useLesson(id: string): boolean {
-  const { lab, walk } = useTab();
+  const { lab, roundStepper } = useTab();
   const [, go] = useViewId();
   const [isPhoneHere, setPhoneHere] = useState(false);
   // biome-ignore lint/correctness/useExhaustiveDependencies: The view is chosen once; afterwards the presenter may change it.
@@ -110,28 +110,28 @@ function useLesson(id: string): boolean {
         if (tap === null) return;
         setPhoneHere(true);
         taps++;
-        if (tap === "on") moveOn(lab, walk);
-        tell();
+        if (tap === "on") moveOn(lab, roundStepper);
+        emit();
       },
       () => undefined,
     );
     // The lab may still change while the page is being left, and that must not replace the last word.
     let hasEnded = false;
-    const tell = () => remote.say(hasEnded ? ENDED : { ...screenOf(lab, walk), taps });
+    const emit = () => remote.say(hasEnded ? ENDED : { ...screenOf(lab, roundStepper), taps });
     const end = () => {
       hasEnded = true;
       remote.sayAtOnce(ENDED);
     };
     const resume = () => {
       hasEnded = false;
-      tell();
+      emit();
     };
-    tell();
-    const stops = [lab.store.subscribe(tell), walk.store.subscribe(tell)];
+    emit();
+    const stops = [lab.store.subscribe(emit), roundStepper.store.subscribe(emit)];
     const onKey = (event: KeyboardEvent) => {
       if (event.key !== "PageDown") return;
       event.preventDefault();
-      moveOn(lab, walk);
+      moveOn(lab, roundStepper);
     };
     window.addEventListener("keydown", onKey);
     window.addEventListener("pagehide", end);
@@ -145,6 +145,6 @@ function useLesson(id: string): boolean {
       end();
       remote.close();
     };
-  }, [id, lab, walk]);
+  }, [id, lab, roundStepper]);
   return isPhoneHere;
 }

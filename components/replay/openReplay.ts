@@ -9,7 +9,7 @@ import { createPoolMeter } from "@/lib/page/selectors/poolMeter";
 import { createDisplayedView } from "@/lib/page/state/display/displayedView";
 import type { PageExtension } from "@/lib/page/state/extension";
 import { createPlayer, startOf } from "@/lib/page/state/history/player";
-import { createWalk } from "@/lib/page/state/history/walk";
+import { createRoundStepper } from "@/lib/page/state/history/roundStepper";
 import { createLab } from "@/lib/page/state/lab/lab";
 import { NO_PRACTICE } from "@/lib/page/state/lab/practice";
 import type { Replay, Tab } from "@/lib/page/state/tab";
@@ -70,14 +70,17 @@ export async function openReplay(
     log,
     history,
     player,
-    walk: createWalk(history, player, { typed: () => [], read: (id) => readWaiting(session, id, replay) }),
+    roundStepper: createRoundStepper(history, player, {
+      typed: () => [],
+      read: (id) => readWaiting(session, id, replay),
+    }),
     submissions: createSubmissions(),
     practice: NO_PRACTICE,
     faults: NO_FAULTS,
     load: createLoad({ submit: gone, nowMs: Date.now, every: () => () => undefined }),
     meter,
     lab: {
-      ...createLab({ sight: () => null, perform: () => Promise.resolve(null), rouse: () => undefined }, after),
+      ...createLab({ sight: () => null, perform: () => Promise.resolve(null), exitIdle: () => undefined }, after),
       unmet: () => NO_CAST,
       run: () => NO_CAST,
     },
@@ -110,7 +113,7 @@ const recordedSession = (store: Session["store"]): Session => ({
   start: () => Promise.resolve(),
   pause: () => undefined,
   resume: () => undefined,
-  rouse: () => undefined,
+  exitIdle: () => undefined,
   seats: NO_SEAT_COMMANDS,
   begin: () => Promise.resolve(),
   rename: () => Promise.resolve(),

@@ -3,7 +3,7 @@
  * simulator.
  */
 
-import { countOf } from "@/lib/base/words";
+import { countOf } from "@/lib/base/format";
 import { watched } from "@/lib/page/state/browser/outdated";
 import type { PageExtension } from "@/lib/page/state/extension";
 import type { Proof } from "@/lib/trace/proof";
@@ -41,9 +41,9 @@ export function prove(
   file: TraceFile,
   text: string,
   extensions: readonly PageExtension[],
-  tell: (proof: Proof) => void,
+  emit: (proof: Proof) => void,
 ): () => void {
-  const report = (proof: Proof): void => tell(underRules(proof, file.of.rules));
+  const report = (proof: Proof): void => emit(underRules(proof, file.of.rules));
   if (file.of.type === "run") {
     const { digest } = file.of;
     const worker = extensions.find((it) => it.spawnSimulator)?.spawnSimulator?.();

@@ -8,7 +8,7 @@ import { Popover } from "@/components/ui/popover";
 import type { GridPlan } from "@/lib/page/selectors/gridPlan";
 import type { Column, Mark } from "@/lib/page/selectors/roundsGrid";
 import { useTab } from "@/lib/page/state/useTab";
-import { HATCHED, markWords, Sign } from "./marks";
+import { describeMark, HATCHED, Sign } from "./marks";
 
 const Signed = later(() => import("./signed").then((it) => it.Signed), null);
 
@@ -31,7 +31,7 @@ const isInVoteLine = (mark: Mark): boolean => isVote(mark) || mark.startsWith("s
 
 export const Cell = memo(function Cell(props: CellProps) {
   const { height, round, outcome, marks, isHeld, isDense, isLarge, seat, opens } = props;
-  const { walk } = useTab();
+  const { roundStepper } = useTab();
   const all = marks ? (marks.split(",") as Mark[]) : [];
   const votes = all.filter(isInVoteLine);
   const duties = all.filter((mark) => !isInVoteLine(mark) && !isGap(mark));
@@ -45,7 +45,7 @@ export const Cell = memo(function Cell(props: CellProps) {
         ))}
       </span>
     );
-  const words = marks === null ? "had no seat" : all.map(markWords).join(", ") || "nothing seen";
+  const words = marks === null ? "had no seat" : all.map(describeMark).join(", ") || "nothing seen";
   const isPressable = opens !== null && all.length > 0;
   const signs = (
     <span
@@ -67,7 +67,7 @@ export const Cell = memo(function Cell(props: CellProps) {
     <td
       data-round
       title={words}
-      onClick={() => round !== null && !isPressable && walk.hold(height, round)}
+      onClick={() => round !== null && !isPressable && roundStepper.hold(height, round)}
       className={cn(
         "relative p-0",
         round !== null && "cursor-pointer",

@@ -12,7 +12,7 @@ import type { GridPlan } from "@/lib/page/selectors/gridPlan";
 import type { Column } from "@/lib/page/selectors/roundsGrid";
 import { setPaused } from "@/lib/page/state/actions/pauses";
 import { reopen } from "@/lib/page/state/actions/reopen";
-import { useLinkWords } from "@/lib/page/state/hooks/useLinkWords";
+import { useLinkText } from "@/lib/page/state/hooks/useLinkText";
 import { useTab, useTabState } from "@/lib/page/state/useTab";
 import { Cell, TINTS } from "./cell";
 
@@ -26,7 +26,7 @@ interface GridTableProps {
   readonly hint: string;
 }
 
-const OUTCOME_WORDS = {
+const OUTCOME_TEXTS = {
   final: "text-final",
   open: "text-muted",
   failed: "font-semibold text-fail",
@@ -104,7 +104,7 @@ export function GridTable({ plan, rows, columns, heldAt, isFirst, hint }: GridTa
 }
 
 const Head = memo(function Head({ column, isHeld }: { readonly column: Column; readonly isHeld: boolean }) {
-  const { walk } = useTab();
+  const { roundStepper } = useTab();
   const { height, round, outcome, why, isRecorded } = column;
   const detail = isRecorded ? why : "not recorded by this tab";
   const label = `#${height}${round === null ? "" : ` round ${round}`}, ${outcome}${detail === null ? "" : ` (${detail})`}`;
@@ -116,7 +116,7 @@ const Head = memo(function Head({ column, isHeld }: { readonly column: Column; r
         aria-label={label}
         aria-pressed={isHeld}
         aria-disabled={!isRecorded}
-        onClick={() => isRecorded && round !== null && walk.hold(height, round)}
+        onClick={() => isRecorded && round !== null && roundStepper.hold(height, round)}
         className={cn(
           "flex h-12 w-full flex-col items-center justify-center rounded-t-md text-2xs leading-3.5 outline-offset-[-2px]",
           isHeld ? "bg-ink text-page outline-page" : isRecorded && "hover:bg-hover",
@@ -124,7 +124,7 @@ const Head = memo(function Head({ column, isHeld }: { readonly column: Column; r
       >
         <span className="font-medium font-mono text-xs">{`#${height}`}</span>
         <span className={cn("h-3.5 font-mono", !isHeld && "text-muted")}>{round !== null && `r${round}`}</span>
-        <span className={cn("tracking-tight", !isHeld && OUTCOME_WORDS[outcome])}>{outcome}</span>
+        <span className={cn("tracking-tight", !isHeld && OUTCOME_TEXTS[outcome])}>{outcome}</span>
       </button>
     </th>
   );
@@ -132,7 +132,7 @@ const Head = memo(function Head({ column, isHeld }: { readonly column: Column; r
 
 const Validator = memo(function Validator({ row, plan }: { readonly row: GridRow; readonly plan: GridPlan }) {
   const { name, signingKey, head, note, isSelf, isStopped } = row;
-  const linkWords = useLinkWords();
+  const linkText = useLinkText();
   const hasNote = isStopped || !plan.isDense;
   return (
     <th scope="row" className="p-0 pr-1 text-left font-normal">
@@ -154,7 +154,7 @@ const Validator = memo(function Validator({ row, plan }: { readonly row: GridRow
             <div
               className={cn("text-2xs", !plan.isDense && "pl-5", isStopped ? "font-semibold text-pause" : "text-muted")}
             >
-              {isSelf && !isStopped ? linkWords.self : note}
+              {isSelf && !isStopped ? linkText.self : note}
             </div>
           )}
         </div>

@@ -22,7 +22,7 @@ const WORDS: Readonly<Partial<Record<Mark, string>>> = {
   stopped: "not voting",
 };
 
-export const markWords = (mark: Mark): string => WORDS[mark] ?? `attested block ${mark.at(-1)}`;
+export const describeMark = (mark: Mark): string => WORDS[mark] ?? `attested block ${mark.at(-1)}`;
 
 export const HATCHED =
   "bg-[repeating-linear-gradient(135deg,color-mix(in_srgb,var(--pause)_30%,transparent)_0_1px,transparent_1px_7px)]";
@@ -72,7 +72,7 @@ const letters = (text: string, size: number) => (
 );
 
 const ALWAYS: readonly (readonly [string, ...Mark[]])[] = [
-  ...(["commit", "propose", "attest", "finality", "skip"] as const).map((it) => [markWords(it), it] as const),
+  ...(["commit", "propose", "attest", "finality", "skip"] as const).map((it) => [describeMark(it), it] as const),
   ["not needed", "spareAttest"],
   ["missed turn", "noCommit", "noProposal"],
 ];

@@ -5,7 +5,7 @@ import { cn } from "@/components/ui/cn";
 import { useShown } from "@/lib/page/state/hooks/useShown";
 import { usePhase, useView } from "@/lib/page/state/useTab";
 import { mayMissDraw, type Phase, presentUnknown, skippedNow } from "@/lib/trace/phase";
-import { PHASE_WORDS } from "@/lib/trace/selectors/rounds";
+import { PHASE_TEXTS } from "@/lib/trace/selectors/rounds";
 
 export const PHASE_SIGNS: Readonly<Record<Phase, GlyphKind>> = {
   lobby: "wait",
@@ -29,7 +29,7 @@ export function usePhaseSign(): { readonly sign: GlyphKind; readonly words: stri
   // The validator no longer follows the round.
   if (mode === "paused" || mode === "halted" || mode === "stopped") return { sign: "wait", words: mode };
   if (phase === "commit" && isDrawUnknown) return { sign: "wait", words: unknown ?? "waiting" };
-  return unknown !== null ? { sign: "wait", words: unknown } : { sign: PHASE_SIGNS[phase], words: PHASE_WORDS[phase] };
+  return unknown !== null ? { sign: "wait", words: unknown } : { sign: PHASE_SIGNS[phase], words: PHASE_TEXTS[phase] };
 }
 
 /** The same for the round that the ring shows, which may be finished. */

@@ -15,7 +15,7 @@ import {
   steadyView,
 } from "@/lib/page/selectors/roundsGrid";
 import { usePausable } from "@/lib/page/state/actions/pauses";
-import { useWalk } from "@/lib/page/state/hooks/useWalk";
+import { useRoundStepper } from "@/lib/page/state/hooks/useRoundStepper";
 import type { Tab } from "@/lib/page/state/tab";
 import { useDisplayed, useTab, useTabState } from "@/lib/page/state/useTab";
 import type { View } from "@/lib/trace/view";
@@ -23,7 +23,7 @@ import { rareMarks } from "./marks";
 
 export function useGrid(widthRem: number, isAimedAt: boolean) {
   const tab = useTab();
-  const held = useWalk((state) => state.held);
+  const held = useRoundStepper((state) => state.held);
   const presence = useTabState(({ members, online }) => ({ members, online }));
   const pausable = usePausable();
   const hasClosed = useTabState(({ closed }) => closed.length > 0);

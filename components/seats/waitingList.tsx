@@ -10,7 +10,7 @@ import { nameParts } from "@/lib/trace/selectors/names";
 import { seatName } from "@/lib/trace/selectors/rounds";
 import { isHere, linkOf } from "@/lib/trace/selectors/seatSummary";
 import type { View } from "@/lib/trace/view";
-import { scopeWords } from "@/lib/validator/session/seatChoices";
+import { describeScope } from "@/lib/validator/session/seatChoices";
 import { canChange } from "@/lib/validator/session/seatsApi";
 import { ChoiceButton } from "./choiceButton";
 
@@ -74,7 +74,7 @@ function StandIn({ standIn }: { readonly standIn: View["standIns"][number] }) {
   const choices = useLiveView((view) => seatChoices(view, presence, standIn, faults.practiceSeats()));
   const hasTakeovers = useLiveView(({ table }) => !!table?.params.awayMs);
   const scope = useLiveView(({ table }) =>
-    table && vouchedFor !== undefined ? scopeWords(table.validators, vouchedFor) : null,
+    table && vouchedFor !== undefined ? describeScope(table.validators, vouchedFor) : null,
   );
   const name = nameParts(standIn.name).short;
   const vouchers = standIn.approvals.filter(({ vouched }) => vouched).length;

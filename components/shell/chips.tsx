@@ -3,7 +3,7 @@
 import { CloudOff } from "lucide-react";
 import { cn } from "@/components/ui/cn";
 import { Tooltip } from "@/components/ui/tooltip";
-import { votingShare, votingWords } from "@/lib/page/selectors/quorum";
+import { describeVoting, votingShare } from "@/lib/page/selectors/quorum";
 import { useVoting } from "@/lib/page/state/hooks/useVoting";
 import { useTabState, useView } from "@/lib/page/state/useTab";
 import { isAtStandstill } from "@/lib/trace/phase";
@@ -17,7 +17,7 @@ export function PeersChip() {
   if (voting.uncounted !== undefined)
     return (
       <span className="whitespace-nowrap text-muted text-sm tile:hidden @max-[22rem]:hidden">
-        {votingWords(voting)}
+        {describeVoting(voting)}
       </span>
     );
   const tone = quorum === "missing" ? "text-warn" : "text-muted";
@@ -35,7 +35,7 @@ export function PeersChip() {
         {quorum === "missing" && <b className="font-medium">no quorum</b>}
         {quorum === "present" && <span className="sr-only">quorum</span>}
         {quorum === "present" && <span aria-hidden className="size-1.5 rounded-full bg-final" />}
-        <span>{votingWords(voting)}</span>
+        <span>{describeVoting(voting)}</span>
       </span>
     </>
   );

@@ -4,7 +4,7 @@
 
 import { exportTrace } from "@/components/events/exportTrace";
 import { useSelection, useViewId } from "@/components/navigation/address";
-import { useSightUrl } from "@/components/navigation/chainAddress";
+import { useSharedViewUrl } from "@/components/navigation/chainAddress";
 import { useRoutes } from "@/components/navigation/routes";
 import { COMPOSER_ID, type ShellState, useShell } from "@/components/navigation/shellState";
 import { useThemeChoice } from "@/components/theme/useThemeChoice";
@@ -15,7 +15,7 @@ import { useIsOperator } from "@/lib/page/state/actions/requests";
 import { currentPreferences, setPreferences, usePreferences } from "@/lib/page/state/browser/preferences";
 import { localMemory } from "@/lib/page/state/browser/storages";
 import { useIsBeside } from "@/lib/page/state/four/useQuarter";
-import { peopleOf } from "@/lib/page/state/history/sight";
+import { peopleOf } from "@/lib/page/state/history/sharedView";
 import { returnToLive } from "@/lib/page/state/liveActions";
 import type { Tab } from "@/lib/page/state/tab";
 import { useLiveView, useTab, useTabState, useView } from "@/lib/page/state/useTab";
@@ -90,7 +90,7 @@ export function useCommands(): readonly Command[] {
     },
     ...together,
     ...tableCommands,
-    { id: "rouse", title: "Leave idle mode", group: "Table", run: () => rouse(tab) },
+    { id: "rouse", title: "Leave idle mode", group: "Table", run: () => exitIdle(tab) },
     { id: "export", title: "Export the trace", group: "Table", run: () => void exportTrace(tab) },
     {
       id: "present",
@@ -231,13 +231,13 @@ function useTableCommands({ open, isSeatTable, showSeatTable }: ShellState): rea
 /** What several people at one table need: the place of one page in another. */
 function useTogether(shell: ShellState): readonly Command[] {
   const people = useTabState(peopleOf);
-  const sightUrl = useSightUrl();
+  const sharedViewUrl = useSharedViewUrl();
   return [
     {
       id: "copy-view",
       title: "Copy a link to what you see",
       group: "Table",
-      run: () => void copySight(sightUrl()),
+      run: () => void copySharedView(sharedViewUrl()),
     },
     ...people.map(
       (person): Command => ({
@@ -251,16 +251,16 @@ function useTogether(shell: ShellState): readonly Command[] {
 }
 
 /** A link that opens where this page stands. */
-async function copySight(url: string): Promise<void> {
+async function copySharedView(url: string): Promise<void> {
   const isCopied = await copyText(url, document.querySelector("main") ?? document.body);
   toast(isCopied ? "Link copied" : "This browser does not allow copying", {
     description: isCopied ? "The link opens this view and selection, without taking a seat." : url,
   });
 }
 
-function rouse(tab: Tab): void {
+function exitIdle(tab: Tab): void {
   returnToLive(tab);
-  tab.session.rouse();
+  tab.session.exitIdle();
 }
 
 /** Opens in a new tab, so that this one stays at its table. */

@@ -13,13 +13,13 @@ import { ROW_FRAME } from "@/components/tile/blockRow";
 import { TileBlocks } from "@/components/tile/blocks";
 import { cn } from "@/components/ui/cn";
 import { useIsTile } from "@/components/ui/useWide";
-import { useWalk } from "@/lib/page/state/hooks/useWalk";
+import { useRoundStepper } from "@/lib/page/state/hooks/useRoundStepper";
 import { usePlayer, useTab } from "@/lib/page/state/useTab";
 
 /** @param isDrawn false: only its space is reserved */
 export function Dock({ isDrawn }: { readonly isDrawn: boolean }) {
   const { isSandbox, replay } = useTab();
-  const isHeld = useWalk(({ held }) => held !== null);
+  const isHeld = useRoundStepper(({ held }) => held !== null);
   const [view] = useViewId();
   const isLive = usePlayer(({ mode }) => mode === "live");
   const hasSlider = !isSandbox && (view !== "live" || !isLive || replay !== undefined);

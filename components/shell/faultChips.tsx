@@ -13,10 +13,10 @@ import { Tooltip } from "@/components/ui/tooltip";
 import { useIsTile } from "@/components/ui/useWide";
 import { isStaged } from "@/lib/page/selectors/withholding";
 import { isEdgeCase } from "@/lib/page/state/actions/edgeCases";
-import { useIsStepping } from "@/lib/page/state/hooks/useWalk";
+import { useIsStepping } from "@/lib/page/state/hooks/useRoundStepper";
 import { useLab, useLiveView, useTab, useView } from "@/lib/page/state/useTab";
 import type { ActiveFault } from "@/lib/trace/fault";
-import { faultWords } from "@/lib/trace/selectors/faultWords";
+import { describeFault } from "@/lib/trace/selectors/faultText";
 
 const keyOf = ({ seat, id }: ActiveFault): string => `${seat}/${id}`;
 
@@ -41,13 +41,13 @@ export function FaultChips() {
             key={keyOf(fault)}
             className="inline-flex min-h-7 items-center gap-1 rounded-md border border-fault/50 border-dashed px-2 has-[button]:pr-0 text-fault text-sm"
           >
-            {`seat ${fault.seat}: ${faultWords(fault.fault)}`}
+            {`seat ${fault.seat}: ${describeFault(fault.fault)}`}
             {stillActive.includes(keyOf(fault)) && (
               <Button
                 variant="ghost"
                 size="icon"
                 className="size-6 text-fault"
-                aria-label={`End: seat ${fault.seat} ${faultWords(fault.fault)}`}
+                aria-label={`End: seat ${fault.seat} ${describeFault(fault.fault)}`}
                 onClick={() => void faults.heal(fault)}
               >
                 <X />

@@ -2,12 +2,12 @@
 /** Following what somebody else at the table opens, and telling those who follow this page. */
 import { Eye } from "lucide-react";
 import { useEffect } from "react";
-import { useSight } from "@/components/navigation/chainAddress";
+import { useSharedView } from "@/components/navigation/chainAddress";
 import { useShell } from "@/components/navigation/shellState";
 import { Bar } from "@/components/ui/bar";
 import { Button } from "@/components/ui/button";
 import { toast } from "@/components/ui/toaster";
-import { isSame, peopleOf } from "@/lib/page/state/history/sight";
+import { isSame, peopleOf } from "@/lib/page/state/history/sharedView";
 import { useTab, useTabState } from "@/lib/page/state/useTab";
 
 /** Well before the other page forgets who follows it. */
@@ -19,13 +19,13 @@ export function FollowBar() {
   const self = useTabState((state) => state.self?.session ?? null);
   const people = useTabState(peopleOf);
   const followed = people.find((it) => following !== null && isSame(it, following))?.session ?? null;
-  const [sight, show] = useSight();
+  const [sight, show] = useSharedView();
   useEffect(() => {
-    if (self !== null) session.sights?.()?.display(sight);
+    if (self !== null) session.sharedViews?.()?.display(sight);
   }, [session, self, sight]);
   useEffect(() => {
-    const sights = self === null ? null : session.sights?.();
-    return sights?.on((event) => {
+    const sharedViews = self === null ? null : session.sharedViews?.();
+    return sharedViews?.on((event) => {
       if (event.type === "seen") return event.from === followed ? show(event.query) : undefined;
       const { members } = session.store.getState();
       const name = members.find((it) => it.session === event.by)?.name ?? "Someone";
@@ -33,10 +33,10 @@ export function FollowBar() {
     });
   }, [session, self, followed, show]);
   useEffect(() => {
-    const sights = self === null ? null : session.sights?.();
-    if (followed === null || sights == null) return;
-    sights.ask(followed);
-    const timer = setInterval(() => sights.ask(followed), ASK_AGAIN_MS);
+    const sharedViews = self === null ? null : session.sharedViews?.();
+    if (followed === null || sharedViews == null) return;
+    sharedViews.ask(followed);
+    const timer = setInterval(() => sharedViews.ask(followed), ASK_AGAIN_MS);
     return () => clearInterval(timer);
   }, [session, self, followed]);
   if (following === null) return null;

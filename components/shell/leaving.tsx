@@ -7,7 +7,7 @@
 import { LogOut } from "lucide-react";
 import { useEffect, useRef, useState } from "react";
 import { useShell } from "@/components/navigation/shellState";
-import { handOverChoices, isHandingOver, leaveWords, lossOf } from "@/components/notices/leaving";
+import { describeLeave, handOverChoices, isHandingOver, lossOf } from "@/components/notices/leaving";
 import { Bar } from "@/components/ui/bar";
 import { Button } from "@/components/ui/button";
 import { Dialog } from "@/components/ui/dialog";
@@ -26,7 +26,7 @@ export function Leaving() {
   const isLossy = useTabState((state) => !isSandbox && !isSampling && lossOf(state) !== null);
   // The words change with every transaction, so only an open dialog reads them.
   const loss = useTabState((state) => (href === null ? null : lossOf(state)));
-  const consequences = useTabState((state) => (dialog === "leave" ? leaveWords(state) : ""));
+  const consequences = useTabState((state) => (dialog === "leave" ? describeLeave(state) : ""));
   const choices = useLiveView((view) => (dialog === "leave" ? handOverChoices(view) : []));
   const mayChange = useMayChange();
   const seat = useLiveView((view) => view.seat);

@@ -6,8 +6,8 @@ import { errorToast, toast } from "@/components/ui/toaster";
 import { EDGE_CASES, isEdgeCase, runEdgeCase } from "@/lib/page/state/actions/edgeCases";
 import { setPaused, usePausable } from "@/lib/page/state/actions/pauses";
 import { usePayments } from "@/lib/page/state/hooks/usePayments";
+import { useRoundStepper } from "@/lib/page/state/hooks/useRoundStepper";
 import { useSealChoice } from "@/lib/page/state/hooks/useSealing";
-import { useWalk } from "@/lib/page/state/hooks/useWalk";
 import { useLab, useLiveView, useTab } from "@/lib/page/state/useTab";
 import { isFailure, seatName } from "@/lib/trace/selectors/rounds";
 import type { View } from "@/lib/trace/view";
@@ -70,15 +70,15 @@ function useSwitches(): readonly Command[] {
 
 /** The buttons of the card beside the ring. */
 function useCard(): readonly Command[] {
-  const { walk, lab, displayed } = useTab();
+  const { roundStepper, lab, displayed } = useTab();
   const showCard = useShowCard();
-  const isHeld = useWalk(({ held }) => held !== null);
+  const isHeld = useRoundStepper(({ held }) => held !== null);
   const isComing = useLab(({ play }) => isEdgeCase(play) && play.state === "running");
   const hasFailed = useLiveView((view) => lastFailed(view) !== undefined);
   const hasDecided = useLiveView(({ decided }) => decided.length > 0);
   const hold = (find: typeof lastFailed) => () => {
     const found = find(displayed.store.getState().view);
-    if (found !== undefined) walk.hold(found.height, found.round);
+    if (found !== undefined) roundStepper.hold(found.height, found.round);
     showCard();
   };
   const commands: readonly (Command | false)[] = [
@@ -90,8 +90,8 @@ function useCard(): readonly Command[] {
       group: "View",
       run: hold(({ decided }) => decided.at(-1)),
     },
-    isHeld && { id: "step-back", title: "Back one step", group: "View", run: () => walk.step(-1) },
-    isHeld && { id: "step-on", title: "Next step", group: "View", run: () => walk.step(1) },
+    isHeld && { id: "step-back", title: "Back one step", group: "View", run: () => roundStepper.step(-1) },
+    isHeld && { id: "step-on", title: "Next step", group: "View", run: () => roundStepper.step(1) },
   ];
   return commands.filter((command) => command !== false);
 }

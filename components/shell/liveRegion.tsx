@@ -3,13 +3,13 @@
 
 import { useEffect, useState } from "react";
 import { useViewId } from "@/components/navigation/address";
-import { countOf } from "@/lib/base/words";
+import { countOf } from "@/lib/base/format";
 import { useVoting } from "@/lib/page/state/hooks/useVoting";
 import { useDisplayed, useLab, useTab, useTabState } from "@/lib/page/state/useTab";
 import { announcement } from "@/lib/trace/selectors/explain";
 
 export function LiveRegion() {
-  const { displayed, walk } = useTab();
+  const { displayed, roundStepper } = useTab();
   const [sentence, say] = useState("");
   const stoppedWhy = useTabState((state) => (state.view.mode.type === "stopped" ? state.view.mode.detail : null));
   const [view] = useViewId();
@@ -20,10 +20,10 @@ export function LiveRegion() {
     () =>
       displayed.store.subscribe(({ view: now }, { view: before }) => {
         // The steps of a held round have their own sentences.
-        const words = walk.store.getState().held !== null ? "" : isNarrated ? null : announcement(before, now);
+        const words = roundStepper.store.getState().held !== null ? "" : isNarrated ? null : announcement(before, now);
         if (words !== null) say(words);
       }),
-    [displayed, walk, isNarrated],
+    [displayed, roundStepper, isNarrated],
   );
   return (
     <>

@@ -11,8 +11,8 @@ import { Bar } from "@/components/ui/bar";
 import { Button } from "@/components/ui/button";
 import { loadedAhead } from "@/components/ui/later";
 import { toast } from "@/components/ui/toaster";
-import { formatLook, type Look, parseLook, REFUSED_WORDS } from "@/lib/page/state/history/looks";
-import { isSame, peopleOf } from "@/lib/page/state/history/sight";
+import { formatLook, type Look, parseLook, REFUSED_TEXTS } from "@/lib/page/state/history/looks";
+import { isSame, peopleOf } from "@/lib/page/state/history/sharedView";
 import type { Tab } from "@/lib/page/state/tab";
 import { useTabState } from "@/lib/page/state/useTab";
 
@@ -54,7 +54,7 @@ function AskingBar({ own: { session }, looking }: { readonly own: Tab; readonly 
         ]
       : response.type === "shown"
         ? [`The table as ${name} sees it`, "The messages that their validator received, and when."]
-        : [`${name} did not share their view`, REFUSED_WORDS[response.why]];
+        : [`${name} did not share their view`, REFUSED_TEXTS[response.why]];
   return (
     <div role="status">
       <Bar tone="plain" icon={<Eye />} title={title} text={text}>
@@ -104,7 +104,7 @@ function AskedBar({ own }: { readonly own: Tab }) {
   async function show(): Promise<void> {
     done();
     const path = await hand(own, look);
-    if (path === null) toast(`Your view could not be shared with ${name}`, { description: REFUSED_WORDS.unable });
+    if (path === null) toast(`Your view could not be shared with ${name}`, { description: REFUSED_TEXTS.unable });
     respond(path === null ? { type: "refused", why: "unable" } : { type: "shown", path });
   }
   return (

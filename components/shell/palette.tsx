@@ -16,7 +16,7 @@ import { useFocusReturn } from "@/components/ui/focusReturn";
 import { isComposing, stayOpenIfComposing } from "@/components/ui/isComposing";
 import { Kbd } from "@/components/ui/kbd";
 import type { SearchResult } from "@/lib/page/selectors/finds";
-import { prunedHistoryWords } from "@/lib/page/selectors/pruned";
+import { describePrunedHistory } from "@/lib/page/selectors/pruned";
 import { folded } from "@/lib/page/selectors/textMatch";
 import { PAPER_COMPARISON, PAPER_TERMS } from "@/lib/page/state/display/glossary";
 import { useLiveView } from "@/lib/page/state/useTab";
@@ -200,7 +200,7 @@ const Item = (props: ItemProps) => (
 );
 
 function NoMatch({ isDone }: { readonly isDone: boolean }) {
-  const pruned = useLiveView(prunedHistoryWords);
+  const pruned = useLiveView(describePrunedHistory);
   return (
     <Cmdk.Empty className="p-4 text-muted">
       {isDone ? "No matching action, and no match in the chain." : "Searching the chain …"}

@@ -2,7 +2,7 @@
 import { titleOf } from "@/components/inspect/title";
 import { Invitation } from "@/components/lobby/lobby";
 import { useSelection, useViewId } from "@/components/navigation/address";
-import { useChainPage, useSightUrl } from "@/components/navigation/chainAddress";
+import { useChainPage, useSharedViewUrl } from "@/components/navigation/chainAddress";
 import { useShell } from "@/components/navigation/shellState";
 import { CopyButton } from "@/components/ui/copyButton";
 import { Dialog } from "@/components/ui/dialog";
@@ -25,14 +25,14 @@ export function ShareDialog() {
       className="sm:max-w-md"
     >
       <Invitation />
-      <SightLink />
+      <SharedViewLink />
     </Dialog>
   );
 }
 
 /** Leads others to what this page shows, once there is something to be led to. */
-function SightLink() {
-  const url = useSightUrl();
+function SharedViewLink() {
+  const url = useSharedViewUrl();
   const [viewId] = useViewId();
   const views = useViews();
   const [page] = useChainPage();

@@ -19,7 +19,7 @@ import { loadToasts } from "@/components/ui/toaster";
 import { useIsTile } from "@/components/ui/useWide";
 import { sessionMemory } from "@/lib/page/state/browser/storages";
 import { useIsBeside } from "@/lib/page/state/four/useQuarter";
-import { useWalk } from "@/lib/page/state/hooks/useWalk";
+import { useRoundStepper } from "@/lib/page/state/hooks/useRoundStepper";
 import type { Tab } from "@/lib/page/state/tab";
 import { useOwnTransactions, useTab, useTabState, useView } from "@/lib/page/state/useTab";
 import { loadProofWriters } from "@/lib/validator/session/api";
@@ -121,7 +121,7 @@ function TableBody() {
   const tab = useTab();
   const [id] = useViewId();
   const turn = useTurns(PANEL_TURN);
-  const isHeld = useWalk(({ held }) => held !== null);
+  const isHeld = useRoundStepper(({ held }) => held !== null);
   const isTile = useIsTile();
   // The ring and the grid get the whole projector. A tile shows no grid, and keeps its row of blocks.
   const isBare = useShell().isPresenting && id === "live" && !isTile;

@@ -5,7 +5,7 @@ import { useEffect, useLayoutEffect, useRef, useState } from "react";
 import { createKeybindingsHandler } from "tinykeys";
 import { useEscape } from "@/components/ui/useEscape";
 import { usePreferences } from "@/lib/page/state/browser/preferences";
-import { isStepping } from "@/lib/page/state/hooks/useWalk";
+import { isStepping } from "@/lib/page/state/hooks/useRoundStepper";
 import { usePlayer, useTab } from "@/lib/page/state/useTab";
 import type { Command } from "./command";
 import { useCommands } from "./commands";

@@ -4,7 +4,7 @@ import { Eye } from "lucide-react";
 import { usePerspective } from "@/components/navigation/perspective";
 import { Bar } from "@/components/ui/bar";
 import { Button } from "@/components/ui/button";
-import { withSeat } from "@/lib/base/words";
+import { withSeat } from "@/lib/base/format";
 import { useView } from "@/lib/page/state/useTab";
 import { seatName } from "@/lib/trace/selectors/rounds";
 

@@ -4,7 +4,7 @@ import { KeyRound, Lock, LockOpen } from "lucide-react";
 import type { ReactNode } from "react";
 import { Glyph } from "@/components/glyphs/glyph";
 import { cn } from "@/components/ui/cn";
-import { sharesWords, voidWords } from "@/lib/page/selectors/envelopeWords";
+import { describeShares, describeVoid } from "@/lib/page/selectors/envelopeText";
 import type { Submission } from "@/lib/page/state/transactions/submissions";
 import { useTab } from "@/lib/page/state/useTab";
 import { shortHash } from "@/lib/trace/selectors/hashes";
@@ -67,7 +67,7 @@ export function SealedSteps({ submission, envelope, isTimed, className }: Sealed
 function endingOf({ status, successor, error }: OwnEnvelope): string | null {
   if (status.type !== "resolved") return error === undefined ? null : `This tab cannot follow the envelope: ${error}.`;
   if (status.opening.state === "opened") return null;
-  const reason = voidWords(status.opening.reason);
+  const reason = describeVoid(status.opening.reason);
   if (error !== undefined) return `${reason} This tab could not seal it again: ${error}.`;
   return successor === undefined ? reason : `${reason} Sealed again as ${shortHash(successor)}.`;
 }
@@ -89,7 +89,7 @@ function stagesOf({ status: tx, doneAt }: Submission, { status }: OwnEnvelope, o
     {
       name: "shares",
       sign: <KeyRound />,
-      words: isFinal && counted !== null ? `Shares ${sharesWords(counted)}` : "Shares",
+      words: isFinal && counted !== null ? `Shares ${describeShares(counted)}` : "Shares",
       isReached: isFinal,
     },
     { name: "opened", sign: <LockOpen />, words: "Opened", isReached: isFinal && opening !== null, doneAt: openedAt },

@@ -5,7 +5,7 @@ import { Tick } from "@/components/glyphs/provenance";
 import { useSelection } from "@/components/navigation/address";
 import { cn } from "@/components/ui/cn";
 import { useIsTile } from "@/components/ui/useWide";
-import { statusWords } from "@/lib/page/selectors/txWords";
+import { describeStatus } from "@/lib/page/selectors/txText";
 import { usePayments } from "@/lib/page/state/hooks/usePayments";
 import { useOwnEnvelope } from "@/lib/page/state/hooks/useSealing";
 import { type Submission, stepReached, TX_STEPS, type TxStep } from "@/lib/page/state/transactions/submissions";
@@ -78,7 +78,7 @@ function Brief({ submission, onOpen }: { readonly submission: Submission; readon
     <button type="button" onClick={onOpen} className="flex h-6 min-w-0 items-center gap-1.5 text-sm hover:underline">
       <span className="truncate font-medium">{titleOf(submission)}</span>
       <span className={cn(step === null ? "truncate" : "shrink-0", step === "final" ? "text-final" : "text-muted")}>
-        {step === null ? statusWords(submission.status) : wordsOf(step, submission, others)}
+        {step === null ? describeStatus(submission.status) : wordsOf(step, submission, others)}
       </span>
     </button>
   );
@@ -97,7 +97,7 @@ export function Steps({ submission, className }: StepsProps) {
   const isTimed = useView(({ transactions }) => !transactions.some((it) => it.restored && it.id === submission.id));
   if (submission.status.type === "refused")
     return (
-      <p className={cn("text-muted text-sm first-letter:uppercase", className)}>{statusWords(submission.status)}</p>
+      <p className={cn("text-muted text-sm first-letter:uppercase", className)}>{describeStatus(submission.status)}</p>
     );
   if (envelope !== null)
     return <SealedSteps submission={submission} envelope={envelope} isTimed={isTimed} className={className} />;

@@ -6,10 +6,10 @@ import { SignaturePips, type SignaturePipsProps } from "@/components/chain/signa
 import { hashStyle } from "@/components/glyphs/hash";
 import type { PlannedBlock } from "@/components/tile/selectors/rowPlan";
 import { cn } from "@/components/ui/cn";
-import { countOf, ordinal } from "@/lib/base/words";
+import { countOf, ordinal } from "@/lib/base/format";
 import type { TxLine } from "@/lib/page/selectors/blockRow";
 import { type BlockText, textsInOrder } from "@/lib/page/selectors/blockTexts";
-import { tryWords } from "@/lib/page/selectors/finality";
+import { describeTry } from "@/lib/page/selectors/finality";
 import { shortHash } from "@/lib/trace/selectors/hashes";
 
 /** Without texts, a block shows the number of its transactions. */
@@ -144,8 +144,8 @@ interface TryProps {
 
 /** The block is final, so it must not look as if it had failed. */
 const Try = ({ round, hasWords = false, className }: TryProps) => (
-  <span title={`${tryWords(round)} at this height`} className={cn("flex items-center", SMALL, className)}>
-    {hasWords ? tryWords(round) : <RotateCw aria-hidden strokeWidth={3} className={ICON} />}
+  <span title={`${describeTry(round)} at this height`} className={cn("flex items-center", SMALL, className)}>
+    {hasWords ? describeTry(round) : <RotateCw aria-hidden strokeWidth={3} className={ICON} />}
   </span>
 );
 

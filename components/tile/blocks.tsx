@@ -6,8 +6,8 @@ import { useSelection } from "@/components/navigation/address";
 import { useBlockHref, useOpenBlock } from "@/components/navigation/chainAddress";
 import { ROW_BLOCKS } from "@/components/tile/selectors/rowPlan";
 import { withFirst } from "@/lib/page/selectors/blockTexts";
-import { blockWords } from "@/lib/page/selectors/finality";
-import { useWalk } from "@/lib/page/state/hooks/useWalk";
+import { describeBlock } from "@/lib/page/selectors/finality";
+import { useRoundStepper } from "@/lib/page/state/hooks/useRoundStepper";
 import { useDisplayed, useView } from "@/lib/page/state/useTab";
 import { newestBlocks } from "@/lib/trace/selectors/catchUp";
 import { asOf } from "@/lib/trace/selectors/pastSeats";
@@ -23,9 +23,9 @@ import { useWaiting } from "./useWaiting";
 export function TileBlocks() {
   const { isHeld: isPointedAt, handlers } = useHold();
   const isFrozen = useDisplayed(({ held }) => held);
-  const isStepping = useWalk(({ held }) => held !== null);
+  const isStepping = useRoundStepper(({ held }) => held !== null);
   // The row prefers the payment of a held round to any other transaction, while it waits and in its block.
-  const payment = useWalk(({ held }) => held?.payment ?? null);
+  const payment = useRoundStepper(({ held }) => held?.payment ?? null);
   const newest = {
     byHeight: useView(blocksOf),
     tip: useView(({ tip }) => tip.height),
@@ -68,7 +68,7 @@ function blocksOf(view: View): Readonly<Record<number, RowBlock & Wanted>> {
       txCount,
       txIds,
       proposedRound,
-      words: blockWords(block, proposer),
+      words: describeBlock(block, proposer),
       makers: { proposer, signers, seats: then.table?.n ?? 0 },
     };
   }

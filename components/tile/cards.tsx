@@ -3,7 +3,7 @@
 import { Download, MessageSquareOff, Pause } from "lucide-react";
 import type { ReactNode } from "react";
 import { cn } from "@/components/ui/cn";
-import { lackWords } from "@/lib/page/selectors/blockRow";
+import { describeLack } from "@/lib/page/selectors/blockRow";
 import type { Withholding } from "@/lib/page/selectors/withholding";
 import { useView } from "@/lib/page/state/useTab";
 import { useRowTop } from "./useRowTop";
@@ -13,7 +13,7 @@ export function Paused() {
   const top = useRowTop();
   return (
     <Card icon={<Pause aria-hidden className="fill-current" />} title="Paused" className="bg-pause">
-      {`Not voting. ${lackWords(tip, top)}`}
+      {`Not voting. ${describeLack(tip, top)}`}
     </Card>
   );
 }
@@ -23,7 +23,7 @@ export function CatchingUp() {
   const top = useRowTop();
   return (
     <Card icon={<Download aria-hidden />} title="Catching up" className="border border-line bg-raised text-ink!">
-      {top > tip ? lackWords(tip, top) : "Waiting for news of the other validators."}
+      {top > tip ? describeLack(tip, top) : "Waiting for news of the other validators."}
     </Card>
   );
 }

@@ -1,6 +1,6 @@
 /** A tile's headline: the whitepaper's draw as an equation, with a caption above each side. */
 import { ArrowRight } from "lucide-react";
-import type { ShownDraw } from "@/lib/trace/selectors/drawWords";
+import type { ShownDraw } from "@/lib/trace/selectors/drawText";
 
 const CAPTION = "truncate text-xs max-[42rem]:text-[0.6875rem]/4 ample:text-base/5";
 

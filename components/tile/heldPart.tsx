@@ -2,10 +2,10 @@
 import { type OwnPart, ownPart } from "@/components/tile/selectors/ownPart";
 /** What a quarter's own validator has or does at the step that the bar above the quarters explains. */
 import { cn } from "@/components/ui/cn";
-import type { Held } from "@/lib/page/state/history/walk";
+import type { Held } from "@/lib/page/state/history/roundStepper";
 import { useShown } from "@/lib/page/state/hooks/useShown";
 import { useView } from "@/lib/page/state/useTab";
-import { shownDraw } from "@/lib/trace/selectors/drawWords";
+import { shownDraw } from "@/lib/trace/selectors/drawText";
 import { Draw } from "./draw";
 import { Votes } from "./votes";
 

@@ -4,7 +4,7 @@ import { useEffect, useState, useSyncExternalStore } from "react";
 import { mayFallBehind, rowTop } from "@/lib/page/selectors/blockRow";
 import { untilUpdateMs } from "@/lib/page/selectors/renderInterval";
 import { pageTimers } from "@/lib/page/state/browser/timers";
-import { useWalk } from "@/lib/page/state/hooks/useWalk";
+import { useRoundStepper } from "@/lib/page/state/hooks/useRoundStepper";
 import { useDisplayed, useTab } from "@/lib/page/state/useTab";
 
 export function useRowTop(): number {
@@ -38,7 +38,7 @@ export function useRowTop(): number {
   }, [isWanted, isHidden, browser, session]);
   const top = useDisplayed(({ view, held }) => rowTop(view, held ? 0 : browserTip));
   // A held round has the last place at every step, also after its block is final.
-  return useWalk(({ held }) => (held === null ? undefined : held.height - 1)) ?? top;
+  return useRoundStepper(({ held }) => (held === null ? undefined : held.height - 1)) ?? top;
 }
 
 function onVisibility(run: () => void): () => void {

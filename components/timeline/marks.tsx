@@ -5,7 +5,7 @@ import { Glyph } from "@/components/glyphs/glyph";
 import { useSelection } from "@/components/navigation/address";
 import type { Mark } from "@/components/timeline/selectors/timeline";
 import { cn } from "@/components/ui/cn";
-import { eventLine } from "@/lib/page/selectors/eventWords";
+import { eventLine } from "@/lib/page/selectors/eventText";
 import { useTab } from "@/lib/page/state/useTab";
 
 /** Part of a lane's height between the rows of its marks. */

@@ -11,7 +11,7 @@ export interface StretchesProps {
   readonly at: (ms: number, column: number) => number;
 }
 
-const LOOKS: Readonly<Record<Stretch["type"], string>> = {
+const POLLS: Readonly<Record<Stretch["type"], string>> = {
   offline: "border-y border-dashed border-wait/60 bg-page text-wait",
   paused: "hatch text-warn",
   fault: "hatch text-fault",
@@ -27,7 +27,7 @@ export function Stretches({ timeline, seats, at }: StretchesProps) {
     return (
       <span
         key={`${seat} ${type} ${fromMs}`}
-        className={cn("absolute", LOOKS[type])}
+        className={cn("absolute", POLLS[type])}
         style={{
           left: `${left * 100}%`,
           width: `${(right - left) * 100}%`,

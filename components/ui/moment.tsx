@@ -1,5 +1,5 @@
 /** A time in the browser's time zone, with UTC as its tooltip. */
-import { dateWords, preciseClockWords, utcWords } from "@/lib/page/selectors/clockWords";
+import { formatDate, formatPreciseClock, formatUtc } from "@/lib/page/selectors/clockText";
 
 export interface MomentProps {
   /** Milliseconds since the Unix epoch. */
@@ -9,7 +9,7 @@ export interface MomentProps {
 }
 
 export const Moment = ({ atMs, withDate = false }: MomentProps) => (
-  <time dateTime={new Date(atMs).toISOString()} title={utcWords(atMs)}>
-    {withDate ? dateWords(atMs) : preciseClockWords(atMs)}
+  <time dateTime={new Date(atMs).toISOString()} title={formatUtc(atMs)}>
+    {withDate ? formatDate(atMs) : formatPreciseClock(atMs)}
   </time>
 );

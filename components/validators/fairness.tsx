@@ -2,7 +2,7 @@
 import { Glyph } from "@/components/glyphs/glyph";
 import { Section } from "@/components/inspect/rows";
 import type { SeatRow } from "@/components/validators/selectors/roster";
-import { countOf } from "@/lib/base/words";
+import { countOf } from "@/lib/base/format";
 
 export interface FairnessProps {
   readonly rows: readonly SeatRow[];

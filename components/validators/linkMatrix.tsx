@@ -3,8 +3,8 @@ import { Section } from "@/components/inspect/rows";
 import { cn } from "@/components/ui/cn";
 import { Table, Td, Th } from "@/components/ui/table";
 import type { SeatRow } from "@/components/validators/selectors/roster";
-import { countOf } from "@/lib/base/words";
-import { listWords } from "@/lib/trace/selectors/rounds";
+import { countOf } from "@/lib/base/format";
+import { formatList } from "@/lib/trace/selectors/rounds";
 import type { View } from "@/lib/trace/view";
 
 export interface LinkMatrixProps {
@@ -51,7 +51,7 @@ export function LinkMatrix({ view, rows }: LinkMatrixProps) {
           {view.seat === null
             ? "This tab is an observer and cannot see the links between validators."
             : `This tab is seat ${view.seat}, and ${countOf(known, "link is", "links are")} known. ? marks links that this tab cannot see.`}
-          {forwarded.length > 0 && ` This tab reaches ${listWords(forwarded)} through the server.`}
+          {forwarded.length > 0 && ` This tab reaches ${formatList(forwarded)} through the server.`}
         </p>
       </Section>
     </div>

@@ -3,7 +3,7 @@ import { Section } from "@/components/inspect/rows";
 import { lateNotice } from "@/components/notices/lateNotice";
 import { cn } from "@/components/ui/cn";
 import type { SeatRow } from "@/components/validators/selectors/roster";
-import { countOf } from "@/lib/base/words";
+import { countOf } from "@/lib/base/format";
 import { type SeatDelay, seatDelays } from "@/lib/trace/lateness";
 import { DELAY_SAMPLES_MAX, type View } from "@/lib/trace/view";
 

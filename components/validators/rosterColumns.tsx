@@ -17,7 +17,7 @@ import type { SeatRow } from "@/components/validators/selectors/roster";
 import { setPaused, usePausable, usePausedSeats } from "@/lib/page/state/actions/pauses";
 import { reopen } from "@/lib/page/state/actions/reopen";
 import { useTab, useTabState, useView } from "@/lib/page/state/useTab";
-import { type SeatLink, THROUGH_SERVER_WORDS } from "@/lib/trace/selectors/seatSummary";
+import { type SeatLink, THROUGH_SERVER_TEXT } from "@/lib/trace/selectors/seatSummary";
 
 export const ROSTER_COLUMNS: readonly DataColumn<SeatRow>[] = [
   { id: "seat", name: "Seat", className: "font-mono", sort: ({ seat }) => seat, cell: ({ seat }) => seat },
@@ -134,7 +134,7 @@ function Status({ row: { seat, status, summary } }: { readonly row: SeatRow }) {
       )}
       {/* On a phone, the end of this long status would lie beyond the screen. */}
       <span
-        className={cn(status === THROUGH_SERVER_WORDS && "max-sm:w-18 max-sm:whitespace-normal max-sm:leading-tight")}
+        className={cn(status === THROUGH_SERVER_TEXT && "max-sm:w-18 max-sm:whitespace-normal max-sm:leading-tight")}
       >
         {status}
       </span>

@@ -7,7 +7,7 @@ import { useState } from "react";
 import { useAsync } from "@/lib/page/state/useAsync";
 
 /** Interval at which the locks are read. */
-const LOOK_MS = 2_000;
+const POLL_MS = 2_000;
 const PREFIX = "roundtable/session/";
 
 /** Null if the browser has no Web Locks. */
@@ -16,13 +16,13 @@ export function useSessionsHere(): ReadonlySet<string> | null {
   useAsync(async ({ signal, onEnd }) => {
     const { locks } = navigator;
     if (locks === undefined) return;
-    const look = async () => {
+    const poll = async () => {
       const { held = [] } = await locks.query();
       const names = held.flatMap(({ name = "" }) => (name.startsWith(PREFIX) ? [name.slice(PREFIX.length)] : []));
       if (!signal.aborted) setSessions((known) => (known !== null && same(known, names) ? known : new Set(names)));
     };
-    void look();
-    const timer = setInterval(() => void look(), LOOK_MS);
+    void poll();
+    const timer = setInterval(() => void poll(), POLL_MS);
     onEnd(() => clearInterval(timer));
   }, []);
   return sessions;

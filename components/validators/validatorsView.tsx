@@ -26,7 +26,7 @@ const seatId = ({ seat }: SeatRow): string => `${seat}`;
 
 export function ValidatorsView() {
   const view = useThrottledView();
-  const serverPresence = useTabState(({ members, online, serverWay }) => ({ members, online, serverWay }));
+  const serverPresence = useTabState(({ members, online, relayUse }) => ({ members, online, relayUse }));
   const voting = useVoting();
   const { replay, isSandbox } = useTab();
   // The validators of a recording or a simulation run in no browser.

@@ -5,7 +5,7 @@
 import type { Page } from "@playwright/test";
 
 /** By which tests look at a page. */
-const LOOKS = ["getByRole", "getByText", "getByLabel", "locator", "screenshot"] as const;
+const POLLS = ["getByRole", "getByText", "getByLabel", "locator", "screenshot"] as const;
 /** Tells the page that it is in sight. */
 const SEEN = "e2e-seen";
 /** Tells the page that it is behind again. */
@@ -20,7 +20,7 @@ const inSight = new WeakSet<Page>();
 export async function keepBehind(page: Page, isOpen = false): Promise<void> {
   await page.addInitScript(goBehind, EVENTS);
   if (isOpen) await page.evaluate(goBehind, EVENTS);
-  for (const name of LOOKS) {
+  for (const name of POLLS) {
     const look = page[name].bind(page) as (...args: unknown[]) => unknown;
     Object.assign(page, {
       [name](...args: unknown[]) {

@@ -21,7 +21,7 @@ export interface Outcome {
 
 const SEATS = 4;
 /** Interval between two looks at the tabs, the Lab's own. */
-const LOOK_MS = 100;
+const POLL_MS = 100;
 
 export async function playOnTabs(network: Network, scenario: Scenario): Promise<Outcome> {
   const actors = await seated(network, scenario);
@@ -37,7 +37,7 @@ export async function playOnTabs(network: Network, scenario: Scenario): Promise<
     // What is done in one beat is done at once, as in the Lab.
     for (const result of await Promise.all(acts.map((act) => carryOut(places, act))))
       if (result !== null) play = withResult(play, result);
-    await pause(LOOK_MS);
+    await pause(POLL_MS);
     sight = await look(actors);
   }
   const { state, why, said, sent } = play;

@@ -47,10 +47,10 @@ test("a validator keeps voting after pruning old blocks, and a new tab syncs the
   expect(error?.code).toBe("pruned");
   const first = error?.first ?? 0;
   expect([await ben.blockId(first), first > 1]).toEqual([await ada.blockId(first), true]);
-  const prunedWords = `The blocks before #${first} are pruned`;
+  const prunedText = `The blocks before #${first} are pruned`;
 
   await openView(page, "Chain");
-  await expect(page.getByText(prunedWords)).toBeVisible();
+  await expect(page.getByText(prunedText)).toBeVisible();
   // The list renders only the rows near its viewport, and the first kept block is the last row.
   const list = page.getByRole("region", { name: "Final blocks" });
   await list.evaluate((element) => element.scrollTo({ top: element.scrollHeight }));
@@ -62,7 +62,7 @@ test("a validator keeps voting after pruning old blocks, and a new tab syncs the
   await page.keyboard.press("/");
   const search = page.getByRole("dialog").getByRole("combobox");
   await search.fill("an early payment");
-  await expect(page.getByRole("dialog").getByText(prunedWords)).toBeVisible();
+  await expect(page.getByRole("dialog").getByText(prunedText)).toBeVisible();
   await search.fill("a recent payment");
   await page.getByRole("option", { name: /a recent payment/ }).click();
   await expect(page.getByRole("button", { name: "Download" })).toBeVisible();

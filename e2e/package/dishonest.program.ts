@@ -5,7 +5,7 @@
 
 import { peerMessageCodec } from "@/extras/ethereum/executor/messages";
 import { readIdentity } from "@/extras/headless/cli/validator/known";
-import { readWanted } from "@/extras/headless/cli/validator/options";
+import { readOptions } from "@/extras/headless/cli/validator/options";
 import { runSeat } from "@/extras/headless/cli/validator/seat";
 import type { Bytes } from "@/lib/base/bytes";
 import type { TableLink } from "@/lib/validator/port/execution";
@@ -39,7 +39,7 @@ const dishonest = (link: TableLink): TableLink => ({
   },
 });
 
-const wanted = readWanted(process.argv.slice(2));
+const wanted = readOptions(process.argv.slice(2));
 if (!wanted.ok) throw new Error(wanted.error);
 const identity = await readIdentity(wanted.value);
 if (!identity.ok) throw new Error(identity.error);

@@ -14,14 +14,14 @@ import { type Order, type Outcome, RESTART_MS } from "./protocol";
 
 type Ask = (order: Order) => Promise<Outcome>;
 
-const LOOKS = { max: 100, apartMs: 50 };
+const POLLS = { max: 100, apartMs: 50 };
 
 /** In the order of their seats. @param restarted resolves when the devnet is not restarting */
 export async function validatorsOf(
   announced: Announcement,
   restarted = async (): Promise<unknown> => null,
 ): Promise<Validator[]> {
-  const ask: Ask = (order) => restarted().then(() => sendPatiently(announced, order));
+  const ask: Ask = (order) => restarted().then(() => sendWithRetries(announced, order));
   const views = ((await ask({ type: "list", views: true })).views ?? []).toSorted(([a], [b]) => a - b);
   return views.map(([seat, view]) => {
     const validator = validatorOf(ask, seat, seatName(view, seat));
@@ -83,12 +83,12 @@ function validatorOf(ask: Ask, seat: number, name: string): Validator {
  * rejects, because the change is in force.
  */
 async function waitFor(isReached: () => Promise<boolean>): Promise<void> {
-  for (let looks = 0; looks < LOOKS.max && !(await isReached().catch(() => true)); looks++) await sleep(LOOKS.apartMs);
+  for (let looks = 0; looks < POLLS.max && !(await isReached().catch(() => true)); looks++) await sleep(POLLS.apartMs);
 }
 
 /** Repeats an order while the process of the validators restarts after a crash. A repeated `inject` could follow a later heal. */
-async function sendPatiently(announced: Announcement, order: Order): Promise<Outcome> {
-  for (const endMs = performance.now() + RESTART_MS; ; await sleep(LOOKS.apartMs)) {
+async function sendWithRetries(announced: Announcement, order: Order): Promise<Outcome> {
+  for (const endMs = performance.now() + RESTART_MS; ; await sleep(POLLS.apartMs)) {
     try {
       return await send(announced, order);
     } catch (error) {

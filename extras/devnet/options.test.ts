@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { readWanted } from "@/extras/devnet/cli/options";
+import { readOptions } from "@/extras/devnet/cli/options";
 import { isPrivate } from "./command";
 import { startDevnet } from "./index";
 import { devnetArgs } from "./options";
@@ -7,7 +7,7 @@ import { devnetArgs } from "./options";
 test("the options of startDevnet become arguments that the devnet command parses to the same values", () => {
   const args = devnetArgs({ evm: true, chainId: 7, data: "-my chain=1", args: ["--no-sealing"] });
   const value = { seats: 4, preset: "fast", evm: true, chainId: 7, folder: "-my chain=1", sealing: false };
-  expect(readWanted(args)).toMatchObject({ value });
+  expect(readOptions(args)).toMatchObject({ value });
 });
 
 test.each([

@@ -6,7 +6,7 @@ import type { Validator } from "@/lib/scenarios/driver/validator";
 import { callRpc, requestJson } from "./control";
 
 /** About ten seconds. An app that keeps submitting must not hold up its test runner. */
-const LOOKS = { max: 100, apartMs: 100 };
+const POLLS = { max: 100, apartMs: 100 };
 
 /** Resolves to false if transactions were still under way when the time was over. */
 export async function settle({ url, api, rpc, l1 }: Announcement, validators: readonly Validator[]): Promise<boolean> {
@@ -20,9 +20,9 @@ export async function settle({ url, api, rpc, l1 }: Announcement, validators: re
 /** Covers what no Ethereum pool has: transactions of the HTTP API and of validators, sealed ones, and controls. */
 async function untilFinal(api: string, validators: readonly Validator[]): Promise<boolean> {
   let first: ReadonlySet<string> | undefined;
-  for (let looks = 0; looks < LOOKS.max; looks++) {
+  for (let looks = 0; looks < POLLS.max; looks++) {
     // The pause comes first, because views are updated in batches.
-    await sleep(LOOKS.apartMs);
+    await sleep(POLLS.apartMs);
     const views = await Promise.all(validators.map((validator) => validator.view()));
     const pooled = views.flatMap(({ pool }) => pool.shown.map(({ id }) => id));
     // With `blockMs`, new transactions arrive all the time.

@@ -14,7 +14,7 @@ import { startTestGateway, type TestGateway } from "./testing/testGateway";
 test("P24: the gateway halts a table if a newly finalized block conflicts with the archived block at that height", async () => {
   const gateway = await startTestGateway();
   onTestFinished(gateway.close);
-  await gateway.tell("/transactions?wait=final", { text: "pay ada 5" });
+  await gateway.emit("/transactions?wait=final", { text: "pay ada 5" });
   const warnings: string[] = [];
   const restarted = createArchiving({
     observer: { ...gateway.table.observer, isRunning: () => false },
@@ -51,7 +51,7 @@ async function serveAgain({ archive, folder, network, table }: TestGateway) {
         startSession = () => onGenesis(network.signedGenesis);
         return ok({ ...table.observer, start: startSession, hasSeat: () => true });
       },
-      tell: () => undefined,
+      emit: () => undefined,
     },
     { name: table.room, roomCode: table.room, link: null },
   );
@@ -68,7 +68,7 @@ test.each(["the gateway", "the observer"])(
     const finals: Extract<TraceEvent, { type: "final" }>[] = [];
     gateway.table.observer.on("final", (event) => void finals.push(event));
     const early = who === "the observer" ? await serveAgain(gateway) : null;
-    await gateway.tell("/transactions?wait=final", { text: "pay ada 5" });
+    await gateway.emit("/transactions?wait=final", { text: "pay ada 5" });
     for (const { runner } of gateway.network.hosts.slice(1)) runner.stop();
     const last = present(finals.at(-1), "a final block");
     // An idle block may have followed the transaction's block. The restarted gateway must find it in the database.
@@ -91,9 +91,9 @@ test.each(["the gateway", "the observer"])(
 test("closing a table flushes its buffered blocks to the archive", async () => {
   const gateway = await startTestGateway();
   onTestFinished(gateway.close);
-  await gateway.tell("/transactions?wait=final", { text: "first" });
+  await gateway.emit("/transactions?wait=final", { text: "first" });
   // Unlike a receipt, the results of a batch do not write the backlog.
-  await gateway.tell("/transactions/batch?wait=final", { transactions: [{ text: "second" }] });
+  await gateway.emit("/transactions/batch?wait=final", { transactions: [{ text: "second" }] });
   await gateway.table.close();
   expect((await gateway.archive.open(gateway.network.signedGenesis)).tip.logSize).toBe(2);
 });

@@ -98,7 +98,7 @@ export function halt(archiving: Archiving, reason: string): void {
   archiving.isHalted = true;
   // After a restart nothing is added to the archive of a halted table, so a lost backlog would stay lost.
   void archiving.archive?.flush();
-  archiving.halts.tell(reason);
+  archiving.halts.emit(reason);
 }
 
 /**
@@ -155,7 +155,7 @@ function followerOf(archiving: Archiving, archive: TableArchive): Follower {
     onBlock(block) {
       archiving.error = null;
       archiving.certifier?.onBlock(block);
-      archiving.grown.tell(block);
+      archiving.grown.emit(block);
     },
     onError(error, willRetry) {
       if (willRetry) archiving.error = error.message;

@@ -221,11 +221,11 @@ async function admit(state: State, signedGenesis: SignedGenesis, ownsCode: boole
 
 function create(state: State, about: TableName): ServedTable {
   if (state.isClosed) throw new Error("the gateway is closing");
-  const tell = (name: string, event: HeadlessEvent): void => {
-    state.tell(name, event);
+  const emit = (name: string, event: HeadlessEvent): void => {
+    state.emit(name, event);
     if (event.event === "failed" && GONE.includes(event.code)) forgetLobby(state, created);
   };
-  const created = serveTable({ ...state, tell }, about);
+  const created = serveTable({ ...state, emit }, about);
   state.served.set(about.name, created);
   state.onTable(created.table);
   return created;
@@ -235,7 +235,7 @@ async function dropDeleted(state: State): Promise<readonly NetworkId[]> {
   const dropped = allOf(state).filter(({ table }) => table.networkId !== null && state.deleted.has(table.networkId));
   for (const { table } of dropped) {
     state.served.delete(table.room);
-    state.tell(table.room, {
+    state.emit(table.room, {
       event: "warning",
       code: "deleted",
       detail: "the table is deleted, and is no longer served",

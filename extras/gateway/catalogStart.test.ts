@@ -24,7 +24,7 @@ const depsOf = (folder: string): Omit<CatalogDeps, "archive"> => ({
   isStandalone: false,
   directory: async () => [],
   openSession: async () => err("this test has no observers"),
-  tell: () => undefined,
+  emit: () => undefined,
   onTable: () => undefined,
 });
 

@@ -18,7 +18,7 @@ export interface Stores {
   readonly formerArchive?: Pick<Archive, "inventory"> | undefined;
 }
 
-export interface DeletionDeps extends Stores, Pick<ServedTableDeps, "tell"> {
+export interface DeletionDeps extends Stores, Pick<ServedTableDeps, "emit"> {
   /** The catalog's list of deleted tables, which is kept up to date here. */
   readonly deleted: Set<NetworkId>;
   readonly tables: Pick<Catalog, "dropDeleted">;
@@ -61,7 +61,7 @@ export function followDeletions(deps: DeletionDeps): () => Promise<void> {
       } catch (error) {
         if (closing.signal.aborted) return;
         const detail = `erasing the deleted table has failed, and will be retried: ${messageIn(error)}`;
-        if (detail !== logged) deps.tell(id, { event: "warning", code: "deleted", detail });
+        if (detail !== logged) deps.emit(id, { event: "warning", code: "deleted", detail });
         due.set(id, detail);
       }
     }

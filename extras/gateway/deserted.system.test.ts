@@ -48,7 +48,7 @@ test.each(["INCREMENTAL", "NONE"])(
       isStandalone: false,
       directory: async () => [],
       openSession: async () => err("this test has no observers"),
-      tell: () => undefined,
+      emit: () => undefined,
       onTable: () => undefined,
     });
     onTestFinished(async () => {

@@ -42,7 +42,7 @@ function setUp(stored?: string) {
       archive: { inventory, records: async () => (facts.isReadable ? [record] : []) },
       directory: async () => (facts.isListed ? [{ networkId, record: null, access: "open", hasSeat }] : null),
       tables: { all: () => served, isDeserted: () => !facts.isLinked, isStandalone },
-      tell: () => undefined,
+      emit: () => undefined,
     };
     const check = createExpiry(deps, { expireDays: days, l1Url: facts.l1Url });
     for (let hour = 0; hour < hours; hour++) await check();

@@ -16,7 +16,7 @@ import type { Directory } from "./directory";
 import type { ServedTableDeps } from "./servedTable";
 import type { Settings } from "./settings";
 
-export interface ExpiryDeps extends Pick<ServedTableDeps, "folder" | "tell"> {
+export interface ExpiryDeps extends Pick<ServedTableDeps, "folder" | "emit"> {
   readonly archive: Pick<Archive, "records"> & {
     readonly inventory: Pick<Inventory, "tables" | "isHosted" | "markDeleted">;
   };
@@ -35,7 +35,7 @@ export function createExpiry(
   deps: ExpiryDeps,
   { expireDays: days, l1Url }: Pick<Settings, "expireDays" | "l1Url">,
 ): () => Promise<void> {
-  const { archive, directory, tables, tell } = deps;
+  const { archive, directory, tables, emit } = deps;
   // A standalone gateway has only tables that its operator has named.
   if (days === 0 || tables.isStandalone) return async () => undefined;
   const path = join(deps.folder, "expiry.json");
@@ -57,18 +57,18 @@ export function createExpiry(
       else if (mayHoldFunds(await archive.records({ networkId }), l1Url)) {
         // The count starts again, so the warning is repeated once in each period.
         const detail = "the deserted table does not expire, because it may have a bridge with funds on a Layer 1";
-        tell(room, { event: "warning", code: "not-expired", detail });
+        emit(room, { event: "warning", code: "not-expired", detail });
       } else {
         await archive.inventory.markDeleted({ room, networkId });
         const detail = `the table has expired (GATEWAY_EXPIRE_DAYS=${days})`;
-        tell(room, { event: "warning", code: "deleted", detail });
+        emit(room, { event: "warning", code: "deleted", detail });
       }
     }
     counts = next;
     try {
       writeDurablySync(path, JSON.stringify(counts));
     } catch (error) {
-      tell("expiry", {
+      emit("expiry", {
         event: "warning",
         code: "folder",
         detail: `${path} cannot be written: ${describeFileError(error)}`,

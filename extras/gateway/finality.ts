@@ -5,7 +5,7 @@ import type { TableArchive } from "./archive/archive";
 import type { GatewayTable } from "./table";
 
 /** How long the last lookups may take once the time is over: a silent database must not hold the response back. */
-const LAST_LOOK_MS = 2_000;
+const LAST_POLL_MS = 2_000;
 
 /** The places of those transactions that are final when all of them are, or when `signal` aborts. Never throws. */
 export async function untilFinal(
@@ -45,7 +45,7 @@ export async function untilFinal(
   await new Promise<void>((resolve) => {
     let timer: NodeJS.Timeout | undefined;
     function hurry(): void {
-      timer = setTimeout(resolve, LAST_LOOK_MS);
+      timer = setTimeout(resolve, LAST_POLL_MS);
       wake();
     }
     if (signal.aborted) hurry();

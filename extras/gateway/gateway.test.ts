@@ -13,12 +13,12 @@ const home = suiteFolder();
 function open(folder: string, isFolderOwn: boolean) {
   const settings = readSettings({ GATEWAY_PORT: "0" }, 0);
   if (!settings.ok) throw new Error(settings.error);
-  const [tell, report] = [() => undefined, () => undefined];
+  const [emit, report] = [() => undefined, () => undefined];
   return openGateway({
     origin: "http://127.0.0.1:1",
     folder,
     settings: settings.value,
-    tell,
+    emit,
     report,
     directory: isFolderOwn ? async () => [] : null,
   });

@@ -53,7 +53,7 @@ export interface GatewayOptions extends Pick<CatalogDeps, "validators"> {
   /** Only on a devnet. */
   readonly failing?: Failing | undefined;
   /** What happens at a table. */
-  readonly tell: (room: string, event: HeadlessEvent) => void;
+  readonly emit: (room: string, event: HeadlessEvent) => void;
   /** A fault of the server itself while it answered. */
   readonly report: (error: Error) => void;
 }
@@ -71,7 +71,7 @@ export interface Gateway extends Pick<Catalog, "add" | "resume"> {
 }
 
 /** How often tables without an observer are checked for validators. */
-const LOOK_MS = 10_000;
+const POLL_MS = 10_000;
 
 const FULL = refuse("server-full", `the gateway already serves its maximum of ${OBSERVERS_MAX} running tables`, {
   limit: OBSERVERS_MAX,
@@ -96,7 +96,7 @@ export async function openGateway(options: GatewayOptions): Promise<Gateway> {
 }
 
 async function openLocked(options: GatewayOptions, folder: string, unlock: () => void): Promise<Gateway> {
-  const { origin, directory, settings, tell, report, fetch = createServerFetch({ origin }) } = options;
+  const { origin, directory, settings, emit, report, fetch = createServerFetch({ origin }) } = options;
   const { addresses, identity, awaitSpace, failing } = options;
   const standby = createStandby(settings, folder);
   const archive = await openArchive(folder, settings.databaseUrl, {
@@ -108,7 +108,7 @@ async function openLocked(options: GatewayOptions, folder: string, unlock: () =>
   const giveUp = (error: unknown) => closeArchives().then(() => Promise.reject(error));
   const deleted = new Set<NetworkId>();
   await readDeleted(archive, deleted).catch(giveUp);
-  const shared = { folder, archive, formerArchive, deleted, tell, directory: directory ?? directoryAt(origin, fetch) };
+  const shared = { folder, archive, formerArchive, deleted, emit, directory: directory ?? directoryAt(origin, fetch) };
   const attendance = createAttendance(() => performance.now());
   // Only a devnet's validators use the executor of a gateway.
   const seatsL1 = { url: settings.l1Url ?? origin + PRACTICE_L1.path, depth: 0 };
@@ -145,7 +145,7 @@ async function openLocked(options: GatewayOptions, folder: string, unlock: () =>
       return attendance.isFull() ? FULL : undefined;
     },
     async close(graceMs = 0) {
-      await Promise.all([stopUpkeep(), stopServing({ server, tables, tell }, graceMs)]);
+      await Promise.all([stopUpkeep(), stopServing({ server, tables, emit }, graceMs)]);
       await l1?.close();
       const isUnused = directory !== null && (await holdsNothing(folder, archive));
       await closeArchives().finally(unlock);
@@ -156,7 +156,7 @@ async function openLocked(options: GatewayOptions, folder: string, unlock: () =>
 
 /** Starts the regular work on the tables. Returns a function that stops it. */
 function startUpkeep(deps: DeletionDeps & ExpiryDeps & { readonly tables: Catalog }, settings: Settings) {
-  const looking = setInterval(() => void deps.tables.look(), LOOK_MS);
+  const looking = setInterval(() => void deps.tables.look(), POLL_MS);
   const expire = createExpiry(deps, settings);
   // The archive logs its own faults.
   const expiring = setInterval(() => void expire().catch(() => undefined), EXPIRY_CHECK_MS);

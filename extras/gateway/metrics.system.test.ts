@@ -21,7 +21,7 @@ async function read(line: string): Promise<number | undefined> {
 test("metrics report block height, submissions and finality latency per table, and HTTP requests per route", async () => {
   const { room } = gateway.table;
   const of = `{table="${room}"}`;
-  const { id } = await gateway.tell<{ id: string }>("/transactions", { text: "pay ada 5" });
+  const { id } = await gateway.emit<{ id: string }>("/transactions", { text: "pay ada 5" });
   await gateway.ask(`/tables/${room}/transactions`, { text: "" });
   await gateway.ask(`/tables/${room}/nowhere/${"x".repeat(40)}`);
   await gateway.archived(id);
@@ -46,7 +46,7 @@ test("the gateway's metrics report a validator's proposal delay", async () => {
   const of = `{table="${gateway.table.room}",seat="0"}`;
   // A block that the observer syncs gives no sample.
   await vi.waitFor(async () => {
-    const { id } = await gateway.tell<{ id: string }>("/transactions", { text: `pay ${randomUUID()}` });
+    const { id } = await gateway.emit<{ id: string }>("/transactions", { text: `pay ${randomUUID()}` });
     await gateway.archived(id);
     expect(await read(`roundtable_proposal_delay_samples${of}`)).toBeGreaterThan(0);
   }, 40_000);

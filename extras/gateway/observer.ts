@@ -44,7 +44,7 @@ export interface KeptObserver extends Observer {
 export interface ObserverDeps {
   readonly open: (handlers: SessionHandlers) => Promise<Result<ObserverSession, string>>;
   /** Gets the events of every session. */
-  readonly tell: (event: HeadlessEvent) => void;
+  readonly emit: (event: HeadlessEvent) => void;
 }
 
 /** The pause before a new session doubles with each failure in a row. */
@@ -153,7 +153,7 @@ function onEvent(state: State, event: HeadlessEvent): void {
   if (event.event === "warning" && !state.isRunning && STORE_WAITS.includes(event.code)) state.error = event.detail;
   // A lobby has no validator that could start.
   if (event.event === "joined") recover(state);
-  state.tell(event);
+  state.emit(event);
 }
 
 function onGenesis(state: State, signedGenesis: SignedGenesis): void {
@@ -163,7 +163,7 @@ function onGenesis(state: State, signedGenesis: SignedGenesis): void {
 }
 
 function recover(state: State): void {
-  if (state.error !== null) state.tell({ event: "warning", code: "recovered", detail: "the observer has recovered" });
+  if (state.error !== null) state.emit({ event: "warning", code: "recovered", detail: "the observer has recovered" });
   state.error = null;
 }
 
@@ -180,7 +180,7 @@ function onFailure(state: State, code: string, detail: string): void {
     }, state.pauseMs);
     state.pauseMs = doubled(state.pauseMs, REOPEN_MS.most);
   }
-  if (isNew) state.tell({ event: "failed", code, detail });
+  if (isNew) state.emit({ event: "failed", code, detail });
 }
 
 function leave(state: State): Promise<void> {
@@ -190,9 +190,9 @@ function leave(state: State): Promise<void> {
 }
 
 async function closeSession(state: State): Promise<void> {
-  const { session, tell } = state;
+  const { session, emit } = state;
   [state.session, state.isRunning] = [null, false];
-  await session?.close().catch((thrown: unknown) => tell({ event: "warning", code: "close", detail: String(thrown) }));
+  await session?.close().catch((thrown: unknown) => emit({ event: "warning", code: "close", detail: String(thrown) }));
 }
 
 export const NO_OBSERVER = "this request needs an observer of the table, and all of the gateway's observers are in use";

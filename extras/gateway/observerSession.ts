@@ -75,9 +75,9 @@ export async function openObserverSession(
   if (!opened.ok) return opened;
   const { session, api, close } = opened.value;
   let isOpen = true;
-  const tell = (event: HeadlessEvent): void => (isOpen ? onEvent(event) : undefined);
+  const emit = (event: HeadlessEvent): void => (isOpen ? onEvent(event) : undefined);
   exportForks(session, options.folder, warn);
-  report(session, tell);
+  report(session, emit);
   session.store.subscribe(({ record }, before) => {
     if (isOpen && record !== null && before.record === null) onGenesis(record);
   });
@@ -87,7 +87,7 @@ export async function openObserverSession(
     on: api.on,
     link: sessionLinkOf(session),
     ask: async (question) => session.node().ask(question),
-    start: () => void session.start().catch((error) => tell({ event: "failed", code: "crash", detail: String(error) })),
+    start: () => void session.start().catch((error) => emit({ event: "failed", code: "crash", detail: String(error) })),
     isDurable: () => session.store.getState().self?.durable !== false,
     isTurnedAway() {
       const { unlisted, view } = session.store.getState();

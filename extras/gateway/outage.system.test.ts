@@ -20,7 +20,7 @@ test.skipIf(POSTGRES_FOLDER === undefined)(
     onTestFinished(gateway.close);
     const path = `/tables/${gateway.table.room}`;
     const height = (): number => gateway.table.archive?.tip.height ?? 0;
-    const submit = async (text: string) => (await gateway.tell<{ id: string }>("/transactions", { text })).id;
+    const submit = async (text: string) => (await gateway.emit<{ id: string }>("/transactions", { text })).id;
     await submit("before");
     await expect.poll(height, SOON).toBeGreaterThan(1);
 

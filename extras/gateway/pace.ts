@@ -15,7 +15,7 @@ export interface Pace {
 export const TRAILING_MS = 5_000;
 /** A request waits this long for a copy that is starting or behind. */
 export const CATCH_UP_MS = 10_000;
-const LOOK_MS = 10;
+const POLL_MS = 10;
 
 /**
  * The heights are read only when a caller asks, so the first response after a pause may be false until the next block is copied.
@@ -43,7 +43,7 @@ export function createPace(newest: () => number | null, copied: () => number | n
     async wait(ms, isHopeless) {
       for (const untilMs = performance.now() + ms; !isCurrent(); await look) {
         if (performance.now() >= untilMs || isHopeless?.()) return false;
-        look ??= sleep(LOOK_MS).then(() => {
+        look ??= sleep(POLL_MS).then(() => {
           look = null;
         });
       }

@@ -71,7 +71,7 @@ describe("a gateway reports", () => {
   let gateway: TestGateway;
   beforeAll(async () => {
     gateway = await startTestGateway();
-    await gateway.tell("/transactions?wait=final", { text: "a block" });
+    await gateway.emit("/transactions?wait=final", { text: "a block" });
   });
   afterAll(() => gateway.close());
   afterEach(() => void vi.restoreAllMocks());

@@ -1,7 +1,7 @@
 /** Whether a gateway does every job for a table, at the table's newest block. `/ready` and the metrics use this one list. */
 import { logLevel } from "@/lib/protocol/chain/logCapacity";
 import type { View } from "@/lib/trace/view";
-import { stuckWords } from "@/lib/validator/session/requestWords";
+import { describeStuck } from "@/lib/validator/session/requestText";
 import type { TableArchive } from "./archive/archive";
 import { lacksSpace } from "./disk";
 import { connectedIn } from "./newest";
@@ -36,14 +36,14 @@ const OF_ARCHIVE = {
     return connectedIn(view) === 0 && "has no validator that the gateway is connected to";
   },
   pruned: ({ table }) => table.isCutOff() && "has only peers that have pruned the gateway's next block",
-  behind: ({ table }) => (!table.newest.hasCaughtUp() || !table.pace.isCurrent()) && behindWords(table),
+  behind: ({ table }) => (!table.newest.hasCaughtUp() || !table.pace.isCurrent()) && describeBehind(table),
 } as const satisfies Checks;
 
 const OF_OTHER_JOBS = {
   "no-blocks"(facts) {
     const [{ stuck }, why] = [facts.view.agenda, whyNoBlocks(facts)];
     if (stuck === null || (why === false && !stuck.isCertain)) return why;
-    return `is stuck until every operator has run \`roundtable revive\`: ${stuckWords(facts.archive.config, stuck)}`;
+    return `is stuck until every operator has run \`roundtable revive\`: ${describeStuck(facts.archive.config, stuck)}`;
   },
   "disk-full": ({ table }) => lacksSpace(table) && "takes no transactions, because the gateway cannot store them",
   "log-full": ({ archive }) =>
@@ -82,11 +82,11 @@ export async function whyNotReady(table: GatewayTable): Promise<Unready | null> 
 /** Waits for an archive that is behind. Resolves to the refusal of a read that needs the newest block, if it still is. */
 export async function behindRefusal(table: GatewayTable): Promise<ApiRefusal | undefined> {
   if (await table.pace.wait(CATCH_UP_MS, table.isCutOff)) return undefined;
-  return refuse("not-ready", `table ${table.room} ${behindWords(table)}`, { retryAfterMs: 1_000 });
+  return refuse("not-ready", `table ${table.room} ${describeBehind(table)}`, { retryAfterMs: 1_000 });
 }
 
 /** Follows the table's name. */
-function behindWords({ archive, observer }: GatewayTable): string {
+function describeBehind({ archive, observer }: GatewayTable): string {
   const { tip, behindBy } = observer.view();
   const [archived, known] = [archive?.tip.height ?? 0, tip.height + behindBy];
   const newest = known > archived ? `has ${known} blocks` : "may have newer blocks";

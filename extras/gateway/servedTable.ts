@@ -53,7 +53,7 @@ export interface ServedTableDeps {
   readonly submitter?: PublicKey | undefined;
   readonly attendance: Attendance;
   readonly openSession: typeof openObserverSession;
-  readonly tell: (name: string, event: HeadlessEvent) => void;
+  readonly emit: (name: string, event: HeadlessEvent) => void;
 }
 
 export interface TableName {
@@ -70,7 +70,7 @@ const PRUNE_MS = 5_000;
 
 export function serveTable(deps: ServedTableDeps, about: TableName): ServedTable {
   const { archive, isShared, attendance } = deps;
-  const warn = (code: string, detail: string) => deps.tell(about.name, { event: "warning", code, detail });
+  const warn = (code: string, detail: string) => deps.emit(about.name, { event: "warning", code, detail });
   const folder = tableFolder(deps.folder, about.name, (detail) => warn("folder", detail));
   const bodies = createArchivedBodies(() => table.archive, deps.formerArchive);
   const observer = keepObserver({
@@ -83,9 +83,9 @@ export function serveTable(deps: ServedTableDeps, about: TableName): ServedTable
         handlers,
       );
     },
-    tell(event) {
+    emit(event) {
       if (event.event === "failed") turn.endStart();
-      deps.tell(about.name, event);
+      deps.emit(about.name, event);
     },
   });
   const halted = folder.halted();
@@ -96,7 +96,7 @@ export function serveTable(deps: ServedTableDeps, about: TableName): ServedTable
       folder: folder.path,
       capacity: deps.evmCapacity,
       validators: deps.validators?.get(about.name),
-      tell: (event) => deps.tell(about.name, event),
+      emit: (event) => deps.emit(about.name, event),
     },
     observer,
     archive,

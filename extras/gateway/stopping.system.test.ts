@@ -21,7 +21,7 @@ async function setUp() {
     submit: (text: string) =>
       fetch(`${url}/transactions?wait=final`, { method: "POST", body: JSON.stringify({ text }) }),
     accepted: () => new Promise((resolve) => table.submissions.add(resolve)),
-    stop: () => stopServing({ server, tables, tell: (_room, event) => told.push(event) }, 3_000),
+    stop: () => stopServing({ server, tables, emit: (_room, event) => told.push(event) }, 3_000),
   };
 }
 

@@ -12,17 +12,17 @@ import type { Tables } from "./tables";
 export interface StopDeps {
   readonly server: GatewayServer;
   readonly tables: Pick<Tables, "all" | "isDeserted"> & { close(): Promise<unknown> };
-  readonly tell: (room: string, event: HeadlessEvent) => void;
+  readonly emit: (room: string, event: HeadlessEvent) => void;
 }
 
-const LOOK_MS = 50;
+const POLL_MS = 50;
 /** Keeps the log line under 8 kB. */
 const NAMED_MAX = 100;
 /** For an observer that does not respond, the last view counts. */
 const ASK_MS = 500;
 
 /** Closes the tables and the server. The archive must stay open until then. */
-export async function stopServing({ server, tables, tell }: StopDeps, graceMs: number): Promise<void> {
+export async function stopServing({ server, tables, emit }: StopDeps, graceMs: number): Promise<void> {
   const untilMs = performance.now() + graceMs;
   server.refuseNew();
   await waitUpTo(graceMs, server.isIdle);
@@ -31,8 +31,8 @@ export async function stopServing({ server, tables, tell }: StopDeps, graceMs: n
       let pending = await pendingAt(table);
       const mayFinalize = () => !tables.isDeserted(table) && !table.failures().halted;
       for (; pending > 0 && mayFinalize() && performance.now() < untilMs; pending = await pendingAt(table))
-        await sleep(LOOK_MS);
-      if (pending > 0) tell(table.room, { event: "warning", code: "pending", detail: remainder(table, pending) });
+        await sleep(POLL_MS);
+      if (pending > 0) emit(table.room, { event: "warning", code: "pending", detail: remainder(table, pending) });
     }),
   );
   // A closed table ends its streams, and the requests that wait for it respond with what is known.

@@ -148,7 +148,7 @@ export function createTable(deps: TableDeps): GatewayTable {
     submit(txs, untilMs, client) {
       const { outcomes, withdraw } = unlessEnded(table, txs, (rest) => submitRequest(rest, untilMs, client));
       const reported = outcomes.then(async (all) => {
-        submissions.tell(all);
+        submissions.emit(all);
         if (accepted && networkId !== null) await accepted.add(networkId, idsIn(all));
         return all;
       });

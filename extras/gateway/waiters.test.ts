@@ -25,7 +25,7 @@ function setUp() {
     closing,
     client,
     add: (id: TxId) => waiters.add(id, WAIT_MS, id === A ? client.signal : new AbortController().signal),
-    grow: (txIds: readonly TxId[], logSize: number) => grown.tell({ txIds, header: { logSize } } as ArchivableBlock),
+    grow: (txIds: readonly TxId[], logSize: number) => grown.emit({ txIds, header: { logSize } } as ArchivableBlock),
     emit: (type: string) => handlers.get(type)?.({ ids: [A] }),
   };
 }
@@ -38,7 +38,7 @@ test.each<[string, readonly TxId[], (given: ReturnType<typeof setUp>) => void]>(
   ["a disconnect", [A, A], ({ client }) => client.abort()],
   ["a block that closes the log", [A, A, B], ({ grow }) => grow([], LOG_SIZE_MAX)],
   ["a cut-off observer", [A, A, B], ({ emit }) => emit("pruned")],
-  ["a halt", [A, A, B], ({ halts }) => halts.tell("two blocks")],
+  ["a halt", [A, A, B], ({ halts }) => halts.emit("two blocks")],
   ["the table's closing", [A, A, B], ({ closing }) => closing.abort()],
   ["the end of the waiting time", [A, A, B], () => vi.advanceTimersByTime(WAIT_MS)],
 ])("%s wakes the waiters %j", async (_what, want, happen) => {

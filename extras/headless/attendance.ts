@@ -30,14 +30,14 @@ export function missingOf(view: View, isOverdue = false): readonly Missing[] {
 }
 
 /** For example "; not connected: Cleo (seat 2), Dan (seat 3)". Empty if no validator is missing. */
-export const missingWords = (missing: readonly Missing[]): string =>
+export const describeMissing = (missing: readonly Missing[]): string =>
   (["not-connected", "not-voting"] as const)
     .map((reason) => {
-      const names = missing.filter(({ why }) => why === reason).map(({ seat, name }) => seatWords(seat, name));
+      const names = missing.filter(({ why }) => why === reason).map(({ seat, name }) => describeSeat(seat, name));
       return names.length === 0 ? "" : `; ${reason.replace("-", " ")}: ${names.join(", ")}`;
     })
     .join("");
 
 /** @param name undefined if it is not known yet */
-export const seatWords = (seat: Seat | null, name?: string): string =>
+export const describeSeat = (seat: Seat | null, name?: string): string =>
   seat === null ? "an observer" : name === undefined ? `seat ${seat}` : `${name} (seat ${seat})`;

@@ -9,7 +9,7 @@ import type { Mode, TraceEvent } from "@/lib/trace/trace";
 import type { View } from "@/lib/trace/view";
 import type { Session } from "@/lib/validator/session/session";
 import type { Self, TabState, UserError } from "@/lib/validator/session/state";
-import { type Missing, seatWords } from "./attendance";
+import { describeSeat, type Missing } from "./attendance";
 import { failedRound, type Known, learn, type Member, membersOf, nothingKnown, type RoundFailed } from "./failedRounds";
 import { createMilestones, type Milestone } from "./milestones";
 import { createReleaseWarnings } from "./oldReleases";
@@ -124,9 +124,9 @@ export type HeadlessEvent =
   | { readonly event: "stopped" };
 
 /** Reports the events of a session from now on. */
-export function report(session: Session, tell: (event: HeadlessEvent) => void): void {
+export function report(session: Session, emit: (event: HeadlessEvent) => void): void {
   session.store.subscribe((state, before) => {
-    for (const event of changes(state, before)) tell(event);
+    for (const event of changes(state, before)) emit(event);
   });
   const milestoneOf = createMilestones();
   const releaseWarnings = createReleaseWarnings();
@@ -148,7 +148,7 @@ export function report(session: Session, tell: (event: HeadlessEvent) => void): 
         for (const detail of releaseWarnings(event.agenda, known.validators))
           told.push({ event: "warning", code: "old-release", detail });
       learn(known, event);
-      for (const each of told) if (each !== null) tell(each);
+      for (const each of told) if (each !== null) emit(each);
     });
 }
 
@@ -198,7 +198,7 @@ function changes(state: TabState, before: TabState): HeadlessEvent[] {
   if (log !== null && log.code !== logWarningOf(before.view)?.code) told.push({ event: "warning", ...log });
   if (state.unlisted !== null && before.unlisted === null)
     told.push({ event: "warning", code: "not-reader", detail: unlistedDetail(state.unlisted.key, self?.purpose) });
-  if (state.serverWay.sessions.length > 0 && before.serverWay.sessions.length === 0)
+  if (state.relayUse.sessions.length > 0 && before.relayUse.sessions.length === 0)
     told.push({ event: "warning", code: "through-server", detail: THROUGH_SERVER });
   if (trouble !== null && !isSame(trouble, before.trouble))
     told.push({ event: isFatal(state, trouble) ? "failed" : "warning", code: trouble.code, detail: trouble.detail });
@@ -211,7 +211,7 @@ function changes(state: TabState, before: TabState): HeadlessEvent[] {
 function haltDetail({ table, seatedFrom }: View, { height, liars }: NonNullable<View["halt"]>): string {
   // The signers of an older height had other seats than the current validators.
   const signers = liars.map((seat) =>
-    seatWords(seat, height >= seatedFrom ? table?.validators[seat]?.name : undefined),
+    describeSeat(seat, height >= seatedFrom ? table?.validators[seat]?.name : undefined),
   );
   const proof = signers.length === 0 ? "finalized in different rounds" : `both signed by ${signers.join(", ")}`;
   return `two final blocks at height ${height}, ${proof}`;
@@ -248,7 +248,7 @@ export const REFUSED: readonly string[] = [
 
 function eventOf(event: TraceEvent, known: Known): HeadlessEvent | null {
   const nameOf = (seat: Seat | null) => (seat === null ? undefined : known.validators[seat]?.name);
-  const whose = (seat: Seat | null): string => seatWords(seat, nameOf(seat));
+  const whose = (seat: Seat | null): string => describeSeat(seat, nameOf(seat));
   switch (event.type) {
     case "seated": {
       const [before, validators] = [membersOf(known.validators), membersOf(event.validators)];

@@ -68,13 +68,13 @@ async function closeWithin(seat: OpenSeat, graceMs: number): Promise<void> {
 }
 
 function watched(store: SqliteStore): OpenSeat {
-  let tell = (): void => {};
+  let emit = (): void => {};
   const closing = new Promise<void>((done) => {
-    tell = done;
+    emit = done;
   });
   const close = (): void => {
     store.close();
-    tell();
+    emit();
   };
   return { ...store, closing, close };
 }

@@ -21,11 +21,11 @@ import { withKeyFile } from "./keys/binding";
 import type { KeyPair } from "./keys/keyFile";
 import { nodePlatform } from "./platform";
 import type { ServerFetch } from "./serverFetch";
+import { listenForTcp, type TcpOptions } from "./tcp";
 import { spawnHere } from "./thread";
 import { loadWebRtc, warningOfSockets } from "./webrtc";
-import { listenForWires, type WireOptions } from "./wires";
 
-export interface HeadlessOptions extends Pick<WireOptions, "addresses" | "warn"> {
+export interface HeadlessOptions extends Pick<TcpOptions, "addresses" | "warn"> {
   readonly roomCode: string;
   /** The only network to join; null for whichever the server introduces. */
   readonly networkId: NetworkId | null;
@@ -94,7 +94,7 @@ const WITHOUT_WEBRTC =
 export async function openHeadless(
   options: HeadlessOptions,
   load = loadWebRtc,
-  listen = listenForWires,
+  listen = listenForTcp,
 ): Promise<Result<Headless, string>> {
   const rtc = options.addresses?.isTcpOnly ? ok(null) : await load();
   if (!rtc.ok) options.warn?.("no-webrtc", `${rtc.error}. ${WITHOUT_WEBRTC}`);
@@ -105,12 +105,12 @@ export async function openHeadless(
     await folder.value.release();
     return listening;
   }
-  const wires = listening.value;
+  const tcp = listening.value;
   const platform = nodePlatform(
     options.origin,
     rtc.ok && rtc.value ? warningOfSockets(rtc.value, options) : null,
     folder.value,
-    wires?.open,
+    tcp?.open,
     options.fetch,
   );
   const { roomCode, networkId, checkpoint = null, name, watch, inOrder = false, isDevnet, delay } = options;
@@ -140,7 +140,7 @@ export async function openHeadless(
   return ok({
     session,
     api: createApi(session),
-    address: wires?.address ?? null,
+    address: tcp?.address ?? null,
     async pending() {
       // The view lags behind the validator, and is all that is left of one that has failed.
       const late = new Promise<null>((giveUp) => platform.after(LEAVE_MS, () => giveUp(null)));
@@ -150,7 +150,7 @@ export async function openHeadless(
     },
     async close() {
       session.leave();
-      wires?.close();
+      tcp?.close();
       await Promise.race([platform.settled(), new Promise<void>((late) => platform.after(LEAVE_MS, late))]);
       await folder.value.release(LEAVE_MS);
     },
@@ -174,7 +174,7 @@ async function enterAs(options: HeadlessOptions): Promise<Result<SeatFolder, str
 
 /** Whoever restarts a process may do so while the one before is still ending. */
 const ENDING_MS = 3_000;
-const LOOK_MS = 200;
+const POLL_MS = 200;
 
 async function enter(options: HeadlessOptions, untilMs = Date.now() + ENDING_MS): Promise<Result<SeatFolder, string>> {
   const { folder: path, allowsBackup, wrapStore } = options;
@@ -190,7 +190,7 @@ async function enter(options: HeadlessOptions, untilMs = Date.now() + ENDING_MS)
     return ok({ ...folder, seats });
   } catch (error) {
     if (error instanceof StorageError && error.code === "blocked" && Date.now() < untilMs) {
-      await sleep(LOOK_MS);
+      await sleep(POLL_MS);
       return enter(options, untilMs);
     }
     if (error instanceof StorageError && error.code === "blocked") {

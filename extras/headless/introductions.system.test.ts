@@ -13,7 +13,7 @@ import { INCOMING_MAX, INTRODUCTION_MS } from "@/lib/network/links/introductions
 import { createMesh } from "@/lib/network/links/mesh";
 import type { Greeting } from "@/lib/network/links/ports";
 import { encodeSignal } from "@/lib/network/links/signalJson";
-import { PULSE_MS } from "@/lib/network/meshPort";
+import { TICK_MS } from "@/lib/network/meshPort";
 import { createSignalChecks } from "@/lib/network/signaling/checks";
 import type { SessionId } from "@/lib/network/signaling/fields";
 import { SIGNAL_VERSION, signPresence } from "@/lib/network/signaling/presence";
@@ -22,7 +22,7 @@ import { createChannelHalf } from "@/lib/protocol/crypto/encryptedChannel";
 import { generateSigningKey, type SigningKey } from "@/lib/protocol/crypto/signer";
 import { createVerifier } from "@/lib/protocol/crypto/verifier";
 import { openPeersFile } from "./peersFile";
-import { listenForWires, UNUSED_MAX } from "./wires";
+import { listenForTcp, UNUSED_MAX } from "./tcp";
 
 const ROOM = "7QK4MZ2X";
 const NETWORK = "11".repeat(32) as NetworkId;
@@ -50,7 +50,7 @@ async function identify(seat: SigningKey | null, networkId = NETWORK) {
   return { key, session, seatKey, greeting: { networkId, presence } };
 }
 
-interface Wish {
+interface StoreRequest {
   readonly peers?: readonly number[];
   readonly folder?: string;
   readonly networkId?: NetworkId;
@@ -62,14 +62,17 @@ interface Wish {
 }
 
 /** A peer whose clock stands still until the test advances it, so that no link can owe anything to a timeout. */
-async function start(seat: SigningKey | null, wish: Wish = {}) {
-  const { folder = mkdtempSync(join(home, "data-")), lie = (honest) => honest } = wish;
-  const { key, session, seatKey, greeting } = await identify(seat, wish.networkId);
+async function start(seat: SigningKey | null, storeRequest: StoreRequest = {}) {
+  const { folder = mkdtempSync(join(home, "data-")), lie = (honest) => honest } = storeRequest;
+  const { key, session, seatKey, greeting } = await identify(seat, storeRequest.networkId);
   const at = (port: number) => ({ host: "127.0.0.1", port });
-  const addresses = { peers: wish.peers?.map(at), advertise: wish.advertise ? [at(wish.advertise)] : [] };
+  const addresses = {
+    peers: storeRequest.peers?.map(at),
+    advertise: storeRequest.advertise ? [at(storeRequest.advertise)] : [],
+  };
   const warnings: string[] = [];
   const warn = (_: string, detail: string) => void warnings.push(detail);
-  const port = await listenForWires({ origin: "http://localhost", folder, addresses, warn });
+  const port = await listenForTcp({ origin: "http://localhost", folder, addresses, warn });
   assert(port.ok && port.value !== null, "a port is free");
   const { open, close } = port.value;
   const client = { send: () => undefined, on: () => () => undefined };
@@ -87,7 +90,7 @@ async function start(seat: SigningKey | null, wish: Wish = {}) {
   const mesh = createMesh({
     self: { session, seatKey },
     // WebRTC that never connects.
-    links: wish.isTcpOnly
+    links: storeRequest.isTcpOnly
       ? null
       : () => ({
           signal() {},
@@ -100,13 +103,13 @@ async function start(seat: SigningKey | null, wish: Wish = {}) {
         }),
     openData: () => null,
     openRelay: () => null,
-    openWires(events) {
-      const wires = open(events);
+    openTcp(events) {
+      const tcp = open(events);
       return {
-        ...wires,
+        ...tcp,
         call(address) {
           called.push(address);
-          return wires.call(address);
+          return tcp.call(address);
         },
       };
     },
@@ -127,12 +130,12 @@ async function start(seat: SigningKey | null, wish: Wish = {}) {
     close();
   }
   ends.push(stop);
-  function pulse(afterMs = 0): void {
+  function onTick(afterMs = 0): void {
     nowMs += afterMs;
     mesh.obey({ type: "pulse" });
   }
   const file = () => openPeersFile(folder, warn);
-  return { session, mesh, folder, port: file().port() ?? 0, file, introduced, called, warnings, pulse, stop };
+  return { session, mesh, folder, port: file().port() ?? 0, file, introduced, called, warnings, onTick, stop };
 }
 
 type Peer = Awaited<ReturnType<typeof start>>;
@@ -144,12 +147,12 @@ const expectMesh = (...peers: readonly Peer[]) =>
 
 const expectRemembered = (peer: Peer, count: number) =>
   vi.waitFor(() => {
-    peer.pulse();
+    peer.onTick();
     expect(peer.file().validators().size).toBe(count);
   }, PATIENCE);
 
 /** A connection that sends these messages of an introduction and nothing else. */
-function knock(port: number, ...messages: readonly Uint8Array[]) {
+function holdDial(port: number, ...messages: readonly Uint8Array[]) {
   const socket = connect({ host: "127.0.0.1", port })
     .on("error", () => undefined)
     .resume();
@@ -181,7 +184,7 @@ test("without WebRTC, two validators that cannot reach each other link through a
   const wish = { peers: [cleo.port], advertise: elsewhere.port, isTcpOnly: true };
   const peers = [await start(ADA, wish), await start(BEN, wish), cleo];
   await vi.waitFor(() => {
-    for (const { pulse } of peers) pulse(PULSE_MS);
+    for (const { onTick } of peers) onTick(TICK_MS);
     expect(peers.map(({ mesh }) => mesh.neighbours().length)).toEqual([2, 2, 2]);
   }, PATIENCE);
 });
@@ -192,7 +195,7 @@ test("a validator that restarts keeps its port, and links at once although its p
   await Promise.all([expectRemembered(ada, 1), expectRemembered(ben, 1)]);
   ben.stop();
   await vi.waitFor(() => expect(ada.mesh.neighbours()).toEqual([]), PATIENCE);
-  for (let second = 0; second < 300; second++) ada.pulse(1_000);
+  for (let second = 0; second < 300; second++) ada.onTick(1_000);
   const again = await start(BEN, { folder: ben.folder });
   expect(again.port).toBe(ben.port);
   await expectMesh(ada, again);
@@ -208,7 +211,7 @@ test("a node stops dialling a validator that has left the validator set, and doe
   const again = await start(ADA, { folder: ada.folder });
   expect(again.called).toEqual([`127.0.0.1:${elsewhere.port}`]);
   again.mesh.setSeats([ADA, CLEO].map(hexOf));
-  for (let i = 0; i < 5; i++) again.pulse(INTRODUCTION_MS);
+  for (let i = 0; i < 5; i++) again.onTick(INTRODUCTION_MS);
   expect([again.called.length, again.introduced, elsewhere.introduced]).toEqual([1, [], []]);
 });
 
@@ -216,12 +219,12 @@ test("a node that dials a peer of another network gets no response, and logs one
   const ada = await start(ADA);
   const { greeting } = await identify(BEN, "22".repeat(32) as NetworkId);
   for (const message of [greeting, { ...greeting, networkId: NETWORK }, { networkId: NETWORK }]) {
-    const { socket, closed } = knock(ada.port, encodeSignal(message));
+    const { socket, closed } = holdDial(ada.port, encodeSignal(message));
     await closed;
     expect(socket.bytesRead).toBe(0);
   }
   const stranger = await start(BEN, { peers: [ada.port], networkId: greeting.networkId });
-  for (let i = 0; i < 30; i++) stranger.pulse(INTRODUCTION_MS);
+  for (let i = 0; i < 30; i++) stranger.onTick(INTRODUCTION_MS);
   expect(stranger.warnings).toEqual([expect.stringContaining(`--peer 127.0.0.1:${ada.port}: no peer of this table`)]);
 });
 
@@ -233,12 +236,12 @@ test("a peer is refused if it replays another peer's greeting or claims another 
     encodeFrame({ type: "proof", signature: randomBytes(64) }),
     encodeFrame({ type: "ready" }),
   ];
-  await knock(ada.port, encodeSignal(greeting), ...frames).closed;
+  await holdDial(ada.port, encodeSignal(greeting), ...frames).closed;
   const lie = (honest: Greeting) => ({ ...honest, presence: { ...honest.presence, seatKey: hexOf(BEN) } });
   const liar = await start(CLEO, { peers: [ada.port], lie });
   // The liar calls again only after the first connection has been closed.
   await vi.waitFor(() => {
-    liar.pulse(liar.called.length < 2 ? 10 : 0);
+    liar.onTick(liar.called.length < 2 ? 10 : 0);
     expect(liar.called).toHaveLength(2);
   }, PATIENCE);
   expect([ada.introduced, liar.introduced]).toEqual([[], []]);
@@ -249,15 +252,15 @@ test("unauthenticated connections are limited in number and duration, and do not
   const message = encodeSignal((await identify(null)).greeting);
   const greeted = [];
   for (let i = 0; i < INCOMING_MAX + 3; i++) {
-    const stranger = knock(ada.port, message);
+    const stranger = holdDial(ada.port, message);
     greeted.push(stranger);
     await once(stranger.socket, "data");
   }
   await Promise.all(greeted.slice(0, 3).map(({ closed }) => closed));
-  const silent = Array.from({ length: UNUSED_MAX + 3 }, () => knock(ada.port));
+  const silent = Array.from({ length: UNUSED_MAX + 3 }, () => holdDial(ada.port));
   await vi.waitFor(() => expect(silent.filter(({ socket }) => socket.closed)).toHaveLength(3), PATIENCE);
   await expectMesh(ada, await start(BEN, { peers: [ada.port] }));
-  ada.pulse(INTRODUCTION_MS);
+  ada.onTick(INTRODUCTION_MS);
   await Promise.all(greeted.map(({ closed }) => closed));
 });
 
@@ -265,7 +268,7 @@ test("a port in use is an error if the operator configured it, but a port saved 
   const ada = await start(ADA);
   const listen = { host: "127.0.0.1", port: ada.port };
   const error = expect.stringContaining(`port ${ada.port} is already in use`);
-  expect(await listenForWires({ origin: "http://localhost", folder: ada.folder, addresses: { listen } })).toEqual({
+  expect(await listenForTcp({ origin: "http://localhost", folder: ada.folder, addresses: { listen } })).toEqual({
     ok: false,
     error,
   });

@@ -2,7 +2,7 @@
 import { isTooOld, OLDEST_PEER } from "@/lib/base/version";
 import type { PublicKey } from "@/lib/protocol/chain/ids";
 import type { AgendaView } from "@/lib/trace/trace";
-import { seatWords } from "./attendance";
+import { describeSeat } from "./attendance";
 import type { Known } from "./failedRounds";
 
 /** The returned function gives the texts of the warnings. It warns once about each validator, whatever releases it names. */
@@ -14,7 +14,7 @@ export function createReleaseWarnings(): (agenda: AgendaView, validators: Known[
       if (!isTooOld(release) || warned.has(signingKey)) return [];
       warned.add(signingKey);
       return [
-        `${seatWords(seat, name)} runs release ${release}, want ${OLDEST_PEER} or later; upgrade Roundtable there`,
+        `${describeSeat(seat, name)} runs release ${release}, want ${OLDEST_PEER} or later; upgrade Roundtable there`,
       ];
     });
 }

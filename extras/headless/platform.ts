@@ -1,7 +1,7 @@
 /** Implements a session's platform (lib/validator/session/platform.ts) on Node. */
 import { performance } from "node:perf_hooks";
 import type { WebRtc } from "@/lib/network/links/link";
-import type { OpenWires } from "@/lib/network/links/ports";
+import type { OpenTcp } from "@/lib/network/links/ports";
 import type { TabPlatform } from "@/lib/validator/session/platform";
 import type { SeatFolder } from "./folder";
 import { openLocalChannel } from "./localChannel";
@@ -23,7 +23,7 @@ export function nodePlatform(
   origin: string,
   rtc: WebRtc | null,
   { seats, memory }: SeatFolder,
-  openWires?: OpenWires,
+  openTcp?: OpenTcp,
   serverFetch = createServerFetch({ origin }),
 ): NodePlatform {
   const requests = new Set<Promise<unknown>>();
@@ -44,7 +44,7 @@ export function nodePlatform(
     openSocket: serverFetch.socket,
     rtc,
     linkCipher: sodiumCipher,
-    ...(openWires !== undefined && { openWires }),
+    ...(openTcp !== undefined && { openTcp }),
     subtle: crypto.subtle,
     memory,
     spawn: () => spawnHere(seats),
@@ -56,7 +56,7 @@ export function nodePlatform(
     // There is no page: the caller closes the session.
     onPageHide: () => () => {},
     // Its view is to be as up to date as that of a visible page.
-    onVisible: (tell) => tell(true),
+    onVisible: (emit) => emit(true),
     async settled() {
       await Promise.all(requests);
     },

@@ -4,7 +4,7 @@ import { afterEach, beforeEach, expect, test } from "vitest";
 import { toHex } from "@/lib/base/bytes";
 import { testFolder } from "@/lib/base/files/testing/folders";
 import type { PublicKey } from "@/lib/protocol/chain/ids";
-import type { StorageWarning, Wish } from "@/lib/validator/port/port";
+import type { StorageWarning, StoreRequest } from "@/lib/validator/port/port";
 import type { WriteBatch } from "@/lib/validator/records/writes";
 import {
   finalOf,
@@ -19,8 +19,8 @@ import { openFolder, type SeatFolder } from "./folder";
 import { createSqliteSeat, openSqliteSeat } from "./seats/sqliteSeat";
 
 const { roomCode } = sampleIdentity("any");
-const WATCH: Wish = { type: "watch", why: "asked" };
-const JOIN: Wish = { type: "join", lobbyOpen: true };
+const WATCH: StoreRequest = { type: "watch", why: "asked" };
+const JOIN: StoreRequest = { type: "join", lobbyOpen: true };
 const signedGenesis = signedGenesisOf("a table", 0);
 
 let path: string;
@@ -44,9 +44,9 @@ async function leaveStore(name: string, batch: WriteBatch): Promise<string> {
 }
 
 /** Resolves to the store that is chosen, closed again. */
-async function open(wish: Wish, pause = async (): Promise<void> => undefined): Promise<Opened> {
+async function open(storeRequest: StoreRequest, pause = async (): Promise<void> => undefined): Promise<Opened> {
   const warn = (warning: StorageWarning | null): void => void warnings.push(warning?.code ?? null);
-  const opened = await openIdentity(roomCode, wish, {
+  const opened = await openIdentity(roomCode, storeRequest, {
     seats: folder.seats,
     subtle: undefined,
     nowMs: () => 0,

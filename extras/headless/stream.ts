@@ -40,7 +40,7 @@ export const createFetchStream =
     const cursor: Cursor = { stream, lastId: "" };
     let closed = false;
     let stopKeepAlive = (): void => {};
-    const tell = (message: FromStream): void => {
+    const emit = (message: FromStream): void => {
       if (!closed) onMessage(message);
     };
 
@@ -50,25 +50,25 @@ export const createFetchStream =
       try {
         await follow(deps, cursor, signal, (event) => {
           backoff.reset();
-          tell({ type: "event", path: "server", event });
+          emit({ type: "event", path: "server", event });
         });
       } catch {
         // Reconnects below, whatever the error.
       }
       connection.abort();
-      tell({ type: "offline" });
+      emit({ type: "offline" });
       if (!closed) backoff.again(() => void connect());
     }
 
     async function keepAlive(): Promise<void> {
       const response = await calls.signal(room, { stream, messages: [{ type: "alive", sessions: [session] }] });
       const isUnknown = response.ok ? response.value.unknown.includes(session) : response.error.status === 404;
-      if (isUnknown) tell({ type: "unknown" });
+      if (isUnknown) emit({ type: "unknown" });
       else if (!response.ok && response.error.code === "unreachable") connection.abort();
       if (!closed) stopKeepAlive = deps.after(KEEP_ALIVE_MS, () => void keepAlive());
     }
 
-    queueMicrotask(() => tell({ type: "stream", stream }));
+    queueMicrotask(() => emit({ type: "stream", stream }));
     void connect();
     stopKeepAlive = deps.after(KEEP_ALIVE_MS, () => void keepAlive());
     return {

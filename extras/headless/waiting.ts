@@ -3,13 +3,13 @@ import { applicantsOf } from "@/lib/network/signaling/applicants";
 import type { ValidatorView } from "@/lib/trace/trace";
 import type { TabState } from "@/lib/validator/session/state";
 import type { TabStore } from "@/lib/validator/session/store";
-import { connectedSeats, missingOf, missingWords } from "./attendance";
+import { connectedSeats, describeMissing, missingOf } from "./attendance";
 import type { HeadlessEvent } from "./events";
 
 type Waiting = Extract<HeadlessEvent, { event: "waiting" }>;
 
 /** A wait is reported when two looks in a row find it. */
-const LOOK_MS = 2_500;
+const POLL_MS = 2_500;
 
 /**
  * Reports each wait once; returns how to stop.
@@ -18,7 +18,7 @@ const LOOK_MS = 2_500;
  */
 export function reportWaits(
   store: Pick<TabStore, "getState">,
-  tell: (event: HeadlessEvent) => void,
+  emit: (event: HeadlessEvent) => void,
   founders: readonly ValidatorView[] = [],
   refusal: string | null = null,
 ): () => void {
@@ -30,10 +30,10 @@ export function reportWaits(
     else if (waiting.detail === seen && waiting.detail !== told) {
       told = waiting.detail;
       const isRefusing = refusal !== null && waiting.what === "seats";
-      tell(isRefusing ? { event: "warning", code: "founded-before", detail: refusal } : waiting);
+      emit(isRefusing ? { event: "warning", code: "founded-before", detail: refusal } : waiting);
     }
     seen = waiting?.detail;
-  }, LOOK_MS);
+  }, POLL_MS);
   return () => clearInterval(timer);
 }
 
@@ -60,7 +60,7 @@ function waitOf(
       lobbySeats.includes(signingKey) ? [] : [{ seat, name, why: "not-connected" } as const],
     );
     const taken = `${lobbySeats.length} of ${room.seatsMax} seats are taken`;
-    return waiting("seats", `the table to start: ${taken}${missingWords(absent)}`);
+    return waiting("seats", `the table to start: ${taken}${describeMissing(absent)}`);
   }
   if (view.table === null) return null;
   const linked = connectedSeats(view).size;
@@ -69,7 +69,7 @@ function waitOf(
   return linked < q
     ? waiting(
         "validators",
-        `a quorum: ${linked} of ${n} validators are connected, ${q} are needed${missingWords(missingOf(view))}`,
+        `a quorum: ${linked} of ${n} validators are connected, ${q} are needed${describeMissing(missingOf(view))}`,
       )
     : null;
 }

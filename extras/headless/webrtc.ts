@@ -3,7 +3,7 @@ import nodeModule from "node:module";
 import { messageOf } from "@/lib/base/messageOf";
 import { err, ok, type Result } from "@/lib/base/result";
 import type { WebRtc } from "@/lib/network/links/link";
-import type { WireOptions } from "./wires";
+import type { TcpOptions } from "./tcp";
 
 /** The Linux builds need this minor version of glibc 2. */
 const GLIBC_MINOR_MIN = 34;
@@ -74,7 +74,7 @@ function loaderError(hiding: unknown): string {
  * The native module cannot be bound to one address. If the operator has chosen an address, the first WebRTC connection
  * therefore gives a warning.
  */
-export function warningOfSockets(rtc: WebRtc, { addresses, warn }: Pick<WireOptions, "addresses" | "warn">): WebRtc {
+export function warningOfSockets(rtc: WebRtc, { addresses, warn }: Pick<TcpOptions, "addresses" | "warn">): WebRtc {
   const host = addresses?.listen?.host;
   if (host === undefined || host === "0.0.0.0" || host === "::") return rtc;
   let hasWarned = false;

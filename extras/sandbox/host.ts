@@ -19,7 +19,7 @@ import { bootImageOf } from "@/lib/validator/storage/tables";
 import { checkIn, contentIn, detailIn } from "./blocks";
 import { lookAt } from "./envelopes";
 import type { Dapp } from "./ethereum/dapp";
-import { createPageFeed, note, noteOnTheWay, onDrawn, type PageFeed, renew, restoreKept, tell } from "./pageFeed";
+import { createPageFeed, emit, note, noteOnTheWay, onDrawn, type PageFeed, renew, restoreKept } from "./pageFeed";
 import { advance, idOfNext, isSubmission, nextMs, type Seen, step, takes, wallMs } from "./table";
 import { furthest, keep, openInstant, runTo, seek, turn } from "./timeline";
 
@@ -58,7 +58,7 @@ export function createSandboxHost(platform: SandboxPlatform, dapp?: Dapp): (mess
     const isJumping = feed.goal !== null;
     if (isJumping) approach(feed, nowMs, JUMP_SLICE_MS);
     const isOnTime = !isJumping && move(feed, nowMs);
-    tell(feed, nowMs(), isJumping && feed.goal === null, post);
+    emit(feed, nowMs(), isJumping && feed.goal === null, post);
     plan(isOnTime && feed.pace.speed() <= 1 ? REST_MS : PAUSE_MS);
   }
 
@@ -73,7 +73,7 @@ export function createSandboxHost(platform: SandboxPlatform, dapp?: Dapp): (mess
       feed = createPageFeed(openInstant({ ...instant, events: 0 }, dapp), seat);
       feed.goal = { ...instant, heldHeight };
       approach(feed, nowMs, JUMP_MS);
-      tell(feed, nowMs(), true, post);
+      emit(feed, nowMs(), true, post);
     } else if (message.type === "see") {
       if (message.isSeen !== isSeen) feed?.pace.jump();
       isSeen = message.isSeen;
@@ -137,37 +137,37 @@ function onMessage(
     case "run":
       if (message.speed === 0) freeze(feed);
       else pace.set(Math.min(SPEED_MAX, Math.max(SPEED_MIN, message.speed)));
-      return tell(feed, nowMs(), true, post);
+      return emit(feed, nowMs(), true, post);
     case "step":
       freeze(feed);
       note(feed, message.until === "event" ? step(timeline.sandbox) : stepRound(feed));
       keep(timeline);
-      return tell(feed, nowMs(), true, post);
+      return emit(feed, nowMs(), true, post);
     case "seek":
       pace.set(0);
       feed.timeline = seek(timeline, Math.min(message.events, furthest(timeline)));
       feed.goal = { events: message.events, commands: [] };
       approach(feed, nowMs, JUMP_MS);
-      return tell(feed, nowMs(), true, post);
+      return emit(feed, nowMs(), true, post);
     case "align":
       feed.seat = message.seat;
       feed.goal = { events: world.events, commands: [], ...feed.goal, wallMs: message.wallMs };
       approach(feed, nowMs, JUMP_MS);
-      return tell(feed, nowMs(), true, post);
+      return emit(feed, nowMs(), true, post);
     case "observe":
       renew(feed, timeline, message.seat);
-      return tell(feed, nowMs(), true, post);
+      return emit(feed, nowMs(), true, post);
     case "command": {
       // The command is meant for the table that the page shows.
       feed.goal = null;
       const submitted = done(feed, message.command);
       // The batch comes first, so that the page knows after which event the command was applied.
-      tell(feed, nowMs(), true, post);
+      emit(feed, nowMs(), true, post);
       return post({ type: "done", id: message.id, submitted });
     }
     case "survey":
       feed.surveys = message.all;
-      return tell(feed, nowMs(), message.all, post);
+      return emit(feed, nowMs(), message.all, post);
     case "drawn":
       return onDrawn(feed, message.batches, message.tookMs);
     case "look":

@@ -110,7 +110,7 @@ export function renew(feed: PageFeed, timeline: Timeline, seat: Seat): void {
 }
 
 /** Sends a batch if one is due. @param force also if it is not */
-export function tell(feed: PageFeed, atMs: number, force: boolean, post: (message: FromSandbox) => void): void {
+export function emit(feed: PageFeed, atMs: number, force: boolean, post: (message: FromSandbox) => void): void {
   const isIdle = !feed.isNew && feed.waiting.length === 0 && feed.pace.speed() === 0;
   if (!force && (isIdle || atMs - feed.toldMs < feed.intervalMs || feed.undrawn >= UNDRAWN_MAX)) return;
   const { sandbox } = feed.timeline;

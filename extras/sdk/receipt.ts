@@ -62,10 +62,10 @@ async function proven(proof: Proof, networkId: string, verifier: Verifier, known
   if (proof.networkId !== networkId)
     throw new RoundtableError("wrong-network", `the receipt belongs to network ${proof.networkId}, want ${networkId}`);
   let found = "";
-  const tell = (step: { readonly name: string; readonly found: string }): void => {
+  const emit = (step: { readonly name: string; readonly found: string }): void => {
     found = `${step.name}: ${step.found}`;
   };
-  if (!(await verifyAnyReceipt(proof, verifier, () => 0, tell, known))) throw notProven(found);
+  if (!(await verifyAnyReceipt(proof, verifier, () => 0, emit, known))) throw notProven(found);
   const { txId, height, index, position, tx } = proof;
   const place = { networkId, txId, height, index, position, tx };
   if (isOpened(proof)) return { text: openedReceiptToText(proof), ...place, opened: proof.opening.payload };

@@ -24,7 +24,7 @@ export interface TransactionsDeps {
 
 const WAIT_MS = 60_000;
 /** Between two looks at a transaction that waits: first, and at most. */
-const LOOK_MS = [100, 1_000] as const;
+const POLL_MS = [100, 1_000] as const;
 /** How long the gateway is asked to hold a request: well below the 30 s after which many proxies give up. */
 const HOLD_MS = 10_000;
 /**
@@ -65,7 +65,7 @@ export function createTransactions({
     holdsLeft--;
     try {
       return await look(id, untilMs - Date.now(), signal, () => {
-        const waitMs = Math.floor(Math.min(HOLD_MS, untilMs - Date.now() - LOOK_MS[1]));
+        const waitMs = Math.floor(Math.min(HOLD_MS, untilMs - Date.now() - POLL_MS[1]));
         return waitMs > 0 ? { wait: "final", waitMs } : {};
       });
     } catch (error) {
@@ -94,12 +94,12 @@ export function createTransactions({
         const { timeoutMs: waitedMs = WAIT_MS } = given;
         const id = idOf(given.id);
         const untilMs = Date.now() + durationOf(waitedMs);
-        for (let waitMs: number = LOOK_MS[0]; ; waitMs = doubled(waitMs, LOOK_MS[1])) {
+        for (let waitMs: number = POLL_MS[0]; ; waitMs = doubled(waitMs, POLL_MS[1])) {
           const fromMs = Date.now();
           const held =
-            canHold && holdsLeft > 0 && untilMs - fromMs > LOOK_MS[1] && (await lookHeld(id, untilMs, signal));
+            canHold && holdsLeft > 0 && untilMs - fromMs > POLL_MS[1] && (await lookHeld(id, untilMs, signal));
           // The last look has time for its response too, or a slow table would be reported as an unreachable server.
-          const found = held || (await look(id, Math.max(LOOK_MS[1], untilMs - Date.now()), signal));
+          const found = held || (await look(id, Math.max(POLL_MS[1], untilMs - Date.now()), signal));
           if (!("type" in found)) return found;
           if (found.type === "refused") throw new RoundtableError(found.code, found.detail);
           if (Date.now() + waitMs >= untilMs) throw timeout(found, waitedMs);

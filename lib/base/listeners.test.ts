@@ -8,13 +8,13 @@ test("listeners receive each event in the order of registration, until they are 
   const listeners = createListeners<number>(neverThrows);
   const remove = listeners.add((event) => told.push(`a${event}`));
   listeners.add((event) => told.push(`b${event}`));
-  listeners.tell(1);
+  listeners.emit(1);
   remove();
   remove();
-  listeners.tell(2);
+  listeners.emit(2);
   expect(listeners.size).toBe(1);
   listeners.clear();
-  listeners.tell(3);
+  listeners.emit(3);
   expect(told).toEqual(["a1", "b1", "b2"]);
 });
 
@@ -26,8 +26,8 @@ test("if a listener throws, the error is reported and the other listeners still 
     throw mistake;
   });
   listeners.add((event) => told.push(event));
-  listeners.tell("one");
-  listeners.tell("two");
+  listeners.emit("one");
+  listeners.emit("two");
   expect(reported).toEqual([mistake, mistake]);
   expect(told).toEqual(["one", "two"]);
 });
@@ -39,7 +39,7 @@ test("a listener that is added during an event receives only later events", () =
     remove();
     listeners.add((event) => told.push(event));
   });
-  listeners.tell(1);
-  listeners.tell(2);
+  listeners.emit(1);
+  listeners.emit(2);
   expect(told).toEqual([2]);
 });

@@ -5,7 +5,7 @@ export interface Listeners<E> {
   /** Returns how to remove it. */
   add(listener: (event: E) => void): () => void;
   /** Tells those who listen at this moment, in the order in which they were added. */
-  tell(event: E): void;
+  emit(event: E): void;
   clear(): void;
 }
 
@@ -20,7 +20,7 @@ export function createListeners<E = void>(report: (mistake: unknown) => void): L
       listeners.add(listener);
       return () => void listeners.delete(listener);
     },
-    tell(event) {
+    emit(event) {
       for (const listener of [...listeners]) {
         try {
           listener(event);

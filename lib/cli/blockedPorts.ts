@@ -7,7 +7,7 @@ const BLOCKED = [
 ];
 
 /** Null if clients can use the port. */
-export const blockedPortWords = (port: number): string | null =>
+export const describeBlockedPort = (port: number): string | null =>
   BLOCKED.includes(port)
     ? `Browsers and fetch refuse to connect to port ${port}, because it belongs to another protocol. Choose another port.`
     : null;

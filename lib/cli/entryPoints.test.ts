@@ -5,7 +5,7 @@
 
 import { describe, expect, test } from "vitest";
 import { hashParam, heightParam, tableParam } from "@/extras/gateway/server/parameters";
-import { readWanted } from "@/extras/headless/cli/validator/options";
+import { readOptions } from "@/extras/headless/cli/validator/options";
 import { idOf, tableOf } from "@/extras/sdk/arguments";
 import { serverOf } from "@/extras/sdk/server";
 import { suiteFolder } from "@/lib/base/files/testing/folders";
@@ -77,7 +77,7 @@ const CODE = "7QK40Z1X";
 const HASH = "0123456789abcdef".repeat(4);
 const LINK = `https://table.example/r/${CODE}`;
 const inPath = (...parts: readonly string[]) => addressOfPath(parts.map(encodeURIComponent));
-const flags = (...args: readonly string[]) => taken(readWanted(["--room", CODE, ...args]));
+const flags = (...args: readonly string[]) => taken(readOptions(["--room", CODE, ...args]));
 const ask = async (endpoint: Endpoint, code: string, body?: unknown, query = "") =>
   (await server.ask(endpoint, body, { code, query })).text();
 

@@ -22,7 +22,7 @@ export const TABLE_OPTIONS = {
   },
 } as const satisfies Record<string, OptionSpec>;
 
-export interface TableWanted {
+export interface TableOptions {
   readonly roomCode: string;
   /** Null to accept the network that the server reports. */
   readonly networkId: NetworkId | null;
@@ -45,7 +45,7 @@ export function readTable({
 }: {
   readonly room: string;
   readonly server: string;
-}): Result<TableWanted, string> {
+}): Result<TableOptions, string> {
   const link = tableLinkIn(room);
   if (link === null) return err(`got --room ${room}, want a room code (8 characters) or a table's link`);
   const { code: roomCode, query, identity } = link;
@@ -64,13 +64,13 @@ export const NO_NETWORK_ID =
   "--room has no network ID, so the server chooses the network and its validators. Pass the table's whole link, in quotes.";
 
 /** As {@link readTable}, but only a server on this machine may choose the network, unless the flag allows it. */
-export function readClientTable(options: Options<typeof TABLE_OPTIONS>): Result<TableWanted, string> {
+export function readClientTable(options: Options<typeof TABLE_OPTIONS>): Result<TableOptions, string> {
   const table = readTable(options);
   return table.ok ? requireNetwork(table.value, options[ALLOW_UNKNOWN]) : table;
 }
 
 /** Refuses a table whose network a server on another machine would choose. */
-export function requireNetwork(table: TableWanted, allowsUnknown: boolean): Result<TableWanted, string> {
+export function requireNetwork(table: TableOptions, allowsUnknown: boolean): Result<TableOptions, string> {
   const { hostname } = new URL(table.origin);
   if (table.networkId !== null || allowsUnknown || isLoopback(hostname)) return ok(table);
   return err(
@@ -103,7 +103,7 @@ export function readServer(server: string): Result<string, string> {
 }
 
 /** The Basic credentials (RFC 7617) of an address such as `https://user:password@host`. */
-export function passwordIn(address: string): Pick<TableWanted, "authorization"> {
+export function passwordIn(address: string): Pick<TableOptions, "authorization"> {
   const { username = "", password = "" } = URL.canParse(addressIn(address)) ? new URL(addressIn(address)) : {};
   if (username === "" && password === "") return {};
   return { authorization: `Basic ${btoa(loginOf({ username, password }))}` };

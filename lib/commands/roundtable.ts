@@ -45,14 +45,14 @@ obeySignalsAsInit();
 const [name = ""] = process.argv.splice(2, 1);
 const command = NAMES.find((known) => known === name);
 if (command !== undefined) await COMMANDS[command]();
-else process.exitCode = await runCommand({ usage: USAGE, read: readVersion, run: tell }, [name]);
+else process.exitCode = await runCommand({ usage: USAGE, read: readVersion, run: emit }, [name]);
 
 function readVersion([asked = ""]: readonly string[]): Result<string, string> {
   if (asked === "--version" || asked === "-v") return ok(VERSION);
   return err(`got ${asked === "" ? "no command" : asked}, want ${NAMES.join(", ")}`);
 }
 
-function tell(text: string): number {
+function emit(text: string): number {
   console.log(text);
   return 0;
 }

@@ -13,7 +13,7 @@ import { messageOf } from "@/lib/base/messageOf";
 import { OWNED_FOLDER_VARIABLE } from "@/lib/base/owned";
 import { ok } from "@/lib/base/result";
 import { addressLines } from "@/lib/cli/address";
-import { blockedPortWords } from "@/lib/cli/blockedPorts";
+import { describeBlockedPort } from "@/lib/cli/blockedPorts";
 import { giveUp } from "@/lib/cli/command";
 import { type Log, openLog } from "@/lib/cli/log";
 import { readEnvFiles } from "@/lib/cli/server/envFiles";
@@ -59,7 +59,7 @@ async function start(settings: ServerSettings, log: Log, openSources?: OpenPages
   if (!listening.ok) return giveUp(listening.error);
   const { server } = listening.value;
   // Behind a proxy, the pages work all the same.
-  const blocked = blockedPortWords(listening.value.port);
+  const blocked = describeBlockedPort(listening.value.port);
   if (blocked !== null) log("warn", blocked);
 
   let database: SharedDatabase | null = null;

@@ -47,7 +47,7 @@ describe("the worker's message port to the page's network layer", () => {
   test("posts all messages of one event-loop task as one batch", () => {
     const { mesh, batches, task } = open();
     task(() => {
-      mesh.pulse();
+      mesh.onTick();
       mesh.consumed(BEN, "votes", 300);
       mesh.send([BEN], "votes", new Uint8Array(8));
     });
@@ -66,7 +66,7 @@ describe("the worker's message port to the page's network layer", () => {
     const { mesh, batches, task } = open();
     task(() => mesh.consumed(BEN, "votes", 300));
     expect(batches).toEqual([]);
-    task(() => mesh.pulse());
+    task(() => mesh.onTick());
     task(() => mesh.consumed(BEN, "blocks", CREDIT_BYTES_MIN));
     expect(batches.map((batch) => sent([batch]))).toEqual([["consumed", "pulse"], ["consumed"]]);
   });
@@ -118,7 +118,7 @@ describe("the worker's message port to the page's network layer", () => {
       function (this: unknown) {
         callers.push(this);
       },
-    ).pulse();
+    ).onTick();
     expect(callers).toEqual([undefined]);
   });
 

@@ -35,8 +35,8 @@ export type MeshToNode =
   /** A complete message of a neighbour; the worker answers with `consumed`. */
   | { readonly type: "bytes"; readonly peer: PeerId; readonly priority: Priority; readonly bytes: Bytes }
   | { readonly type: "stats"; readonly links: readonly LinkStats[] }
-  /** Sent when it changes. A calm mesh needs a pulse only every CALM_PULSE_MS. */
-  | { readonly type: "calm"; readonly isCalm: boolean }
+  /** Sent when it changes. A calm mesh needs a pulse only every IDLE_TICK_MS. */
+  | { readonly type: "calm"; readonly isIdle: boolean }
   /** The worker may send this many more bytes. */
   | { readonly type: "sendCredit"; readonly bytes: number };
 
@@ -57,7 +57,7 @@ export type NodeToMesh =
   /** P42: sent when they change. Null if the table has no list of readers. */
   | { readonly type: "readers"; readonly readers: Readers | null }
   /**
-   * Sent every PULSE_MS or CALM_PULSE_MS while the worker is alive; drives the heartbeats, timeouts and retries of the mesh.
+   * Sent every TICK_MS or IDLE_TICK_MS while the worker is alive; drives the heartbeats, timeouts and retries of the mesh.
    * `traffic`: of the data channels that the worker was given, where there was any.
    */
   | { readonly type: "pulse"; readonly traffic?: PeersTraffic };
@@ -80,9 +80,9 @@ export interface Traffic {
 export type PeersTraffic = ReadonlyMap<PeerId, Traffic>;
 
 /** The timer is the worker's because browsers throttle a hidden page's timers to one a second or a minute. */
-export const PULSE_MS = 500;
+export const TICK_MS = 500;
 /** In a hidden tab in idle mode. A gap of 6 seconds would count as a suspension (lib/network/links/heartbeat.ts). */
-export const CALM_PULSE_MS = 4_000;
+export const IDLE_TICK_MS = 4_000;
 
 export interface LinkDownReason {
   readonly code: LinkDownCode;
@@ -101,7 +101,7 @@ export interface MeshPort {
   ban(peer: PeerId, code: string, detail: string): void;
   broken(peer: PeerId, reason: LinkDownReason): void;
   restrict(readers: Readers | null): void;
-  pulse(traffic?: PeersTraffic): void;
+  onTick(traffic?: PeersTraffic): void;
 }
 
 /** The members of RTCDataChannel that are used. */
@@ -200,7 +200,7 @@ export function openMeshPort(
     ban: (peer, code, detail) => post({ type: "fault", peer, code, detail }),
     broken: (peer, reason) => post({ type: "broken", peer, reason }),
     restrict: (readers) => post({ type: "readers", readers }),
-    pulse: (traffic) => post(traffic === undefined ? { type: "pulse" } : { type: "pulse", traffic }),
+    onTick: (traffic) => post(traffic === undefined ? { type: "pulse" } : { type: "pulse", traffic }),
   };
 }
 

@@ -7,7 +7,7 @@ import type { TxStatus } from "@/lib/trace/trace";
 import { MATCHER_CALLS } from "./arguments";
 import { inTime, POLL_MS } from "./inTime";
 import { namesOf, withoutSteps } from "./steps";
-import { failureWords, firstLineOf, waitingOf } from "./waiting";
+import { describeFailure, firstLineOf, waitingOf } from "./waiting";
 
 export interface MatcherOptions {
   /** In milliseconds. Default: 20,000, or `expect.timeout` if that is longer; with `.not`, 3,000. */
@@ -127,7 +127,7 @@ async function settle(state: ExpectMatcherState, wait: Wait): Promise<MatcherRet
   const askEach: AskEach = (ask) => {
     const asked = validators.map((validator) =>
       inTime(ask(validator), Math.min(2 ** 30, Math.max(leftMs(), NEGATED_MS))).catch((cause: unknown) => {
-        throw new Error(`${validator.name} ${failureWords(validator, cause)}`, { cause });
+        throw new Error(`${validator.name} ${describeFailure(validator, cause)}`, { cause });
       }),
     );
     return Promise.all(asked);

@@ -10,7 +10,7 @@ import { payloadLine } from "@/lib/trace/selectors/payload";
 import { inTime } from "./inTime";
 import { withoutSteps } from "./steps";
 import { traceFileOf } from "./tab";
-import { failureWords, isTab, waitingOf } from "./waiting";
+import { describeFailure, isTab, waitingOf } from "./waiting";
 
 /** Exporting a long trace takes a busy tab some seconds. */
 const EXPORT_MS = 10_000;
@@ -88,7 +88,7 @@ async function transactionsText(validator: Validator): Promise<string> {
   };
   return inTime(validator.recentTransactions()).then(
     (it) => part("Final", it.final, it.finalCount) + part("Waiting", it.waiting, it.waitingCount),
-    (error) => `${validator.name} ${failureWords(validator, error)}\n`,
+    (error) => `${validator.name} ${describeFailure(validator, error)}\n`,
   );
 }
 

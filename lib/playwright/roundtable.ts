@@ -3,8 +3,8 @@
 import type { BrowserContext, TestInfo } from "@playwright/test";
 import { type Devnet, type EvmDevnet, type Launched, launchDevnet } from "@/extras/devnet/devnet";
 import type { DevnetOptions } from "@/extras/devnet/options";
+import { countOf } from "@/lib/base/format";
 import { createSerialQueue } from "@/lib/base/serialQueue";
-import { countOf } from "@/lib/base/words";
 import type { FailedRound, FailRoundOptions } from "@/lib/scenarios/driver/failDuring";
 import { failRound, type RoundStep } from "@/lib/scenarios/driver/failRound";
 import type { Round } from "@/lib/scenarios/driver/rounds";

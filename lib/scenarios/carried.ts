@@ -1,5 +1,5 @@
 /** A block that was attested but not finalized must be proposed again in the next round (P7). */
-import { askWords, blocking, hasPassed, heightWords, namesOf, toBlock, withholdQuorum } from "./people";
+import { blocking, describeAsk, formatHeight, hasPassed, namesOf, toBlock, withholdQuorum } from "./people";
 import type { Act, Scenario, Scene } from "./scenario";
 import { agree, ahead, allFinal, always, carriedBlock, fresh, isSafe, some } from "./sight";
 
@@ -13,7 +13,7 @@ export const carried: Scenario = {
       when: always,
       asks: toBlock,
       say: (scene) =>
-        `${heightWords(scene)}, ${namesOf(scene, some(scene, blocking(scene)))} will attest, but not vote for finality.${askWords(scene, toBlock(scene), "Pause")}`,
+        `${formatHeight(scene)}, ${namesOf(scene, some(scene, blocking(scene)))} will attest, but not vote for finality.${describeAsk(scene, toBlock(scene), "Pause")}`,
       act: withholdFinality,
       failed(scene) {
         const block = carriedBlock(scene);
@@ -31,7 +31,7 @@ export const carried: Scenario = {
       when: always,
       say: (scene) => {
         const block = carriedBlock(scene);
-        return `Block ${block?.height} was proposed in round ${block?.proposedRound} and became final, unchanged, in round ${block?.finalRound}.${askWords(scene, toBlock(scene), "Resume")}`;
+        return `Block ${block?.height} was proposed in round ${block?.proposedRound} and became final, unchanged, in round ${block?.finalRound}.${describeAsk(scene, toBlock(scene), "Resume")}`;
       },
       expect: {
         text: "All validators agree, and no transaction is lost",

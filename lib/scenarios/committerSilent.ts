@@ -4,7 +4,7 @@ import { committerOf } from "@/lib/protocol/chain/delegation";
 import { REASON } from "@/lib/protocol/chain/votes";
 import { withoutOne } from "./oneMessage";
 import type { Scenario, Scene } from "./scenario";
-import { timeoutWords, withheldFrom } from "./waiting";
+import { describeTimeout, withheldFrom } from "./waiting";
 
 export const committerSilent: Scenario = {
   id: "committer-silent",
@@ -16,7 +16,7 @@ export const committerSilent: Scenario = {
     reason: REASON.noCommitment,
     culprit: ({ committer }) => committer,
     next: nextCommitter,
-    waits: (scene) => timeoutWords(scene, nextTurn(scene)),
+    waits: (scene) => describeTimeout(scene, nextTurn(scene)),
     within: 80,
   }),
 };

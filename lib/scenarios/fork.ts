@@ -50,7 +50,7 @@ function haveHalted(scene: Scene): boolean {
   return [near, far].every((seat) => scene.views.get(seat)?.halt?.liars.every((it) => it !== near && it !== far));
 }
 
-function haltWords(scene: Scene): string {
+function describeHalt(scene: Scene): string {
   const { near, liar, accomplice, far } = namesOf(scene);
   const halt = scene.views.get(rolesOf(scene).near)?.halt;
   const proof = halt?.liars.length
@@ -138,7 +138,7 @@ export const fork: Scenario = {
     },
     {
       when: always,
-      say: haltWords,
+      say: describeHalt,
       within: 1,
     },
   ],

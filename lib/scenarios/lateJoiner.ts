@@ -1,5 +1,5 @@
 /** A validator that was away for many blocks catches up and votes again. */
-import { askWords } from "./people";
+import { describeAsk } from "./people";
 import type { Scenario, Scene } from "./scenario";
 import { agree, always, failedRounds, finalSince, isSafe, name } from "./sight";
 
@@ -39,7 +39,7 @@ export const lateJoiner: Scenario = {
       asks,
       say: (scene) =>
         asks(scene).length > 0
-          ? `A paused validator neither receives messages nor votes.${askWords(scene, asks(scene), "Pause")}`
+          ? `A paused validator neither receives messages nor votes.${describeAsk(scene, asks(scene), "Pause")}`
           : `${name(scene, away(scene))} is paused: it neither receives messages nor votes. The others continue without it.`,
       focus: away,
       act: (scene) => (asks(scene).length > 0 ? [] : [{ type: "inject", seat: away(scene), fault: { type: "pause" } }]),
@@ -54,7 +54,7 @@ export const lateJoiner: Scenario = {
       asks,
       say: (scene) =>
         asks(scene).length > 0
-          ? `The table is ${missed(scene)} blocks ahead.${askWords(scene, asks(scene), "Resume")}`
+          ? `The table is ${missed(scene)} blocks ahead.${describeAsk(scene, asks(scene), "Resume")}`
           : `${name(scene, away(scene))} is back, ${missed(scene)} blocks behind, and requests the blocks it missed.`,
       focus: away,
       act: () => [{ type: "heal" }],

@@ -3,10 +3,10 @@ import type { Withheld } from "@/lib/trace/fault";
 import { currentRound } from "@/lib/trace/phase";
 import type { RoundView } from "@/lib/trace/view";
 import { payInRound } from "./payment";
-import { askWords } from "./people";
+import { describeAsk } from "./people";
 import type { Act, Scenario, Scene, Step } from "./scenario";
 import { agree, allFinal, always, failedFor, failedRounds, finalSince, isSafe, name } from "./sight";
-import { timeoutWords, withheldFrom } from "./waiting";
+import { describeTimeout, withheldFrom } from "./waiting";
 
 export interface Omission {
   readonly what: Extract<Withheld, "commitment" | "proposal">;
@@ -60,10 +60,10 @@ export const withoutOne = ({
       when,
       asks,
       failed: omitted,
-      waits: (scene) => (isStruck(scene) ? timeoutWords(scene, scene.view.height) : waits(scene, told(scene))),
+      waits: (scene) => (isStruck(scene) ? describeTimeout(scene, scene.view.height) : waits(scene, told(scene))),
       say: (scene) =>
         asks(scene).length > 0
-          ? `No validator of this browser can withhold a ${what}.${askWords(scene, asks(scene), "Pause")}`
+          ? `No validator of this browser can withhold a ${what}.${describeAsk(scene, asks(scene), "Pause")}`
           : `${name(scene, next(scene).seat)} will withhold its next ${what}: one message, in one round.`,
       focus: (scene) => asks(scene)[0] ?? next(scene).seat,
       act(scene) {
@@ -83,7 +83,7 @@ export const withoutOne = ({
       (scene) => {
         const failed = omitted(scene);
         const from = name(scene, silent(scene));
-        return `Round ${failed?.round} of block ${failed?.height} failed: no ${what} from ${from}.${askWords(scene, asks(scene), "Resume")}`;
+        return `Round ${failed?.round} of block ${failed?.height} failed: no ${what} from ${from}.${describeAsk(scene, asks(scene), "Resume")}`;
       },
       { focus: silent },
     ),

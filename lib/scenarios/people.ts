@@ -21,14 +21,14 @@ function toPause({ first, cast }: Scene, count: number): readonly number[] {
 export const toBlock = (scene: Scene): readonly number[] => toPause(scene, blocking(scene) - scene.cast.length);
 
 /** A sentence with a space before it; empty if there are no seats. */
-export function askWords(scene: Scene, seats: readonly number[], button: "Pause" | "Resume"): string {
+export function describeAsk(scene: Scene, seats: readonly number[], button: "Pause" | "Resume"): string {
   if (seats.length === 0) return "";
   const names = namesOf(scene, seats);
   return button === "Pause" ? ` Ask ${names} to press Pause.` : ` ${names} can press Resume now.`;
 }
 
 /** The start of a sentence that announces `withholdQuorum`. */
-export const heightWords = (scene: Scene, from = ahead(scene)): string =>
+export const formatHeight = (scene: Scene, from = ahead(scene)): string =>
   `${toBlock(scene).length === 0 ? "At" : "From"} height ${from}`;
 
 /** Keeps a vote from its quorum for some rounds, or with null until the fault is healed. */

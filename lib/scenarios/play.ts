@@ -101,7 +101,7 @@ export function advance(given: Play, sight: Sight): Advanced {
   if (play.begun && (step.expect?.holds(scene) ?? true)) return { play: endStep(play, step, scene), acts: [] };
   const plusMs = (step.plusMs ?? 0) + (step.asks?.(scene).length ? PEOPLE_MS : 0);
   const isLate = sight.nowMs - play.sinceMs > step.within * roundMs(sight.view) + plusMs;
-  if (isLate || hasExpired(play, step, sight)) return failed(play, lateWords(play, step, scene));
+  if (isLate || hasExpired(play, step, sight)) return failed(play, describeLate(play, step, scene));
   const acts = (play.begun && step.meanwhile?.(scene)) || [];
   const wait =
     askedToPause(play).length > 0
@@ -157,7 +157,7 @@ export const askedToPause = ({ state, said, asked }: Play): readonly number[] =>
 const hasExpired = ({ told, sinceMs }: Play, { waits }: Step, { nowMs, view }: Sight): boolean =>
   waits !== undefined && told.length > 0 && nowMs - sinceMs > FAULT_MS_MAX + roundMs(view);
 
-function lateWords(play: Play, step: Step, scene: Scene): string {
+function describeLate(play: Play, step: Step, scene: Scene): string {
   if (!play.begun) return `step ${play.at + 1} did not happen`;
   const asked = askedToPause(play);
   if (asked.length > 0) return `it needed ${namesOf(scene, asked)} to pause`;

@@ -18,7 +18,7 @@ export const proposerSilent: Scenario = {
     reason: REASON.noProposal,
     culprit: ({ drawn }) => drawn?.proposer,
     next: nextProposer,
-    waits: drawWords,
+    waits: describeDraw,
     when: (scene) =>
       waiting(scene) !== undefined || scene.cast.length <= 1 || scene.view.height > scene.first.height + 2,
     // Chance draws it: with four seats it is spared a hundred times in a row once in 10¹².
@@ -48,7 +48,7 @@ function nextProposer(scene: Scene) {
   return { seat: scene.cast.find((seat) => table !== null && seat < drawModulus(table)) ?? 0, from: height + 1 };
 }
 
-function drawWords(scene: Scene, seat: number | undefined): string {
+function describeDraw(scene: Scene, seat: number | undefined): string {
   const { n = 0, params } = scene.view.table ?? {};
   const { idleMs = 0, roundMs = 0 } = params ?? {};
   return seat === undefined

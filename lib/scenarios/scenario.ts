@@ -4,7 +4,7 @@
  * files on four real tabs and in the sandbox. Only the fork and a scenario that needs a pool are limited to the sandbox.
  */
 
-import { countOf } from "@/lib/base/words";
+import { countOf } from "@/lib/base/format";
 import type { Fault } from "@/lib/trace/fault";
 import type { TableView } from "@/lib/trace/trace";
 import type { View } from "@/lib/trace/view";

@@ -5,10 +5,10 @@ import { currentRound } from "@/lib/trace/phase";
 import type { FailedRoundView } from "@/lib/trace/view";
 import { afterwards } from "./oneMessage";
 import { payInRound } from "./payment";
-import { askWords, blocking, hasPassed, heightWords, namesOf, toBlock, withholdQuorum } from "./people";
+import { blocking, describeAsk, formatHeight, hasPassed, namesOf, toBlock, withholdQuorum } from "./people";
 import type { Scenario, Scene } from "./scenario";
 import { ahead, always, failedFor, some } from "./sight";
-import { timeoutWords, withheldFrom } from "./waiting";
+import { describeTimeout, withheldFrom } from "./waiting";
 
 /** The failed round that lacked attestations. On a busy machine others may fail because votes arrive late. */
 const meant = (scene: Scene): FailedRoundView | undefined =>
@@ -38,9 +38,9 @@ export const shortOfQuorum: Scenario = {
       when: always,
       asks: toBlock,
       failed: meant,
-      waits: (scene) => timeoutWords(scene, withheldFrom(scene)),
+      waits: (scene) => describeTimeout(scene, withheldFrom(scene)),
       say: (scene) =>
-        `${heightWords(scene, struckHeight(scene))}, ${namesOf(scene, some(scene, blocking(scene)))} will not sign the proposed block, which needs ${scene.view.table?.q} signatures.${askWords(scene, toBlock(scene), "Pause")}`,
+        `${formatHeight(scene, struckHeight(scene))}, ${namesOf(scene, some(scene, blocking(scene)))} will not sign the proposed block, which needs ${scene.view.table?.q} signatures.${describeAsk(scene, toBlock(scene), "Pause")}`,
       // Other people take their time to pause.
       act: (scene) => withholdQuorum(scene, "attestation", toBlock(scene).length === 0 ? 1 : null, struckHeight(scene)),
       meanwhile(scene) {
@@ -57,7 +57,7 @@ export const shortOfQuorum: Scenario = {
     },
     afterwards((scene) => {
       const failed = meant(scene);
-      return `Round ${failed?.round} of block ${failed?.height} ended with ${failed?.attested.length} of ${scene.view.table?.q} signatures.${askWords(scene, toBlock(scene), "Resume")}`;
+      return `Round ${failed?.round} of block ${failed?.height} ended with ${failed?.attested.length} of ${scene.view.table?.q} signatures.${describeAsk(scene, toBlock(scene), "Resume")}`;
     }),
   ],
 };

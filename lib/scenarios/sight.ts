@@ -1,5 +1,5 @@
 /** Conditions and values that steps of several scenarios read from the scene. */
-import { withSeat } from "@/lib/base/words";
+import { withSeat } from "@/lib/base/format";
 import type { ActiveFault } from "@/lib/trace/fault";
 import { currentRound } from "@/lib/trace/phase";
 import type { FailedRoundView, View } from "@/lib/trace/view";

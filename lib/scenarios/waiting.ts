@@ -6,7 +6,7 @@ export const about = (ms: number): string =>
   ms < 90_000 ? `about ${Math.max(1, Math.round(ms / 1_000))} s` : `about ${Math.round(ms / 60_000)} min`;
 
 /** The wait until a round of that height has timed out, at the pace of empty blocks. */
-export function timeoutWords({ view, nowMs }: Scene, height: number): string {
+export function describeTimeout({ view, nowMs }: Scene, height: number): string {
   const { enteredAt = nowMs, deadlineMs = 0 } = currentRound(view) ?? {};
   if (view.height >= height) return `Waiting for the round to time out: ${about(enteredAt + deadlineMs - nowMs)}.`;
   const { idleMs = 0, roundMs = 0 } = view.table?.params ?? {};

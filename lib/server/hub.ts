@@ -12,7 +12,7 @@ import type { Poll } from "@/lib/network/signaling/polls";
 import { type Refusal, refuse } from "@/lib/network/signaling/problem";
 import { snapshotOf } from "@/lib/network/signaling/state";
 import { type Buckets, createBuckets } from "@/lib/server/http/buckets";
-import type { GatewayDoor } from "@/lib/server/http/gatewayDoor";
+import type { GatewayLink } from "@/lib/server/http/gatewayLink";
 import type { Moments } from "@/lib/server/moments/moments";
 import type { RelayCounts } from "@/lib/server/relay/metrics";
 import type { RoomEntry, StreamKey } from "@/lib/server/rooms/entry";
@@ -67,7 +67,7 @@ export interface DatabaseReport {
 
 /** Notices to the relays of all servers that share the database, including the sender's. */
 export interface RelayNews {
-  tell(news: string): void;
+  emit(news: string): void;
   listen(hear: (news: string) => void): void;
 }
 
@@ -88,7 +88,7 @@ export interface Hub extends HubDeps {
   /** The STUN server of this process, for its pages; null where there is none. */
   stun: StunPlace | null;
   /** The gateway that serves tables to programs; null if there is none. */
-  gateway: GatewayDoor | null;
+  gateway: GatewayLink | null;
   /** The relay (relay/relay.ts); null in a server without a front. */
   relay: { readonly counts: RelayCounts; review(room: RoomCode): void; stop(): void } | null;
 }
@@ -98,7 +98,7 @@ const SESSION_BUCKET = { burst: 300, perSecond: 10, keysMax: 10_000 };
 
 export function createHub(deps: HubDeps): Hub {
   const self = {} as { hub: Hub };
-  const open = deps.openRooms ?? ((tell) => createMemoryRooms(deps, tell));
+  const open = deps.openRooms ?? ((emit) => createMemoryRooms(deps, emit));
   // Rooms restored from files report a change before the hub is fully constructed, so streams must exist first.
   const streams = createStreams();
   const rooms = open(

@@ -4,7 +4,7 @@ import { parse } from "@/lib/network/signaling/fields";
 import { BODY_BYTES_MAX, type RoomSnapshot } from "@/lib/network/signaling/messages";
 import { problemSchema } from "@/lib/network/signaling/problem";
 import { createPerson, type Person } from "@/lib/network/signaling/testing/fixtures";
-import { addressOf, CHARGED_HEADER, receiptOf } from "@/lib/server/http/door";
+import { addressOf, CHARGED_HEADER, receiptOf } from "@/lib/server/http/exchange";
 import { ROOMS_MAX } from "@/lib/server/rooms/memoryRooms";
 import { ENDPOINT_COST, type Endpoint } from "./costs";
 import { createRoutes } from "./routes";

@@ -36,8 +36,8 @@ import {
   readBytes,
   readJson,
   refuseOtherSites,
-} from "@/lib/server/http/door";
-import { GATEWAY_DOWN } from "@/lib/server/http/gatewayDoor";
+} from "@/lib/server/http/exchange";
+import { GATEWAY_DOWN } from "@/lib/server/http/gatewayLink";
 import { relayMetrics } from "@/lib/server/relay/metrics";
 import { hearAlive } from "@/lib/server/rooms/alive";
 import { createRoom, lookAt } from "@/lib/server/rooms/create";

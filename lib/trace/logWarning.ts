@@ -1,5 +1,5 @@
 /** What a tab, a headless validator and a gateway report about a log that is filling up (P19). */
-import { countOf } from "@/lib/base/words";
+import { countOf } from "@/lib/base/format";
 import { logLevel } from "@/lib/protocol/chain/logCapacity";
 import type { View } from "./view";
 

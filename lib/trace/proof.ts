@@ -1,5 +1,5 @@
 /** The result of verifying a recording by running its inputs again, and its wording. */
-import { countOf } from "@/lib/base/words";
+import { countOf } from "@/lib/base/format";
 
 export type Proof =
   | { readonly type: "checking" }
@@ -26,7 +26,7 @@ export interface Covered {
 }
 
 /** Says what the check does not cover: links, clocks, and everything outside of the recording. */
-export function coverWords({ events, of, from, until }: Covered): string {
+export function describeCover({ events, of, from, until }: Covered): string {
   const outside = until === null ? `before event ${from}` : `before event ${from} or after event ${until}`;
   return `Of ${countOf(of, "event")}, ${events} ${events === 1 ? "follows" : "follow"} from the recorded inputs. The others (messages, links, the mempool …), all times and everything ${outside} are reported by the tab, not verified`;
 }

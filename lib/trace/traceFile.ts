@@ -4,10 +4,11 @@
  * refuses what it does not understand and names the line. It also opens traces of simulated runs
  * (extras/simulator/traces/traceLines.ts), which have one perspective per validator.
  */
+
+import { countOf } from "@/lib/base/format";
 import { boundedJson, JSON_LIMITS } from "@/lib/base/json";
 import { fromText, toText } from "@/lib/base/plainText";
 import { err, ok, type Result } from "@/lib/base/result";
-import { countOf } from "@/lib/base/words";
 import type { Genesis } from "@/lib/protocol/chain/genesis";
 import { nextTask } from "./nextTask";
 import { BEFORE_ALL } from "./reduce";

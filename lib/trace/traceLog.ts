@@ -28,9 +28,9 @@ export function createTraceLog(soon: (run: () => void) => void): TraceLog {
   let isDue = false;
   const listeners = createListeners((mistake) => reportError(mistake));
 
-  function tell(): void {
+  function emit(): void {
     listed = kept.slice(-LOG_EVENTS_MAX);
-    listeners.tell();
+    listeners.emit();
   }
 
   return {
@@ -44,14 +44,14 @@ export function createTraceLog(soon: (run: () => void) => void): TraceLog {
       isDue = true;
       soon(() => {
         isDue = false;
-        tell();
+        emit();
       });
     },
     restart() {
       session++;
       kept = [];
       // Told at once: a line of the old list would open an event of the new session.
-      tell();
+      emit();
     },
     subscribe: listeners.add,
   };

@@ -3,7 +3,7 @@
  * shape, by which a trace file is checked; a field that one of the two lacks is a type error.
  */
 
-import { countOf } from "@/lib/base/words";
+import { countOf } from "@/lib/base/format";
 import {
   type CarriedFrom,
   type EvmParams,

@@ -33,7 +33,7 @@ export interface OwnBrowser {
 
 /** The timeout for the browser to open its debugging port. */
 const START_MS = 30_000;
-const LOOK_MS = 50;
+const POLL_MS = 50;
 
 /** @throws Error if the browser does not start. */
 export async function startOwnBrowser(profile?: string, switches: readonly string[] = []): Promise<OwnBrowser> {
@@ -113,7 +113,7 @@ function signalIfThere(pid: number, signal: NodeJS.Signals): void {
 }
 
 async function portIn(file: string, child: ChildProcess): Promise<string> {
-  for (const endMs = Date.now() + START_MS; Date.now() < endMs && child.exitCode === null; await pause(LOOK_MS)) {
+  for (const endMs = Date.now() + START_MS; Date.now() < endMs && child.exitCode === null; await pause(POLL_MS)) {
     const [port, path] = (await readFile(file, "utf8").catch(() => "")).split("\n");
     if (port !== undefined && path !== undefined) return port;
   }

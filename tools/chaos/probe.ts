@@ -60,12 +60,12 @@ const folder = process.env.ROUNDTABLE_PROBE;
 if (folder !== undefined && isMainThread) {
   const usage = openUsage();
   const path = join(folder, `${process.pid}.json`);
-  const tell = (): void => {
+  const emit = (): void => {
     if (!existsSync(folder)) return;
     writeFileSync(`${path}.new`, JSON.stringify(usage()));
     // Renaming is atomic, so a reader never sees a partial file.
     renameWithRetrySync(`${path}.new`, path);
   };
-  tell();
-  setInterval(tell, Number(process.env.ROUNDTABLE_PROBE_MS ?? 60_000)).unref();
+  emit();
+  setInterval(emit, Number(process.env.ROUNDTABLE_PROBE_MS ?? 60_000)).unref();
 }

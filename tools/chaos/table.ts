@@ -27,7 +27,7 @@ const JOIN_MS = 180_000;
 const STUCK_MS = 120_000;
 /** A tab that is at most this many blocks behind the highest one counts as caught up. */
 const NEAR_BLOCKS = 5;
-const LOOK_MS = 500;
+const POLL_MS = 500;
 /** The maximum number of attempts to submit one transaction, each to a randomly chosen tab. */
 const TRIES_MAX = 10;
 /** On a table that allows sealing, one in this many transactions is sealed. */
@@ -110,7 +110,7 @@ async function submitSomewhere(
     const id = await pick(random, table).submit(wanted);
     if (id !== null && wanted.isSealed) tally.sealed.set(id, wanted.text);
     if (id !== null) return void tally.accepted.add(id);
-    await pause(LOOK_MS);
+    await pause(POLL_MS);
   }
 }
 
@@ -121,7 +121,7 @@ export function lookOut(table: readonly ChaosSeat[], record: ChaosRecord): () =>
     const validating = table.filter((seat) => seat.isValidating());
     const isWaiting = validating.some(({ status }) => (status?.pool ?? 0) > 0);
     record.look(validating.length >= needed && isWaiting, Date.now());
-  }, LOOK_MS);
+  }, POLL_MS);
   return () => clearInterval(timer);
 }
 
@@ -135,6 +135,6 @@ export async function settle(table: readonly ChaosSeat[], limitMs: number): Prom
 }
 
 async function until(isSo: () => boolean, limitMs: number): Promise<boolean> {
-  for (const endMs = Date.now() + limitMs; Date.now() < endMs; await pause(LOOK_MS)) if (isSo()) return true;
+  for (const endMs = Date.now() + limitMs; Date.now() < endMs; await pause(POLL_MS)) if (isSo()) return true;
   return isSo();
 }

@@ -30,7 +30,7 @@ const NAMESPACE = 1;
  */
 const BATCH_MS = 5_000;
 const SEALED_PER_BATCH = 2;
-const LOOK_MS = 1_000;
+const POLL_MS = 1_000;
 
 /**
  * @param rate transactions per second
@@ -76,7 +76,7 @@ export function startTraffic(client: Client, rate: number, bytesMin: number): Tr
       } catch (error) {
         note(messageOf(error));
         if (isOver) return [];
-        await pause(LOOK_MS);
+        await pause(POLL_MS);
       }
   }
 
@@ -105,7 +105,7 @@ export function startTraffic(client: Client, rate: number, bytesMin: number): Tr
     async settle(limitMs) {
       isOver = true;
       await submitting;
-      for (const endMs = Date.now() + limitMs; waiting.size > 0 && Date.now() < endMs; ) await pause(LOOK_MS);
+      for (const endMs = Date.now() + limitMs; waiting.size > 0 && Date.now() < endMs; ) await pause(POLL_MS);
       stop();
     },
   };

@@ -14,7 +14,7 @@ import { paymentOf } from "@/lib/validator/port/samplePayments";
 const STORY_MS = 30_000 * LIVING_SPEED;
 /** More than one height, so that the silence begins in every phase and hits every seat. */
 const MOMENTS_MS = Array.from({ length: 40 }, (_, at) => 2_000 + 173 * at);
-const LOOK_MS = 50;
+const POLL_MS = 50;
 
 interface Story {
   readonly sandbox: Sandbox;
@@ -25,7 +25,7 @@ interface Story {
 /** Lives on until a time, or until it is over. */
 function run(story: Story, untilMs: number, isOver: () => boolean): void {
   const { sandbox } = story;
-  for (; story.atMs < untilMs && !isOver(); story.atMs += LOOK_MS) {
+  for (; story.atMs < untilMs && !isOver(); story.atMs += POLL_MS) {
     const { atMs } = story;
     if (atMs % SUBMIT_MS === 0) perform(sandbox, { type: "submit", seat: 0, text: paymentOf(atMs / SUBMIT_MS) });
     advance(sandbox, atMs);

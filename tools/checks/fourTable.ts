@@ -6,7 +6,7 @@ import { present } from "@/lib/base/assert";
 import { txLine } from "@/lib/page/selectors/blockRow";
 import type { Stage } from "@/lib/page/selectors/roundSteps";
 import type { Moment, Recording } from "@/lib/page/state/history/explainTogether";
-import { viewAtStep } from "@/lib/page/state/history/walk";
+import { viewAtStep } from "@/lib/page/state/history/roundStepper";
 import type { TxId } from "@/lib/protocol/chain/ids";
 import { advance as advancePlay, beginPlay, type Play, withResult } from "@/lib/scenarios/play";
 import type { Scenario } from "@/lib/scenarios/scenario";
@@ -16,7 +16,7 @@ import { type Command, SETTINGS, type Settings } from "@/lib/validator/port/sand
 
 export const SEATS = [0, 1, 2, 3];
 /** As often as the lab looks at a live table. */
-const LOOK_MS = 100;
+const POLL_MS = 100;
 
 export type FourTable = ReturnType<typeof createFourTable>;
 
@@ -73,7 +73,7 @@ export function createFourTable(settings: Partial<Settings>, skewsMs: readonly n
       const nowMs = () => wallMs(sandbox) + (skewsMs[0] ?? 0);
       const sight = () => ({ nowMs: nowMs(), view: viewOf(0), cast: [1, 2, 3, 0], liars: [], views: views() });
       let play = beginPlay(scenario, sight());
-      for (; play.state === "running"; pass(LOOK_MS)) {
+      for (; play.state === "running"; pass(POLL_MS)) {
         const next = advancePlay(play, sight());
         play = next.play;
         for (const act of next.acts)

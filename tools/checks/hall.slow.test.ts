@@ -11,7 +11,7 @@ import { createMesh } from "@/lib/network/links/mesh";
 import type { LinkFactory } from "@/lib/network/links/ports";
 import { createMemoryNetwork } from "@/lib/network/links/testing/memoryLinks";
 import { createVirtualTime, type VirtualTime } from "@/lib/network/links/testing/virtualTime";
-import { PULSE_MS } from "@/lib/network/meshPort";
+import { TICK_MS } from "@/lib/network/meshPort";
 import type { SessionId, StreamId } from "@/lib/network/signaling/fields";
 import { readIceServers } from "@/lib/network/signaling/ice";
 import { GENESIS_HEADER, type Presence } from "@/lib/network/signaling/presence";
@@ -21,7 +21,7 @@ import type { FromStream } from "@/lib/network/signaling/signalingPort";
 import type { PublicKey } from "@/lib/protocol/chain/ids";
 import { createChannelHalf } from "@/lib/protocol/crypto/encryptedChannel";
 import { ENDPOINT_COST } from "@/lib/server/costs";
-import { CHARGED_HEADER, receiptOf } from "@/lib/server/http/door";
+import { CHARGED_HEADER, receiptOf } from "@/lib/server/http/exchange";
 import { charge, contextOf, createHub, sweep } from "@/lib/server/hub";
 import { createRoutes, ROUTES } from "@/lib/server/routes";
 import { attach } from "@/lib/server/streams/stream";
@@ -196,7 +196,7 @@ function enter({ time, server, code, isHeldBack, linksOf }: Hall, name: string, 
     if (event.type === "linkUp") links.set(event.peer, event.session);
     if (event.type === "linkDown") links.delete(event.peer);
   });
-  time.every(PULSE_MS, () => mesh.obey({ type: "pulse" }));
+  time.every(TICK_MS, () => mesh.obey({ type: "pulse" }));
   const presence: Presence = {
     version: 1,
     room: code,

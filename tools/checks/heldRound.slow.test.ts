@@ -5,7 +5,7 @@ import { advance, createSandbox, perform, type Seen, wallMs, watch } from "@/ext
 import { present } from "@/lib/base/assert";
 import { createDisplayedView } from "@/lib/page/state/display/displayedView";
 import { createPlayer } from "@/lib/page/state/history/player";
-import { createWalk } from "@/lib/page/state/history/walk";
+import { createRoundStepper } from "@/lib/page/state/history/roundStepper";
 import { holdFailures } from "@/lib/page/state/lab/holdFailures";
 import { createLab } from "@/lib/page/state/lab/lab";
 import { PRESETS } from "@/lib/protocol/chain/params";
@@ -16,7 +16,7 @@ import { type Command, SETTINGS } from "@/lib/validator/port/sandbox";
 import { initialState } from "@/lib/validator/session/state";
 import { createTabStore } from "@/lib/validator/session/store";
 
-const LOOK_MS = 100;
+const POLL_MS = 100;
 const { idleMs, roundMs } = PRESETS.lecture;
 
 function createPage(seats = 4) {
@@ -30,13 +30,13 @@ function createPage(seats = 4) {
   const clock = { dateMs: () => wallMs(sandbox), after: () => () => undefined };
   const displayed = createDisplayedView(createTabStore(initialState("", "", null)), clock);
   const player = createPlayer(history, displayed, clock, true);
-  const walk = createWalk(history, player);
+  const roundStepper = createRoundStepper(history, player);
   const due = new Set<() => void>();
   const cast = [...sandbox.views.keys()].reverse();
   const lab = createLab(
     {
       scenarios: SCENARIOS,
-      rouse: () => order({ type: "rouse" }),
+      exitIdle: () => order({ type: "rouse" }),
       sight: () => ({ nowMs: wallMs(sandbox), view: view(), cast, liars: [], views: new Map(sandbox.views.entries()) }),
       async perform(act) {
         if (act.type === "inject" || act.type === "submit") order(act);
@@ -48,17 +48,17 @@ function createPage(seats = 4) {
       return () => void due.delete(run);
     },
   );
-  holdFailures(lab, walk);
+  holdFailures(lab, roundStepper);
   let nowMs = 0;
   async function pass(ms: number): Promise<void> {
-    for (const untilMs = nowMs + ms; nowMs < untilMs; nowMs += LOOK_MS) {
-      record(advance(sandbox, nowMs + LOOK_MS));
-      walk.extend();
+    for (const untilMs = nowMs + ms; nowMs < untilMs; nowMs += POLL_MS) {
+      record(advance(sandbox, nowMs + POLL_MS));
+      roundStepper.extend();
       for (const run of [...due]) if (due.delete(run)) run();
       await new Promise(setImmediate);
     }
   }
-  const held = () => present(walk.store.getState().held, "a held round");
+  const held = () => present(roundStepper.store.getState().held, "a held round");
   /** Steps to the end. */
   const read = () =>
     held().steps.map(({ text }) => {
@@ -66,10 +66,10 @@ function createPage(seats = 4) {
       const round = present(currentRound(shown), "a round");
       expect([shown.height, round.round]).toEqual([held().height, held().round]);
       expect(displayed.store.getState().lingers).toBe(false);
-      walk.step(1);
+      roundStepper.step(1);
       return { text, round };
     });
-  return { lab, walk, player, order, pass, held, read };
+  return { lab, roundStepper, player, order, pass, held, read };
 }
 
 const CASES = [
@@ -84,7 +84,7 @@ test.each(CASES.flatMap(([id, texts]) => [0, 1, 2, 3].map((at) => ({ id, texts, 
     const { lab, pass, held, read } = createPage(seats);
     await pass(2 * idleMs + 1_000 * at);
     lab.run(id);
-    await pass(3 * LOOK_MS);
+    await pass(3 * POLL_MS);
     expect(lab.store.getState().play?.wait).toMatch(/^Waiting for .+: about \d+ s\.$/);
     await pass(2 * idleMs + roundMs);
     expect(held()).toMatchObject({ at: 0, round: 0 });
@@ -98,33 +98,33 @@ test.each(CASES.flatMap(([id, texts]) => [0, 1, 2, 3].map((at) => ({ id, texts, 
 );
 
 test("a round that fails outside a scenario neither freezes the live view nor replaces the round that the user is inspecting", async () => {
-  const { walk, player, order, pass, held, read } = createPage();
+  const { roundStepper, player, order, pass, held, read } = createPage();
   await pass(3 * idleMs);
   order({ type: "inject", seat: 3, fault: { type: "withhold", what: "commitment", rounds: null } });
   await pass(2 * idleMs + roundMs);
   expect(player.store.getState().mode).toBe("live");
-  walk.hold(2, 0);
+  roundStepper.hold(2, 0);
   await pass(5 * idleMs + roundMs);
   expect(held()).toMatchObject({ height: 2, at: 0, failure: null, isOpen: false });
   const wanted = [/turn of/, /drew/, /proposed an empty block/, /attested/, /#2 is final/];
   expect(read().map(({ text }) => text)).toEqual(wanted.map((text) => expect.stringMatching(text)));
-  expect(walk.step(1)).toBe(false);
+  expect(roundStepper.step(1)).toBe(false);
   player.stepRound(1);
-  expect(walk.store.getState().held).toBeNull();
-  walk.hold(99, 0);
-  await pass(LOOK_MS);
-  expect(walk.store.getState().missing).toEqual({ height: 99, round: 0 });
+  expect(roundStepper.store.getState().held).toBeNull();
+  roundStepper.hold(99, 0);
+  await pass(POLL_MS);
+  expect(roundStepper.store.getState().missing).toEqual({ height: 99, round: 0 });
 });
 
 test("the presenter's button steps through the explanation of a failed round, and then returns to the live view", async () => {
-  const { lab, walk, player, pass, held } = createPage();
+  const { lab, roundStepper, player, pass, held } = createPage();
   await pass(idleMs);
   lab.setAuto(false);
   lab.run("committer-silent");
   await pass(4 * idleMs + roundMs);
   for (const { text } of held().steps) {
-    expect(screenOf(lab, walk)).toMatchObject({ said: text, state: "reading" });
-    moveOn(lab, walk);
+    expect(screenOf(lab, roundStepper)).toMatchObject({ said: text, state: "reading" });
+    moveOn(lab, roundStepper);
   }
   expect(player.store.getState().mode).toBe("live");
 });

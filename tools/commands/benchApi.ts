@@ -38,11 +38,11 @@ const OPTIONS = {
   save: { type: "flag", what: "store the results in tools/bench/results/api.json and update the docs" },
 } as const satisfies Record<string, OptionSpec>;
 
-type Wanted = Options<typeof OPTIONS>;
+type CommandOptions = Options<typeof OPTIONS>;
 
 process.exitCode = await runWith("bench api", OPTIONS, benchApi);
 
-async function benchApi(options: Wanted): Promise<number> {
+async function benchApi(options: CommandOptions): Promise<number> {
   const [parts, rates] = [parseNames("parts", options.parts, PARTS), parseRates(options.rates)];
   if (!parts.ok) return giveUp(parts.error, EXIT_USAGE);
   if (!rates.ok) return giveUp(rates.error, EXIT_USAGE);
@@ -64,7 +64,7 @@ async function* measure(
   part: Part,
   folder: string,
   rates: readonly number[],
-  options: Wanted,
+  options: CommandOptions,
 ): AsyncIterable<Measurement> {
   const { seconds, times, readers, "readers-rate": readersRate } = options;
   switch (part) {

@@ -44,11 +44,11 @@ const OPTIONS = {
   save: { type: "flag", what: "replace the results in tools/bench/results/evm.json, and update the docs" },
 } as const satisfies Record<string, OptionSpec>;
 
-type Wanted = Options<typeof OPTIONS>;
+type CommandOptions = Options<typeof OPTIONS>;
 
 process.exitCode = await runWith("bench evm", OPTIONS, benchEvm);
 
-async function benchEvm(options: Wanted): Promise<number> {
+async function benchEvm(options: CommandOptions): Promise<number> {
   const parts = parseNames("parts", options.parts, PARTS);
   if (!parts.ok) return refuse(parts.error);
   const origin = { ...originNow(), command: commandNow("bench evm"), anvil: ANVIL_VERSION };
@@ -63,7 +63,7 @@ async function benchEvm(options: Wanted): Promise<number> {
 
 async function measure(
   part: Part,
-  { times, transfers, seconds, history, accounts, window }: Wanted,
+  { times, transfers, seconds, history, accounts, window }: CommandOptions,
 ): Promise<Measurement> {
   switch (part) {
     case "transfers":

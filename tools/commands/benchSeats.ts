@@ -27,12 +27,12 @@ const OPTIONS = {
   save: { type: "flag", what: "store the results in tools/bench/results/; without --real, also update the docs" },
 } as const satisfies Record<string, OptionSpec>;
 type SavedRun = RealSeatsResults["runs"][number];
-type Wanted = Options<typeof OPTIONS>;
+type CommandOptions = Options<typeof OPTIONS>;
 
 // Exits explicitly, because pipes to the validators' processes may still be open after those processes have ended.
 process.exit(await runWith("bench seats", OPTIONS, benchSeats));
 
-function benchSeats(wanted: Wanted): number | Promise<number> {
+function benchSeats(wanted: CommandOptions): number | Promise<number> {
   const [name, list] = wanted.real === "" ? ["--seats", wanted.seats] : ["--real", wanted.real];
   const sizes = list.split(",").map(Number);
   if (sizes.every((size) => Number.isInteger(size) && size >= 1 && size <= SEATS_MAX))
@@ -41,7 +41,7 @@ function benchSeats(wanted: Wanted): number | Promise<number> {
   return EXIT_USAGE;
 }
 
-function simulate(sizes: readonly number[], { seconds, json, save }: Wanted): number {
+function simulate(sizes: readonly number[], { seconds, json, save }: CommandOptions): number {
   const runs: SeatsRun[] = [];
   for (const size of sizes) {
     console.error(`… ${size} seats`);
@@ -54,7 +54,7 @@ function simulate(sizes: readonly number[], { seconds, json, save }: Wanted): nu
   return 0;
 }
 
-async function measure(sizes: readonly number[], { seconds, webrtc, json, save }: Wanted): Promise<number> {
+async function measure(sizes: readonly number[], { seconds, webrtc, json, save }: CommandOptions): Promise<number> {
   const runs: SavedRun[] = [];
   for (const seats of sizes) {
     const pace = paceOf(seats);

@@ -24,12 +24,12 @@ const OPTIONS = {
   save: { type: "flag", what: "store the results in tools/bench/results/tabs.json and the docs" },
 } as const satisfies Record<string, OptionSpec>;
 
-type Wanted = Options<typeof OPTIONS>;
+type CommandOptions = Options<typeof OPTIONS>;
 type Say = (line: string) => void;
 
 process.exitCode = await runWith("bench ui", OPTIONS, benchUi);
 
-async function benchUi(options: Wanted): Promise<number> {
+async function benchUi(options: CommandOptions): Promise<number> {
   const { save, rows, beside, rate, json } = options;
   if (save && (rows !== "all" || beside !== "" || rate > 0))
     return giveUp("--save cannot be combined with --rows, --beside or --rate.", EXIT_USAGE);
@@ -37,7 +37,7 @@ async function benchUi(options: Wanted): Promise<number> {
   return beside === "" ? measure(options, say) : compare(options, say);
 }
 
-function measure(options: Wanted, say: Say): Promise<number> {
+function measure(options: CommandOptions, say: Say): Promise<number> {
   return onStage(async ({ url }, launch) => {
     const launched = await chromium.launch(launch);
     const browser = `Chromium ${launched.version().split(".")[0]}`;
@@ -50,7 +50,7 @@ function measure(options: Wanted, say: Say): Promise<number> {
   });
 }
 
-function compare(options: Wanted, say: Say): Promise<number> {
+function compare(options: CommandOptions, say: Say): Promise<number> {
   const { seconds, rate, beside } = options;
   return onStage((here) =>
     onServer(

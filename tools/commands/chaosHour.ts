@@ -4,7 +4,7 @@
  * casts conflicting votes, or an accepted transaction is lost, duplicated or, if it is sealed, not opened.
  */
 
-import { countOf } from "@/lib/base/words";
+import { countOf } from "@/lib/base/format";
 import type { OptionSpec, Options } from "@/lib/cli/arguments";
 import { quorum } from "@/lib/protocol/chain/quorum";
 import { onStage } from "@/tools/browser/stage";
@@ -42,7 +42,7 @@ async function chaosHour(options: Options<typeof OPTIONS>): Promise<number> {
   });
 }
 
-interface Wanted {
+interface CommandOptions {
   readonly minutes: number;
   readonly seats: number;
   readonly rate: number;
@@ -50,7 +50,7 @@ interface Wanted {
   readonly preset: string;
 }
 
-async function run(url: string, options: Wanted, say: (line: string) => void): Promise<Figures> {
+async function run(url: string, options: CommandOptions, say: (line: string) => void): Promise<Figures> {
   const { minutes, seats, rate, seed, preset } = options;
   const record = createRecord();
   const tally: Tally = {

@@ -6,9 +6,9 @@ import type { StdioOptions } from "node:child_process";
 import { existsSync, readFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { removeFileSync } from "@/lib/base/files/rename";
+import { countOf } from "@/lib/base/format";
 import { err, ok, type Result } from "@/lib/base/result";
 import { upperMedian } from "@/lib/base/statistics";
-import { countOf } from "@/lib/base/words";
 import { runCommand } from "@/lib/cli/command";
 import { QUIET_ENV, ROOT, run, toolEntry } from "@/lib/cli/tools";
 import { SCENARIOS } from "@/lib/scenarios/all";
@@ -23,7 +23,7 @@ const USAGE = helpText("chaos scenarios", "[SCENARIO ...] [options]", [
   ["--json", "print the results as JSON"],
 ]);
 
-interface Wanted {
+interface CommandOptions {
   /** The scenarios to run. An empty list means all. */
   readonly ids: readonly string[];
   readonly times: number;
@@ -61,9 +61,9 @@ interface Outcome {
  */
 const ROUND_SLACK_MS = 300;
 
-process.exitCode = await runCommand({ usage: USAGE, read: readWanted, run: scenarios });
+process.exitCode = await runCommand({ usage: USAGE, read: readOptions, run: scenarios });
 
-function readWanted(args: readonly string[]): Result<Wanted, string> {
+function readOptions(args: readonly string[]): Result<CommandOptions, string> {
   const at = args.indexOf("--times");
   const times = at < 0 ? 1 : Number(args[at + 1]);
   const ids = args.filter((arg, i) => arg !== "--json" && arg !== "--times" && (at < 0 || i !== at + 1));
@@ -74,7 +74,7 @@ function readWanted(args: readonly string[]): Result<Wanted, string> {
   return ok({ ids, times, json: args.includes("--json") });
 }
 
-async function scenarios({ ids, times, json }: Wanted): Promise<number> {
+async function scenarios({ ids, times, json }: CommandOptions): Promise<number> {
   const env = {
     ...QUIET_ENV,
     ROUNDTABLE_SCENARIOS: ids.length === 0 ? "all" : ids.join(","),

@@ -8,7 +8,7 @@ import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import { createClient } from "@/extras/sdk/client";
-import { countOf } from "@/lib/base/words";
+import { countOf } from "@/lib/base/format";
 import type { OptionSpec, Options } from "@/lib/cli/arguments";
 import { SEALED_MAX_DEFAULT } from "@/lib/protocol/chain/params";
 import { serveBundle } from "@/tools/browser/served";

@@ -4,7 +4,7 @@
  * duplicated, or if no transaction was accepted.
  */
 import { type BrowserContext, chromium } from "playwright";
-import { countOf } from "@/lib/base/words";
+import { countOf } from "@/lib/base/format";
 import type { OptionSpec, Options } from "@/lib/cli/arguments";
 import { PRESET_NAMES } from "@/lib/protocol/chain/params";
 import { commandNow, comparableRuns, machineNow, sourceNow } from "@/tools/bench/origin";

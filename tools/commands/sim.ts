@@ -5,7 +5,7 @@
  */
 
 import type { Tally } from "@/extras/simulator/campaigns/campaign";
-import { countOf } from "@/lib/base/words";
+import { countOf } from "@/lib/base/format";
 import { runCommand } from "@/lib/cli/command";
 import { parseSimArgs, type SimPlan, USAGE } from "@/tools/sim/args";
 import { partsOf } from "@/tools/sim/parts";

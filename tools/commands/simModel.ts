@@ -8,7 +8,7 @@ import { MODEL_BUGS, type Model, ROUNDS_MAX } from "@/extras/simulator/model/mod
 import { type Exploration, explore } from "@/extras/simulator/model/modelSearch";
 import { exploreRevivals, REVIVAL_BUGS, type RevivalModel } from "@/extras/simulator/model/revivalModel";
 import { exploreSeats, HEIGHTS_MAX, SEAT_BUGS, type SeatModel } from "@/extras/simulator/model/seatModel";
-import { countOf } from "@/lib/base/words";
+import { countOf } from "@/lib/base/format";
 import type { OptionSpec, Options } from "@/lib/cli/arguments";
 import { runWith } from "@/tools/help";
 import { EXIT } from "@/tools/sim/report";

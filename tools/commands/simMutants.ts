@@ -5,8 +5,8 @@
  */
 import { availableParallelism } from "node:os";
 import { type Failure, type Part, runPart } from "@/extras/simulator/campaigns/campaign";
+import { countOf } from "@/lib/base/format";
 import { upperMedian } from "@/lib/base/statistics";
-import { countOf } from "@/lib/base/words";
 import { runCommand } from "@/lib/cli/command";
 import { helpText } from "@/tools/help";
 import type { Mutant } from "@/tools/sim/mutant";

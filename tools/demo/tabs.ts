@@ -4,7 +4,7 @@
 
 import { setTimeout as pause } from "node:timers/promises";
 import type { BrowserContext, Page } from "playwright";
-import { countOf } from "@/lib/base/words";
+import { countOf } from "@/lib/base/format";
 import { seatTabs } from "@/tools/harness/tables";
 import { installLoad, installReport, installWatch, type PageReport } from "./page";
 

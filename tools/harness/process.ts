@@ -47,7 +47,7 @@ export interface Started {
    * @param what completes "waiting for"
    * @throws Error with the program's last lines, if the program ends or the timeout expires first
    */
-  until<T>(what: string, look: () => T | Promise<T>, timeoutMs?: number): Promise<NonNullable<T>>;
+  until<T>(what: string, poll: () => T | Promise<T>, timeoutMs?: number): Promise<NonNullable<T>>;
   /** Waits for a kept line that matches. */
   line(pattern: RegExp): Promise<RegExpExecArray>;
   /** Sends the signal, by default SIGTERM, and resolves like `ended`. */
@@ -56,7 +56,7 @@ export interface Started {
 
 /** A start takes about a second, and many times as long on a busy machine. */
 const READY_MS = 90_000;
-const LOOK_MS = 50;
+const POLL_MS = 50;
 /** Enough for a stack trace. */
 const LINES_SHOWN = 20;
 
@@ -87,11 +87,11 @@ export function startProcess(file: string, args: readonly string[], launch: Laun
       done(code);
     }),
   );
-  const until: Started["until"] = async (what, look, timeoutMs = READY_MS) => {
-    for (const endMs = Date.now() + timeoutMs; ; await pause(LOOK_MS)) {
+  const until: Started["until"] = async (what, poll, timeoutMs = READY_MS) => {
+    for (const endMs = Date.now() + timeoutMs; ; await pause(POLL_MS)) {
       // Decided before the look, so that the last look sees all of the output.
       const isLast = hasEnded || Date.now() > endMs;
-      const found = await look();
+      const found = await poll();
       if (found) return found;
       if (!isLast) continue;
       const cause = hasEnded ? endOf(child) : `${timeoutMs / 1_000} s passed`;

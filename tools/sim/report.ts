@@ -3,7 +3,7 @@
 import type { Failure, Part, Tally } from "@/extras/simulator/campaigns/campaign";
 import { FAULT_NAMES } from "@/extras/simulator/faults/faultNames";
 import { MARKS, type Mark } from "@/extras/simulator/oracle/marks";
-import { countOf } from "@/lib/base/words";
+import { countOf } from "@/lib/base/format";
 import { BEHAVIOUR_NAMES } from "@/lib/validator/faults/catalogue";
 import type { SimPlan } from "./args";
 

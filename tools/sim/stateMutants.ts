@@ -39,7 +39,7 @@ export const STATE_MUTANTS: readonly Mutant[] = [
     bug("a request for pieces never times out", DOWNLOAD, " || context.nowMs - atMs >= delayOf(TIMEOUT_MS, source)"),
     edit(DOWNLOAD, "request.isHedged || nowMs - request.atMs < lateMs", "nowMs >= 0"),
   ),
-  bug("a piece is not checked", "extras/ethereum/snapshot/walk", "!isPieceOf(wanted.key, value)", "false"),
+  bug("a piece is not checked", "extras/ethereum/snapshot/traversal", "!isPieceOf(wanted.key, value)", "false"),
   bug("a snapshot has no code", "extras/ethereum/snapshot/pieces", "equalBytes(codeHash, NO_CODE)", "true"),
   bug(
     "a snapshot forgets the opened transactions",

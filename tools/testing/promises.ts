@@ -29,8 +29,8 @@ const README: readonly Guarded[] = [
   ),
   promise(
     "validators without a direct path link through the server",
-    "lib/network/links/serverWay",
-    edit("lib/network/links/ways", "...wired, SERVER,", "...wired,"),
+    "lib/network/links/relayClient",
+    edit("lib/network/links/transports", "...wired, SERVER,", "...wired,"),
   ),
   promise(
     "the lab makes validators fail",

@@ -1,6 +1,6 @@
 /** Whether an event of the trace matches a query. */
 import { hexIn } from "@/lib/base/pasted";
-import { eventLine } from "@/lib/page/selectors/eventWords";
+import { eventLine } from "@/lib/page/selectors/eventText";
 import { folded } from "@/lib/page/selectors/textMatch";
 import type { TraceEvent } from "@/lib/trace/trace";
 import type { View } from "@/lib/trace/view";

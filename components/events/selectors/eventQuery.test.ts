@@ -5,7 +5,7 @@ import { block, counted, txId } from "@/lib/trace/testing/samples";
 import { manyEvents, numbered, TEST_TABLE } from "@/lib/trace/testing/testFacts";
 import type { TraceFact } from "@/lib/trace/trace";
 import { matches } from "./eventMatch";
-import { NUMBER_KEYS, parseQuery, QUERY_CHARS_MAX, type Term, TYPE_WORDS } from "./eventQuery";
+import { NUMBER_KEYS, parseQuery, QUERY_CHARS_MAX, type Term, TYPE_TEXTS } from "./eventQuery";
 
 const SEATS = ["Ada", "Ben", "Quick Otter", "Ben"];
 const not = fc.boolean();
@@ -13,7 +13,7 @@ const someTerm: fc.Arbitrary<Term> = fc.oneof(
   fc.record({
     key: fc.constant("type" as const),
     not,
-    words: fc.subarray([...TYPE_WORDS], { minLength: 1, maxLength: 3 }),
+    words: fc.subarray([...TYPE_TEXTS], { minLength: 1, maxLength: 3 }),
   }),
   fc.record({ key: fc.constant("ok" as const), not, value: fc.boolean() }),
   fc.record({

@@ -43,7 +43,7 @@ const SEAT_KEYS = ["from", "to", "seat"] as const satisfies readonly NumberKey[]
 const KEYS = ["type", "ok", ...NUMBER_KEYS] as const;
 
 /** Words after `type:`: types of events, and kinds of messages, votes and certificates. */
-export const TYPE_WORDS: readonly string[] = [
+export const TYPE_TEXTS: readonly string[] = [
   ...EVENT_TYPES,
   ...["commitment", "propose", "attest", "finality", "nullify"],
   ...["proposal", "vote", "certificate", "status", "evidence"],
@@ -102,10 +102,10 @@ const itemsOf = (list: string): readonly string[] =>
   list.match(/(?:"[^"]*"?|[^",])+/g)?.map((item) => item.replaceAll('"', "").trim()) ?? [""];
 
 function parseWords(value: string, not: boolean): Result<Term, string> {
-  const words = itemsOf(value).map((item) => TYPE_WORDS.find((word) => folded(word) === folded(item)) ?? item);
-  const unknown = words.find((word) => !TYPE_WORDS.includes(word));
+  const words = itemsOf(value).map((item) => TYPE_TEXTS.find((word) => folded(word) === folded(item)) ?? item);
+  const unknown = words.find((word) => !TYPE_TEXTS.includes(word));
   if (unknown === undefined) return ok({ key: "type", not, words });
-  const near = TYPE_WORDS.filter((word) => unknown.length > 1 && word.startsWith(folded(unknown).slice(0, 2)));
+  const near = TYPE_TEXTS.filter((word) => unknown.length > 1 && word.startsWith(folded(unknown).slice(0, 2)));
   return err(`got type:${unknown}, want ${near.length > 0 ? near.join(", ") : "an event's type"}`);
 }
 

@@ -53,15 +53,15 @@ function open(reporting = [...STARTS.keys()]) {
     },
   });
   const host = (index: number) => present(four.hosts[index], "a quarter");
-  const tell = (index: number, changes: Partial<Report> = {}): void =>
-    host(index).tell({
+  const emit = (index: number, changes: Partial<Report> = {}): void =>
+    host(index).emit({
       ...{ signingKey: keyOf(index), name: "Ada", hasLeft: false, height: 8, shownHeight: 8, takesTransactions: true },
       ...{ validators: [], isPaused: false, hasRound: true, cuts: [] },
       ...{ table: { name: "Demo", identity: "" }, obstacle: null, playing: null, whyEnded: null, ...changes },
     });
-  for (const index of reporting) tell(index);
+  for (const index of reporting) emit(index);
   const places = () => four.store.getState().quarters.map(({ place }) => place);
-  return { four, clock, inTabs, host, tell, places, answer: (key: PublicKey) => answer(key) };
+  return { four, clock, inTabs, host, emit, places, answer: (key: PublicKey) => answer(key) };
 }
 
 const guestWith = (changes: Partial<Guest>): Guest => ({
@@ -82,15 +82,15 @@ describe("an edge case that the upper left quarter plays", () => {
         return null;
       };
       page.host(index).attach(guestWith({ play }));
-      page.tell(index);
+      page.emit(index);
     }
     page.four.play(playing.id);
-    page.tell(0, { playing });
+    page.emit(0, { playing });
     return { ...page, started, error: () => page.four.store.getState().edgeError };
   }
 
   test.each<[string, (page: ReturnType<typeof begin>) => void]>([
-    ["paused", ({ tell }) => tell(0, { playing, ...PAUSED })],
+    ["paused", ({ emit }) => emit(0, { playing, ...PAUSED })],
     ["closed", ({ host }) => host(0).close()],
     ["moved to a tab", ({ host }) => host(0).moveToTab()],
     ["reloaded", ({ host }) => host(0).attach(null)],
@@ -103,16 +103,16 @@ describe("an edge case that the upper left quarter plays", () => {
   });
 
   test("is not played again after its round has failed", async () => {
-    const { tell, host, started } = begin();
-    tell(0, { playing: { ...playing, isPending: false } });
+    const { emit, host, started } = begin();
+    emit(0, { playing: { ...playing, isPending: false } });
     host(0).close();
     await new Promise(setImmediate);
     expect(started).toHaveLength(1);
   });
 
   test("says why it has ended if no quarter can take over, until the next press", async () => {
-    const { four, tell, host, error } = begin();
-    for (const index of [1, 2, 3]) tell(index, PAUSED);
+    const { four, emit, host, error } = begin();
+    for (const index of [1, 2, 3]) emit(index, PAUSED);
     host(0).close();
     await vi.waitFor(() => expect(error()).toMatch(/^“Fails to commit” has ended early\. It needs a/), { interval: 1 });
     four.play(null);
@@ -120,8 +120,8 @@ describe("an edge case that the upper left quarter plays", () => {
   });
 
   test("says why its scenario has given up", () => {
-    const { tell, error } = begin();
-    tell(0, { whyEnded: "its fault expired" });
+    const { emit, error } = begin();
+    emit(0, { whyEnded: "its fault expired" });
     expect(error()).toBe("“Fails to commit” has ended early. Reason: its fault expired.");
   });
 });
@@ -134,10 +134,10 @@ test("while every quarter has its seat, the page has no timer but the end of the
 });
 
 test("after a reload, a quarter whose seat runs in a tab has its validator's name", () => {
-  const { four, tell, answer } = open([]);
+  const { four, emit, answer } = open([]);
   answer(keyOf(2));
   expect(quarterName(four.store.getState(), 2)).toBe("Quarter 3");
-  tell(0, { validators: [{ keyStart: "22222222", name: "Vivid Vole" }] });
+  emit(0, { validators: [{ keyStart: "22222222", name: "Vivid Vole" }] });
   expect(quarterName(four.store.getState(), 2)).toBe("Vivid Vole");
 });
 
@@ -165,32 +165,32 @@ test("taking a seat back makes its tab leave, and a late answer of that tab chan
 });
 
 test("a frame that only watches is unloaded if a tab has its seat, and otherwise stays to say why", () => {
-  const { clock, inTabs, tell, places } = open();
-  for (const index of [0, 1]) tell(index, { signingKey: null });
+  const { clock, inTabs, emit, places } = open();
+  for (const index of [0, 1]) emit(index, { signingKey: null });
   inTabs.add(keyOf(1));
   clock.pass(10);
   expect(places()).toEqual(["here", "tab", "here", "here"]);
 });
 
 test("an enlarged quarter whose validator leaves is closed, and gives the window back", () => {
-  const { four, host, tell, places } = open();
+  const { four, host, emit, places } = open();
   host(2).enlarge(true);
-  tell(2, { hasLeft: true });
+  emit(2, { hasLeft: true });
   expect([places()[2], four.store.getState().enlarged]).toEqual(["closed", null]);
 });
 
 test("one quarter pays after each height, in turns, and never one that is paused, closed or behind", () => {
-  const { four, host, tell } = open();
+  const { four, host, emit } = open();
   function payers(running: readonly number[], heights: readonly number[]): number[][] {
     return heights.map((height) => {
-      for (const index of running) tell(index, { height });
+      for (const index of running) emit(index, { height });
       return four.hosts.flatMap(({ index, paysAfter }) => (paysAfter(height) ? [index] : []));
     });
   }
   expect(payers([0, 1, 2, 3], [20, 21, 22, 23, 23])).toEqual([[0], [1], [2], [3], []]);
-  tell(0, { takesTransactions: false });
+  emit(0, { takesTransactions: false });
   host(1).close();
-  tell(2, { height: 5 });
+  emit(2, { height: 5 });
   expect(payers([3], [24, 25, 26, 27])).toEqual([[3], [3], [3], [3]]);
 });
 
@@ -236,11 +236,11 @@ test("the buttons of the edge cases name their scenarios", () => {
 });
 
 test("the table is split only while every link between the upper and the lower quarters is cut at one end", () => {
-  const { four, tell } = open();
+  const { four, emit } = open();
   // The quarters are not in seat order: the upper ones have the seats 3 and 1.
   const validators = [2, 1, 3, 0].map((index) => ({ keyStart: STARTS[index] ?? "", name: "" }));
   const splitBy = (...cuts: Report["cuts"]): boolean => {
-    tell(0, { validators, cuts });
+    emit(0, { validators, cuts });
     return isSplit(four.store.getState());
   };
   expect(splitBy({ seat: 3, seats: [0, 2] }, { seat: 1, seats: [0, 2] })).toBe(true);
@@ -249,13 +249,13 @@ test("the table is split only while every link between the upper and the lower q
 });
 
 test("a quarter that loads at a split table gets its cut, and the table counts as split meanwhile", () => {
-  const { four, host, tell } = open();
+  const { four, host, emit } = open();
   const validators = STARTS.map((keyStart) => ({ keyStart, name: "" }));
   const cut: number[] = [];
   const attach = (index: number, isCutOff: boolean): void =>
     host(index).attach(guestWith({ isCutOff: () => isCutOff, split: async () => void cut.push(index) }));
   attach(0, true);
-  tell(0, {
+  emit(0, {
     validators,
     cuts: [
       { seat: 0, seats: [2, 3] },
@@ -267,7 +267,7 @@ test("a quarter that loads at a split table gets its cut, and the table counts a
   expect(isSplit(four.store.getState())).toBe(true);
   four.reopen(3);
   attach(3, false);
-  for (const height of [8, 9]) tell(3, { validators, height });
+  for (const height of [8, 9]) emit(3, { validators, height });
   expect(cut).toEqual([3]);
 });
 

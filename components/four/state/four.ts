@@ -82,7 +82,7 @@ export function createFour(keyStarts: KeyStarts, deps: FourDeps): Four {
       stepper.forget(index);
       show();
     },
-    tell(report) {
+    emit(report) {
       if (report.hasLeft) return close(index);
       const isNew = report.table !== null && !store.getState().quarters[index]?.report?.table;
       take(store, index, structuredClone(report));

@@ -27,11 +27,11 @@ export function asGuest(page: Window, tab: Tab & { readonly payments: Payments }
   const steps = followHost(host, tab);
   let told: Report | null = null;
 
-  function tell(): void {
+  function emit(): void {
     const report = reportOf(tab);
     if (report === null || isEqual(report, told)) return;
     told = report;
-    host.tell(report);
+    host.emit(report);
   }
 
   function attach(): void {
@@ -59,13 +59,13 @@ export function asGuest(page: Window, tab: Tab & { readonly payments: Payments }
 
   const detach = (): void => host.attach(null);
   // A page that returns from the back-forward cache leaves and rejoins in one task, which must not close its quarter.
-  const tellSoon = (): void => queueMicrotask(tell);
+  const reportSoon = (): void => queueMicrotask(emit);
   const stops = [
     steps.stop,
     listenForKeys(page, host.pressKey),
-    session.store.subscribe(tellSoon),
-    lab.store.subscribe(tellSoon),
-    tab.displayed.store.subscribe(tellSoon),
+    session.store.subscribe(reportSoon),
+    lab.store.subscribe(reportSoon),
+    tab.displayed.store.subscribe(reportSoon),
     submissions.store.subscribe((all) => all.some(({ text }) => text !== null) && noteOnce()),
   ];
   let hasSubmitted = false;
@@ -121,7 +121,7 @@ function reportOf({ session, displayed, lab }: Tab): Report | null {
 /** Observers are cut off too, because they would relay between the halves. */
 async function split({ faults, session }: Tab, halves: Halves | null, isOwnOnly: boolean): Promise<void> {
   // P14: in idle mode, the round would take a minute to time out.
-  session.rouse();
+  session.exitIdle();
   if (halves === null) return void (await faults.healAll());
   const cuts = halves.flatMap((half, at) => half.map((seat) => ({ seat, seats: halves[1 - at] ?? [] })));
   const reached = isOwnOnly ? [session.store.getState().view.seat] : faults.seats();

@@ -4,10 +4,10 @@ import type { Host, Shown } from "@/lib/page/state/four/quarter";
 import { returnToLive } from "@/lib/page/state/liveActions";
 import type { Tab } from "@/lib/page/state/tab";
 
-export function followHost(host: Host, tab: Pick<Tab, "walk" | "player">) {
-  const { walk } = tab;
+export function followHost(host: Host, tab: Pick<Tab, "roundStepper" | "player">) {
+  const { roundStepper } = tab;
   let [isAlone, isFollowing, hadStep] = [false, false, false];
-  const stop = walk.store.subscribe(({ held }, before) => {
+  const stop = roundStepper.store.subscribe(({ held }, before) => {
     if (isAlone || isFollowing) return;
     if (held === null && before.held?.isLed) host.live();
     else if (held !== null && !held.isLed && held.of !== before.held?.of) host.hold(held.of, held.at);
@@ -15,16 +15,17 @@ export function followHost(host: Host, tab: Pick<Tab, "walk" | "player">) {
   return {
     stop,
     show({ isEnlarged, step }: Shown): void {
-      const { held } = walk.store.getState();
+      const { held } = roundStepper.store.getState();
       const [wasAlone, isNews] = [isAlone, !(isAlone && hadStep)];
       [isAlone, hadStep] = [isEnlarged, step !== null];
       // An enlarged quarter has its own steps, and takes the others along when it returns.
-      if (isEnlarged && step !== null && isNews) walk.hold(step.explained.of.height, step.explained.of.round, step.at);
+      if (isEnlarged && step !== null && isNews)
+        roundStepper.hold(step.explained.of.height, step.explained.of.round, step.at);
       if (isEnlarged) return;
       if (wasAlone) return held === null ? goLive() : host.hold(held.of, held.at);
       isFollowing = true;
       if (step === null) returnToLive(tab);
-      else walk.follow(step.explained, step.at);
+      else roundStepper.follow(step.explained, step.at);
       isFollowing = false;
     },
   };

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { block, counted, drawn, entered, viewOf } from "@/lib/trace/testing/samples";
-import { failedWords, silencesOf } from "./silences";
+import { describeFailed, silencesOf } from "./silences";
 
 describe("failed rounds", () => {
   test("are attributed to the validator that missed its turn", () => {
@@ -43,5 +43,5 @@ test.each([
   [2, 0, "None of the last 2 rounds failed"],
   [50, 1, "1 of the last 50 rounds failed"],
 ])("a history of %i round(s) with %i failure(s) is summarized as “%s”", (rounds, failed, words) =>
-  expect(failedWords({ rounds, failed, skipped: 0 })).toBe(words),
+  expect(describeFailed({ rounds, failed, skipped: 0 })).toBe(words),
 );

@@ -1,5 +1,5 @@
 /** The rounds that failed of late, and whose silence it was. */
-import { countOf } from "@/lib/base/words";
+import { countOf } from "@/lib/base/format";
 import { movedSeat } from "@/lib/trace/seating";
 import { failureOf } from "@/lib/trace/selectors/failure";
 import { asOf } from "@/lib/trace/selectors/pastSeats";
@@ -24,9 +24,9 @@ export interface Cause {
 }
 
 /** "2 of the last 50 rounds failed" */
-export function failedWords({ rounds, failed, skipped }: Omit<Silences, "causes">): string {
+export function describeFailed({ rounds, failed, skipped }: Omit<Silences, "causes">): string {
   if (skipped > 0)
-    return `${failedWords({ rounds, failed, skipped: 0 })}, and ${countOf(skipped, "was", "were")} skipped`;
+    return `${describeFailed({ rounds, failed, skipped: 0 })}, and ${countOf(skipped, "was", "were")} skipped`;
   if (rounds === 1) return failed === 0 ? "The last round did not fail" : "The last round failed";
   return `${failed === 0 ? "None" : failed} of the last ${countOf(rounds, "round")} failed`;
 }

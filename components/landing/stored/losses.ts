@@ -1,6 +1,6 @@
 /** Names the keys that are lost with a table, and what they control. Reads only storage, because the table is not running. */
 
-import { countOf } from "@/lib/base/words";
+import { countOf } from "@/lib/base/format";
 import type { StoredItems } from "@/lib/page/state/extension";
 import type { StoredTable } from "./inventory";
 

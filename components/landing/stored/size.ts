@@ -1,7 +1,7 @@
 /** How much a table stores in this browser. */
 
+import { formatBytes } from "@/lib/base/format";
 import { createSerialQueue } from "@/lib/base/serialQueue";
-import { bytesWords } from "@/lib/base/words";
 import { localMemory } from "@/lib/page/state/browser/storages";
 import { measureSeat } from "@/lib/validator/storage/survey";
 import { bytesOfEvents } from "./events";
@@ -26,6 +26,6 @@ export const sizeOf = (
     ]);
     const bytes = parts.reduce((sum, part) => sum + (part.status === "fulfilled" ? part.value : 0), 0);
     if (parts.some(({ status }) => status === "rejected"))
-      return bytes === 0 ? "size unknown" : `over ${bytesWords(bytes)}`;
-    return bytes === 0 ? "no data" : bytesWords(bytes);
+      return bytes === 0 ? "size unknown" : `over ${formatBytes(bytes)}`;
+    return bytes === 0 ? "no data" : formatBytes(bytes);
   });

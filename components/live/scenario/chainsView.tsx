@@ -1,7 +1,7 @@
 /** The chains of a split table side by side, below the last block that both halves have. */
 import { Hash } from "@/components/glyphs/hash";
 import { cn } from "@/components/ui/cn";
-import { countOf } from "@/lib/base/words";
+import { countOf } from "@/lib/base/format";
 import { BLOCKS_SHOWN } from "@/lib/scenarios/chains";
 import type { ChainBlock, Chains, Half } from "@/lib/scenarios/scenario";
 

@@ -2,7 +2,7 @@
 /** The scenario of a presentation, beside the ring. The Lab view also lists its expectations. */
 
 import { Button } from "@/components/ui/button";
-import { useWalk } from "@/lib/page/state/hooks/useWalk";
+import { useRoundStepper } from "@/lib/page/state/hooks/useRoundStepper";
 import { useLab, useTab } from "@/lib/page/state/useTab";
 import { Exhibits } from "./exhibits";
 import { Narration, Outcome } from "./playPanel";
@@ -10,7 +10,7 @@ import { Narration, Outcome } from "./playPanel";
 export function Lesson() {
   const { lab } = useTab();
   const play = useLab((state) => state.play);
-  const isHeld = useWalk(({ held }) => held !== null);
+  const isHeld = useRoundStepper(({ held }) => held !== null);
   if (play === null) return null;
   return (
     <section aria-label={play.scenario.title} className="flex flex-col gap-2">

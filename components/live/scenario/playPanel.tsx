@@ -8,7 +8,7 @@ import { RoundsGrid } from "@/components/rounds/roundsGrid";
 import { Badge } from "@/components/ui/badge";
 import { Button } from "@/components/ui/button";
 import { cn } from "@/components/ui/cn";
-import { useWalk } from "@/lib/page/state/hooks/useWalk";
+import { useRoundStepper } from "@/lib/page/state/hooks/useRoundStepper";
 import { useLab, useLiveView, useTab } from "@/lib/page/state/useTab";
 import type { Play, Verdict } from "@/lib/scenarios/play";
 import { ChainsView } from "./chainsView";
@@ -16,7 +16,7 @@ import { Exhibits } from "./exhibits";
 
 export function PlayPanel({ play }: { readonly play: Play }) {
   const { lab } = useTab();
-  const isHeld = useWalk(({ held }) => held !== null);
+  const isHeld = useRoundStepper(({ held }) => held !== null);
   const { scenario, state, why } = play;
   return (
     <section tabIndex={-1} aria-label={scenario.title} data-state={state} className="flex flex-col gap-4 outline-none">
@@ -62,15 +62,15 @@ export const Expectations = ({ play: { scenario, verdicts } }: { readonly play: 
 
 /** While a sentence stands still, the view is held at the moment that it describes. */
 function useHeldAt(moment: Play["moments"][number] | undefined): void {
-  const { player, walk, history } = useTab();
+  const { player, roundStepper, history } = useTab();
   useEffect(() => {
-    if (moment === undefined || walk.store.getState().held !== null) return;
+    if (moment === undefined || roundStepper.store.getState().held !== null) return;
     const next = history.marks().find(({ height }) => height - 1 === moment.block);
     void player.seek(next === undefined ? moment.seq : next.seq - 1);
     return () => {
-      if (walk.store.getState().held === null) player.live();
+      if (roundStepper.store.getState().held === null) player.live();
     };
-  }, [player, walk, history, moment]);
+  }, [player, roundStepper, history, moment]);
 }
 
 const OUTCOMES = {
@@ -140,11 +140,11 @@ export function Narration({ play, holdsView = false }: { readonly play: Play; re
 
 /** The steps of a scenario's failed round replace its narration. */
 function Replay({ sees, failed }: { readonly sees: string; readonly failed: NonNullable<Play["failed"]> }) {
-  const { walk } = useTab();
+  const { roundStepper } = useTab();
   return (
     <div className="flex flex-col items-start gap-3 rounded-lg border border-line bg-raised p-4">
       <p>{sees}</p>
-      <Button size="sm" onClick={() => walk.hold(failed.height, failed.round)}>
+      <Button size="sm" onClick={() => roundStepper.hold(failed.height, failed.round)}>
         Show the failed round again
       </Button>
     </div>

@@ -2,7 +2,7 @@
 
 import { lastVoteOf, missedSince, stoppedSince } from "@/lib/page/selectors/roundsGrid";
 import {
-  LINK_WORDS,
+  LINK_TEXTS,
   type SeatSummary,
   type ServerPresence,
   seatSummaries,
@@ -52,7 +52,7 @@ export function gridRows(
     const unseen = isStopped ? sinceIn(control?.isPaused ? live : view, signingKey) : null;
     const since = ran === undefined || ran > live.height ? unseen : Math.max(ran, unseen ?? 0);
     const usual = isPractice ? "practice" : "";
-    const state = isPaused ? "paused" : link === "linked" || link === "present" ? usual : LINK_WORDS[link];
+    const state = isPaused ? "paused" : link === "linked" || link === "present" ? usual : LINK_TEXTS[link];
     const lastVote = lastVoteOf(view, seat);
     // Only the start of a pause is known. Another validator may have closed its tab later, or vote behind a broken link.
     const note = isPaused && since !== null ? `${state} since #${since}` : state;

@@ -1,9 +1,9 @@
 /** What one validator has signed in one round, in words. */
 
-import { REASON_WORDS } from "@/lib/page/selectors/eventWords";
+import { REASON_TEXTS } from "@/lib/page/selectors/eventText";
 import { type Column, type Mark, seatAt } from "@/lib/page/selectors/roundsGrid";
 import { drawModulus } from "@/lib/protocol/chain/delegation";
-import { earlyWords, refusalOf } from "@/lib/trace/selectors/failure";
+import { describeEarly, refusalOf } from "@/lib/trace/selectors/failure";
 import { ends, shortHash } from "@/lib/trace/selectors/hashes";
 import { atStart } from "@/lib/trace/selectors/names";
 import { asOf } from "@/lib/trace/selectors/pastSeats";
@@ -30,10 +30,10 @@ export function statementsOf(now: View, { height, round, seen, cells }: Column, 
     commit: `${name} committed to its random value for ${slot}.`,
     propose: `${name} proposed ${block()} at ${slot}.`,
     finality: `${name} voted to finalize ${block(seen?.finality, finalId)} at ${slot}, and so promised not to give up that round.`,
-    skip: `${name} voted to give up round ${round} of height ${height}. Its signed reason is “${REASON_WORDS[seen?.nullified.find((it) => it.seat === seat)?.reason ?? 0]}”.`,
+    skip: `${name} voted to give up round ${round} of height ${height}. Its signed reason is “${REASON_TEXTS[seen?.nullified.find((it) => it.seat === seat)?.reason ?? 0]}”.`,
     noCommit: `It was the turn of ${name} to commit, but no commitment arrived here.`,
     noProposal: `${name} was drawn to propose, but no block arrived here.`,
-    badCommit: `${name} sent a commitment that failed verification, so this tab refused it.${earlyWords(now, height, round)}`,
+    badCommit: `${name} sent a commitment that failed verification, so this tab refused it.${describeEarly(now, height, round)}`,
     badProposal: `${name} proposed a block that this tab refused: ${seen && refusalOf(seen)}.`,
     twice: `${name} signed two conflicting messages for ${slot}. This tab keeps both as proof.`,
     spareAttest: spare("attestation"),

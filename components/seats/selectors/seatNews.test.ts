@@ -62,14 +62,14 @@ describe("P31: the notice about validator set changes", () => {
     const eve = { ...EVE, seat: 4, approvals: [] };
     const fay = { ...eve, name: "Fay", signingKey: hexId(8) as PublicKey };
     const own = { isVouched: true, vouchedFor: 4, approvals: [word(0)] };
-    const tell = (...standIns: View["standIns"]) => told([{ type: "standIns", standIns, away: [] }]);
-    expect(tell(fay, eve)).toEqual(tell(eve, fay));
-    expect(tell(eve, { ...fay, ...own, approvals: [word(0), word(1)] })).toEqual([
+    const emit = (...standIns: View["standIns"]) => told([{ type: "standIns", standIns, away: [] }]);
+    expect(emit(fay, eve)).toEqual(emit(eve, fay));
+    expect(emit(eve, { ...fay, ...own, approvals: [word(0), word(1)] })).toEqual([
       ["Fay is waiting for a seat. You and Ben approved a new seat, which needs 3 approvals.", undefined],
     ]);
     // Validators that began with different newcomers are led to the same one, whatever else they have vouched for.
     const ahead = { ...fay, isVouched: true, vouchedFor: "handover" as const, approvals: [word(1), word(2)] };
-    expect(tell({ ...eve, ...own }, ahead)).toEqual([
+    expect(emit({ ...eve, ...own }, ahead)).toEqual([
       ["Fay is waiting for a seat. Ben and Cai approved a new seat, which needs 3 approvals.", 4],
     ]);
   });

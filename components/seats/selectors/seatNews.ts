@@ -1,7 +1,7 @@
 /** What a page says of amendments and of seats that change hands, the most urgent first (P31, P41). */
 
-import { countOf } from "@/lib/base/words";
-import { linksOf, quorumOf, type Voting, votingOf, votingWords } from "@/lib/page/selectors/quorum";
+import { countOf } from "@/lib/base/format";
+import { describeVoting, linksOf, quorumOf, type Voting, votingOf } from "@/lib/page/selectors/quorum";
 import { accessSeekers, isListedReader } from "@/lib/page/selectors/readers";
 import type { PublicKey, Seat } from "@/lib/protocol/chain/ids";
 import { validateParams } from "@/lib/protocol/chain/params";
@@ -10,7 +10,7 @@ import { vouchersNeeded } from "@/lib/protocol/chain/seatChange";
 import { SEATS_MAX } from "@/lib/protocol/chain/validatorSet";
 import { hasOnlyOldNews } from "@/lib/trace/phase";
 import { nameParts } from "@/lib/trace/selectors/names";
-import { listWords, seatName } from "@/lib/trace/selectors/rounds";
+import { formatList, seatName } from "@/lib/trace/selectors/rounds";
 import { onlineOf, type ServerPresence } from "@/lib/trace/selectors/seatSummary";
 import type { View } from "@/lib/trace/view";
 
@@ -74,7 +74,7 @@ function motionNews(view: View): readonly SeatNews[] {
   return open.map(({ id, motion, seats }) => {
     const leaver = table?.validators.find((it) => motion.type === "remove" && it.signingKey === motion.key);
     const what = motion.type === "amend" ? "an amendment" : `to remove ${leaver ? shortName(leaver) : "a validator"}`;
-    const title = `${listWords(seats.map((seat) => seatName(view, seat)))} ${seats.length === 1 ? "proposes" : "propose"} ${what}`;
+    const title = `${formatList(seats.map((seat) => seatName(view, seat)))} ${seats.length === 1 ? "proposes" : "propose"} ${what}`;
     const text = `It has ${seats.length} of the ${table?.q} approvals that it needs.`;
     return { id: `motion ${id}`, title, text, choices: [], tab: "amendments" };
   });
@@ -95,7 +95,7 @@ function awayNews(view: View, nowMs: number): readonly SeatNews[] {
     return {
       id: `away ${seat} ${signingKey}`,
       title,
-      text: takeoverWords(view, standIn, nowMs - sinceMs),
+      text: describeTakeover(view, standIn, nowMs - sinceMs),
       choices: canHelp ? [{ label: `Give ${name} the seat`, signingKey, scope: seat }] : [],
       isWarning: canHelp,
     };
@@ -106,7 +106,7 @@ const hasApproved = ({ seat: own }: View, { approvals }: StandIn): boolean =>
   approvals.some(({ seat, vouched }) => seat === own && vouched);
 
 /** "In 5 min Eve takes over", or what is still missing for that. */
-function takeoverWords({ table }: View, standIn: StandIn, silentMs: number): string {
+function describeTakeover({ table }: View, standIn: StandIn, silentMs: number): string {
   const name = shortName(standIn);
   const awayMs = table?.params.awayMs ?? 0;
   const missing = Math.max(0, vouchersNeeded(table ?? { n: 0, q: 0 }) - standIn.approvals.filter(vouches).length);
@@ -198,7 +198,7 @@ function additionNews(view: View, presence: ServerPresence, standIn: StandIn): S
   const { signingKey, seat, approvals, vouchedFor } = standIn;
   const isOwn = vouchedFor === n;
   const others = seat === n ? approvals.filter((it) => !isOwn || it.seat !== view.seat) : [];
-  const names = listWords([...(isOwn ? ["You"] : []), ...others.map((it) => seatName(view, it.seat))]);
+  const names = formatList([...(isOwn ? ["You"] : []), ...others.map((it) => seatName(view, it.seat))]);
   const obstacle = addObstacle(view, presence);
   const isAwaited = !isOwn && obstacle === null;
   return {
@@ -275,8 +275,8 @@ function spareNews(view: View, presence: ServerPresence, shown: Voting | undefin
   // The notice of its mode speaks for this tab's own seat.
   if (view.seat !== null && !seats.includes(view.seat)) return [];
   if (seats.length !== need || n === need || bound !== null) return [];
-  const title = votingWords(voting);
-  if (shown !== undefined && votingWords(shown) !== title) return [];
+  const title = describeVoting(voting);
+  if (shown !== undefined && describeVoting(shown) !== title) return [];
   return [
     {
       id: `spare ${view.seatedFrom}`,

@@ -1,5 +1,5 @@
 /** One line about what a validator has or does at a step of a held round. It uses only that validator's own view. */
-import { countOf } from "@/lib/base/words";
+import { countOf } from "@/lib/base/format";
 import type { Stage } from "@/lib/page/selectors/roundSteps";
 import type { Withheld } from "@/lib/trace/fault";
 import { currentRound } from "@/lib/trace/phase";
@@ -18,37 +18,37 @@ export function ownPart(displayed: View, height: number, stage: Stage): OwnPart 
   const round = currentRound(view);
   if (view.mode.type === "paused")
     return { text: `Paused at #${view.tip.height}. Reads nothing, and sends nothing.`, tone: "paused" };
-  if (view.tip.height >= height) return { text: finalWords(view, height), tone: "final" };
+  if (view.tip.height >= height) return { text: describeFinal(view, height), tone: "final" };
   if (view.height < height || round === undefined)
     return { text: `Is still at #${view.tip.height}, and has not begun this round.`, tone: "plain" };
-  const givingUp = givingUpWords(view, round);
-  const withheld = givingUp !== null || stage === "begin" ? null : withheldWords(view, round);
+  const givingUp = describeGivingUp(view, round);
+  const withheld = givingUp !== null || stage === "begin" ? null : describeWithheld(view, round);
   if (withheld !== null) return { text: withheld, tone: "withholding" };
-  return { text: givingUp ?? votingWords(view, round) ?? leaderWords(view, round, stage), tone: "plain" };
+  return { text: givingUp ?? describeVoting(view, round) ?? describeLeader(view, round, stage), tone: "plain" };
 }
 
-function finalWords(view: View, height: number): string {
+function describeFinal(view: View, height: number): string {
   const round = view.rounds.find(({ certificates }) => certificates.finality);
   if (round === undefined) return `Has fetched block #${height} from a peer, with proof that it is final.`;
-  return `Knows ${votesWords(view, round.finality, "finality vote")}, so block #${height} is final.`;
+  return `Knows ${describeVotes(view, round.finality, "finality vote")}, so block #${height} is final.`;
 }
 
 /** A certificate may bring votes that did not arrive one by one. */
-function votesWords(view: View, votes: readonly VoteView[], noun: string): string {
+function describeVotes(view: View, votes: readonly VoteView[], noun: string): string {
   const { count, isReached } = tallyOf(view, votes);
   return isReached ? countOf(count, noun) : `a quorum of ${noun}s`;
 }
 
 const hasOwn = ({ seat }: View, votes: readonly VoteView[]): boolean => votes.some((vote) => vote.seat === seat);
 
-function givingUpWords(view: View, { nullified, certificates }: RoundView): string | null {
-  if (certificates.nullify) return `Knows ${votesWords(view, nullified, "vote")} to give up, and leaves the round.`;
+function describeGivingUp(view: View, { nullified, certificates }: RoundView): string | null {
+  if (certificates.nullify) return `Knows ${describeVotes(view, nullified, "vote")} to give up, and leaves the round.`;
   if (!hasOwn(view, nullified)) return null;
   const { count, need } = tallyOf(view, nullified);
   return `Has voted to give up the round. Knows ${countOf(count, "such vote")}, and needs ${need}.`;
 }
 
-function withheldWords({ seat, height, faults }: View, round: RoundView): string | null {
+function describeWithheld({ seat, height, faults }: View, round: RoundView): string | null {
   const withholds = (what: Withheld): boolean =>
     faults.some(
       ({ seat: of, fault }) =>
@@ -64,17 +64,17 @@ function withheldWords({ seat, height, faults }: View, round: RoundView): string
   return lacksOwn(round.attested) && withholds("attestation") ? "Has the block, and withholds its signature." : null;
 }
 
-function votingWords(view: View, { attested, finality, certificates }: RoundView): string | null {
+function describeVoting(view: View, { attested, finality, certificates }: RoundView): string | null {
   if (certificates.attest) {
     const own = hasOwn(view, finality) ? "has voted" : "may now vote";
-    return `Knows ${votesWords(view, attested, "attestation")}, and ${own} for finality.`;
+    return `Knows ${describeVotes(view, attested, "attestation")}, and ${own} for finality.`;
   }
   if (!hasOwn(view, attested)) return null;
   const { count, need } = tallyOf(view, attested);
   return `Has signed the block. Knows ${countOf(count, "attestation")}, and needs ${need}.`;
 }
 
-function leaderWords(view: View, { committer, drawn, proposal, refused }: RoundView, stage: Stage): string {
+function describeLeader(view: View, { committer, drawn, proposal, refused }: RoundView, stage: Stage): string {
   const { seat } = view;
   if (proposal !== null) {
     if (proposal.proposer === seat) return "Has proposed its block to the others.";

@@ -3,8 +3,8 @@
  * informative marks, so all of them are left out first: with only some of its votes drawn, a seat would look as if it
  * had not voted. The remaining marks are thinned out evenly.
  */
-import { countOf } from "@/lib/base/words";
-import { listWords } from "@/lib/trace/selectors/rounds";
+import { countOf } from "@/lib/base/format";
+import { formatList } from "@/lib/trace/selectors/rounds";
 import type { Mark } from "./timeline";
 
 export interface Choice {
@@ -20,7 +20,7 @@ export function chooseMarks(all: readonly Mark[], marksMax: number): Choice {
   const votes = all.length - nonVotes.length;
   const others = nonVotes.length - marks.length;
   const words = [...count(votes, "vote"), ...count(others, votes === 0 ? "sign" : "other sign")];
-  return { marks, missing: listWords(words) };
+  return { marks, missing: formatList(words) };
 }
 
 const isVote = ({ sign }: Mark): boolean => sign === "attest" || sign === "finality";

@@ -3,7 +3,7 @@
  * intervals in which a seat was offline or faulty. Positions on the screen are computed in timelinePlan.ts.
  */
 
-import type { EventSign } from "@/lib/page/selectors/eventWords";
+import type { EventSign } from "@/lib/page/selectors/eventText";
 import { movedSeat, seatOfKey, tableAfter } from "@/lib/trace/seating";
 import { calledIn } from "@/lib/trace/selectors/names";
 import type { TraceEvent } from "@/lib/trace/trace";

@@ -4,9 +4,9 @@ import { eventsOf } from "@/lib/page/selectors/roundEvents";
 import { beginning, failing, type Told } from "@/lib/page/selectors/roundSteps";
 import { BEFORE_ALL, emptyView, reduceAll } from "@/lib/trace/reduce";
 import { type Failure, failureOf } from "@/lib/trace/selectors/failure";
-import { faultWords } from "@/lib/trace/selectors/faultWords";
+import { describeFault } from "@/lib/trace/selectors/faultText";
 import { atStart } from "@/lib/trace/selectors/names";
-import { listWords, seatName } from "@/lib/trace/selectors/rounds";
+import { formatList, seatName } from "@/lib/trace/selectors/rounds";
 import type { TraceEvent } from "@/lib/trace/trace";
 import type { View } from "@/lib/trace/view";
 import { createSeatFaults } from "./seatFaults";
@@ -57,7 +57,7 @@ function absence(view: View, events: readonly TraceEvent[], seat: number | null,
   const [faults, lost, name] = [seatFaults.faults(seat), seatFaults.lost(seat), seatName(view, seat)];
   const steps: WhyStep[] = [];
   if (faults.length > 0) {
-    const kinds = listWords([...new Set(faults.map(({ fault }) => faultWords(fault)))]);
+    const kinds = formatList([...new Set(faults.map(({ fault }) => describeFault(fault)))]);
     steps.push({ text: `${atStart(name)} had injected faults: ${kinds}.`, seq: faults.at(-1)?.seq ?? null });
   }
   if (lost !== undefined) steps.push({ text: `The link to ${name} was down.`, seq: lost.seq });

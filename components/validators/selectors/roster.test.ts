@@ -1,11 +1,11 @@
 import { describe, expect, test } from "vitest";
 import { memberOf } from "@/lib/network/signaling/testing/samples";
-import { votingOf, votingWords } from "@/lib/page/selectors/quorum";
+import { describeVoting, votingOf } from "@/lib/page/selectors/quorum";
 import { hexId } from "@/lib/protocol/chain/testing/samples";
 import { afterLeaving } from "@/lib/trace/phase";
 import { block, counted, drawn, entered, heard, peerUp, viewOf } from "@/lib/trace/testing/samples";
 import type { TraceFact } from "@/lib/trace/trace";
-import { browserWords, healthOf, rosterOf, spareWords } from "./roster";
+import { describeBrowser, describeSpare, healthOf, rosterOf } from "./roster";
 
 const HEARSAY = { members: [0, 1, 2, 3].map(memberOf), online: true };
 const sessionOf = (seat: number) => hexId(0x50 + seat);
@@ -76,7 +76,7 @@ describe("the remaining fault tolerance", () => {
     "is shown as $2 if this validator, one of four, is connected to the validators %j (of which in this browser: %j)",
     (seats, local, spare, browser) => {
       const health = healthWith(seats, local);
-      expect([spareWords(health), browserWords(health)]).toEqual([spare, browser]);
+      expect([describeSpare(health), describeBrowser(health)]).toEqual([spare, browser]);
     },
   );
 
@@ -84,21 +84,21 @@ describe("the remaining fault tolerance", () => {
     const known = { view: afterLeaving(viewOf([entered(), ...linkedTo(1, 2, 3)])), members: [], online: null };
     const rows = rosterOf(known.view, known, null);
     const health = healthOf(known.view, votingOf(known), rows, null);
-    expect([votingWords(health), spareWords(health)]).toEqual(["Left", "other validators' status unknown"]);
+    expect([describeVoting(health), describeSpare(health)]).toEqual(["Left", "other validators' status unknown"]);
     expect(rows.map(({ status }) => status)).toEqual(["left", "unknown", "unknown", "unknown"]);
   });
 
   test("in a non-voting tab counts the validators that the server lists, or only the tab's peers if the server is down", () => {
     const view = viewOf([peerUp(1), peerUp(2)], { seat: null });
     const health = healthOf(view, votingOf({ view, ...HEARSAY }), rosterOf(view, HEARSAY, null), null);
-    expect([health.seats.length, spareWords(health)]).toEqual([4, "can lose 1 more"]);
+    expect([health.seats.length, describeSpare(health)]).toEqual([4, "can lose 1 more"]);
     const alone = healthOf(
       view,
       votingOf({ view, members: [], online: false }),
       rosterOf(view, { members: [], online: false }, null),
       null,
     );
-    expect([alone.seats.length, spareWords(alone)]).toEqual([2, "other validators' status unknown"]);
+    expect([alone.seats.length, describeSpare(alone)]).toEqual([2, "other validators' status unknown"]);
   });
 
   test("is unknown to a non-voting tab whose peers have all stopped voting", () => {

@@ -2,15 +2,15 @@
  * The rows of the table of validators, and the health of the whole table: who is voting, how many more may fail, and
  * how many of them run in this browser.
  */
-import { countOf } from "@/lib/base/words";
+import { countOf } from "@/lib/base/format";
 import type { Voting } from "@/lib/page/selectors/quorum";
 import { hasLeft, hasOnlyOldNews, isCatchingUp, presentRound } from "@/lib/trace/phase";
 import {
-  LINK_WORDS,
+  LINK_TEXTS,
   type SeatSummary,
   type ServerPresence,
   seatSummaries,
-  THROUGH_SERVER_WORDS,
+  THROUGH_SERVER_TEXT,
 } from "@/lib/trace/selectors/seatSummary";
 import type { View } from "@/lib/trace/view";
 
@@ -68,7 +68,7 @@ export function rosterOf(
   });
 }
 
-const SELF_WORDS: Readonly<Record<View["mode"]["type"], string>> = {
+const SELF_TEXTS: Readonly<Record<View["mode"]["type"], string>> = {
   waiting: "waiting",
   listening: "syncing first",
   validating: "validating",
@@ -126,14 +126,14 @@ export function healthOf(
 }
 
 /** "can lose 1 more", "1 more is needed: the table waits". */
-export function spareWords({ spare, bound, uncounted }: Health): string {
+export function describeSpare({ spare, bound, uncounted }: Health): string {
   if (uncounted !== undefined || bound !== null) return "other validators' status unknown";
   if (spare < 0) return `${countOf(-spare, "more is", "more are")} needed: the table waits`;
   return spare === 0 ? "can lose none" : `can lose ${spare} more`;
 }
 
 /** Validators in one browser fail together, so failures are counted by browser. */
-export function browserWords({ here, n, spare, uncounted }: Health): string | null {
+export function describeBrowser({ here, n, spare, uncounted }: Health): string | null {
   if (uncounted !== undefined || here === null || here.all === 0) return null;
   const seats = `${here.all} of ${countOf(n, "seat")} ${here.all === 1 ? "is" : "are"} in this browser`;
   return here.online > spare
@@ -143,6 +143,6 @@ export function browserWords({ here, n, spare, uncounted }: Health): string | nu
 
 function statusOf(view: View, { link, isThroughServer }: SeatSummary): string {
   if (link === "self" && hasLeft(view)) return "left";
-  if (link === "self") return isCatchingUp(view) ? "catching up" : SELF_WORDS[view.mode.type];
-  return link === "linked" && isThroughServer ? THROUGH_SERVER_WORDS : LINK_WORDS[link];
+  if (link === "self") return isCatchingUp(view) ? "catching up" : SELF_TEXTS[view.mode.type];
+  return link === "linked" && isThroughServer ? THROUGH_SERVER_TEXT : LINK_TEXTS[link];
 }

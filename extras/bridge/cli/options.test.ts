@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { expect, test, vi } from "vitest";
 import { httpCall } from "@/extras/bridge/l1/call";
 import { testFolder } from "@/lib/base/files/testing/folders";
-import { readWanted } from "./options";
+import { readOptions } from "./options";
 
 vi.mock("@/extras/bridge/l1/call", { spy: true });
 
@@ -25,15 +25,15 @@ test.each([
 ])(
   "`relay` refuses an invalid key or option with an error that does not reveal the private key: %s",
   (args, key, cause) => {
-    const wanted = readWanted(args.split(" "), { RELAYER_KEY: key });
-    expect(wanted).toEqual({ ok: false, error: expect.stringContaining(cause) });
-    expect(JSON.stringify(wanted)).not.toContain(KEY);
+    const options = readOptions(args.split(" "), { RELAYER_KEY: key });
+    expect(options).toEqual({ ok: false, error: expect.stringContaining(cause) });
+    expect(JSON.stringify(options)).not.toContain(KEY);
   },
 );
 
 test("`relay` reads the L1's URL and a key without 0x from environment variables", () => {
   const env = { L1_URL: "http://127.0.0.1:1", RELAYER_KEY: ` ${KEY}\n` };
-  expect(readWanted(["--room", "http://127.0.0.1:2/r/7QK4MZ2X", "--max-fee-gwei", "3"], env)).toMatchObject({
+  expect(readOptions(["--room", "http://127.0.0.1:2/r/7QK4MZ2X", "--max-fee-gwei", "3"], env)).toMatchObject({
     value: { key: `0x${KEY}`, relayer: { feeMax: 3_000_000_000n, outputMs: 3_600_000 } },
   });
 });
@@ -46,7 +46,7 @@ test.each([
   "--room 7QK4MZ2X --server http://ada:pw@127.0.0.1:2/chain/r/7QK4MZ2X",
 ])("`relay` keeps a proxy's password and path prefix, and gives the API key only to the gateway: %s", (args) => {
   vi.mocked(httpCall).mockClear();
-  readWanted(args.split(" "), { L1_URL: "http://127.0.0.1:1", RELAYER_KEY: KEY, ROUNDTABLE_KEY: "api-key" });
+  readOptions(args.split(" "), { L1_URL: "http://127.0.0.1:1", RELAYER_KEY: KEY, ROUNDTABLE_KEY: "api-key" });
   expect(vi.mocked(httpCall).mock.calls).toEqual([
     ["http://127.0.0.1:1"],
     ["http://ada:pw@127.0.0.1:2/chain/api/v1/tables/7QK4MZ2X/rpc", undefined, "api-key"],
@@ -57,5 +57,5 @@ test("`relay` reads a UTF-16 key file from PowerShell", () => {
   const folder = testFolder();
   const file = join(folder, "relayer.hex");
   writeFileSync(file, `\uFEFF${KEY}\r\n`, "utf16le");
-  expect(readWanted([...URLS.split(" "), "--key-file", file], {})).toMatchObject({ value: { key: `0x${KEY}` } });
+  expect(readOptions([...URLS.split(" "), "--key-file", file], {})).toMatchObject({ value: { key: `0x${KEY}` } });
 });

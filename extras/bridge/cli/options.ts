@@ -45,7 +45,7 @@ export const USAGE = usage("relay", OPTIONS, [
   ...variableRows(MONITOR, LOG),
 ]);
 
-export interface Wanted {
+export interface CommandOptions {
   readonly relayer: Omit<RelayerOptions, "privateKey">;
   readonly key: RelayerKey;
   readonly monitor: MonitorAddress | null;
@@ -54,12 +54,12 @@ export interface Wanted {
 }
 
 /** With the default pause, a transaction waits for three blocks of a public L1. */
-const PATIENCE_POLLS = 9;
+const TIMEOUT_POLLS = 9;
 
-export function readWanted(
+export function readOptions(
   args: readonly string[],
   env: Readonly<Record<string, string | undefined>> = process.env,
-): Result<Wanted, string> {
+): Result<CommandOptions, string> {
   if (args.some((arg) => /^(?:--key[\w-]*=)?(?:0x)?[\da-f]{64}$/i.test(arg)))
     return err("got what looks like a private key as an argument, want it in RELAYER_KEY or in the file of --key-file");
   const parsed = parseOptions(OPTIONS, args);
@@ -78,7 +78,7 @@ export function readWanted(
   if (!key.ok) return key;
   const monitor = readMonitorAddress(env);
   if (!monitor.ok) return monitor;
-  const terms = { pollMs, patienceMs: PATIENCE_POLLS * pollMs, feeMax: BigInt(given["max-fee-gwei"]) * 10n ** 9n };
+  const terms = { pollMs, timeoutMs: TIMEOUT_POLLS * pollMs, feeMax: BigInt(given["max-fee-gwei"]) * 10n ** 9n };
   const calls = { l1: httpCall(urls["--l1-url"]), l2: httpCall(l2.value, undefined, env.ROUNDTABLE_KEY?.trim()) };
   const isNetworkUnknown = tableLinkIn(room)?.identity === "" && !given[ALLOW_UNKNOWN];
   return ok({

@@ -5,7 +5,7 @@
 
 import { unlock } from "@/extras/bridge/cli/key";
 import { createRelayerMetrics, respondTo } from "@/extras/bridge/cli/monitor";
-import { readWanted, USAGE, type Wanted } from "@/extras/bridge/cli/options";
+import { type CommandOptions, readOptions, USAGE } from "@/extras/bridge/cli/options";
 import type { RelayerReason } from "@/extras/bridge/relayer/error";
 import { type RelayerStatus, startRelayer } from "@/extras/bridge/relayer/relayer";
 import { addressOf } from "@/extras/bridge/user/sender";
@@ -18,9 +18,12 @@ const MISTAKES: readonly RelayerReason[] = ["no-bridge", "wrong-chain", "no-fund
 /** These faults pass without the operator, as a rule. */
 const PASSING: readonly RelayerReason[] = ["l1", "l2", "fees"];
 
-process.exitCode = await runCommand({ usage: USAGE, read: readWanted, run: withLog("relayer", runRelayer) });
+process.exitCode = await runCommand({ usage: USAGE, read: readOptions, run: withLog("relayer", runRelayer) });
 
-async function runRelayer({ relayer: terms, key, monitor, isNetworkUnknown }: Wanted, log: Log): Promise<number> {
+async function runRelayer(
+  { relayer: terms, key, monitor, isNetworkUnknown }: CommandOptions,
+  log: Log,
+): Promise<number> {
   const unlocked = await unlock(key);
   if (!unlocked.ok) {
     console.error(unlocked.error);
@@ -46,7 +49,7 @@ async function runRelayer({ relayer: terms, key, monitor, isNetworkUnknown }: Wa
       }
       if (isNetworkUnknown && !hasWorked && error === null) log("warn", NO_NETWORK_ID);
       hasWorked ||= error === null;
-      tell(log, latest, status);
+      emit(log, latest, status);
       latest = status;
     };
     const running = startRelayer({ ...relayer, onStatus });
@@ -61,7 +64,7 @@ async function runRelayer({ relayer: terms, key, monitor, isNetworkUnknown }: Wa
 }
 
 /** Logs what has changed. */
-function tell(log: Log, before: RelayerStatus | null, { error, sent, portal, bridge }: RelayerStatus): void {
+function emit(log: Log, before: RelayerStatus | null, { error, sent, portal, bridge }: RelayerStatus): void {
   if (error !== null && error.reason !== before?.error?.reason)
     log(PASSING.includes(error.reason) ? "warn" : "error", error.detail, { event: "fault", reason: error.reason });
   if (error === null && before?.error) log("info", "The relayer works again.", { event: "recovered" });

@@ -10,8 +10,8 @@ import type { BridgeOrder } from "@/extras/bridge/scenarios/bridgeSight";
 import * as actions from "@/extras/bridge/user/actions";
 import { quantity, type Request, transact } from "@/extras/bridge/user/sender";
 import type { NodeAccount, NodeExtension } from "@/extras/ethereum/page/node";
-import { etherWords, shortHex } from "@/extras/ethereum/page/selectors/etherWords";
-import { refusalWords } from "@/extras/ethereum/page/wallet/payment";
+import { formatEther, shortHex } from "@/extras/ethereum/page/selectors/etherText";
+import { describeRefusal } from "@/extras/ethereum/page/wallet/payment";
 import { present } from "@/lib/base/assert";
 import { createSerialQueue } from "@/lib/base/serialQueue";
 import { createReader, type Reading } from "./reading";
@@ -87,18 +87,18 @@ function openBridge(deps: BridgeDeps): PageBridge {
         store.setState({ reading, error: null });
         if (reading?.isFrozen) deps.onFrozen(reading.settled?.l2BlockNumber ?? 0);
       } catch (cause) {
-        store.setState({ error: refusalWords(cause) });
+        store.setState({ error: describeRefusal(cause) });
       }
     });
-  async function look(): Promise<void> {
+  async function poll(): Promise<void> {
     if (isClosed) return;
     const lacksEnd = deps.hasEnded() && !store.getState().reading?.isFrozen;
     if (lacksEnd || watchers > 0 || Date.now() < wantedUntilMs) await refresh();
     // A withdrawal from another view must be stored before the node prunes its block.
     else await readInTurn(() => withdrawals.upTo(deps.head() ?? 0)).catch(() => undefined);
-    after(PAUSE_MS, () => void look());
+    after(PAUSE_MS, () => void poll());
   }
-  void look();
+  void poll();
   const relayer = isPractice
     ? runRelayer(l1, l2, deps.onFrozen, (relayerError) => store.setState({ relayerError }))
     : null;
@@ -156,10 +156,10 @@ async function carryOut(
     case "force":
       return onL1(actions.deposit(portal, { to: order.to, value: order.wei }, 0n));
     case "pay":
-      return wallet.send(`Send ${etherWords(order.wei)} to ${shortHex(order.to)}`, { to: order.to, value: order.wei });
+      return wallet.send(`Send ${formatEther(order.wei)} to ${shortHex(order.to)}`, { to: order.to, value: order.wei });
     case "withdraw":
       return wallet.send(
-        `Withdraw ${etherWords(order.wei)} to ${shortHex(address)} on the L1`,
+        `Withdraw ${formatEther(order.wei)} to ${shortHex(address)} on the L1`,
         actions.withdrawal({ to: address, value: order.wei }),
       );
     case "claim": {
@@ -195,7 +195,7 @@ function runRelayer(l1: Call, l2: Call, onFrozen: () => void, onError: (text: st
         onFrozen();
       } else if (balance !== null && balance < RELAYER_WEI_MIN && error !== null)
         return void fund(l1, address).catch((cause: unknown) =>
-          onError(`This tab cannot relay. ${refusalWords(cause)}`),
+          onError(`This tab cannot relay. ${describeRefusal(cause)}`),
         );
       // The view has its own words for a frozen portal, and for a node that is starting.
       const isNews = error !== null && error.reason !== "frozen" && error.reason !== "l2";

@@ -113,7 +113,7 @@ function start() {
     if (method === "eth_blockNumber") return fromNumber(second());
     return method === "roundtable_getBridge" ? viewNow() : null;
   };
-  const defaults = { pollMs: 4_000, patienceMs: 36_000, outputMs: HOUR_MS };
+  const defaults = { pollMs: 4_000, timeoutMs: 36_000, outputMs: HOUR_MS };
   const relayer = startRelayer({
     l1: httpCall(url),
     l2,

@@ -18,7 +18,7 @@ function refusing(text: string, pendingNonce: number, httpStatus = 200) {
     if (node.text) throw new RpcRefusal(node.text, {}, httpStatus);
     return fromNumber(1, { size: 32 });
   };
-  const offer = createOffers({ l1, privateKey: fromNumber(7, { size: 32 }), feeMax: 1_000n, patienceMs: 0 });
+  const offer = createOffers({ l1, privateKey: fromNumber(7, { size: 32 }), feeMax: 1_000n, timeoutMs: 0 });
   return { node, offer: () => offer(5, { to: fromNumber(1, { size: 20 }) }, node.block) };
 }
 

@@ -15,7 +15,7 @@ export interface OfferTerms {
   /** The most wei that a unit of gas may cost. */
   readonly feeMax: bigint;
   /** How long a transaction may wait before it is sent again. */
-  readonly patienceMs: number;
+  readonly timeoutMs: number;
 }
 
 interface Offer {
@@ -41,14 +41,14 @@ const NONCE_TAKEN = /\bknown|already|underpriced|replace|nonce too low|OldNonce/
 const GUESSES_MAX = 5;
 
 /** The function resolves to the hash of the transaction that it has sent, or to null while an earlier one waits. */
-export function createOffers({ l1, privateKey, feeMax, patienceMs }: OfferTerms) {
+export function createOffers({ l1, privateKey, feeMax, timeoutMs }: OfferTerms) {
   const from = addressOf(privateKey);
   let last: Offer | null = null;
   return async (chainId: number, request: Request, blockNumber: number): Promise<Hex | null> => {
     const at = fromNumber(blockNumber);
     const nonce = await quantity(l1, "eth_getTransactionCount", from, at);
     const waiting = last?.nonce === nonce ? last : null;
-    if (waiting !== null && Date.now() < waiting.sentMs + patienceMs) return null;
+    if (waiting !== null && Date.now() < waiting.sentMs + timeoutMs) return null;
     const [market, balance] = await Promise.all([marketOf(l1), quantity(l1, "eth_getBalance", from, at)]);
     if (market.baseFee > feeMax)
       throw new RelayerError(

@@ -31,7 +31,7 @@ export interface RelayerOptions {
   /** The pause between rounds. Default: 400. */
   readonly pollMs?: number;
   /** How long the relayer waits for its transaction, or for another relayer, before it acts. Default: 3,000. */
-  readonly patienceMs?: number;
+  readonly timeoutMs?: number;
   /** The age of the portal's output from which the next one is submitted although nothing has crossed. Default: 0. */
   readonly outputMs?: number;
   /** The most wei that a unit of gas may cost. Default: 500 gwei. */
@@ -110,12 +110,12 @@ interface Rounds {
 }
 
 function createRounds(given: RelayerOptions): () => Promise<RelayerStatus> {
-  const { pollMs = 400, patienceMs = 3_000, outputMs = 0, feeMax = BigInt(FEE_GWEI_MAX) * 10n ** 9n } = given;
-  const options = { ...given, l1: pastLaggingNodes(given.l1), pollMs, patienceMs, outputMs, feeMax };
+  const { pollMs = 400, timeoutMs = 3_000, outputMs = 0, feeMax = BigInt(FEE_GWEI_MAX) * 10n ** 9n } = given;
+  const options = { ...given, l1: pastLaggingNodes(given.l1), pollMs, timeoutMs, outputMs, feeMax };
   const rounds: Rounds = {
     options,
     offer: createOffers(options),
-    turn: createTurn(given.l1, patienceMs),
+    turn: createTurn(given.l1, timeoutMs),
     isDue: createSchedule(given, outputMs),
     checkHandovers: createHandoverCheck(options.l1),
     status: {

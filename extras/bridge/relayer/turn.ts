@@ -10,7 +10,7 @@ const HASHES_MAX = 16;
  * Of two relayers that submit the same output, one pays for a revert. A relayer that sees another's output therefore
  * stands by, until the portal has lacked an output for twice the patience.
  */
-export function createTurn(l1: Call, patienceMs: number) {
+export function createTurn(l1: Call, timeoutMs: number) {
   let hashes: readonly Hex[] = [];
   let seen: number | null = null;
   let [isStandby, hasSent, hadJob] = [false, false, false];
@@ -36,7 +36,7 @@ export function createTurn(l1: Call, patienceMs: number) {
       seen = outputNumber;
       if (hasAdvanced || !hadJob) calmMs = Date.now();
       hadJob = hasJob;
-      return !isStandby || Date.now() > calmMs + 2 * patienceMs;
+      return !isStandby || Date.now() > calmMs + 2 * timeoutMs;
     },
   };
 }

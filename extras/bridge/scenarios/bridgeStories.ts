@@ -1,6 +1,6 @@
 /** The four stories of a table that settles on a Layer 1. Only the Bridge view loads them. */
 import { present } from "@/lib/base/assert";
-import { countOf } from "@/lib/base/words";
+import { countOf } from "@/lib/base/format";
 import type { Act, Scenario, Scene, Step } from "@/lib/scenarios/scenario";
 import { atWork, finalSince, some } from "@/lib/scenarios/sight";
 import { type BridgeOrder, type BridgeSight, PAYEE } from "./bridgeSight";

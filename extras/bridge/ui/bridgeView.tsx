@@ -7,7 +7,7 @@ import { LoadingOrUpdated } from "@/components/ui/updated";
 import type { PageBridge } from "@/extras/bridge/page/pageBridge";
 import { useBridge, usePageBridge } from "@/extras/bridge/page/useBridge";
 import type { EthereumNode } from "@/extras/ethereum/page/node";
-import { etherWords } from "@/extras/ethereum/page/selectors/etherWords";
+import { formatEther } from "@/extras/ethereum/page/selectors/etherText";
 import { useEthereum } from "@/extras/ethereum/page/useEthereum";
 import { useNodeState, useWallet } from "@/extras/ethereum/page/wallet/useWallet";
 import type { StoredAccount } from "@/extras/ethereum/page/wallet/wallet";
@@ -68,7 +68,7 @@ function Loaded({ node, bridge }: { readonly node: EthereumNode; readonly bridge
           state={wallet}
           onL1={(account) =>
             account.address === reading?.account ? (
-              l1Words(reading.l1Balance)
+              describeL1(reading.l1Balance)
             ) : (
               <L1Balance bridge={bridge} account={account} />
             )
@@ -79,7 +79,7 @@ function Loaded({ node, bridge }: { readonly node: EthereumNode; readonly bridge
   );
 }
 
-const l1Words = (wei: bigint): string => `${etherWords(wei, DIGITS)} on the L1`;
+const describeL1 = (wei: bigint): string => `${formatEther(wei, DIGITS)} on the L1`;
 
 /** Reads once, because the server limits a browser's requests, and every tab lists every account. */
 function L1Balance({ bridge, account: { address } }: { readonly bridge: PageBridge; readonly account: StoredAccount }) {
@@ -87,5 +87,5 @@ function L1Balance({ bridge, account: { address } }: { readonly bridge: PageBrid
     useCallback(() => bridge.balanceOnL1(address), [bridge, address]),
     ONCE,
   );
-  return balance.type === "read" ? l1Words(balance.value) : "… on the L1";
+  return balance.type === "read" ? describeL1(balance.value) : "… on the L1";
 }

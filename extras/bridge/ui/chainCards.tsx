@@ -5,9 +5,9 @@ import { type FormEvent, type ReactNode, useState } from "react";
 import { Badge } from "@/components/ui/badge";
 import { Button } from "@/components/ui/button";
 import { Input } from "@/components/ui/field";
-import { partyWords } from "@/extras/bridge/page/inboxWords";
+import { describeParty } from "@/extras/bridge/page/inboxText";
 import type { BridgeOrder } from "@/extras/bridge/scenarios/bridgeSight";
-import { etherWords, wholeWords } from "@/extras/ethereum/page/selectors/etherWords";
+import { formatEther, formatWhole } from "@/extras/ethereum/page/selectors/etherText";
 import { readAmount, readRecipient } from "@/extras/ethereum/page/wallet/payment";
 import { useAction } from "@/extras/ethereum/page/wallet/useWallet";
 import { Card, Refusal } from "@/extras/ethereum/ui/card";
@@ -17,7 +17,7 @@ export function L1Card({ bridge, reading }: CardProps) {
   const { l1Balance, l2Balance, l1Block, view, isFrozen } = reading;
   return (
     <Card title={bridge.isPractice ? "Layer 1 · practice chain" : `Layer 1 · chain ${view.l1ChainId}`}>
-      <Amount wei={l1Balance}>Your balance at block {wholeWords(l1Block)}</Amount>
+      <Amount wei={l1Balance}>Your balance at block {formatWhole(l1Block)}</Amount>
       {bridge.isPractice && (
         <OrderButton bridge={bridge} type="fund" variant={l1Balance === 0n && !isFrozen ? "primary" : "secondary"}>
           <Droplet /> Get funds
@@ -57,7 +57,7 @@ export function L2Card({ bridge, reading }: CardProps) {
       <Amount wei={l2Balance} isVoid={isFrozen}>
         {isFrozen
           ? "The chain has ended, so this balance no longer counts."
-          : `Your balance at block ${wholeWords(l2Block)}`}
+          : `Your balance at block ${formatWhole(l2Block)}`}
       </Amount>
       {bridge.isPractice && !isFrozen && (
         <Part title="Withdraw to the L1">
@@ -75,8 +75,8 @@ export function L2Card({ bridge, reading }: CardProps) {
           {withdrawals.map(({ withdrawalHash, value, target, stage }) => (
             <li key={withdrawalHash} className={ROW}>
               <span className="flex-1 tabular-nums">
-                {etherWords(value, DIGITS)}
-                <span className="text-muted"> to {partyWords(target, reading.account)}</span>
+                {formatEther(value, DIGITS)}
+                <span className="text-muted"> to {describeParty(target, reading.account)}</span>
               </span>
               <Badge tone={STAGES[stage][0]}>{STAGES[stage][1]}</Badge>
             </li>

@@ -1,7 +1,7 @@
 "use client";
 /** The notice of a frozen portal, with every way in which the account gets its ether out. */
 import { LogOut } from "lucide-react";
-import { etherWords } from "@/extras/ethereum/page/selectors/etherWords";
+import { formatEther } from "@/extras/ethereum/page/selectors/etherText";
 import { EndedNotice } from "@/extras/ethereum/ui/card";
 import { type CardProps, DIGITS, OrderButton } from "./parts";
 
@@ -22,12 +22,12 @@ export function Exits({ bridge, reading: { escapable, refundable, withdrawals } 
       <EndedNotice text={text}>
         {bridge.isPractice && escapable !== 0n && (
           <OrderButton bridge={bridge} type="escape" variant="primary">
-            <LogOut /> Escape{escapable !== null && ` with ${etherWords(escapable, DIGITS)}`}
+            <LogOut /> Escape{escapable !== null && ` with ${formatEther(escapable, DIGITS)}`}
           </OrderButton>
         )}
         {bridge.isPractice && refundable > 0n && (
           <OrderButton bridge={bridge} type="refund">
-            Refund {etherWords(refundable, DIGITS)}
+            Refund {formatEther(refundable, DIGITS)}
           </OrderButton>
         )}
         {bridge.isPractice && mayClaim && (

@@ -5,7 +5,7 @@ import { Button, type ButtonProps } from "@/components/ui/button";
 import { cn } from "@/components/ui/cn";
 import type { PageBridge } from "@/extras/bridge/page/pageBridge";
 import type { Reading } from "@/extras/bridge/page/reading";
-import { etherWords } from "@/extras/ethereum/page/selectors/etherWords";
+import { formatEther } from "@/extras/ethereum/page/selectors/etherText";
 import { useAction } from "@/extras/ethereum/page/wallet/useWallet";
 import { Refusal } from "@/extras/ethereum/ui/card";
 
@@ -32,7 +32,7 @@ export const Amount = ({ wei, isVoid = false, children }: AmountProps) => (
         isVoid && "text-faint line-through",
       )}
     >
-      {etherWords(wei, DIGITS)}
+      {formatEther(wei, DIGITS)}
     </p>
     <p className="text-muted text-xs tabular-nums">{children}</p>
   </div>

@@ -5,9 +5,9 @@ import { Face } from "@/components/glyphs/face";
 import { Hash } from "@/components/glyphs/hash";
 import { Badge } from "@/components/ui/badge";
 import { cn } from "@/components/ui/cn";
-import { inboxWords, partyWords } from "@/extras/bridge/page/inboxWords";
+import { describeInbox, describeParty } from "@/extras/bridge/page/inboxText";
 import type { InboxRow } from "@/extras/bridge/page/reading";
-import { etherWords, shortHex, wholeWords } from "@/extras/ethereum/page/selectors/etherWords";
+import { formatEther, formatWhole, shortHex } from "@/extras/ethereum/page/selectors/etherText";
 import { Card } from "@/extras/ethereum/ui/card";
 import { useLiveView } from "@/lib/page/state/useTab";
 import { Amount, type CardProps, DIGITS, OrderButton, Part, ROWS } from "./parts";
@@ -46,7 +46,7 @@ export function PortalCard({ bridge, reading }: CardProps) {
       <Part
         title="Inbox"
         aside={
-          deposits.made === 0 ? "empty" : `${wholeWords(deposits.settled)} of ${wholeWords(deposits.made)} settled`
+          deposits.made === 0 ? "empty" : `${formatWhole(deposits.settled)} of ${formatWhole(deposits.made)} settled`
         }
       >
         <ul aria-label="Inbox" className={ROWS}>
@@ -62,7 +62,7 @@ export function PortalCard({ bridge, reading }: CardProps) {
             <span className="text-muted">The committee has signed none yet.</span>
           ) : (
             <>
-              #{newest.number} for L2 block {wholeWords(newest.l2BlockNumber)}{" "}
+              #{newest.number} for L2 block {formatWhole(newest.l2BlockNumber)}{" "}
               <Hash hash={newest.outputRoot.slice(2)} className="ml-2 text-xs" />
             </>
           )}
@@ -74,13 +74,13 @@ export function PortalCard({ bridge, reading }: CardProps) {
 }
 
 function InboxItem({ row, own }: { readonly row: InboxRow; readonly own: string }) {
-  const { state, detail } = inboxWords(row, own, DIGITS);
+  const { state, detail } = describeInbox(row, own, DIGITS);
   return (
     <li className="grid grid-cols-[auto_minmax(0,1fr)_auto] items-center gap-x-2 py-1 tabular-nums">
       <span className="text-muted">#{row.index + 1}</span>
       <span>
-        {row.mint === 0n ? "Forced call" : etherWords(row.mint, DIGITS)}
-        <span className="text-muted"> from {partyWords(row.sender, own)}</span>
+        {row.mint === 0n ? "Forced call" : formatEther(row.mint, DIGITS)}
+        <span className="text-muted"> from {describeParty(row.sender, own)}</span>
       </span>
       <Badge tone={STAGES[state][0]}>{STAGES[state][1]}</Badge>
       <span className="wrap-anywhere col-span-2 col-start-2 text-muted text-xs">{detail}</span>
@@ -93,7 +93,7 @@ function Countdown({ bridge, reading: { secondsLeft, deadlineSeconds } }: CardPr
   const waiting =
     left === 0
       ? "A deposit is overdue, so any account can freeze the portal."
-      : `${timeLeftWords(left)} until the portal can be frozen.`;
+      : `${formatTimeLeft(left)} until the portal can be frozen.`;
   return (
     <div className="flex flex-col gap-2">
       <div aria-hidden className="h-1 overflow-hidden rounded-full bg-line">
@@ -103,7 +103,7 @@ function Countdown({ bridge, reading: { secondsLeft, deadlineSeconds } }: CardPr
         />
       </div>
       <p role="timer" className={cn("text-sm tabular-nums", secondsLeft === null && "text-muted")}>
-        {secondsLeft === null ? `No deposit waits. The deadline is ${timeLeftWords(left)}.` : waiting}
+        {secondsLeft === null ? `No deposit waits. The deadline is ${formatTimeLeft(left)}.` : waiting}
       </p>
       {left === 0 && bridge.isPractice && (
         <OrderButton bridge={bridge} type="freeze" variant="danger">
@@ -114,7 +114,7 @@ function Countdown({ bridge, reading: { secondsLeft, deadlineSeconds } }: CardPr
   );
 }
 
-function timeLeftWords(seconds: number): string {
+function formatTimeLeft(seconds: number): string {
   if (seconds < 120) return `${seconds} s`;
   return seconds < 7_200 ? `${Math.floor(seconds / 60)} min` : `${Math.floor(seconds / 3_600)} h`;
 }

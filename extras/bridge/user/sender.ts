@@ -28,8 +28,8 @@ export interface Receipt {
   readonly logs: readonly { address: Hex; topics: readonly Hex[]; data: Hex; logIndex: Hex }[];
 }
 
-const LOOK_MS = 100;
-const LOOK_MS_MAX = 2_000;
+const POLL_MS = 100;
+const POLL_MS_MAX = 2_000;
 /** Ten blocks of a public L1. */
 const RECEIPT_MS = 120_000;
 /** EIP-7825. The margin on an estimate must not exceed it. */
@@ -42,7 +42,7 @@ const GAS_MAX = 2n ** 24n;
 export async function transact(call: Call, privateKey: Hex, request: Request): Promise<Receipt> {
   const hash = await send(call, privateKey, request);
   const endMs = Date.now() + RECEIPT_MS;
-  for (let waitMs = LOOK_MS; Date.now() < endMs; waitMs = Math.min(1.2 * waitMs, LOOK_MS_MAX)) {
+  for (let waitMs = POLL_MS; Date.now() < endMs; waitMs = Math.min(1.2 * waitMs, POLL_MS_MAX)) {
     // The transaction is on its way, so a failed request must not look like a failed transaction.
     const receipt = await receiptOf(call, hash).catch(() => null);
     if (receipt?.status === "0x1") return receipt;

@@ -3,10 +3,10 @@
 import { BALANCE_ETHER, DEPOSIT_ETHER } from "@/extras/devnet/ethereum/ethereum";
 import { chainIdOf } from "@/extras/ethereum/chain/chainId";
 import { DEVELOPMENT_ACCOUNTS } from "@/extras/ethereum/development/keys";
+import { countOf } from "@/lib/base/format";
 import { withControl } from "@/lib/base/pasted";
-import { countOf } from "@/lib/base/words";
 import { postJson } from "@/lib/cli/shellHints";
-import { RPC_ALIAS } from "@/lib/server/http/gatewayDoor";
+import { RPC_ALIAS } from "@/lib/server/http/gatewayLink";
 import { type Interfaces, isEveryInterface, lanAddresses, originOfAddress } from "@/lib/server/http/reach";
 import type { KeptTable } from "./keptTable";
 

@@ -12,7 +12,7 @@ import { destinationOf } from "@/lib/page/state/joining/roomCode";
 import { announcementOf, announcementText, exposureWarning } from "./announcement";
 import { openDevnetFolder, validatorFolder } from "./folder";
 import { keptText, readKept } from "./keptTable";
-import { readEnvironment, readWanted } from "./options";
+import { readEnvironment, readOptions } from "./options";
 
 const taken = <T>(result: Result<T, string>): T => (result.ok ? result.value : expect.fail(result.error));
 const KEPT = readFileSync(join(import.meta.dirname, "testing", "devnet.json"), "utf8");
@@ -35,14 +35,14 @@ describe("a devnet's folder", () => {
     ["no options", []],
     ["the options that created it", ["--seats=4", "--preset", "live"]],
   ])("resumes its table when opened with %s", async (_, args) => {
-    const folder = taken(await openDevnetFolder(taken(readWanted(["--data", folderWith(KEPT), ...args]))));
+    const folder = taken(await openDevnetFolder(taken(readOptions(["--data", folderWith(KEPT), ...args]))));
     expect(folder.kept).toMatchObject({ code: "G7RGQPQ3", seats: 4, preset: "live" });
     await folder.close();
   });
 
   test("resumes a table with the preset steady", async () => {
     const path = folderWith(keptText({ ...table, preset: "steady" }));
-    const folder = taken(await openDevnetFolder(taken(readWanted(["--data", path, "--preset", "steady"]))));
+    const folder = taken(await openDevnetFolder(taken(readOptions(["--data", path, "--preset", "steady"]))));
     expect(folder.kept?.preset).toBe("steady");
     await folder.close();
   });
@@ -54,12 +54,12 @@ describe("a devnet's folder", () => {
       mkdirSync(node, { recursive: true });
       for (const name of ["peers.json", "memory.json"]) writeFileSync(join(node, name), "{}");
     }
-    await taken(await openDevnetFolder(taken(readWanted(["--data", path])))).close();
+    await taken(await openDevnetFolder(taken(readOptions(["--data", path])))).close();
     expect(nodes.map((node) => readdirSync(node))).toEqual([["memory.json"], ["memory.json"]]);
   });
 
   test("resumes a table with an L1", async () => {
-    const folder = taken(await openDevnetFolder(taken(readWanted(["--data", folderWith(WITH_L1), ...L1_URL]))));
+    const folder = taken(await openDevnetFolder(taken(readOptions(["--data", folderWith(WITH_L1), ...L1_URL]))));
     expect(folder.kept?.l1).toEqual({ chainId: 31_337, deadlineSeconds: 600, isPractice: false });
     await folder.close();
   });
@@ -69,7 +69,7 @@ describe("a devnet's folder", () => {
     [2, VERSION_2],
   ])("opens unchanged if it has format version %i", async (_version, text) => {
     const path = folderWith(text);
-    await taken(await openDevnetFolder(taken(readWanted(["--data", path])))).close();
+    await taken(await openDevnetFolder(taken(readOptions(["--data", path])))).close();
     expect(readFileSync(join(path, "devnet.json"), "utf8")).toBe(text);
   });
 
@@ -89,7 +89,7 @@ describe("a devnet's folder", () => {
     ["a missing validator", KEPT, 3, [], /validators.3 is missing/],
   ])("is refused and left unchanged when opened with %s", async (_what, text, validators, args, message) => {
     const folder = folderWith(text, validators);
-    const opened = await openDevnetFolder(taken(readWanted(["--data", folder, ...args])));
+    const opened = await openDevnetFolder(taken(readOptions(["--data", folder, ...args])));
     expect(opened).toEqual({ ok: false, error: expect.stringMatching(message) });
     expect(readdirSync(folder).toSorted()).toEqual(["devnet.json", "devnet.lock-guard", "validators"]);
     expect(readFileSync(join(folder, "devnet.json"), "utf8")).toBe(text);
@@ -111,7 +111,7 @@ test.each([
 ])(
   "--host %s overrides HOSTNAME, and a warning names the exposed RPC URL and says that the account keys are publicly known",
   (given, want, url) => {
-    const { host } = taken(readWanted(["--evm", "--host", given]));
+    const { host } = taken(readOptions(["--evm", "--host", given]));
     const listening = taken(readEnvironment({ NODE_ENV: "test", HOSTNAME: "127.0.0.2" }, host));
     expect(listening).toMatchObject({ hostname: want, settings: { host: "127.0.0.1" } });
     const bridge = {
@@ -145,5 +145,5 @@ test.each([
   [["--evm", "--l1-deadline=20"], "--l1-deadline needs --l1 or --l1-url"],
   [["--evm", "--l1-url=localhost:8545"], "--l1-url must be a URL that begins with http:// or https://"],
 ])("a devnet refuses the options %j with the error %j", (args, error) =>
-  expect(readWanted(args)).toEqual({ ok: false, error }),
+  expect(readOptions(args)).toEqual({ ok: false, error }),
 );

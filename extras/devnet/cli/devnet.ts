@@ -18,7 +18,7 @@ import { isLoopback } from "@/lib/base/loopback";
 import { messageOf } from "@/lib/base/messageOf";
 import { OWNED_VARIABLE } from "@/lib/base/owned";
 import { err, ok, type Result } from "@/lib/base/result";
-import { blockedPortWords } from "@/lib/cli/blockedPorts";
+import { describeBlockedPort } from "@/lib/cli/blockedPorts";
 import { giveUp, onUnread, print } from "@/lib/cli/command";
 import type { Log } from "@/lib/cli/log";
 import { type Listening, listen } from "@/lib/cli/server/listen";
@@ -29,7 +29,7 @@ import { parse } from "@/lib/network/signaling/fields";
 import { CONTROL_PATH, createRoomSchema } from "@/lib/network/signaling/messages";
 import { PRESETS, withSealing } from "@/lib/protocol/chain/params";
 import type { Handle } from "@/lib/server/front/front";
-import { RPC_ALIAS } from "@/lib/server/http/gatewayDoor";
+import { RPC_ALIAS } from "@/lib/server/http/gatewayLink";
 import type { Hub } from "@/lib/server/hub";
 import { theHub } from "@/lib/server/instance";
 import { createRoom } from "@/lib/server/rooms/create";
@@ -42,31 +42,31 @@ import { type DevnetFolder, openDevnetFolder } from "./folder";
 import { type FaultKeeper, keepFaults, SPARED_QUERY } from "./keepFaults";
 import { keepValidators, type Validators } from "./keepValidators";
 import type { KeptTable } from "./keptTable";
-import { type Environment, readEnvironment, type Wanted } from "./options";
-import { STEP_MS_MAX, until } from "./patience";
+import { type CommandOptions, type Environment, readEnvironment } from "./options";
+import { STEP_MS_MAX, until } from "./startWaits";
 
 /** With `--json`, standard output has the announcement and nothing else. */
-export const logOutputOf = ({ json }: Wanted): NodeJS.WriteStream => (json ? process.stderr : process.stdout);
+export const logOutputOf = ({ json }: CommandOptions): NodeJS.WriteStream => (json ? process.stderr : process.stdout);
 
 /** Resolves to the exit code. */
-export async function runDevnet(wanted: Wanted, log: Log, build = buildIfStale): Promise<number> {
-  const environment = readEnvironment(process.env, wanted.host, wanted.port);
+export async function runDevnet(options: CommandOptions, log: Log, build = buildIfStale): Promise<number> {
+  const environment = readEnvironment(process.env, options.host, options.port);
   if (!environment.ok) return giveUp(environment.error);
   const { hostname, port } = environment.value;
-  if (wanted.evm && wanted.host === null && !isLoopback(hostname)) return giveUp(publicKeysOn(hostname));
-  const blocked = blockedPortWords(port);
+  if (options.evm && options.host === null && !isLoopback(hostname)) return giveUp(publicKeysOn(hostname));
+  const blocked = describeBlockedPort(port);
   if (blocked !== null) return giveUp(blocked);
-  const listening = await listen(hostname, port, "devnet", wanted.port !== null);
+  const listening = await listen(hostname, port, "devnet", options.port !== null);
   if (!listening.ok) return giveUp(listening.error);
   const early = holdEarlyRequests(listening.value.server);
   try {
-    if (!(await build(logOutputOf(wanted)))) return giveUp("The build failed.");
+    if (!(await build(logOutputOf(options)))) return giveUp("The build failed.");
     const stopped = untilStopped(log);
-    const folder = await openDevnetFolder(wanted);
+    const folder = await openDevnetFolder(options);
     if (!folder.ok) return giveUp(folder.error);
     const devnet = {
       ...environment.value,
-      wanted,
+      wanted: options,
       listening: listening.value,
       folder: folder.value,
       early,
@@ -83,7 +83,7 @@ const publicKeysOn = (hostname: string): string =>
   `Got HOSTNAME ${hostname}, but a devnet with --evm listens only on loopback, because the keys of its accounts are public. To listen there all the same, pass --host ${hostname}.`;
 
 interface Devnet extends Environment {
-  readonly wanted: Wanted;
+  readonly wanted: CommandOptions;
   readonly listening: Listening;
   readonly folder: DevnetFolder;
   readonly early: EarlyRequests;
@@ -95,36 +95,36 @@ interface Devnet extends Environment {
 type PlannedTable = Omit<KeptTable, "networkId">;
 
 async function run(devnet: Devnet): Promise<number> {
-  const { wanted, listening, folder, stunPort, stopped, values } = devnet;
+  const { wanted: options, listening, folder, stunPort, stopped, values } = devnet;
   const { origin, hostname } = listening;
-  if ((wanted.evm || folder.kept?.evm) && !isLoopback(hostname)) {
-    if (wanted.host === null) return giveUp(publicKeysOn(hostname));
+  if ((options.evm || folder.kept?.evm) && !isLoopback(hostname)) {
+    if (options.host === null) return giveUp(publicKeysOn(hostname));
     devnet.log("warn", exposureWarning(listening, networkInterfaces()));
   }
-  const l1 = await chooseL1(wanted, folder.kept);
+  const l1 = await chooseL1(options, folder.kept);
   if (!l1.ok) return giveUp(l1.error);
   // No room files are needed: the validators restore their room from its signed genesis (P25).
   const folders = { lobbies: null, moments: join(folder.path, "moments") };
   const hub = theHub(null, folders, { port: listening.port, iceServers: ok(values.ICE_SERVERS ?? []) });
-  const table = folder.kept === null ? await createTable(hub, wanted, l1.value, origin) : ok(folder.kept);
+  const table = folder.kept === null ? await createTable(hub, options, l1.value, origin) : ok(folder.kept);
   if (!table.ok) return giveUp(table.error);
-  const stun = stunPort === null || wanted.isTcpOnly ? null : await listenStun(stunPort, hostname, false);
+  const stun = stunPort === null || options.isTcpOnly ? null : await listenStun(stunPort, hostname, false);
   if (stun?.ok) hub.stun = stun.value;
   if (stun?.ok === false) devnet.log("warn", stun.error);
 
   const { code, seats, secret, evm: hasEvm = false } = table.value;
-  const output = logOutputOf(wanted);
+  const output = logOutputOf(options);
   const directory = async (room: string) => listTables(await hub.rooms.find(room));
   const faults = keepFaults(
-    wanted.faults,
+    options.faults,
     (order) => validators.ask(order),
-    (now) => gateway.tellCondition(now),
+    (now) => gateway.sendCondition(now),
   );
   const launch: Launch = {
     env: {
       ...devnet.gatewayEnv,
-      L1_URL: wanted.l1?.url ?? "",
-      ROUNDTABLE_WEBRTC: wanted.isTcpOnly ? "0" : "1",
+      L1_URL: options.l1?.url ?? "",
+      ROUNDTABLE_WEBRTC: options.isTcpOnly ? "0" : "1",
       [SHARED_VARIABLE]: hasEvm ? `${code}/${seats}` : "",
     },
     output,
@@ -137,15 +137,15 @@ async function run(devnet: Devnet): Promise<number> {
   const served = refusalOf(gateway, code, ending.signal);
   const place = { origin, folder: folder.path, isTemporary: folder.isTemporary, gatewayPid: gateway.pid };
   const networkId = folder.kept?.networkId ?? null;
-  const plan = { ...place, code, seats, hasEvm, networkId, isTcpOnly: wanted.isTcpOnly };
-  const validators = keepValidators(plan, output, gateway.tellExecutor);
+  const plan = { ...place, code, seats, hasEvm, networkId, isTcpOnly: options.isTcpOnly };
+  const validators = keepValidators(plan, output, gateway.notifyExecutor);
   const stop = serve(listening, {
     hub,
     trustsProxy: values.TRUST_PROXY,
     pages: pagesOnDemand(listening),
     relaying: { isOn: values.RELAY },
     rpcTable: code,
-    isPatient: true,
+    hasLongTimeouts: true,
     isPrivate: true,
     endpoints: new Map([[CONTROL_PATH, createControl(secret, faults)]]),
   });
@@ -157,7 +157,7 @@ async function run(devnet: Devnet): Promise<number> {
     const ready = await Promise.race([stopped, refused, untilReady(devnet, table.value, validators)]);
     if (typeof ready === "number") return ready;
     if (!ready.ok) return giveUp(ready.error);
-    if (wanted.blockMs > 0) requestBlocks(wanted.blockMs, validators, faults);
+    if (options.blockMs > 0) requestBlocks(options.blockMs, validators, faults);
     return await whileReady(devnet, ready.value, faults, Promise.race([stopped, validators.failed.then(giveUp)]));
   } finally {
     ending.abort();
@@ -208,7 +208,7 @@ const FEWER_EMPTY_BLOCKS = { roundMs: 1_300, idleMs: 550 };
 
 async function createTable(
   hub: Hub,
-  { seats, preset, evm, sealing, workPerSecond, ...wanted }: Wanted,
+  { seats, preset, evm, sealing, workPerSecond, ...wanted }: CommandOptions,
   l1: KeptTable["l1"],
   origin: string,
 ): Promise<Result<PlannedTable, string>> {
@@ -291,13 +291,13 @@ async function probe(url: string, signal: AbortSignal, call?: object): Promise<s
 
 /** The announcement is the command's result and not part of its log, so LOG_LEVEL does not drop it. */
 function announce(
-  { wanted, listening, values }: Devnet,
+  { wanted: options, listening, values }: Devnet,
   table: KeptTable,
   more?: Pick<Announcement, "l1">,
 ): Promise<boolean> {
   const announcement = { ...announcementOf(listening.origin, table), ...more };
-  const isJson = wanted.json || values.LOG_FORMAT === "json";
-  return print(`${isJson ? JSON.stringify(announcement) : announcementText(announcement, table, wanted.folder)}\n`);
+  const isJson = options.json || values.LOG_FORMAT === "json";
+  return print(`${isJson ? JSON.stringify(announcement) : announcementText(announcement, table, options.folder)}\n`);
 }
 
 /** The handlers stay installed, so that a second Ctrl+C does not interrupt the cleanup. */

@@ -8,11 +8,11 @@ import { setImmediate } from "node:timers/promises";
 import { CONTROL_PATH } from "@/lib/network/signaling/messages";
 import { type Refusal, refuse } from "@/lib/network/signaling/problem";
 import { refuseHandshake } from "@/lib/server/front/forwardSocket";
-import { isForGateway, isL1Url, withoutRpcAlias } from "@/lib/server/http/gatewayDoor";
+import { isForGateway, isL1Url, withoutRpcAlias } from "@/lib/server/http/gatewayLink";
 import { respondWithRefusal } from "@/lib/server/http/refusals";
 import { originForm } from "@/lib/server/http/serverOptions";
 import { SPARED_QUERY } from "./keepFaults";
-import { STEP_MS_MAX } from "./patience";
+import { STEP_MS_MAX } from "./startWaits";
 
 export interface EarlyRequests {
   /** The validators and the bridge need the Layer 1 during the start. */

@@ -26,7 +26,7 @@ import {
   USER,
 } from "@/tools/harness/devnetApp";
 import { validatorFolder } from "./folder";
-import { until } from "./patience";
+import { until } from "./startWaits";
 
 const folder = suiteFolder();
 const crashingFolder = suiteFolder();

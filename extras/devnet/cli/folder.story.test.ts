@@ -8,7 +8,7 @@ import { assert } from "@/lib/base/assert";
 import { removeTreeSync } from "@/lib/base/files/rename";
 import { OWNED_FOLDER_VARIABLE } from "@/lib/base/owned";
 import { openDevnetFolder } from "./folder";
-import { readWanted } from "./options";
+import { readOptions } from "./options";
 
 test.each([
   ["kept if stdin says 'restart'", "restart"],
@@ -23,9 +23,9 @@ test.each([
     vi.unstubAllEnvs();
     removeTreeSync(path);
   });
-  const wanted = readWanted([]);
-  assert(wanted.ok, "the defaults are valid");
-  const folder = await openDevnetFolder(wanted.value);
+  const options = readOptions([]);
+  assert(options.ok, "the defaults are valid");
+  const folder = await openDevnetFolder(options.value);
   assert(folder.ok, "a new folder opens");
   await finished(input.end(text).resume());
   await folder.value.close();

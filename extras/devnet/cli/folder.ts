@@ -17,7 +17,7 @@ import { OWNED_FOLDER_VARIABLE } from "@/lib/base/owned";
 import { err, ok, type Result } from "@/lib/base/result";
 import { StorageError } from "@/lib/validator/storage/store";
 import { type KeptTable, keptText, readKept } from "./keptTable";
-import type { Wanted } from "./options";
+import type { CommandOptions } from "./options";
 
 export interface DevnetFolder {
   readonly path: string;
@@ -35,11 +35,11 @@ const ELSEWHERE = "Choose another folder with --data.";
 export const validatorFolder = (root: string, index: number): string => join(root, "validators", String(index));
 
 /** Resolves to an error message if the folder cannot be used, or if its table contradicts the command line. */
-export async function openDevnetFolder(wanted: Wanted): Promise<Result<DevnetFolder, string>> {
+export async function openDevnetFolder(options: CommandOptions): Promise<Result<DevnetFolder, string>> {
   try {
-    return await open(wanted);
+    return await open(options);
   } catch (error) {
-    const shown = wanted.folder ?? tmpdir();
+    const shown = options.folder ?? tmpdir();
     if (error instanceof StorageError && error.code === "blocked")
       return err(
         `${shown} is in use by another devnet: ${error.message.replace(/^blocked: /, "")}. Stop that process first. A different devnet needs its own --data.`,
@@ -48,15 +48,15 @@ export async function openDevnetFolder(wanted: Wanted): Promise<Result<DevnetFol
   }
 }
 
-async function open(wanted: Wanted): Promise<Result<DevnetFolder, string>> {
-  const isTemporary = wanted.folder === null;
+async function open(options: CommandOptions): Promise<Result<DevnetFolder, string>> {
+  const isTemporary = options.folder === null;
   const owned = process.env[OWNED_FOLDER_VARIABLE] || undefined;
-  const path = resolve(wanted.folder ?? owned ?? mkdtempSync(join(tmpdir(), "roundtable-devnet-")));
+  const path = resolve(options.folder ?? owned ?? mkdtempSync(join(tmpdir(), "roundtable-devnet-")));
   makeFolder(path);
   ignoreFolder(path);
   const lock = await acquireLock(join(path, "devnet.lock"));
   const file = join(path, FILE);
-  const kept = existsSync(file) ? readResumed(path, wanted) : ok(null);
+  const kept = existsSync(file) ? readResumed(path, options) : ok(null);
   if (!kept.ok) {
     await lock.release();
     return kept;
@@ -88,21 +88,21 @@ function forgetPeers(root: string): void {
       if (node.isDirectory()) removeFileSync(join(nodes, node.name, "peers.json"));
 }
 
-function readResumed(path: string, wanted: Wanted): Result<KeptTable, string> {
+function readResumed(path: string, options: CommandOptions): Result<KeptTable, string> {
   const kept = readKept(readFileSync(join(path, FILE)));
   if (!kept.ok) return err(`${join(path, FILE)} cannot be read: ${kept.error}. ${ELSEWHERE}`);
   const table = kept.value;
-  const other = wanted.given.find(({ field }) => wanted[field] !== table[field]);
+  const other = options.given.find(({ field }) => options[field] !== table[field]);
   if (other !== undefined) {
     const { option, field } = other;
     const made = table[field] === undefined ? "without that option" : `with --${option} ${table[field]}`;
     return err(
-      `Got --${option} ${wanted[field]}, but the table in ${path} was made ${made}. Omit the option to resume that table, or choose another folder with --data.`,
+      `Got --${option} ${options[field]}, but the table in ${path} was made ${made}. Omit the option to resume that table, or choose another folder with --data.`,
     );
   }
-  if (wanted.evm && !table.evm)
+  if (options.evm && !table.evm)
     return err(`Got --evm, but the table in ${path} was made without that option. ${ELSEWHERE}`);
-  const conflict = l1Conflict(wanted, table);
+  const conflict = l1Conflict(options, table);
   if (conflict !== undefined)
     return err(`The table in ${path} ${conflict}. For a new table, choose another folder with --data.`);
   const lost = Array.from({ length: table.seats }, (_, at) => validatorFolder(path, at)).find((it) => !existsSync(it));

@@ -12,7 +12,7 @@ import { createSerialQueue } from "@/lib/base/serialQueue";
 import { quorum } from "@/lib/protocol/chain/quorum";
 import { FAULT_MS_MAX } from "@/lib/trace/fault";
 import type { Validators } from "./keepValidators";
-import { until } from "./patience";
+import { until } from "./startWaits";
 
 /** `ask` also ends the devnet's faults with `healAll`. */
 export interface FaultKeeper extends FaultControl, Pick<Validators, "ask"> {
@@ -26,9 +26,9 @@ export interface FaultKeeper extends FaultControl, Pick<Validators, "ask"> {
 export const SPARED_QUERY = `?devnet=${randomUUID()}`;
 
 /** How often the devnet lists the validators' faults, which expire without notice. */
-const LOOK_MS = 1_000;
+const POLL_MS = 1_000;
 
-export function keepFaults(first: Faults, ask: Validators["ask"], tell: (condition: Condition) => void): FaultKeeper {
+export function keepFaults(first: Faults, ask: Validators["ask"], emit: (condition: Condition) => void): FaultKeeper {
   const inTurn = createSerialQueue();
   let faults = first;
   let last: Outcome | null = null;
@@ -49,7 +49,7 @@ export function keepFaults(first: Faults, ask: Validators["ask"], tell: (conditi
     const outcome = await ask(given);
     last = outcome ?? last;
     isLastStale = outcome === null;
-    tell(condition());
+    emit(condition());
     return outcome;
   }
 
@@ -67,7 +67,7 @@ export function keepFaults(first: Faults, ask: Validators["ask"], tell: (conditi
       await pauseIfStalled(pauses);
     } catch (error) {
       faults = before;
-      tell(condition());
+      emit(condition());
       if (!before.stall) for (const { seat, id } of pauses) await order({ type: "heal", seat, id });
       throw error;
     }
@@ -104,9 +104,9 @@ export function keepFaults(first: Faults, ask: Validators["ask"], tell: (conditi
       (error) => err(messageOf(error)),
     );
 
-  async function look(): Promise<void> {
+  async function poll(): Promise<void> {
     if (faults.stall || isLastStale || last?.faults.length !== 0) await change({});
-    setTimeout(look, LOOK_MS).unref();
+    setTimeout(poll, POLL_MS).unref();
   }
 
   return {
@@ -114,7 +114,7 @@ export function keepFaults(first: Faults, ask: Validators["ask"], tell: (conditi
     change,
     workingSeat,
     ask: (given) => (given.type === "healAll" ? inTurn(() => order(given)) : order(given)),
-    start: look,
+    start: poll,
   };
 }
 

@@ -34,7 +34,7 @@ const BEGIN_MS = 4_000;
 export function keepValidators(
   plan: Plan,
   output: NodeJS.WriteStream,
-  tellExecutor: (message: ToExecutor) => void,
+  notifyExecutor: (message: ToExecutor) => void,
 ): Validators {
   const requests = createTimedCalls<Outcome | null>(RESPONSE_MS, null);
   let known: NetworkId | null = null;
@@ -61,12 +61,12 @@ export function keepValidators(
         faults = message.outcome.faults;
         return requests.settle(message.id, message.outcome);
       }
-      if (message.type === "executor") return tellExecutor(message.message);
+      if (message.type === "executor") return notifyExecutor(message.message);
       known = message.networkId;
       settle(known);
     },
     onExit() {
-      tellExecutor({ type: "ended" });
+      notifyExecutor({ type: "ended" });
       requests.settleAll(null);
       settle(known);
       return known !== null;

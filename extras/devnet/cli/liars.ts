@@ -20,7 +20,7 @@ export interface Liars {
 const EVIDENCE_MS = 500;
 
 /** @param rouse takes the table out of idle mode, in which the next vote could take a minute */
-export function createLiars(views: () => readonly View[], rouse: () => void): Liars {
+export function createLiars(views: () => readonly View[], exitIdle: () => void): Liars {
   /** By seat, the height at which a vote ends the recovery. */
   const due = new Map<Seat, { height: number }>();
 
@@ -36,7 +36,7 @@ export function createLiars(views: () => readonly View[], rouse: () => void): Li
       if (!isLimited(fault)) return;
       const recovery = { height: Number.POSITIVE_INFINITY };
       due.set(seat, recovery);
-      rouse();
+      exitIdle();
       setTimeout(() => {
         recovery.height = Math.max(...views().map(({ height }) => height)) + 1;
       }, EVIDENCE_MS).unref();

@@ -91,7 +91,7 @@ const VARIABLES = { ...LISTED, ICE_SERVERS, STUN_PORT, TRUST_PROXY };
 
 export const USAGE = usage("devnet", OPTIONS, variableRows(LISTED));
 
-export interface Wanted {
+export interface CommandOptions {
   readonly seats: number;
   readonly preset: string;
   /** The options that the command line has, as opposed to defaults. A resumed table must agree with them. */
@@ -116,7 +116,7 @@ export interface Wanted {
   readonly json: boolean;
 }
 
-export function readWanted(args: readonly string[]): Result<Wanted, string> {
+export function readOptions(args: readonly string[]): Result<CommandOptions, string> {
   const parsed = parseOptions(OPTIONS, args);
   if (!parsed.ok) return parsed;
   const values = readVariables(WEBRTC, process.env);

@@ -4,7 +4,7 @@
  */
 
 import { PLAN_VARIABLE } from "@/extras/devnet/cli/messages";
-import { readWanted, USAGE, type Wanted } from "@/extras/devnet/cli/options";
+import { type CommandOptions, readOptions, USAGE } from "@/extras/devnet/cli/options";
 import { runCommand } from "@/lib/cli/command";
 import { withLog } from "@/lib/cli/log";
 import { followProxy } from "@/lib/cli/proxy";
@@ -14,13 +14,13 @@ const plan = process.env[PLAN_VARIABLE];
 
 // Exit explicitly, because WebRTC's threads and Next.js would keep the process alive.
 process.exit(
-  plan === undefined ? await runCommand({ usage: USAGE, read: readWanted, run: lead }) : await validate(plan),
+  plan === undefined ? await runCommand({ usage: USAGE, read: readOptions, run: lead }) : await validate(plan),
 );
 
 /** Each process loads only its own code. */
-async function lead(wanted: Wanted): Promise<number> {
+async function lead(options: CommandOptions): Promise<number> {
   const { runDevnet, logOutputOf } = await import("@/extras/devnet/cli/devnet");
-  return withLog("devnet", runDevnet, logOutputOf)(wanted);
+  return withLog("devnet", runDevnet, logOutputOf)(options);
 }
 
 async function validate(json: string): Promise<number> {

@@ -7,7 +7,7 @@ import { readStatus } from "@/extras/bridge/l1/read";
 import { startRelayer } from "@/extras/bridge/relayer/relayer";
 import { deposit } from "@/extras/bridge/user/actions";
 import { addressOf, quantity, receiptOf, send } from "@/extras/bridge/user/sender";
-import { STEP_MS_MAX, until } from "@/extras/devnet/cli/patience";
+import { STEP_MS_MAX, until } from "@/extras/devnet/cli/startWaits";
 import { DEVELOPMENT_ACCOUNTS } from "@/extras/ethereum/development/keys";
 import type { Log } from "@/lib/cli/log";
 import { DEPOSIT_ETHER } from "./ethereum";

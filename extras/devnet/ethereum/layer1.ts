@@ -2,12 +2,15 @@
 
 import { PRACTICE_L1 } from "@/extras/bridge/format/view";
 import type { KeptTable } from "@/extras/devnet/cli/keptTable";
-import type { Wanted } from "@/extras/devnet/cli/options";
+import type { CommandOptions } from "@/extras/devnet/cli/options";
 import { messageOf } from "@/lib/base/messageOf";
 import { err, ok, type Result } from "@/lib/base/result";
 
 /** Resolves to undefined for a table without an L1, and to an error message if the L1 does not fit. */
-export async function chooseL1({ l1 }: Wanted, kept: KeptTable | null): Promise<Result<KeptTable["l1"], string>> {
+export async function chooseL1(
+  { l1 }: CommandOptions,
+  kept: KeptTable | null,
+): Promise<Result<KeptTable["l1"], string>> {
   if (l1 === null) return ok(kept?.l1);
   const { url, deadlineSeconds } = l1;
   try {
@@ -19,10 +22,10 @@ export async function chooseL1({ l1 }: Wanted, kept: KeptTable | null): Promise<
   }
 }
 
-export const l1UrlOf = ({ l1 }: Wanted, origin: string): string => l1?.url ?? origin + PRACTICE_L1.path;
+export const l1UrlOf = ({ l1 }: CommandOptions, origin: string): string => l1?.url ?? origin + PRACTICE_L1.path;
 
 /** How the command line contradicts the L1 of a kept table, as the end of a sentence about that table; or undefined. */
-export function l1Conflict({ l1 }: Wanted, { l1: kept }: KeptTable): string | undefined {
+export function l1Conflict({ l1 }: CommandOptions, { l1: kept }: KeptTable): string | undefined {
   if (kept === undefined) return l1 === null ? undefined : "has no L1";
   if (kept.isPractice && l1?.url) return "settles on the practice L1, so omit --l1-url";
   // The URL is not kept, because it may hold a key.

@@ -62,15 +62,15 @@ export function openDevnet(platform: DevnetPlatform, host: Pick<Session, "store"
   const isRestarting = (fault: unknown): boolean =>
     fault instanceof NodeError && fault.code === "unreachable" && !isClosed && dateMs() - heardMs < RESTART_MS;
 
-  const sendPatiently = (asked: Order): Promise<Outcome> =>
+  const sendWithRetries = (asked: Order): Promise<Outcome> =>
     send(fetch, secret, asked).catch(async (error) => {
       if (!asked.type.startsWith("heal") || !isRestarting(error)) throw error;
       await new Promise<void>((again) => after(POLL_VIEWS_MS, again));
-      return sendPatiently(asked);
+      return sendWithRetries(asked);
     });
 
   async function exchange(asked: Order): Promise<Outcome> {
-    const outcome = await sendPatiently(asked);
+    const outcome = await sendWithRetries(asked);
     heardMs = dateMs();
     last = asked.type === "list" ? outcome : { ...outcome, views: last?.views };
     record(outcome.faults, asked);

@@ -1,7 +1,7 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { readWanted } from "@/extras/headless/cli/keys/genesisOptions";
+import { readOptions } from "@/extras/headless/cli/keys/genesisOptions";
 import { genesisSummary } from "@/extras/headless/cli/keys/genesisSummary";
 import { createGenesisFile, readGenesisFile } from "@/extras/headless/keys/genesisFile";
 import { present } from "@/lib/base/assert";
@@ -19,7 +19,7 @@ const folder = suiteFolder();
 function read(content: object | string, options = "--evm") {
   const path = join(folder, "geth.json");
   writeFileSync(path, typeof content === "string" ? content : JSON.stringify(content));
-  return readWanted(["table.json", ...FOUNDERS, "--alloc", path, ...options.split(" ").filter(Boolean)]);
+  return readOptions(["table.json", ...FOUNDERS, "--alloc", path, ...options.split(" ").filter(Boolean)]);
 }
 
 function pinnedOf(content: object, options?: string) {

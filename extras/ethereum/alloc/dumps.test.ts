@@ -5,7 +5,7 @@ import { gunzipSync } from "node:zlib";
 import { keccak256 } from "ox/Hash";
 import type { Hex } from "ox/Hex";
 import { expect, test } from "vitest";
-import { readWanted } from "@/extras/headless/cli/keys/genesisOptions";
+import { readOptions } from "@/extras/headless/cli/keys/genesisOptions";
 import { genesisWarnings } from "@/extras/headless/cli/keys/genesisWarnings";
 import { present } from "@/lib/base/assert";
 import { suiteFolder } from "@/lib/base/files/testing/folders";
@@ -44,7 +44,7 @@ const folder = suiteFolder();
 function read(content: object | string, ...options: readonly string[]) {
   const path = join(folder, "dump");
   writeFileSync(path, typeof content === "string" || content instanceof Buffer ? content : JSON.stringify(content));
-  return readWanted(["table.json", ...FOUNDERS, "--evm", "--alloc", path, ...options]);
+  return readOptions(["table.json", ...FOUNDERS, "--evm", "--alloc", path, ...options]);
 }
 
 function wantedOf(...given: Parameters<typeof read>) {

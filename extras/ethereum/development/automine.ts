@@ -15,7 +15,7 @@ const AUTOMINE_WAIT_MS = 8_000;
 /** For a backlog on a busy machine, within the minute that Playwright's fixture has after a test. */
 const SETTLE_WAIT_MS = 20_000;
 /** A fault that begins during a wait ends it, but no event tells of that. */
-const LOOK_MS = 100;
+const POLL_MS = 100;
 
 export function createAutomine({ chain, pool }: Pick<Extended, "chain" | "pool">, holding?: () => Holding) {
   const waits = createWaits();
@@ -26,7 +26,7 @@ export function createAutomine({ chain, pool }: Pick<Extended, "chain" | "pool">
     const before = known;
     known = holding?.();
     if (known !== before) waits.check();
-  }, LOOK_MS);
+  }, POLL_MS);
 
   /** Whether a fault delays the transaction, which an app should then show as pending. */
   function isDelayed(hash: Hex): boolean {

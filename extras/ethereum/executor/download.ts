@@ -3,7 +3,7 @@
 import type { Certificate } from "@/extras/ethereum/certificates/format";
 import { isPieceOf, PIECES_PER_REQUEST_MAX, RESPONSE_BYTES, type Wanted } from "@/extras/ethereum/snapshot/pieces";
 import { beginLoading, hasPieces, readPiece, writePieces } from "@/extras/ethereum/snapshot/store";
-import { createWalk, type Walk } from "@/extras/ethereum/snapshot/walk";
+import { createTraversal, type Traversal } from "@/extras/ethereum/snapshot/traversal";
 import type { Bytes } from "@/lib/base/bytes";
 import { doubled } from "@/lib/base/doubled";
 import { ban, type Context, isShunned, send } from "./context";
@@ -12,7 +12,7 @@ import { sizeOf } from "./serving";
 
 export interface Download {
   readonly certificate: Certificate;
-  readonly walk: Walk;
+  readonly traversal: Traversal;
   /** Whether the storage has pieces of an earlier chain or attempt, which need not be fetched again. */
   readonly hadPieces: boolean;
   /** Missing pieces that are in no request. */
@@ -69,10 +69,10 @@ export const newSource = (): Source => ({ offer: null, tookMs: LATE_MS, failures
 
 export function startDownload({ deps, nowMs }: Context, certificate: Certificate): Download {
   beginLoading(deps.storage);
-  const [walk, hadPieces] = [createWalk(certificate.state), hasPieces(deps.storage)];
+  const [traversal, hadPieces] = [createTraversal(certificate.state), hasPieces(deps.storage)];
   return {
     certificate,
-    walk,
+    traversal,
     hadPieces,
     unasked: [],
     requests: new Map(),
@@ -87,10 +87,10 @@ export function startDownload({ deps, nowMs }: Context, certificate: Certificate
 export function pumpDownload(context: Context, download: Download, sources: Sources): boolean {
   const { requests, unasked } = download;
   expireRequests(context, download, sources);
-  const found = unasked.length < PIECES_PER_REQUEST_MAX ? download.walk.next(PIECES_PER_REQUEST_MAX) : [];
+  const found = unasked.length < PIECES_PER_REQUEST_MAX ? download.traversal.next(PIECES_PER_REQUEST_MAX) : [];
   takeStored(context, download, found);
   const { bytes = 0, atMs = context.nowMs } = download.unwritten ?? {};
-  const isComplete = download.walk.progress.missing === 0;
+  const isComplete = download.traversal.progress.missing === 0;
   if (isComplete || bytes >= UNWRITTEN_MAX.bytes || context.nowMs - atMs >= UNWRITTEN_MAX.ms) flush(context, download);
   if (found.length === 0 && unasked.length === 0) hedge(context, download, sources);
   const peer = unasked.length > 0 && requests.size < REQUESTS_MAX ? nextPeer(context, download, sources) : undefined;
@@ -121,7 +121,7 @@ function expireRequests(context: Context, download: Download, sources: Sources):
 function takeStored(context: Context, download: Download, found: readonly Wanted[]): void {
   for (const wanted of found) {
     const value = download.hadPieces ? readPiece(context.deps.storage, wanted.key) : undefined;
-    if (value !== undefined && download.walk.accept(wanted, value)) keep(context, download, wanted, value);
+    if (value !== undefined && download.traversal.accept(wanted, value)) keep(context, download, wanted, value);
     else download.unasked.push(wanted);
   }
 }
@@ -175,7 +175,7 @@ export function onPieces(
     const wanted = request.wanted[at];
     if (wanted === undefined) return false;
     if (download.arrived.has(wanted)) return isPieceOf(wanted.key, value);
-    if (!download.walk.accept(wanted, value)) return false;
+    if (!download.traversal.accept(wanted, value)) return false;
     download.arrived.add(wanted);
     keep(context, download, wanted, value);
     return true;

@@ -95,7 +95,7 @@ export function pumpJoining(context: Context, joining: Joining): boolean {
   // E21: a node may have that state without having voted for it.
   if (download.certificate.state.tableHeight === 0)
     for (const peer of facts.peers) if (!sources.byPeer.has(peer)) sources.byPeer.set(peer, newSource());
-  const { pieces } = download.walk.progress;
+  const { pieces } = download.traversal.progress;
   if (pieces > joining.progress.pieces) joining.progress = { pieces, atMs: nowMs };
   return pumpDownload(context, download, sources);
 }

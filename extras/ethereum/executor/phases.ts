@@ -41,7 +41,7 @@ const YOUNG = { height: 512, logSize: 2_048 };
 /** A node that is further behind when it learns of the second rules has not been following the table. */
 const FOLLOWING_BLOCKS_MAX = 64;
 /** If the table's blocks exist, a node executes them after it has waited this long for a snapshot to begin or to go on. */
-const PATIENCE_MS = { unbegun: 5_000, begun: 60_000 };
+const TIMEOUT_MS = { unbegun: 5_000, begun: 60_000 };
 /** All peers may have pruned a block that the validator skipped during its sync. */
 const STARVED_MS = 30_000;
 const CAUGHT_UP_MS = 5_000;
@@ -139,13 +139,13 @@ function watchJoining(node: Node, joining: Joining): boolean {
   if (seats === null) return false;
   const hasMore = pumpJoining(node, joining);
   const { download } = joining;
-  if (download !== null && download.walk.progress.bytes > (policy.snapshotBytesMax ?? Number.POSITIVE_INFINITY)) {
+  if (download !== null && download.traversal.progress.bytes > (policy.snapshotBytesMax ?? Number.POSITIVE_INFINITY)) {
     node.phase = { type: "too-large" };
     node.job = abandon(storage);
-  } else if (download?.walk.progress.missing === 0) {
-    const { certificate, walk } = download;
+  } else if (download?.traversal.progress.missing === 0) {
+    const { certificate, traversal } = download;
     const hasQuorum = votesOfSeats(certificate, seats).length >= quorum(seats.length);
-    const certified = { certificate, hasQuorum, remainder: walk.remainder() };
+    const certified = { certificate, hasQuorum, remainder: traversal.remainder() };
     node.job = thenOpen(node, install(storage, genesis.networkId, certified, download.hadPieces));
   } else if (prefersBlocks(node, joining)) {
     if (!lacksCarried(node)) node.job = thenOpen(node, isLoading(storage) ? abandon(storage) : []);
@@ -157,11 +157,11 @@ function watchJoining(node: Node, joining: Joining): boolean {
 function prefersBlocks({ deps, facts, nowMs }: Node, joining: Joining): boolean {
   const isAlone = facts.peers.length === 0;
   const idleMs = nowMs - joining.progress.atMs;
-  if (!isAlone && idleMs < PATIENCE_MS.unbegun) return false;
+  if (!isAlone && idleMs < TIMEOUT_MS.unbegun) return false;
   if (!isLoading(deps.storage)) return facts.first <= joining.from;
   // A node that has lost its links keeps its pieces.
   if (isAlone) joining.progress = { ...joining.progress, atMs: nowMs };
-  return !isAlone && facts.first <= 1 && idleMs >= PATIENCE_MS.begun;
+  return !isAlone && facts.first <= 1 && idleMs >= TIMEOUT_MS.begun;
 }
 
 function* thenOpen(node: Node, writes: Iterable<void>): Generator<void> {

@@ -1,6 +1,6 @@
 /** What an executor reports to its host, for the validator, the page, the log and the metrics. */
 import { unreachable } from "@/lib/base/assert";
-import { countOf, mibWords } from "@/lib/base/words";
+import { countOf, formatMib } from "@/lib/base/format";
 import { certificateOf } from "./certifier";
 import { wholeStates } from "./ownStates";
 import type { Node } from "./phases";
@@ -23,7 +23,7 @@ export function statusOf(node: Node): ExecutorStatus {
     isReady: node.hasCaughtUp || (joining?.best === null && nowMs - joining.progress.atMs >= HOPELESS_MS),
     waiting: waitingOf(node),
     hasGivenUp,
-    snapshot: download && { blockNumber: download.certificate.state.blockNumber, ...download.walk.progress },
+    snapshot: download && { blockNumber: download.certificate.state.blockNumber, ...download.traversal.progress },
     firstBlock: certifier?.chain.firstBlock() ?? 0,
     certified: certified && { ...certified.state, signers: certified.votes.map(({ signingKey }) => signingKey) },
     differing: [...(certifier?.verdicts ?? [])].flatMap(([signingKey, { isEqual, tableHeight }]) =>
@@ -45,14 +45,14 @@ function waitingOf({ phase, deps, facts }: Node): string | null {
       return `the Ethereum chain lacks ${countOf(phase.missing, "piece")} of its first accounts, which a validator with the genesis file submits`;
     case "joining": {
       const { download, from } = phase.joining;
-      if (from === 0 && facts.first <= 1 && !download?.walk.progress.pieces)
+      if (from === 0 && facts.first <= 1 && !download?.traversal.progress.pieces)
         return "the Ethereum chain needs the state that the genesis names, which a validator with --from SNAPSHOT gives to its peers";
       if (download === null)
         return `the Ethereum chain needs a snapshot of table block ${Math.max(from, facts.first - 1)} or later, and no peer has offered one yet`;
-      return `the Ethereum chain is loading the snapshot of block ${download.certificate.state.blockNumber} (${mibWords(download.walk.progress.bytes)} so far)`;
+      return `the Ethereum chain is loading the snapshot of block ${download.certificate.state.blockNumber} (${formatMib(download.traversal.progress.bytes)} so far)`;
     }
     case "too-large":
-      return `the state of the Ethereum chain is larger than this node's limit of ${mibWords(deps.policy.snapshotBytesMax ?? 0)}`;
+      return `the state of the Ethereum chain is larger than this node's limit of ${formatMib(deps.policy.snapshotBytesMax ?? 0)}`;
     default:
       return unreachable(phase);
   }

@@ -13,7 +13,7 @@ export interface ClientDeps {
   readonly source: OpenSource;
   /** Called for every chain. The agent does nothing until the chain reports a bridge. */
   openAgent(chain: AgentChain): Agent;
-  tell(message: ToWorker): void;
+  emit(message: ToWorker): void;
   /** Resolves to null for each transaction that is durable, else to `<code>: <detail>`. Never rejects. */
   submit(txs: readonly Submitted[], withinMs: number, client: string): Promise<readonly (string | null)[]>;
   /** Why the table would refuse every submission at present, in the same form; undefined if no reason is known. */
@@ -55,11 +55,11 @@ export interface WorkerClient {
 const SUBMIT_MS = 20_000;
 
 export function createWorkerClient(deps: ClientDeps): WorkerClient {
-  const { tell } = deps;
+  const { emit } = deps;
   const requests = createCalls<string | null>();
   const heads = createCalls<readonly EthereumHead[] | null>();
-  const feed = createFeed(deps.source, (blocks, tableTip) => tell({ type: "append", blocks, tableTip }));
-  const links = createTableLinks(tell);
+  const feed = createFeed(deps.source, (blocks, tableTip) => emit({ type: "append", blocks, tableTip }));
+  const links = createTableLinks(emit);
   let height: number | null = null;
   let headNumber = -1;
   let status: ExecutorStatus | null = null;
@@ -67,7 +67,7 @@ export function createWorkerClient(deps: ClientDeps): WorkerClient {
   const request: WorkerClient["request"] = async (text, socket, isCurrent, client) =>
     isClosed
       ? null
-      : requests.ask((id) => tell({ type: "request", id, socket, text, isCurrent, client, refusal: deps.refusal?.() }));
+      : requests.ask((id) => emit({ type: "request", id, socket, text, isCurrent, client, refusal: deps.refusal?.() }));
   const agent = deps.openAgent({
     l2: (method, params) => callOwnChain(request, method, params),
     links: links.seats,
@@ -104,13 +104,13 @@ export function createWorkerClient(deps: ClientDeps): WorkerClient {
         case "heads":
           return heads.settle(message.id, message.heads);
         case "submit":
-          return tell({
+          return emit({
             type: "submitted",
             id: message.id,
             reasons: await deps.submit(message.txs, SUBMIT_MS, message.client),
           });
         case "getReceipt":
-          return tell({ type: "receipt", id: message.id, receipt: await deps.receipt(message.tableId) });
+          return emit({ type: "receipt", id: message.id, receipt: await deps.receipt(message.tableId) });
         default:
           return unreachable(message);
       }
@@ -121,7 +121,7 @@ export function createWorkerClient(deps: ClientDeps): WorkerClient {
     status: () => status,
     waiting: () => status?.waiting ?? null,
     request,
-    headsAt: async (numbers) => (height === null ? null : heads.ask((id) => tell({ type: "getHeads", id, numbers }))),
+    headsAt: async (numbers) => (height === null ? null : heads.ask((id) => emit({ type: "getHeads", id, numbers }))),
     stopFeeding: feed.close,
     close() {
       isClosed = true;

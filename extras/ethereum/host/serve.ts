@@ -37,7 +37,7 @@ export function serveChain(deps: ServeDeps): Served {
     send: (peers, bytes) => say({ type: "toPeers", peers, bytes }),
     onChain(chain) {
       requests.setChain(chain);
-      tellStatus();
+      reportStatus();
       if (chain === null) say({ type: "closed" });
     },
     onDerived(derived) {
@@ -46,15 +46,15 @@ export function serveChain(deps: ServeDeps): Served {
     },
     onHungry(tableHeight) {
       const head = requests.head();
-      if (head === null) tellStatus();
+      if (head === null) reportStatus();
       say(head === null ? { type: "searched", tableHeight } : { type: "appended", tableHeight, head });
     },
   });
   const withoutChain = (text: string) => serveWithoutChain(text, deps.genesis, executor.status());
   const requests = createRequests({ ...deps, tableTip: () => tableTip, certified: executor }, withoutChain);
-  const slices = createSlices(executor.step, tellStatus);
+  const slices = createSlices(executor.step, reportStatus);
 
-  function tellStatus(): void {
+  function reportStatus(): void {
     const status = executor.status();
     const text = JSON.stringify(status);
     if (text !== toldStatus) say({ type: "status", status });

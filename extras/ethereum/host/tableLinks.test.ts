@@ -3,8 +3,8 @@ import type { TableLink } from "@/lib/validator/port/execution";
 import { createTableLinks } from "./tableLinks";
 
 test("only a bounded number of peer messages is queued for a stalled worker, and forwarding resumes when the worker reads", () => {
-  const [tell, onMessage] = [vi.fn(), vi.fn<TableLink["onMessage"]>(() => () => {})];
-  const links = createTableLinks(tell);
+  const [emit, onMessage] = [vi.fn(), vi.fn<TableLink["onMessage"]>(() => () => {})];
+  const links = createTableLinks(emit);
   links.attach({
     onMessage,
     onFacts: () => () => {},
@@ -20,8 +20,8 @@ test("only a bounded number of peer messages is queued for a stalled worker, and
     for (let i = 0; i < 200; i++) onMessage.mock.lastCall?.[0]("peer", bytes);
   }
   flood();
-  expect(tell).toHaveBeenCalledTimes(128);
+  expect(emit).toHaveBeenCalledTimes(128);
   links.taken();
   flood();
-  expect(tell).toHaveBeenCalledTimes(144);
+  expect(emit).toHaveBeenCalledTimes(144);
 });

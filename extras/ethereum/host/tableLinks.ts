@@ -20,7 +20,7 @@ interface Attached {
 }
 
 interface Links {
-  readonly tell: (message: ToWorker) => void;
+  readonly emit: (message: ToWorker) => void;
   /** By a prefix for the names of their peers. A response must leave by the link on which its request came. */
   readonly attached: Map<string, Attached>;
   /** Null until the worker takes messages. */
@@ -35,9 +35,9 @@ interface Links {
 /** The messages for a worker that gets no CPU time must not fill the memory. Each counts a fixed part too. */
 const UNREAD_BYTES = { max: 32 * 1024 * 1024, fixed: 1_024 };
 
-export function createTableLinks(tell: Links["tell"]) {
+export function createTableLinks(emit: Links["emit"]) {
   const links: Links = {
-    tell,
+    emit,
     attached: new Map(),
     address: null,
     bound: "",
@@ -88,12 +88,12 @@ function attach(links: Links, prefix: string, link: TableLink): () => void {
   return () => detach(links, prefix);
 }
 
-function pass({ address, unread, tell }: Links, peer: string, bytes: Bytes): void {
+function pass({ address, unread, emit }: Links, peer: string, bytes: Bytes): void {
   const weight = bytes.length + UNREAD_BYTES.fixed;
   if (address === null || unread.sum + weight > UNREAD_BYTES.max) return;
   unread.weights.push(weight);
   unread.sum += weight;
-  tell({ type: "fromPeer", peer, bytes });
+  emit({ type: "fromPeer", peer, bytes });
 }
 
 function detach(links: Links, prefix: string): void {
@@ -102,18 +102,18 @@ function detach(links: Links, prefix: string): void {
 }
 
 function update(links: Links): void {
-  const { attached, address, tell } = links;
+  const { attached, address, emit } = links;
   if (address === null) return;
   const names = new Map<string, string>();
   for (const [prefix, { facts }] of attached)
     for (const peer of facts?.peers ?? []) if (!names.has(peer)) names.set(peer, prefix + peer);
   const all = [...attached.values()];
   const facts = all[0]?.facts;
-  if (facts) tell({ type: "facts", facts: { ...facts, peers: [...names.values()] } });
+  if (facts) emit({ type: "facts", facts: { ...facts, peers: [...names.values()] } });
   for (const each of all) void bind(links, each, address);
   const bindings = all.flatMap((each) => (isBound(each) && each.binding) || []);
   const bound = bindings.map(({ signingKey }) => signingKey).join();
-  if (bound !== links.bound) tell({ type: "bindings", bindings });
+  if (bound !== links.bound) emit({ type: "bindings", bindings });
   links.bound = bound;
 }
 

@@ -25,7 +25,7 @@ export function watchValidators(own: PageValidator, list: () => readonly PageVal
 
   function connect(): void {
     for (const stop of stops) stop();
-    stops = current.map(({ store }) => store.subscribe(() => look()));
+    stops = current.map(({ store }) => store.subscribe(() => poll()));
     for (const link of current.map(tableLinkOf)) {
       link.report(progress);
       // The worker does not know whether its storage outlasts the page, so its own reports are left out.
@@ -33,16 +33,16 @@ export function watchValidators(own: PageValidator, list: () => readonly PageVal
     }
   }
 
-  function look(): void {
+  function poll(): void {
     const next = supplierFirst(list());
     if (next.length === current.length && next.every((it, at) => it === current[at])) return;
     const hasNewSupplier = next[0] !== current[0];
     current = next;
     connect();
-    if (hasNewSupplier) changes.tell();
+    if (hasNewSupplier) changes.emit();
   }
 
-  look();
+  poll();
   return {
     supplier: (): PageValidator => current[0] ?? own,
     onSupplier: changes.add,

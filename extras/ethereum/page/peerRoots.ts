@@ -48,7 +48,7 @@ export function exchangeRoots({ session, store, headsAt, after }: RootsDeps): ()
     remember(reports, from, report, ROOM_SESSIONS_MAX);
   }
 
-  function tell(peers: TabState["view"]["peers"], head: EthereumHead): void {
+  function emit(peers: TabState["view"]["peers"], head: EthereumHead): void {
     if (++turns % REPEAT_TURNS === 0) told.clear();
     for (const { session: peer } of peers) {
       if (told.get(peer) !== head.hash) channel?.send(peer as SessionId, formatReport(head));
@@ -92,7 +92,7 @@ export function exchangeRoots({ session, store, headsAt, after }: RootsDeps): ()
     }
     const state = session.store.getState();
     const { head } = store.getState();
-    if (head !== null) tell(state.view.peers, head);
+    if (head !== null) emit(state.view.peers, head);
     if (!isComparing) void compare(state);
     return after(Math.max(TURN_MS, TURN_MS_PER_PEER * state.view.peers.length), () => {
       cancel = turn();

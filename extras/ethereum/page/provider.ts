@@ -78,7 +78,7 @@ function createEvents() {
   const listeners: { [T in Name]?: Listeners<ProviderEvents[T]> } = {};
   const removers = new Map<Name, Map<unknown, () => void>>();
   return {
-    emit: <T extends Name>(event: T, value: ProviderEvents[T]): void => listeners[event]?.tell(value),
+    emit: <T extends Name>(event: T, value: ProviderEvents[T]): void => listeners[event]?.emit(value),
     on<T extends Name>(event: T, listener: (value: ProviderEvents[T]) => void): void {
       const own: Listeners<ProviderEvents[T]> = listeners[event] ?? createListeners(sayMistake);
       Object.assign(listeners, { [event]: own });

@@ -1,7 +1,7 @@
 /** Names the items in which the browser stores a table's Ethereum keys and contracts. Loads no cryptography. */
 import { networkOfStore } from "@/extras/ethereum/browser/messages";
-import { etherWords, SHORT_DIGITS } from "@/extras/ethereum/page/selectors/etherWords";
-import { countOf } from "@/lib/base/words";
+import { formatEther, SHORT_DIGITS } from "@/extras/ethereum/page/selectors/etherText";
+import { countOf } from "@/lib/base/format";
 import type { StoredItems } from "@/lib/page/state/extension";
 
 export interface LockRequests {
@@ -39,7 +39,7 @@ function accountLoss(address: string, item: string | null): string {
   const counted = (list: unknown, one: string, many?: string) =>
     Array.isArray(list) && list.length > 0 && countOf(list.length, one, many);
   const seen = [
-    typeof balance === "string" && /^\d+$/.test(balance) && etherWords(BigInt(balance), SHORT_DIGITS),
+    typeof balance === "string" && /^\d+$/.test(balance) && formatEther(BigInt(balance), SHORT_DIGITS),
     counted(tokens, "kind of token", "kinds of token"),
     counted(withdrawals, "unclaimed withdrawal"),
   ].filter((part) => part !== false);

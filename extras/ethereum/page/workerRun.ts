@@ -34,7 +34,7 @@ export function startRun(worker: EthereumWorker, open: ToEthereum & { type: "ope
     ...deps,
     source: (wake) => supplierSource(deps, wake),
     openAgent: (chain) => deps.openAgent?.(chain) ?? { wake() {}, close() {} },
-    tell: (message) => worker.postMessage(message),
+    emit: (message) => worker.postMessage(message),
     submit: (txs, withinMs) => submit(deps.session, txs, withinMs),
     refusal: () => refusal(deps.session),
     receipt: (tableId) => receipt(deps.session, tableId),

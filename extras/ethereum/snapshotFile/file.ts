@@ -11,7 +11,7 @@ import {
   PIECES_PER_REQUEST_MAX,
   type Wanted,
 } from "@/extras/ethereum/snapshot/pieces";
-import { createWalk, type Walk } from "@/extras/ethereum/snapshot/walk";
+import { createTraversal, type Traversal } from "@/extras/ethereum/snapshot/traversal";
 import { type Bytes, concatBytes, equalBytes, toHex } from "@/lib/base/bytes";
 import { bytesUpTo, codec, listUpTo, type Part, struct, u32 } from "@/lib/protocol/chain/codec";
 import { type Header, headerPart } from "@/lib/protocol/chain/header";
@@ -79,17 +79,17 @@ export async function readPieces(
   file: number,
   { state }: Certificate,
   take: (pieces: readonly Piece[]) => void,
-): Promise<Walk> {
-  const walk = createWalk(state);
+): Promise<Traversal> {
+  const traversal = createTraversal(state);
   const named = new Map<string, Wanted>();
-  while (walk.progress.missing > 0) {
+  while (traversal.progress.missing > 0) {
     const pieces = readFrame(file, piecesPart);
     if (pieces.length === 0) throw damaged("a frame is empty");
     for (const { key, value } of pieces) {
-      for (const each of walk.next(Number.POSITIVE_INFINITY)) named.set(toHex(each.key), each);
+      for (const each of traversal.next(Number.POSITIVE_INFINITY)) named.set(toHex(each.key), each);
       const wanted = named.get(toHex(key));
-      if (wanted === undefined || !walk.accept(wanted, value))
-        throw damaged(`piece ${walk.progress.pieces + 1} is not part of the certified state`);
+      if (wanted === undefined || !traversal.accept(wanted, value))
+        throw damaged(`piece ${traversal.progress.pieces + 1} is not part of the certified state`);
       named.delete(toHex(key));
     }
     take(pieces);
@@ -97,7 +97,7 @@ export async function readPieces(
     await setImmediate();
   }
   if (readUpTo(file, 1).length > 0) throw damaged("the file goes on after the last piece");
-  return walk;
+  return traversal;
 }
 
 function readFrame<T>(file: number, part: Part<T>): T {

@@ -68,7 +68,7 @@ export function createChainFile(
     process.prependOnceListener("exit", database.close);
     try {
       const storage = openSqlStorage(database, () => {});
-      const walk = await readPieces(file, certificate, (pieces) => {
+      const traversal = await readPieces(file, certificate, (pieces) => {
         onStep();
         writePieces(
           storage,
@@ -76,11 +76,11 @@ export function createChainFile(
           pieces.map(({ key, value }) => [key, value]),
         );
       });
-      for (const _ of install(storage, networkId, certifiedOf(walk.remainder()), false))
+      for (const _ of install(storage, networkId, certifiedOf(traversal.remainder()), false))
         await setImmediate().then(onStep);
       // Only the file is renamed, and `close` would not report a disk that is too full for its write-ahead log.
       database.exec("pragma wal_checkpoint(TRUNCATE)");
-      return walk;
+      return traversal;
     } finally {
       process.off("exit", database.close);
       database.close();

@@ -2,7 +2,7 @@
 import { closeSync, openSync } from "node:fs";
 import { stateDigest } from "@/extras/ethereum/certificates/format";
 import { createVoteCheck, votesOfSeats } from "@/extras/ethereum/certificates/signatures";
-import type { Walk } from "@/extras/ethereum/snapshot/walk";
+import type { Traversal } from "@/extras/ethereum/snapshot/traversal";
 import { err, ok, type Result } from "@/lib/base/result";
 import type { LinkIdentity } from "@/lib/protocol/chain/checkpoint";
 import type { ChainConfig } from "@/lib/protocol/chain/genesis";
@@ -19,7 +19,7 @@ export interface VerifiedHead extends SnapshotHead {
   readonly table: ChainConfig;
 }
 
-export type Snapshot = VerifiedHead & Pick<Walk, "progress" | "remainder">;
+export type Snapshot = VerifiedHead & Pick<Traversal, "progress" | "remainder">;
 
 /** @param network null to accept any network @throws SnapshotError, and the errors of the file system */
 export const verifySnapshot = (path: string, network: LinkIdentity | null): Promise<Snapshot> =>
@@ -29,7 +29,7 @@ export const verifySnapshot = (path: string, network: LinkIdentity | null): Prom
 export async function withSnapshot(
   path: string,
   network: LinkIdentity | null,
-  read: (file: number, head: VerifiedHead) => Promise<Walk>,
+  read: (file: number, head: VerifiedHead) => Promise<Traversal>,
 ): Promise<Snapshot> {
   const file = openSync(path, "r");
   try {

@@ -9,7 +9,7 @@ export type Interlock = Int32Array<SharedArrayBuffer>;
 
 const INSIDE = 1;
 const STOPPING = 2;
-const LOOK_MS = 5;
+const POLL_MS = 5;
 
 export const createInterlock = (): Interlock => new Int32Array(new SharedArrayBuffer(4));
 
@@ -26,6 +26,6 @@ export function uninterrupted<T>(interlock: Interlock, call: () => T): T {
 
 export async function terminate(worker: Worker, interlock: Interlock): Promise<void> {
   // A worker that has ended has the thread ID -1, and may have left its mark.
-  while ((Atomics.or(interlock, 0, STOPPING) & INSIDE) !== 0 && worker.threadId >= 0) await sleep(LOOK_MS);
+  while ((Atomics.or(interlock, 0, STOPPING) & INSIDE) !== 0 && worker.threadId >= 0) await sleep(POLL_MS);
   await worker.terminate();
 }

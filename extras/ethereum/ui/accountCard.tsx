@@ -5,7 +5,7 @@ import { useState } from "react";
 import { useViewId } from "@/components/navigation/address";
 import { Button } from "@/components/ui/button";
 import { cn } from "@/components/ui/cn";
-import { etherWords, SHORT_DIGITS, unitsWords, wholeWords } from "@/extras/ethereum/page/selectors/etherWords";
+import { formatEther, formatUnits, formatWhole, SHORT_DIGITS } from "@/extras/ethereum/page/selectors/etherText";
 import { useChainFact, useEthereum } from "@/extras/ethereum/page/useEthereum";
 import { SAMPLE_SUPPLY, sampleDeployment } from "@/extras/ethereum/page/wallet/token";
 import { useAction } from "@/extras/ethereum/page/wallet/useWallet";
@@ -33,7 +33,7 @@ export function AccountCard({ wallet, state: { balance, tokens } }: WalletProps)
           )}
         >
           <span className="sr-only">Balance: </span>
-          {balance === null ? <span className="text-faint">… ETH</span> : etherWords(balance, SHORT_DIGITS)}
+          {balance === null ? <span className="text-faint">… ETH</span> : formatEther(balance, SHORT_DIGITS)}
         </p>
         <Copyable text={address} what="your address">
           <AddressLink address={address} whole />
@@ -44,7 +44,7 @@ export function AccountCard({ wallet, state: { balance, tokens } }: WalletProps)
           {tokens.map((token) => (
             <li key={token.address} className="flex min-h-9 items-center justify-between gap-3 py-1">
               <span className="min-w-0 break-words font-medium tabular-nums">
-                {`${unitsWords(token.balance, token.decimals, SHORT_DIGITS)} ${token.symbol}`}
+                {`${formatUnits(token.balance, token.decimals, SHORT_DIGITS)} ${token.symbol}`}
               </span>
               <AddressLink address={token.address} />
             </li>
@@ -75,7 +75,7 @@ function Actions({ wallet, balance }: { readonly wallet: Wallet; readonly balanc
     });
   const deploy = () =>
     deploying.run(() =>
-      wallet.send(`Deploy a token with a supply of ${wholeWords(SAMPLE_SUPPLY)}`, sampleDeployment()),
+      wallet.send(`Deploy a token with a supply of ${formatWhole(SAMPLE_SUPPLY)}`, sampleDeployment()),
     );
   return (
     <>
@@ -100,7 +100,7 @@ function Actions({ wallet, balance }: { readonly wallet: Wallet; readonly balanc
       </div>
       <p role="status" className="text-muted text-sm empty:sr-only">
         {funding.isRunning && "Waiting for the table to order the request …"}
-        {granted !== null && `The faucet has paid ${etherWords(granted)}.`}
+        {granted !== null && `The faucet has paid ${formatEther(granted)}.`}
         {!hasFaucet &&
           !bridgeView &&
           balance === 0n &&

@@ -4,7 +4,7 @@ import { type ReactNode, useRef } from "react";
 import { Badge } from "@/components/ui/badge";
 import { Button } from "@/components/ui/button";
 import type { EthereumNode } from "@/extras/ethereum/page/node";
-import { etherWords, SHORT_DIGITS } from "@/extras/ethereum/page/selectors/etherWords";
+import { formatEther, SHORT_DIGITS } from "@/extras/ethereum/page/selectors/etherText";
 import type { AccountChoice } from "@/extras/ethereum/page/wallet/keyring";
 import type { StoredAccount, WalletState } from "@/extras/ethereum/page/wallet/wallet";
 import { useTabState } from "@/lib/page/state/useTab";
@@ -37,10 +37,10 @@ export function AccountsCard({ node, state: { others, balance, isShared }, onL1 
           <li key={account.address} className="flex min-h-11 items-center gap-3 py-1.5">
             <span className="flex min-w-0 flex-1 @2xl:flex-row flex-col @2xl:items-baseline gap-x-3">
               <AddressLink address={account.address} />
-              <span className="truncate text-muted text-xs">{userWords(account, account === own)}</span>
+              <span className="truncate text-muted text-xs">{describeUser(account, account === own)}</span>
             </span>
             <span className="text-right tabular-nums">
-              {account.balance === null ? "… ETH" : etherWords(account.balance, SHORT_DIGITS)}
+              {account.balance === null ? "… ETH" : formatEther(account.balance, SHORT_DIGITS)}
               {onL1 && <span className="block text-muted text-xs">{onL1(account)}</span>}
             </span>
             <span className="flex w-16 shrink-0 justify-end">
@@ -72,7 +72,7 @@ export function AccountsCard({ node, state: { others, balance, isShared }, onL1 
   );
 }
 
-function userWords({ name, isUsed }: StoredAccount, isOwn: boolean): string {
+function describeUser({ name, isUsed }: StoredAccount, isOwn: boolean): string {
   if (isOwn) return name;
   return isUsed ? `${name || "Open"} in another tab` : name && `Last used by ${name}`;
 }

@@ -4,7 +4,7 @@ import { Hash } from "@/components/glyphs/hash";
 import { Row, Rows } from "@/components/inspect/rows";
 import { Badge } from "@/components/ui/badge";
 import type { EthereumNode } from "@/extras/ethereum/page/node";
-import { quorumWords } from "@/extras/ethereum/page/selectors/certifiedWords";
+import { describeQuorum } from "@/extras/ethereum/page/selectors/certifiedText";
 import { useNodeState } from "@/extras/ethereum/page/wallet/useWallet";
 import { useTabState } from "@/lib/page/state/useTab";
 import { Card } from "./card";
@@ -44,7 +44,7 @@ export function CertificateCard({ node }: { readonly node: EthereumNode }) {
           ))}
         </ul>
       )}
-      {table !== null && <p className="text-muted text-sm">{quorumWords(table)}</p>}
+      {table !== null && <p className="text-muted text-sm">{describeQuorum(table)}</p>}
       <AnotherTab hasHint />
     </Card>
   );

@@ -10,11 +10,11 @@ import { cn } from "@/components/ui/cn";
 import type { EthereumNode, EthereumPeer, EthereumState } from "@/extras/ethereum/page/node";
 import {
   certifiedSummary,
-  differingWords,
+  describeDiffering,
+  describeSnapshot,
   type Signers,
-  snapshotWords,
-} from "@/extras/ethereum/page/selectors/certifiedWords";
-import { rootSummary } from "@/extras/ethereum/page/selectors/rootWords";
+} from "@/extras/ethereum/page/selectors/certifiedText";
+import { rootSummary } from "@/extras/ethereum/page/selectors/rootText";
 import { useNodeState } from "@/extras/ethereum/page/wallet/useWallet";
 import { identityOf, inviteUrl } from "@/lib/page/state/joining/invite";
 import { useTab, useTabState } from "@/lib/page/state/useTab";
@@ -59,7 +59,7 @@ export function StateLine({ hasCertificates, table, onEscape, ...state }: LinePr
   const { status, detail, head, peers, snapshot, divergedAt, hasEnded } = state;
   const badge = STATUSES[hasEnded && status === "live" ? "ended" : status];
   const { verdict, text } = hasCertificates ? certifiedSummary(state) : rootSummary(peers);
-  const differing = table && differingWords(table, state.differing);
+  const differing = table && describeDiffering(table, state.differing);
   return (
     <div>
       {hasEnded && (
@@ -92,7 +92,7 @@ export function StateLine({ hasCertificates, table, onEscape, ...state }: LinePr
         </p>
       ) : (
         <p className="mt-1 text-muted text-sm">
-          {(snapshot && snapshotWords(snapshot)) ??
+          {(snapshot && describeSnapshot(snapshot)) ??
             detail ??
             "The table orders the transactions, and every tab executes them itself. The ether has no value."}
         </p>

@@ -4,7 +4,7 @@ import { Send } from "lucide-react";
 import { type FormEvent, useState } from "react";
 import { Button } from "@/components/ui/button";
 import { Field, Input } from "@/components/ui/field";
-import { shortHex, unitsWords } from "@/extras/ethereum/page/selectors/etherWords";
+import { formatUnits, shortHex } from "@/extras/ethereum/page/selectors/etherText";
 import { useChainFact } from "@/extras/ethereum/page/useEthereum";
 import { assetOf, readAmount, readRecipient } from "@/extras/ethereum/page/wallet/payment";
 import { type Token, tokenTransfer } from "@/extras/ethereum/page/wallet/token";
@@ -25,7 +25,7 @@ export function PaymentCard({ wallet, state: { balance, tokens, others } }: Wall
   function submit(event: FormEvent): void {
     event.preventDefault();
     if (!to.ok || !asset.ok || !amount.ok) return change({ isTried: true });
-    const title = `Send ${unitsWords(amount.value, asset.value.decimals)} ${asset.value.symbol} to ${shortHex(to.value)}`;
+    const title = `Send ${formatUnits(amount.value, asset.value.decimals)} ${asset.value.symbol} to ${shortHex(to.value)}`;
     const request = token
       ? tokenTransfer(token.address, to.value, amount.value)
       : { to: to.value, value: amount.value };

@@ -13,9 +13,9 @@ import { openSqlite, type StorageOptions } from "./database";
 import { createInventory, type Inventory } from "./inventory";
 import { type MarkRequest, makeMark, requestMark } from "./markRequests";
 
-const LOOK_MS = 200;
+const POLL_MS = 200;
 /** Erasing a small table takes less time, and needs no message. */
-const QUIET_LOOKS = 25;
+const QUIET_POLLS = 25;
 /** A gateway looks for requests once a second, but not before it has started. */
 const MARK_MS = 30_000;
 
@@ -40,7 +40,7 @@ export function visitArchive(folder: string, log: StorageOptions["log"]): Invent
     if (await make()) return;
     const request = requestMark(folder, wanted);
     try {
-      for (const untilMs = performance.now() + MARK_MS; request.isOpen() && !(await make()); await sleep(LOOK_MS))
+      for (const untilMs = performance.now() + MARK_MS; request.isOpen() && !(await make()); await sleep(POLL_MS))
         if (performance.now() > untilMs) throw NOT_MARKED;
     } finally {
       request.withdraw();
@@ -62,8 +62,8 @@ export function visitArchive(folder: string, log: StorageOptions["log"]): Invent
       for (let looks = 1; (await isWanted()) && (await remains()); looks++) {
         // `isWanted` may need the file, which no other process can change during exclusive access.
         if (await alone((it) => it.erase(networkId, async () => true))) return;
-        if (looks === QUIET_LOOKS) log(`Waiting for the gateway that has ${ARCHIVE_FILE} open to erase the table.`);
-        await sleep(LOOK_MS);
+        if (looks === QUIET_POLLS) log(`Waiting for the gateway that has ${ARCHIVE_FILE} open to erase the table.`);
+        await sleep(POLL_MS);
       }
     },
   };

@@ -43,12 +43,12 @@ export async function takeGatewayFolder(
   if (own !== undefined) return (await take(root, own, port)) ?? { path: own, ...NO_LOCK };
   const [only] = folders;
   // If several servers have run here, it is unknown which of them has moved.
-  const tell = new Set([...folders, ...noted]).size === 1 ? onMoved : undefined;
-  const moved = only !== undefined && folders.length === 1 && (await take(root, only, port, tell));
+  const emit = new Set([...folders, ...noted]).size === 1 ? onMoved : undefined;
+  const moved = only !== undefined && folders.length === 1 && (await take(root, only, port, emit));
   if (moved) return moved;
   for (let count = 1; ; count++) {
     const path = join(root, count === 1 ? "server" : `server-${count}`);
-    const taken = folders.includes(path) ? null : await take(root, path, port, tell);
+    const taken = folders.includes(path) ? null : await take(root, path, port, emit);
     if (taken === null) continue;
     if (only !== undefined)
       warn(`The gateway uses the new folder ${path}. To use another folder in ${root}, set GATEWAY_DATA.`);

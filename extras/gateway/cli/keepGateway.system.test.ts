@@ -17,11 +17,11 @@ const keeper = keepGateway(
 );
 afterAll(async () => {
   await keeper.end();
-  await vi.waitFor(() => expect(keeper.pid).toBe(null), { timeout: PATIENCE_MS });
+  await vi.waitFor(() => expect(keeper.pid).toBe(null), { timeout: TIMEOUT_MS });
 });
 
 /** Starting a process takes a second, or many where others do the same. */
-const PATIENCE_MS = 60_000;
+const TIMEOUT_MS = 60_000;
 
 const health = async (): Promise<unknown> => {
   const { host, port } = keeper.place ?? { host: "", port: 0 };
@@ -32,11 +32,11 @@ test(
   "a crashed gateway is restarted with its tables, and the web server learns its address",
   async () => {
     const complaints = vi.spyOn(console, "error").mockReturnValue();
-    await vi.waitFor(() => expect(keeper.place).not.toBe(null), { timeout: PATIENCE_MS });
+    await vi.waitFor(() => expect(keeper.place).not.toBe(null), { timeout: TIMEOUT_MS });
     expect(await health()).toMatchObject({ status: "ok", tables: 1 });
     process.kill(keeper.pid ?? 0, "SIGKILL");
-    await vi.waitFor(() => expect(keeper.place).toBe(null), { timeout: PATIENCE_MS });
-    await vi.waitFor(() => expect(keeper.place).not.toBe(null), { timeout: PATIENCE_MS });
+    await vi.waitFor(() => expect(keeper.place).toBe(null), { timeout: TIMEOUT_MS });
+    await vi.waitFor(() => expect(keeper.place).not.toBe(null), { timeout: TIMEOUT_MS });
     expect(await health()).toMatchObject({ status: "ok", tables: 1 });
     expect(complaints.mock.calls).toEqual([["The gateway has ended (SIGKILL). Restarting it in 1 s."]]);
     expect([keeper.knows("Bearer 0123456789abcdef"), keeper.knows("Bearer x"), keeper.knows(undefined)]).toEqual([
@@ -45,7 +45,7 @@ test(
       false,
     ]);
   },
-  3 * PATIENCE_MS,
+  3 * TIMEOUT_MS,
 );
 
 test(
@@ -63,5 +63,5 @@ test(
     expect(refusal).toMatchObject({ code: "gateway-down", detail: expect.stringContaining("cannot start") });
     expect(complaints).toHaveBeenCalledWith("The gateway has ended (code 1). Restarting it in 1 s.");
   },
-  PATIENCE_MS,
+  TIMEOUT_MS,
 );

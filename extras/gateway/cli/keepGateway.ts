@@ -14,16 +14,16 @@ import { CRASHES_MAX, keepChild } from "@/lib/cli/keepChild";
 import { commandArgs } from "@/lib/cli/restarts";
 import { createTimedCalls } from "@/lib/cli/timedCalls";
 import { type Refusal, refuse } from "@/lib/network/signaling/problem";
-import type { GatewayDoor, GatewayPlace } from "@/lib/server/http/gatewayDoor";
+import type { GatewayLink, GatewayPlace } from "@/lib/server/http/gatewayLink";
 import { createLoans } from "./loans";
 import type { FromGateway, ToGateway } from "./messages";
 
-export interface GatewayKeeper extends GatewayDoor {
+export interface GatewayKeeper extends GatewayLink {
   /** The gateway's process ID; null while it is not running. */
   readonly pid: number | null;
   /** For a devnet. The message is lost if the gateway is not running. */
-  tellExecutor(message: ToExecutor): void;
-  tellCondition(condition: Condition): void;
+  notifyExecutor(message: ToExecutor): void;
+  sendCondition(condition: Condition): void;
   /** Stops the gateway. Resolves when its process has exited. */
   end(): Promise<void>;
 }
@@ -131,8 +131,8 @@ export function keepGateway(
       (await listening()) ?? (await serving.ask((id) => child.send({ type: "serve", id, room }))) ?? undefined,
     // Node cannot send sockets to another process on Windows.
     ...(process.platform !== "win32" && { lend: loans.lend }),
-    tellExecutor: (message) => void child.send({ type: "executor", message }),
-    tellCondition: (condition) => void child.send({ type: "condition", condition }),
+    notifyExecutor: (message) => void child.send({ type: "executor", message }),
+    sendCondition: (condition) => void child.send({ type: "condition", condition }),
     end() {
       isEnding = true;
       waiting.settleAll(STOPPING);

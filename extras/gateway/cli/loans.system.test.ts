@@ -10,7 +10,7 @@ import { headOf } from "@/extras/gateway/testing/sockets";
 import { listenLocally } from "@/lib/network/testing/loopback";
 import { createFront } from "@/lib/server/front/front";
 import { CALLS_BEFORE_LOAN } from "@/lib/server/front/lender";
-import { CLIENT_HEADER } from "@/lib/server/http/gatewayDoor";
+import { CLIENT_HEADER } from "@/lib/server/http/gatewayLink";
 import { FRONT_OPTIONS } from "@/lib/server/http/serverOptions";
 import { startServer } from "@/lib/server/testing/serverFixtures";
 import { type GatewayKeeper, keepGateway } from "./keepGateway";

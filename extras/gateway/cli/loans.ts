@@ -5,7 +5,7 @@ import type { Lender } from "@/extras/gateway/server/borrower";
 import type { KeptChild, ParentLink } from "@/lib/cli/keepChild";
 import { handOn } from "@/lib/server/front/forward";
 import { forwardSocket } from "@/lib/server/front/forwardSocket";
-import type { LoanEvent } from "@/lib/server/http/gatewayDoor";
+import type { LoanEvent } from "@/lib/server/http/gatewayLink";
 import { markLocal } from "@/lib/server/http/local";
 import type { FromGateway, ToGateway } from "./messages";
 

@@ -5,7 +5,7 @@ import type { FromExecutor, ToExecutor } from "@/extras/gateway/ethereum/sharedE
 import type { Result } from "@/lib/base/result";
 import type { ListedTable } from "@/lib/network/signaling/listedTable";
 import type { Refusal } from "@/lib/network/signaling/problem";
-import type { LoanEvent } from "@/lib/server/http/gatewayDoor";
+import type { LoanEvent } from "@/lib/server/http/gatewayLink";
 
 export type ToGateway =
   | { readonly type: "condition"; readonly condition: Condition }

@@ -1,8 +1,8 @@
 /** `roundtable backup FOLDER` copies a gateway's data folder, also while the gateway runs. */
 import { parseArgs } from "node:util";
 import { backUp, omissionsOf } from "@/extras/gateway/backup";
+import { countOf } from "@/lib/base/format";
 import { err, ok, type Result } from "@/lib/base/result";
-import { countOf } from "@/lib/base/words";
 import { attemptParse } from "@/lib/cli/arguments";
 import { runCommand } from "@/lib/cli/command";
 import { helpText } from "@/lib/cli/help";
@@ -14,14 +14,14 @@ const USAGE = helpText("backup", "FOLDER [options]", [
   ["--data <text>", `the gateway's data folder (default ${DATA})`],
 ]);
 
-interface Wanted {
+interface CommandOptions {
   readonly target: string;
   readonly data: string;
 }
 
 process.exitCode = await runCommand({ usage: USAGE, read, run });
 
-function read(args: readonly string[]): Result<Wanted, string> {
+function read(args: readonly string[]): Result<CommandOptions, string> {
   const options = { data: { type: "string", default: DATA } } as const;
   const parsed = attemptParse(() => parseArgs({ args: [...args], options, allowPositionals: true }));
   if (!parsed.ok) return parsed;
@@ -31,7 +31,7 @@ function read(args: readonly string[]): Result<Wanted, string> {
   return ok({ target, data: values.data });
 }
 
-async function run({ target, data }: Wanted): Promise<number> {
+async function run({ target, data }: CommandOptions): Promise<number> {
   const tables = await backUp(data, target);
   if (!tables.ok) {
     console.error(`Cannot back up the gateway: ${tables.error}.`);

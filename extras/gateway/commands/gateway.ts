@@ -44,7 +44,7 @@ import {
   readClientTable,
   readServer,
   TABLE_OPTIONS,
-  type TableWanted,
+  type TableOptions,
 } from "@/lib/cli/tableOptions";
 import { createTimedCalls } from "@/lib/cli/timedCalls";
 import { typed } from "@/lib/cli/tools";
@@ -94,9 +94,9 @@ const TOLD: readonly HeadlessEvent["event"][] = [
 /** Timeout for the web server's list of tables, for which it may have to query its database. */
 const LISTED_MS = 5_000;
 
-interface Wanted {
+interface CommandOptions {
   /** Null to serve all tables that were served from this folder before. */
-  readonly table: TableWanted | null;
+  readonly table: TableOptions | null;
   readonly origin: string;
   readonly authorization?: string | undefined;
   readonly folder: string;
@@ -113,12 +113,12 @@ const IS_OF_SERVER = process.send !== undefined && EARLIER_RUNS === null;
 process.exit(
   await runCommand({
     usage: USAGE,
-    read: readWanted,
+    read: readOptions,
     run: withLog("gateway", start),
   }),
 );
 
-function readWanted(args: readonly string[]): Result<Wanted, string> {
+function readOptions(args: readonly string[]): Result<CommandOptions, string> {
   const parsed = parseOptions(OPTIONS, args);
   if (!parsed.ok) return parsed;
   const { room, server, data: folder, key } = parsed.value;
@@ -150,23 +150,23 @@ function readWanted(args: readonly string[]): Result<Wanted, string> {
   });
 }
 
-async function start(wanted: Wanted, log: Log): Promise<number> {
+async function start(options: CommandOptions, log: Log): Promise<number> {
   // A parent process has already warned of the same settings.
-  if (IS_OF_SERVER || EARLIER_RUNS !== null) return serve(wanted, log);
-  for (const warning of wanted.warnings) console.warn(warning);
+  if (IS_OF_SERVER || EARLIER_RUNS !== null) return serve(options, log);
+  for (const warning of options.warnings) console.warn(warning);
   const supervises = isSupervisor();
   if (!supervises.ok) return giveUp(supervises.error);
-  return (supervises.value ? superviseGateway : serve)(wanted, log);
+  return (supervises.value ? superviseGateway : serve)(options, log);
 }
 
 /** Resolves to the exit code. */
-async function serve({ table, authorization, keyFile, ...options }: Wanted, log: Log): Promise<number> {
+async function serve({ table, authorization, keyFile, ...options }: CommandOptions, log: Log): Promise<number> {
   const { ended, end } = untilEnd();
   const supervisor = EARLIER_RUNS === null ? null : joinSupervisor<Listening, never>(() => end(0));
   const server = IS_OF_SERVER ? joinParent<FromGateway, ToGateway>(() => end(0)) : null;
   const keys = await readGatewayKey(keyFile);
   if (!keys.ok) return giveUp(keys.error);
-  const tell = (room: string, event: HeadlessEvent): void => {
+  const emit = (room: string, event: HeadlessEvent): void => {
     if (event.event === "block") (supervisor ?? server)?.progressed();
     const level = TOLD.includes(event.event) ? levelOf(event) : "debug";
     log(level, `${table === null ? `${room}: ` : ""}${lineOf(event)}`, { table: room, ...event });
@@ -191,7 +191,7 @@ async function serve({ table, authorization, keyFile, ...options }: Wanted, log:
     awaitSpace: table === null ? undefined : awaitingSpace(ended, (detail) => log("warn", detail)),
     validators: server === null ? undefined : devnetValidators(server),
     failing: server === null ? undefined : devnetFaults(server),
-    tell,
+    emit,
     report: (error) => console.error(error),
   });
   const opened = await Promise.race([opening, ended]);
@@ -216,7 +216,7 @@ async function serve({ table, authorization, keyFile, ...options }: Wanted, log:
   return code;
 }
 
-function identityOf({ networkId, checkpoint }: TableWanted): LinkIdentity | null {
+function identityOf({ networkId, checkpoint }: TableOptions): LinkIdentity | null {
   return networkId === null ? null : { networkId, checkpoint };
 }
 
@@ -243,7 +243,7 @@ function devnetValidators(server: WebServer): GatewayOptions["validators"] {
 function serveParent(
   server: WebServer,
   gateway: Gateway,
-  { origin, settings }: Pick<Wanted, "origin" | "settings">,
+  { origin, settings }: Pick<CommandOptions, "origin" | "settings">,
 ): void {
   const serveRoom = async (id: number, room: string): Promise<void> =>
     server.send({ type: "served", id, refusal: (await gateway.serve(room)) ?? null });

@@ -4,15 +4,15 @@
  */
 import { parseArgs } from "node:util";
 import { type Snapshot, verifySnapshot } from "@/extras/ethereum/snapshotFile/verify";
-import { type CopyWanted, copyChain } from "@/extras/gateway/ethereum/snapshot/copy";
+import { type CopyOptions, copyChain } from "@/extras/gateway/ethereum/snapshot/copy";
 import { laterWarning } from "@/extras/gateway/ethereum/snapshot/later";
 import { type Restored, restoreSnapshot } from "@/extras/gateway/ethereum/snapshot/restore";
 import { type Written, writeSnapshot } from "@/extras/gateway/ethereum/snapshot/write";
 import { readGenesisFile } from "@/extras/headless/keys/genesisFile";
 import { clientOptionsOf, KEY_VARIABLE } from "@/extras/sdk/cli/options";
 import { connect, TIMEOUT_MS } from "@/extras/sdk/connection";
+import { countOf } from "@/lib/base/format";
 import { err, ok, type Result } from "@/lib/base/result";
-import { countOf } from "@/lib/base/words";
 import { attemptParse } from "@/lib/cli/arguments";
 import { interrupted, runCommand } from "@/lib/cli/command";
 import { helpText } from "@/lib/cli/help";
@@ -60,21 +60,21 @@ const ACTIONS = {
   copy: { options: ["room", "block", "data"], done: "Copied" },
 };
 
-interface Wanted {
+interface CommandOptions {
   readonly action: keyof typeof ACTIONS;
   readonly json: boolean;
   work(): Promise<Snapshot & Partial<Written & Restored>>;
 }
 
-type WantedCopy = CopyWanted & Pick<Wanted, "json">;
+type CopyCommand = CopyOptions & Pick<CommandOptions, "json">;
 
 process.exitCode = await runCommand({
   usage: USAGE,
   read,
-  run: (wanted) => ("work" in wanted ? run(wanted) : runCopy(wanted)),
+  run: (options) => ("work" in options ? run(options) : runCopy(options)),
 });
 
-function read(args: readonly string[]): Result<Wanted | WantedCopy, string> {
+function read(args: readonly string[]): Result<CommandOptions | CopyCommand, string> {
   const text = { type: "string" } as const;
   const options = {
     room: text,
@@ -121,10 +121,10 @@ function read(args: readonly string[]): Result<Wanted | WantedCopy, string> {
 }
 
 function readCopy(
-  given: Pick<WantedCopy, "from" | "data" | "json">,
+  given: Pick<CopyCommand, "from" | "data" | "json">,
   room: string | undefined,
   block: string | undefined,
-): Result<WantedCopy, string> {
+): Result<CopyCommand, string> {
   if (room === undefined) return err("missing required option --room: link of the table");
   const table = readTable({ room, server: "" });
   if (!table.ok) return table;
@@ -135,7 +135,7 @@ function readCopy(
   return ok({ ...given, roomCode, networkId, block: Number(block) });
 }
 
-async function runCopy(wanted: WantedCopy): Promise<number> {
+async function runCopy(wanted: CopyCommand): Promise<number> {
   const { json, networkId, data } = wanted;
   const { oldestState, head, file } = await copyChain(wanted);
   const lines = [
@@ -155,7 +155,7 @@ function createWaitLog(): (error: Error) => void {
   };
 }
 
-async function run({ action, json, work }: Wanted): Promise<number> {
+async function run({ action, json, work }: CommandOptions): Promise<number> {
   // An exit, unlike a signal, removes the partial file.
   if (action === "write") void interrupted().then((code) => process.exit(code));
   const { table, certificate, progress, later, restored } = await work();

@@ -42,7 +42,7 @@ const OPTIONS = { data: { type: "string" }, yes: { type: "boolean" }, json: { ty
 /** A busy gateway may need some seconds to close a table. */
 const ERASE_TRIES = 20;
 
-interface Wanted {
+interface CommandOptions {
   readonly action: "list" | "delete" | "allow";
   readonly name: string;
   readonly folder: string;
@@ -53,7 +53,7 @@ interface Wanted {
 
 process.exitCode = await runCommand({ usage: USAGE, read, run });
 
-function read(args: readonly string[]): Result<Wanted, string> {
+function read(args: readonly string[]): Result<CommandOptions, string> {
   const parsed = attemptParse(() => parseArgs({ args: [...args], options: OPTIONS, allowPositionals: true }));
   if (!parsed.ok) return parsed;
   const { data, yes = false, json = false } = parsed.value.values;
@@ -88,8 +88,8 @@ function hasArchive(folder: string): boolean {
   return existsSync(join(folder, ARCHIVE_FILE));
 }
 
-async function run(wanted: Wanted): Promise<number> {
-  const { folder, databaseUrl } = wanted;
+async function run(options: CommandOptions): Promise<number> {
+  const { folder, databaseUrl } = options;
   if (databaseUrl === undefined && !hasArchive(folder))
     return giveUp(
       `${folder} has no ${ARCHIVE_FILE}. If the gateway has stored a table, check --data and DATABASE_URL.`,
@@ -99,8 +99,8 @@ async function run(wanted: Wanted): Promise<number> {
     const shared = databaseUrl === undefined ? undefined : await openArchive(folder, databaseUrl);
     // Like its gateway, the command ignores a damaged file that Postgres has replaced.
     const hasFormer = shared !== undefined && hasArchive(folder) && (await file.inventory.revision().catch(() => null));
-    const act = { list, delete: remove, allow }[wanted.action];
-    return await act({ folder, archive: shared ?? file, formerArchive: hasFormer ? file : undefined }, wanted).finally(
+    const act = { list, delete: remove, allow }[options.action];
+    return await act({ folder, archive: shared ?? file, formerArchive: hasFormer ? file : undefined }, options).finally(
       () => shared?.close(),
     );
   } catch (error) {
@@ -109,7 +109,7 @@ async function run(wanted: Wanted): Promise<number> {
   }
 }
 
-async function list(stores: Stores, { json }: Wanted): Promise<number> {
+async function list(stores: Stores, { json }: CommandOptions): Promise<number> {
   const tables = await readListing(stores);
   const deleted = await stores.archive.inventory.deleted();
   const marks = deleted.map(({ room, networkId }) => {
@@ -120,7 +120,7 @@ async function list(stores: Stores, { json }: Wanted): Promise<number> {
   return 0;
 }
 
-async function remove(stores: Stores, { name, yes, folder, databaseUrl }: Wanted): Promise<number> {
+async function remove(stores: Stores, { name, yes, folder, databaseUrl }: CommandOptions): Promise<number> {
   const { inventory } = stores.archive;
   const table = pick([...(await inventory.tables()), ...(await inventory.deleted())], name, "table");
   if (!table.ok) return giveUp(table.error);
@@ -137,7 +137,7 @@ async function remove(stores: Stores, { name, yes, folder, databaseUrl }: Wanted
   return 0;
 }
 
-async function allow(stores: Stores, { name }: Wanted): Promise<number> {
+async function allow(stores: Stores, { name }: CommandOptions): Promise<number> {
   const table = pick(await stores.archive.inventory.deleted(), name, "deleted table");
   if (!table.ok) return giveUp(table.error);
   // The remains of an interrupted deletion would be a damaged archive.

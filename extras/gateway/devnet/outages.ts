@@ -2,7 +2,7 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { type ApiRefusal, refuse } from "@/extras/gateway/problems";
 import { createListeners } from "@/lib/base/listeners";
-import { CLIENT_HEADER } from "@/lib/server/http/gatewayDoor";
+import { CLIENT_HEADER } from "@/lib/server/http/gatewayLink";
 import type { Outage } from "./faults";
 
 export type Outages = ReturnType<typeof createOutages>;
@@ -26,7 +26,7 @@ export function createOutages(sparedQuery: string, report: (error: unknown) => v
     set(next: Outage | undefined): void {
       if (next === outage) return;
       outage = next;
-      changes.tell();
+      changes.emit();
     },
     /** Recognizes the devnet's own requests, and removes their query. */
     identify(request: IncomingMessage): void {

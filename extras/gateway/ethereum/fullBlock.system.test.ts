@@ -23,7 +23,7 @@ test("all 10,000 payments of one consensus block execute, split over eight Ether
   onTestFinished(() => gateway.close());
   const { network } = gateway;
   const call = async <T>(method: string, ...params: unknown[]) =>
-    (await gateway.tell<{ result: T }>("/rpc", requestOf(method, params))).result;
+    (await gateway.emit<{ result: T }>("/rpc", requestOf(method, params))).result;
 
   // The table stands still until every mempool has all payments.
   const pairs = network.hosts.flatMap((a) => network.hosts.slice(a.seat + 1).map((b) => [a.seat, b.seat] as const));

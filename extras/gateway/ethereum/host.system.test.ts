@@ -69,7 +69,7 @@ test("a block is fed to the EVM worker only once a finality certificate proves i
     const made = await chain.add([]);
     const block = isCertified ? made : { ...made, certificate: null };
     await archive.append(block);
-    grown.tell(block);
+    grown.emit(block);
   }
   feed.appended(0);
   await expect.poll(() => seen).toEqual([[1, 2]]);

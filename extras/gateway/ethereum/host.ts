@@ -82,7 +82,7 @@ export interface EvmPlace {
   /** The validators of a devnet, which share this executor. */
   readonly validators?: readonly SessionLink[] | undefined;
   /** Gets the log events about certificates and snapshots. */
-  readonly tell?: (event: HeadlessEvent) => void;
+  readonly emit?: (event: HeadlessEvent) => void;
 }
 
 export function createEvmHost(table: HostedTable, place: EvmPlace, warn: State["warn"]): EvmHost {
@@ -234,7 +234,7 @@ function start(state: State, isRequested = false): void {
 function openThread(state: State, archive: TableArchive, plan: WorkerPlan): Thread {
   const { table, clients, validators = [] } = state;
   const warn = (error: unknown): void => warnOnce(state, error);
-  const look = createStateLog((event) => state.tell?.(event));
+  const look = createStateLog((event) => state.emit?.(event));
   function log(): void {
     const status = statusOf(state);
     if (status !== null) look(status, table.observer.view(), performance.now());

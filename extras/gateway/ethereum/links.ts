@@ -29,14 +29,14 @@ const observerLink = ({ observer: { link }, grown }: HostedTable, archive: Table
   ...link,
   onFacts(handler) {
     let told: TableFacts;
-    function tell(facts: TableFacts): void {
+    function emit(facts: TableFacts): void {
       const tip =
         facts.tip.height < archive.tip.height ? { ...archive.tip, timestampMs: archive.tipTimeMs } : facts.tip;
       told = { ...facts, tip, first: archive.first };
       handler(told);
     }
-    tell(NO_FACTS);
-    const stops = [link.onFacts(tell), grown.add(() => archive.first !== told.first && tell(told))];
+    emit(NO_FACTS);
+    const stops = [link.onFacts(emit), grown.add(() => archive.first !== told.first && emit(told))];
     return () => {
       for (const stop of stops) stop();
     };

@@ -18,7 +18,7 @@ import { reachTable } from "@/extras/gateway/server/reach";
 import { mayCauseFaults } from "@/extras/gateway/server/sites";
 import { type Exchange, receiveBody } from "@/extras/gateway/server/uploads";
 import { err, ok, type Result } from "@/lib/base/result";
-import { RPC_COST, rpcTableIn } from "@/lib/server/http/gatewayDoor";
+import { RPC_COST, rpcTableIn } from "@/lib/server/http/gatewayLink";
 import type { EvmHost } from "./host";
 
 export const RPC_PATH = "/tables/:table/rpc";

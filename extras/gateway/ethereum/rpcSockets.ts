@@ -13,7 +13,7 @@ import { problemReply } from "@/extras/gateway/server/endpoint";
 import { clientOf } from "@/extras/gateway/server/limits";
 import { mayCauseFaults } from "@/extras/gateway/server/sites";
 import { err } from "@/lib/base/result";
-import { RPC_COST } from "@/lib/server/http/gatewayDoor";
+import { RPC_COST } from "@/lib/server/http/gatewayLink";
 import { waitUpTo } from "@/lib/server/http/openResponses";
 import { refuseSocket } from "@/lib/server/http/rawSocket";
 import { repeatAfterReading } from "@/lib/server/http/timeouts";

@@ -75,10 +75,10 @@ export function receiveLinks(count: number, say: (message: FromExecutor) => void
   const linkAt = (link: number): SessionLink => ({
     session: () => facts.get(link)?.session ?? null,
     onFacts(handler) {
-      const tell = (): void => handler({ ...NO_FACTS, ...facts.get(link) });
-      tell();
+      const emit = (): void => handler({ ...NO_FACTS, ...facts.get(link) });
+      emit();
       // Also for the changes of another validator, whose new session is not a peer of the executor.
-      return changes.add(tell);
+      return changes.add(emit);
     },
     onMessage: (handler) => messages.add((it) => it.link === link && handler(it.peer, decode(it.bytes))),
     send: (peers, bytes) => say({ type: "toPeers", link, peers, bytes: encode(bytes) }),
@@ -94,7 +94,7 @@ export function receiveLinks(count: number, say: (message: FromExecutor) => void
     take(message: ToExecutor): void {
       switch (message.type) {
         case "fromPeer":
-          return messages.tell(message);
+          return messages.emit(message);
         case "bound": {
           const { id, bound } = message;
           return bindings.settle(id, bound && { ...bound, binding: decode(bound.binding) });
@@ -103,12 +103,12 @@ export function receiveLinks(count: number, say: (message: FromExecutor) => void
           return keys.settle(message.id, message.secret === null ? null : decode(message.secret));
         case "facts":
           facts.set(message.link, message.facts);
-          return changes.tell();
+          return changes.emit();
         case "ended":
           facts.clear();
           bindings.settleAll(null);
           keys.settleAll(null);
-          return changes.tell();
+          return changes.emit();
       }
     },
   };

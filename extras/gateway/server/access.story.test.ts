@@ -25,7 +25,7 @@ let gateway: TestGateway;
 beforeAll(async () => {
   const { maxLogSize, dedupWindow, awayMs } = unboundedParams(PRESETS.fast);
   gateway = await startTestGateway({}, { maxLogSize, dedupWindow, awayMs, evm });
-  await vi.waitFor(async () => expect(await gateway.tell("/rpc", READ)).toHaveProperty("result"), 30_000);
+  await vi.waitFor(async () => expect(await gateway.emit("/rpc", READ)).toHaveProperty("result"), 30_000);
 });
 afterAll(() => gateway.close());
 
@@ -114,7 +114,7 @@ test("a list of readers ends the streams and sockets of clients without a key, a
   });
 
   await amend("readers", "listed");
-  const { id } = await gateway.tell<{ id: string }>("/transactions?wait=final", { text: "for members" });
+  const { id } = await gateway.emit<{ id: string }>("/transactions?wait=final", { text: "for members" });
   await vi.waitFor(() => expect(told).toContain(id), 30_000);
   expect((await heard).join()).not.toContain(id);
   socket.send(READ);

@@ -8,7 +8,7 @@ import { holderOf } from "@/extras/gateway/settings";
 import type { GatewayTable } from "@/extras/gateway/table";
 import { isNamed } from "@/extras/gateway/tables";
 import { credentialOf } from "@/lib/server/http/credential";
-import { isRpcUrl } from "@/lib/server/http/gatewayDoor";
+import { isRpcUrl } from "@/lib/server/http/gatewayLink";
 import { isLocalClient } from "@/lib/server/http/local";
 import { type AppDeps, SEND_KEY, SEND_RPC_KEY } from "./admission";
 import type { RequestHead } from "./limits";

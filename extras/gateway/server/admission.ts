@@ -9,7 +9,7 @@ import type { Settings } from "@/extras/gateway/settings";
 import type { Tables } from "@/extras/gateway/tables";
 import { DatabaseFailure } from "@/extras/postgres/client/health";
 import { err, type Result } from "@/lib/base/result";
-import { rpcTableIn } from "@/lib/server/http/gatewayDoor";
+import { rpcTableIn } from "@/lib/server/http/gatewayLink";
 import { logRefusedSite } from "@/lib/server/http/refusedSites";
 import type { Caller, Limits, RequestHead } from "./limits";
 import { siteRefusal } from "./sites";

@@ -98,14 +98,14 @@ test("a WebSocket handshake with an absolute URL gets one response, from the JSO
 });
 
 test("while the gateway is down, the web server answers API requests with 503 `gateway-down`, and still serves pages", async () => {
-  const { gateway: door } = hub;
+  const { gateway } = hub;
   hub.gateway = null;
   const refused = await fetch(`${at}/health`);
   expect([refused.status, await refused.json()]).toMatchObject([503, { code: "gateway-down", retryable: true }]);
   expect(await (await fetch(new URL("/", at))).text()).toBe("page");
-  hub.gateway = door && { ...door, place: null, disk: () => "unwritable" };
+  hub.gateway = gateway && { ...gateway, place: null, disk: () => "unwritable" };
   expect(await (await fetch(`${at}/health`)).text()).toContain("its disk is unwritable");
-  hub.gateway = door;
+  hub.gateway = gateway;
 });
 
 test("the health report is degraded only while a table lacks space or cannot write its folder", async () => {

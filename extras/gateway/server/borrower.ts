@@ -7,7 +7,7 @@
 import type { IncomingMessage, Server, ServerResponse } from "node:http";
 import type { Socket } from "node:net";
 import type { Duplex } from "node:stream";
-import { type LoanEvent, withoutRpcAlias } from "@/lib/server/http/gatewayDoor";
+import { type LoanEvent, withoutRpcAlias } from "@/lib/server/http/gatewayLink";
 import { afterExchange, isProgramCall, isTurnedAway } from "@/lib/server/http/lending";
 import { respondToExpectation } from "@/lib/server/http/refusals";
 

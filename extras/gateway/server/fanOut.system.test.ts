@@ -34,7 +34,7 @@ function submit(word: string, count: number, bytes: number) {
     text: `${word} ${i}`.padEnd(bytes),
     namespace: i % 3,
   }));
-  return gateway.tell("/transactions/batch?wait=final", { transactions });
+  return gateway.emit("/transactions/batch?wait=final", { transactions });
 }
 
 /** A stream that reads nothing until `until` is called, which resolves to the events up to a height. */
@@ -101,7 +101,7 @@ test("while the database is locked, a stream still delivers a buffered block, an
   await archive().flush();
   other.exec("begin immediate");
   const next = archive().tip.height + 1;
-  await gateway.tell("/transactions", { text: "while locked" });
+  await gateway.emit("/transactions", { text: "while locked" });
   await until(next);
   await expect.poll(() => gateway.archive.status.state, SOON).toBe("busy");
   const refused = await gateway.ask(`/tables/${gateway.table.room}/blocks/${next}`);

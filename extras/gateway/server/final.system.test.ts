@@ -39,7 +39,7 @@ beforeAll(async () => {
   gateway = await startTestGateway();
   ids = [];
   for (const [at, text] of TEXTS.entries()) {
-    const { id } = await gateway.tell<{ id: string }>("/transactions", { text, namespace: 1 + (at % 2) });
+    const { id } = await gateway.emit<{ id: string }>("/transactions", { text, namespace: 1 + (at % 2) });
     ids = [...ids, id];
     await gateway.archived(id);
   }
@@ -47,7 +47,7 @@ beforeAll(async () => {
 afterAll(() => gateway.close());
 
 const read = async <S extends z.ZodType>(schema: S, path: string): Promise<z.output<S>> =>
-  schema.parse(await gateway.tell(path));
+  schema.parse(await gateway.emit(path));
 
 const verifier = createVerifier(crypto.subtle);
 const clock = () => 0;
@@ -70,8 +70,8 @@ test("a light client verifies every block that the gateway serves, starting from
   for (let height = 1; height <= tip.height; height++) {
     const block = await read(blockSchema, `/blocks/${height}`);
     const failed: CheckStep[] = [];
-    const tell = (step: CheckStep) => void (step.ok || failed.push(step));
-    expect([await verifyBlock(detailOf(block), gateway.network.table, verifier, clock, tell), failed]).toEqual([
+    const emit = (step: CheckStep) => void (step.ok || failed.push(step));
+    expect([await verifyBlock(detailOf(block), gateway.network.table, verifier, clock, emit), failed]).toEqual([
       true,
       [],
     ]);
@@ -114,10 +114,10 @@ test("a namespace query returns only that namespace's transactions, with a proof
 
 test("if headers have no namespace root, a namespace query returns the whole block as proof that no transaction is missing", async () => {
   const old = await startTestGateway({}, { maxLogSize: 2 ** 24 });
-  const { id } = await old.tell<{ id: string }>("/transactions", { text: "pay ada 5", namespace: 7 });
-  await old.tell("/transactions", { text: "pay ben 1" });
+  const { id } = await old.emit<{ id: string }>("/transactions", { text: "pay ada 5", namespace: 7 });
+  await old.emit("/transactions", { text: "pay ben 1" });
   await old.archived(id);
-  const { blocks } = namespaceBlocksSchema.parse(await old.tell("/namespaces/7/blocks?count=256"));
+  const { blocks } = namespaceBlocksSchema.parse(await old.emit("/namespaces/7/blocks?count=256"));
   expect(blocks.flatMap(({ txIds }) => txIds)).toEqual([id]);
   for (const { header, txIds, proof } of blocks) {
     if (proof.type !== "whole") throw new Error(`got a proof of type ${proof.type}`);
@@ -160,7 +160,7 @@ test("a receipt proves a transaction's exact position against the header of its 
   const leaf = leafHash(fromHex(ids[1] ?? ""));
   expect(verifyInclusion(leaf, receipt.index, own.logSize, path, fromHex(own.logRoot)).ok).toBe(true);
   expect(receipt.certificate.blockId).toBe(blockIdOf(headerIn(receipt.headers[0] ?? own)));
-  expect(await gateway.tell(`/transactions/${ids[1]}/receipt`)).toEqual(receipt);
+  expect(await gateway.emit(`/transactions/${ids[1]}/receipt`)).toEqual(receipt);
 });
 
 test("a block requested by network ID is cacheable, but the head and a block requested by room code are not", async () => {

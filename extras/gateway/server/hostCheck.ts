@@ -4,7 +4,7 @@ import type { AddressInfo } from "node:net";
 import querystring from "node:querystring";
 import type { Settings } from "@/extras/gateway/settings";
 import type { Refusal } from "@/lib/network/signaling/problem";
-import { forwardedClient } from "@/lib/server/http/gatewayDoor";
+import { forwardedClient } from "@/lib/server/http/gatewayLink";
 import { createHostCheck, DECLARE_PROXY } from "@/lib/server/http/local";
 
 /** The web server's visitors, and those of a declared proxy, reach the API under a public name. */

@@ -20,7 +20,7 @@ beforeAll(async () => {
   served = await serveOverSockets(gateway);
   at = `/tables/${gateway.table.room}`;
   block = `/tables/${gateway.network.table.networkId}/blocks/1`;
-  await gateway.tell("/transactions?wait=final", { text: "first" });
+  await gateway.emit("/transactions?wait=final", { text: "first" });
 });
 afterAll(async () => {
   served.close();

@@ -10,7 +10,7 @@ import { holderOf, type Settings } from "@/extras/gateway/settings";
 import { err, ok, type Result } from "@/lib/base/result";
 import { type BucketSize, createBuckets } from "@/lib/server/http/buckets";
 import { credentialOf } from "@/lib/server/http/credential";
-import { addressKey, clientAddress } from "@/lib/server/http/door";
+import { addressKey, clientAddress } from "@/lib/server/http/exchange";
 import { forStrangers } from "@/lib/server/http/strangers";
 import { connectionOf, createMemory, type Memory, type Reader } from "./memory";
 

@@ -19,7 +19,7 @@ beforeAll(async () => {
   gateway = await startTestGateway({ TRUST_PROXY: "1" });
   at = `/tables/${gateway.table.room}`;
   const transactions = Array.from({ length: 10 }, (_, i) => ({ text: `${i}`.padEnd(60_000) }));
-  await gateway.tell("/transactions/batch?wait=final", { transactions });
+  await gateway.emit("/transactions/batch?wait=final", { transactions });
 });
 afterAll(() => gateway.close());
 afterEach(() => void vi.useRealTimers());
@@ -115,7 +115,7 @@ test("a stream that starts at a far future height gets keep-alive pings while lo
   const next = reader?.read();
   for (let second = 0; second <= 15; second++) {
     await vi.advanceTimersByTimeAsync(1_000);
-    gateway.table.grown.tell({ ...block, body: block.body });
+    gateway.table.grown.emit({ ...block, body: block.body });
   }
   expect(new TextDecoder().decode((await next)?.value)).toBe("event: ping\ndata: \n\n");
   await reader?.cancel();

@@ -54,7 +54,7 @@ describe("a submitted transaction", () => {
   });
 
   test("takes its salt from the URL only with a raw body", async () => {
-    const { id } = await gateway.tell<{ id: string }>("/transactions", { text: "salted", salt: "02" });
+    const { id } = await gateway.emit<{ id: string }>("/transactions", { text: "salted", salt: "02" });
     const raw = { "content-type": "application/octet-stream" };
     const ask = async (...given: Parameters<typeof gateway.ask>) => (await gateway.ask(...given)).json();
     expect(await ask(`${at}/transactions?salt=02`, "salted", raw)).toEqual({ id, duplicate: true });
@@ -65,13 +65,13 @@ describe("a submitted transaction", () => {
   test("gets a different ID if its salt or namespace differs", async () => {
     const ids = new Set<string>();
     for (const more of [{}, { salt: "01" }, { namespace: 1 }])
-      ids.add((await gateway.tell<{ id: string }>("/transactions", { text: "same", ...more })).id);
+      ids.add((await gateway.emit<{ id: string }>("/transactions", { text: "same", ...more })).id);
     expect(ids.size).toBe(3);
   });
 
   test("is accepted or refused independently of the other transactions in its batch", async () => {
     const transactions = [{ text: "a" }, { text: "" }, { txt: "b" }, { text: "a" }, { text: "x".repeat(4_097) }];
-    const { results } = batchResponseSchema.parse(await gateway.tell("/transactions/batch", { transactions }));
+    const { results } = batchResponseSchema.parse(await gateway.emit("/transactions/batch", { transactions }));
     const told = results.map((result) => ("code" in result ? result.code : result.duplicate));
     expect(told).toEqual([false, "malformed", "malformed", true, "oversize"]);
   });
@@ -145,7 +145,7 @@ describe("a stream of blocks", () => {
   });
 
   test("that is filtered by namespace contains only that namespace's transactions", async () => {
-    const { id } = await gateway.tell<{ id: string }>("/transactions", { text: "in five", namespace: 5 });
+    const { id } = await gateway.emit<{ id: string }>("/transactions", { text: "in five", namespace: 5 });
     for await (const { txIds, body, proof } of events("?from=1&namespace=5")) {
       if (txIds.length === 0) continue;
       expect([txIds, body?.length, proof?.type]).toEqual([[id], 1, "present"]);

@@ -22,7 +22,7 @@ const NUMBER = requestOf("eth_blockNumber");
 let gateway: TestGateway;
 beforeAll(async () => {
   gateway = await startTestGateway({}, PARAMS);
-  await vi.waitFor(async () => expect(await gateway.tell("/rpc", NUMBER)).toMatchObject({ result: "0x0" }), 30_000);
+  await vi.waitFor(async () => expect(await gateway.emit("/rpc", NUMBER)).toMatchObject({ result: "0x0" }), 30_000);
 });
 afterAll(() => gateway.close());
 
@@ -58,7 +58,7 @@ test("with GATEWAY_EVM_CHAINS=0, the gateway starts no Ethereum chain, and its J
   const shared = await startTestGateway({ GATEWAY_EVM_CHAINS: "0" }, PARAMS);
   onTestFinished(() => shared.close());
   const error = { code: -32_002, message: expect.stringContaining("GATEWAY_EVM_CHAINS is 0") };
-  expect(await shared.tell("/rpc", NUMBER)).toMatchObject({ error });
+  expect(await shared.emit("/rpc", NUMBER)).toMatchObject({ error });
   expect(readdirSync(shared.folder).filter((name) => name.startsWith("evm-"))).toEqual([]);
 });
 
@@ -151,10 +151,10 @@ test("a block that triggers too many notifications disconnects the subscriber, a
   let received = 0;
   socket.on("message", () => received++);
   const closed = once(socket, "close");
-  const chainId = Number((await gateway.tell<{ result: string }>("/rpc", requestOf("eth_chainId"))).result);
+  const chainId = Number((await gateway.emit<{ result: string }>("/rpc", requestOf("eth_chainId"))).result);
   // One log of 256 KiB.
   const raw = await sign(alice, { chainId, nonce: 0, data: "0x620400005fa0", gas: 3_000_000n });
-  const sent = await gateway.tell("/rpc", requestOf("eth_sendRawTransactionSync", `0x${toHex(raw)}`));
+  const sent = await gateway.emit("/rpc", requestOf("eth_sendRawTransactionSync", `0x${toHex(raw)}`));
   expect(sent).toMatchObject({ result: { status: "0x1" } });
   await closed;
   expect(received).toBeLessThan(32);
@@ -164,7 +164,7 @@ test("a block that triggers too many notifications disconnects the subscriber, a
 test("a new block executes without waiting for all the expensive eth_call requests queued before it", {
   tags: ["long"],
 }, async () => {
-  const chainId = Number((await gateway.tell<{ result: string }>("/rpc", requestOf("eth_chainId"))).result);
+  const chainId = Number((await gateway.emit<{ result: string }>("/rpc", requestOf("eth_chainId"))).result);
   const raw = await sign(bob, { chainId, nonce: 0, to: alice.address });
   const { evm: host } = gateway.table;
   const loop = requestOf("eth_call", { data: "0x5b5f56", gas: "0x1000000" });

@@ -7,7 +7,7 @@ import { L1_PATH, RPC_PATH, replyToL1, replyToRpc } from "@/extras/gateway/ether
 import { createRpcSockets, STOPPING_REFUSAL } from "@/extras/gateway/ethereum/rpcSockets";
 import { refuse } from "@/extras/gateway/problems";
 import { deferContinue } from "@/lib/server/http/body";
-import { isL1Url, isRpcUrl, rpcTableIn } from "@/lib/server/http/gatewayDoor";
+import { isL1Url, isRpcUrl, rpcTableIn } from "@/lib/server/http/gatewayLink";
 import { trackResponses, waitUpTo } from "@/lib/server/http/openResponses";
 import { afterEarlierResponses } from "@/lib/server/http/pipelined";
 import { refuseSocket } from "@/lib/server/http/rawSocket";

@@ -5,7 +5,7 @@
 import type { ServerResponse } from "node:http";
 import type { Context } from "hono";
 import { FREE } from "@/lib/server/http/budget";
-import { eventResponse } from "@/lib/server/http/door";
+import { eventResponse } from "@/lib/server/http/exchange";
 import { problem } from "./endpoint";
 import { headOf, type Limits } from "./limits";
 import { connectionOf, type Held, PIECE_BYTES, pacedBody, type Reader } from "./memory";

@@ -18,7 +18,7 @@ test("a gateway that cannot open its archive yet is live but not ready, and then
   assert(settings.ok, "the settings are valid");
   const other = new Sqlite(join(folder, ARCHIVE_FILE));
   other.exec("begin exclusive");
-  const quiet = { tell: () => undefined, report: () => undefined };
+  const quiet = { emit: () => undefined, report: () => undefined };
   const place = { origin: "http://127.0.0.1:1", folder, directory: async () => [] };
   const opening = openGateway({ ...place, ...quiet, settings: settings.value });
 

@@ -195,7 +195,7 @@ const liveEvents =
       closed.removeEventListener("abort", stop);
       for (const unsubscribe of subscriptions.splice(0)) unsubscribe();
       for (const { lease } of waiting.splice(0)) lease.release();
-      arrived.tell();
+      arrived.emit();
     }
 
     function add(event: TraceEvent): void {
@@ -206,7 +206,7 @@ const liveEvents =
       const lease = waitingBytes <= SMALL_BYTES ? FREE : memory.responses.tryTake(client, bytes.length);
       if (lease !== null) waiting.push({ bytes, lease });
       if (lease === null || isTooSlow) stop();
-      arrived.tell();
+      arrived.emit();
     }
 
     const subscriptions = [...types].map((type) => observer.on(type, add));

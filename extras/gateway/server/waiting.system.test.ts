@@ -32,7 +32,7 @@ describe("with wait=final", () => {
     for (const duplicate of [false, true]) {
       const response = await gateway.ask(`${at}/transactions?wait=final`, { text: "pay ada 5" });
       const submitted = submittedSchema.parse(await response.json());
-      const receipt = receiptSchema.parse(await gateway.tell(`/transactions/${submitted.id}/receipt`));
+      const receipt = receiptSchema.parse(await gateway.emit(`/transactions/${submitted.id}/receipt`));
       const { txId: id, height, index } = receipt;
       expect([response.status, submitted]).toEqual([200, { id, duplicate, type: "final", height, index, receipt }]);
     }
@@ -41,7 +41,7 @@ describe("with wait=final", () => {
   test("a batch that spans several blocks is finalized in request order, and only its malformed entry gets an error", async () => {
     const transactions = [...numbered("first", 15), { txt: "wrong" }, ...numbered("second", 10)];
     const { results } = batchResponseSchema.parse(
-      await gateway.tell("/transactions/batch?wait=final", { transactions }),
+      await gateway.emit("/transactions/batch?wait=final", { transactions }),
     );
     const told = results.map((result) => ("code" in result ? result.code : result.index));
     const places = Array.from({ length: 25 }, (_, i) => Number(told[0]) + i);
@@ -52,12 +52,12 @@ describe("with wait=final", () => {
     const tx = txOf("pay eve 5");
     const id = txIdOf(gateway.network.table.networkId, tx);
     const add = vi.spyOn(gateway.table.waiters, "add");
-    const held = Array.from({ length: 20 }, () => gateway.tell(`/transactions/${id}?wait=final`));
+    const held = Array.from({ length: 20 }, () => gateway.emit(`/transactions/${id}?wait=final`));
     await expect.poll(() => add.mock.calls.length, PATIENT).toBe(held.length);
     const { namespace, salt, payload } = toJson(tx);
-    await gateway.tell("/transactions", { namespace, salt, payload });
+    await gateway.emit("/transactions", { namespace, salt, payload });
     const states = await Promise.all(held);
-    const final = await gateway.tell(`/transactions/${id}?wait=final`);
+    const final = await gateway.emit(`/transactions/${id}?wait=final`);
     expect(final).toMatchObject({ type: "final", receipt: { txId: id } });
     for (const state of states) expect(state).toEqual(final);
   });
@@ -80,13 +80,13 @@ describe("while the table cannot finalize blocks", () => {
 
   test("a request for a transaction's state with wait=final returns the state at its timeout", async () => {
     const id = "0".repeat(64);
-    expect(await gateway.tell(`/transactions/${id}?wait=final&waitMs=50`)).toEqual({ id, type: "unknown" });
+    expect(await gateway.emit(`/transactions/${id}?wait=final&waitMs=50`)).toEqual({ id, type: "unknown" });
   });
 
   test("a batch is accepted until the mempool is full, and its remaining transactions get the retryable error `pool-full`", async () => {
     const transactions = numbered("fill", 200);
     const { results } = batchResponseSchema.parse(
-      await gateway.tell("/transactions/batch?waitMs=1000", { transactions }),
+      await gateway.emit("/transactions/batch?waitMs=1000", { transactions }),
     );
     const told = results.map((result) => ("code" in result ? `${result.code} ${result.retryable};` : "accepted;"));
     expect(told.join("")).toMatch(/^(accepted;)+(pool-full true;)+$/);

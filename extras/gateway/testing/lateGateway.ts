@@ -36,7 +36,7 @@ export interface LateGateway {
   readonly warnings: readonly string[];
   readonly observed: Observed;
   /** Emits trace events as the observer's. The observer's view does not change. */
-  readonly emit: Watchers["tell"];
+  readonly emit: Watchers["emit"];
   close(): Promise<void>;
 }
 
@@ -103,7 +103,7 @@ export async function startLateGateway(chain: GrowingChain, first: number): Prom
     await archive.close();
     removeTreeSync(folder);
   }
-  return { url: new URL(server.url).origin, table, warnings, observed, emit: watchers.tell, close };
+  return { url: new URL(server.url).origin, table, warnings, observed, emit: watchers.emit, close };
 }
 
 /** The start of a store that keeps the chain from a height on. */

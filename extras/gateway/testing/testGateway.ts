@@ -43,7 +43,7 @@ export interface TestGateway {
   /** Asks for the headers alone. */
   head(path: string): Promise<Response>;
   /** The response's JSON of a table's own path. @throws if it is a problem */
-  tell<T>(path: string, body?: unknown): Promise<T>;
+  emit<T>(path: string, body?: unknown): Promise<T>;
   /** Resolves when the archive has a transaction. */
   archived(id: string): Promise<void>;
   close(): Promise<void>;
@@ -109,7 +109,7 @@ export async function startTestGateway(
       return fetch(urlOf(path), { ...(init as RequestInit), headers });
     },
     head: (path) => fetch(urlOf(path), { method: "HEAD" }),
-    async tell(path, body) {
+    async emit(path, body) {
       const response = await gateway.ask(`/tables/${room}${path}`, body);
       if (!response.ok) throw new Error(await response.text());
       return response.json();

@@ -138,7 +138,7 @@ async function startGateway(
     folder,
     settings: settings.value,
     directory: async (room) => listTables(await hubOf().rooms.find(room)),
-    tell: (room, event) => void ("code" in event && "detail" in event && log.push(`${room} ${event.code}`)),
+    emit: (room, event) => void ("code" in event && "detail" in event && log.push(`${room} ${event.code}`)),
     report: (error) => void log.push(String(error.stack)),
   });
   await gateway.resume();

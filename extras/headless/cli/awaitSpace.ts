@@ -1,7 +1,7 @@
 /** Lets a node that starts on a full disk wait for space, and pass its liveness check meanwhile. */
 import { setTimeout } from "node:timers/promises";
 
-const LOOK_MS = 1_000;
+const POLL_MS = 1_000;
 
 /**
  * Returns the option `awaitSpace` of a headless session.
@@ -17,7 +17,7 @@ export function awaitingSpace(ended: Promise<unknown>, warn: (detail: string) =>
   return async () => {
     if (!hasWarned) warn("the disk is full, and the process starts as soon as there is space");
     hasWarned = true;
-    await setTimeout(LOOK_MS);
+    await setTimeout(POLL_MS);
     return !isEnded;
   };
 }

@@ -1,7 +1,7 @@
 import { expect, onTestFinished, test, vi } from "vitest";
-import { readWanted } from "./validator/options";
+import { readOptions } from "./validator/options";
 
-const read = (args: string) => readWanted(["--room", "7QK4MZ2X", ...args.split(" ")]);
+const read = (args: string) => readOptions(["--room", "7QK4MZ2X", ...args.split(" ")]);
 
 test("--listen, --advertise and --peer are parsed, and --peer can be repeated or take a comma-separated list", () => {
   const args = "--listen [::]:7100 --advertise ada.example.org:7200 --peer ben:7100,10.0.0.7:7100 --peer [fd00::7]:443";
@@ -22,8 +22,8 @@ test("--no-webrtc and ROUNDTABLE_WEBRTC=0 turn WebRTC off, and another value is 
   onTestFinished(() => void vi.unstubAllEnvs());
   const isTcpOnly = ["0", "1", "udp"].map((value) => {
     vi.stubEnv("ROUNDTABLE_WEBRTC", value);
-    const wanted = read("--json");
-    return wanted.ok ? wanted.value.addresses?.isTcpOnly : "refused";
+    const options = read("--json");
+    return options.ok ? options.value.addresses?.isTcpOnly : "refused";
   });
   expect(isTcpOnly).toEqual([true, undefined, "refused"]);
 });

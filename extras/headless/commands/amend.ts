@@ -45,7 +45,7 @@ const OPTIONS = {
   json: { type: "boolean" },
 } as const;
 
-interface Wanted extends Control {
+interface CommandOptions extends Control {
   /** Null to list. */
   readonly request: Extract<SeatsRequest, { action: "amend" }> | null;
   readonly wait: boolean;
@@ -53,7 +53,7 @@ interface Wanted extends Control {
 
 process.exitCode = await runCommand({ usage: USAGE, read, run });
 
-function read(args: readonly string[]): Result<Wanted, string> {
+function read(args: readonly string[]): Result<CommandOptions, string> {
   const parsed = attemptParse(() => parseArgs({ args: [...args], options: OPTIONS }));
   if (!parsed.ok) return parsed;
   const { data = "", json = false, yes, wait = false, "dry-run": dryRun, ...given } = parsed.value.values;
@@ -74,9 +74,9 @@ function read(args: readonly string[]): Result<Wanted, string> {
   return amendment.ok ? ok({ ...wanted, request: { action: "amend", changes, dryRun } }) : amendment;
 }
 
-async function run(wanted: Wanted): Promise<number> {
-  if (wanted.request !== null) return move(wanted, wanted.request, wanted.wait);
-  const state = await send(wanted, { action: "list" });
-  if ("error" in state) return refuse(wanted, state.error);
-  return finish(wanted, state, ...paramsLines(state), ...motionsLines(state));
+async function run(options: CommandOptions): Promise<number> {
+  if (options.request !== null) return move(options, options.request, options.wait);
+  const state = await send(options, { action: "list" });
+  if ("error" in state) return refuse(options, state.error);
+  return finish(options, state, ...paramsLines(state), ...motionsLines(state));
 }

@@ -3,7 +3,7 @@
 import { ARBITRUM_CHAIN_IDS, NOT_ON_ARBITRUM } from "@/extras/bridge/format/view";
 import { carryingOver, inheritedParams } from "@/extras/ethereum/snapshotFile/carry";
 import { type Snapshot, verifySnapshot } from "@/extras/ethereum/snapshotFile/verify";
-import { readWanted, USAGE, type Wanted } from "@/extras/headless/cli/keys/genesisOptions";
+import { type CommandOptions, readOptions, USAGE } from "@/extras/headless/cli/keys/genesisOptions";
 import { genesisSummary } from "@/extras/headless/cli/keys/genesisSummary";
 import { genesisWarnings, lossOf } from "@/extras/headless/cli/keys/genesisWarnings";
 import { createGenesisFile, type GenesisFile, genesisJson, readGenesisFile } from "@/extras/headless/keys/genesisFile";
@@ -11,9 +11,9 @@ import { err, ok, type Result } from "@/lib/base/result";
 import { EXIT_USAGE, runCommand } from "@/lib/cli/command";
 import { withOwnCode } from "@/lib/server/rooms/ownCode";
 
-process.exitCode = await runCommand({ usage: USAGE, read: readWanted, run });
+process.exitCode = await runCommand({ usage: USAGE, read: readOptions, run });
 
-async function run({ path, pinned: given, from, allocated, json }: Wanted): Promise<number> {
+async function run({ path, pinned: given, from, allocated, json }: CommandOptions): Promise<number> {
   const snapshot = from && (await verifySnapshot(from.path, from.network));
   const pinned = from && snapshot ? carriedOver(from, snapshot) : ok(given);
   if (!pinned.ok) {
@@ -39,7 +39,7 @@ async function run({ path, pinned: given, from, allocated, json }: Wanted): Prom
 
 /** E21. */
 function carriedOver(
-  { pin, acceptsLoss }: NonNullable<Wanted["from"]>,
+  { pin, acceptsLoss }: NonNullable<CommandOptions["from"]>,
   snapshot: Snapshot,
 ): Result<GenesisFile, string> {
   const pinned = pin(inheritedParams(snapshot));

@@ -37,7 +37,7 @@ const USAGE = helpText("keys", "new|show|encrypt FILE [options]", [
 
 const ACTIONS = { new: create, show, encrypt: encryptAgain };
 
-interface Wanted {
+interface CommandOptions {
   readonly action: "new" | "show" | "encrypt";
   readonly path: string;
   readonly encrypt: boolean;
@@ -47,7 +47,7 @@ interface Wanted {
 
 process.exitCode = await runCommand({ usage: USAGE, read, run });
 
-function read(args: readonly string[]): Result<Wanted, string> {
+function read(args: readonly string[]): Result<CommandOptions, string> {
   const flag = { type: "boolean", default: false } as const;
   const options = { encrypt: flag, check: flag, json: flag };
   const parsed = attemptParse(() => parseArgs({ args: [...args], options, allowPositionals: true }));
@@ -62,19 +62,19 @@ function read(args: readonly string[]): Result<Wanted, string> {
   return ok({ action, path, ...values });
 }
 
-async function run(wanted: Wanted): Promise<number> {
-  const keys = await ACTIONS[wanted.action](wanted);
+async function run(options: CommandOptions): Promise<number> {
+  const keys = await ACTIONS[options.action](options);
   if (!keys.ok) {
     console.error(keys.error);
     return 1;
   }
   const { signingKey, vrfKey } = keys.value;
   const identity = identityLine(keys.value);
-  console.log(wanted.json ? JSON.stringify({ identity, signingKey, vrfKey }) : identity);
+  console.log(options.json ? JSON.stringify({ identity, signingKey, vrfKey }) : identity);
   return 0;
 }
 
-async function create({ path, encrypt }: Wanted): Promise<Result<PublicIdentity, string>> {
+async function create({ path, encrypt }: CommandOptions): Promise<Result<PublicIdentity, string>> {
   // An existing file is refused in any case, so do not ask for a passphrase first.
   if (existsSync(path))
     return err(`Cannot create the key file ${path}: the file already exists, and is not overwritten.`);
@@ -102,11 +102,11 @@ async function createPlain(path: string): Promise<Result<PublicIdentity, string>
   return keys;
 }
 
-async function show({ path, check }: Wanted): Promise<Result<PublicIdentity, string>> {
+async function show({ path, check }: CommandOptions): Promise<Result<PublicIdentity, string>> {
   return check ? openKeyFile(path) : readPublicIdentity(path);
 }
 
-async function encryptAgain({ path }: Wanted): Promise<Result<PublicIdentity, string>> {
+async function encryptAgain({ path }: CommandOptions): Promise<Result<PublicIdentity, string>> {
   const keys = await openKeyFile(path);
   if (!keys.ok) return keys;
   // A plain key has no old passphrase, so the usual variables can hold the new one.

@@ -52,7 +52,7 @@ const OPTIONS = {
   json: { type: "boolean" },
 } as const;
 
-interface Wanted extends Control {
+interface CommandOptions extends Control {
   readonly request: Extract<SeatsRequest, { action: "revive" }>;
   readonly wait: boolean;
 }
@@ -64,7 +64,7 @@ const START_MS = 10_000;
 
 process.exitCode = await runCommand({ usage: USAGE, read, run });
 
-function read(args: readonly string[]): Result<Wanted, string> {
+function read(args: readonly string[]): Result<CommandOptions, string> {
   const parsed = attemptParse(() => parseArgs({ args: [...args], options: OPTIONS }));
   if (!parsed.ok) return parsed;
   const { data = "", without = [], json = false, yes = false, wait = false, "dry-run": dryRun } = parsed.value.values;
@@ -76,23 +76,23 @@ function read(args: readonly string[]): Result<Wanted, string> {
   return ok({ folder: data, json, mustAsk: !yes, request, wait: wait || (!yes && isAtTerminal()) });
 }
 
-async function run(wanted: Wanted): Promise<number> {
-  await settle(wanted);
-  const asked = await commit(wanted, wanted.request);
-  if ("error" in asked) return refuse(wanted, asked.error);
-  if (wanted.request.dryRun) return finish(wanted, asked, ...revivalLines(asked), DRY_RUN);
-  if (!wanted.wait && asked.revivalWaitsFor?.length)
-    return finish(wanted, asked, ...revivalLines(asked), "The request is stored for 7 days.");
-  await follow(wanted, revivalLines, ({ revivalWaitsFor }) => revivalWaitsFor === null);
+async function run(options: CommandOptions): Promise<number> {
+  await settle(options);
+  const asked = await commit(options, options.request);
+  if ("error" in asked) return refuse(options, asked.error);
+  if (options.request.dryRun) return finish(options, asked, ...revivalLines(asked), DRY_RUN);
+  if (!options.wait && asked.revivalWaitsFor?.length)
+    return finish(options, asked, ...revivalLines(asked), "The request is stored for 7 days.");
+  await follow(options, revivalLines, ({ revivalWaitsFor }) => revivalWaitsFor === null);
   // The request also ends if the tip changes without a revival, as when a gateway brings newer blocks.
   const last = await follow(
-    wanted,
+    options,
     () => [],
     (state) => state.stuck !== null || isRunning(state),
   );
-  if (last.stuck === null) return finish(wanted, last, `The table runs again, at height ${last.height}.`);
+  if (last.stuck === null) return finish(options, last, `The table runs again, at height ${last.height}.`);
   const detail = `the request has ended, and the table is still stuck, at block ${last.height}: run the command again`;
-  return refuse(wanted, { code: "ended", detail });
+  return refuse(options, { code: "ended", detail });
 }
 
 function isRunning({ isLacking, notReady }: SeatsState): boolean {

@@ -43,7 +43,7 @@ const USAGE = helpText("seats", "ACTION --data FOLDER [options]", [
   ["--json", "print the list, or the error, as one line of JSON"],
 ]);
 
-interface Wanted extends Control {
+interface CommandOptions extends Control {
   readonly request: Exclude<SeatsRequest, { action: "amend" | "revive" }>;
   readonly wait: boolean;
 }
@@ -68,7 +68,7 @@ const CONFIRMATIONS = {
 
 process.exitCode = await runCommand({ usage: USAGE, read, run });
 
-function read(args: readonly string[]): Result<Wanted, string> {
+function read(args: readonly string[]): Result<CommandOptions, string> {
   const parsed = attemptParse(() => parseArgs({ args: [...args], options: OPTIONS, allowPositionals: true }));
   if (!parsed.ok) return parsed;
   const { positionals, values } = parsed.value;
@@ -82,7 +82,7 @@ function read(args: readonly string[]): Result<Wanted, string> {
 function requestOf(
   [named = "no action", ...keys]: readonly string[],
   values: Values,
-): Result<Wanted["request"], string> {
+): Result<CommandOptions["request"], string> {
   const { seat, remove, wait, "dry-run": dryRun } = values;
   const action = ACTIONS.find((known) => known === named);
   if (action === undefined) return err(`got ${named}, want ${ACTIONS.join(", ")}`);
@@ -108,15 +108,15 @@ function requestOf(
   return ok({ action, dryRun, signingKey: key.value, seat: Number(seat) });
 }
 
-async function run(wanted: Wanted): Promise<number> {
-  const { request } = wanted;
-  if (request.action === "remove") return move(wanted, request, wanted.wait);
+async function run(options: CommandOptions): Promise<number> {
+  const { request } = options;
+  if (request.action === "remove") return move(options, request, options.wait);
   const isReviewed = request.action === "vouch" || request.action === "hand-over";
-  const state = await (isReviewed ? commit(wanted, request) : send(wanted, request));
-  if ("error" in state) return refuse(wanted, state.error);
-  if (request.action === "hand-over" && !request.dryRun && state.bridge) return awaitHandover(wanted);
+  const state = await (isReviewed ? commit(options, request) : send(options, request));
+  if ("error" in state) return refuse(options, state.error);
+  if (request.action === "hand-over" && !request.dryRun && state.bridge) return awaitHandover(options);
   if (isReviewed)
-    return finish(wanted, state, request.dryRun ? DRY_RUN : CONFIRMATIONS[request.action], ...heldUpLines(state));
-  if (request.action === "list") return finish(wanted, state, ...seatsLines(state));
-  return finish(wanted, state, state.effect ?? "This process now waits for a seat.");
+    return finish(options, state, request.dryRun ? DRY_RUN : CONFIRMATIONS[request.action], ...heldUpLines(state));
+  if (request.action === "list") return finish(options, state, ...seatsLines(state));
+  return finish(options, state, state.effect ?? "This process now waits for a seat.");
 }

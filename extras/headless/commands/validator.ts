@@ -9,7 +9,7 @@ import { EARLIER_RUNS, isSupervisor } from "@/extras/headless/cli/supervise";
 import { readIdentity } from "@/extras/headless/cli/validator/known";
 import { levelOf } from "@/extras/headless/cli/validator/levels";
 import { lineOf } from "@/extras/headless/cli/validator/lines";
-import { readWanted, USAGE, type Wanted } from "@/extras/headless/cli/validator/options";
+import { type CommandOptions, readOptions, USAGE } from "@/extras/headless/cli/validator/options";
 import type { Seat } from "@/extras/headless/cli/validator/seat";
 import { LINE_BYTES_MAX, submitLines } from "@/extras/headless/cli/validator/submitLines";
 import { serveSupervisor, superviseSeat } from "@/extras/headless/cli/validator/supervisedSeat";
@@ -17,8 +17,8 @@ import { volumeRefusal } from "@/extras/headless/cli/volume";
 import type { HeadlessEvent } from "@/extras/headless/events";
 import { isBound } from "@/extras/headless/keys/binding";
 import { withDoubts } from "@/extras/sdk/cli/doubts";
+import { countOf } from "@/lib/base/format";
 import { messageOf } from "@/lib/base/messageOf";
-import { countOf } from "@/lib/base/words";
 import { giveUp, onUnread, runCommand } from "@/lib/cli/command";
 import { linesOf } from "@/lib/cli/lines";
 import { type Log, withLog } from "@/lib/cli/log";
@@ -36,43 +36,43 @@ const loadSeat = () => import("@/extras/headless/cli/validator/seat");
 process.exit(
   await runCommand({
     usage: USAGE,
-    read: readWanted,
+    read: readOptions,
     run: withLog("validator", EARLIER_RUNS === null ? validate : serve),
   }),
 );
 
 /** Resolves to the exit code. */
-async function validate(wanted: Wanted, log: Log): Promise<number> {
-  const refusal = wanted.watch ? null : volumeRefusal(wanted.folder);
+async function validate(options: CommandOptions, log: Log): Promise<number> {
+  const refusal = options.watch ? null : volumeRefusal(options.folder);
   if (refusal !== null) return giveUp(refusal);
   const supervises = isSupervisor();
   if (!supervises.ok) return giveUp(supervises.error);
   let logSize: number | undefined;
   const warnOfUnknownNetwork = () =>
-    wanted.json ? void process.stderr.write(`Warning: ${NO_NETWORK_ID}\n`) : log("warn", NO_NETWORK_ID);
+    options.json ? void process.stderr.write(`Warning: ${NO_NETWORK_ID}\n`) : log("warn", NO_NETWORK_ID);
   // With --json, the events are output for a program, so LOG_LEVEL must not drop any.
   const write = (event: HeadlessEvent): void => {
     if (event.event === "table" || event.event === "block") logSize = event.logSize;
     if (event.event === "listening") {
-      if (!wanted.json) log.started(lineOf(event), event);
-    } else if (wanted.json) process.stdout.write(`${JSON.stringify({ at: new Date().toISOString(), ...event })}\n`);
+      if (!options.json) log.started(lineOf(event), event);
+    } else if (options.json) process.stdout.write(`${JSON.stringify({ at: new Date().toISOString(), ...event })}\n`);
     else log(levelOf(event), lineOf(event), event);
     // A founder signs the genesis itself, before any link can have the network ID.
-    if (event.event === "table" && event.seat === null && wanted.networkId === null) warnOfUnknownNetwork();
+    if (event.event === "table" && event.seat === null && options.networkId === null) warnOfUnknownNetwork();
   };
-  const read = await readIdentity(wanted);
+  const read = await readIdentity(options);
   if (!read.ok) {
     console.error(read.error);
     return 1;
   }
   const identity = read.value;
-  if (!wanted.json && identity !== undefined) await showGenesis(wanted, log);
+  if (!options.json && identity !== undefined) await showGenesis(options, log);
   const seat = supervises.value
     ? superviseSeat(write, identity)
-    : (await loadSeat()).runSeat({ ...wanted, identity }, null, write);
+    : (await loadSeat()).runSeat({ ...options, identity }, null, write);
   onStopSignal(seat.stop);
   onUnread(seat.stop);
-  const leftOver = wanted.stdin ? readLines(seat, wanted, write, () => logSize) : () => null;
+  const leftOver = options.stdin ? readLines(seat, options, write, () => logSize) : () => null;
   const code = await seat.ended;
   const unfinished = leftOver();
   if (code !== 0 || unfinished === null) return code;
@@ -81,17 +81,17 @@ async function validate(wanted: Wanted, log: Log): Promise<number> {
 }
 
 /** A founder signs the genesis at its first start, and a newcomer consents to a seat under it. */
-async function showGenesis({ genesis, alloc, folder, watch }: Wanted, log: Log): Promise<void> {
+async function showGenesis({ genesis, alloc, folder, watch }: CommandOptions, log: Log): Promise<void> {
   if (genesis === undefined || watch || isBound(folder)) return;
   const { genesisSummary } = await import("@/extras/headless/cli/keys/genesisSummary");
   log("info", "first start in this folder: this key validates under the following genesis");
   for (const line of genesisSummary({ ...genesis, alloc })) log("info", line);
 }
 
-async function serve(wanted: Wanted, log: Log): Promise<number> {
+async function serve(options: CommandOptions, log: Log): Promise<number> {
   const { runSeat } = await loadSeat();
-  const isForProgram = wanted.json || wanted.stdin || log.isJson;
-  return serveSupervisor((restart, tell, identity) => runSeat({ ...wanted, identity }, restart, tell), isForProgram);
+  const isForProgram = options.json || options.stdin || log.isJson;
+  return serveSupervisor((restart, emit, identity) => runSeat({ ...options, identity }, restart, emit), isForProgram);
 }
 
 /**
@@ -100,7 +100,7 @@ async function serve(wanted: Wanted, log: Log): Promise<number> {
  */
 function readLines(
   { submit }: Seat,
-  { salt, "from-line": fromLine }: Wanted,
+  { salt, "from-line": fromLine }: CommandOptions,
   write: (event: HeadlessEvent) => void,
   logSize: () => number | undefined,
 ): () => string | null {
@@ -112,11 +112,11 @@ function readLines(
     for await (const line of withSalts(withDoubts(linesOf(process.stdin, LINE_BYTES_MAX), warn), salt))
       if (++read >= fromLine) yield line;
   }
-  const tell = (response: HeadlessEvent): void => {
+  const emit = (response: HeadlessEvent): void => {
     responded++;
     write(response);
   };
-  submitLines(counted(), { submit, tell, logSize, pause: () => setTimeout(RETRY_MS) }).catch((error) => {
+  submitLines(counted(), { submit, emit, logSize, pause: () => setTimeout(RETRY_MS) }).catch((error) => {
     inputError = messageOf(error);
     write({ event: "warning", code: "input", detail: inputError });
   });

@@ -1,6 +1,6 @@
 /** E15: a validator with a genesis file submits the pieces of the Ethereum chain's first state. */
 import { setTimeout } from "node:timers/promises";
-import type { Wanted } from "@/extras/headless/cli/validator/options";
+import type { CommandOptions } from "@/extras/headless/cli/validator/options";
 import { LATER, refusalOf } from "@/extras/headless/cli/validator/submitLines";
 import type { HeadlessEvent } from "@/extras/headless/events";
 import { piecesOf } from "@/lib/protocol/chain/evmAlloc";
@@ -13,9 +13,9 @@ const RETRY_MS = 250;
 /** Every validator does this at each start, so that the chain needs no particular one. A piece is always the same transaction. */
 export async function submitAlloc(
   session: Session,
-  { alloc, genesis: pinned }: Wanted,
+  { alloc, genesis: pinned }: CommandOptions,
   stopped: AbortSignal,
-  tell: (event: HeadlessEvent) => void,
+  emit: (event: HeadlessEvent) => void,
 ): Promise<void> {
   const pieces = alloc && piecesOf(alloc);
   if (pinned?.genesis.params.evm === undefined || !pieces?.ok) return;
@@ -41,6 +41,6 @@ export async function submitAlloc(
     if (stopped.aborted || refusal?.code === "not-submitter") return;
     if (refusal === null) continue;
     const detail = `this validator could not submit the accounts of the genesis file: ${refusal.detail}`;
-    return tell({ event: "warning", code: "alloc-refused", detail });
+    return emit({ event: "warning", code: "alloc-refused", detail });
   }
 }

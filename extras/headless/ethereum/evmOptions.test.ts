@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { readWanted } from "@/extras/headless/cli/keys/genesisOptions";
+import { readOptions } from "@/extras/headless/cli/keys/genesisOptions";
 import { genesisSummary } from "@/extras/headless/cli/keys/genesisSummary";
 import { genesisWarnings } from "@/extras/headless/cli/keys/genesisWarnings";
 import { createGenesisFile, readGenesisFile } from "@/extras/headless/keys/genesisFile";
@@ -16,11 +16,11 @@ const { validators } = (await lateChain(0, 0)).table.genesis;
 const FOUNDERS = validators.flatMap((each) => ["--validator", `${each.name}=${identityLine(each)}`]);
 const CHECKED = "0x5aAeb6053F3E94C9b9A09f33669435E7Ef1BeAed";
 const LOW = `0x${"01".repeat(20)}`;
-const read = (options: string) => readWanted(["table.json", ...FOUNDERS, ...options.split(" ")]);
+const read = (options: string) => readOptions(["table.json", ...FOUNDERS, ...options.split(" ")]);
 
 function pinnedOf(options: string) {
-  const wanted = read(options);
-  return present(wanted.ok ? wanted.value.pinned : expect.fail(wanted.error), "a genesis");
+  const commandOptions = read(options);
+  return present(commandOptions.ok ? commandOptions.value.pinned : expect.fail(commandOptions.error), "a genesis");
 }
 
 test.each(PRESET_NAMES)(
@@ -70,8 +70,11 @@ test("E21: `genesis --from SNAPSHOT` inherits the parameters of the snapshot's t
   const key = "ab".repeat(32);
   const old = pinnedOf(`--evm --preset lecture --submitter ${key} --reader none --param evm.keyless=0`).genesis.params;
   function paramsOf(options: string) {
-    const wanted = read(`--from old.snapshot --network ${key} ${options}`);
-    const pinned = present(wanted.ok ? wanted.value.from : expect.fail(wanted.error), "a snapshot").pin(old);
+    const commandOptions = read(`--from old.snapshot --network ${key} ${options}`);
+    const pinned = present(
+      commandOptions.ok ? commandOptions.value.from : expect.fail(commandOptions.error),
+      "a snapshot",
+    ).pin(old);
     return pinned.ok ? pinned.value.genesis.params : pinned.error;
   }
   expect(paramsOf("--api")).toEqual(old);

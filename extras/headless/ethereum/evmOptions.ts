@@ -4,8 +4,8 @@ import { formatEther, fromEther } from "ox/Value";
 import { SECOND_RULES_CONTRACTS } from "@/extras/ethereum/chain/rules";
 import { SYSTEM_CONTRACTS } from "@/extras/ethereum/engine/systemContracts";
 import { toHex } from "@/lib/base/bytes";
+import { countOf } from "@/lib/base/format";
 import { err, ok, type Result } from "@/lib/base/result";
-import { countOf } from "@/lib/base/words";
 import { type Alloc, supplyOf } from "@/lib/protocol/chain/evmAlloc";
 import {
   type CarriedFrom,

@@ -35,7 +35,7 @@ export interface ExecutionDeps {
   readonly folder: string;
   readonly l1?: L1Endpoint | undefined;
   linkOf(session: Session): TableLink;
-  tell(event: HeadlessEvent): void;
+  emit(event: HeadlessEvent): void;
 }
 
 export interface Execution {
@@ -116,11 +116,11 @@ export function keepExecutor(deps: ExecutionDeps): KeptExecutor {
   };
 }
 
-function takeRestoredChain({ folder, tell }: ExecutionDeps, roomCode: string): void {
+function takeRestoredChain({ folder, emit }: ExecutionDeps, roomCode: string): void {
   try {
     takeRestored(join(folder, roomCode), folder);
   } catch (error) {
-    tell({
+    emit({
       event: "warning",
       code: "folder",
       detail: `the restored Ethereum chain cannot be moved: ${describeFileError(error)}`,
@@ -134,7 +134,7 @@ function createState(deps: ExecutionDeps, genesis: EvmGenesis): State {
     genesis,
     file: chainFileIn(deps.folder, genesis.networkId),
     link: deps.linkOf(deps.session),
-    log: createStateLog(deps.tell),
+    log: createStateLog(deps.emit),
     lateMs: createLagClock(),
     l1LateMs: createLagClock(),
     awaitedOutput: createAwaitedOutput(),
@@ -224,12 +224,12 @@ function noteL1Error(state: State, text: string | null): void {
   const before = state.l1Error ?? null;
   state.l1Error = text;
   if (text === before) return;
-  if (text === null) state.tell({ event: "l1-restored" });
-  else state.tell({ event: "warning", code: "l1-unreadable", detail: `this validator reports no deposits: ${text}` });
+  if (text === null) state.emit({ event: "l1-restored" });
+  else state.emit({ event: "warning", code: "l1-unreadable", detail: `this validator reports no deposits: ${text}` });
 }
 
 function recover(state: State, ending: Ending, detail: string): void {
-  const warn = (code: string, text: string) => state.tell({ event: "warning", code, detail: text });
+  const warn = (code: string, text: string) => state.emit({ event: "warning", code, detail: text });
   if (detail !== state.failure?.detail)
     warn("executor-failed", `the Ethereum chain's executor has failed, and will be restarted: ${detail}`);
   state.failure = { detail, tipHeight: state.session.store.getState().view.tip.height };

@@ -70,12 +70,12 @@ export function missingL1({ chainId }: L1Params): string {
 export function checkEndpoint(
   { store }: Session,
   { genesis, watch, l1: endpoint }: Pick<HeadlessOptions, "genesis" | "watch"> & { readonly l1?: L1Endpoint },
-  tell: (event: HeadlessEvent) => void,
+  emit: (event: HeadlessEvent) => void,
 ): void {
   if (watch) return;
-  const refuse = (detail: string) => tell({ event: "failed", code: "l1", detail });
-  const stop = store.subscribe(look);
-  function look(): void {
+  const refuse = (detail: string) => emit({ event: "failed", code: "l1", detail });
+  const stop = store.subscribe(poll);
+  function poll(): void {
     const state = store.getState();
     const params = genesis?.genesis.params ?? paramsIn(state) ?? state.room?.params;
     if (params === undefined) return;
@@ -85,7 +85,7 @@ export function checkEndpoint(
     if (endpoint === undefined) refuse(missingL1(l1));
     else checkChain(endpoint, l1).catch((error: Error) => refuse(error.message));
   }
-  look();
+  poll();
 }
 
 /** An endpoint that is down is not refused, because consensus does not need it. The seat's agent reports it, and checks it later. */

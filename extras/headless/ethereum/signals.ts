@@ -1,6 +1,6 @@
 /** What an operator sees of the executor of an Ethereum chain, at a gateway and at a validator: gauges and log events. */
 import type { ExecutorStatus } from "@/extras/ethereum/executor/types";
-import { seatWords } from "@/extras/headless/attendance";
+import { describeSeat } from "@/extras/headless/attendance";
 import type { HeadlessEvent } from "@/extras/headless/events";
 import type { View } from "@/lib/trace/view";
 
@@ -60,28 +60,28 @@ const PROGRESS_EVERY_MS = 5_000;
 /** A validator that alternates between right and wrong votes must not flood the log. */
 const DIFFERS_AGAIN_MS = 600_000;
 
-type Tell = (event: HeadlessEvent) => void;
+type Emit = (event: HeadlessEvent) => void;
 type Look = (status: ExecutorStatus, view: View, nowMs: number) => void;
 
 /** Call the result for each new status, and also on a timer or for each block. `nowMs` is monotonic. */
-export function createStateLog(tell: Tell): Look {
-  const looks = [divergence, snapshots, differences, stalls].map((create) => create(tell));
+export function createStateLog(emit: Emit): Look {
+  const looks = [divergence, snapshots, differences, stalls].map((create) => create(emit));
   return (...seen) => {
     for (const look of looks) look(...seen);
   };
 }
 
-function divergence(tell: Tell): Look {
+function divergence(emit: Emit): Look {
   let told: number | null = null;
   return ({ divergedAt }) => {
     if (divergedAt === null || divergedAt === told) return;
     told = divergedAt;
     const detail = `a quorum has certified another Ethereum state at height ${divergedAt} than this node computed, so the node loads a snapshot`;
-    tell({ event: "warning", code: "state-diverged", detail });
+    emit({ event: "warning", code: "state-diverged", detail });
   };
 }
 
-function snapshots(tell: Tell): Look {
+function snapshots(emit: Emit): Look {
   let blockNumber: number | null = null;
   let toldMs = 0;
   let hasWarned = false;
@@ -90,34 +90,34 @@ function snapshots(tell: Tell): Look {
       const isDue = blockNumber === null || nowMs - toldMs >= PROGRESS_EVERY_MS;
       if (isDue && blockNumber !== null && snapshot.pieces === 0) {
         if (!hasWarned)
-          tell({ event: "warning", code: "no-snapshot", detail: `no peer has sent a piece yet: ${waiting}` });
+          emit({ event: "warning", code: "no-snapshot", detail: `no peer has sent a piece yet: ${waiting}` });
         hasWarned = true;
       } else if (isDue) {
         toldMs = nowMs;
-        tell({ event: "snapshot", ...snapshot });
+        emit({ event: "snapshot", ...snapshot });
       }
       blockNumber = snapshot.blockNumber;
     } else if (blockNumber !== null && waiting === null) {
-      tell({ event: "snapshot-loaded", blockNumber });
+      emit({ event: "snapshot-loaded", blockNumber });
       blockNumber = null;
     }
   };
 }
 
-function differences(tell: Tell): Look {
+function differences(emit: Emit): Look {
   const toldMs = new Map<string, number>();
   return (status, view, nowMs) => {
     for (const [signingKey, atMs] of toldMs) if (nowMs - atMs >= DIFFERS_AGAIN_MS) toldMs.delete(signingKey);
     for (const { seat, name, signingKey, tableHeight } of differingSeats(status, view)) {
       if (toldMs.has(signingKey)) continue;
       toldMs.set(signingKey, nowMs);
-      const detail = `${seatWords(seat, name)} has signed another Ethereum state at height ${tableHeight} than this node computed`;
-      tell({ event: "warning", code: "state-differs", detail });
+      const detail = `${describeSeat(seat, name)} has signed another Ethereum state at height ${tableHeight} than this node computed`;
+      emit({ event: "warning", code: "state-differs", detail });
     }
   };
 }
 
-function stalls(tell: Tell): Look {
+function stalls(emit: Emit): Look {
   let sinceMs: number | null = null;
   let isTold = false;
   return (status, view, nowMs) => {
@@ -126,13 +126,13 @@ function stalls(tell: Tell): Look {
     if (age === undefined) return;
     if (isTold && age <= STALLED_SECONDS && certified !== null) {
       isTold = false;
-      tell({ event: "certificates-resumed", blockNumber: certified.blockNumber });
+      emit({ event: "certificates-resumed", blockNumber: certified.blockNumber });
     }
     // A node that is catching up cannot tell whether the validators sign.
     sinceMs = age > STALLED_SECONDS && isReady && waiting === null ? (sinceMs ?? nowMs) : null;
     if (isTold || sinceMs === null || nowMs - sinceMs < STALLED_FOR_MS) return;
     isTold = true;
     const detail = `this node has seen no certificate for an Ethereum state of the last ${Math.round(age)} s; check the validators' executors`;
-    tell({ event: "warning", code: "certificates-stalled", detail });
+    emit({ event: "warning", code: "certificates-stalled", detail });
   };
 }

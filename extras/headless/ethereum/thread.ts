@@ -14,7 +14,7 @@ import {
 } from "@/extras/ethereum/thread/messages";
 import { spawnWorker } from "@/extras/ethereum/thread/spawn";
 
-export interface ThreadDeps extends Omit<ClientDeps, "tell" | "openAgent">, AgentHost {
+export interface ThreadDeps extends Omit<ClientDeps, "emit" | "openAgent">, AgentHost {
   readonly plan: WorkerPlan;
   readonly heapMib?: number | undefined;
   /** The socket has lost notifications. */
@@ -42,8 +42,8 @@ export function startThread(deps: ThreadDeps): Thread {
     workerData: { ...plan, interlock } satisfies WorkerData,
     resourceLimits: { ...(heapMib && { maxOldGenerationSizeMb: heapMib }) },
   });
-  const tell = (message: ToThread): void => worker.postMessage(message);
-  const client = createWorkerClient({ ...deps, tell, openAgent: (chain) => lazyAgent(deps, chain) });
+  const emit = (message: ToThread): void => worker.postMessage(message);
+  const client = createWorkerClient({ ...deps, emit, openAgent: (chain) => lazyAgent(deps, chain) });
   worker.on("message", (it: FromThread) => (it.type === "overflow" ? deps.drop?.(it.socket) : client.take(it)));
   const ended = endingOf(worker, warn).finally(client.close);
   return {
@@ -54,10 +54,10 @@ export function startThread(deps: ThreadDeps): Thread {
     request: client.request,
     attach: client.attach,
     status: client.status,
-    disconnect: (socket) => tell({ type: "disconnect", socket }),
+    disconnect: (socket) => emit({ type: "disconnect", socket }),
     close() {
       client.stopFeeding();
-      tell({ type: "close" });
+      emit({ type: "close" });
       const timer = setTimeout(() => void terminate(worker, interlock), CLOSE_MS);
       return ended.finally(() => clearTimeout(timer));
     },

@@ -1,7 +1,7 @@
 /** The results of a search in the manual. */
 
 import { MATCHES_MAX, type Match } from "@/extras/manual/search";
-import { countOf } from "@/lib/base/words";
+import { countOf } from "@/lib/base/format";
 
 export function Matches({ matches }: { readonly matches: readonly Match[] }) {
   const count = matches.length;

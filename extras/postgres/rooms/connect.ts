@@ -120,7 +120,7 @@ function attend(deps: AttendDeps, onChange: OnChange, listeners: Listeners): Att
   function beat(): void {
     // The pool reports the reason if a reading fails.
     clock.read().catch(() => undefined);
-    void signs.tell();
+    void signs.emit();
     rooms.followLate();
     if (echo.isMissing()) resync();
   }

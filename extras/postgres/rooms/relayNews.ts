@@ -9,7 +9,7 @@ export function createRelayNews(database: Database): RelayNews & { hear(news: st
   let listener: ((news: string) => void) | undefined;
   return {
     // A notice that is lost is repeated while its cause lasts.
-    tell: (news) => void sql`select pg_notify(${RELAY_CHANNEL}, ${news})`.execute(database).catch(() => undefined),
+    emit: (news) => void sql`select pg_notify(${RELAY_CHANNEL}, ${news})`.execute(database).catch(() => undefined),
     listen(hear) {
       listener = hear;
     },

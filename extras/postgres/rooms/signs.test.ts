@@ -36,8 +36,8 @@ test("a keep-alive sent to one server reaches every server once", async () => {
   const [one] = servers as readonly [Signs];
   one.say(key(7), [session(1)]);
   one.say(key(7), [session(3)]);
-  await one.tell();
-  await one.tell();
+  await one.emit();
+  await one.emit();
   expect(heard).toEqual(["one hears 1 and 3 of 7", "two hears 1 and 3 of 7"]);
 });
 
@@ -45,17 +45,17 @@ test("keep-alives are published again after a database failure", async () => {
   const [one] = servers as readonly [Signs];
   isAway = true;
   one.say(key(7), [session(1)]);
-  await one.tell();
+  await one.emit();
   isAway = false;
   one.say(key(7), [session(2)]);
-  await one.tell();
+  await one.emit();
   expect(heard).toContain("two hears 1 and 2 of 7");
 });
 
 test("the keep-alives of 2,000 browsers are batched into notifications under 8,000 bytes", async () => {
   const [one] = servers as readonly [Signs];
   for (let n = 0; n < 2_000; n++) one.say(key(n), [session(1), session(2)]);
-  await one.tell();
+  await one.emit();
   expect(new Set(heard.filter((line) => line.startsWith("two"))).size).toBe(2_000);
   expect(Math.max(...payloads.map(({ length }) => length))).toBeLessThan(8_000);
   expect(payloads.length).toBeLessThan(20);
@@ -64,16 +64,16 @@ test("the keep-alives of 2,000 browsers are batched into notifications under 8,0
 test("a server that missed database notifications treats its keep-alive history as complete only from the next notification", async () => {
   const [one, two] = servers as readonly [Signs, Signs];
   expect(one.sinceMs()).toBeUndefined();
-  await two.tell();
+  await two.emit();
   const atFirst = nowMs;
   for (let s = 0; s < 20; s++) {
     nowMs += 1_000;
-    await two.tell();
+    await two.emit();
   }
   expect(one.sinceMs()).toBe(atFirst);
   one.missed();
   expect(one.sinceMs()).toBeUndefined();
-  await two.tell();
+  await two.emit();
   expect([one.sinceMs(), two.sinceMs()]).toEqual([nowMs, atFirst]);
   nowMs += 6_000;
   expect(two.sinceMs()).toBeUndefined();

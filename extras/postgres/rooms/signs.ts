@@ -27,7 +27,7 @@ export interface Signs {
    * Broadcasts the buffered keep-alives. An empty broadcast is sent too, so that servers can see that notifications
    * work.
    */
-  tell(): Promise<void>;
+  emit(): Promise<void>;
   /** Handles a notification. */
   hear(payload: string): void;
   /** Call when notifications may have been lost. */
@@ -64,7 +64,7 @@ export function createSigns({ clock, monotonicMs, notify, onSign }: SignsDeps): 
     say(stream, sessions) {
       if (sessions.length > 0) add(stream, sessions);
     },
-    async tell() {
+    async emit() {
       const told = waiting;
       waiting = new Map();
       try {

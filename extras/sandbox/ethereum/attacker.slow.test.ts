@@ -19,7 +19,7 @@ import { gainIn, isSandwiched, replayOf } from "./poolTrades";
 
 const SEED = 1;
 const SWAPS = 200;
-const LOOK_MS = 200;
+const POLL_MS = 200;
 /** The attacker needs a few turns as proposer for a replay. */
 const SWAP_MS_MAX = 120_000;
 
@@ -35,8 +35,8 @@ async function measure(evm: EvmParams, sealed: boolean, count = SWAPS) {
   const reader = present(honest[0], "an honest host");
   const pass = (delayMs: number) => advance(world, world.nowMs + delayMs, () => false);
   function settle(isDone: (log: PoolLog) => boolean): void {
-    for (let waitedMs = 0; waitedMs < SWAP_MS_MAX; waitedMs += LOOK_MS) {
-      pass(LOOK_MS);
+    for (let waitedMs = 0; waitedMs < SWAP_MS_MAX; waitedMs += POLL_MS) {
+      pass(POLL_MS);
       const log = dapp.log(world, reader, 20);
       if (log.isSettled && isDone(log)) return;
     }

@@ -48,10 +48,10 @@ function swapping(scene: Scene, order: PoolOrder): readonly Act[] {
 
 /** For a step after the one that has seen the swap. */
 const told =
-  <T>(order: PoolOrder, tell: (swap: PoolEntry, entries: readonly PoolEntry[], scene: Scene) => T) =>
+  <T>(order: PoolOrder, emit: (swap: PoolEntry, entries: readonly PoolEntry[], scene: Scene) => T) =>
   (scene: Scene): T | null => {
     const swap = latest(scene, order);
-    return swap === undefined ? null : tell(swap, entriesOf(scene), scene);
+    return swap === undefined ? null : emit(swap, entriesOf(scene), scene);
   };
 
 /** A rewind can take the swap out of the log. The step's expectation then fails. */

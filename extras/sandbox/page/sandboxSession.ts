@@ -37,7 +37,7 @@ export function createSandboxSession(sandbox: Sandbox): Session {
     store,
     (draw) => draw(),
     () => undefined,
-    drawn.tell,
+    drawn.emit,
   );
   sandbox.onBatch((batch) => {
     // Switching to another moment or seat counts as a new session, because event numbers start over.
@@ -64,7 +64,7 @@ export function createSandboxSession(sandbox: Sandbox): Session {
     start: () => Promise.resolve(),
     pause,
     resume,
-    rouse: () => void sandbox.perform({ type: "rouse" }),
+    exitIdle: () => void sandbox.perform({ type: "rouse" }),
     seats: {
       ...NO_SEAT_COMMANDS,
       vouch: async (_, scope) =>

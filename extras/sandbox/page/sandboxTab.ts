@@ -72,7 +72,7 @@ export function openSandboxTab(page: Window & typeof globalThis, moment: Opened)
     sandbox.store.subscribe(({ status: now }, { status: before }) => {
       if (now !== null && before !== null && now.wallMs < before.wallMs) submissions.goBack(now.view);
     }),
-    holdFailures(lab, timeTravel.walk),
+    holdFailures(lab, timeTravel.roundStepper),
     lab.store.subscribe(({ play }) => sandbox.survey(play?.state === "running")),
   ];
   return {
@@ -81,7 +81,7 @@ export function openSandboxTab(page: Window & typeof globalThis, moment: Opened)
     displayed,
     log: timeTravel.log,
     history: timeTravel.history,
-    walk: timeTravel.walk,
+    roundStepper: timeTravel.roundStepper,
     player: createSandboxPlayer(sandbox, timeTravel.player),
     submissions,
     practice: NO_PRACTICE,
@@ -158,7 +158,7 @@ function createSandboxStage(sandbox: Sandbox, session: Session): Stage {
   return {
     scenarios: SANDBOX_SCENARIOS,
     unfit: () => (sandbox.store.getState().status?.view.halt ? "The table has halted. Press Start over." : null),
-    rouse: () => void sandbox.perform({ type: "rouse" }),
+    exitIdle: () => void sandbox.perform({ type: "rouse" }),
     sight() {
       const { status } = sandbox.store.getState();
       if (status === null || status.view.table === null) return null;

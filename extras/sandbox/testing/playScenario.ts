@@ -40,11 +40,11 @@ function settingsFor({ needs }: Scenario, seed: number): Settings {
 }
 
 /** Virtual time between two looks; live tabs are looked at about as often. */
-const LOOK_MS = 50;
+const POLL_MS = 50;
 /** The scenario begins after this, or later at a slow pace, when the first blocks are final. */
 const WARM_MS = 2_000;
 /** A play that takes longer is stuck. */
-const LOOKS_MAX = 20_000;
+const POLLS_MAX = 20_000;
 
 /**
  * @param mishaps commands at the beginning of which the play does not know
@@ -64,14 +64,14 @@ export function playScenario(
   const problem = unmet(scenario, sight().view, sight().cast, sight().cast, sight().pool);
   if (problem !== null) return { play: abort(play, problem), sandbox };
   for (const mishap of mishaps) perform(sandbox, mishap);
-  for (let looks = 0; looks < LOOKS_MAX && play.state === "running"; looks++) {
+  for (let looks = 0; looks < POLLS_MAX && play.state === "running"; looks++) {
     const { play: next, acts } = advancePlay(play, sight());
     if (next.said.length > play.said.length) onSaid?.(next.said.at(-1) ?? "", sandbox);
     play = next;
     for (const act of acts) play = carryOut(sandbox, play, act);
     // A read that has to wait is repeated at the next look.
     if (acts.every(({ type }) => type === "readSwaps"))
-      advance(sandbox, Math.max(sandbox.world.nowMs + LOOK_MS, Math.min(nextMs(sandbox), wallMs(sandbox))));
+      advance(sandbox, Math.max(sandbox.world.nowMs + POLL_MS, Math.min(nextMs(sandbox), wallMs(sandbox))));
   }
   return { play, sandbox };
 }

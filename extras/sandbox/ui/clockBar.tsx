@@ -218,9 +218,9 @@ function Settings({ sandbox, onOpen }: PartProps & Pick<ClockBarProps, "onOpen">
 }
 
 function LinkButton({ sandbox }: PartProps) {
-  const { walk } = useTab();
+  const { roundStepper } = useTab();
   function query(): string {
-    const { held } = walk.store.getState();
+    const { held } = roundStepper.store.getState();
     const run = formatInstant((sandbox.store.getState().status as SandboxStatus).instant);
     return held === null ? `${run}` : `${run}&${formatPosition(stepPosition(held))}`;
   }

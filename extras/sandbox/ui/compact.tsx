@@ -16,7 +16,7 @@ import { loadToasts } from "@/components/ui/toaster";
 import { useMedia } from "@/components/ui/useWide";
 import type { Sandbox } from "@/extras/sandbox/page/sandboxClient";
 import { isEdgeCase } from "@/lib/page/state/actions/edgeCases";
-import { useWalk } from "@/lib/page/state/hooks/useWalk";
+import { useRoundStepper } from "@/lib/page/state/hooks/useRoundStepper";
 import { useLab, useTab, useView } from "@/lib/page/state/useTab";
 import { Problems, RunButton } from "./clockBar";
 import { useSandboxState } from "./useSandbox";
@@ -26,7 +26,7 @@ export function Compact({ sandbox }: { readonly sandbox: Sandbox }) {
   const isPlaying = useLab(({ play }) => play?.state === "running");
   const chains = useLab(({ play }) => play?.chains);
   const isWaiting = useSandboxState(sandbox, ({ status }) => status?.speed === 0 && status.instant.events === 0);
-  const isHeld = useWalk(({ held }) => held !== null);
+  const isHeld = useRoundStepper(({ held }) => held !== null);
   const isTall = useMedia("(min-width: 36rem) and (min-height: 32rem), (min-height: 56rem)");
   useEffect(loadToasts, []);
   useEffect(returnFocusAfterClicks, []);
@@ -78,7 +78,7 @@ export function Compact({ sandbox }: { readonly sandbox: Sandbox }) {
 /** An edge case has its card. Another scenario has its narration, until the user closes it. */
 function Story() {
   const { lab } = useTab();
-  const isHeld = useWalk(({ held }) => held !== null);
+  const isHeld = useRoundStepper(({ held }) => held !== null);
   const title = useLab(({ play }) => (isEdgeCase(play) ? undefined : lab.store.getState().play?.scenario.title));
   const text = useLab(({ play, refused }) => refused?.why ?? (title && (play?.why ?? play?.said.at(-1))));
   if (text === undefined || isHeld) return <FailureCard hasDetails={false} />;

@@ -7,7 +7,7 @@ import { networkIdOf } from "@/lib/protocol/chain/genesis";
 import { blockIdOf } from "@/lib/protocol/chain/header";
 import { checkpointResultOf } from "@/lib/protocol/lightClient/checkpoint";
 import { entryOf, type ProofFile } from "@/lib/protocol/lightClient/proofFile";
-import { createPatience } from "./patience";
+import { createWaitNotice } from "./waitNotice";
 
 const TIMEOUT_MS = 10_000;
 
@@ -34,12 +34,12 @@ export async function validateCheckpoint(
     ].join("\n");
   if (url === undefined) return undecided("no gateway is known that could link it to the checkpoint");
   const { header } = entryOf(proof);
-  const patience = createPatience(console.error);
+  const waitNotice = createWaitNotice(console.error);
   try {
     const table = identityText({ networkId, checkpoint });
-    const client = createClient({ url, table, timeoutMs: TIMEOUT_MS, onRetry: patience.wait, ...(key && { key }) });
+    const client = createClient({ url, table, timeoutMs: TIMEOUT_MS, onRetry: waitNotice.wait, ...(key && { key }) });
     const asked = client.getHeaders({ from: header.height, count: 1 });
-    const [found] = await patience.during(`the headers that lead to ${named}`, asked);
+    const [found] = await waitNotice.during(`the headers that lead to ${named}`, asked);
     if (found === undefined) return undecided(`the gateway has no block ${header.height}`);
     return found.blockId === blockIdOf(header)
       ? undefined

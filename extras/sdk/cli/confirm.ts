@@ -1,9 +1,9 @@
 /** Waits until the lines of `submit` are final, or opened if they are sealed, and tells the user why that takes long. */
 import type { Client } from "@/extras/sdk/api";
 import { type Finality, followFinality, type Place } from "./finality";
-import type { Patience } from "./patience";
 import { createOpenedPlaces } from "./sealed";
 import type { LineResult } from "./submitAll";
+import type { WaitNotice } from "./waitNotice";
 
 export interface Confirm {
   /** Call before each submission. */
@@ -19,14 +19,14 @@ export interface ConfirmDeps {
   readonly client: Client;
   readonly namespace: number;
   readonly sealed: boolean;
-  readonly patience: Patience;
+  readonly waitNotice: WaitNotice;
   readonly say: (line: string) => void;
 }
 
 /** A sealed line that is not opened after this long counts as slow. */
 const SLOW_MS = 4_000;
 
-export function createConfirm({ client, namespace, sealed, patience, say }: ConfirmDeps): Confirm {
+export function createConfirm({ client, namespace, sealed, waitNotice, say }: ConfirmDeps): Confirm {
   const openedPlaceOf = createOpenedPlaces(client, namespace);
   let finality: Finality | null = null;
   let told = "";
@@ -41,14 +41,14 @@ export function createConfirm({ client, namespace, sealed, patience, say }: Conf
 
   return {
     async start() {
-      if (!sealed) finality ??= await patience.during("the server", followFinality(client, patience.wait));
+      if (!sealed) finality ??= await waitNotice.during("the server", followFinality(client, waitNotice.wait));
     },
     async of({ line, result }) {
       if (!("id" in result)) return { line, result };
       const timer = sealed ? setInterval(onSlow, SLOW_MS, line, result.id, "pooled") : undefined;
       const finding = finality?.placeOf(result, (state) => onSlow(line, result.id, state)) ?? openedPlaceOf(result);
       const found = await finding.finally(() => clearInterval(timer));
-      patience.goOn();
+      waitNotice.goOn();
       if ("code" in found) return { line, result: found };
       const { id, ...place } = { id: result.id, ...found };
       return { line, result: { ...result, id }, place };

@@ -25,7 +25,7 @@ export interface Finality {
 }
 
 /** Polling interval for a transaction that has not appeared in the stream. */
-const LOOK_MS = 2_000;
+const POLL_MS = 2_000;
 /** An accepted transaction stays valid indefinitely, but a script needs a timeout to learn that the table is stuck. */
 export const WAIT_MS = 10 * 60_000;
 /** How many recent positions are cached. An older position is requested from the gateway when needed. */
@@ -58,10 +58,10 @@ export async function followFinality(client: Client, onRetry: (error: Error) => 
     },
   });
 
-  /** Resolves when the transaction appears in the stream, or after LOOK_MS. */
+  /** Resolves when the transaction appears in the stream, or after POLL_MS. */
   const streamed = (id: string): Promise<void> =>
     new Promise((done) => {
-      const timer = setTimeout(done, LOOK_MS);
+      const timer = setTimeout(done, POLL_MS);
       wake = () => {
         if (!places.has(id) && ended === null) return;
         clearTimeout(timer);

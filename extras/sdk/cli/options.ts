@@ -12,7 +12,7 @@ import { ALLOW_UNKNOWN, NO_NETWORK_ID, readClientTable, type TABLE_OPTIONS } fro
 import { identityText } from "@/lib/protocol/chain/checkpoint";
 
 /** How long a command keeps retrying while the server is down. */
-export const PATIENCE_MS = 10 * 60_000;
+export const TIMEOUT_MS = 10 * 60_000;
 
 export const KEY_VARIABLE = [
   ["ROUNDTABLE_KEY", "environment variable: API key, if the gateway requires one"],
@@ -41,7 +41,7 @@ export function clientOptionsOf(
       : `/r/${roomCode}#${identityText({ networkId, checkpoint })}`;
   if (networkId === null && !options[ALLOW_UNKNOWN]) console.error(`Warning: ${NO_NETWORK_ID}`);
   const url = addressIn(options.server) || serverIn(options.room) || origin;
-  return ok({ url, table, allowUnknownNetwork: true, timeoutMs: PATIENCE_MS, onRetry, ...(key && { key }) });
+  return ok({ url, table, allowUnknownNetwork: true, timeoutMs: TIMEOUT_MS, onRetry, ...(key && { key }) });
 }
 
 /** The newest height that the gateway has; 0 before the first block. */

@@ -85,7 +85,7 @@ test.each([
   const payload = Uint8Array.from(bytes);
   await expect(client.submit(payload, ANSWERS_NAMESPACE)).rejects.toMatchObject(refusal);
   const transactions = [ANSWERS_NAMESPACE, 7].map((namespace) => ({ payload: toHex(payload), namespace }));
-  const { results } = await gateway.tell<{ results: object[] }>("/transactions/batch", { transactions });
+  const { results } = await gateway.emit<{ results: object[] }>("/transactions/batch", { transactions });
   expect(results).toMatchObject([refusal, { id: expect.any(String) }]);
 });
 
@@ -93,7 +93,7 @@ test("the gateway refuses sealed transactions beyond a namespace's quota, and th
   const flood = (mark: number) =>
     Array.from({ length: 600 }, (_, i) => Uint8Array.of(...ENVELOPE_TAG, mark, i >> 8, i));
   const transactions = flood(0).map((payload) => ({ payload: toHex(payload), namespace: 8 }));
-  const { results } = await gateway.tell<{ results: object[] }>("/transactions/batch", { transactions });
+  const { results } = await gateway.emit<{ results: object[] }>("/transactions/batch", { transactions });
   expect(results.filter((result) => "id" in result)).toHaveLength(256);
   expect(results[256]).toMatchObject({ code: "pool-full", retryable: true, retryAfterMs: 100 });
 
@@ -108,7 +108,7 @@ test("the gateway refuses sealed transactions beyond a namespace's quota, and th
 test("the gateway refuses sealed transactions beyond a client's quota, counted across all namespaces", async () => {
   const payload = toHex(Uint8Array.of(...ENVELOPE_TAG, 0));
   const transactions = Array.from({ length: 600 }, (_, i) => ({ payload, namespace: 100 + i }));
-  const { results } = await gateway.tell<{ results: object[] }>("/transactions/batch", { transactions });
+  const { results } = await gateway.emit<{ results: object[] }>("/transactions/batch", { transactions });
   expect(results.filter((result) => "id" in result)).toHaveLength(384);
   expect(results[384]).toMatchObject({ code: "pool-full", detail: expect.stringContaining("384 of this client") });
 });

@@ -4,10 +4,10 @@ import type { Client, ClientOptions } from "@/extras/sdk/api";
 import { tableOf } from "@/extras/sdk/arguments";
 import { blockLines, wholeBlockLine } from "@/extras/sdk/cli/blockLines";
 import { CheckpointFileError, openCheckpointFile } from "@/extras/sdk/cli/checkpointFile";
-import { clientOptionsOf, KEY_VARIABLE, newestHeight, PATIENCE_MS } from "@/extras/sdk/cli/options";
-import { createPatience } from "@/extras/sdk/cli/patience";
+import { clientOptionsOf, KEY_VARIABLE, newestHeight, TIMEOUT_MS } from "@/extras/sdk/cli/options";
 import { createProgress } from "@/extras/sdk/cli/progress";
 import { beyondHead, explainSilence, SILENCE_MS } from "@/extras/sdk/cli/silence";
+import { createWaitNotice } from "@/extras/sdk/cli/waitNotice";
 import { createClient } from "@/extras/sdk/client";
 import { RoundtableError } from "@/extras/sdk/error";
 import { persist } from "@/extras/sdk/retry";
@@ -25,9 +25,9 @@ const FALSE_DATA = ["not-proven", "diverged", "wrong-network"];
 const ALL = -1;
 /** How long `--once` waits for a lagging gateway that receives no new block, and how often it polls. */
 const BEHIND_MS = 45_000;
-const BEHIND_LOOK_MS = 500;
+const BEHIND_POLL_MS = 500;
 /** The gateway of a busy table is often a block behind for a moment, which is not worth a message. */
-const QUIET_LOOKS = 3;
+const QUIET_POLLS = 3;
 const LIST_BLOCKS = 256;
 const STILL_SEALED = "that block has a transaction that is still sealed";
 const OPTIONS = {
@@ -52,10 +52,10 @@ const OPTIONS = {
   checkpoint: { type: "text", what: "file that keeps the newest verified block across restarts", default: "" },
 } as const;
 
-type Wanted = Options<typeof OPTIONS>;
+type CommandOptions = Options<typeof OPTIONS>;
 
 const progress = createProgress(process, () => performance.now());
-const patience = createPatience(progress.say);
+const waitNotice = createWaitNotice(progress.say);
 /** The first height that is not printed yet. */
 let next = 1;
 /** The first height with sealed transactions, once that is known. */
@@ -65,8 +65,8 @@ let isEnded = false;
 
 process.exitCode = await runWith("follow", OPTIONS, follow, KEY_VARIABLE);
 
-async function follow(wanted: Wanted): Promise<number> {
-  const options = clientOptionsOf(wanted, process.env.ROUNDTABLE_KEY, patience.wait);
+async function follow(wanted: CommandOptions): Promise<number> {
+  const options = clientOptionsOf(wanted, process.env.ROUNDTABLE_KEY, waitNotice.wait);
   if (!options.ok) return refuse(options.error);
   const client = attemptParse(() => createClient(options.value));
   if (!client.ok) return refuse(client.error);
@@ -83,7 +83,7 @@ async function follow(wanted: Wanted): Promise<number> {
   return exitSoon(code);
 }
 
-async function printAll(plain: Client, options: ClientOptions, wanted: Wanted): Promise<number> {
+async function printAll(plain: Client, options: ClientOptions, wanted: CommandOptions): Promise<number> {
   const printWith = wanted.once ? printFinal : printAlways;
   const awaited = () => (isPrinting ? null : next);
   // This client's failures say nothing about the stream of blocks, so they are not reported.
@@ -91,7 +91,7 @@ async function printAll(plain: Client, options: ClientOptions, wanted: Wanted): 
     explainSilence(createClient({ ...options, timeoutMs: SILENCE_MS, onRetry() {} }), awaited, progress.say);
   if (wanted.checkpoint === "") return printWith(plain, wanted);
   // The SDK has one error for a file of another table and for a server with another table, so the file is checked first.
-  const networkId = tableOf(options).networkId ?? (await patience.during("the server", plain.getTable())).networkId;
+  const networkId = tableOf(options).networkId ?? (await waitNotice.during("the server", plain.getTable())).networkId;
   const checkpoint = openCheckpointFile(wanted.checkpoint, networkId);
   try {
     return await printWith(createClient({ ...options, checkpoint }), wanted);
@@ -110,7 +110,7 @@ function firstArchived(error: unknown): number {
   return error instanceof RoundtableError ? (error.first ?? 0) : 0;
 }
 
-function exitCodeOf(error: unknown, { blocks, checkpoint }: Wanted): number {
+function exitCodeOf(error: unknown, { blocks, checkpoint }: CommandOptions): number {
   if (error instanceof CheckpointFileError) return EXIT_CHECKPOINT;
   const isFalse = error instanceof RoundtableError && FALSE_DATA.includes(error.code);
   // Scripts that use neither option rely on exit code 1 for every error.
@@ -134,16 +134,16 @@ function stopEarly(code: number, why: string): number {
 }
 
 /** Prints what is final now. A gateway that is not ready may get more blocks, unless all validators have left. */
-async function printFinal(client: Client, wanted: Wanted): Promise<number> {
-  await patience.during("the server", client.getTable());
+async function printFinal(client: Client, wanted: CommandOptions): Promise<number> {
+  await waitNotice.during("the server", client.getTable());
   let [seen, sinceMs] = [-1, 0];
   /** The newest block at the time when the gateway was first ready. */
   let end: number | null = null;
   for (let looks = 0; ; looks++) {
-    const readiness = await patience.during("the server", readinessOf(client));
+    const readiness = await waitNotice.during("the server", readinessOf(client));
     // A gateway that is behind refuses to name a head.
     const archived = readiness.ready ? undefined : readiness.height;
-    const last: number = end ?? archived ?? (await patience.during("the newest block", newestHeight(client)));
+    const last: number = end ?? archived ?? (await waitNotice.during("the newest block", newestHeight(client)));
     if (readiness.ready) end = last;
     await printUpTo(client, last, wanted);
     const isSealed = next <= last;
@@ -152,7 +152,7 @@ async function printFinal(client: Client, wanted: Wanted): Promise<number> {
       if (cause !== "") progress.say(`There is no block ${next} yet: ${cause}`);
       return 0;
     }
-    if (!readiness.ready && readiness.deserted && looks >= QUIET_LOOKS) {
+    if (!readiness.ready && readiness.deserted && looks >= QUIET_POLLS) {
       if (isSealed) return stopEarly(1, `${STILL_SEALED}, and no validator is online to open it`);
       progress.say(
         `No validator is online. The gateway's archive ends at block ${last}; a validator may have newer blocks.`,
@@ -161,16 +161,16 @@ async function printFinal(client: Client, wanted: Wanted): Promise<number> {
     }
     if (last > seen) [sinceMs, seen] = [Date.now(), last];
     if (readiness.ready) {
-      if (looks === QUIET_LOOKS)
+      if (looks === QUIET_POLLS)
         progress.say(`Waiting for the validators to open the sealed transactions of block ${next}.`);
-      if (Date.now() >= sinceMs + PATIENCE_MS) return stopEarly(1, STILL_SEALED);
+      if (Date.now() >= sinceMs + TIMEOUT_MS) return stopEarly(1, STILL_SEALED);
     } else {
-      if (looks === QUIET_LOOKS)
+      if (looks === QUIET_POLLS)
         progress.say(`Waiting for the gateway to catch up with the table: ${readiness.detail}`);
       if (Date.now() >= sinceMs + BEHIND_MS)
         return stopEarly(1, `the gateway is still not ready, so newer blocks may be missing: ${readiness.detail}`);
     }
-    await setTimeout(BEHIND_LOOK_MS);
+    await setTimeout(BEHIND_POLL_MS);
   }
 }
 
@@ -184,7 +184,7 @@ function readinessOf(client: Client): ReturnType<Client["getReadiness"]> {
 }
 
 /** Ends before `last` at a block whose envelopes cannot be opened yet. */
-async function printUpTo(client: Client, last: number, wanted: Wanted): Promise<void> {
+async function printUpTo(client: Client, last: number, wanted: CommandOptions): Promise<void> {
   const { from, namespace } = wanted;
   while (next <= last) {
     const range = { from: next, count: Math.min(LIST_BLOCKS, last - next + 1), wait: false };
@@ -192,7 +192,7 @@ async function printUpTo(client: Client, last: number, wanted: Wanted): Promise<
       namespace === ALL
         ? client.getBlocks({ ...range, opened: true })
         : client.getNamespaceBlocks({ ...range, namespace });
-    const blocks = await patience.during(`block ${next}`, listed);
+    const blocks = await waitNotice.during(`block ${next}`, listed);
     // The client refuses a response without a block that it knows to be final, so only an envelope leaves the list empty.
     if (blocks.length === 0) return;
     for (const block of blocks) await printBlock(client, block, wanted);
@@ -201,21 +201,21 @@ async function printUpTo(client: Client, last: number, wanted: Wanted): Promise<
 }
 
 /** Ends only with an error. */
-async function printAlways(client: Client, wanted: Wanted): Promise<never> {
+async function printAlways(client: Client, wanted: CommandOptions): Promise<never> {
   const { from, namespace } = wanted;
   // The watch reports failures. This request detects a server that accepts the connection but never responds.
-  patience.during("the server", client.getTable()).catch(() => undefined);
+  waitNotice.during("the server", client.getTable()).catch(() => undefined);
   return new Promise((_, fail) => {
     const watched = {
       from,
       async onBlock(block: Block): Promise<void> {
-        patience.goOn();
+        waitNotice.goOn();
         // A request for this block can fail only before its lines are printed.
-        await persist(Number.POSITIVE_INFINITY, () => printBlock(client, block, wanted), patience.wait);
+        await persist(Number.POSITIVE_INFINITY, () => printBlock(client, block, wanted), waitNotice.wait);
         progress.show(null, `block ${block.header.height}`);
       },
       onError(error: RoundtableError): void {
-        if (error.retryable) return patience.wait(error);
+        if (error.retryable) return waitNotice.wait(error);
         stop();
         // The command reports its own exceptions, such as a failed write.
         fail(error.cause ?? error);
@@ -229,7 +229,7 @@ async function printAlways(client: Client, wanted: Wanted): Promise<never> {
 }
 
 /** Waits for the output to be written, so that a slow reader causes backpressure instead of growing memory use. */
-async function printBlock(client: Client, block: Block, { json, blocks, namespace }: Wanted): Promise<void> {
+async function printBlock(client: Client, block: Block, { json, blocks, namespace }: CommandOptions): Promise<void> {
   const hidesAnswers = namespace === ALL && (await hasAnswers(client, block));
   const lines = blocks ? [wholeBlockLine(block, hidesAnswers)] : blockLines(block, json, hidesAnswers);
   isPrinting = true;

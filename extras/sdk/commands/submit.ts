@@ -9,13 +9,13 @@ import { createBacklog } from "@/extras/sdk/cli/backlog";
 import { createConfirm, type Placed } from "@/extras/sdk/cli/confirm";
 import { withDoubts } from "@/extras/sdk/cli/doubts";
 import { clientOf, KEY_VARIABLE } from "@/extras/sdk/cli/options";
-import { createPatience } from "@/extras/sdk/cli/patience";
 import { createProgress } from "@/extras/sdk/cli/progress";
 import { submitAllSealed } from "@/extras/sdk/cli/sealed";
 import { LINE_BYTES_MAX, submitAll } from "@/extras/sdk/cli/submitAll";
+import { createWaitNotice } from "@/extras/sdk/cli/waitNotice";
 import { RoundtableError } from "@/extras/sdk/error";
+import { countOf } from "@/lib/base/format";
 import { messageOf } from "@/lib/base/messageOf";
-import { countOf } from "@/lib/base/words";
 import type { Options } from "@/lib/cli/arguments";
 import { EXIT_UNREAD, EXIT_USAGE, exitSoon, interrupted, onUnread, print, runWith } from "@/lib/cli/command";
 import { linesOf } from "@/lib/cli/lines";
@@ -41,7 +41,7 @@ const OPTIONS = {
 const BACKLOG_LINES_MAX = 50_000;
 
 const progress = createProgress(process, () => performance.now());
-const patience = createPatience(progress.say);
+const waitNotice = createWaitNotice(progress.say);
 /** Lines that the gateway has answered, and how many of those it has refused, already had, or has yet to finalize. */
 const lines = { responded: 0, refused: 0, duplicate: 0, pending: 0 };
 /** The exit code to use; set when the output can no longer be written. */
@@ -52,7 +52,7 @@ let isSealed = false;
 process.exitCode = await runWith("submit", OPTIONS, submit, KEY_VARIABLE);
 
 async function submit(options: Options<typeof OPTIONS>): Promise<number> {
-  const client = clientOf(options, process.env.ROUNDTABLE_KEY, patience.wait);
+  const client = clientOf(options, process.env.ROUNDTABLE_KEY, waitNotice.wait);
   if (!client.ok) return refuse(client.error);
   if (options.wait && options["no-wait"]) return refuse("got --wait and --no-wait, want at most one of them");
   isSealed = options.sealed;
@@ -111,7 +111,9 @@ function stopEarly(code: number, why: string): number {
 async function submitLines(client: Client, options: Options<typeof OPTIONS>): Promise<number> {
   const { namespace, sealed, wait, json } = options;
   const input = watchInput();
-  const confirm = options["no-wait"] ? null : createConfirm({ client, namespace, sealed, patience, say: progress.say });
+  const confirm = options["no-wait"]
+    ? null
+    : createConfirm({ client, namespace, sealed, waitNotice, say: progress.say });
   const submitBatch: Client["submitBatch"] = async (list) => {
     // After a signal, send nothing more while the process is exiting.
     if (isEnded) await new Promise(() => {});
@@ -120,7 +122,7 @@ async function submitLines(client: Client, options: Options<typeof OPTIONS>): Pr
     await confirm?.start();
     const results = sealed ? submitAllSealed(client, list) : client.submitBatch(list);
     const later = list.length > 1 ? " and the lines after it" : "";
-    return patience.during(`the gateway to accept line ${lines.responded + 1}${later}`, results);
+    return waitNotice.during(`the gateway to accept line ${lines.responded + 1}${later}`, results);
   };
   const show = () =>
     progress.show(input.done(), `${lines.responded - lines.refused} accepted, ${lines.refused} refused`);

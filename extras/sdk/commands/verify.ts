@@ -50,7 +50,7 @@ const USAGE = helpText(
   "Exit codes: 0 the proof is valid, 1 it is invalid or cannot be verified, 64 invalid arguments.",
 );
 
-interface Wanted {
+interface CommandOptions {
   readonly text: string;
   /** Null to accept any network. */
   readonly network: LinkIdentity | null;
@@ -65,9 +65,9 @@ const ERROR_CHARS_MAX = 400;
 /** Read by descriptor, because accessing `process.stdin` makes Node switch it to non-blocking mode. */
 const STDIN = 0;
 
-process.exitCode = await runCommand({ usage: USAGE, read: readWanted, run: verify });
+process.exitCode = await runCommand({ usage: USAGE, read: readOptions, run: verify });
 
-function readWanted(args: readonly string[]): Result<Wanted, string> {
+function readOptions(args: readonly string[]): Result<CommandOptions, string> {
   const options = {
     network: { type: "string" },
     server: { type: "string" },
@@ -133,7 +133,7 @@ function payloadLineOf(proof: ProofFile): string {
 }
 
 /** Resolves to the exit code. */
-async function verify({ text, network, server }: Wanted): Promise<number> {
+async function verify({ text, network, server }: CommandOptions): Promise<number> {
   // The exit code is the verdict, whether or not the output is read to its end.
   onUnread(() => undefined);
   const read = proofFromText(text);

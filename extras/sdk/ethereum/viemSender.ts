@@ -46,7 +46,7 @@ interface Sending {
 
 const WAIT_MS = 60_000;
 /** Between two requests of a wait: first, and at most. */
-const LOOK_MS = [25, 500] as const;
+const POLL_MS = [25, 500] as const;
 
 const keyOf = (from: Hex, nonce: number): string => `${from.toLowerCase()} ${nonce}`;
 
@@ -163,7 +163,7 @@ async function checkExecutable({ rpc, raw, from }: Sending): Promise<void> {
 /** False if the condition is not met in time. */
 async function poll({ waitMs, signal }: Sending, isMet: () => Promise<boolean>): Promise<boolean> {
   const untilMs = Date.now() + waitMs;
-  for (let pauseMs: number = LOOK_MS[0]; !(await isMet()); pauseMs = doubled(pauseMs, LOOK_MS[1])) {
+  for (let pauseMs: number = POLL_MS[0]; !(await isMet()); pauseMs = doubled(pauseMs, POLL_MS[1])) {
     if (Date.now() >= untilMs) return false;
     await pauseOrAbort(pauseMs, signal);
   }

@@ -66,7 +66,7 @@ export async function openBlock(deps: BlocksDeps, block: Block, answersAt: Answe
 
 /** Answers usually follow within two blocks. */
 export const ANSWERS_PAGE = 16;
-const LOOK_MS = [25, 1_000] as const;
+const POLL_MS = [25, 1_000] as const;
 
 /** The gateway has no block at a height whose answers are needed. */
 class StillSealed extends RoundtableError {}
@@ -96,7 +96,7 @@ export function pollAnswers(
   look: (height: number) => Promise<Block | undefined>,
 ): AnswersAt {
   return async (height) => {
-    for (let waitMs: number = LOOK_MS[0]; ; waitMs = doubled(waitMs, LOOK_MS[1])) {
+    for (let waitMs: number = POLL_MS[0]; ; waitMs = doubled(waitMs, POLL_MS[1])) {
       const block = await look(height);
       if (block !== undefined) return block;
       if (Date.now() + waitMs >= untilMs())

@@ -130,7 +130,7 @@ function revivingWithLiar(random: Random, config: SimConfig, amendments: Amendme
     ...(isCalm && { after: "calm", again: 0 }),
     lost: doomed.filter((each) => !absent.includes(each)),
     absent,
-    liar: { seat, lie: pick(random, LIES), patienceMs: pick(random, [2_000, 5_000]) },
+    liar: { seat, lie: pick(random, LIES), timeoutMs: pick(random, [2_000, 5_000]) },
   };
   const behaviours = pick(random, [
     [],

@@ -173,10 +173,10 @@ export function fillDisk(world: World, number: number): void {
  * full.
  */
 export function sayFull(world: World, { index, incarnation }: Host, untilMs: number, now: boolean): void {
-  const tell = (atMs: number, full: boolean) =>
+  const emit = (atMs: number, full: boolean) =>
     put(world.heap, atMs, { type: "input", host: index, incarnation, input: { type: "storageFull", full } });
-  if (now) tell(world.nowMs, true);
-  tell(untilMs, false);
+  if (now) emit(world.nowMs, true);
+  emit(untilMs, false);
 }
 
 const someHost = (world: World, purpose: string): Host =>

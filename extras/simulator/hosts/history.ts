@@ -52,7 +52,7 @@ export function serve(world: World, host: Host, request: ServeRange, choice: Anc
       return store.block(height);
     },
   };
-  const onDamaged = (height: Height): void => tell(world, host, { type: "damaged", height });
+  const onDamaged = (height: Height): void => emit(world, host, { type: "damaged", height });
   const node = present(host.node, "a running validator");
   const { table } = node;
   const sets =
@@ -69,22 +69,22 @@ export function readAsClient(world: World, host: Host, height: Height): void {
   if (node === null || height > node.core.tip.height || height < node.kept.height) return;
   // Another tab may have pruned the shared store.
   if (height < disk.kept.height) return;
-  if (host.unreadable.has(height)) return tell(world, host, { type: "damaged", height });
+  if (host.unreadable.has(height)) return emit(world, host, { type: "damaged", height });
   if (finalIn(host, height) === null) {
     const until = present(disk.missing, "the span of a skipped block").until;
-    return tell(world, host, { type: "read", reader: host.nextRequest++, from: height, count: 1, until });
+    return emit(world, host, { type: "read", reader: host.nextRequest++, from: height, count: 1, until });
   }
   const { proven } = runSync(findProof(storeOf(world, host), verifierOf(world), node, proofSpan(node, height)));
-  if (proven === null) tell(world, host, { type: "certify", reader: host.nextRequest++, height });
+  if (proven === null) emit(world, host, { type: "certify", reader: host.nextRequest++, height });
 }
 
 export const certificateSource = (world: World, host: Host): CertificateSource => ({
   store: storeOf(world, host),
   verifier: verifierOf(world),
-  onDamaged: (height) => tell(world, host, { type: "damaged", height }),
+  onDamaged: (height) => emit(world, host, { type: "damaged", height }),
 });
 
-const tell = (world: World, { index, incarnation }: Host, input: HistoryInput): void =>
+const emit = (world: World, { index, incarnation }: Host, input: HistoryInput): void =>
   put(world.heap, world.nowMs, { type: "input", host: index, incarnation, input: { type: "history", input } });
 
 const verifierOf = ({ config }: World): SignatureVerifier => ({

@@ -27,7 +27,7 @@ import { quit } from "./people";
 
 const CLICK_MS_MAX = 120;
 /** Operators run `revive` again if the table is still stuck this long after the last step of a revival. */
-const PATIENCE_MS = 3_000;
+const TIMEOUT_MS = 3_000;
 /** The share of the clicks before healing that are a withdrawal, a replay, a submission at a limit, or a lie. */
 const SHARE = { withdrawal: 0.05, replay: 0.05, limit: 0.03, lie: 0.3 };
 
@@ -109,7 +109,7 @@ function revive(world: World, host: Host, node: NodeState): void {
   const { operators, config, oracle } = world;
   const loss = config.amendments?.loss;
   const { liar } = loss ?? {};
-  const shunned = liar && world.nowMs - (operators.askedAtMs ?? world.nowMs) > liar.patienceMs ? [liar.seat] : [];
+  const shunned = liar && world.nowMs - (operators.askedAtMs ?? world.nowMs) > liar.timeoutMs ? [liar.seat] : [];
   const without = [...(loss?.absent ?? []).filter((key) => !world.hosts[key]?.present), ...shunned]
     .map((key) => signerOf(key).publicKey)
     .filter((key) => node.table.validators.some(({ signingKey }) => signingKey === key))
@@ -122,7 +122,7 @@ function revive(world: World, host: Host, node: NodeState): void {
   // With too few survivors, the operators first connect the observer that has the newest blocks.
   if (loss?.after === "calm" && node.core.tip.height < oracle.chain.size) return;
   const isAsked = node.seating.requests.revival?.report.without.join() === without.join();
-  if (isAsked && world.nowMs - operators.revivedAtMs < PATIENCE_MS) return;
+  if (isAsked && world.nowMs - operators.revivedAtMs < TIMEOUT_MS) return;
   dispatch(world, host, { type: "wish", wish: { type: "revive", tipId: node.core.tip.id, without } });
 }
 

@@ -59,10 +59,10 @@ export function onLinkUp(world: World, { pair, a, b, epoch }: Extract<SimEvent, 
 }
 
 function introduce(world: World, host: Host, other: Host, epoch: number): void {
-  tell(world, host, peerUp(other, epoch));
+  emit(world, host, peerUp(other, epoch));
   const { network } = world.config;
   const isNear = network.sites ? siteOf(network, host.index) === siteOf(network, other.index) : network.near;
-  if (isNear) tell(world, host, { type: "near", peer: peerOf(other.index, epoch) });
+  if (isNear) emit(world, host, { type: "near", peer: peerOf(other.index, epoch) });
 }
 
 /** The input carries the peer's key. Its seat is looked up when the receiver handles the input (events.ts). */
@@ -103,7 +103,7 @@ export function onLinkDown(world: World, { host: at, other, epoch }: Extract<Sim
   // The other side may have reconnected already.
   if (host.links.get(other)?.epoch === epoch) host.links.delete(other);
   connect(world, host, world.hosts[other] as Host);
-  tell(world, host, { type: "peerDown", peer: peerOf(other, epoch) });
+  emit(world, host, { type: "peerDown", peer: peerOf(other, epoch) });
 }
 
 /** Breaks a link and drops the messages in flight. Both ends notice and reconnect. */
@@ -128,6 +128,6 @@ export function disconnectAll(world: World, host: Host): void {
 }
 
 /** Delivers the input as an event, so that a paused host gets it when it resumes. */
-function tell(world: World, host: Host, input: NodeInput): void {
+function emit(world: World, host: Host, input: NodeInput): void {
   put(world.heap, world.nowMs, { type: "input", host: host.index, incarnation: host.incarnation, input });
 }

@@ -205,8 +205,8 @@ export interface LossConfig {
   /** The probabilities of a crash, and of a further loss of the same store, after each write of a revival. */
   readonly crashes: number;
   readonly again: number;
-  /** How the run's liar falsifies its report (revivalLies.ts). The operators name the liar as absent after `patienceMs`. */
-  readonly liar?: { readonly seat: Seat; readonly lie: RevivalLie; readonly patienceMs: number };
+  /** How the run's liar falsifies its report (revivalLies.ts). The operators name the liar as absent after `timeoutMs`. */
+  readonly liar?: { readonly seat: Seat; readonly lie: RevivalLie; readonly timeoutMs: number };
 }
 
 export interface NodeConfig {

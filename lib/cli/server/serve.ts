@@ -19,7 +19,7 @@ import { hidingAddedFiles } from "./publicFiles";
 export interface Served
   extends Pick<
     FrontDeps,
-    "hub" | "trustsProxy" | "hsts" | "rpcTable" | "relaying" | "isPatient" | "isPrivate" | "hotReload"
+    "hub" | "trustsProxy" | "hsts" | "rpcTable" | "relaying" | "hasLongTimeouts" | "isPrivate" | "hotReload"
   > {
   readonly pages: Handle;
   /** Handlers for further paths under /api, which only this command offers. */
@@ -36,7 +36,9 @@ export function serve({ server, hostname }: Listening, { pages, endpoints, ...de
   const handlerOf = (url = ""): Handle => (isForApi(url) ? (endpoints?.get(url) ?? api) : pages);
   // In development, Next.js serves the files and the API too, so that edits apply. It may compile for a long time.
   const isBuilt = deps.hotReload === undefined;
-  const own = isBuilt ? { serveFile: builtFiles(deps.rpcTable !== undefined, stopping.signal) } : { isPatient: true };
+  const own = isBuilt
+    ? { serveFile: builtFiles(deps.rpcTable !== undefined, stopping.signal) }
+    : { hasLongTimeouts: true };
   const front = createFront(server, { ...deps, ...own, hostname });
   const receive = front(isBuilt ? (request, response) => handlerOf(request.url)(request, response) : pages);
   const responses = trackResponses(server);

@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { type Bytes, toHex } from "@/lib/base/bytes";
 import { BUNDLE_FRAMES_MAX, createBundler, framesIn } from "./bundles";
 import { FRAME_BYTES_MAX } from "./frames";
-import { saysEncrypted, withFeatures } from "./sdp";
+import { offersEncryption, withFeatures } from "./sdp";
 
 async function sent(frames: readonly Bytes[]): Promise<Bytes[]> {
   const messages: Bytes[] = [];
@@ -52,5 +52,5 @@ test.each<[string, number[]]>([
 test("an offer names the features that the last release looks for, and encrypted links last", () => {
   const offer = withFeatures("v=0\r\n");
   for (const feature of ["bundles", "traffic", "fallback"]) expect(offer).toContain(`a=x-roundtable-${feature}\r\n`);
-  expect([offer, "v=0\r\n"].map(saysEncrypted)).toEqual([true, false]);
+  expect([offer, "v=0\r\n"].map(offersEncryption)).toEqual([true, false]);
 });

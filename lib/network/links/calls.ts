@@ -20,10 +20,10 @@ import {
   servedCount,
 } from "./peerSet";
 import { type MeshDialMessage, NO_CONNECTION } from "./ports";
-import { knock, onNotice } from "./readers";
+import { holdDial, onNotice } from "./readers";
 import { isFirst } from "./replay";
 import type { Member } from "./roster";
-import { isEncryptedBody, saysEncrypted } from "./sdp";
+import { isEncryptedBody, offersEncryption } from "./sdp";
 import { isOwnSeat, offers, serves } from "./topology";
 
 /** The result of a dial message. Only "taken", "unknown-peer" and "not-reader" change state. */
@@ -70,29 +70,29 @@ export function onDialMessage(set: PeerSet, dialMessage: MeshDialMessage): Verdi
     case "candidate":
       return onReply(set, member, dialMessage);
     case "poke":
-      return onPoke(set, member, dialMessage);
+      return onRequestToDial(set, member, dialMessage);
   }
 }
 
 /** Sends a dial request, which announces the addresses of a process with wires. */
-export function poke({ deps, wires, told }: PeerSet, member: Member): void {
+export function requestDial({ deps, tcp, told }: PeerSet, member: Member): void {
   told.add(member);
-  deps.path.send(member.session, "poke", NO_CONNECTION, wires?.addresses ?? "");
+  deps.path.send(member.session, "poke", NO_CONNECTION, tcp?.addresses ?? "");
 }
 
 /** Announces the addresses of a process with wires, unless the peer has been sent them before. */
-export function tellAddresses(set: PeerSet, member: Member): void {
-  if (set.wires !== null && !set.told.has(member)) poke(set, member);
+export function announceAddresses(set: PeerSet, member: Member): void {
+  if (set.tcp !== null && !set.told.has(member)) requestDial(set, member);
 }
 
 /**
  * Announces the addresses once on each link, because earlier announcements may have been lost. The message names the link,
  * so that the peer does not take it for a dial request.
  */
-export function announceOn({ deps, wires, told }: PeerSet, connection: Connection): void {
-  if (wires === null || told.has(connection)) return;
+export function announceOn({ deps, tcp, told }: PeerSet, connection: Connection): void {
+  if (tcp === null || told.has(connection)) return;
   told.add(connection).add(connection.member);
-  deps.path.send(connection.member.session, "poke", connection.id, wires.addresses);
+  deps.path.send(connection.member.session, "poke", connection.id, tcp.addresses);
 }
 
 /** Handles the dial messages that arrived before the presence of their sender. */
@@ -172,17 +172,17 @@ function keepEarly({ early, deps }: PeerSet, from: SessionId, connectionId: stri
 /** Who understands encrypted links says so in offers and answers; who has wires tells the addresses in a dial request. */
 function noteAddresses({ addresses }: PeerSet, { from, kind, body }: MeshDialMessage): void {
   if (kind === "poke" && body !== "") remember(addresses, from, body, ADDRESSES_KNOWN_MAX);
-  else if (!addresses.has(from) && saysEncrypted(body)) remember(addresses, from, "", ADDRESSES_KNOWN_MAX);
+  else if (!addresses.has(from) && offersEncryption(body)) remember(addresses, from, "", ADDRESSES_KNOWN_MAX);
 }
 
-function onPoke(set: PeerSet, member: Member, { connectionId, body }: MeshDialMessage): Verdict {
+function onRequestToDial(set: PeerSet, member: Member, { connectionId, body }: MeshDialMessage): Verdict {
   const named = set.connections.get(connectionId);
   if (named?.member.session === member.session) {
     announceOn(set, named);
     return "taken";
   }
   // The side that offers sends a `poke` only to exchange addresses.
-  if (body !== "" && !offers(set.deps.self.session, member.session)) tellAddresses(set, member);
+  if (body !== "" && !offers(set.deps.self.session, member.session)) announceAddresses(set, member);
   return onDialRequest(set, member);
 }
 
@@ -205,7 +205,7 @@ function onDialRequest(set: PeerSet, member: Member): Verdict {
 
 function refuse(set: PeerSet, member: Member, retry: () => void): Verdict {
   if (!isStranger(set, member)) return "no-room";
-  knock(set, member, retry);
+  holdDial(set, member, retry);
   return "not-reader";
 }
 

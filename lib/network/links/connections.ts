@@ -5,9 +5,9 @@
 import { present } from "@/lib/base/assert";
 import { type Bytes, toHex } from "@/lib/base/bytes";
 import type { LinkDownReason } from "@/lib/network/meshPort";
-import { stir } from "./calm";
 import { failed, held, LIVE_MAX, spend } from "./dials";
 import { slownessOf } from "./heartbeat";
+import { wake } from "./idle";
 import { introductionOf } from "./introductions";
 import type { Lane } from "./lanes";
 import { createPeerLink, type PeerLink } from "./peerLink";
@@ -30,7 +30,7 @@ import type { ConnectionId } from "./ports";
 import { type Member, supersedes } from "./roster";
 import { encryptedBody, withFeatures } from "./sdp";
 import { offers } from "./topology";
-import { encryptedLinks, isIndirect, loseWay, onForwarded, usesNeighbour } from "./ways";
+import { encryptedLinks, isIndirect, loseTransport, onForwarded, usesNeighbour } from "./transports";
 
 /**
  * When a direct link is tried again in place of a relayed one. The first retry leaves a new table time to start, and the pause
@@ -59,8 +59,8 @@ export function connect(
   if (slow !== undefined) slow.hasFallback = true;
   const id = offer?.id ?? toHex(world.randomBytes(16));
   const role = offer === undefined ? "offerer" : "answerer";
-  const isPatient = slow !== undefined || (deps.links === null && !isDialable(set, member));
-  const links = isEncrypted ? encryptedLinks(set, member, id, isPatient) : deps.links;
+  const allowsRarePings = slow !== undefined || (deps.links === null && !isDialable(set, member));
+  const links = isEncrypted ? encryptedLinks(set, member, id, allowsRarePings) : deps.links;
   if (links === null) {
     // An answer of the wrong type ends the peer's WebRTC attempt at once, and its next attempt is an encrypted link.
     path.send(member.session, "answer", id, withFeatures(encryptedBody(toHex(world.randomBytes(32)))));
@@ -83,7 +83,7 @@ export function connect(
     {
       signal: (kind, body) =>
         path.send(member.session, kind, id, kind === "candidate" ? body : withFeatures(body, peerLink.isDirect)),
-      stirred: () => stir(set),
+      stirred: () => wake(set),
       live: () => onLive(set, reporting()),
       message: (lane, bytes) => onMessage(set, reporting(), lane, bytes),
       ended: (reason) => onEnded(set, reporting(), reason),
@@ -107,7 +107,7 @@ export function connect(
     isToldNear: false,
   };
   connections.set(id, connection);
-  stir(set);
+  wake(set);
   return connection;
 }
 
@@ -146,9 +146,9 @@ export function retryDirectly(set: PeerSet): void {
     const { member, liveSinceMs, retryMs } = each;
     const isDue = liveSinceMs !== null && nowMs - liveSinceMs >= retryMs && isIndirect(set, each);
     if (!isDue || !offers(set.deps.self.session, member.session)) continue;
-    const hasDirectWay = set.deps.links !== null || isDialable(set, member);
-    const asksServer = usesNeighbour(set, each) && !(hasDirectWay && each.hasRetriedServer);
-    if (connectionsTo(set, member.session).length > 1 || !(hasDirectWay || asksServer)) continue;
+    const hasDirectTransport = set.deps.links !== null || isDialable(set, member);
+    const asksServer = usesNeighbour(set, each) && !(hasDirectTransport && each.hasRetriedServer);
+    if (connectionsTo(set, member.session).length > 1 || !(hasDirectTransport || asksServer)) continue;
     each.hasRetriedServer = asksServer;
     each.retryMs = nowMs - liveSinceMs + Math.min(nowMs - liveSinceMs, RETRY_MS.max);
     set.retriedAtMs = nowMs;
@@ -176,8 +176,8 @@ export function needsEncrypted(set: PeerSet, member: Member): boolean {
 }
 
 /** Whether the peer has announced an address that this process dials by TCP. */
-export const isDialable = ({ wires, addresses }: PeerSet, { session }: Member): boolean =>
-  wires !== null && wires.dialable(addresses.get(session) ?? "").length > 0;
+export const isDialable = ({ tcp, addresses }: PeerSet, { session }: Member): boolean =>
+  tcp !== null && tcp.dialable(addresses.get(session) ?? "").length > 0;
 
 export const REPLACED: LinkDownReason = { code: "replaced", detail: "a newer connection replaced this one" };
 
@@ -233,7 +233,7 @@ function onEnded(set: PeerSet, connection: Connection, reason: LinkDownReason): 
   // An attempt beside a link or another attempt says nothing about whether the peer can be reached.
   const isFailure = !isOurs && (liveSinceMs !== null || reason.code === "fault" || !isConnected(set, session));
   const lacksPath = !isOurs && beside === undefined && connection.peerLink.lacksPath;
-  const hasUntriedWay = lacksPath && kind === "webrtc" && !pathless.has(member) && set.addresses.has(session);
+  const hasUntriedTransport = lacksPath && kind === "webrtc" && !pathless.has(member) && set.addresses.has(session);
   if (lacksPath && direct.get(session)?.peerLink.health !== "well") pathless.set(member, kind);
   // The backoff starts after WebRTC has had its turn too, so that a relay that never works does not halve WebRTC's attempts.
   const isWebRtcNext = lacksPath && kind === "encrypted" && !needsEncrypted(set, member);
@@ -242,6 +242,6 @@ function onEnded(set: PeerSet, connection: Connection, reason: LinkDownReason): 
   // While the WebRTC attempt goes on, no other dial would replace a fallback that was lost.
   if (beside !== undefined && liveSinceMs !== null && !isBlamed) beside.hasFallback = false;
   if (liveSinceMs !== null) deps.emit({ type: "linkDown", peer: peerOf(connection), reason });
-  else if (isFailure && !hasUntriedWay) deps.emit({ type: "unreached", session, seatKey, reason });
-  if (!direct.has(session)) loseWay(set, session);
+  else if (isFailure && !hasUntriedTransport) deps.emit({ type: "unreached", session, seatKey, reason });
+  if (!direct.has(session)) loseTransport(set, session);
 }

@@ -25,33 +25,33 @@ interface Target {
 }
 
 export function callContacts(set: PeerSet): void {
-  const { wires, contacts, deps } = set;
-  if (wires === null || set.isClosed) return;
+  const { tcp, contacts, deps } = set;
+  if (tcp === null || set.isClosed) return;
   const live = liveConnections(set).filter(({ peerLink }) => peerLink.health === "well");
   const isObserver = deps.self.seatKey === null;
   if (isObserver && !deps.self.linksWithAll && live.length >= LINKS_WANTED) return;
-  const targets = targetsOf(set, wires.book);
+  const targets = targetsOf(set, tcp.book);
   const addresses = new Set(targets.map(({ address }) => address));
   for (const address of contacts.keys()) if (!addresses.has(address)) contacts.delete(address);
   const lastMs = ({ address }: Target): number => contacts.get(address)?.last.sinceMs ?? -1;
   const due = targets.filter((target) => isDue(set, target, live)).sort((a, b) => lastMs(a) - lastMs(b));
-  for (const target of due.slice(0, CALLS_AT_ONCE[isObserver ? "observer" : "seat"])) call(set, wires.book, target);
+  for (const target of due.slice(0, CALLS_AT_ONCE[isObserver ? "observer" : "seat"])) call(set, tcp.book, target);
 }
 
 /** Stores the addresses of linked validators. Each link counts once, so a faulty validator cannot keep the disk busy. */
 export function rememberContacts(set: PeerSet): void {
-  const { wires, seats, addresses, remembered } = set;
+  const { tcp, seats, addresses, remembered } = set;
   // Before the table starts, any peer can claim a seat.
-  if (wires === null || seats === null) return;
+  if (tcp === null || seats === null) return;
   const announced = new Map<PublicKey, readonly string[]>();
   for (const connection of liveConnections(set)) {
     const { seatKey, session } = connection.member;
     const theirs = addresses.get(session) ?? "";
     if (seatKey === null || theirs === "" || remembered.has(connection)) continue;
     remembered.add(connection);
-    announced.set(seatKey, wires.dialable(theirs));
+    announced.set(seatKey, tcp.dialable(theirs));
   }
-  if (announced.size > 0) wires.book.remember(announced);
+  if (announced.size > 0) tcp.book.remember(announced);
 }
 
 /** Each address once. The addresses of a validator that has lost its seat are not called. */
@@ -71,7 +71,7 @@ function isDue(set: PeerSet, { address, key }: Target, live: readonly Connection
     return false;
   }
   if (contact === undefined) return true;
-  if (set.introductions.has(contact.last.way)) return false;
+  if (set.introductions.has(contact.last.transport)) return false;
   // A validator that restarts calls its peers itself, so a peer that has other links can afford to back off.
   const isUrgent = key === null || live.every(({ member }) => member.seatKey === null);
   const pauseMs = contact.last.isSelf ? PAUSE_MAX_MS : doubled(PAUSE_MS, PAUSE_MAX_MS, isUrgent ? 0 : contact.calls);

@@ -32,7 +32,7 @@ describe("signaling while the server is up", () => {
     const tabs = [await open(world, "ada"), await open(world, "ben")];
     const iceServers = [{ urls: "stun:table.example" }];
     const room = { ...emptyRoom(tabs.map(({ presence }) => presence)), networks: [] };
-    for (const tab of tabs) tab.tell({ type: "joined", joined: { room, seat: 0, iceServers, tookMs: 0 } });
+    for (const tab of tabs) tab.emit({ type: "joined", joined: { room, seat: 0, iceServers, tookMs: 0 } });
     expect(await within(world, 5_000, () => isFullMesh(tabs))).toBe(true);
     expect(tabs.map(({ dialledWith }) => dialledWith)).toEqual([[iceServers], [iceServers]]);
   });
@@ -40,12 +40,12 @@ describe("signaling while the server is up", () => {
     const world = createWorld(8);
     const tabs = [await open(world, "ada"), await open(world, "ben")];
     const [ada, ben] = tabs as [Tab, Tab];
-    ada.tell({ type: "presence", presence: ben.presence, path: "local" });
-    ben.tell({ type: "presence", presence: ada.presence, path: "local" });
+    ada.emit({ type: "presence", presence: ben.presence, path: "local" });
+    ben.emit({ type: "presence", presence: ada.presence, path: "local" });
     expect(await within(world, 2_000, () => isFullMesh(tabs))).toBe(false);
     const iceServers = [{ urls: "stun:table.example" }];
     const room = { ...emptyRoom([]), networks: [] };
-    for (const tab of tabs) tab.tell({ type: "joined", joined: { room, seat: 0, iceServers, tookMs: 0 } });
+    for (const tab of tabs) tab.emit({ type: "joined", joined: { room, seat: 0, iceServers, tookMs: 0 } });
     expect(await within(world, 5_000, () => isFullMesh(tabs))).toBe(true);
     expect(tabs.map(({ dialledWith }) => dialledWith)).toEqual([[iceServers], [iceServers]]);
   });
@@ -54,9 +54,9 @@ describe("signaling while the server is up", () => {
     const world = createWorld(9);
     const tabs = [await open(world, "ada"), await open(world, "ben")];
     const [ada, ben] = tabs as [Tab, Tab];
-    for (const tab of tabs) tab.tell({ type: "offline" });
-    ada.tell({ type: "presence", presence: ben.presence, path: "local" });
-    ben.tell({ type: "presence", presence: ada.presence, path: "local" });
+    for (const tab of tabs) tab.emit({ type: "offline" });
+    ada.emit({ type: "presence", presence: ben.presence, path: "local" });
+    ben.emit({ type: "presence", presence: ada.presence, path: "local" });
     expect(await within(world, 5_000, () => isFullMesh(tabs))).toBe(true);
   });
 
@@ -65,7 +65,7 @@ describe("signaling while the server is up", () => {
     const [ada, ben, cai] = [await open(world, "ada"), await open(world, "ben"), await open(world, "cai")];
     const learned = vi.spyOn(ada.mesh, "onPresence");
     const room = { ...emptyRoom([{ ...ben.presence, seatKey: null }, cai.presence]), networks: [] };
-    ada.tell({ type: "snapshot", room });
+    ada.emit({ type: "snapshot", room });
     expect(learned.mock.calls.map(([{ session }]) => session)).toEqual([cai.session, ben.session]);
   });
 
@@ -73,8 +73,8 @@ describe("signaling while the server is up", () => {
     const world = createWorld(2);
     const [ada, ben] = (await seated(world, ["ada", "ben"])) as [Tab, Tab];
     const room = { ...emptyRoom(), networks: [] };
-    ada.tell({ type: "snapshot", room });
-    ben.tell({ type: "snapshot", room });
+    ada.emit({ type: "snapshot", room });
+    ben.emit({ type: "snapshot", room });
     await world.time.runUntil(20_000);
     expect(isFullMesh([ada, ben])).toBe(true);
     world.network.crash("ben");
@@ -103,17 +103,17 @@ describe("signaling while the server is down", () => {
     const [ada] = (await seated(world, ["ada", "ben", "cai"])) as [Tab];
     takeDown(world);
     const dee = await open(world, "dee");
-    dee.tell({ type: "offline" });
+    dee.emit({ type: "offline" });
     // What the SharedWorker does: presences and dial messages between tabs of one browser.
     const local = (from: Tab, to: Tab) => {
       let carried = 0;
       world.time.every(10, () => {
         for (; carried < from.sent.length; carried++) {
           const dialMessage = from.sent[carried];
-          if (dialMessage?.to === to.session) to.tell({ type: "envelope", envelope: dialMessage, path: "local" });
+          if (dialMessage?.to === to.session) to.emit({ type: "envelope", envelope: dialMessage, path: "local" });
         }
       });
-      to.tell({ type: "presence", presence: from.presence, path: "local" });
+      to.emit({ type: "presence", presence: from.presence, path: "local" });
     };
     local(ada, dee);
     local(dee, ada);

@@ -53,7 +53,7 @@ export function createDispatch(deps: DispatchDeps): Dispatch {
     own: null,
     first: null,
     hasRival: false,
-    tellRival: rivals.tell,
+    notifyRival: rivals.emit,
     known: new Map(),
     linkedKeys: new Map(),
     calls: new Map(),
@@ -101,7 +101,7 @@ interface State {
   first: Presence | null;
   /** The server lists one session of a key, so it may not list this one. */
   hasRival: boolean;
-  readonly tellRival: () => void;
+  readonly notifyRival: () => void;
   /** The last presence of each session in the room. */
   readonly known: Map<SessionId, Presence>;
   /** The key that each session claimed on its last link. `known` lacks a neighbour that the server has replaced by a rival. */
@@ -255,7 +255,7 @@ function passRivals(state: State, newcomer: SessionId): void {
 
 function noteRival(state: State): void {
   state.hasRival = true;
-  state.tellRival();
+  state.notifyRival();
 }
 
 /** The server may not know this session, so even the first dial takes both ways. */

@@ -110,11 +110,11 @@ describe("an encrypted link", () => {
           side.closed = detail;
         },
       };
-      const ways = {
+      const transports = {
         find: () => [WAY],
         isIndirect: () => false,
         isWatched: () => false,
-        isPatient: false,
+        allowsRarePings: false,
         close: () => undefined,
         send(_: string, message: Bytes) {
           const passed = side.pass(message.slice());
@@ -123,7 +123,7 @@ describe("an encrypted link", () => {
         },
       };
       const secret = new Uint8Array(32).fill(at + 1);
-      side.link = createEncryptedLink(at === 0, events, ways, Promise.resolve(createChannelHalf(secret)), {
+      side.link = createEncryptedLink(at === 0, events, transports, Promise.resolve(createChannelHalf(secret)), {
         nowMs: () => 0,
       });
     }

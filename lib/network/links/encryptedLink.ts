@@ -20,28 +20,28 @@ import {
 } from "./sendWindow";
 
 /** The ways to the other end of one link, each with a name. */
-export interface Ways {
+export interface Transports {
   /** Those that may lead there. */
   find(): readonly string[];
   /** Whether to look for a way until the attempt times out, because no attempt of another kind waits for its turn. */
-  readonly isPatient: boolean;
+  readonly allowsRarePings: boolean;
   /** Returns false if the way is gone, or takes nothing more. The caller reuses the buffer of `message`. */
-  send(way: string, message: Bytes): boolean;
+  send(transport: string, message: Bytes): boolean;
   /** Whether the way leads through a neighbour or the server, which have little room for each link. */
-  isIndirect(way: string): boolean;
+  isIndirect(transport: string): boolean;
   /** Whether the way itself checks that the other machine answers, and is lost if it does not. */
-  isWatched(way: string): boolean;
+  isWatched(transport: string): boolean;
   /** The link has ended. */
   close(): void;
 }
 
 export interface EncryptedLink extends Link {
   /** Null until one is found. */
-  readonly way: string | null;
+  readonly transport: string | null;
   /** A message that came by `way`. It may be decrypted in place. */
-  receive(way: string, message: Bytes): void;
-  lost(way: string): void;
-  /** Called every PULSE_MS. */
+  receive(transport: string, message: Bytes): void;
+  lost(transport: string): void;
+  /** Called every TICK_MS. */
   tick(): void;
 }
 
@@ -62,19 +62,19 @@ const outgoing = new Uint8Array(2 + FRAME_BYTES_MAX + TAG_BYTES);
 export function createEncryptedLink(
   initiator: boolean,
   events: LinkEvents,
-  ways: Ways,
+  transports: Transports,
   half: Promise<ChannelHalf>,
   world: Pick<World, "nowMs">,
 ): EncryptedLink {
   const end: End = {
     initiator,
     events,
-    ways,
+    transports,
     world,
     half: null,
     remote: null,
     channel: null,
-    way: null,
+    transport: null,
     ticks: 0,
     encrypted: 0,
     opened: 0,
@@ -88,11 +88,11 @@ export function createEncryptedLink(
   );
   return {
     data: null,
-    get way() {
-      return end.way;
+    get transport() {
+      return end.transport;
     },
     get isReached() {
-      return end.way !== null && ways.isWatched(end.way);
+      return end.transport !== null && transports.isWatched(end.transport);
     },
     roundTripMs: null,
     get bufferedBytes() {
@@ -110,15 +110,15 @@ export function createEncryptedLink(
       noteSent(end.window, frame.length, world.nowMs);
       say(end, CONTENT.frame, frame);
     },
-    receive(way, message) {
-      if (!end.isClosed && end.channel !== null) receive(end, end.channel, way, message);
+    receive(transport, message) {
+      if (!end.isClosed && end.channel !== null) receive(end, end.channel, transport, message);
     },
-    lost(way) {
-      if (way === end.way) fail(end, "the connection to the peer was lost");
+    lost(transport) {
+      if (transport === end.transport) fail(end, "the connection to the peer was lost");
     },
     tick() {
-      if (!initiator || end.channel === null || end.way !== null) return;
-      if (++end.ticks >= FIND_TICKS && !ways.isPatient) fail(end, "there is no route to the peer");
+      if (!initiator || end.channel === null || end.transport !== null) return;
+      if (++end.ticks >= FIND_TICKS && !transports.allowsRarePings) fail(end, "there is no route to the peer");
       else find(end, end.channel);
     },
     close: () => shut(end),
@@ -128,7 +128,7 @@ export function createEncryptedLink(
 interface End {
   readonly initiator: boolean;
   readonly events: LinkEvents;
-  readonly ways: Ways;
+  readonly transports: Transports;
   readonly world: Pick<World, "nowMs">;
   half: ChannelHalf | null;
   /** The other end's public key. */
@@ -136,7 +136,7 @@ interface End {
   /** Null until both keys are known. */
   channel: EncryptedChannel | null;
   /** Null until one is found. */
-  way: string | null;
+  transport: string | null;
   /** Since both keys are known. */
   ticks: number;
   /** Numbers of the last message encrypted and of the last one decrypted; number 0 finds the way. */
@@ -162,23 +162,24 @@ function join(end: End, half: ChannelHalf, remote: Bytes): void {
   else end.events.signal("answer", encryptedBody(toHex(half.publicKey)));
 }
 
-function find({ ways }: End, channel: EncryptedChannel): void {
+function find({ transports }: End, channel: EncryptedChannel): void {
   const message = concatBytes(new Uint8Array([KIND.find]), channel.encrypt(0, NOTHING));
-  for (const way of ways.find()) ways.send(way, message);
+  for (const transport of transports.find()) transports.send(transport, message);
 }
 
-function receive(end: End, channel: EncryptedChannel, way: string, message: Bytes): void {
+function receive(end: End, channel: EncryptedChannel, transport: string, message: Bytes): void {
   const kind = message[0];
   const encrypted = message.subarray(1);
   if (kind === KIND.encrypted) {
     // Only the way that was taken brings them in order.
-    if (way === end.way) open(end, channel, encrypted);
+    if (transport === end.transport) open(end, channel, encrypted);
     return;
   }
-  const isExpected = kind === (end.initiator ? KIND.found : KIND.find) && end.way === null;
+  const isExpected = kind === (end.initiator ? KIND.found : KIND.find) && end.transport === null;
   if (!isExpected || channel.open(0, encrypted) === null) return;
-  end.way = way;
-  if (!end.initiator) end.ways.send(way, concatBytes(new Uint8Array([KIND.found]), channel.encrypt(0, NOTHING)));
+  end.transport = transport;
+  if (!end.initiator)
+    end.transports.send(transport, concatBytes(new Uint8Array([KIND.found]), channel.encrypt(0, NOTHING)));
   end.events.open();
 }
 
@@ -205,12 +206,12 @@ function onRead(end: End, content: Bytes): void {
   if (before > BUFFER_LOW_BYTES && bufferedBytes(end) <= BUFFER_LOW_BYTES) end.events.drained();
 }
 
-const bufferedBytes = ({ ways, way, window }: End): number =>
-  way !== null && ways.isIndirect(way) ? unreadBytes(window) : queuedBytes(window);
+const bufferedBytes = ({ transports, transport, window }: End): number =>
+  transport !== null && transports.isIndirect(transport) ? unreadBytes(window) : queuedBytes(window);
 
 function say(end: End, kind: number, content: Uint8Array): void {
-  if (end.channel === null || end.way === null) return;
-  if (!end.ways.send(end.way, encrypt(end, end.channel, kind, content)))
+  if (end.channel === null || end.transport === null) return;
+  if (!end.transports.send(end.transport, encrypt(end, end.channel, kind, content)))
     fail(end, "the connection accepts no more data");
 }
 
@@ -233,6 +234,7 @@ function fail(end: End, detail: string): void {
 function shut(end: End): void {
   if (end.isClosed) return;
   end.isClosed = true;
-  if (end.channel !== null && end.way !== null) end.ways.send(end.way, encrypt(end, end.channel, CONTENT.end));
-  end.ways.close();
+  if (end.channel !== null && end.transport !== null)
+    end.transports.send(end.transport, encrypt(end, end.channel, CONTENT.end));
+  end.transports.close();
 }

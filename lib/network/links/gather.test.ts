@@ -9,7 +9,7 @@ let connection: ReturnType<typeof createConnection>;
 let take: ReturnType<typeof createGathering>;
 
 function createConnection() {
-  let tell = (): void => undefined;
+  let emit = (): void => undefined;
   const found: string[] = [];
   return {
     iceGatheringState: "gathering" as RTCIceGatheringState,
@@ -17,19 +17,22 @@ function createConnection() {
     get localDescription() {
       return {
         type: "offer",
-        sdp: ["v=0", ...found.map((way) => `a=candidate:${way}`), ""].join("\r\n"),
+        sdp: ["v=0", ...found.map((transport) => `a=candidate:${transport}`), ""].join("\r\n"),
       } as RTCSessionDescription;
     },
     addEventListener: (_type: string, handler: () => void) => {
-      tell = handler;
+      emit = handler;
     },
-    find(way: string): void {
-      found.push(way);
-      take({ type: "candidate", candidate: { candidate: way, sdpMid: "0", sdpMLineIndex: 0 } as RTCIceCandidate });
+    find(transport: string): void {
+      found.push(transport);
+      take({
+        type: "candidate",
+        candidate: { candidate: transport, sdpMid: "0", sdpMLineIndex: 0 } as RTCIceCandidate,
+      });
     },
     complete(): void {
       this.iceGatheringState = "complete";
-      tell();
+      emit();
     },
   };
 }

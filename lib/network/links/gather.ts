@@ -42,10 +42,10 @@ export function createGathering(
     const kind = held;
     held = null;
     isSent = true;
-    const ways = sdp.replace(TCP_LINES, "");
-    const outward = ways.replace(LOOPBACK_LINES, "");
+    const transports = sdp.replace(TCP_LINES, "");
+    const outward = transports.replace(LOOPBACK_LINES, "");
     // Without a network, validators of one machine have nothing else.
-    signal(kind, outward.includes("a=candidate:") ? outward : ways);
+    signal(kind, outward.includes("a=candidate:") ? outward : transports);
   }
 
   function releaseWhenQuiet(): void {

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { CALM_PULSE_MS } from "@/lib/network/meshPort";
+import { IDLE_TICK_MS } from "@/lib/network/meshPort";
 import {
   beat,
   createHeartbeat,
@@ -36,7 +36,7 @@ test.each([
   const pingedAtMs: number[] = [];
   for (let nowMs = 0; nowMs <= 2 * everyMs; nowMs += TICK_MS) {
     // The ping may come one slow pulse late.
-    expect(health(other, nowMs + CALM_PULSE_MS, true)).toBe("well");
+    expect(health(other, nowMs + IDLE_TICK_MS, true)).toBe("well");
     const id = beat(heart, nowMs, slownessOf(seats), true);
     if (id === undefined) continue;
     pingedAtMs.push(nowMs);

@@ -4,7 +4,7 @@
  * as signs of life. Pongs do not: a page answers pings even when its worker is dead. Who has just sent a message can leave
  * its ping out; at a large busy table pings and pongs would be a quarter of all messages.
  */
-import { CALM_PULSE_MS, PULSE_MS } from "@/lib/network/meshPort";
+import { IDLE_TICK_MS, TICK_MS } from "@/lib/network/meshPort";
 
 export const PING_MS = 2_000;
 /**
@@ -29,7 +29,7 @@ export const SILENT_MS = 15_000;
  * By how much longer a neighbour may be silent whose machine answers below the level of messages. It is busy, and a new
  * connection would only give it more to do.
  */
-const BUSY_PATIENCE = 4;
+const BUSY_TOLERANCE = 4;
 
 /** With up to so many seats these times hold. */
 const QUICK_SEATS = 8;
@@ -82,7 +82,7 @@ export const createHeartbeat = (nowMs: number): Heartbeat => ({
 export function heard(heart: Heartbeat, nowMs: number): void {
   heart.heardAtMs = nowMs;
   // An earlier message may have arrived before the probe, because the worker reports traffic late.
-  if (heart.probedAtMs !== null && nowMs - heart.probedAtMs >= 2 * PULSE_MS) heart.probedAtMs = null;
+  if (heart.probedAtMs !== null && nowMs - heart.probedAtMs >= 2 * TICK_MS) heart.probedAtMs = null;
 }
 
 /**
@@ -95,11 +95,11 @@ export function lostReach(heart: Heartbeat, nowMs: number): void {
 
 /** Whether no timeout can expire before the next slow pulse, as long as ICE reaches the peer. */
 export const canWait = (heart: Heartbeat, nowMs: number): boolean =>
-  heart.probedAtMs === null && health(heart, nowMs + CALM_PULSE_MS, true) === "well";
+  heart.probedAtMs === null && health(heart, nowMs + IDLE_TICK_MS, true) === "well";
 
 /** After a slow pulse, traffic may be much older than its report. This returns when a quick pulse would have reported it. */
 export const earliestReportMs = ({ heardAtMs, tickedAtMs }: Heartbeat, nowMs: number): number =>
-  Math.max(heardAtMs, nowMs - CALM_PULSE_MS, Math.min(nowMs, tickedAtMs + PULSE_MS));
+  Math.max(heardAtMs, nowMs - IDLE_TICK_MS, Math.min(nowMs, tickedAtMs + TICK_MS));
 
 /** A message went out that the other side takes for a sign of life. */
 export function spoke(heart: Heartbeat, nowMs: number): void {
@@ -113,8 +113,8 @@ export function beat(heart: Heartbeat, nowMs: number, slowness = heart.slowness,
   if (nowMs - heart.tickedAtMs >= SUSPECT_MS)
     heart.heardAtMs = Math.max(heart.heardAtMs, nowMs - SUSPECT_MS * heart.slowness);
   // A stall of this side does not count against a probe, whose pong may be unread too.
-  const stalledMs = nowMs - heart.tickedAtMs - PULSE_MS;
-  if (heart.probedAtMs !== null && stalledMs >= PULSE_MS)
+  const stalledMs = nowMs - heart.tickedAtMs - TICK_MS;
+  if (heart.probedAtMs !== null && stalledMs >= TICK_MS)
     heart.probedAtMs = Math.min(nowMs, heart.probedAtMs + stalledMs);
   heart.tickedAtMs = nowMs;
   const isPrompt = (heart.rttMs ?? 0) <= DOUBTFUL_MS;
@@ -150,7 +150,7 @@ export function responded(heart: Heartbeat, id: number, nowMs: number): void {
 /** @param isReached whether the neighbour's machine answers below the level of messages */
 export function health(heart: Heartbeat, nowMs: number, isReached = false): Health {
   const sinceMs = isReached ? heart.heardAtMs : Math.max(heart.heardAtMs, heart.excusedUntilMs);
-  const silentMs = (nowMs - sinceMs) / heart.slowness / (isReached ? BUSY_PATIENCE : 1);
+  const silentMs = (nowMs - sinceMs) / heart.slowness / (isReached ? BUSY_TOLERANCE : 1);
   if (silentMs >= SILENT_MS) return "silent";
   return silentMs >= SUSPECT_MS || failsProbe(heart, nowMs) ? "suspect" : "well";
 }

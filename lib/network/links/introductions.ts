@@ -29,15 +29,15 @@ const NO_FINGERPRINT = "0".repeat(64);
 /** Connects to an address and greets. Returns null while this session does not know its network. */
 export function callAddress(set: PeerSet, address: string): Introduction | null {
   const greeting = set.deps.greeter?.greeting() ?? null;
-  if (set.wires === null || greeting === null) return null;
-  const introduction = add(set, set.wires.call(address), true);
+  if (set.tcp === null || greeting === null) return null;
+  const introduction = add(set, set.tcp.call(address), true);
   say(set, introduction, encodeSignal(greeting));
   return introduction;
 }
 
 /** Handles a message that belongs to no link. */
-export function onIntroduction(set: PeerSet, way: string, message: Bytes): void {
-  const introduction = set.introductions.get(way) ?? add(set, way, false);
+export function onIntroduction(set: PeerSet, transport: string, message: Bytes): void {
+  const introduction = set.introductions.get(transport) ?? add(set, transport, false);
   const { handshake, peer } = introduction;
   if (peer !== null) return onSignal(set, introduction, peer.session, message);
   if (handshake === null) return onGreeting(set, introduction, message);
@@ -63,15 +63,15 @@ export function expireIntroductions(set: PeerSet): void {
 }
 
 /** The connection has ended. */
-export function forgetIntroduction({ introductions }: PeerSet, way: string): void {
-  introductions.get(way)?.handshake?.stop();
-  introductions.delete(way);
+export function forgetIntroduction({ introductions }: PeerSet, transport: string): void {
+  introductions.get(transport)?.handshake?.stop();
+  introductions.delete(transport);
 }
 
-function add(set: PeerSet, way: string, isCaller: boolean): Introduction {
+function add(set: PeerSet, transport: string, isCaller: boolean): Introduction {
   const sinceMs = set.deps.world.nowMs();
-  const introduction = { way, isCaller, sinceMs, handshake: null, peer: null, isSelf: false, signals: 0 };
-  set.introductions.set(way, introduction);
+  const introduction = { transport, isCaller, sinceMs, handshake: null, peer: null, isSelf: false, signals: 0 };
+  set.introductions.set(transport, introduction);
   return introduction;
 }
 
@@ -139,15 +139,15 @@ function onSignal(set: PeerSet, introduction: Introduction, from: SessionId, mes
 }
 
 function withoutLink({ introductions, encrypted }: PeerSet): Introduction[] {
-  const used = new Set([...encrypted.values()].map(({ way }) => way));
-  return [...introductions.values()].filter(({ way }) => !used.has(way));
+  const used = new Set([...encrypted.values()].map(({ transport }) => transport));
+  return [...introductions.values()].filter(({ transport }) => !used.has(transport));
 }
 
-function say({ wires }: PeerSet, { way }: Introduction, message: Bytes): void {
-  wires?.send(way, NO_CONNECTION, message);
+function say({ tcp }: PeerSet, { transport }: Introduction, message: Bytes): void {
+  tcp?.send(transport, NO_CONNECTION, message);
 }
 
-function hangUp(set: PeerSet, { way }: Introduction): void {
-  forgetIntroduction(set, way);
-  set.wires?.hangUp(way);
+function hangUp(set: PeerSet, { transport }: Introduction): void {
+  forgetIntroduction(set, transport);
+  set.tcp?.hangUp(transport);
 }

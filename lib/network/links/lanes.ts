@@ -1,6 +1,6 @@
 /**
  * The lanes of a link, one for each kind of message, and their limits (P23). Four belong to the validator; `mesh` carries
- * the messages of the pages, and `forwarded` what neighbours say to each other through this tab (ways.ts). A lane's window is how many bytes a sender may have sent that the receiver has not
+ * the messages of the pages, and `forwarded` what neighbours say to each other through this tab (transports.ts). A lane's window is how many bytes a sender may have sent that the receiver has not
  * consumed yet. The windows together bound the memory that one neighbour can occupy in a tab.
  */
 import type { Priority } from "@/lib/network/meshPort";

@@ -44,7 +44,7 @@ export interface Mesh
 }
 
 export function createMesh(deps: MeshDeps): Mesh {
-  const { add, tell: emit } = createListeners<MeshEvent>(sayMistake);
+  const { add, emit } = createListeners<MeshEvent>(sayMistake);
   const forwarder = createSignalForwarder(deps.self.session, (session) => peers.mayRead(session));
   const peers: Peers = createPeers({
     ...deps,

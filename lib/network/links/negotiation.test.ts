@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { PULSE_MS } from "@/lib/network/meshPort";
+import { TICK_MS } from "@/lib/network/meshPort";
 import { RESPONSE_MS } from "@/lib/network/signaling/signalingOutbox";
 import { CONNECT_MS, createNegotiation } from "./negotiation";
 import { encryptedBody } from "./sdp";
@@ -19,7 +19,7 @@ function offerer(isMutual = true) {
   });
   function wait(ms: number): void {
     for (const endMs = state.nowMs + ms; state.nowMs < endMs; ) {
-      state.nowMs += PULSE_MS;
+      state.nowMs += TICK_MS;
       negotiation.tick();
     }
   }

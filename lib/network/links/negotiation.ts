@@ -5,12 +5,12 @@
  * are no timers: timeouts are checked in `tick`.
  */
 
-import { PULSE_MS } from "@/lib/network/meshPort";
+import { TICK_MS } from "@/lib/network/meshPort";
 import { RESPONSE_MS } from "@/lib/network/signaling/signalingOutbox";
 import type { LinkDownCode } from "@/lib/trace/linkFacts";
 import type { Role } from "./handshake";
 import type { Link } from "./ports";
-import { type LinkSignalKind, parseSignal, saysPatient } from "./sdp";
+import { type LinkSignalKind, offersRarePings, parseSignal } from "./sdp";
 
 /**
  * Timeout of an answer that is sure to come, and from there of an open channel; ICE over bad networks takes several
@@ -20,7 +20,7 @@ export const CONNECT_MS = 15_000;
 /** From the answer until the next way is tried too. A path that exists is mostly found within a few round trips. */
 const PATH_MS = 2_000;
 /** Of the time between two ticks so much counts. */
-const TICK_MS_MAX = 2 * PULSE_MS;
+const TICK_MS_MAX = 2 * TICK_MS;
 /** Remote candidates beyond this are ignored; a machine with many networks has about 20. */
 const CANDIDATES_MAX = 64;
 
@@ -49,7 +49,7 @@ export interface Negotiation {
   /** SHA-256 of the certificates, as the descriptions gave them. */
   readonly fingerprints: { readonly self: string | null; readonly remote: string | null };
   /** The other side has said that it accepts rare pings while ICE reaches this side. */
-  isPatient(): boolean;
+  allowsRarePings(): boolean;
 }
 
 export function createNegotiation({ role, isMutual, link, nowMs, signal, failed }: NegotiationDeps): Negotiation {
@@ -59,7 +59,7 @@ export function createNegotiation({ role, isMutual, link, nowMs, signal, failed 
   let waitedMs = 0;
   let tickedAtMs = nowMs();
   let candidates = 0;
-  let isPatient = false;
+  let allowsRarePings = false;
 
   function repeat(): void {
     if (said === null || (role === "offerer" && fingerprints.remote !== null)) return;
@@ -89,7 +89,7 @@ export function createNegotiation({ role, isMutual, link, nowMs, signal, failed 
       const isExpected = heard.type === (role === "offerer" ? "answer" : "offer");
       if (!isExpected || fingerprints.remote !== null) return;
       fingerprints.remote = heard.fingerprint;
-      isPatient = saysPatient(body);
+      allowsRarePings = offersRarePings(body);
       waitedMs = 0;
       link().signal(heard);
     },
@@ -105,6 +105,6 @@ export function createNegotiation({ role, isMutual, link, nowMs, signal, failed 
     },
     isOverdue: () => role === "offerer" && fingerprints.remote !== null && waitedMs >= PATH_MS,
     fingerprints,
-    isPatient: () => isPatient,
+    allowsRarePings: () => allowsRarePings,
   };
 }

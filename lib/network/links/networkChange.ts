@@ -32,7 +32,7 @@ function leaveOldNetwork(set: PeerSet): void {
     if (!each.peerLink.isLive && offers(set.deps.self.session, each.member.session)) drop(set, each, REPLACED);
 }
 
-/** Looks for the signs of a change that the platform has not reported. Called every PULSE_MS. */
+/** Looks for the signs of a change that the platform has not reported. Called every TICK_MS. */
 export function watchSilence(set: PeerSet): void {
   const live = liveConnections(set);
   const suspects = live.filter(({ peerLink }) => peerLink.health !== "well");

@@ -61,7 +61,7 @@ export function createPageMessages(kind: PageMessageKind, deps: PageMessagesDeps
     if (!(await verifyPageMessage(kind, message, verifier)) || isKnown(message)) return;
     const { from, query } = message;
     remember(heard, from, message.seq, ROOM_SESSIONS_MAX);
-    listeners.tell({ from, query });
+    listeners.emit({ from, query });
   }
 
   const stop = mesh.on((event) => {

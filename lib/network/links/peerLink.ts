@@ -87,8 +87,8 @@ export interface PeerLink {
   readonly health: Health;
   /** A message there and back has taken little time once (P35). */
   readonly isNear: boolean;
-  /** As of the last tick, the next one can wait for CALM_PULSE_MS. */
-  isCalm(): boolean;
+  /** As of the last tick, the next one can wait for IDLE_TICK_MS. */
+  isIdle(): boolean;
   stats(): Omit<LinkStats, "peer">;
 }
 
@@ -116,7 +116,7 @@ export function createPeerLink(deps: PeerLinkDeps, events: PeerLinkEvents): Peer
     }),
     hasPath: false,
     isWatched: false,
-    isCalm: false,
+    isIdle: false,
     bytesIn: 0,
     bytesOut: 0,
   };
@@ -159,7 +159,7 @@ export function createPeerLink(deps: PeerLinkDeps, events: PeerLinkEvents): Peer
     get isNear() {
       return core.stage.type === "live" && isNear(core, core.stage.heart);
     },
-    isCalm: () => core.isCalm,
+    isIdle: () => core.isIdle,
     stats: () => statsOf(core),
   };
 }
@@ -176,7 +176,7 @@ interface Core {
   hasPath: boolean;
   /** Both sides accept rare pings, and ICE reached the peer at the last tick. */
   isWatched: boolean;
-  isCalm: boolean;
+  isIdle: boolean;
   bytesIn: number;
   bytesOut: number;
 }
@@ -296,7 +296,7 @@ function tick(core: Core, direct?: Traffic): void {
   if (stage.type !== "live") return;
   const traffic = core.data?.tick() ?? direct;
   if (core.stage !== stage) return;
-  if (traffic?.hasReceived) heard(stage.heart, core.isCalm ? earliestReportMs(stage.heart, nowMs) : nowMs);
+  if (traffic?.hasReceived) heard(stage.heart, core.isIdle ? earliestReportMs(stage.heart, nowMs) : nowMs);
   watchReach(core, stage.heart, nowMs);
   // Until a neighbour is known to be near, each ping may show that it is.
   const maySavePings = isNear(core, stage.heart);
@@ -306,12 +306,12 @@ function tick(core: Core, direct?: Traffic): void {
   if (healthOf(core, stage) === "silent") return endSilent(core, stage.heart);
   if (ping !== undefined) sendFrame(core, encodeFrame({ type: "ping", id: ping }));
   stage.mux.tick();
-  core.isCalm = isSteady && stage.mux.queuedBytes === 0 && canWait(stage.heart, nowMs);
+  core.isIdle = isSteady && stage.mux.queuedBytes === 0 && canWait(stage.heart, nowMs);
 }
 
 function watchReach(core: Core, heart: Heartbeat, nowMs: number): void {
   // Only browsers have direct links, and there `isReached` is cheap to read.
-  const isWatched = isDirect(core) && core.negotiation.isPatient() && core.link.isReached;
+  const isWatched = isDirect(core) && core.negotiation.allowsRarePings() && core.link.isReached;
   if (core.isWatched && !isWatched) lostReach(heart, nowMs);
   core.isWatched = isWatched;
 }

@@ -23,14 +23,14 @@ import type {
   MeshDialMessage,
   MeshEvent,
   OpenRelay,
-  OpenWires,
+  OpenTcp,
   SessionKeys,
   SignalPath,
-  Wires,
+  TcpTransport,
   World,
 } from "./ports";
+import { createRelayClient, type RelayClient } from "./relayClient";
 import { createRoster, type Member, type Roster } from "./roster";
-import { createServerWay, type ServerWay } from "./serverWay";
 import type { PeerClass, Self } from "./topology";
 
 export interface PeersDeps {
@@ -47,7 +47,7 @@ export interface PeersDeps {
   readonly emit: (event: MeshEvent) => void;
   readonly openRelay: OpenRelay;
   /** Absent in a browser. */
-  readonly openWires?: OpenWires;
+  readonly openTcp?: OpenTcp;
   /** Needed for introductions, which use wires. */
   readonly greeter?: Greeter;
   /** A new key for one encrypted link. */
@@ -68,10 +68,10 @@ export interface PeerSet {
   /** The sessions that understand encrypted links, with their addresses for {@link Wires.dial}; empty if they have none. */
   readonly addresses: Map<SessionId, string>;
   /** Null in a browser. */
-  readonly wires: Wires | null;
-  readonly server: ServerWay;
-  /** The last `serverWay` event, as text. */
-  toldServerWay: string;
+  readonly tcp: TcpTransport | null;
+  readonly server: RelayClient;
+  /** The last `relayUse` event, as text. */
+  reportedRelayUse: string;
   /** The kind of the last attempt that found no path to a peer, until there is a direct link with that peer. */
   readonly pathless: WeakMap<Member, "webrtc" | "encrypted">;
   /** The peers to which this process has sent its own addresses, and the links on which it has done so. */
@@ -101,11 +101,11 @@ export interface PeerSet {
   /** Null on a table without a list of readers. */
   readers: Readers | null;
   /** The dials of strangers that have not been refused yet, oldest first. */
-  readonly knocks: Map<Member, { readonly sinceMs: number; readonly retry: () => void }>;
+  readonly pendingDials: Map<Member, { readonly sinceMs: number; readonly retry: () => void }>;
   /** The last pulse that the ways of encrypted links have counted. */
   countedAtMs: number;
-  /** What the worker was last told (calm.ts). */
-  isCalm: boolean;
+  /** What the worker was last told (idle.ts). */
+  isIdle: boolean;
   /** When a direct link was last tried in place of a relayed one. */
   retriedAtMs: number;
   /** When this machine last seemed to have changed its network. */
@@ -146,7 +146,7 @@ export type Purpose = "wanted" | "served";
 
 /** One TCP connection of introductions.ts. */
 export interface Introduction {
-  readonly way: string;
+  readonly transport: string;
   readonly isCaller: boolean;
   readonly sinceMs: number;
   /** Null until the peer has greeted. */
@@ -179,13 +179,13 @@ interface EarlyCandidates {
   readonly bodies: string[];
 }
 
-export const createPeerSet = (deps: PeersDeps, wires: Wires | null): PeerSet => ({
+export const createPeerSet = (deps: PeersDeps, tcp: TcpTransport | null): PeerSet => ({
   deps,
-  wires,
-  server: createServerWay(deps.self.session, deps.openRelay, () =>
+  tcp,
+  server: createRelayClient(deps.self.session, deps.openRelay, () =>
     deps.emit({ type: "streamSuspect", isCertain: false }),
   ),
-  toldServerWay: "",
+  reportedRelayUse: "",
   pathless: new WeakMap(),
   roster: createRoster(),
   dials: createDials(),
@@ -206,8 +206,8 @@ export const createPeerSet = (deps: PeersDeps, wires: Wires | null): PeerSet => 
   seats: null,
   vouched: new Set(),
   readers: null,
-  knocks: new Map(),
-  isCalm: false,
+  pendingDials: new Map(),
+  isIdle: false,
   countedAtMs: Number.NEGATIVE_INFINITY,
   retriedAtMs: Number.NEGATIVE_INFINITY,
   movedAtMs: Number.NEGATIVE_INFINITY,

@@ -9,11 +9,19 @@ import type { LinkDownReason, PeersTraffic, Readers } from "@/lib/network/meshPo
 import type { SessionId } from "@/lib/network/signaling/fields";
 import type { PublicKey } from "@/lib/protocol/chain/ids";
 import type { LinkStats } from "@/lib/trace/linkFacts";
-import { admitUnknownPeer, announceOn, forgetEarly, onDialMessage, poke, tellAddresses, type Verdict } from "./calls";
-import { reviewCalm, stir } from "./calm";
+import {
+  admitUnknownPeer,
+  announceAddresses,
+  announceOn,
+  forgetEarly,
+  onDialMessage,
+  requestDial,
+  type Verdict,
+} from "./calls";
 import { connect, drop, fallBack, REPLACED, retryDirectly } from "./connections";
 import { callContacts, rememberContacts } from "./contacts";
 import { failed, failuresOf, forgive, isDue } from "./dials";
+import { reviewIdle, wake } from "./idle";
 import {
   expireIntroductions,
   forgetIntroduction,
@@ -42,7 +50,7 @@ import { type MeshDialMessage, type MeshPresence, NO_CONNECTION } from "./ports"
 import { dialable, restrict, turnStrangersAway, withProof } from "./readers";
 import { admit, current, dismiss, type Member } from "./roster";
 import { offers, wanted } from "./topology";
-import { loseWay, tellServerWay, tickWays } from "./ways";
+import { loseTransport, reportRelayUse, tickTransports } from "./transports";
 
 export interface Peers {
   /** @param presence verified by the caller */
@@ -71,7 +79,7 @@ export interface Peers {
   consumed(peer: PeerId, lane: Lane, bytes: number): void;
   /** Closes the link. After a provable fault, it also bans the neighbour for a while. */
   broken(peer: PeerId, reason: LinkDownReason): void;
-  /** Runs heartbeats, timeouts and retries; called every PULSE_MS. */
+  /** Runs heartbeats, timeouts and retries; called every TICK_MS. */
   tick(traffic?: PeersTraffic): void;
   /** Closes all links before it returns. */
   close(): void;
@@ -95,7 +103,7 @@ const OFFERS_AT_ONCE = 8;
 /** Seats dial when they see a presence; the other side sends a dial request only after this time for each such turn. */
 const DIAL_REQUEST_AFTER_MS = 2_000;
 /** So long a validator with wires waits for others to say that they have them too, before it dials by WebRTC. */
-const WIRES_FIRST_MS = 500;
+const TCP_FIRST_MS = 500;
 /** Timeout from a dial request to the offer. */
 const ASKED_MS = 5_000;
 const STATS_MS = 2_000;
@@ -118,7 +126,7 @@ export function createPeers(deps: PeersDeps): Peers {
       if (set.isClosed) return "no-room";
       const verdict = onDialMessage(set, dialMessage);
       // A dial may have waited for the addresses in this dial message.
-      if (set.wires !== null && dialMessage.kind === "poke" && set.missing.has(dialMessage.from)) settle(set);
+      if (set.tcp !== null && dialMessage.kind === "poke" && set.missing.has(dialMessage.from)) settle(set);
       // The link can end before the next tick.
       if (dialMessage.kind === "poke") rememberContacts(set);
       return verdict;
@@ -151,8 +159,8 @@ export function createPeers(deps: PeersDeps): Peers {
       set.isClosed = true;
       for (const connection of [...set.connections.values()])
         drop(set, connection, { code: "shutdown", detail: "this tab closed the link" });
-      for (const way of [...set.introductions.keys()]) forgetIntroduction(set, way);
-      set.wires?.end();
+      for (const transport of [...set.introductions.keys()]) forgetIntroduction(set, transport);
+      set.tcp?.end();
       set.server.close();
     },
     neighbours: () => [...new Set(wellConnections(set).map(({ member }) => member.session))],
@@ -173,12 +181,14 @@ export function createPeers(deps: PeersDeps): Peers {
 
 /** Creates the peer set, and connects it to the wires and to its own events. */
 function openPeerSet(deps: PeersDeps): PeerSet {
-  const wires = deps.openWires?.({
-    message: (id, way, message) =>
-      id === NO_CONNECTION ? onIntroduction(set, way, message) : set.encrypted.get(id)?.receive(way, message),
-    lost(way) {
-      forgetIntroduction(set, way);
-      loseWay(set, way);
+  const tcp = deps.openTcp?.({
+    message: (id, transport, message) =>
+      id === NO_CONNECTION
+        ? onIntroduction(set, transport, message)
+        : set.encrypted.get(id)?.receive(transport, message),
+    lost(transport) {
+      forgetIntroduction(set, transport);
+      loseTransport(set, transport);
     },
   });
   const emit: PeersDeps["emit"] = (event) => {
@@ -187,10 +197,10 @@ function openPeerSet(deps: PeersDeps): PeerSet {
     const linked = event.type === "linkUp" ? set.connections.get(event.peer) : undefined;
     // Each side of a link remembers the other's addresses (contacts.ts). The peer answers with its own.
     if (linked !== undefined && offers(deps.self.session, linked.member.session)) announceOn(set, linked);
-    if (event.type === "linkUp") tellServerWay(set);
+    if (event.type === "linkUp") reportRelayUse(set);
     if (event.type === "linkUp" || event.type === "introduced") settle(set);
   };
-  const set: PeerSet = createPeerSet({ ...deps, emit, path: withProof(deps.path, deps.proof) }, wires ?? null);
+  const set: PeerSet = createPeerSet({ ...deps, emit, path: withProof(deps.path, deps.proof) }, tcp ?? null);
   return set;
 }
 
@@ -230,18 +240,18 @@ function admitPresence(set: PeerSet, presence: MeshPresence): void {
  * validator's next session must not inherit that backoff. A replayed presence is older, and so has no such effect.
  */
 function welcomeBack(set: PeerSet, session: SessionId): void {
-  const member = set.wires === null ? undefined : current(set.roster).find((each) => each.session === session);
+  const member = set.tcp === null ? undefined : current(set.roster).find((each) => each.session === session);
   if (member !== undefined) forgive(set.dials, keyOf(member));
 }
 
 function tick(set: PeerSet, traffic?: PeersTraffic): void {
   const { deps } = set;
   for (const connection of [...set.connections.values()]) connection.peerLink.tick(traffic?.get(peerOf(connection)));
-  tickWays(set);
+  tickTransports(set);
   watchSilence(set);
   fallBack(set);
-  tellServerWay(set);
-  tellNear(set);
+  reportRelayUse(set);
+  reportNear(set);
   forgetEarly(set);
   turnStrangersAway(set);
   settle(set);
@@ -249,14 +259,14 @@ function tick(set: PeerSet, traffic?: PeersTraffic): void {
   expireIntroductions(set);
   rememberContacts(set);
   callContacts(set);
-  reviewCalm(set);
+  reviewIdle(set);
   const nowMs = deps.world.nowMs();
   if (nowMs - set.reportedAtMs < STATS_MS) return;
   set.reportedAtMs = nowMs;
   deps.emit({ type: "stats", links: liveConnections(set).map(statsOf) });
 }
 
-function tellNear(set: PeerSet): void {
+function reportNear(set: PeerSet): void {
   for (const connection of liveConnections(set)) {
     if (connection.isToldNear || !connection.peerLink.isNear) continue;
     connection.isToldNear = true;
@@ -284,7 +294,7 @@ function settle(set: PeerSet): void {
   const lacking = targets.filter(({ session }) => !connected.has(session));
   for (const session of [...missing.keys()])
     if (!lacking.some((member) => member.session === session)) missing.delete(session);
-  if (lacking.length > 0) stir(set);
+  if (lacking.length > 0) wake(set);
   let room = OFFERS_AT_ONCE - offersUnderWay(set);
   for (const member of lacking) {
     if (!missing.has(member.session)) missing.set(member.session, nowMs);
@@ -292,7 +302,7 @@ function settle(set: PeerSet): void {
     if (!offers(deps.self.session, member.session)) askForOffer(set, member, lacking.length);
     else {
       askForAddresses(set, member);
-      if (!mayHaveWires(set, member) && room > 0 && connect(set, member, "wanted") !== undefined) room--;
+      if (!mayHaveTcp(set, member) && room > 0 && connect(set, member, "wanted") !== undefined) room--;
     }
   }
 }
@@ -312,12 +322,12 @@ const offersUnderWay = (set: PeerSet): number =>
  * may share a busy machine, which WebRTC attempts between them would slow down further. A seat in a tab ends the wait with its
  * own dial request.
  */
-function mayHaveWires(set: PeerSet, { session, seatKey }: Member): boolean {
-  const { wires, missing, addresses, roster, deps } = set;
+function mayHaveTcp(set: PeerSet, { session, seatKey }: Member): boolean {
+  const { tcp, missing, addresses, roster, deps } = set;
   if (introductionOf(set, session) !== undefined) return false;
   const turns = Math.ceil(roster.members.size / OFFERS_AT_ONCE);
-  const waitMs = turns > 1 && isSeat(set) && seatKey !== null ? ASKED_MS : WIRES_FIRST_MS * turns;
-  return wires !== null && !addresses.has(session) && deps.world.nowMs() - (missing.get(session) ?? 0) < waitMs;
+  const waitMs = turns > 1 && isSeat(set) && seatKey !== null ? ASKED_MS : TCP_FIRST_MS * turns;
+  return tcp !== null && !addresses.has(session) && deps.world.nowMs() - (missing.get(session) ?? 0) < waitMs;
 }
 
 /**
@@ -326,7 +336,7 @@ function mayHaveWires(set: PeerSet, { session, seatKey }: Member): boolean {
  */
 function askForAddresses(set: PeerSet, member: Member): void {
   const isUnknown = !set.addresses.get(member.session) && introductionOf(set, member.session) === undefined;
-  if (isUnknown && !isSeat(set) && member.seatKey !== null) tellAddresses(set, member);
+  if (isUnknown && !isSeat(set) && member.seatKey !== null) announceAddresses(set, member);
 }
 
 /** @param lacking how many seats may have as many others to dial before this one */
@@ -336,10 +346,10 @@ function askForOffer(set: PeerSet, member: Member, lacking: number): void {
   const sinceMs = missing.get(member.session) ?? nowMs;
   // Seats dial other seats unasked. All others have to send a dial request at once.
   const expectedMs = DIAL_REQUEST_AFTER_MS * Math.ceil(lacking / OFFERS_AT_ONCE);
-  const isExpected = set.wires === null && isSeat(set) && member.seatKey !== null && nowMs - sinceMs < expectedMs;
+  const isExpected = set.tcp === null && isSeat(set) && member.seatKey !== null && nowMs - sinceMs < expectedMs;
   if ((isExpected && !hasJustMoved(set)) || asked.has(member.session)) return;
   asked.set(member.session, nowMs);
-  poke(set, member);
+  requestDial(set, member);
 }
 
 function giveUpAsking(set: PeerSet, session: SessionId): void {

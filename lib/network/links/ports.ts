@@ -38,7 +38,7 @@ export type MeshEvent =
       readonly reason: LinkDownReason;
     }
   /** The links through the server have changed, or the reason why its relay cannot be used. */
-  | ({ readonly type: "serverWay" } & ServerWayUse)
+  | ({ readonly type: "serverWay" } & RelayUse)
   /** The event stream may be dead: another connection has fallen silent, or (`isCertain`) the network has changed. */
   | { readonly type: "streamSuspect"; readonly isCertain: boolean }
   /** P42: a validator has refused a dial because this node is no reader, and no other validator has a link with it. */
@@ -48,7 +48,7 @@ export type MeshEvent =
   /** A signal relayed by a neighbour: unparsed and unverified. */
   | { readonly type: "forwardedSignal"; readonly bytes: Bytes };
 
-export interface ServerWayUse {
+export interface RelayUse {
   /** The peers whose links go through the server. */
   readonly sessions: readonly SessionId[];
   /** Why the relay cannot be used, in whole sentences; null if it works or has not been needed. */
@@ -94,7 +94,7 @@ export interface LinkEvents {
  * Connections besides WebRTC, where the platform has them: each carries the messages of one encrypted link, in order. A way is
  * named by this side.
  */
-export interface Wires {
+export interface TcpTransport {
   /** Where others reach this process, as `dial` of theirs reads it. */
   readonly addresses: string;
   readonly book: AddressBook;
@@ -103,11 +103,11 @@ export interface Wires {
   /** Begins to connect to an address of the book, and returns the way. The connection may carry messages of any link. */
   call(address: string): string;
   /** Closes one connection, and reports it as lost. */
-  hangUp(way: string): void;
+  hangUp(transport: string): void;
   /** Begins to connect to each of the addresses. What is sent meanwhile waits. */
   dial(addresses: string, id: ConnectionId): readonly string[];
   /** Copies the message. */
-  send(way: string, id: ConnectionId, message: Bytes): boolean;
+  send(transport: string, id: ConnectionId, message: Bytes): boolean;
   /** Ends all connections of the link. */
   close(id: ConnectionId): void;
   /** Ends everything. */
@@ -137,12 +137,12 @@ export interface Greeter {
   isSigned(presence: Presence): Promise<boolean>;
 }
 
-export interface WireEvents {
-  message(id: ConnectionId, way: string, message: Bytes): void;
-  lost(way: string): void;
+export interface TcpEvents {
+  message(id: ConnectionId, transport: string, message: Bytes): void;
+  lost(transport: string): void;
 }
 
-export type OpenWires = (events: WireEvents) => Wires;
+export type OpenTcp = (events: TcpEvents) => TcpTransport;
 
 /** Opens a WebSocket to the server's relay; null while the session is not in the room, "none" if the server has no relay. */
 export type OpenRelay = () => RelaySocket | "none" | null;

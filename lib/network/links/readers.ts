@@ -21,7 +21,7 @@ const NOT_READER = "not-reader";
 const KEY_NOTICE = /^key ([0-9a-f]{64}) ([0-9a-f]{128})$/;
 
 /** The proof of a key may arrive after the dial that it was sent before. */
-const KNOCK_MS = 400;
+const PENDING_DIAL_MS = 400;
 /** Refusals in one pulse. Strangers must not use up the 10 messages a second that the server carries for a session. */
 const REFUSALS_AT_ONCE = 2;
 /** A vouch ends when its newcomer gets the seat, and this node may learn of the seat a little later. */
@@ -50,14 +50,14 @@ export function onNotice(set: PeerSet, member: Member, body: string): void {
   void set.deps.keys.verify(fromHex(signature), signed, fromHex(key)).then((isValid) => {
     if (!isValid || set.isClosed) return;
     member.provenKey ??= key as PublicKey;
-    admitKnocks(set);
+    admitPendingDials(set);
   });
 }
 
 /** Keeps a stranger's newest dial until it is refused. @param retry handles the dial again */
-export function knock({ knocks, deps }: PeerSet, member: Member, retry: () => void): void {
-  knocks.set(member, { sinceMs: knocks.get(member)?.sinceMs ?? deps.world.nowMs(), retry });
-  dropOldest(knocks, ROOM_SESSIONS_MAX);
+export function holdDial({ pendingDials, deps }: PeerSet, member: Member, retry: () => void): void {
+  pendingDials.set(member, { sinceMs: pendingDials.get(member)?.sinceMs ?? deps.world.nowMs(), retry });
+  dropOldest(pendingDials, ROOM_SESSIONS_MAX);
 }
 
 /** The members that this node may dial. */
@@ -73,13 +73,13 @@ export function restrict(set: PeerSet, readers: Readers | null): void {
 
 /** Call on every pulse. */
 export function turnStrangersAway(set: PeerSet): void {
-  if (set.readers === null && set.knocks.size === 0) return;
-  const { deps, knocks } = set;
+  if (set.readers === null && set.pendingDials.size === 0) return;
+  const { deps, pendingDials } = set;
   const nowMs = deps.world.nowMs();
-  admitKnocks(set);
-  const due = [...knocks].filter(([, { sinceMs }]) => nowMs - sinceMs >= KNOCK_MS);
+  admitPendingDials(set);
+  const due = [...pendingDials].filter(([, { sinceMs }]) => nowMs - sinceMs >= PENDING_DIAL_MS);
   for (const [member] of due.slice(0, REFUSALS_AT_ONCE)) {
-    knocks.delete(member);
+    pendingDials.delete(member);
     deps.path.send(member.session, "answer", NO_CONNECTION, NOT_READER);
   }
   const isSure = !mayBeBehind(set);
@@ -91,10 +91,10 @@ export function turnStrangersAway(set: PeerSet): void {
   }
 }
 
-function admitKnocks(set: PeerSet): void {
-  for (const [member, { retry }] of [...set.knocks]) {
+function admitPendingDials(set: PeerSet): void {
+  for (const [member, { retry }] of [...set.pendingDials]) {
     if (isStranger(set, member)) continue;
-    set.knocks.delete(member);
+    set.pendingDials.delete(member);
     if (set.roster.members.get(member.session) === member) retry();
   }
 }

@@ -8,8 +8,8 @@ import type { After } from "./drain";
 export const NEAR_MS = 10;
 
 /** ICE asks every few seconds. On a busy machine some of the answers take longer, and the quickest one counts. */
-const LOOK_EVERY_MS = 5_000;
-const LOOKS = 6;
+const POLL_MS = 5_000;
+const POLLS = 6;
 
 export interface RoundTrip {
   /** The shortest so far; null before the first. */
@@ -37,9 +37,9 @@ export function watchRoundTrip(connection: Connection, after: After, isOver: () 
     const nowMs = roundTripIn(await connection.getStats());
     if (nowMs !== null) trip.leastMs = Math.min(nowMs, trip.leastMs ?? nowMs);
     if (left > 1 && (trip.leastMs ?? Number.POSITIVE_INFINITY) > NEAR_MS)
-      after(LOOK_EVERY_MS, () => void look(left - 1).catch(giveUp));
+      after(POLL_MS, () => void look(left - 1).catch(giveUp));
   }
-  look(LOOKS).catch(giveUp);
+  look(POLLS).catch(giveUp);
   return trip;
 }
 

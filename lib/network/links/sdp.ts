@@ -52,16 +52,16 @@ export const encryptedBody = (publicKey: string): string => `sealed ${publicKey}
 /**
  * Says in an offer or answer that this side understands encrypted links, in a line that must come last. Every peer has the
  * first three features, but the last release uses them only if it reads their lines. A peer ignores the lines that it does not know.
- * @param isPatient this side accepts rare pings while ICE reaches the peer (heartbeat.ts)
+ * @param allowsRarePings this side accepts rare pings while ICE reaches the peer (heartbeat.ts)
  */
-export const withFeatures = (body: string, isPatient = false): string =>
+export const withFeatures = (body: string, allowsRarePings = false): string =>
   isEncryptedBody(body)
     ? body
-    : body + BUNDLES_LINE + TRAFFIC_LINE + FALLBACK_LINE + (isPatient ? PATIENT_LINE : "") + ENCRYPTED_LINE;
+    : body + BUNDLES_LINE + TRAFFIC_LINE + FALLBACK_LINE + (allowsRarePings ? RARE_PINGS_LINE : "") + ENCRYPTED_LINE;
 
-export const saysPatient = (body: string): boolean => body.includes(PATIENT_LINE);
+export const offersRarePings = (body: string): boolean => body.includes(RARE_PINGS_LINE);
 
-export const saysEncrypted = (body: string): boolean => isEncryptedBody(body) || body.endsWith(ENCRYPTED_LINE);
+export const offersEncryption = (body: string): boolean => isEncryptedBody(body) || body.endsWith(ENCRYPTED_LINE);
 
 export const isEncryptedBody = (body: string): boolean => ENCRYPTED.test(body);
 
@@ -112,7 +112,7 @@ function jsonObject(body: string): Record<string, unknown> | undefined {
 const BUNDLES_LINE = "a=x-roundtable-bundles\r\n";
 const TRAFFIC_LINE = "a=x-roundtable-traffic\r\n";
 const FALLBACK_LINE = "a=x-roundtable-fallback\r\n";
-const PATIENT_LINE = "a=x-roundtable-patient\r\n";
+const RARE_PINGS_LINE = "a=x-roundtable-patient\r\n";
 const ENCRYPTED_LINE = "a=x-roundtable-sealed\r\n";
 const ENCRYPTED = /^sealed ([0-9a-f]{64})$/;
 const PRINTABLE_LINES = /^(?:[\x20-\x7e]*\r\n)*$/;

@@ -77,7 +77,7 @@ export function createSignalingClient(deps: VisitDeps): SignalingClient {
   return {
     join(presence) {
       if (visit !== null && !visit.isOf(presence)) leave();
-      visit ??= createVisit(deps, presence, { record: signedGenesis, links }, listeners.tell);
+      visit ??= createVisit(deps, presence, { record: signedGenesis, links }, listeners.emit);
       return visit.join(presence);
     },
     refresh: (presence) => visit?.refresh(presence),

@@ -80,10 +80,10 @@ export function createInbox(deps: InboxDeps): Inbox {
           const view = await adopt(state, snapshot);
           const event = eventOf(view);
           state.emit(event);
-          tellUrgent(state, view);
+          emitUrgent(state, view);
           told(event);
           state.hasToldHeld = state.held.length > 0;
-          for (const held of state.held.splice(0)) await tellServer(state, held);
+          for (const held of state.held.splice(0)) await emitServer(state, held);
         }, true);
       }),
     hold() {
@@ -119,7 +119,7 @@ async function takeServer(state: State, json: unknown): Promise<void> {
   const event = parse(serverEventSchema, json);
   if (!event.ok) return blame(state, event.error);
   if (event.value.type === "hello") return takeHello(state, event.value);
-  if (state.revision !== null) return tellServer(state, event.value);
+  if (state.revision !== null) return emitServer(state, event.value);
   state.held.push(event.value);
   if (state.held.length > WAITING_MAX) state.held.shift();
 }
@@ -136,35 +136,35 @@ function takeHello(state: State, { boot, sessions }: ServerEvent & { type: "hell
 
 async function takeLocal(state: State, json: unknown): Promise<void> {
   const event = parse(localEventSchema, json);
-  if (event.ok) await tellLocal(state, event.value);
+  if (event.ok) await emitLocal(state, event.value);
 }
 
-async function tellServer(state: State, event: ServerEvent): Promise<void> {
+async function emitServer(state: State, event: ServerEvent): Promise<void> {
   if (event.type === "hello") return;
-  if (event.type === "envelope") return tellDialMessage(state, event.envelope, "server");
+  if (event.type === "envelope") return emitDialMessage(state, event.envelope, "server");
   if (event.type === "snapshot") {
     if (event.snapshot.code !== state.room) return;
     const room = await adopt(state, event.snapshot);
     state.emit({ type: "snapshot", room });
-    return tellUrgent(state, room);
+    return emitUrgent(state, room);
   }
   // Older events are contained in the snapshot.
   if (event.room !== state.room || state.revision === null || event.revision <= state.revision) return;
   state.revision = event.revision;
-  await tellRoom(state, event);
+  await emitRoom(state, event);
 }
 
-async function tellRoom(state: State, event: RoomEvent): Promise<void> {
+async function emitRoom(state: State, event: RoomEvent): Promise<void> {
   switch (event.type) {
     case "presence":
-      await tellPresence(state, event.presence, "server");
+      await emitPresence(state, event.presence, "server");
       return state.emit({ type: "seats", seats: event.seats });
     case "left":
       if (event.session === state.session) return state.lost();
-      tellLeft(state, event.session, event.reason, "server");
+      emitLeft(state, event.session, event.reason, "server");
       return state.emit({ type: "seats", seats: event.seats });
     case "sealed":
-      return tellGenesis(state, event.record, "server");
+      return emitGenesis(state, event.record, "server");
     case "draft":
     case "acknowledged":
     case "freed": {
@@ -174,18 +174,18 @@ async function tellRoom(state: State, event: RoomEvent): Promise<void> {
   }
 }
 
-async function tellLocal(state: State, event: LocalEvent): Promise<void> {
-  if (event.type === "envelope") return tellDialMessage(state, event.envelope, "local");
+async function emitLocal(state: State, event: LocalEvent): Promise<void> {
+  if (event.type === "envelope") return emitDialMessage(state, event.envelope, "local");
   if (event.room !== state.room) return;
   switch (event.type) {
     case "sealed":
-      return tellGenesis(state, event.record, "local");
+      return emitGenesis(state, event.record, "local");
     case "left":
       state.locals.delete(event.session);
-      return tellLeft(state, event.session, "left", "local");
+      return emitLeft(state, event.session, "left", "local");
     case "presence":
       state.locals.add(event.presence.session);
-      return tellPresence(state, event.presence, "local");
+      return emitPresence(state, event.presence, "local");
   }
 }
 
@@ -198,12 +198,12 @@ async function adopt(state: State, snapshot: RoomSnapshot): Promise<RoomView> {
 }
 
 /** Drafts and networks require a reaction, so those of a snapshot are also emitted as events. */
-function tellUrgent(state: State, { draft, networks }: RoomView): void {
-  for (const network of networks) tellNetwork(state, network, "server");
+function emitUrgent(state: State, { draft, networks }: RoomView): void {
+  for (const network of networks) emitNetwork(state, network, "server");
   if (draft !== null) state.emit({ type: "draft", draft });
 }
 
-async function tellPresence(state: State, presence: Presence, path: Path): Promise<void> {
+async function emitPresence(state: State, presence: Presence, path: Path): Promise<void> {
   const { session, seq, room } = presence;
   if (session === state.session || room !== state.room || seq <= (state.seqs.get(session) ?? -1)) return;
   const checked = await state.checks.presence(presence);
@@ -212,27 +212,27 @@ async function tellPresence(state: State, presence: Presence, path: Path): Promi
   state.emit({ type: "presence", presence: checked.value, path });
 }
 
-function tellLeft(state: State, session: SessionId, reason: "left" | "expired" | "replaced", path: Path): void {
+function emitLeft(state: State, session: SessionId, reason: "left" | "expired" | "replaced", path: Path): void {
   // The server may have lost a tab that is still open in this browser.
   if (path === "server" && state.locals.has(session)) return;
   if (state.seqs.delete(session)) state.emit({ type: "left", session, reason, path });
 }
 
-async function tellDialMessage(state: State, dialMessage: DialMessage, path: Path): Promise<void> {
+async function emitDialMessage(state: State, dialMessage: DialMessage, path: Path): Promise<void> {
   if (dialMessage.to !== state.session || dialMessage.room !== state.room) return;
   const checked = await state.checks.dialMessage(dialMessage);
   if (checked.ok) state.emit({ type: "envelope", envelope: checked.value, path });
   else blame(state, checked.error);
 }
 
-async function tellGenesis(state: State, record: Parameters<SignalChecks["record"]>[0], path: Path): Promise<void> {
+async function emitGenesis(state: State, record: Parameters<SignalChecks["record"]>[0], path: Path): Promise<void> {
   const network = await provenNetwork(record, state.room, state.checks);
-  if (network.ok) tellNetwork(state, network.value, path);
+  if (network.ok) emitNetwork(state, network.value, path);
   else blame(state, network.error);
 }
 
 /** Emits each network once; it comes from the server, from local tabs and with every snapshot. */
-function tellNetwork(state: State, network: ProvenRecord, path: Path): void {
+function emitNetwork(state: State, network: ProvenRecord, path: Path): void {
   if (state.networks.has(network.networkId)) return;
   if (state.networks.size < RECORDS_MAX) state.networks.add(network.networkId);
   state.emit({ type: "sealed", network, path });

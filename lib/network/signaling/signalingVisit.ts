@@ -84,7 +84,7 @@ function createState(deps: VisitDeps, presence: Presence, { record, links }: Vis
   const { session, room } = presence;
   const calls = createCalls(deps.origin, deps.fetch);
   // No events after `leave`.
-  const tell = (event: SignalingEvent): void => {
+  const notify = (event: SignalingEvent): void => {
     if (state.isOver) return;
     keepRecord(state, event);
     emit(event);
@@ -95,14 +95,14 @@ function createState(deps: VisitDeps, presence: Presence, { record, links }: Vis
     state.stream === null ? err(NO_STREAM) : calls.signal(room, { stream: state.stream, messages });
   const state: State = {
     deps,
-    emit: tell,
+    emit: notify,
     calls,
     backoff: createBackoff(deps),
     inbox: createInbox({
       session,
       room,
       checks: deps.checks,
-      emit: tell,
+      emit: notify,
       lost,
       hello: (sessions) => hear(state, sessions.includes(session)),
     }),
@@ -112,9 +112,9 @@ function createState(deps: VisitDeps, presence: Presence, { record, links }: Vis
       lost,
       post,
       reached: (isReached) => show(state, { isReached }),
-      refused: (message, problem) => tell({ type: "problem", about: subjectOf(message), problem }),
+      refused: (message, problem) => notify({ type: "problem", about: subjectOf(message), problem }),
     }),
-    reporter: createReporter({ ...deps, presence: () => state.presence, post, emit: tell }, links),
+    reporter: createReporter({ ...deps, presence: () => state.presence, post, emit: notify }, links),
     port: deps.openStream({ session, room }, (message) => receive(state, message)),
     presence,
     record,
@@ -144,7 +144,7 @@ function receive(state: State, message: FromStream): void {
     case "stream":
       if (state.stream !== message.stream) state.inbox.forgetLocals();
       state.stream = message.stream;
-      for (const tell of state.awaiting.splice(0)) tell(message.stream);
+      for (const emit of state.awaiting.splice(0)) emit(message.stream);
       return;
     case "event":
       return state.inbox.take(message.path, message.event);

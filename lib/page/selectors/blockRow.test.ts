@@ -3,7 +3,16 @@ import { ANSWER_TAG, ANSWERS_NAMESPACE, ENVELOPE_TAG } from "@/lib/protocol/chai
 import type { TxId } from "@/lib/protocol/chain/ids";
 import type { Transaction } from "@/lib/protocol/chain/transaction";
 import { block, entered, viewOf } from "@/lib/trace/testing/samples";
-import { isDelayed, type LineParams, lackWords, mayFallBehind, rowRoom, rowTop, txLine, waitingIn } from "./blockRow";
+import {
+  describeLack,
+  isDelayed,
+  type LineParams,
+  mayFallBehind,
+  rowRoom,
+  rowTop,
+  txLine,
+  waitingIn,
+} from "./blockRow";
 
 const view = viewOf([entered(), { type: "final", block: block(1), synced: false }]);
 
@@ -63,7 +72,7 @@ test.each([
   [14, "Lacks blocks #13 and #14."],
   [40, "Lacks blocks #13 to #40."],
 ])("a chain that ends at 12 while the table is at %i: %s", (top, words) => {
-  expect(lackWords(12, top)).toBe(words);
+  expect(describeLack(12, top)).toBe(words);
 });
 
 const txOf = (payload: string | Uint8Array, about: Partial<Transaction> = {}) =>

@@ -2,14 +2,14 @@
  * The row of blocks. It follows the table's height instead of the validator's own, so that a height has the same place in all
  * windows of one size, and the blocks that a validator lacks are gaps.
  */
-import { bytesWords } from "@/lib/base/words";
+import { formatBytes } from "@/lib/base/format";
 import type { TxId } from "@/lib/protocol/chain/ids";
 import type { Params } from "@/lib/protocol/chain/params";
 import { changeIn } from "@/lib/protocol/chain/seatChange";
 import type { Transaction } from "@/lib/protocol/chain/transaction";
 import { lineOf, payloadText } from "@/lib/trace/selectors/payload";
 import type { View } from "@/lib/trace/view";
-import { sealingAt, sealingLabel } from "./envelopeWords";
+import { sealingAt, sealingLabel } from "./envelopeText";
 
 /** The most places that a row has. */
 const ROW_PLACES = 10;
@@ -70,7 +70,7 @@ export const isDelayed = (view: View): boolean =>
   (view.table !== null && view.at - (view.waitingSince ?? view.at) > view.table.params.roundMs);
 
 /** Says which blocks a validator lacks whose chain ends at `tip`. */
-export function lackWords(tip: number, top: number): string {
+export function describeLack(tip: number, top: number): string {
   if (top <= tip) return `This chain stays at #${tip}.`;
   const lacked = top === tip + 1 ? `#${top}` : `#${tip + 1} ${top === tip + 2 ? "and" : "to"} #${top}`;
   return `Lacks ${top === tip + 1 ? "block" : "blocks"} ${lacked}.`;
@@ -104,7 +104,7 @@ export function txLine(params: LineParams, tx: Transaction): TxLine {
   if (sealing !== null) return label(sealing === "sealed transaction" ? "sealed" : "key shares");
   if (changeIn(tx) !== null) return label("table change");
   const { length } = tx.payload;
-  const size = bytesWords(length);
+  const size = formatBytes(length);
   const text = payloadText(tx.payload);
   if (text === null) return label(tx.namespace === params.evm?.namespace ? "Ethereum" : `binary, ${size}`);
   if (length > QUOTED_BYTES_MAX) return label(`text, ${size}`);

@@ -4,7 +4,7 @@ import { hexId } from "@/lib/protocol/chain/testing/samples";
 import { failureOf } from "@/lib/trace/selectors/failure";
 import { block, counted, drawn, entered, heard, proposed, viewOf } from "@/lib/trace/testing/samples";
 import type { TraceFact } from "@/lib/trace/trace";
-import { failureStory, unseenFailureWords } from "./failureStory";
+import { describeUnseenFailure, failureStory } from "./failureStory";
 
 const givenUp = (reason: 1 | 2 | 5) => [
   ...[1, 2, 3].map((seat) => counted("nullify", seat, { reason })),
@@ -68,7 +68,7 @@ test("without a quorum, a round that has timed out is reported as failed and stu
 
 test("for a synced block that was finalized after round 0, the page says that a round failed which this tab did not see", () => {
   const words = (finalRound: number) =>
-    unseenFailureWords(viewOf([{ type: "final", block: block(1, { finalRound }), synced: true }]));
+    describeUnseenFailure(viewOf([{ type: "final", block: block(1, { finalRound }), synced: true }]));
   expect([0, 1].map(words)).toEqual([null, "A round of #1 failed, but this tab has no recording of it."]);
 });
 

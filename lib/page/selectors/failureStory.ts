@@ -1,6 +1,6 @@
 /** The line about the last failed round, or about the round that cannot end. */
 
-import { countOf } from "@/lib/base/words";
+import { countOf } from "@/lib/base/format";
 import { hasTimedOut, presentRound } from "@/lib/trace/phase";
 import { failureOf } from "@/lib/trace/selectors/failure";
 import { atStart } from "@/lib/trace/selectors/names";
@@ -36,7 +36,7 @@ export function failureStory(now: View, paused: readonly number[] = [], isStalle
 }
 
 /** For a tab that has seen no round fail, as after a reload: the last failure that its blocks prove, if any. */
-export function unseenFailureWords(view: View): string | null {
+export function describeUnseenFailure(view: View): string | null {
   const block = view.blocks.findLast(({ height, finalRound }) => (finalRound ?? 0) > skippedAt(view, height));
   return block === undefined ? null : `A round of #${block.height} failed, but this tab has no recording of it.`;
 }

@@ -12,18 +12,18 @@ import {
   proposed,
   viewOf,
 } from "@/lib/trace/testing/samples";
-import { blockWords, tryWords } from "./finality";
+import { describeBlock, describeTry } from "./finality";
 
 describe("a block's finality", () => {
   test("names its try in one form", () => {
     const words = [null, "2nd try", "3rd try", "4th try", "11th try", "21st try"];
-    expect([0, 1, 2, 3, 10, 20].map(tryWords)).toEqual(words);
+    expect([0, 1, 2, 3, 10, 20].map(describeTry)).toEqual(words);
   });
 
   test.each([null, 1, 3])(
     "has the try of its header, whether this validator's certificate is of round %s",
     (finalRound) => {
-      expect(blockWords(block(3, { proposedRound: 1, finalRound }), "Ada")).toMatch(/, 2nd try$/);
+      expect(describeBlock(block(3, { proposedRound: 1, finalRound }), "Ada")).toMatch(/, 2nd try$/);
     },
   );
 
@@ -44,7 +44,7 @@ describe("a block's finality", () => {
       block(3, { txCount: 1, signers: [0] }),
       "Block 3, 1 transaction, proposed by Ada, final with 1 signature",
     ],
-  ])("is described with %s", (_, of, words) => expect(blockWords(of, "Ada")).toBe(words));
+  ])("is described with %s", (_, of, words) => expect(describeBlock(of, "Ada")).toBe(words));
 
   test("is not shown before the certificate arrives, even if all finality votes are counted", () => {
     const votes = [0, 1, 2, 3].map((seat) => counted("finality", seat));

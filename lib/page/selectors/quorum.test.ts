@@ -2,11 +2,11 @@ import { expect, test } from "vitest";
 import { block, counted, entered, peerUp, viewOf } from "@/lib/trace/testing/samples";
 import type { TraceFact } from "@/lib/trace/trace";
 import type { View } from "@/lib/trace/view";
-import { type Attendance, votingOf, votingWords } from "./quorum";
+import { type Attendance, describeVoting, votingOf } from "./quorum";
 
 function said(view: View, controlled: Attendance["controlled"] = []) {
   const voting = votingOf({ view, members: [], online: true, controlled });
-  return [votingWords(voting), voting.quorum];
+  return [describeVoting(voting), voting.quorum];
 }
 
 const LINKED = [entered(), ...[1, 2, 3].map(peerUp)];

@@ -42,18 +42,18 @@ export function votingOf(known: Attendance): Voting {
     need: view.table?.q ?? 0,
     bound: mayBeMore ? "at least" : null,
     quorum: quorumOf(known),
-    ...(hasOnlyOldNews(view) && { uncounted: hasLeft(view) ? "Left" : (STILL_WORDS[view.mode.type] ?? "Catching up") }),
+    ...(hasOnlyOldNews(view) && { uncounted: hasLeft(view) ? "Left" : (STILL_TEXTS[view.mode.type] ?? "Catching up") }),
   };
 }
 
-const STILL_WORDS: Readonly<Partial<Record<View["mode"]["type"], string>>> = {
+const STILL_TEXTS: Readonly<Partial<Record<View["mode"]["type"], string>>> = {
   paused: "Paused",
   halted: "Halted",
   stopped: "Stopped",
 };
 
 /** "2 of 4 voting, 3 needed". */
-export const votingWords = ({ seats, n, need, bound, uncounted }: Voting): string =>
+export const describeVoting = ({ seats, n, need, bound, uncounted }: Voting): string =>
   uncounted ?? `${bound === null ? "" : `${bound} `}${seats.length} of ${n} voting, ${need} needed`;
 
 /** "2 of 4", for a narrow bar. */

@@ -22,7 +22,7 @@ export const paymentName = ({ line }: NamedTx): string =>
   line.isLabel ? `A transaction (${line.text})` : `“${line.text}”`;
 
 /** What has become of the payment by that view; null if the view does not tell. */
-export function fateWords(payment: NamedTx, { blocks, pool }: View): string | null {
+export function describeFate(payment: NamedTx, { blocks, pool }: View): string | null {
   const block = blocks.findLast(({ txIds }) => txIds.includes(payment.id));
   if (block !== undefined) return `${paymentName(payment)} is final in block #${block.height}.`;
   return pool.shown.some(({ id }) => id === payment.id) ? `${paymentName(payment)} kept waiting.` : null;

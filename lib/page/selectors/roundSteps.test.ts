@@ -34,17 +34,17 @@ const FINAL = [
   { type: "certified", certificate: { type: "finality", height: 1, round: 0 } },
   { type: "final", block: block(1), synced: false },
 ] as TraceFact[];
-const FINAL_WORDS = "Ada, Ben and Cai voted for finality. Block #1 is final.";
+const FINAL_TEXT = "Ada, Ben and Cai voted for finality. Block #1 is final.";
 const told = (view: View, last = view) => roundSteps({ first: view, events: [], view, hasFailed: view !== last }, last);
 
 test("P28: a round whose block changes the validator set is described with the old set's names", () => {
   const seated: TraceFact = { type: "seated", from: 2, seat: 0, validators: tableOf(5).validators.slice(1), peers: [] };
-  expect(told(viewOf([...ATTESTED, ...FINAL, seated])).steps.at(-1)?.text).toBe(FINAL_WORDS);
+  expect(told(viewOf([...ATTESTED, ...FINAL, seated])).steps.at(-1)?.text).toBe(FINAL_TEXT);
 });
 
 test("a round is not reported as failed if it finalizes its block after this tab has entered the next round", () => {
   const { failure, steps } = told(viewOf(ATTESTED), viewOf([...ATTESTED, entered(1), ...FINAL]));
-  expect([failure, steps.at(-1)?.text]).toEqual([null, FINAL_WORDS]);
+  expect([failure, steps.at(-1)?.text]).toEqual([null, FINAL_TEXT]);
 });
 
 test("a round that this tab has left without a quorum of nullify votes is not called given up", () => {

@@ -1,5 +1,5 @@
 /** The numbered explanation of one round. Each step names the moment of the trace that shows it, and the reason for its rule. */
-import { countOf, withSeat } from "@/lib/base/words";
+import { countOf, withSeat } from "@/lib/base/format";
 import type { ActiveFault } from "@/lib/trace/fault";
 import { currentRound, hasTimedOut } from "@/lib/trace/phase";
 import { failureOf } from "@/lib/trace/selectors/failure";
@@ -10,7 +10,7 @@ import { isFailure, letterOf, seatName, sidesOf, someNames, tallyOf } from "@/li
 import type { TraceEvent } from "@/lib/trace/trace";
 import type { RoundView, View, VoteView } from "@/lib/trace/view";
 import { eventsOf, type RoundEvents } from "./roundEvents";
-import { fateWords, type NamedTx, paymentName } from "./roundPayment";
+import { describeFate, type NamedTx, paymentName } from "./roundPayment";
 
 /** How far a round has come. Steps of two traces that have the same number show the same stage. */
 export const STAGES = { begin: 0, draw: 1, proposal: 2, attestations: 3, failure: 3, end: 4, final: 5 } as const;
@@ -104,7 +104,7 @@ function naming(told: Told, payment: NamedTx, { events }: RecordedRound, seen: R
 /** @param view at the end of the explained round */
 function withFate(step: RoundStep, payment: Followed, view: View): RoundStep {
   const fate =
-    STAGES[step.stage] < STAGES.end ? null : fateWords(payment, step.stage === "end" ? view : payment.newest);
+    STAGES[step.stage] < STAGES.end ? null : describeFate(payment, step.stage === "end" ? view : payment.newest);
   return fate === null ? step : { ...step, text: `${step.text.replace(/ Block #\d+ is final\.$/, "")} ${fate}` };
 }
 
@@ -195,13 +195,13 @@ function injected(view: View, faults: readonly ActiveFault[]): string[] {
   };
   return [
     ...told("paused", "pause"),
-    ...(splitWords(view, faults) ?? told("cut links of", "cut")),
+    ...(describeSplit(view, faults) ?? told("cut links of", "cut")),
     ...told("delayed or dropped messages of", "delay", "loss"),
   ];
 }
 
 /** Null unless the cuts divide the whole table in two. */
-function splitWords(view: View, faults: readonly ActiveFault[]): string[] | null {
+function describeSplit(view: View, faults: readonly ActiveFault[]): string[] | null {
   const cuts = faults.flatMap(({ seat, fault }) => (fault.type === "cut" ? [{ seat, seats: fault.seats }] : []));
   const other = cuts[0]?.seats ?? [];
   const side = new Set(cuts.flatMap(({ seat, seats }) => (String(seats) === String(other) ? [seat] : [])));
@@ -235,11 +235,11 @@ function attesting(view: View, round: RoundView, { all, attested, votedFinal }: 
   const shown = round.attested.filter(({ seat }) => !late.some((vote) => vote.seat === seat));
   const event = attested.findLast((vote) => !late.includes(vote));
   const moment = certified !== undefined && certified.seq > (event?.seq ?? 0) ? certified : event;
-  const text = attestedWords(view, { ...round, attested: shown });
+  const text = describeAttested(view, { ...round, attested: shown });
   return { stage: "attestations", text, topic: "quorum", event, ...(moment && { moment }) };
 }
 
-function attestedWords(view: View, { attested, signedTwice = [] }: RoundView): string {
+function describeAttested(view: View, { attested, signedTwice = [] }: RoundView): string {
   const needs = `which needs ${countOf(view.table?.q ?? 0, "signature")}`;
   const sides = sidesOf(attested);
   const shares = sides.map(({ seats }, at) => `${someNames(view, seats)} attested block ${letterOf(at)}`);

@@ -1,12 +1,12 @@
 /** P44: what the page says about a silent validator and its skipped rounds. */
 import { expect, test } from "vitest";
-import { failedWords, silencesOf } from "@/components/inspect/selectors/silences";
+import { describeFailed, silencesOf } from "@/components/inspect/selectors/silences";
 import { PRESETS } from "@/lib/protocol/chain/params";
 import { silentSeats } from "@/lib/trace/phase";
 import { pushMark } from "@/lib/trace/roundMarks";
 import { announcement, explain, explainOutcome, plain } from "@/lib/trace/selectors/explain";
 import { hasLapsed } from "@/lib/trace/selectors/lapsed";
-import { seatSummaries, seatWords } from "@/lib/trace/selectors/seatSummary";
+import { describeSeat, seatSummaries } from "@/lib/trace/selectors/seatSummary";
 import { lingerMs, shownRound } from "@/lib/trace/selectors/shownRound";
 import { counted, drawn, entered, peerUp, viewOf } from "@/lib/trace/testing/samples";
 import type { TraceFact } from "@/lib/trace/trace";
@@ -91,7 +91,7 @@ test("the steps of a round that was skipped in its clearing phase show no moment
 
 test("a silent validator is described by its link, without a claim about its turns", () => {
   const wordsOf = (facts: TraceFact[]) =>
-    seatSummaries(viewOf(facts), { members: [], online: true }).map((it) => seatWords(it))[2];
+    seatSummaries(viewOf(facts), { members: [], online: true }).map((it) => describeSeat(it))[2];
   expect(wordsOf(marked(2))).toBe("Seat 2, Cai, not voting");
   expect(wordsOf(marked(2).slice(1))).toBe("Seat 2, Cai, offline");
 });
@@ -102,7 +102,7 @@ test("a skipped committer whose commitment arrives late is not blamed for anothe
 });
 
 test("failed and skipped rounds are counted separately", () => {
-  expect(failedWords(silencesOf(viewOf(skipped)))).toBe("1 of the last 2 rounds failed, and 1 was skipped");
+  expect(describeFailed(silencesOf(viewOf(skipped)))).toBe("1 of the last 2 rounds failed, and 1 was skipped");
 });
 
 test("the history slider marks a round that timed out as a failure, but not a round skipped for a silent leader", () => {

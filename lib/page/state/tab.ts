@@ -8,7 +8,7 @@ import type { Result } from "@/lib/base/result";
 import type { PoolMeter } from "@/lib/page/selectors/poolMeter";
 import type { DisplayedView } from "@/lib/page/state/display/displayedView";
 import type { Player } from "@/lib/page/state/history/player";
-import type { Walk } from "@/lib/page/state/history/walk";
+import type { RoundStepper } from "@/lib/page/state/history/roundStepper";
 import type { Lab } from "@/lib/page/state/lab/lab";
 import type { PauseRequests } from "@/lib/page/state/lab/pauseRequests";
 import type { Practice } from "@/lib/page/state/lab/practice";
@@ -49,7 +49,7 @@ export interface Tab {
   /** Controls which moment is displayed. */
   readonly player: Player;
   /** Steps through one round. */
-  readonly walk: Walk;
+  readonly roundStepper: RoundStepper;
   readonly submissions: Submissions;
   readonly practice: Practice;
   /** The validators that this browser runs at the table. Absent in a sandbox and in a replay. */

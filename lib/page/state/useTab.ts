@@ -92,7 +92,7 @@ export const useWholeView = (): View => useView((view) => view);
 export function useSeatSummaries(): readonly SeatSummary[];
 export function useSeatSummaries<T>(part: (summary: SeatSummary) => T): readonly T[];
 export function useSeatSummaries<T>(part?: (summary: SeatSummary) => T): readonly (SeatSummary | T)[] {
-  const serverPresence = useTabState(({ members, online, serverWay }) => ({ members, online, serverWay }));
+  const serverPresence = useTabState(({ members, online, relayUse }) => ({ members, online, relayUse }));
   return useView((view) => {
     const summaries = seatSummaries(view, serverPresence);
     return part === undefined ? summaries : summaries.map(part);

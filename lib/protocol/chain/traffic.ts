@@ -5,10 +5,10 @@ import type { ChainConfig } from "./genesis";
  * The number of validators that send the same kind of update to any one validator. If a validator has at most this many
  * other validators at its table, all of them send the update.
  */
-export const TELLERS = 4;
+export const NOTIFIERS = 4;
 
 /** True if the table is so large that each validator sends its updates to only some of the other validators. */
-export const isLarge = (seats: number): boolean => seats > TELLERS + 1;
+export const isLarge = (seats: number): boolean => seats > NOTIFIERS + 1;
 
 /** The smallest table that uses collection. With three validators, collection would save no messages. */
 const SEATS_MIN = 4;

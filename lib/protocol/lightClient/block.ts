@@ -23,7 +23,7 @@ import { checkForm, checkSignatures } from "./certificate";
 import { type CheckStep, type Finding, fails, holds, runChecks } from "./steps";
 
 /**
- * True if the block is valid and final. Calls `tell` after each step.
+ * True if the block is valid and final. Calls `emit` after each step.
  * @param outputOf the output of a VRF proof, or null if the proof is invalid. Default: ECVRF.
  */
 export function verifyBlock(
@@ -31,7 +31,7 @@ export function verifyBlock(
   table: ChainConfig,
   verifier: Verifier,
   nowMs: () => number,
-  tell: (step: CheckStep) => void,
+  emit: (step: CheckStep) => void,
   outputOf: (check: VrfCheck) => Bytes | null = ecvrfOutput,
 ): Promise<boolean> {
   const { header, blockId, certificate } = detail;
@@ -71,7 +71,7 @@ export function verifyBlock(
       ["log root", () => checkLog(detail, table)],
     ],
     nowMs,
-    tell,
+    emit,
   );
 }
 

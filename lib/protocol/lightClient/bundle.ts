@@ -1,10 +1,10 @@
 /** Verifies the self-contained proof of a transaction offline, and reads and writes it as a file (P21). */
 
 import { fromHex, toHex } from "@/lib/base/bytes";
+import { countOf } from "@/lib/base/format";
 import { boundedJson, JSON_LIMITS, JsonOverLimit } from "@/lib/base/json";
 import { messageOf } from "@/lib/base/messageOf";
 import { err, ok, type Result } from "@/lib/base/result";
-import { countOf } from "@/lib/base/words";
 import { certificateParts } from "@/lib/protocol/chain/certificate";
 import { codec, fixedBytes, listUpTo, type Part, struct, u32, u64 } from "@/lib/protocol/chain/codec";
 import { hasUnboundedLog } from "@/lib/protocol/chain/features";
@@ -26,16 +26,16 @@ export const WIDE_BUNDLE_FORMAT = "roundtable-proof/2";
 /** A path has at most 53 hashes; a transaction may be 256 KiB; 64 seats sign twice. */
 const BUNDLE_BYTES_MAX = 512 * 1024;
 
-/** True if the transaction is final on the chain that the proof names. Calls `tell` after each step. */
+/** True if the transaction is final on the chain that the proof names. Calls `emit` after each step. */
 export async function verifyBundle(
   bundle: InclusionBundle,
   verifier: Verifier,
   nowMs: () => number,
-  tell: (step: CheckStep) => void,
+  emit: (step: CheckStep) => void,
 ): Promise<boolean> {
   const { sealed: signedGenesis, tx, txId, index, path, header, certificate } = bundle;
   const opened = await openRecord(signedGenesis, verifier);
-  if (!opened.ok) return runChecks([["acknowledgements", () => fails(opened.error)]], nowMs, tell);
+  if (!opened.ok) return runChecks([["acknowledgements", () => fails(opened.error)]], nowMs, emit);
   const table = opened.value;
   const blockId = blockIdOf(header);
   return runChecks(
@@ -70,7 +70,7 @@ export async function verifyBundle(
       ],
     ],
     nowMs,
-    tell,
+    emit,
   );
 }
 

@@ -1,7 +1,7 @@
 /** Verifies finality certificates and the signed genesis (P25, P26). */
 
+import { countOf } from "@/lib/base/format";
 import { err, ok, type Result } from "@/lib/base/result";
-import { countOf } from "@/lib/base/words";
 import { type Certificate, validateCertificate, votesIn } from "@/lib/protocol/chain/certificate";
 import { signatureChecks } from "@/lib/protocol/chain/checks";
 import type { ChainConfig } from "@/lib/protocol/chain/genesis";

@@ -15,12 +15,12 @@ const third = present(chain.bundles[2], "a third transaction");
 const verifier = createVerifier();
 const clock = () => 0;
 
-async function stepsOf(check: (tell: (step: CheckStep) => void) => Promise<boolean>): Promise<[boolean, CheckStep[]]> {
+async function stepsOf(check: (emit: (step: CheckStep) => void) => Promise<boolean>): Promise<[boolean, CheckStep[]]> {
   const steps: CheckStep[] = [];
   return [await check((step) => steps.push(step)), steps];
 }
 const checkBlock = (block: typeof chain.block) =>
-  stepsOf((tell) => verifyBlock(block, chain.table, verifier, clock, tell));
+  stepsOf((emit) => verifyBlock(block, chain.table, verifier, clock, emit));
 
 describe("P20: a block verified by the light client", () => {
   test("passes every step if it is valid", async () => {
@@ -65,7 +65,7 @@ describe("P20: a block verified by the light client", () => {
     ["a transaction that is too large", [{}, [LARGE]], "log root", "want at most 65536"],
   ])("is refused with %s, though a quorum has signed it", async (_what, about, step, found) => {
     const { block, table } = await realChain(...about);
-    const [holds, steps] = await stepsOf((tell) => verifyBlock(block, table, verifier, clock, tell));
+    const [holds, steps] = await stepsOf((emit) => verifyBlock(block, table, verifier, clock, emit));
     expect([holds, steps.at(-1)?.name, steps.at(-1)?.found]).toEqual([false, step, expect.stringContaining(found)]);
   });
 
@@ -77,7 +77,7 @@ describe("P20: a block verified by the light client", () => {
 
   test("is refused if it takes the chain's transaction count above maxLogSize", async () => {
     const table = { ...chain.table, params: { ...chain.table.params, maxLogSize: 4 } };
-    const [holds, steps] = await stepsOf((tell) => verifyBlock(chain.block, table, verifier, clock, tell));
+    const [holds, steps] = await stepsOf((emit) => verifyBlock(chain.block, table, verifier, clock, emit));
     expect([holds, steps.at(-1)?.found]).toEqual([false, "got log size 5, want at most 4"]);
   });
 
@@ -97,7 +97,7 @@ describe("P21: a self-contained inclusion proof", () => {
   test.each(chain.bundles.map((bundle) => [bundle.index, bundle] as const))(
     "of transaction %i passes every verification step",
     async (_i, bundle) => {
-      const [holds, steps] = await stepsOf((tell) => verifyBundle(bundle, verifier, clock, tell));
+      const [holds, steps] = await stepsOf((emit) => verifyBundle(bundle, verifier, clock, emit));
       expect([holds, steps.filter(({ ok }) => !ok)]).toEqual([true, []]);
     },
   );

@@ -3,7 +3,7 @@
  * of a newer one (P21, RFC 9162 §2.1.4).
  */
 import { type Bytes, fromHex } from "@/lib/base/bytes";
-import { countOf } from "@/lib/base/words";
+import { countOf } from "@/lib/base/format";
 import { blockIdOf } from "@/lib/protocol/chain/header";
 import type { BlockDetail } from "@/lib/protocol/chain/proof";
 import type { Verifier } from "@/lib/protocol/crypto/verifier";
@@ -21,13 +21,13 @@ export interface Growth {
   readonly proof: readonly Bytes[];
 }
 
-/** True if both blocks are final and the older log is a prefix of the newer one. Calls `tell` after each step. */
+/** True if both blocks are final and the older log is a prefix of the newer one. Calls `emit` after each step. */
 export function verifyGrowth(
   { older, newer, proof }: Growth,
   sets: KnownSets,
   verifier: Verifier,
   nowMs: () => number,
-  tell: (step: CheckStep) => void,
+  emit: (step: CheckStep) => void,
 ): Promise<boolean> {
   const [before, after] = [older.header, newer.header];
   return runChecks(
@@ -48,7 +48,7 @@ export function verifyGrowth(
       ],
     ],
     nowMs,
-    tell,
+    emit,
   );
 }
 

@@ -4,8 +4,8 @@
  * opens to the same payload with any. No receipt proves that an envelope is void.
  */
 import { type Bytes, toHex } from "@/lib/base/bytes";
+import { countOf } from "@/lib/base/format";
 import { err, ok, type Result } from "@/lib/base/result";
-import { countOf } from "@/lib/base/words";
 import { isAnswer, isEnvelope } from "@/lib/protocol/chain/envelopeTags";
 import { configOf, withSet } from "@/lib/protocol/chain/genesis";
 import { blockIdOf, type Header } from "@/lib/protocol/chain/header";
@@ -37,15 +37,15 @@ export interface OpenedReceipt extends Receipt {
 
 export const isOpened = (proof: object): proof is OpenedReceipt => "opening" in proof;
 
-/** Verifies a receipt of any format. True if everything that it says holds. Calls `tell` after each step. */
+/** Verifies a receipt of any format. True if everything that it says holds. Calls `emit` after each step. */
 export async function verifyAnyReceipt(
   receipt: Receipt | OpenedReceipt,
   verifier: Verifier,
   nowMs: () => number,
-  tell: (step: CheckStep) => void,
+  emit: (step: CheckStep) => void,
   known?: KnownGenesis,
 ): Promise<boolean> {
-  if (!(await verifyReceipt(receipt, verifier, nowMs, tell, known))) return false;
+  if (!(await verifyReceipt(receipt, verifier, nowMs, emit, known))) return false;
   if (!isOpened(receipt)) return true;
   return runChecks(
     [
@@ -53,7 +53,7 @@ export async function verifyAnyReceipt(
       ["opening", () => checkOpening(receipt)],
     ],
     nowMs,
-    tell,
+    emit,
   );
 }
 
@@ -64,10 +64,10 @@ async function checkAnswers(receipt: OpenedReceipt, verifier: Verifier): Promise
       return fails(`got answer ${at} of network ${answer.networkId}, want ${networkId}`);
     if (!isAnswer(sealingOf(receipt), answer.tx)) return fails(`got transaction ${answer.txId}, want an answer`);
     let found = "";
-    const tell = (step: CheckStep): void => {
+    const emit = (step: CheckStep): void => {
       found = `in answer ${at}, ${step.name}: ${step.found}`;
     };
-    if (!(await verifyReceipt(answer, verifier, () => 0, tell))) return fails(found);
+    if (!(await verifyReceipt(answer, verifier, () => 0, emit))) return fails(found);
   }
   return holds(`${countOf(opening.answers.length, "answer is", "answers are")} final`);
 }

@@ -59,14 +59,14 @@ function receiptInResponse(file: string): Result<Receipt, string> {
   return err(`got ${other.slice(0, 40)} next to the receipt, want ${proven.get(other) ?? "no such field"}`);
 }
 
-/** True if the transaction is final on the chain that the file names. Calls `tell` after each step. */
+/** True if the transaction is final on the chain that the file names. Calls `emit` after each step. */
 export const verifyProof = (
   proof: ProofFile,
   verifier: Verifier,
   nowMs: () => number,
-  tell: (step: CheckStep) => void,
+  emit: (step: CheckStep) => void,
 ): Promise<boolean> =>
-  isReceipt(proof) ? verifyAnyReceipt(proof, verifier, nowMs, tell) : verifyBundle(proof, verifier, nowMs, tell);
+  isReceipt(proof) ? verifyAnyReceipt(proof, verifier, nowMs, emit) : verifyBundle(proof, verifier, nowMs, emit);
 
 /** The opened payload that the file states, or null. It is proven only if {@link verifyProof} accepts the file. */
 export const openedPayloadOf = (proof: ProofFile): Bytes | null => (isOpened(proof) ? proof.opening.payload : null);

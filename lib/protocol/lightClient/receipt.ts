@@ -3,8 +3,8 @@
  * one, and its entry in the log of that block (P21). This file verifies receipts, and reads and writes them.
  */
 import { fromHex, toHex } from "@/lib/base/bytes";
+import { countOf } from "@/lib/base/format";
 import { err, ok, type Result } from "@/lib/base/result";
-import { countOf } from "@/lib/base/words";
 import { codec } from "@/lib/protocol/chain/codec";
 import { hasUnboundedLog } from "@/lib/protocol/chain/features";
 import type { ChainConfig } from "@/lib/protocol/chain/genesis";
@@ -49,17 +49,17 @@ export interface KnownGenesis {
 
 export const genesisHexOf = (signedGenesis: SignedGenesis): string => toHex(signedGenesisCodec.encode(signedGenesis));
 
-/** True if everything that the receipt says holds. Calls `tell` after each step. */
+/** True if everything that the receipt says holds. Calls `emit` after each step. */
 export async function verifyReceipt(
   receipt: Receipt,
   verifier: Verifier,
   nowMs: () => number,
-  tell: (step: CheckStep) => void,
+  emit: (step: CheckStep) => void,
   known?: KnownGenesis,
 ): Promise<boolean> {
   const { sealed: signedGenesis, tx, txId, index, path, headers, certificate, networkId, steps } = receipt;
   const opened = signedGenesis === known?.sealed ? ok(known.table) : await openRecord(signedGenesis, verifier);
-  if (!opened.ok) return runChecks([["acknowledgements", () => fails(opened.error)]], nowMs, tell);
+  if (!opened.ok) return runChecks([["acknowledgements", () => fails(opened.error)]], nowMs, emit);
   const table = opened.value;
   const [certified] = headers as readonly [Header];
   const own = headers.at(-1) as Header;
@@ -114,7 +114,7 @@ export async function verifyReceipt(
       ["place", () => checkPlace(receipt, own)],
     ],
     nowMs,
-    tell,
+    emit,
   );
 }
 

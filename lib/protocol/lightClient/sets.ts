@@ -2,8 +2,9 @@
  * The sets of validators that a light client has followed (P30), and which of them decided a header. seatSteps.ts verifies
  * each change.
  */
+
+import { countOf } from "@/lib/base/format";
 import { ok, type Result } from "@/lib/base/result";
-import { countOf } from "@/lib/base/words";
 import type { ChainConfig } from "@/lib/protocol/chain/genesis";
 import { blockIdOf, type Header } from "@/lib/protocol/chain/header";
 import type { BlockId, Height } from "@/lib/protocol/chain/ids";

@@ -34,12 +34,12 @@ export type Finding = { readonly ok: boolean; readonly found: string };
 export async function runChecks(
   checks: readonly (readonly [CheckName, () => Finding | Promise<Finding>])[],
   nowMs: () => number,
-  tell: (step: CheckStep) => void,
+  emit: (step: CheckStep) => void,
 ): Promise<boolean> {
   for (const [name, check] of checks) {
     const fromMs = nowMs();
     const finding = await check();
-    tell({ name, ...finding, tookMs: nowMs() - fromMs });
+    emit({ name, ...finding, tookMs: nowMs() - fromMs });
     if (!finding.ok) return false;
   }
   return true;

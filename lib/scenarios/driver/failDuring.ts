@@ -27,7 +27,7 @@ export interface FailedRound extends Round {
 }
 
 export const TIMEOUT_MS = { default: 20_000, max: 120_000 };
-const LOOK_MS = 50;
+const POLL_MS = 50;
 
 interface Table {
   readonly running: Running;
@@ -58,7 +58,7 @@ export async function failDuring(
   } finally {
     await faults.heal();
   }
-  for (const endMs = performance.now() + timeoutMs; action.state === "running"; await sleep(LOOK_MS))
+  for (const endMs = performance.now() + timeoutMs; action.state === "running"; await sleep(POLL_MS))
     if (performance.now() > endMs)
       throw new Error(
         `Round ${failed.round} of block ${failed.height} has failed, but the action of failRound has not ended ${timeoutMs} ms later.`,
@@ -70,7 +70,7 @@ export async function failDuring(
 async function untilHeld(table: Table, faults: RoundFaults, what: Omitted, from: number): Promise<View> {
   const addedAt = Date.now();
   for (;;) {
-    const view = await sleep(LOOK_MS).then(table.look);
+    const view = await sleep(POLL_MS).then(table.look);
     if (view.height < from) continue;
     // The faults may have come too late for `from`. The committer's own view shows whether it has sent its commitment.
     if (what !== "commitment" || (await faults.areUsedIn(view))) return view;
@@ -99,14 +99,14 @@ async function untilFailed(
     }
   }
   let [view, place] = [first, placeOf(first)];
-  for (; ; view = await sleep(LOOK_MS).then(table.look)) {
+  for (; ; view = await sleep(POLL_MS).then(table.look)) {
     action.rethrow();
     const isNewRound = placeOf(view) !== place;
     place = placeOf(view);
     const round = present(currentRound(view), "a round");
     await noteWaiting(view);
     if (waiting.size === 0 && performance.now() > endMs)
-      throw new Error(nothingWords(action, timeoutMs) + (isRoutine ? GATEWAY_WORDS : ""));
+      throw new Error(describeNothing(action, timeoutMs) + (isRoutine ? GATEWAY_TEXT : ""));
     // An action that waits for its transaction to become final ends only after the failure.
     const isDue = action.state === "done" || Date.now() > round.enteredAt + round.deadlineMs / 2;
     if (waiting.size > 0 && isDue && (await faults.keepOnlyFor(view))) break;
@@ -115,7 +115,7 @@ async function untilFailed(
       throw new Error(`No round has reached that step. ${plain(explain(view, Date.now()), Date.now())}`);
   }
   const [{ height }, { round }] = [view, present(currentRound(view), "a round")];
-  for (; placeOf(view) === place; view = await sleep(LOOK_MS).then(table.look)) {
+  for (; placeOf(view) === place; view = await sleep(POLL_MS).then(table.look)) {
     action.rethrow();
     await noteWaiting(view);
   }
@@ -131,9 +131,9 @@ async function notFinalBelow({ observer }: Table, height: number, ids: readonly 
   throw new Error(`The action's transaction has become final before block ${height}, in which a round has failed.`);
 }
 
-const GATEWAY_WORDS = " If the devnet censors, lags or has an outage, its gateway may hold the transaction back.";
+const GATEWAY_TEXT = " If the devnet censors, lags or has an outage, its gateway may hold the transaction back.";
 
-const nothingWords = ({ state }: Action, timeoutMs: number): string =>
+const describeNothing = ({ state }: Action, timeoutMs: number): string =>
   state === "done"
     ? `The action of failRound has ended, but no new transaction has reached the validators within ${timeoutMs} ms.`
     : `The action of failRound has neither submitted a transaction nor ended within ${timeoutMs} ms.`;

@@ -25,7 +25,7 @@ const EDGE_CASES = {
   sign: { scenario: shortOfQuorum, reason: "no-quorum", what: "attestation" },
 } as const;
 
-const LOOK_MS = 100;
+const POLL_MS = 100;
 /** A round that lasts this many deadlines lacks the quorum that would end it. */
 const STALLED = { deadlines: 3, minMs: 10_000 };
 
@@ -51,10 +51,10 @@ export async function failRound(
   if (lack !== null) throw refusal(lack);
   // The first seats get the faults.
   const observer = present([...running.values()].at(-1), "a running validator");
-  const look = watch(observer, refusal);
+  const poll = watch(observer, refusal);
   const failed = during
-    ? await failDuring({ running: new Map([...running, ...late]), observer, look }, what, during, timeout)
-    : await playToFailure(running, look, scenario, refusal);
+    ? await failDuring({ running: new Map([...running, ...late]), observer, look: poll }, what, during, timeout)
+    : await playToFailure(running, poll, scenario, refusal);
   if (failed.reason === reason) return failed;
   const end = failed.reason === null ? "has become final" : `has failed with ${failed.reason}`;
   throw refusal(`Round ${failed.round} of block ${failed.height} ${end}.`);
@@ -73,17 +73,17 @@ function watch(observer: Validator, refusal: Refusal): () => Promise<View> {
       await observer.exitIdle();
     }
     if (performance.now() - movedMs > Math.max(STALLED.minMs, STALLED.deadlines * deadlineMs))
-      throw refusal(`The table stands still. ${stateWords(view)}`);
+      throw refusal(`The table stands still. ${describeState(view)}`);
     return view;
   };
 }
 
-const stateWords = (view: View): string => plain(explain(view, Date.now()), Date.now());
+const describeState = (view: View): string => plain(explain(view, Date.now()), Date.now());
 
 /** The scenario's own transactions are left out, so that the log has only those of the test. */
 async function playToFailure(
   running: Running,
-  look: () => Promise<View>,
+  poll: () => Promise<View>,
   scenario: Scenario,
   refusal: Refusal,
 ): Promise<Round> {
@@ -95,16 +95,16 @@ async function playToFailure(
     views: new Map(),
   });
   const faults: (readonly [Validator, ActiveFault])[] = [];
-  let view = await look();
+  let view = await poll();
   let play = beginPlay(scenario, sightOf(view));
   try {
-    for (; ; view = await sleep(LOOK_MS).then(look)) {
+    for (; ; view = await sleep(POLL_MS).then(poll)) {
       const next = advance(play, sightOf(view));
       play = next.play;
       const { failed, state, why } = play;
       const round = roundsIn(view).find((it) => it.height === failed?.height && it.round === failed.round);
       if (round !== undefined) return round;
-      if (state !== "running") throw refusal(`The scenario has ended (${why}). ${stateWords(view)}`);
+      if (state !== "running") throw refusal(`The scenario has ended (${why}). ${describeState(view)}`);
       // All at once, so that the validators withhold their signatures in the same round.
       const wanted = next.acts.flatMap((act) =>
         act.type === "inject" ? [[present(running.get(act.seat), "a validator of the cast"), act.fault] as const] : [],

@@ -71,8 +71,8 @@ export async function finalRound(source: Source, height: number): Promise<Round>
     const stored = view.tip.height < height ? null : await source.stored(height);
     if (stored !== null) return merged(view, height, stored);
     if (Math.min(height, view.tip.height) > tip) [tip, grownMs] = [view.tip.height, performance.now()];
-    const patienceMs = Math.max(PATIENCE.minMs, PATIENCE.rounds * (currentRound(view)?.deadlineMs ?? 0));
-    if (performance.now() - grownMs > patienceMs)
+    const timeoutMs = Math.max(PATIENCE.minMs, PATIENCE.rounds * (currentRound(view)?.deadlineMs ?? 0));
+    if (performance.now() - grownMs > timeoutMs)
       throw new Error(`Block ${height} is not final at ${source.name}, which is ${view.mode.type} at block ${tip}.`);
   }
 }

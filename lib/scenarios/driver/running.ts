@@ -5,7 +5,7 @@ import type { View } from "@/lib/trace/view";
 import { sleep } from "./sleep";
 import { isOpen, type Validator } from "./validator";
 
-const LOOK_MS = 100;
+const POLL_MS = 100;
 /** A validator that has just returned gets this long to vote again, and one that is behind to get its next block. */
 const READY_MS = 5_000;
 
@@ -30,7 +30,7 @@ export async function runningOf(validators: readonly Validator[]): Promise<Quoru
   let wanted: number | undefined;
   let place: string | undefined;
   let movedMs = 0;
-  for (; ; await sleep(LOOK_MS)) {
+  for (; ; await sleep(POLL_MS)) {
     const all = await Promise.all(validators.filter(isOpen).map(async (it) => [it, await it.view()] as const));
     const newest = all.map(([, view]) => view).sort((a, b) => b.height - a.height)[0];
     if (!newest?.table) return "No validator of the table is running.";
@@ -46,11 +46,15 @@ export async function runningOf(validators: readonly Validator[]): Promise<Quoru
     if (place !== behind.join()) [place, movedMs] = [behind.join(), performance.now()];
     const isOver = performance.now() - movedMs > READY_MS;
     if (running.size >= newest.table.q && (behind.length === 0 || isOver)) return { running, late, newest };
-    if (isOver) return shortageWords(running, newest.table, behind);
+    if (isOver) return describeShortage(running, newest.table, behind);
   }
 }
 
-const shortageWords = (running: Running, { n, q }: TableView, behind: readonly (readonly [string, number])[]): string =>
+const describeShortage = (
+  running: Running,
+  { n, q }: TableView,
+  behind: readonly (readonly [string, number])[],
+): string =>
   [
     `The table has ${running.size} of ${n} running, and needs ${q} to end a round.`,
     ...behind.map(([name, height]) => `${name} is behind, and waits for block ${height}.`),

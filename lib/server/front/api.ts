@@ -3,7 +3,7 @@
  * request and a fraction of the memory per event stream. It calls the function that app/api exports.
  */
 import type { IncomingMessage, ServerResponse } from "node:http";
-import { type ApiRequest, textOf } from "@/lib/server/http/door";
+import { type ApiRequest, textOf } from "@/lib/server/http/exchange";
 import { DATA_POLICY, SECURITY_HEADERS } from "@/lib/server/http/policy";
 import type { Routes } from "@/lib/server/routes";
 

@@ -11,7 +11,7 @@ import {
   request as send,
 } from "node:http";
 import { allowBody, discardBody, isUnread } from "@/lib/server/http/body";
-import { CLIENT_HEADER, downRefusal, GATEWAY_DOWN, type GatewayDoor } from "@/lib/server/http/gatewayDoor";
+import { CLIENT_HEADER, downRefusal, GATEWAY_DOWN, type GatewayLink } from "@/lib/server/http/gatewayLink";
 import { afterEarlierResponses } from "@/lib/server/http/pipelined";
 import { respondWithRefusal } from "@/lib/server/http/refusals";
 
@@ -21,17 +21,17 @@ import { respondWithRefusal } from "@/lib/server/http/refusals";
  */
 const agent = new Agent({ keepAlive: true, timeout: 5_000 });
 
-type Door = Pick<GatewayDoor, "place" | "disk"> | null;
+type Upstream = Pick<GatewayLink, "place" | "disk"> | null;
 
 /** @param address the rate-limit key of the client's address */
-export const handOn = (door: Door, address: string, request: IncomingMessage, response: ServerResponse): void =>
-  afterEarlierResponses(request, response, () => forward(door, address, request, response));
+export const handOn = (gateway: Upstream, address: string, request: IncomingMessage, response: ServerResponse): void =>
+  afterEarlierResponses(request, response, () => forward(gateway, address, request, response));
 
-function forward(door: Door, address: string, request: IncomingMessage, response: ServerResponse): void {
+function forward(gateway: Upstream, address: string, request: IncomingMessage, response: ServerResponse): void {
   // The client may have disconnected while the request waited.
   if (response.destroyed) return;
-  const place = door?.place ?? null;
-  if (place === null) return respondWithRefusal(request, response, downRefusal(door?.disk?.()));
+  const place = gateway?.place ?? null;
+  if (place === null) return respondWithRefusal(request, response, downRefusal(gateway?.disk?.()));
   const headers = Object.assign(withoutHops(request.headers), framingOf(request.headers));
   headers[CLIENT_HEADER] = `${place.pass} ${address}`;
   const { host, port } = place;

@@ -2,7 +2,7 @@ import { once } from "node:events";
 import { createServer, type Server } from "node:http";
 import { type AddressInfo, connect } from "node:net";
 import { expect, onTestFinished, test } from "vitest";
-import { CLIENT_HEADER } from "@/lib/server/http/gatewayDoor";
+import { CLIENT_HEADER } from "@/lib/server/http/gatewayLink";
 import { forwardSocket } from "./forwardSocket";
 
 async function portOf(server: Server): Promise<number> {

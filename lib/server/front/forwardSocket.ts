@@ -3,7 +3,7 @@
 import { type IncomingMessage, request as send } from "node:http";
 import { type Duplex, pipeline } from "node:stream";
 import { headersOf, problemOf, type Refusal } from "@/lib/network/signaling/problem";
-import { CLIENT_HEADER, GATEWAY_DOWN, type GatewayPlace } from "@/lib/server/http/gatewayDoor";
+import { CLIENT_HEADER, GATEWAY_DOWN, type GatewayPlace } from "@/lib/server/http/gatewayLink";
 import { headOf, refuseSocket } from "@/lib/server/http/rawSocket";
 import { withoutHops } from "./forward";
 

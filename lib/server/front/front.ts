@@ -23,8 +23,8 @@ import {
   nearestOf,
   receiptOf,
   UNKNOWN_CLIENT,
-} from "@/lib/server/http/door";
-import { CLIENT_HEADER, isForGateway, withoutRpcAlias } from "@/lib/server/http/gatewayDoor";
+} from "@/lib/server/http/exchange";
+import { CLIENT_HEADER, isForGateway, withoutRpcAlias } from "@/lib/server/http/gatewayLink";
 import { FORWARDED } from "@/lib/server/http/lending";
 import { createHostCheck, DECLARE_PROXY, markLocal } from "@/lib/server/http/local";
 import {
@@ -71,7 +71,7 @@ export interface FrontDeps {
   /** If a response makes no progress for this long, its connection is closed. */
   readonly stuckMs?: number;
   /** Whether a request may wait longer than that for the first byte of its response. */
-  readonly isPatient?: boolean;
+  readonly hasLongTimeouts?: boolean;
   /** Whether only loopback keeps strangers from controlling the server, which must then refuse other host names. */
   readonly isPrivate?: boolean;
   /** What the server was told to listen on. A private server accepts it as Host. */
@@ -141,7 +141,7 @@ export function createFront(server: Server, deps: FrontDeps): (handle: Handle) =
     server,
     (error, socket) => onClientError(front, error, socket),
     deps.stuckMs ?? STUCK_MS,
-    deps.isPatient,
+    deps.hasLongTimeouts,
   );
   server.on("checkExpectation", respondToExpectation);
   deferContinue(server);

@@ -5,7 +5,7 @@
  */
 import type { IncomingMessage, ServerResponse } from "node:http";
 import type { Socket } from "node:net";
-import type { GatewayDoor } from "@/lib/server/http/gatewayDoor";
+import type { GatewayLink } from "@/lib/server/http/gatewayLink";
 import { afterExchange, isProgramCall, isTurnedAway } from "@/lib/server/http/lending";
 
 /** API calls in a row. A loan gains nothing for a client, such as curl, that makes one call and disconnects. */
@@ -15,12 +15,12 @@ const callsInRow = new WeakMap<Socket, number>();
 
 /** Call this function for every request, before its URL or headers are changed. */
 export function lendWhenBusy(
-  door: GatewayDoor | null,
+  gateway: GatewayLink | null,
   request: IncomingMessage,
   response: ServerResponse,
   rpcTable?: string,
 ): void {
-  const lend = door?.lend;
+  const lend = gateway?.lend;
   if (lend === undefined) return;
   const { socket } = request;
   const isCall = isProgramCall(request, rpcTable);
@@ -31,7 +31,7 @@ export function lendWhenBusy(
   });
 }
 
-function startLoan(lend: NonNullable<GatewayDoor["lend"]>, socket: Socket, rpcTable: string | undefined): void {
+function startLoan(lend: NonNullable<GatewayLink["lend"]>, socket: Socket, rpcTable: string | undefined): void {
   const { timeout = 0 } = socket;
   socket.pause();
   lend(

@@ -4,7 +4,7 @@ import { BODY_BYTES_MAX, CONTROL_BYTES_MAX, CONTROL_PATH } from "@/lib/network/s
 import { MOMENT_BYTES_MAX } from "@/lib/network/signaling/moment";
 import { relayRoomIn } from "@/lib/network/signaling/relayPacket";
 import { ENDPOINT_COST, OTHER_PATH_COST, RELAY_COST } from "@/lib/server/costs";
-import { isRpcUrl, RPC_COST } from "@/lib/server/http/gatewayDoor";
+import { isRpcUrl, RPC_COST } from "@/lib/server/http/gatewayLink";
 import { endpointAt, ROUTES } from "@/lib/server/routes";
 
 /** The maximum body size for a path, in bytes. */

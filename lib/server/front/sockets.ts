@@ -6,7 +6,7 @@
 
 import type { Server } from "node:http";
 import type { Socket } from "node:net";
-import { addressKey } from "@/lib/server/http/door";
+import { addressKey } from "@/lib/server/http/exchange";
 import { forStrangers } from "@/lib/server/http/strangers";
 import { createLanes } from "./lanes";
 import { createResponseDelay } from "./responseDelay";

@@ -6,9 +6,9 @@
 
 import { IncomingMessage, type Server, type ServerResponse } from "node:http";
 import type { Duplex, Readable } from "node:stream";
+import { countOf } from "@/lib/base/format";
 import { boundedJson, JSON_LIMITS, JsonOverLimit } from "@/lib/base/json";
 import { err, ok, type Result } from "@/lib/base/result";
-import { countOf } from "@/lib/base/words";
 
 /** A refusal with a code that both the web server and the gateway use. */
 export interface BodyRefusal {

@@ -1,6 +1,6 @@
 /** Where a request carries its API key. The web server and the gateway must find the same key. */
 import type { IncomingHttpHeaders } from "node:http";
-import { isRpcUrl } from "./gatewayDoor";
+import { isRpcUrl } from "./gatewayLink";
 
 /** For clients whose `Authorization` header is taken by the password of a proxy. */
 export const KEY_HEADER = "x-api-key";

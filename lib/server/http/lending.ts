@@ -5,7 +5,7 @@
  */
 import type { IncomingMessage, ServerResponse } from "node:http";
 import type { Socket } from "node:net";
-import { CLIENT_HEADER, withoutRpcAlias } from "./gatewayDoor";
+import { CLIENT_HEADER, withoutRpcAlias } from "./gatewayLink";
 
 /** Headers in which proxies describe the client. */
 export const FORWARDED = [

@@ -6,7 +6,7 @@ import type { IncomingHttpHeaders } from "node:http";
 import { isIP, type Server } from "node:net";
 import { isLoopback } from "@/lib/base/loopback";
 import { type Refusal, refuse } from "@/lib/network/signaling/problem";
-import { CLIENT_HEADER, forwardedClient } from "./gatewayDoor";
+import { CLIENT_HEADER, forwardedClient } from "./gatewayLink";
 import { logRefusedSite } from "./refusedSites";
 
 interface Head {

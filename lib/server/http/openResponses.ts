@@ -33,10 +33,10 @@ export function trackResponses(server: Server): OpenResponses {
   };
 }
 
-const LOOK_MS = 10;
+const POLL_MS = 10;
 
 /** Resolves when the condition holds, or when the time is over. */
 export async function waitUpTo(limitMs: number, isDone: () => boolean): Promise<void> {
   const untilMs = performance.now() + limitMs;
-  while (!isDone() && performance.now() < untilMs) await sleep(LOOK_MS);
+  while (!isDone() && performance.now() < untilMs) await sleep(POLL_MS);
 }

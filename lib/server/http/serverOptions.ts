@@ -1,7 +1,7 @@
 /** The settings of Node's HTTP server that the web server and the gateway share. */
 import { IncomingMessage, type ServerOptions } from "node:http";
 import { relayRoomIn } from "@/lib/network/signaling/relayPacket";
-import { isRpcSocketUrl } from "./gatewayDoor";
+import { isRpcSocketUrl } from "./gatewayLink";
 import { noteArrival } from "./timeouts";
 
 /**

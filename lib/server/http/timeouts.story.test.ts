@@ -16,9 +16,9 @@ const LINE = "POST / HTTP/1.1\r\nhost: table.example\r\nconnection: close\r\n";
 const headOf = (bytes: number): string => `${LINE}content-length: ${bytes}\r\n\r\n`;
 const respond: RequestListener = (request, response) => request.resume().on("end", () => response.end());
 
-async function open(options: ServerOptions = BRIEF, listener = respond, stuckMs = STUCK_MS, isPatient = false) {
+async function open(options: ServerOptions = BRIEF, listener = respond, stuckMs = STUCK_MS, hasLongTimeouts = false) {
   const server = createServer({ ...FRONT_OPTIONS, ...options }, listener).listen(0, "127.0.0.1");
-  watchClients(server, respondToClientError, stuckMs, isPatient);
+  watchClients(server, respondToClientError, stuckMs, hasLongTimeouts);
   await once(server, "listening");
   const client = connect((server.address() as AddressInfo).port, "127.0.0.1");
   onTestFinished(() => void server.close().closeAllConnections());

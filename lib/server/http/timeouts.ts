@@ -16,16 +16,16 @@ const overdue = new WeakSet<Duplex>();
  * Closes stuck connections, and calls `refuse` for data that is not HTTP and for requests that arrive too slowly.
  * @param server must have been created with `FRONT_OPTIONS`
  * @param stuckMs how long a client may neither send nor read
- * @param isPatient whether a request may wait for its response without a limit, as during a devnet's faults
+ * @param hasLongTimeouts whether a request may wait for its response without a limit, as during a devnet's faults
  */
 export function watchClients(
   server: Server,
   refuse: (error: NodeJS.ErrnoException, socket: Socket) => void,
   stuckMs: number,
-  isPatient = false,
+  hasLongTimeouts = false,
 ): void {
   const responses = new WeakMap<Socket, ServerResponse>();
-  if (isPatient) server.on("request", ({ socket }, response) => responses.set(socket, response));
+  if (hasLongTimeouts) server.on("request", ({ socket }, response) => responses.set(socket, response));
   server.on("clientError", (error: NodeJS.ErrnoException, socket: Socket) => {
     if (error.code !== "ERR_HTTP_REQUEST_TIMEOUT") refuse(error, socket);
     // A busy client connects long before it writes, and would take a refusal for the response to its request. Node starts the

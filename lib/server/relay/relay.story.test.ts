@@ -189,7 +189,7 @@ test("if a room's relay sockets are split over two servers, the older sockets cl
   const warn = spyOnWarnings();
   const news = new EventEmitter();
   const relay = await startRelay({}, true, {
-    tell: (text) => void news.emit("told", text),
+    emit: (text) => void news.emit("told", text),
     listen: (hear) => void news.on("heard", hear),
   });
   const [code, other] = [await relay.room(), await relay.room()];

@@ -12,7 +12,7 @@ import { type Refusal, refuse } from "@/lib/network/signaling/problem";
 import { PACKET_BYTES_MAX, PACKET_HEADER_BYTES, ROUTE, relayRoomIn } from "@/lib/network/signaling/relayPacket";
 import { type Handshake, refuseHandshake } from "@/lib/server/front/forwardSocket";
 import { createBuckets } from "@/lib/server/http/buckets";
-import { validateOriginIn } from "@/lib/server/http/door";
+import { validateOriginIn } from "@/lib/server/http/exchange";
 import type { Hub } from "@/lib/server/hub";
 import { keyOf, owns, type StreamKey } from "@/lib/server/rooms/entry";
 import { unknownRoom, unreached } from "@/lib/server/rooms/rooms";

@@ -13,7 +13,7 @@ test.each([
 ])("a room that splits a second time %s", (_what, boot, laterMs, ageMs, outcome) => {
   const { hub, pass } = startServer();
   const news = new EventEmitter();
-  const relayNews: RelayNews = { tell() {}, listen: (hear) => void news.on("heard", hear) };
+  const relayNews: RelayNews = { emit() {}, listen: (hear) => void news.on("heard", hear) };
   const done: string[] = [];
   watchSplits(
     { ...hub, relayNews },

@@ -33,7 +33,7 @@ export function watchSplits({ boot, now, relayNews }: Hub, deps: SplitsDeps): (r
   function announce(room: RoomCode): void {
     if (relayNews === undefined || announcements.take(room, 1, now()) > 0) return;
     const ageMs = deps.newestAgeMs(room);
-    if (ageMs !== null) relayNews.tell(`${boot} ${room} ${ageMs}`);
+    if (ageMs !== null) relayNews.emit(`${boot} ${room} ${ageMs}`);
   }
 
   relayNews?.listen((news) => {

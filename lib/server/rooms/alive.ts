@@ -9,7 +9,7 @@ import { type AliveResponse, aliveSchema } from "@/lib/network/signaling/message
 import type { Refusal } from "@/lib/network/signaling/problem";
 import { ENDPOINT_COST } from "@/lib/server/costs";
 import { jsonIn } from "@/lib/server/http/body";
-import { refuseOtherSites, requestWith } from "@/lib/server/http/door";
+import { refuseOtherSites, requestWith } from "@/lib/server/http/exchange";
 import { DATA_POLICY, SECURITY_HEADERS } from "@/lib/server/http/policy";
 import { respondWithRefusal } from "@/lib/server/http/refusals";
 import { bill, type Hub } from "@/lib/server/hub";

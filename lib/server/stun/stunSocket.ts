@@ -9,7 +9,7 @@ import { networkInterfaces } from "node:os";
 import { isLoopback } from "@/lib/base/loopback";
 import { err, ok, type Result } from "@/lib/base/result";
 import { type BucketSize, createBuckets } from "@/lib/server/http/buckets";
-import { addressKey } from "@/lib/server/http/door";
+import { addressKey } from "@/lib/server/http/exchange";
 import { type Interfaces, isEveryInterface } from "@/lib/server/http/reach";
 import { respondToStun } from "./stun";
 

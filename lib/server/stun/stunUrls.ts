@@ -6,7 +6,7 @@
 import { BlockList, isIPv4 } from "node:net";
 import type { NetworkInterfaceInfo } from "node:os";
 import { isLoopback } from "@/lib/base/loopback";
-import { addressKey } from "@/lib/server/http/door";
+import { addressKey } from "@/lib/server/http/exchange";
 import { type Asked, type Interfaces, isEveryInterface, lanAddresses } from "@/lib/server/http/reach";
 import type { StunPlace } from "./stunSocket";
 

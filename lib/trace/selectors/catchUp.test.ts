@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { block, viewOf } from "@/lib/trace/testing/samples";
 import type { TraceFact } from "@/lib/trace/trace";
-import { caughtUpWords, isOnItsWay, newestBlocks } from "./catchUp";
+import { describeCaughtUp, isOnItsWay, newestBlocks } from "./catchUp";
 
 const synced = (height: number): TraceFact => ({ type: "final", block: block(height), synced: true });
 const heightsOf = (...facts: TraceFact[]) => newestBlocks(viewOf(facts)).map(({ height }) => height);
@@ -23,7 +23,7 @@ describe("while a validator catches up", () => {
 
   test("the page says for six seconds which blocks it has fetched, unless it falls behind or pauses again", () => {
     const said = (to: number, ...facts: Parameters<typeof viewOf>[0]) =>
-      caughtUpWords({ ...viewOf(facts), caughtUp: { from: 4, to, at: viewOf([]).at } });
+      describeCaughtUp({ ...viewOf(facts), caughtUp: { from: 4, to, at: viewOf([]).at } });
     expect(said(4)).toBe("Caught up: fetched and verified block 4.");
     expect(said(9, { type: "pass", ms: 6_000 })).toBe("Caught up: fetched and verified blocks 4 to 9.");
     expect(said(9, { type: "pass", ms: 6_001 })).toBeNull();

@@ -4,7 +4,7 @@ import type { BlockSummary } from "@/lib/trace/trace";
 import type { View } from "@/lib/trace/view";
 
 /** The sentence that takes the place of the round; null if the tab knows the table's present. */
-export function unknownWords(view: View): string | null {
+export function describeUnknown(view: View): string | null {
   const { tip, behindBy } = view;
   switch (presentUnknown(view)) {
     case "catching up": {
@@ -24,7 +24,7 @@ export function unknownWords(view: View): string | null {
 const SHOWN_MS = 6_000;
 
 /** The result of the whitepaper's synchronization loop, for a few seconds. */
-export function caughtUpWords(view: View): string | null {
+export function describeCaughtUp(view: View): string | null {
   const { caughtUp, at } = view;
   if (caughtUp === undefined || Math.abs(at - caughtUp.at) > SHOWN_MS) return null;
   if (presentUnknown(view) !== null || isAtStandstill(view)) return null;

@@ -4,13 +4,13 @@
  */
 
 import { present } from "@/lib/base/assert";
-import { countOf } from "@/lib/base/words";
+import { countOf } from "@/lib/base/format";
 import { REASON } from "@/lib/protocol/chain/votes";
 import { currentRound, hasTimedOut, mayMiss, phaseOf, presentUnknown, skippedNow } from "@/lib/trace/phase";
 import type { Mode } from "@/lib/trace/trace";
 import type { RoundView, View } from "@/lib/trace/view";
-import { unknownWords } from "./catchUp";
-import { shownDraw } from "./drawWords";
+import { describeUnknown } from "./catchUp";
+import { shownDraw } from "./drawText";
 import { failureOf, refusalOf } from "./failure";
 import { atStart } from "./names";
 import { asOf } from "./pastSeats";
@@ -25,7 +25,7 @@ export type Part =
   | { readonly untilMs: number };
 
 export function explain(view: View, nowMs: number): readonly Part[] {
-  const unknown = unknownWords(view);
+  const unknown = describeUnknown(view);
   if (unknown !== null) return [unknown];
   const round = currentRound(view);
   if (view.table === null || round === undefined) return ["The table has not started yet."];
@@ -161,7 +161,7 @@ function attesting(view: View, round: RoundView): readonly Part[] {
   const { count, need } = tallyOf(view, round.attested);
   const what =
     proposal.carriedFrom === null
-      ? `proposed ${blockWords(proposal.txCount)}`
+      ? `proposed ${describeBlock(proposal.txCount)}`
       : `carries over the block of round ${proposal.carriedFrom}`;
   const here = countOf(count, "attestation", "attestations");
   return [
@@ -203,7 +203,7 @@ const named = (view: View, seat: number): Part => ({ seat, name: seatName(view, 
 
 const begun = (view: View, seat: number): Part => ({ seat, name: atStart(seatName(view, seat)) });
 
-const blockWords = (txCount: number): string =>
+const describeBlock = (txCount: number): string =>
   txCount === 0 ? "an empty block" : `a block of ${countOf(txCount, "transaction")}`;
 
 /** As text: for screen readers, and for tests. */

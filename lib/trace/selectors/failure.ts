@@ -2,7 +2,7 @@
  * Why a round failed, as far as this tab knows. The card, the steps, the grid, the Timeline and the messages of the
  * Playwright matchers all take their words from here.
  */
-import { countOf } from "@/lib/base/words";
+import { countOf } from "@/lib/base/format";
 import { REASON } from "@/lib/protocol/chain/votes";
 import type { RoundView, Silence, View } from "@/lib/trace/view";
 import { asOf } from "./pastSeats";
@@ -39,14 +39,14 @@ export function failureOf(now: View, round: AnyRound): Failure {
 }
 
 /** P44. The validator may be voting late, or behind a broken link, so the words say only what has arrived in time. */
-const skipWords = (view: View, { seat, height, round }: Silence): string =>
+const describeSkip = (view: View, { seat, height, round }: Silence): string =>
   `Skipped: no vote from ${seatName(view, seat)} in time since round ${height}/${round}`;
 
 const silentLeader = (view: View, { drawn }: RoundView, silence: Silence): Failure => ({
   // The commitment of a skipped committer may still arrive.
   reason: drawn?.proposer === silence.seat ? REASON.noProposal : REASON.noCommitment,
   seat: silence.seat,
-  words: skipWords(view, silence),
+  words: describeSkip(view, silence),
   cause: `This round was skipped at once, because no vote from ${seatName(view, silence.seat)} had arrived in time since #${silence.height}.`,
   topic: "silent",
 });
@@ -100,7 +100,7 @@ type Told = Omit<Failure, "reason" | "seat">;
  * P5: an honest committer's early commitment fails verification if it has voted for another block than the final one.
  * That takes more than one round. Empty if this tab can rule that out.
  */
-export const earlyWords = ({ blocks }: View, height: number, round: number | null): string =>
+export const describeEarly = ({ blocks }: View, height: number, round: number | null): string =>
   round === 0 && height > 1 && !blocks.some((it) => it.height === height - 1 && it.finalRound === 0)
     ? " That need not be a lie: it may have been made early, for a block that did not become final."
     : "";
@@ -110,7 +110,7 @@ const hasSigned = ({ seat }: View, round: RoundView, reason: number): boolean =>
   votersFor(round, reason).some((voter) => voter === seat);
 
 /** For a message that this tab has, and that others lacked. It may be this validator's own. */
-const lateWords = (view: View, round: RoundView, what: "commitment" | "proposal", name: string): string =>
+const describeLate = (view: View, round: RoundView, what: "commitment" | "proposal", name: string): string =>
   hasSigned(view, round, what === "commitment" ? REASON.noCommitment : REASON.noProposal)
     ? `no ${what} from ${name} in time`
     : `others lacked the ${what} of ${name}`;
@@ -119,7 +119,7 @@ function badCommitment(view: View, failed: AnyRound): Told {
   const { height = view.height, round, committer, drawn, unverified } = failed;
   const name = seatName(view, committer);
   const but = `${name} was the committer, but its VRF commitment`;
-  const excuse = earlyWords(view, height, round);
+  const excuse = describeEarly(view, height, round);
   if (drawn === null && unverified?.includes("commitment"))
     return {
       words: `${excuse === "" ? "an invalid" : "a refused"} commitment from ${name}`,
@@ -129,7 +129,7 @@ function badCommitment(view: View, failed: AnyRound): Told {
     };
   // The signed reason does not tell a missing commitment from a refused one.
   const rest = drawn === null ? ", so no proposer was drawn" : " at the others in time, or they refused it";
-  const words = drawn === null ? `no commitment from ${name}` : lateWords(view, failed, "commitment", name);
+  const words = drawn === null ? `no commitment from ${name}` : describeLate(view, failed, "commitment", name);
   return { words, cause: `${but} did not arrive${rest}.`, topic: "deadline" };
 }
 
@@ -167,7 +167,7 @@ function badBlock(view: View, round: RoundView, reason: number): Told {
     return refusedAs(false, `${voters} reported refusing its block. This tab has found no fault in the block`);
   }
   const cause = `${but} no block arrived${proposal === null ? "" : " at the others in time"}.`;
-  const words = proposal === null ? `no proposal from ${name}` : lateWords(view, round, "proposal", name);
+  const words = proposal === null ? `no proposal from ${name}` : describeLate(view, round, "proposal", name);
   return { words, cause, topic: "deadline" };
 }
 

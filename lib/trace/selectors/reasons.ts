@@ -1,5 +1,5 @@
 /** Why the protocol has each of its rules, with the numbers of a table. Every sentence holds for any number of seats. */
-import { countOf } from "@/lib/base/words";
+import { countOf } from "@/lib/base/format";
 import { faultyMax, quorum } from "@/lib/protocol/chain/quorum";
 
 export interface Reason {
@@ -28,7 +28,7 @@ const REASONS = {
     () =>
       "Transactions reach validators in different orders, so one of them chooses the order. An honest validator attests a block only after it has checked all of it.",
   ],
-  quorum: ["P2", quorumWords],
+  quorum: ["P2", describeQuorum],
   finality: [
     "P9, P10",
     ({ n, q }) =>
@@ -54,8 +54,8 @@ const REASONS = {
     ({ n }) =>
       `${n === 1 ? "At a larger table, another" : "Another"} validator may have seen enough finality votes. The block may be final there, so no other may replace it.`,
   ],
-  wait: ["P2, P11", waitWords],
-  liar: ["P18, P24", liarWords],
+  wait: ["P2, P11", describeWait],
+  liar: ["P18, P24", describeLiar],
   again: [
     "P11",
     () =>
@@ -75,7 +75,7 @@ export function reasonFor(topic: Topic, n: number): Reason {
   return { rule, text: text({ n, q: quorum(n), f: faultyMax(n), shared: 2 * quorum(n) - n }) };
 }
 
-function quorumWords({ n, q, f, shared }: Numbers): string {
+function describeQuorum({ n, q, f, shared }: Numbers): string {
   if (n === 1) return "A table of one has nobody to agree with, so its own signature is the quorum.";
   if (f === 0)
     return `A quorum is more than two thirds, which here is all ${n}. An honest validator attests only one block in a round, so two blocks cannot both get ${q}.`;
@@ -83,7 +83,7 @@ function quorumWords({ n, q, f, shared }: Numbers): string {
 }
 
 /** Only a fork within one round is sure to leave two conflicting signatures of each liar. */
-function liarWords({ n, f, shared }: Numbers): string {
+function describeLiar({ n, f, shared }: Numbers): string {
   const proof = "Signing twice leaves proof.";
   if (n === 1) return `A table of one tolerates no liar: its validator can stop the chain, or fork it. ${proof}`;
   const one =
@@ -94,7 +94,7 @@ function liarWords({ n, f, shared }: Numbers): string {
 }
 
 /** One vote fewer than a quorum would be safe at some sizes, so the argument is about halves and bare majorities. */
-function waitWords({ n, q }: Numbers): string {
+function describeWait({ n, q }: Numbers): string {
   if (n === 1) return "A table of one decides only while its validator runs.";
   const half = Math.floor(n / 2);
   const liars = countOf(2 * (half + 1) - n, "liar");

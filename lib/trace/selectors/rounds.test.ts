@@ -13,7 +13,15 @@ import {
 } from "@/lib/trace/testing/samples";
 import type { RoundView } from "@/lib/trace/view";
 import { failureOf } from "./failure";
-import { failedRound, failedRounds, lastFailed, listWords, missingVoteWords, nextChangeMs, tallyOf } from "./rounds";
+import {
+  describeMissingVote,
+  failedRound,
+  failedRounds,
+  formatList,
+  lastFailed,
+  nextChangeMs,
+  tallyOf,
+} from "./rounds";
 
 const failing = (...steps: Parameters<typeof viewOf>[0]) => {
   const view = viewOf([entered(0), ...steps, entered(1, "nullified")]);
@@ -85,7 +93,7 @@ describe("round descriptions", () => {
     const said = (steps: Parameters<typeof viewOf>[0], isOver = false) => {
       const view = viewOf([entered(), ...steps]);
       const [round] = view.rounds as [RoundView];
-      return [missingVoteWords(view, round, "attest", isOver), missingVoteWords(view, round, "finality", isOver)];
+      return [describeMissingVote(view, round, "attest", isOver), describeMissingVote(view, round, "finality", isOver)];
     };
     expect(said([])).toEqual(["expected once a block is proposed", "expected once a quorum has attested"]);
     expect(said([], true)).toEqual(["none expected", "none expected"]);
@@ -151,5 +159,5 @@ describe("round descriptions", () => {
     [["Ada"], "Ada"],
     [["Ada", "Ben"], "Ada and Ben"],
     [["Ada", "Ben", "Cai"], "Ada, Ben and Cai"],
-  ])("the names %j are joined as %j", (words, sentence) => expect(listWords(words)).toBe(sentence));
+  ])("the names %j are joined as %j", (words, sentence) => expect(formatList(words)).toBe(sentence));
 });

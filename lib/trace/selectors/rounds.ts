@@ -4,7 +4,7 @@ import { currentRound, type Phase } from "@/lib/trace/phase";
 import type { RoundView, View, VoteView } from "@/lib/trace/view";
 import { calledIn } from "./names";
 
-export const PHASE_WORDS: Readonly<Record<Phase, string>> = {
+export const PHASE_TEXTS: Readonly<Record<Phase, string>> = {
   lobby: "lobby",
   clearing: "clearing",
   commit: "commit",
@@ -21,7 +21,7 @@ export const seatName = ({ table }: View, seat: number): string => calledIn(tabl
 const LIST = new Intl.ListFormat("en-GB");
 
 /** "Ada", "Ada and Ben", "Ada, Ben and Cai". */
-export const listWords = (words: readonly string[]): string => (words.length === 0 ? "nobody" : LIST.format(words));
+export const formatList = (words: readonly string[]): string => (words.length === 0 ? "nobody" : LIST.format(words));
 
 export interface Tally {
   /** The votes for the block that has the most. */
@@ -63,7 +63,12 @@ const leadingOf = (votes: readonly VoteView[]): readonly number[] =>
   sidesOf(votes).reduce<readonly number[]>((most, { seats }) => (seats.length > most.length ? seats : most), []);
 
 /** Names the signers, or the awaited voters. A vote that this tab has not seen may have reached the others. */
-export function missingVoteWords(view: View, round: RoundView, kind: "attest" | "finality", isOver: boolean): string {
+export function describeMissingVote(
+  view: View,
+  round: RoundView,
+  kind: "attest" | "finality",
+  isOver: boolean,
+): string {
   const votes = kind === "attest" ? round.attested : round.finality;
   const { missing, isReached } = tallyOf(view, votes);
   const sides = sidesOf(votes);
@@ -85,7 +90,7 @@ const NAMES_MAX = 4;
 
 export function someNames(view: View, seats: readonly number[]): string {
   const names = seats.toSorted((a, b) => a - b).map((seat) => seatName(view, seat));
-  return listWords(names.length <= NAMES_MAX ? names : [...names.slice(0, 2), `${names.length - 2} others`]);
+  return formatList(names.length <= NAMES_MAX ? names : [...names.slice(0, 2), `${names.length - 2} others`]);
 }
 
 /** Rounds of this height that this tab entered and that are over. It does not know the result of the others. */

@@ -13,7 +13,7 @@ import {
   proposed,
   viewOf,
 } from "@/lib/trace/testing/samples";
-import { isShort, isSilent, linkOf, onlineOf, type SeatLink, seatSummaries, seatWords } from "./seatSummary";
+import { describeSeat, isShort, isSilent, linkOf, onlineOf, type SeatLink, seatSummaries } from "./seatSummary";
 
 const nobody = { members: [], online: true };
 
@@ -29,7 +29,7 @@ describe("a validator's displayed status", () => {
       counted("finality", 0),
       counted("nullify", 3, { reason: 2 }),
     ]);
-    expect(seatSummaries(view, nobody).map((it) => seatWords(it))).toEqual([
+    expect(seatSummaries(view, nobody).map((it) => describeSeat(it))).toEqual([
       "Seat 0, Ada, you, committed, attested, voted final",
       "Seat 1, Ben, offline",
       "Seat 2, Cai, connected, must propose, attested".replace("must propose", "proposed"),
@@ -65,7 +65,7 @@ describe("a validator's displayed status", () => {
 
   test("does not repeat the seat number if that is also the validator's name", () => {
     const [summary] = seatSummaries(viewOf([]), nobody);
-    expect(summary && seatWords({ ...summary, name: "seat 0" })).toBe("Seat 0, you");
+    expect(summary && describeSeat({ ...summary, name: "seat 0" })).toBe("Seat 0, you");
   });
 
   test("has as its head the last final block that the validator is known to have voted for", () => {

@@ -53,7 +53,7 @@ export type SeatLink =
   /** Neither a link nor the server shows whether it is present. */
   | "unknown";
 
-export const LINK_WORDS: Readonly<Record<SeatLink, string>> = {
+export const LINK_TEXTS: Readonly<Record<SeatLink, string>> = {
   self: "you",
   linked: "connected",
   linking: "connecting",
@@ -64,7 +64,7 @@ export const LINK_WORDS: Readonly<Record<SeatLink, string>> = {
   unknown: "unknown",
 };
 
-export const THROUGH_SERVER_WORDS = "through the server";
+export const THROUGH_SERVER_TEXT = "through the server";
 
 /** What a tab has told the server about itself (lib/network/signaling/presence.ts). */
 interface Member {
@@ -78,7 +78,7 @@ interface Member {
 export interface ServerPresence {
   readonly members: readonly Member[];
   readonly online: boolean | null;
-  readonly serverWay?: { readonly sessions: readonly string[] };
+  readonly relayUse?: { readonly sessions: readonly string[] };
   /** The seats that this page can pause. It knows their state before any round shows it. */
   readonly controlled?: readonly { readonly seat: number; readonly isPaused: boolean }[];
 }
@@ -98,7 +98,7 @@ export function seatSummaries(
       signingKey,
       link: linkOf(view, seat, serverPresence),
       rttMs: peer?.rttMs ?? null,
-      isThroughServer: peer !== undefined && serverPresence.serverWay?.sessions.includes(peer.session) === true,
+      isThroughServer: peer !== undefined && serverPresence.relayUse?.sessions.includes(peer.session) === true,
       isCommitter: round?.committer === seat,
       hasCommitted: round?.committer === seat && round.drawn !== null,
       isProposer: round?.drawn?.proposer === seat,
@@ -194,7 +194,7 @@ const isQuiet = (view: View, { heardAt }: PeerView): boolean =>
 const RECEIVING: ReadonlySet<View["mode"]["type"]> = new Set(["listening", "validating", "observing", "amnesiac"]);
 
 /** The description of a seat for screen readers, with the same facts as the drawing. */
-export function seatWords(summary: SeatSummary, linkWords = LINK_WORDS): string {
+export function describeSeat(summary: SeatSummary, linkText = LINK_TEXTS): string {
   const { seat, name, isPractice, link } = summary;
   const part = [
     summary.isCommitter && (summary.hasCommitted ? "committed" : "must commit"),
@@ -208,8 +208,8 @@ export function seatWords(summary: SeatSummary, linkWords = LINK_WORDS): string 
     `Seat ${seat}`,
     !isSeatNumber(name, seat) && name,
     isPractice && "practice",
-    linkWords[link],
-    summary.isThroughServer && THROUGH_SERVER_WORDS,
+    linkText[link],
+    summary.isThroughServer && THROUGH_SERVER_TEXT,
     ...part,
   ]
     .filter((word) => word !== false)

@@ -76,7 +76,7 @@ export function createFaultInjector(deps: FaultInjectorDeps): FaultInjector {
   const { clock, unit, record, pause, wake, delay, earlierFaults = [] } = deps;
   const tampering = createTampering();
   const expiries = new Map<number, () => void>();
-  const carry = createCarrier({ clock, unit }, tampering, (done) => tell(done, "done"));
+  const carry = createCarrier({ clock, unit }, tampering, (done) => emit(done, "done"));
   let target: Target | null = null;
 
   function begin(active: ActiveFault, forMs: number): void {
@@ -97,12 +97,12 @@ export function createFaultInjector(deps: FaultInjectorDeps): FaultInjector {
   function end(id: number | null, why: HealedWhy): number {
     const wasPaused = isPaused(tampering);
     const ended = removeFaults(tampering, id);
-    tell(ended, why);
+    emit(ended, why);
     if (wasPaused && !isPaused(tampering)) pause(false);
     return ended.length;
   }
 
-  function tell(ended: readonly ActiveFault[], why: HealedWhy): void {
+  function emit(ended: readonly ActiveFault[], why: HealedWhy): void {
     for (const { id, seat } of ended) {
       expiries.get(id)?.();
       expiries.delete(id);

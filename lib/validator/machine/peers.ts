@@ -12,7 +12,7 @@ import { WIRE_LEVEL } from "@/lib/protocol/wire/limits";
 import { announceOwn, greet } from "@/lib/validator/machine/mempool/spreading";
 import { proveSubmitter } from "@/lib/validator/machine/mempool/submitters";
 import { hear, updateAbsenceWatch } from "@/lib/validator/machine/requests/absence";
-import { tellStanding } from "@/lib/validator/machine/requests/requests";
+import { sendStanding } from "@/lib/validator/machine/requests/requests";
 import { type Context, feed, sendTo } from "@/lib/validator/machine/state/context";
 import type { NodeInput } from "@/lib/validator/machine/state/effect";
 import type { Neighbour, NodeState } from "@/lib/validator/machine/state/state";
@@ -111,7 +111,7 @@ export function onHello(context: Context, from: PeerId): void {
   // A peer also sends a `hello` when it restarts while the link stays open, and has then forgotten this introduction.
   if (peer !== undefined) introduce(context, from);
   proveSubmitter(context, from);
-  tellStanding(context, [from]);
+  sendStanding(context, [from]);
   if (peer === undefined || peer.network === "ours") return;
   peer.network = "ours";
   if (peer.seat !== null) context.node.seating.requests.needsReview = true;

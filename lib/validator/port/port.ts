@@ -53,7 +53,7 @@ export type ToNode =
       readonly submitter?: SubmitterProof | undefined;
       /** P36: the only genesis that this validator signs. */
       readonly pinned?: PinnedGenesis | undefined;
-      readonly wish: Wish;
+      readonly storeRequest: StoreRequest;
       /** How this validator is called if it gets a seat at a table that has begun (P31). */
       readonly name?: string;
       readonly mesh: Port;
@@ -89,11 +89,11 @@ export interface Asked {
 }
 
 /** Which seat the tab asks for. */
-export type Wish =
+export type StoreRequest =
   /** The seat that this tab had, and no other: a duplicated tab must not take over another tab's seat. */
   | { readonly type: "return"; readonly signingKey: PublicKey }
   /** The seat whose signing key starts with these hex digits, if this browser has it and no tab uses it. */
-  | { readonly type: "prefer"; readonly keyStart: string; readonly otherwise: Wish }
+  | { readonly type: "prefer"; readonly keyStart: string; readonly otherwise: StoreRequest }
   /** A free seat of this browser, else a new one if the lobby is open, else none (observer). */
   | { readonly type: "join"; readonly lobbyOpen: boolean }
   /** A new seat, even if this browser has a free one ("open another validator here"). */

@@ -17,7 +17,7 @@ import { createTracer, TRACE_EVENTS_MAX, type Tracer } from "./tracer";
 const NOTHING = emptyView(null, null, { height: 0, id: "" as BlockId });
 
 /** A validator whose notes go to a tracer, as the runner does it. */
-function traced(): { readonly node: TestNode; readonly tracer: Tracer; tell(effects: NodeEffect[]): void } {
+function traced(): { readonly node: TestNode; readonly tracer: Tracer; emit(effects: NodeEffect[]): void } {
   const node = createTestNode({ seat: 2 });
   const tracer = createTracer(NOTHING, () => 5);
   tracer.follow(node.node);
@@ -27,7 +27,7 @@ function traced(): { readonly node: TestNode; readonly tracer: Tracer; tell(effe
   return {
     node,
     tracer,
-    tell(effects) {
+    emit(effects) {
       note(effects);
       note(node.settle(effects));
     },
@@ -82,14 +82,14 @@ describe("a validator's event log (trace)", () => {
   });
 
   test("links an event to the incoming message that caused it", () => {
-    const { node, tracer, tell } = traced();
-    for (const other of [0, 1, 3]) tell(node.link(other));
+    const { node, tracer, emit } = traced();
+    for (const other of [0, 1, 3]) emit(node.link(other));
     const vote = carrying(attestation(1, "aa".repeat(32) as BlockId, { round: 0 })) as WireMessage;
     tracer.message({ direction: "in", peer: peerOf(1), message: vote, bytes: 99, verified: true });
     const { seq } = tracer.events.at(-1) as TraceEvent;
-    tell(node.hear(1, vote));
+    emit(node.hear(1, vote));
     tracer.handled();
-    tell(node.dispatch({ type: "woke" }));
+    emit(node.dispatch({ type: "woke" }));
     expect(ofType(tracer, "counted")).toMatchObject([{ seat: 1, causeSeq: seq }]);
     expect(ofType(tracer, "message")).toMatchObject([
       {
@@ -120,16 +120,16 @@ describe("a validator's event log (trace)", () => {
 
 describe("P19: a locally submitted transaction", () => {
   test("emits an event when it enters the mempool, is proposed, is attested and is final, the last with its position", () => {
-    const { node, tracer, tell } = traced();
-    for (const other of [0, 1, 3]) tell(node.link(other));
+    const { node, tracer, emit } = traced();
+    for (const other of [0, 1, 3]) emit(node.link(other));
     const [block] = chainOf(node.table, [["a", "mine"]]) as [TestBlock];
     const id = idIn(node.table, txOf("mine"));
-    tell(node.dispatch({ type: "submit", request: 1, txs: [txOf("mine")] }));
-    tell(node.hear(PROPOSER, transactionsOf([txOf("a")])));
-    tell(node.hear(PROPOSER, carrying(proposal(node.table, PROPOSER, block, { round: 0 })) as WireMessage));
+    emit(node.dispatch({ type: "submit", request: 1, txs: [txOf("mine")] }));
+    emit(node.hear(PROPOSER, transactionsOf([txOf("a")])));
+    emit(node.hear(PROPOSER, carrying(proposal(node.table, PROPOSER, block, { round: 0 })) as WireMessage));
     for (const voter of [0, 1, 3])
-      tell(node.hear(voter, carrying(attestation(voter, block.blockId, { round: 0 })) as WireMessage));
-    tell(node.hear(0, carrying(block.certificate) as WireMessage));
+      emit(node.hear(voter, carrying(attestation(voter, block.blockId, { round: 0 })) as WireMessage));
+    emit(node.hear(0, carrying(block.certificate) as WireMessage));
     expect(ofType(tracer, "tx").map(({ id: of, status }) => [of, status.type])).toEqual([
       [id, "pooled"],
       [id, "proposed"],
@@ -142,11 +142,11 @@ describe("P19: a locally submitted transaction", () => {
   });
 
   test("is traced only if tx events are subscribed to when it is submitted", () => {
-    const { node, tracer, tell } = traced();
+    const { node, tracer, emit } = traced();
     tracer.details = new Set();
-    tell(node.dispatch({ type: "submit", request: 1, txs: [txOf("before")] }));
+    emit(node.dispatch({ type: "submit", request: 1, txs: [txOf("before")] }));
     tracer.details = new Set(["tx"]);
-    tell(node.dispatch({ type: "submit", request: 2, txs: [txOf("after")] }));
+    emit(node.dispatch({ type: "submit", request: 2, txs: [txOf("after")] }));
     expect(ofType(tracer, "tx").map(({ id }) => id)).toEqual([idIn(node.table, txOf("after"))]);
   });
 
@@ -163,9 +163,9 @@ describe("P19: a locally submitted transaction", () => {
   });
 
   test("P23: is not traced once the maximum number of transactions is being tracked", () => {
-    const { node, tracer, tell } = traced();
+    const { node, tracer, emit } = traced();
     for (let i = 0; i < TRACKED_TXS_MAX + 50; i++) {
-      tell(node.dispatch({ type: "submit", request: i, txs: [txOf(`${i}`)] }));
+      emit(node.dispatch({ type: "submit", request: i, txs: [txOf(`${i}`)] }));
       node.wait(5);
     }
     expect(ofType(tracer, "tx")).toHaveLength(TRACKED_TXS_MAX);
@@ -211,12 +211,12 @@ describe("submissions that were stored before a restart", () => {
 
 describe("additions to the mempool", () => {
   test("are traced as batched counts when the tracer is flushed, not as one event per transaction", () => {
-    const { node, tracer, tell } = traced();
+    const { node, tracer, emit } = traced();
     let calls = 0;
     tracer.onGathered = () => void calls++;
-    tell(node.link(3));
-    for (let i = 0; i < 5; i++) tell(node.dispatch({ type: "submit", request: i, txs: [txOf(`${i}`)] }));
-    tell(node.hear(3, transactionsOf([txOf("x"), txOf("y")])));
+    emit(node.link(3));
+    for (let i = 0; i < 5; i++) emit(node.dispatch({ type: "submit", request: i, txs: [txOf(`${i}`)] }));
+    emit(node.hear(3, transactionsOf([txOf("x"), txOf("y")])));
     expect([calls > 0, ofType(tracer, "pooled").length]).toEqual([true, 1]);
     tracer.settle();
     expect(ofType(tracer, "pooled").map(({ count, own }) => [count, own])).toEqual([

@@ -28,7 +28,7 @@ export function createExecutorPort(node: NodeState, clock: Clock, post: (report:
   let told = "";
   let cancel: (() => void) | null = null;
 
-  function tell(isRunning: boolean): void {
+  function emit(isRunning: boolean): void {
     cancel?.();
     cancel = null;
     const facts = { ...tableFactsOf(node), ...(!isRunning && { signingKey: null, peers: [] }) };
@@ -43,8 +43,8 @@ export function createExecutorPort(node: NodeState, clock: Clock, post: (report:
       if (node.execution === undefined) return;
       const before = urgent;
       urgent = [isRunning, node.table, node.kept, node.core.seat, node.core.peers.size, node.execution?.hasCaughtUp];
-      if (urgent.some((value, i) => value !== before[i])) tell(isRunning);
-      else if (isRunning) cancel ??= clock.schedule(FACTS_MS, () => tell(true));
+      if (urgent.some((value, i) => value !== before[i])) emit(isRunning);
+      else if (isRunning) cancel ??= clock.schedule(FACTS_MS, () => emit(true));
     },
     receive(from, bytes) {
       const peer = node.peers.get(from);

@@ -17,7 +17,7 @@ import { publicKeyOf } from "@/lib/protocol/crypto/ed25519";
 import { generateSigningKey, signWith } from "@/lib/protocol/crypto/signer";
 import { createVerifier } from "@/lib/protocol/crypto/verifier";
 import type { TraceEvent } from "@/lib/trace/trace";
-import type { FromNode, Keep, Wish } from "@/lib/validator/port/port";
+import type { FromNode, Keep, StoreRequest } from "@/lib/validator/port/port";
 import { createLinks, type TabLinks } from "./links";
 import { createNodeClient, type NodeClient, NodeError, type Report, type WorkerLike } from "./node";
 import type { TabPlatform } from "./platform";
@@ -86,7 +86,7 @@ type Opened = Extract<FromNode, { type: "opened" }>;
 /** @throws NodeError if the seat does not open. */
 export async function openActiveSession(
   options: SessionOptions,
-  wish: Wish,
+  storeRequest: StoreRequest,
   store: TabStore,
   onEvents: (events: readonly TraceEvent[]) => void,
 ): Promise<ActiveSession> {
@@ -106,7 +106,7 @@ export async function openActiveSession(
     keep: options.keep,
     submitter: proof,
     pinned: options.pinned,
-    wish,
+    storeRequest,
     name: store.getState().name,
     mesh: port1,
   });
@@ -151,7 +151,7 @@ export async function openActiveSession(
     async presence() {
       const self = claim.isReleased() ? { ...opened, signingKey: null } : opened;
       const presence = await maker.make(
-        { ...self, isStandIn: isStandIn(store, options.standIn ? { type: "standIn" } : wish, self) },
+        { ...self, isStandIn: isStandIn(store, options.standIn ? { type: "standIn" } : storeRequest, self) },
         active.networkId,
       );
       links.announce(presence);
@@ -182,11 +182,11 @@ function submitterProof(secretKey: Bytes, sessionKey: Bytes): SubmitterProof {
 }
 
 /** Its key is not in the genesis, so that the server cannot know whether it has a seat by now (P31). */
-function isStandIn(store: TabStore, wish: Wish, { signingKey, signedGenesis }: Opened): boolean {
+function isStandIn(store: TabStore, storeRequest: StoreRequest, { signingKey, signedGenesis }: Opened): boolean {
   const record = store.getState().record ?? signedGenesis;
   const isFounder = record?.genesis.validators.some((validator) => validator.signingKey === signingKey);
-  const isReturning = (wish.type === "return" || signedGenesis !== null) && isFounder === false;
-  return signingKey !== null && (wish.type === "standIn" || isReturning);
+  const isReturning = (storeRequest.type === "return" || signedGenesis !== null) && isFounder === false;
+  return signingKey !== null && (storeRequest.type === "standIn" || isReturning);
 }
 
 /** Tells the mesh which keys have seats (P28), and which newcomers a validator has vouched for (P31). */

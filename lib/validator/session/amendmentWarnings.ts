@@ -1,5 +1,5 @@
 /** P40: what an operator must know about an amendment, beyond its old and new values. The page and the commands share it. */
-import { countOf } from "@/lib/base/words";
+import { countOf } from "@/lib/base/format";
 import { BLOCK_TXS_LOW, EVM_DRIFT_MS_MAX } from "@/lib/protocol/chain/harm";
 import type { ParamChange } from "@/lib/trace/paramChanges";
 

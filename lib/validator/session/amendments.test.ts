@@ -5,7 +5,7 @@ import { identityLine } from "@/lib/protocol/chain/identityLine";
 import type { PublicKey } from "@/lib/protocol/chain/ids";
 import { PRESETS, unboundedParams } from "@/lib/protocol/chain/params";
 import { hexId } from "@/lib/protocol/chain/testing/samples";
-import { type AmendmentInput, changesOf, changeWords, readAmendment, readAssignments } from "./amendments";
+import { type AmendmentInput, changesOf, describeChange, readAmendment, readAssignments } from "./amendments";
 
 const [A, B] = [hexId(1) as PublicKey, hexId(2) as PublicKey];
 const { rules: _, ...evm } = defaultEvm();
@@ -16,7 +16,7 @@ function outcome(texts: readonly string[], keys: AmendmentInput = {}): string {
     result.ok ? next(result.value) : result.error;
   return then(readAssignments(texts), (given) =>
     then(readAmendment({ params: given, ...keys }), (amendment) =>
-      then(changesOf({ params, n: 4 }, amendment), (changes) => changes.map(changeWords).join("; ")),
+      then(changesOf({ params, n: 4 }, amendment), (changes) => changes.map(describeChange).join("; ")),
     ),
   );
 }

@@ -108,4 +108,4 @@ export function changesOf(
     : err(`got a key to revoke, but the table has no list of ${vain.list}: add the keys that stay instead`);
 }
 
-export const changeWords = ({ name, before, after }: ParamChange): string => `${name}: ${before} -> ${after}`;
+export const describeChange = ({ name, before, after }: ParamChange): string => `${name}: ${before} -> ${after}`;

@@ -40,7 +40,7 @@ function joined(response: NodeResponse, view = viewOf([])): Session {
     start: done,
     pause: nothing,
     resume: nothing,
-    rouse: nothing,
+    exitIdle: nothing,
     seats: NO_SEAT_COMMANDS,
     begin: done,
     rename: done,
@@ -95,7 +95,7 @@ test("status() reports a non-voting tab as 'joining' until the tab is in a lobby
 
 test("the page API's exitIdle() wakes the node from idle mode", () => {
   let exits = 0;
-  createApi({ ...joined({ type: "proof", proof: null }), rouse: () => void exits++ }).exitIdle();
+  createApi({ ...joined({ type: "proof", proof: null }), exitIdle: () => void exits++ }).exitIdle();
   expect(exits).toBe(1);
 });
 

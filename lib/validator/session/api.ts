@@ -295,7 +295,7 @@ export function createApi(
     },
     pause: session.pause,
     resume: session.resume,
-    exitIdle: session.rouse,
+    exitIdle: session.exitIdle,
     leave: session.leave,
     rejoin: session.rejoin,
     ethereum,

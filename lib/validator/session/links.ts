@@ -10,7 +10,7 @@ import { createLinkFactory } from "@/lib/network/links/link";
 import { createMesh, type Mesh } from "@/lib/network/links/mesh";
 import { createPageMessages, type PageMessages } from "@/lib/network/links/pageMessages";
 import type { Greeter } from "@/lib/network/links/ports";
-import { createSights, type Sights } from "@/lib/network/links/sights";
+import { createSharedViews, type SharedViews } from "@/lib/network/links/sharedViews";
 import { connectWorker, handOver } from "@/lib/network/links/workerPort";
 import { batchPort, type MeshBatchPort, type Port } from "@/lib/network/meshPort";
 import type { SignalChecks } from "@/lib/network/signaling/checks";
@@ -44,7 +44,7 @@ export interface LinksDeps {
 
 export interface TabLinks extends Pick<Dispatch, "onRival"> {
   readonly mesh: Mesh;
-  readonly sights: Sights;
+  readonly sharedViews: SharedViews;
   readonly looks: PageMessages;
   readonly roots: PageMessages;
   /** This session's own presence, whenever it changes. */
@@ -89,7 +89,7 @@ export function createLinks(deps: LinksDeps): TabLinks {
       handOver(toWorker, id as PeerId, channel)
         ? null
         : createDataPath(channel, { nowMs: platform.nowMs, after: platform.after }, events),
-    ...(platform.openWires !== undefined && { openWires: platform.openWires }),
+    ...(platform.openTcp !== undefined && { openTcp: platform.openTcp }),
     openRelay() {
       if (platform.serverLacksRelay) return "none";
       const path = signaling.relayPath();
@@ -104,14 +104,14 @@ export function createLinks(deps: LinksDeps): TabLinks {
   dispatch.attach(mesh);
   const stopWatching = watchNetwork(mesh, deps);
   const page = { session, room, sessionKey, verifier, mesh };
-  const sights = createSights({ ...page, nowMs: platform.nowMs });
+  const sharedViews = createSharedViews({ ...page, nowMs: platform.nowMs });
   const looks = createPageMessages("look", page);
   const roots = createPageMessages("root", page);
   if (seatKey !== null) reportLinks(mesh, signaling);
   const stop = connectWorker(mesh, toWorker, (run) => void Promise.resolve().then(run));
   return {
     mesh,
-    sights,
+    sharedViews,
     looks,
     roots,
     onRival: dispatch.onRival,
@@ -123,7 +123,7 @@ export function createLinks(deps: LinksDeps): TabLinks {
     },
     close() {
       stopWatching?.();
-      sights.close();
+      sharedViews.close();
       looks.close();
       roots.close();
       dispatch.close();

@@ -4,7 +4,7 @@
  */
 import type { Bytes } from "@/lib/base/bytes";
 import type { WebRtc } from "@/lib/network/links/link";
-import type { OpenWires, RelaySocket } from "@/lib/network/links/ports";
+import type { OpenTcp, RelaySocket } from "@/lib/network/links/ports";
 import type { Port } from "@/lib/network/meshPort";
 import { browserStreams, createOpenStream, type OpenStream } from "@/lib/network/signaling/signalingStream";
 import type { LinkCipher } from "@/lib/protocol/crypto/encryptedChannel";
@@ -22,7 +22,7 @@ export interface TabPlatform {
   /** Null where the browser has none or it is switched off. */
   readonly rtc: WebRtc | null;
   /** Links without WebRTC, for which a browser has nothing. */
-  readonly openWires?: OpenWires;
+  readonly openTcp?: OpenTcp;
   /** A faster cipher for encrypted links. */
   readonly linkCipher?: LinkCipher | undefined;
   /** Undefined on plain http. */
@@ -45,7 +45,7 @@ export interface TabPlatform {
   /** Calls back when the machine is on another network; returns how to stop. Node has no such event. */
   onNetworkChange?(run: () => void): () => void;
   /** Tells whether the page is visible: at once, and at every change. */
-  onVisible(tell: (visible: boolean) => void): void;
+  onVisible(emit: (visible: boolean) => void): void;
 }
 
 export type TabMemory = Pick<Storage, "getItem" | "setItem" | "removeItem">;
@@ -79,10 +79,10 @@ export const browserPlatform = (
     return () => page.removeEventListener("pagehide", run);
   },
   onNetworkChange: (run) => onNetworkChange(page, run),
-  onVisible(tell) {
-    const look = () => tell(page.document.visibilityState === "visible");
-    look();
-    page.document.addEventListener("visibilitychange", look);
+  onVisible(emit) {
+    const poll = () => emit(page.document.visibilityState === "visible");
+    poll();
+    page.document.addEventListener("visibilitychange", poll);
   },
 });
 

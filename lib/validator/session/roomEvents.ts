@@ -63,16 +63,16 @@ export async function onSignaling(active: RoomSide, event: SignalingEvent): Prom
  * @param needsRelay true in a browser without WebRTC, where another network would not help
  */
 export function onMesh({ store }: Pick<ActiveSession, "store">, event: MeshEvent, needsRelay = false): void {
-  const { trouble, view, serverWay, online } = store.getState();
-  if (event.type === "serverWay") store.setState({ serverWay: { sessions: event.sessions, error: event.error } });
+  const { trouble, view, relayUse, online } = store.getState();
+  if (event.type === "serverWay") store.setState({ relayUse: { sessions: event.sessions, error: event.error } });
   // A link that comes up after all clears the error that there was none.
   if (event.type === "linkUp" && OF_LINKS.includes(trouble?.code ?? "")) store.setState({ trouble: null });
   if (event.type !== "unreached" || view.peers.length > 0 || event.reason.code !== "unreachable") return;
   const error = userErrorOf("no-route", event.reason.detail);
-  if (serverWay.error === null) return store.setState({ trouble: error });
-  if (needsRelay && online) return store.setState({ trouble: userErrorOf("no-webrtc", serverWay.error) });
-  const text = `${describeRelayError(serverWay.error)} This tab keeps retrying.`;
-  store.setState({ trouble: { ...error, text, detail: `${error.detail}. ${serverWay.error}` } });
+  if (relayUse.error === null) return store.setState({ trouble: error });
+  if (needsRelay && online) return store.setState({ trouble: userErrorOf("no-webrtc", relayUse.error) });
+  const text = `${describeRelayError(relayUse.error)} This tab keeps retrying.`;
+  store.setState({ trouble: { ...error, text, detail: `${error.detail}. ${relayUse.error}` } });
 }
 
 /** Shows why the table did not start, until the lobby changes. */

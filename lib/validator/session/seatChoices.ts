@@ -2,8 +2,9 @@
  * P31: what a vouch or a handover will do, decided from the view before the validator is told. The page, the seats API and
  * `roundtable seats` share these rules and sentences.
  */
+
+import { countOf } from "@/lib/base/format";
 import { err, ok, type Result } from "@/lib/base/result";
-import { countOf } from "@/lib/base/words";
 import type { Seat } from "@/lib/protocol/chain/ids";
 import { faultyMax, quorum } from "@/lib/protocol/chain/quorum";
 import type { VouchScope } from "@/lib/protocol/chain/seatChange";
@@ -37,7 +38,7 @@ export function soleSuccessor(view: Seating): Result<StandInView | null, string>
 }
 
 /** The scope of a vouch, as the end of the phrase "vouched for". */
-export function scopeWords(validators: readonly ValidatorView[], scope: VouchScope): string {
+export function describeScope(validators: readonly ValidatorView[], scope: VouchScope): string {
   if (scope === "handover") return "a handover";
   if (scope === "any") return "any free seat";
   const owner = validators[scope];
@@ -56,7 +57,7 @@ export function vouchEffect(table: TableView, own: Seat | null, newcomer: Valida
   const owner = validators[scope];
   const approved = `With the approval of ${q} of ${countOf(n, "validator")}`;
   return owner === undefined
-    ? `${vouches} for an additional seat. ${approved}, ${sizeWords(n + 1)}.`
+    ? `${vouches} for an additional seat. ${approved}, ${describeSize(n + 1)}.`
     : `${vouches} for seat ${scope} only. ${approved}, ${withKey(owner)} loses that seat permanently.`;
 }
 
@@ -67,8 +68,8 @@ export function handOverEffect(table: TableView, seat: Seat, successor: Validato
   const givesUp = `${own ? withKey(own) : "This validator"} gives up seat ${seat} permanently`;
   if (successor !== null) return `${givesUp}, to ${withKey(successor)} and to no other newcomer.`;
   const moves = last === undefined || last === own ? "" : ` ${last.name} moves to seat ${seat}.`;
-  return `${givesUp}. The seat is removed, and ${sizeWords(n - 1)}.${moves}`;
+  return `${givesUp}. The seat is removed, and ${describeSize(n - 1)}.${moves}`;
 }
 
-export const sizeWords = (n: number): string =>
+export const describeSize = (n: number): string =>
   `the table has ${countOf(n, "seat")}, needs ${quorum(n)} for a quorum, and tolerates ${countOf(faultyMax(n), "faulty validator")}`;

@@ -11,7 +11,7 @@ function open() {
   const announced: boolean[] = [];
   const claim = followSeatClaim(store, { onRival: rivals.add }, () => announced.push(claim.isReleased()));
   const enter = (mode: Mode) => store.setState({ view: { ...store.getState().view, mode } });
-  return { store, claim, announced, enter, meetRival: rivals.tell };
+  return { store, claim, announced, enter, meetRival: rivals.emit };
 }
 
 test.each<readonly [Mode, boolean, boolean]>([

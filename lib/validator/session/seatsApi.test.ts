@@ -7,7 +7,7 @@ import { viewOf } from "@/lib/trace/testing/samples";
 import { TEST_TABLE } from "@/lib/trace/testing/testFacts";
 import type { StandInView } from "@/lib/trace/trace";
 import type { View } from "@/lib/trace/view";
-import { removalEffect } from "./requestWords";
+import { removalEffect } from "./requestText";
 import { NO_SEAT_COMMANDS } from "./seatCommands";
 import { planHandOver, planVouch, type SeatPlan, tableOf, validatorKey } from "./seatsApi";
 

@@ -15,7 +15,7 @@ import { type AmendmentInput, changesOf, readAmendment } from "./amendments";
 import { amendmentWarnings } from "./amendmentWarnings";
 import { parseKey, parseSeat, WrongArgument } from "./arguments";
 import { NodeError } from "./node";
-import { endingLines, replacedIn } from "./requestWords";
+import { endingLines, replacedIn } from "./requestText";
 import { canShrink, handOverEffect, soleSuccessor, vouchEffect } from "./seatChoices";
 import type { SeatCommands } from "./seatCommands";
 import type { Session } from "./session";

@@ -6,7 +6,7 @@
 import { createListeners } from "@/lib/base/listeners";
 import type { Result } from "@/lib/base/result";
 import type { PageMessages } from "@/lib/network/links/pageMessages";
-import type { Sights } from "@/lib/network/links/sights";
+import type { SharedViews } from "@/lib/network/links/sharedViews";
 import { sayMistake } from "@/lib/network/signaling/isolate";
 import type { Offer } from "@/lib/network/signaling/offer";
 import type { Problem } from "@/lib/network/signaling/problem";
@@ -15,7 +15,7 @@ import { afterLeaving } from "@/lib/trace/phase";
 import type { TraceEvent } from "@/lib/trace/trace";
 import type { EnvelopeReader } from "@/lib/validator/port/envelopes";
 import type { TableLink } from "@/lib/validator/port/execution";
-import type { Wish } from "@/lib/validator/port/port";
+import type { StoreRequest } from "@/lib/validator/port/port";
 import { type ActiveSession, openActiveSession, type SessionOptions } from "./activeSession";
 import type { TabLinks } from "./links";
 import { type NodeClient, NodeError } from "./node";
@@ -37,7 +37,7 @@ export interface Session {
   /** @throws NodeError `not-started` until the tab has joined, `left` after it has left */
   node(): NodeClient;
   /** What people at this table display; null until the tab has joined and after it has left. Absent without others. */
-  readonly sights?: () => Sights | null;
+  readonly sharedViews?: () => SharedViews | null;
   /** Asks other pages to show what has arrived there, and answers them (lib/page/state/history/looks.ts). As `sights`. */
   readonly looks?: () => PageMessages | null;
   /** Exchanges the heads of Ethereum chains with other pages (extras/ethereum/page/peerRoots.ts). As `sights`. */
@@ -54,7 +54,7 @@ export interface Session {
   pause(): void;
   resume(): void;
   /** Leaves idle mode for about a minute (P14). */
-  rouse(): void;
+  exitIdle(): void;
   /**
    * Starts the table with the seats taken so far.
    * @param starter the secret of whoever created the room, if this tab has it
@@ -81,9 +81,9 @@ export function createSession(options: SessionOptions): Session {
   const executor = createTableLink(() => active?.node);
   let active: ActiveSession | null = null;
 
-  async function open(wish: Wish): Promise<void> {
+  async function open(storeRequest: StoreRequest): Promise<void> {
     try {
-      active = await openActiveSession(options, wish, store, drawn.tell);
+      active = await openActiveSession(options, storeRequest, store, drawn.emit);
     } catch (error) {
       return store.setState({ trouble: userErrorOfThrown(error) });
     }
@@ -92,7 +92,7 @@ export function createSession(options: SessionOptions): Session {
     const current = active;
     reportVisibility();
     await join(current, options, watchers, executor, {
-      seatFree: () => void reopen(wishOf(options)),
+      seatFree: () => void reopen(storeRequestOf(options)),
       isCurrent: () => active === current,
       // No seat is left: the tab watches.
       turnedAway: async () => (active === current ? reopen({ type: "watch", why: "no-seat" }) : undefined),
@@ -105,11 +105,11 @@ export function createSession(options: SessionOptions): Session {
     executor.suspend();
   }
 
-  async function reopen(wish: Wish): Promise<void> {
+  async function reopen(storeRequest: StoreRequest): Promise<void> {
     close();
-    const { self, view, serverWay } = initialState(roomCode, name, networkId);
-    store.setState({ self, view, serverWay });
-    await open(wish);
+    const { self, view, relayUse } = initialState(roomCode, name, networkId);
+    store.setState({ self, view, relayUse });
+    await open(storeRequest);
   }
 
   const reportVisibility = trackVisibility(platform, (visible) => active?.node.post({ type: "visible", visible }));
@@ -122,7 +122,7 @@ export function createSession(options: SessionOptions): Session {
     tableLink: executor.link,
     onEvents: drawn.add,
     onEvent: watchers.on,
-    start: () => open(wishOf(options)),
+    start: () => open(storeRequestOf(options)),
     ...commandsTo(() => active?.node),
     begin: (starter) => begin(active, starter),
     admit: async (starter, seatKey) => active?.signaling.admit(starter, seatKey),
@@ -144,7 +144,7 @@ export function createSession(options: SessionOptions): Session {
       if (active !== null) return;
       const { networkId: known, name: called, practice, returning } = store.getState();
       store.setState({ ...initialState(roomCode, called, known), practice, returning });
-      await open(wishOf(options));
+      await open(storeRequestOf(options));
     },
   };
 }
@@ -155,27 +155,27 @@ async function begin(active: ActiveSession | null, starter: string | null): Prom
 }
 
 /** Without effect before the tab has joined and after it has left. */
-const commandsTo = (node: () => NodeClient | undefined): Pick<Session, "pause" | "resume" | "rouse"> => ({
+const commandsTo = (node: () => NodeClient | undefined): Pick<Session, "pause" | "resume" | "exitIdle"> => ({
   pause: () => node()?.post({ type: "pause" }),
   resume: () => node()?.post({ type: "resume" }),
-  rouse: () => node()?.post({ type: "rouse" }),
+  exitIdle: () => node()?.post({ type: "rouse" }),
 });
 
-const betweenPages = (links: () => TabLinks | undefined): Pick<Session, "sights" | "looks" | "roots"> => ({
-  sights: () => links()?.sights ?? null,
+const betweenPages = (links: () => TabLinks | undefined): Pick<Session, "sharedViews" | "looks" | "roots"> => ({
+  sharedViews: () => links()?.sharedViews ?? null,
   looks: () => links()?.looks ?? null,
   roots: () => links()?.roots ?? null,
 });
 
 /** Tells the worker whether the page is visible, at every change; the returned function tells a new worker. */
-function trackVisibility(platform: TabPlatform, tell: (visible: boolean) => void): () => void {
+function trackVisibility(platform: TabPlatform, emit: (visible: boolean) => void): () => void {
   let visible = true;
   platform.onVisible((next) => {
     visible = next;
-    tell(visible);
+    emit(visible);
   });
   // A worker assumes a visible page until it is told otherwise.
-  return () => visible || tell(false);
+  return () => visible || emit(false);
 }
 
 const userErrorOfThrown = (error: unknown): UserError =>
@@ -186,14 +186,14 @@ function absent(hasLeft: boolean): never {
   throw new NodeError("not-started", "this tab has not joined the table yet");
 }
 
-function wishOf(options: SessionOptions): Wish {
+function storeRequestOf(options: SessionOptions): StoreRequest {
   const { keyStart } = options;
-  const otherwise = usualWishOf(options);
+  const otherwise = usualStoreRequestOf(options);
   return keyStart === undefined || otherwise.type === "return" ? otherwise : { type: "prefer", keyStart, otherwise };
 }
 
 /** P17: the seat that this tab had, if any. A duplicated tab finds it in use and watches. */
-function usualWishOf({ platform, roomCode, watch, another, practice, standIn }: SessionOptions): Wish {
+function usualStoreRequestOf({ platform, roomCode, watch, another, practice, standIn }: SessionOptions): StoreRequest {
   if (watch) return { type: "watch", why: "asked" };
   const remembered = rememberedSeat(platform.memory, roomCode);
   if (remembered !== null) return { type: "return", signingKey: remembered };
@@ -226,7 +226,7 @@ async function join(
   store.setState({
     self: { session, signingKey, purpose, why, durable, isKeyReadable, hasStoredTable, overPlainHttp },
   });
-  const needsRelay = platform.rtc === null && platform.openWires === undefined;
+  const needsRelay = platform.rtc === null && platform.openTcp === undefined;
   links.mesh.on((event) => onMesh(active, event, needsRelay));
   signaling.on((event) => {
     void onSignaling(active, event);
@@ -234,7 +234,7 @@ async function join(
   });
   node.onReport = (report) => {
     if (report.type === "batch") sink.take(report);
-    else if (report.type === "events") watchers.tell(report.events);
+    else if (report.type === "events") watchers.emit(report.events);
     else if (report.type === "tableFacts" || report.type === "fromExecutor") executor.take(report);
     else if (report.type === "seatFree") on.seatFree();
     else void onReport(active, report);

@@ -2,7 +2,7 @@
  * The state of one tab: its room as signaling reports it, its validator as the worker reports it, and its own settings.
  */
 
-import type { ServerWayUse } from "@/lib/network/links/ports";
+import type { RelayUse } from "@/lib/network/links/ports";
 import type { Linkage } from "@/lib/network/signaling/links";
 import type { Presence } from "@/lib/network/signaling/presence";
 import type { RoomView } from "@/lib/network/signaling/signalingEvents";
@@ -46,7 +46,7 @@ export interface TabState {
   /** Whether signaling is connected; the mesh works without it. Null before the first attempt. */
   readonly online: boolean | null;
   /** Which links go through the server's relay, or why none can. */
-  readonly serverWay: ServerWayUse;
+  readonly relayUse: RelayUse;
   /** What went wrong last, and what still works. */
   readonly trouble: UserError | null;
   /** P42: the validators turn this node away. `key` is what they would have to list; null if the node has no key. */
@@ -134,7 +134,7 @@ export const initialState = (roomCode: string, name: string, networkId: NetworkI
   checkpoint: null,
   record: null,
   online: null,
-  serverWay: { sessions: [], error: null },
+  relayUse: { sessions: [], error: null },
   trouble: null,
   unlisted: null,
   view: emptyView(null, null, { height: 0, id: "" as BlockId }),

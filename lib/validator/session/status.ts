@@ -68,7 +68,7 @@ export function statusOf(state: TabState): Status {
       name: nameOf(seat, session),
       state: link,
       rttMs,
-      isThroughServer: state.serverWay.sessions.some((each) => each === session),
+      isThroughServer: state.relayUse.sessions.some((each) => each === session),
     })),
     online: online === true,
     trouble,

@@ -26,9 +26,9 @@ export function createTableLink(node: () => NodeClient | undefined): TableLinkEn
   let facts: TableFacts | null = null;
   let progress: ExecutionProgress | null = null;
 
-  function tell(next: TableFacts): void {
+  function emit(next: TableFacts): void {
     facts = next;
-    onFacts.tell(next);
+    onFacts.emit(next);
   }
 
   function renew(): void {
@@ -67,10 +67,10 @@ export function createTableLink(node: () => NodeClient | undefined): TableLinkEn
   };
   return {
     link,
-    take: (report) => (report.type === "tableFacts" ? tell(report.facts) : onMessage.tell(report)),
+    take: (report) => (report.type === "tableFacts" ? emit(report.facts) : onMessage.emit(report)),
     renew,
     suspend() {
-      if (facts !== null) tell({ ...facts, signingKey: null, peers: [] });
+      if (facts !== null) emit({ ...facts, signingKey: null, peers: [] });
     },
   };
 }

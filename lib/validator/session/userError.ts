@@ -206,6 +206,6 @@ const GONE: readonly string[] = ["unknown-room", "room-closed", "wrong-network"]
 
 export const userErrorOfProblem = ({ code, detail }: Problem): UserError => userErrorOf(code, detail);
 
-/** @param fault why the server's relay cannot be used, as `TabState.serverWay` has it */
+/** @param fault why the server's relay cannot be used, as `TabState.relayUse` has it */
 export const describeRelayError = (error: string): string =>
   `There is no direct path so far. ${error} Another network may help.`;

@@ -13,7 +13,7 @@ test("when an event handler throws, the other handlers still get the event, and 
   });
   watchers.on("final", () => heard.push("after"));
   const final = { type: "final" } as TraceEvent;
-  watchers.tell([final, final]);
+  watchers.emit([final, final]);
   expect(heard).toEqual(["before", "after", "before", "after"]);
   expect(complaints.mock.calls).toEqual([[error], [error]]);
   complaints.mockRestore();
@@ -26,6 +26,6 @@ test("calling an unsubscribe function twice does not cancel a later subscription
   end();
   watchers.on("final", () => heard.push("second"));
   end();
-  watchers.tell([{ type: "final" } as TraceEvent]);
+  watchers.emit([{ type: "final" } as TraceEvent]);
   expect(heard).toEqual(["second"]);
 });

@@ -7,7 +7,7 @@ type Handler = (event: TraceEvent) => void;
 
 export interface Watchers {
   on(type: Type, handler: Handler): () => void;
-  tell(events: readonly TraceEvent[]): void;
+  emit(events: readonly TraceEvent[]): void;
   /** Tells a new worker the subscribed types. */
   renew(): void;
 }
@@ -29,8 +29,8 @@ export function createWatchers(post: (types: readonly Type[]) => void): Watchers
         renew();
       };
     },
-    tell(events) {
-      for (const event of events) handlers.get(event.type)?.tell(event);
+    emit(events) {
+      for (const event of events) handlers.get(event.type)?.emit(event);
     },
     renew,
   };

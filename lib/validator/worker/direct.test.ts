@@ -49,7 +49,7 @@ function open() {
         ban: (peer, code, detail) => void through.push({ type: "fault", peer, code, detail }),
         broken: (peer, reason) => void through.push({ type: "broken", peer, reason }),
         restrict: () => undefined,
-        pulse: (traffic = new Map()) => void through.push({ type: "pulse", traffic }),
+        onTick: (traffic = new Map()) => void through.push({ type: "pulse", traffic }),
       };
     },
     { nowMs: () => 0, after: () => undefined },
@@ -123,8 +123,8 @@ test("the worker's heartbeat tells the page which data channels have had traffic
   mesh.send([ADA], "votes", new Uint8Array([1]));
   await bundled();
   ben.hear(vote(new Uint8Array([9])));
-  mesh.pulse();
-  mesh.pulse();
+  mesh.onTick();
+  mesh.onTick();
   const traffic = new Map([
     [ADA, { hasReceived: false, hasSent: true }],
     [BEN, { hasReceived: true, hasSent: false }],

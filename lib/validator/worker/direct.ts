@@ -62,9 +62,9 @@ export const direct =
         if (path === undefined) port.consumed(peer, priority, bytes);
         else path.consumed(priority, bytes);
       },
-      pulse() {
+      onTick() {
         const traffic = [...paths].map(([peer, path]) => [peer, path.tick()] as const);
-        port.pulse(new Map(traffic.filter(([, { hasReceived, hasSent }]) => hasReceived || hasSent)));
+        port.onTick(new Map(traffic.filter(([, { hasReceived, hasSent }]) => hasReceived || hasSent)));
       },
     };
   };

@@ -7,7 +7,7 @@ import type { Clock } from "@/lib/validator/runtime/timers";
 import type { Store } from "@/lib/validator/storage/store";
 
 /** An estimate may walk over all files of the origin. */
-const LOOK_MS = 10_000;
+const POLL_MS = 10_000;
 /** A table in idle mode stores one empty block a minute, so it needs only one estimate in this many. */
 const IDLE_EVERY = 6;
 /** The last tenth is kept free, and of a large disk so many bytes: room for the blocks and votes of several days. */
@@ -23,23 +23,23 @@ const UNKNOWN = { usedBytes: 0, quotaBytes: null };
 export function watchDisk(
   store: Pick<Store, "usage">,
   clock: Clock,
-  tell: (full: boolean, isShort: boolean) => void,
+  emit: (full: boolean, isShort: boolean) => void,
   isIdle = (): boolean => false,
 ): () => void {
   let stopped = false;
   let cancel = (): void => {};
-  async function look(): Promise<void> {
+  async function poll(): Promise<void> {
     // Without an estimate, only a failed write tells that the disk is full.
     const { usedBytes, quotaBytes } = await store.usage().catch(() => UNKNOWN);
     if (stopped) return;
-    if (quotaBytes === null) tell(false, false);
-    else tell(isAlmostFull(usedBytes, quotaBytes), usedBytes >= SHORT_FRACTION * quotaBytes);
+    if (quotaBytes === null) emit(false, false);
+    else emit(isAlmostFull(usedBytes, quotaBytes), usedBytes >= SHORT_FRACTION * quotaBytes);
     wait(IDLE_EVERY - 1);
   }
   function wait(skipsLeft: number): void {
-    cancel = clock.schedule(LOOK_MS, () => (skipsLeft > 0 && isIdle() ? wait(skipsLeft - 1) : void look()));
+    cancel = clock.schedule(POLL_MS, () => (skipsLeft > 0 && isIdle() ? wait(skipsLeft - 1) : void poll()));
   }
-  void look();
+  void poll();
   return () => {
     stopped = true;
     cancel();

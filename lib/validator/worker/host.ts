@@ -28,9 +28,9 @@ import { type IdentityPlatform, type Opened, openIdentity, publicKeysOf } from "
 import type { LateCurve } from "./lateCurve";
 import { createLinks, type Links, type OpenMesh } from "./links";
 import { createLobby, type Introducer, type Lobby } from "./lobby";
-import { createPulse, type Pulse } from "./pulse";
 import { respondTo } from "./responses";
 import { begin, close, createSupervisor, restart, type Supervisor, setPaused } from "./supervisor";
+import { createTicker, type Ticker } from "./ticker";
 
 export interface Platform extends Omit<IdentityPlatform, "warn" | "pause"> {
   readonly clock: Clock;
@@ -63,7 +63,7 @@ interface Host {
   readonly respond: (response: Responded) => void;
   /** Resolves when every signed genesis received so far has been checked. */
   taken: Promise<void>;
-  readonly pulse: Pulse;
+  readonly ticker: Ticker;
 }
 
 type Responded = Extract<FromNode, { type: "responses" }>["responses"][number];
@@ -76,7 +76,7 @@ export async function createHost(
   open: Extract<ToNode, { type: "open" }>,
   platform: Platform,
 ): Promise<(message: ToNode) => Promise<void>> {
-  const opened = await openIdentity(open.roomCode, open.wish, {
+  const opened = await openIdentity(open.roomCode, open.storeRequest, {
     ...platform,
     warn: (warning) => platform.post({ type: "warning", warning }),
     pause: () => new Promise((resolve) => platform.clock.schedule(OPEN_AGAIN_MS, resolve)),
@@ -85,13 +85,13 @@ export async function createHost(
   const wallMs = () => platform.clock.now().wallMs;
   const tracer = createTracer(emptyView(null, null, { height: 0, id: "" as BlockId }), wallMs);
   const { clock, post } = platform;
-  const pulse = pulseOf(clock, () => host);
+  const ticker = tickerOf(clock, () => host);
   const links = createLinks(
-    heardBy(pulse, platform.openMesh(open.mesh)),
+    heardBy(ticker, platform.openMesh(open.mesh)),
     tracer,
     (record) => void take(host, record, "peer"),
     platform.isDevnet,
-    pulse.isSlow,
+    ticker.isSlow,
     // Only a devnet's gateway has a delay.
     platform.isDevnet || platform.delay !== undefined,
   );
@@ -124,9 +124,9 @@ export async function createHost(
     }),
     respond: gather<Responded>(platform.defer, (responses) => post({ type: "responses", responses })),
     taken: Promise.resolve(),
-    pulse,
+    ticker,
   };
-  pulse.start();
+  ticker.start();
   const { signedGenesis, identity } = opened.image;
   tracer.record({
     type: "mode",
@@ -149,23 +149,23 @@ export async function createHost(
   return (message) => onMessage(host, message);
 }
 
-const pulseOf = (clock: Clock, host: () => Host): Pulse =>
-  createPulse(
+const tickerOf = (clock: Clock, host: () => Host): Ticker =>
+  createTicker(
     clock,
     () => keepAlive(host()),
     () => host().supervisor.running?.runner.node.core.current.phase.resting === true,
   );
 
 const heardBy =
-  (pulse: Pulse, openMesh: OpenMesh): OpenMesh =>
+  (ticker: Ticker, openMesh: OpenMesh): OpenMesh =>
   (onMessage) =>
     openMesh((message) => {
-      pulse.hear(message);
+      ticker.hear(message);
       onMessage(message);
     });
 
 function keepAlive(host: Host): void {
-  host.links.pulse();
+  host.links.onTick();
   host.tracer.review();
   if (host.tracer.view.tip.height > 0) host.platform.curve?.load?.();
 }
@@ -187,7 +187,7 @@ async function onMessage(host: Host, message: ToNode): Promise<void> {
     case "rouse":
       return supervisor.running?.runner.exitIdle();
     case "visible":
-      host.pulse.visible(message.visible);
+      host.ticker.visible(message.visible);
       return batches.visible(message.visible);
     case "drawn":
       return batches.drawn();
@@ -208,7 +208,7 @@ async function onMessage(host: Host, message: ToNode): Promise<void> {
       await Promise.all(message.asked.map((asked) => reply(host, asked)));
       return;
     case "close":
-      host.pulse.stop();
+      host.ticker.stop();
       await close(supervisor);
       batches.close();
       return opened.release();

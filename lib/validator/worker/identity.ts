@@ -10,7 +10,7 @@ import { vrfKey, vrfKeygen } from "@/lib/protocol/crypto/ecvrf";
 import { publicKeyOf } from "@/lib/protocol/crypto/ed25519";
 import { generateSigningKey, openSigningKey, type SigningKey } from "@/lib/protocol/crypto/signer";
 import type { ObserverReason } from "@/lib/trace/trace";
-import type { Wish } from "@/lib/validator/port/port";
+import type { StoreRequest } from "@/lib/validator/port/port";
 import type { SeatKeys } from "@/lib/validator/runtime/messageVerifier";
 import { isKeyRefused } from "@/lib/validator/storage/keyRefusal";
 import { createMemoryStore } from "@/lib/validator/storage/memory";
@@ -61,9 +61,13 @@ interface Opening extends IdentityPlatform {
  * @throws StorageError if the seat this tab had is gone or its database does not open, or if a process would have to start
  * an empty store beside one that does not open.
  */
-export async function openIdentity(roomCode: string, wish: Wish, platform: IdentityPlatform): Promise<Opened> {
-  const search = createSearch(roomCode, platform, platform.seats.isOfProcess === true || wish.type !== "watch");
-  const opened = await openWished(wish, { ...platform, roomCode, search });
+export async function openIdentity(
+  roomCode: string,
+  storeRequest: StoreRequest,
+  platform: IdentityPlatform,
+): Promise<Opened> {
+  const search = createSearch(roomCode, platform, platform.seats.isOfProcess === true || storeRequest.type !== "watch");
+  const opened = await openWished(storeRequest, { ...platform, roomCode, search });
   search.report();
   if (opened.image.isPoolDamaged)
     platform.warn({
@@ -73,40 +77,40 @@ export async function openIdentity(roomCode: string, wish: Wish, platform: Ident
   return opened;
 }
 
-async function openWished(wish: Wish, opening: Opening): Promise<Opened> {
+async function openWished(storeRequest: StoreRequest, opening: Opening): Promise<Opened> {
   const { seats, roomCode } = opening;
-  if (seats.keyFile !== undefined && wish.type !== "watch") {
+  if (seats.keyFile !== undefined && storeRequest.type !== "watch") {
     const publicKey = publicKeyOf(seats.keyFile.secretKey);
     const hasStore = (await seats.list(roomCode)).includes(seats.nameOf(roomCode, publicKey));
     if (!hasStore) return createNew("seat", opening);
     return openChosen({ type: "return", signingKey: toHex(publicKey) as PublicKey }, opening);
   }
-  return openChosen(wish, opening);
+  return openChosen(storeRequest, opening);
 }
 
-async function openChosen(wish: Wish, opening: Opening): Promise<Opened> {
-  switch (wish.type) {
+async function openChosen(storeRequest: StoreRequest, opening: Opening): Promise<Opened> {
+  switch (storeRequest.type) {
     case "return": {
-      const name = opening.seats.nameOf(opening.roomCode, fromHex(wish.signingKey));
+      const name = opening.seats.nameOf(opening.roomCode, fromHex(storeRequest.signingKey));
       const release = await opening.seats.hold(name, LOCK_WAIT_MS);
       if (release === null) return watchMeanwhile(name, opening);
-      return openOwn(wish.signingKey, release, opening);
+      return openOwn(storeRequest.signingKey, release, opening);
     }
     case "prefer":
-      return (await openPreferred(wish.keyStart, opening)) ?? openChosen(wish.otherwise, opening);
+      return (await openPreferred(storeRequest.keyStart, opening)) ?? openChosen(storeRequest.otherwise, opening);
     case "join":
       return (
         (await openFree(isSeated, opening)) ??
         (await openFree(isReader, opening)) ??
         (await openFree(lacksGenesis, opening)) ??
-        (wish.lobbyOpen ? createNew("seat", opening) : watch("no-seat", opening))
+        (storeRequest.lobbyOpen ? createNew("seat", opening) : watch("no-seat", opening))
       );
     case "new":
-      return createNew(wish.purpose, opening);
+      return createNew(storeRequest.purpose, opening);
     case "standIn":
       return (await openFree(isWaiting, opening)) ?? createNew("seat", opening);
     case "watch":
-      return watch(wish.why, opening);
+      return watch(storeRequest.why, opening);
   }
 }
 
@@ -180,7 +184,7 @@ async function openFree(fits: (opened: Opened) => boolean, opening: Opening): Pr
 async function openExisting(name: string, release: () => void, opening: Opening): Promise<Opened> {
   const { seats, search } = opening;
   const booted = await search
-    .patiently(name, () => boot(seats, name))
+    .withRetries(name, () => boot(seats, name))
     .catch((error) => {
       release();
       throw error;
@@ -261,7 +265,7 @@ async function createWith(
   const name = seats.nameOf(roomCode, publicKey);
   const release = (await seats.hold(name, 0)) ?? (() => {});
   try {
-    (await search.patiently(name, () => seats.create(identity, publicKey))).close();
+    (await search.withRetries(name, () => seats.create(identity, publicKey))).close();
   } catch (error) {
     // An attempt that found the disk full may have created the store and only failed to open it.
     if (!(error instanceof StorageError && error.code === "conflict")) {

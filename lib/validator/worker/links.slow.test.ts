@@ -14,11 +14,11 @@ afterEach(() => void vi.useRealTimers());
 
 function open() {
   const tracer = createTracer(viewOf([]), () => 0);
-  let tell = (_: MeshMessage): void => undefined;
-  const port = { send: () => true, consumed() {}, ban() {}, broken() {}, restrict() {}, pulse() {} };
+  let emit = (_: MeshMessage): void => undefined;
+  const port = { send: () => true, consumed() {}, ban() {}, broken() {}, restrict() {}, onTick() {} };
   const links = createLinks(
     (onMessage) => {
-      tell = onMessage;
+      emit = onMessage;
       return port;
     },
     tracer,
@@ -27,10 +27,10 @@ function open() {
   return {
     tracer,
     links,
-    tell: (message: MeshMessage) => tell(message),
+    emit: (message: MeshMessage) => emit(message),
     stats(...links: readonly Partial<LinkStats>[]) {
       const link = { rttMs: 3, bytesIn: 0, bytesOut: 0, queuedBytes: 0, dropped: 0, suspect: false };
-      tell({ type: "stats", links: links.map((it) => ({ ...link, peer: "ada" as PeerId, ...it })) });
+      emit({ type: "stats", links: links.map((it) => ({ ...link, peer: "ada" as PeerId, ...it })) });
     },
   };
 }
@@ -65,7 +65,7 @@ test("peer connection statistics are logged at once when a peer falls silent, re
 });
 
 test("a stopped validator logs the loss of an existing peer connection, but logs no new connections", async () => {
-  const { tracer, links, tell } = open();
+  const { tracer, links, emit } = open();
   const network = await createTestNetwork(1);
   const [host] = network.hosts;
   if (host === undefined) throw new Error("want a validator");
@@ -73,12 +73,12 @@ test("a stopped validator logs the loss of an existing peer connection, but logs
   const seatKey = host.runner.node.table.validators[0]?.signingKey ?? null;
   const up = { type: "linkUp", session: "s", seatKey, direct: false } as const;
   const down = { type: "linkDown", reason: { code: "closed", detail: "it broke" } } as const;
-  tell({ ...up, peer: ada });
+  emit({ ...up, peer: ada });
   links.attach(host.runner);
   links.detach();
-  tell({ ...down, peer: ada });
-  tell({ ...up, peer: ben });
-  tell({ ...down, peer: ben });
+  emit({ ...down, peer: ada });
+  emit({ ...up, peer: ben });
+  emit({ ...down, peer: ben });
   network.stop();
   expect(tracer.events).toMatchObject([
     { type: "peerUp", peer: ada, seat: 0 },
@@ -87,30 +87,30 @@ test("a stopped validator logs the loss of an existing peer connection, but logs
 });
 
 test("P35: a validator learns which peers have low latency, even if that was measured before it started", async () => {
-  const { links, tell } = open();
+  const { links, emit } = open();
   const network = await createTestNetwork(1);
   const [host] = network.hosts;
   if (host === undefined) throw new Error("want a validator");
   const isNear = () => [...host.runner.node.peers.values()].map((peer) => peer.isNear);
   const [ada, ben] = ["ada" as PeerId, "ben" as PeerId];
-  for (const peer of [ada, ben]) tell({ type: "linkUp", peer, session: "s", seatKey: null, direct: false });
-  tell({ type: "near", peer: ben });
+  for (const peer of [ada, ben]) emit({ type: "linkUp", peer, session: "s", seatKey: null, direct: false });
+  emit({ type: "near", peer: ben });
   links.attach(host.runner);
   expect(isNear()).toEqual([false, true]);
-  tell({ type: "near", peer: ada });
+  emit({ type: "near", peer: ada });
   expect(isNear()).toEqual([true, true]);
   network.stop();
 });
 
 test("P25: a restarted validator still knows the hello of a peer on an open link", async () => {
-  const { links, tell } = open();
+  const { links, emit } = open();
   const network = await createTestNetwork(1);
   const runner = () => present(network.hosts[0], "a validator").runner;
   const peer = "ada" as PeerId;
   links.attach(runner());
-  tell({ type: "linkUp", peer, session: "s", seatKey: null, direct: false });
+  emit({ type: "linkUp", peer, session: "s", seatKey: null, direct: false });
   for (const signedGenesis of [null, network.signedGenesis])
-    tell({
+    emit({
       type: "bytes",
       peer,
       priority: "votes",

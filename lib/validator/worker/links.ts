@@ -24,7 +24,7 @@ export type MeshMessage = Exclude<MeshToNode, { type: "sendCredit" | "channel" }
 export interface Links {
   readonly link: Link;
   /** Keeps the mesh going, which has no timers of its own. */
-  pulse(): void;
+  onTick(): void;
   /** Passes links and messages to this runtime from now on. */
   attach(runner: Runner): void;
   detach(): void;
@@ -61,7 +61,7 @@ export function createLinks(
   tracer: Tracer,
   onGenesis: (record: SignedGenesis) => void,
   areAllNear = false,
-  isPulseSlow = () => false,
+  isTickerSlow = () => false,
   sparesSeats = false,
 ): Links {
   const linkedPeers = new Map<PeerId, LinkedPeer>();
@@ -70,7 +70,7 @@ export function createLinks(
   let attached: Runner | null = null;
   /** Says who has which seat; known from the first runtime on. */
   let table: (() => ChainConfig) | null = null;
-  const onStats = createTeller(tracer, isPulseSlow);
+  const onStats = createNotifier(tracer, isTickerSlow);
 
   const seatOf = (key: PublicKey | null): number | null =>
     key === null || table === null ? null : seatIn(table(), key);
@@ -118,18 +118,18 @@ export function createLinks(
         return onStats(event.links);
     }
   });
-  const tellReaders = followReaders(mesh);
+  const reportReaders = followReaders(mesh);
 
   return {
     link: linkOver(mesh, (peer) => sparesSeats && seatOf(linkedPeers.get(peer)?.seatKey ?? null) !== null),
-    pulse() {
-      if (attached !== null) tellReaders(attached.node);
-      mesh.pulse();
+    onTick() {
+      if (attached !== null) reportReaders(attached.node);
+      mesh.onTick();
     },
     attach(runner) {
       attached = runner;
       table = () => runner.node.table;
-      tellReaders(runner.node);
+      reportReaders(runner.node);
       for (const [peer, linked] of linkedPeers) {
         greet(peer, linked);
         for (const event of linked.waiting) handOver(runner, linked, event);
@@ -159,12 +159,12 @@ const newcomer = ({ session, seatKey }: Extract<MeshToNode, { type: "linkUp" }>)
 });
 
 /** Records the links' statistics every {@link FIGURES_MS}. */
-function createTeller(tracer: Tracer, isPulseSlow: () => boolean): (links: readonly LinkStats[]) => void {
+function createNotifier(tracer: Tracer, isTickerSlow: () => boolean): (links: readonly LinkStats[]) => void {
   let told = { atMs: 0, peerClass: "" };
   return (links) => {
     const atMs = performance.now();
     const peerClass = links.map(({ peer, suspect, rttMs }) => `${peer} ${suspect} ${rttMs !== null}`).join("\n");
-    const everyMs = isPulseSlow() ? SLOW_FIGURES_MS : FIGURES_MS;
+    const everyMs = isTickerSlow() ? SLOW_FIGURES_MS : FIGURES_MS;
     if (links.length === 0 || (peerClass === told.peerClass && atMs - told.atMs < everyMs)) return;
     told = { atMs, peerClass };
     tracer.record({ type: "links", links });

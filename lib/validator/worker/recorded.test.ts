@@ -92,7 +92,7 @@ async function openSeat(seats = seatsInMemory()): Promise<Seated> {
       type: "open",
       roomCode: ROOM,
       networkId: null,
-      wish: { type: "new", purpose: "seat" },
+      storeRequest: { type: "new", purpose: "seat" },
       mesh: new MessageChannel().port1,
     },
     {
@@ -101,7 +101,7 @@ async function openSeat(seats = seatsInMemory()): Promise<Seated> {
       nowMs: Date.now,
       clock: realClock,
       defer: queueMicrotask,
-      openMesh: () => () => ({ send: () => true, consumed() {}, ban() {}, broken() {}, restrict() {}, pulse() {} }),
+      openMesh: () => () => ({ send: () => true, consumed() {}, ban() {}, broken() {}, restrict() {}, onTick() {} }),
       post(message) {
         heard.push(message);
         for (const look of [...waiting]) look();

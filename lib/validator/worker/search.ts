@@ -28,7 +28,7 @@ export interface Held extends Booted {
 
 export interface Search {
   /** Repeats an attempt on a store for as long as the store is locked or its disk is full. */
-  patiently<T>(name: string, attempt: () => Promise<T>): Promise<T>;
+  withRetries<T>(name: string, attempt: () => Promise<T>): Promise<T>;
   /** The stores of the room that no worker holds, opened one at a time. The caller closes and releases each. */
   free(except?: string): AsyncGenerator<Held>;
   /** Call before a store is created. @throws StorageError `failed` if a store of a process did not open */
@@ -44,7 +44,7 @@ export function createSearch(roomCode: string, deps: SearchDeps, waitsForRoom: b
   let hasNewer = false;
   const details = (): string => [...unreadable].map(([name, why]) => `${name} cannot be opened (${why})`).join("; ");
 
-  async function patiently<T>(name: string, attempt: () => Promise<T>): Promise<T> {
+  async function withRetries<T>(name: string, attempt: () => Promise<T>): Promise<T> {
     for (let isWaiting = false; ; isWaiting = true) {
       try {
         const value = await attempt();
@@ -67,7 +67,7 @@ export function createSearch(roomCode: string, deps: SearchDeps, waitsForRoom: b
     const release = await seats.hold(name, 0);
     if (release === null) return null;
     try {
-      return { ...(await patiently(name, () => boot(seats, name))), name, release };
+      return { ...(await withRetries(name, () => boot(seats, name))), name, release };
     } catch (error) {
       release();
       // A browser may still list a database that it has deleted.
@@ -79,7 +79,7 @@ export function createSearch(roomCode: string, deps: SearchDeps, waitsForRoom: b
   }
 
   return {
-    patiently,
+    withRetries,
     async *free(except) {
       for (const name of await namesIn(seats, roomCode)) {
         const held = name === except || unreadable.has(name) ? null : await tryToOpen(name);

@@ -26,7 +26,7 @@ test.each<readonly [StorageError["code"], string]>([
   const { port1, port2 } = new MessageChannel();
   const served = serveHost({ seats, subtle: undefined, defer: queueMicrotask, post: (message) => told.push(message) });
   const wish = { type: "return", signingKey: "ab".repeat(32) as PublicKey } as const;
-  served.receive({ type: "open", roomCode: "R00MC0DE", networkId: null, wish, mesh: port1 });
+  served.receive({ type: "open", roomCode: "R00MC0DE", networkId: null, storeRequest: wish, mesh: port1 });
   await expect.poll(() => told).toMatchObject([{ type: "failed", code: reported }]);
   served.receive({ type: "close" });
   await sleep(0);

@@ -27,7 +27,7 @@ function observerWith(blocks: readonly FinalBlock[]): MemoryTables {
 function takeOver(own: MemoryTables, other: MemoryTables) {
   const open = (tables: MemoryTables) => ({ store: createMemoryStore(tables), image: bootImageOf(tables) });
   const search: Search = {
-    patiently: (_, attempt) => attempt(),
+    withRetries: (_, attempt) => attempt(),
     async *free() {
       yield { ...open(other), name: "other", release: () => {} };
     },

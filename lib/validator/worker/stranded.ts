@@ -29,11 +29,11 @@ export async function takeStranded(name: string, { store, image }: Booted, searc
         continue;
       const batch = await takeover({ store, image: taken }, other.image);
       if (batch !== null) {
-        await search.patiently(name, () => write(store, batch));
+        await search.withRetries(name, () => write(store, batch));
         taken = await store.boot();
       }
       if (forgetsOldIds(genesis.params) && pool.length > 0)
-        await search.patiently(other.name, () => write(other.store, { dropFromPool: pool.map(({ id }) => id) }));
+        await search.withRetries(other.name, () => write(other.store, { dropFromPool: pool.map(({ id }) => id) }));
     } finally {
       other.store.close();
       other.release();

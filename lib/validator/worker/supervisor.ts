@@ -80,9 +80,9 @@ export interface Supervisor {
 /** After this many failed writes without a final block between them, the disk counts as broken. */
 const RESTARTS_MAX = 5;
 /** Between two looks at a full disk. */
-const LOOK_MS = 2_000;
+const POLL_MS = 2_000;
 /** After so many looks the validator is started in any case: votes need less room than the store keeps in reserve. */
-const LOOKS_MAX = 10;
+const POLLS_MAX = 10;
 
 export function createSupervisor(deps: SupervisorDeps): Supervisor {
   const supervisor: Supervisor = {
@@ -261,15 +261,15 @@ function awaitRoom(supervisor: Supervisor, error: StorageError, looks = 1): void
   if (supervisor.isClosed) return;
   const code = error.code === "quota" ? "disk-full" : "store-busy";
   if (looks === 1) post({ type: "warning", warning: { code, detail: error.message } });
-  const stopWaiting = clock.schedule(LOOK_MS, () => void look());
+  const stopWaiting = clock.schedule(POLL_MS, () => void poll());
   supervisor.stopWaiting = stopWaiting;
 
-  async function look(): Promise<void> {
+  async function poll(): Promise<void> {
     // A store that was closed for a failed restart does not answer: only the next restart tells.
     const usage = await supervisor.running?.runner.store.usage().catch(() => undefined);
     if (supervisor.stopWaiting !== stopWaiting) return;
     const isFull = usage !== undefined && usage.quotaBytes !== null && usage.usedBytes >= usage.quotaBytes;
-    if (isFull && looks < LOOKS_MAX) awaitRoom(supervisor, error, looks + 1);
+    if (isFull && looks < POLLS_MAX) awaitRoom(supervisor, error, looks + 1);
     else await restart(supervisor);
   }
 }

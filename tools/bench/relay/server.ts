@@ -24,11 +24,11 @@ export async function withServer<T>(packageFolder: string, use: (server: RelaySe
   try {
     const web = workspace.start(process.execPath, [commandIn(packageFolder), "start"], launch);
     await web.until("the web server", () => responds(`${origin}/api/health`));
-    async function look() {
+    async function poll() {
       const { relay } = (await (await fetch(`${origin}/api/health`)).json()) as { relay: RelayCounts };
       return { ...relay, processorMs: processorMsOf(web.pid), atMs: performance.now() };
     }
-    return await use({ origin, workspace, look });
+    return await use({ origin, workspace, look: poll });
   } finally {
     await workspace.close();
   }

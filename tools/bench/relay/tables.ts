@@ -39,13 +39,13 @@ export async function measureLatency(server: RelayServer, seconds: number): Prom
 
 export async function measureHall(server: RelayServer, seconds: number): Promise<HallFigures> {
   const table = createHouses(server, HALL);
-  const look = async () => ({ ...(await lookAtAll(table.houses)), relay: await server.look() });
+  const poll = async () => ({ ...(await lookAtAll(table.houses)), relay: await server.look() });
   try {
     await table.open();
     await table.load(WARM_UP_SECONDS);
-    const before = await look();
+    const before = await poll();
     await table.load(seconds);
-    const after = await look();
+    const after = await poll();
     await table.check();
     const used = (key: "packets" | "bytes" | "processorMs" | "atMs"): number => after.relay[key] - before.relay[key];
     const blocks = after.highest - before.highest;

@@ -52,7 +52,7 @@ const BEGUN_MS = 300_000;
 const CALM_MS = 15_000;
 /** The timeout from the end of the load until all transactions are final at all validators. */
 const SETTLED_MS = 180_000;
-const LOOK_MS = 1_000;
+const POLL_MS = 1_000;
 
 type Say = (line: string) => void;
 
@@ -158,7 +158,7 @@ export function compare(chains: readonly Chain[], accepted: readonly string[]): 
 }
 
 export async function until(houses: readonly House[], limitMs: number, isSo: (all: Look) => boolean): Promise<Look> {
-  for (const endMs = performance.now() + limitMs; ; await pause(LOOK_MS)) {
+  for (const endMs = performance.now() + limitMs; ; await pause(POLL_MS)) {
     const all = await lookAtAll(houses);
     if (isSo(all)) return all;
     if (performance.now() < endMs) continue;

@@ -4,13 +4,13 @@
  */
 import { setTimeout as pause } from "node:timers/promises";
 import { openHeadless } from "@/extras/headless/headless";
+import { listenForTcp } from "@/extras/headless/tcp";
 import { loadWebRtc } from "@/extras/headless/webrtc";
-import { listenForWires } from "@/extras/headless/wires";
 import { ok } from "@/lib/base/result";
 import type { WebRtc } from "@/lib/network/links/link";
 import type { SessionApi } from "@/lib/validator/session/api";
 import type { Asked, Chain, Look, Wanted } from "./house";
-import { countSends, countWires, type Sends } from "./sends";
+import { countSends, countTcp, type Sends } from "./sends";
 
 interface Resident {
   readonly api: SessionApi;
@@ -47,7 +47,7 @@ async function open({ origin, room, folder, names, others, links }: Wanted): Pro
     const opened = await openHeadless(
       isIndirect ? { ...about, addresses: { isTcpOnly: true } } : about,
       load,
-      links === "tcp" ? countWires(listenForWires, sends) : async () => ok(null),
+      links === "tcp" ? countTcp(listenForTcp, sends) : async () => ok(null),
     );
     if (!opened.ok) throw new Error(opened.error);
     const { session, api } = opened.value;
@@ -75,7 +75,7 @@ async function untilLinked(others: number): Promise<void> {
   for (const endMs = performance.now() + LINKED_MS; sends.links < links && performance.now() < endMs; ) await pause(20);
 }
 
-function look(): Look {
+function poll(): Look {
   const statuses = residents.map(({ api }) => api.status());
   const { user, system } = process.cpuUsage();
   return {
@@ -122,7 +122,7 @@ async function chains(height: number): Promise<readonly Chain[]> {
 async function respond(asked: Asked): Promise<unknown> {
   if (asked.type === "open") return open(asked.wanted);
   if (asked.type === "load") return submit(asked);
-  return asked.type === "chains" ? chains(asked.height) : look();
+  return asked.type === "chains" ? chains(asked.height) : poll();
 }
 
 process.on("disconnect", () => process.exit());

@@ -1,6 +1,6 @@
 /** Counts the messages and bytes that validators send over WebRTC data channels or TCP. */
 
-import type { listenForWires, WirePort } from "@/extras/headless/wires";
+import type { listenForTcp, TcpPort } from "@/extras/headless/tcp";
 import { ok } from "@/lib/base/result";
 import type { WebRtc } from "@/lib/network/links/link";
 
@@ -42,8 +42,8 @@ export function countSends(rtc: WebRtc, sends: Sends): WebRtc {
 const MESSAGE_BYTES_MIN = 40;
 
 /** Wraps the validators' TCP listener so that it counts what is sent. */
-export function countWires(listen: typeof listenForWires, sends: Sends): typeof listenForWires {
-  const counted = ({ open, ...port }: WirePort): WirePort => ({
+export function countTcp(listen: typeof listenForTcp, sends: Sends): typeof listenForTcp {
+  const counted = ({ open, ...port }: TcpPort): TcpPort => ({
     ...port,
     open(events) {
       const wires = open(events);

@@ -62,13 +62,13 @@ export function simulateSeats(seats: number, seconds: number): SeatsRun {
 }
 
 /** Processes events up to `untilMs`, and calls `tell` after each event. */
-export function advance(world: World, untilMs: number, tell: (event: SimEvent) => void): void {
+export function advance(world: World, untilMs: number, emit: (event: SimEvent) => void): void {
   while (peekMs(world.heap) <= untilMs) {
     const { atMs, event } = present(take(world.heap), "an event that is due");
     world.nowMs = atMs;
     world.events++;
     happen(world, event);
-    tell(event);
+    emit(event);
   }
   world.nowMs = untilMs;
 }

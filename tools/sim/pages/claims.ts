@@ -21,7 +21,7 @@ import type { TabState } from "@/lib/validator/session/state";
 import type { Heard } from "./heard";
 import { falsePresent, type Witness } from "./present";
 import { type Claims, hasCast, hasVotedAt, isFaulty, keyOf, leadersOf, shownKey, type VoteKind } from "./truth";
-import { falseRecords, falseWords } from "./words";
+import { describeFalse, falseRecords } from "./words";
 
 const COLUMNS = 8;
 
@@ -152,7 +152,7 @@ function* ring(world: World, state: TabState, columns: readonly Column[], linger
   if (shown === undefined) return;
   const { height, round } = shown;
   const { committer, proposer } = leadersOf(world, height, round);
-  yield* falseWords(world, view, shown);
+  yield* describeFalse(world, view, shown);
   const seats = seatSummaries(view, state, shown);
   for (const it of seats) {
     const key = shownKey(view, it.seat);

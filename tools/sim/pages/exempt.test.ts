@@ -34,7 +34,7 @@ const LISTED = Object.values(EXEMPT).flatMap((files) => Object.entries(files).fl
 
 test("every selector is called by the page oracle, or is listed with a reason in tools/sim/pages/exempt.ts", () => {
   expect(SELECTORS.filter((it) => CHECKED.includes(it))).toEqual(
-    expect.arrayContaining(["seatNews: seatNews", "catchUp: caughtUpWords", "notices: noticesOf"]),
+    expect.arrayContaining(["seatNews: seatNews", "catchUp: describeCaughtUp", "notices: noticesOf"]),
   );
   expect(SELECTORS.filter((it) => !CHECKED.includes(it) && !LISTED.includes(it))).toEqual([]);
 });

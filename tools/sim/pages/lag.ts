@@ -48,7 +48,7 @@ export const LAG_MIN = 3;
 /** A reader does not notice a page that is wrong for a shorter time. */
 const GLANCE_MS = 1_000;
 /** How long a reader may be told "Catching up" without a reason, if the node has a link, and if it is still looking for one. */
-const PATIENCE_MS = { linked: 5_000, alone: 20_000 };
+const TIMEOUT_MS = { linked: 5_000, alone: 20_000 };
 
 export function followLag(world: World, host: Host, lag: Lag, event: TraceEvent): void {
   const { nowMs, oracle } = world;
@@ -83,7 +83,7 @@ const isFounding = ({ incarnation }: Host, { seat, tip, at, table }: EventOf<"be
 
 /** Whether the node has long been level with the table, with nothing left to read. */
 export const isStuck = ({ nowMs }: World, { node }: Host, { disturbedMs }: Lag): boolean =>
-  nowMs - disturbedMs > PATIENCE_MS[node?.peers.size ? "linked" : "alone"];
+  nowMs - disturbedMs > TIMEOUT_MS[node?.peers.size ? "linked" : "alone"];
 
 /** Whether the node receives nothing, or has just begun to receive again. The only validator of a table misses nothing. */
 export const isOutOfTouch = ({ nowMs }: World, host: Host, { isPaused, wokeMs, wokeAlone }: Lag): boolean =>

@@ -1,25 +1,25 @@
 /** Rules 7 to 10: what a page says of the table's present, of its own return, and of validators that have returned. */
 
 import { phaseCards } from "@/components/learn/selectors/phaseCards";
-import { leaveWords } from "@/components/notices/leaving";
+import { describeLeave } from "@/components/notices/leaving";
 import { noticesOf } from "@/components/notices/notices";
-import { pendingWords } from "@/components/pool/selectors/pendingWords";
+import { describePending } from "@/components/pool/selectors/pendingText";
 import { gridRows } from "@/components/rounds/selectors/gridRows";
 import { seatNews } from "@/components/seats/selectors/seatNews";
 import { tabTitle } from "@/components/shell/tabTitle";
 import { ownRole } from "@/components/tile/selectors/ownRole";
-import { browserWords, healthOf, rosterOf, spareWords } from "@/components/validators/selectors/roster";
+import { describeBrowser, describeSpare, healthOf, rosterOf } from "@/components/validators/selectors/roster";
 import { keyAt } from "@/extras/simulator/oracle/setBooks";
 import type { Host, World } from "@/extras/simulator/world/world";
-import { lackWords, rowTop } from "@/lib/page/selectors/blockRow";
+import { describeLack, rowTop } from "@/lib/page/selectors/blockRow";
 import { failureStory } from "@/lib/page/selectors/failureStory";
-import { quorumOf, votingOf, votingShare, votingWords } from "@/lib/page/selectors/quorum";
+import { describeVoting, quorumOf, votingOf, votingShare } from "@/lib/page/selectors/quorum";
 import { gridColumns } from "@/lib/page/selectors/roundsGrid";
 import { isAtStandstill, isCatchingUp, phaseOf } from "@/lib/trace/phase";
-import { caughtUpWords, isOnItsWay, newestBlocks } from "@/lib/trace/selectors/catchUp";
+import { describeCaughtUp, isOnItsWay, newestBlocks } from "@/lib/trace/selectors/catchUp";
 import { announcement, explain, headline, plain } from "@/lib/trace/selectors/explain";
 import { seatName } from "@/lib/trace/selectors/rounds";
-import { seatSummaries, seatWords } from "@/lib/trace/selectors/seatSummary";
+import { describeSeat, seatSummaries } from "@/lib/trace/selectors/seatSummary";
 import { shownRound } from "@/lib/trace/selectors/shownRound";
 import type { View } from "@/lib/trace/view";
 import type { TabState } from "@/lib/validator/session/state";
@@ -68,7 +68,7 @@ function narration(state: TabState, before: View): readonly string[] {
     "a phase": rounds.some((it) => phaseCards(it, view, phaseOf(view, view.at)).step !== null),
     "a sentence about a round": /round|propos|attest|about \d/i.test(plain(explain(view, view.at), view.at)),
     "an open column": gridColumns(view, 1).some(({ outcome }) => outcome === "open"),
-    "a pending block's votes": /\d/.test(pendingWords(view)),
+    "a pending block's votes": /\d/.test(describePending(view)),
     "a round that cannot end": failureStory(view, [], true)?.isStuck === true,
     "a seat's part in a round": rosterOf(view, state, null).some(({ role }) => role !== "–"),
     "an announcement": announcement(before, view) !== null,
@@ -85,14 +85,14 @@ function verdicts(state: TabState, { isPaused }: Lag): readonly string[] {
   const health = healthOf(view, voting, rosterOf(view, state, null), new Set());
   const notices = noticesOf(state);
   const parts = {
-    "an absent seat": seatSummaries(view, state).some((it) => ABSENT.test(seatWords(it))),
+    "an absent seat": seatSummaries(view, state).some((it) => ABSENT.test(describeSeat(it))),
     "an absent row": gridRows(view, view, state, []).some(
       ({ note, isSelf }) => ABSENT.test(note) && !(isSelf && isPaused && note === `paused since #${view.height}`),
     ),
     "a count of voters": /\d/.test(
-      `${votingWords(voting)} ${votingShare(voting)} ${spareWords(health)} ${browserWords(health)}`,
+      `${describeVoting(voting)} ${votingShare(voting)} ${describeSpare(health)} ${describeBrowser(health)}`,
     ),
-    "a forecast for the table": /remain|stalls/.test(leaveWords(state)),
+    "a forecast for the table": /remain|stalls/.test(describeLeave(state)),
     "a verdict on the quorum": quorumOf(state) !== "unknown",
     "news of seats": seatNews(view, state, view.at).length > 0,
     "a notice about the others": notices.some(({ kind }) =>
@@ -105,7 +105,7 @@ function verdicts(state: TabState, { isPaused }: Lag): readonly string[] {
 
 /** Rule 8. */
 function* fetched(world: World, view: View, { lag }: Witness, behind: boolean): Claims {
-  const words = caughtUpWords(view);
+  const words = describeCaughtUp(view);
   if (words === null) return;
   const [from = 0, to = from] = (words.match(/\d+/g) ?? []).map(Number);
   const where = `"${words}" at #${view.tip.height} of ${world.oracle.chain.size}`;
@@ -120,7 +120,7 @@ function* newest({ oracle }: World, view: View): Claims {
   // A certificate may exist before any node has stored its block, and a node that repairs a block counts that one.
   const beyond = oracle.chain.size + 2;
   if (isOnItsWay(view, beyond) || rowTop(view, 0) >= beyond)
-    yield [8, "a block that is not final is said to be missing here", lackWords(view.tip.height, rowTop(view, 0))];
+    yield [8, "a block that is not final is said to be missing here", describeLack(view.tip.height, rowTop(view, 0))];
 }
 
 /** P31 calls a validator absent after 90 s without a vote or Status. */
@@ -146,7 +146,7 @@ function* news(world: World, state: TabState, { heard, host }: Witness): Claims 
       name === seatName(view, Number(seat)) &&
       shownKey(view, Number(seat)) === keyAt(world, Number(from), Number(seat));
     if (name !== undefined && !isOwner()) yield [2, "the news gives a seat to the wrong validator", title];
-    if (/ voting, /.test(title) && title !== votingWords(votingOf(state)))
+    if (/ voting, /.test(title) && title !== describeVoting(votingOf(state)))
       yield [5, "the news and the bar count different voters", title];
   }
 }

@@ -52,7 +52,7 @@ const BEFORE_MS = 3_000;
 /** Longer than any page may need to catch up, or to give up. */
 const AFTER_MS = 30_000;
 /** A visible tab keeps the table out of idle mode. */
-const ROUSE_MS = 5_000;
+const EXIT_IDLE_MS = 5_000;
 
 export function returnWithPages(seed: number, plan = returnOf(seed), afterMs = AFTER_MS) {
   const calm = calmConfig(plan.seats, unboundedParams(plan.params));
@@ -81,6 +81,6 @@ function pass(world: World, { isIdle }: Return, ms: number): void {
   for (const untilMs = world.nowMs + Math.ceil(ms); world.nowMs < untilMs; ) {
     const visible = world.hosts.find(({ node, paused }) => node !== null && paused === null);
     if (!isIdle && visible) dispatch(world, visible, { type: "rouse" });
-    advance(world, Math.min(untilMs, world.nowMs + ROUSE_MS), () => false);
+    advance(world, Math.min(untilMs, world.nowMs + EXIT_IDLE_MS), () => false);
   }
 }

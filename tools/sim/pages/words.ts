@@ -9,17 +9,17 @@ import type { World } from "@/extras/simulator/world/world";
 import { failureStory } from "@/lib/page/selectors/failureStory";
 import type { Column } from "@/lib/page/selectors/roundsGrid";
 import { phaseOf } from "@/lib/trace/phase";
-import { drawSentences, shownDraw } from "@/lib/trace/selectors/drawWords";
+import { drawSentences, shownDraw } from "@/lib/trace/selectors/drawText";
 import { explain, explainOutcome, headline, type Part } from "@/lib/trace/selectors/explain";
 import { asOf } from "@/lib/trace/selectors/pastSeats";
-import { missingVoteWords, seatName } from "@/lib/trace/selectors/rounds";
+import { describeMissingVote, seatName } from "@/lib/trace/selectors/rounds";
 import type { ShownRound } from "@/lib/trace/selectors/shownRound";
 import type { View } from "@/lib/trace/view";
 import type { TabState } from "@/lib/validator/session/state";
 import { type Claims, hasCast, hasVotedAt, isFaulty, leadersOf, shownKey } from "./truth";
 
 /** The sentences, the badge, the cards and the captions of the round on the ring. */
-export function* falseWords(world: World, now: View, shown: ShownRound): Claims {
+export function* describeFalse(world: World, now: View, shown: ShownRound): Claims {
   const { height, round, outcome, drawn } = shown;
   const [view, where] = [asOf(now, height), `${height}/${round}`];
   const { committer, proposer } = leadersOf(world, height, round);
@@ -46,7 +46,7 @@ export function* falseWords(world: World, now: View, shown: ShownRound): Claims 
   if (outcome !== null && /is final/.test(explainOutcome(shown, now).join("")) && !world.oracle.chain.has(height))
     yield [3, "a block is called final too early", where];
   for (const kind of ["attest", "finality"] as const)
-    if (missingVoteWords(view, shown, kind, outcome !== null) === "all have signed")
+    if (describeMissingVote(view, shown, kind, outcome !== null) === "all have signed")
       for (const seat of view.table?.validators.keys() ?? [])
         if (!hasCast(world, shownKey(view, seat), kind, height, round)) yield [3, "a caption invents a vote", where];
 }

@@ -2,7 +2,7 @@
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { logOutputOf, runDevnet } from "@/extras/devnet/cli/devnet";
-import { readWanted, USAGE, type Wanted } from "@/extras/devnet/cli/options";
+import { type CommandOptions, readOptions, USAGE } from "@/extras/devnet/cli/options";
 import { runCommand } from "@/lib/cli/command";
 import { type Log, withLog } from "@/lib/cli/log";
 import { ROOT } from "@/lib/cli/tools";
@@ -13,6 +13,6 @@ async function build(): Promise<boolean> {
   return true;
 }
 
-const run = (wanted: Wanted, log: Log): Promise<number> => runDevnet(wanted, log, build);
+const run = (options: CommandOptions, log: Log): Promise<number> => runDevnet(options, log, build);
 
-process.exit(await runCommand({ usage: USAGE, read: readWanted, run: withLog("devnet", run, logOutputOf) }));
+process.exit(await runCommand({ usage: USAGE, read: readOptions, run: withLog("devnet", run, logOutputOf) }));

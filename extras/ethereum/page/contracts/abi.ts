@@ -70,7 +70,7 @@ export function parseAbi(json: unknown): Result<Abi, string> {
     const excess = jsonExcess(JSON.stringify(json ?? null), ABI_LIMITS);
     if (excess !== undefined) return err(`it is too large (${excess})`);
     const parsed = z.array(entrySchema).safeParse(json);
-    if (!parsed.success) return err(placeWords(parsed.error.issues[0]?.path ?? []));
+    if (!parsed.success) return err(describePlace(parsed.error.issues[0]?.path ?? []));
     const chars = JSON.stringify(parsed.data).length;
     return chars > ABI_CHARS_MAX
       ? err(`it has ${chars} characters, and the limit is ${ABI_CHARS_MAX}`)
@@ -82,7 +82,7 @@ export function parseAbi(json: unknown): Result<Abi, string> {
   }
 }
 
-function placeWords([index, ...path]: readonly PropertyKey[]): string {
+function describePlace([index, ...path]: readonly PropertyKey[]): string {
   if (index === undefined) return "it is not a list";
   return `entry ${Number(index) + 1} ${path.length === 0 ? "is not an object" : `has no valid “${path.join(".")}”`}`;
 }

@@ -48,7 +48,7 @@ function parseJson(text: string): Result<unknown, string> {
 
 function artifactIn(json: unknown, fileName: string): Result<Artifact, string> {
   const entries = Array.isArray(json) ? json : at(json, "abi");
-  if (entries === undefined) return err(`${otherFileWords(json)}. ${ADVICE}`);
+  if (entries === undefined) return err(`${describeOtherFile(json)}. ${ADVICE}`);
   const abi = parseAbi(entries);
   if (!abi.ok) return err(`has an ABI that the page cannot use: ${abi.error}.`);
   const [target] = Object.values(Object(at(json, "metadata", "settings", "compilationTarget")));
@@ -63,7 +63,7 @@ const at = (json: unknown, ...path: readonly string[]): unknown =>
     json,
   );
 
-function otherFileWords(json: unknown): string {
+function describeOtherFile(json: unknown): string {
   if (at(json, "buildInfo") !== undefined) return "is Hardhat's debug file, which lies beside the artifact";
   const isBuild = ["output", "input", "contracts", "source_id_to_path"].some((key) => at(json, key) !== undefined);
   return isBuild ? "describes a whole build, not one contract" : "has no ABI";
@@ -76,13 +76,14 @@ function codeIn(json: unknown): Result<Hex, string> {
   if (code === undefined) return err("This file has only an ABI. To deploy the contract, use its artifact.");
   const digits = typeof code === "string" ? code.trim().replace(/^0x/i, "") : null;
   if (digits === "") return err("This is an interface or an abstract contract, so it has no code to deploy.");
-  if (digits?.includes("__")) return err(unlinkedWords(at(bytecode, "linkReferences") ?? at(json, "linkReferences")));
+  if (digits?.includes("__"))
+    return err(describeUnlinked(at(bytecode, "linkReferences") ?? at(json, "linkReferences")));
   if (digits === null || digits.length % 2 !== 0 || /[^0-9a-f]/i.test(digits))
     return err("The bytecode in this file is not hexadecimal. Compile the contract again.");
   return ok<Hex>(`0x${digits.toLowerCase()}`);
 }
 
-function unlinkedWords(references: unknown): string {
+function describeUnlinked(references: unknown): string {
   const names = Object.values(Object(references)).flatMap((libraries) => Object.keys(Object(libraries)));
   const which = names.length === 0 ? "" : `: ${safeLine(names.join(", "), 200)}`;
   return `The code needs libraries that are not linked${which}. Deploy them first, and compile with their addresses.`;

@@ -79,7 +79,7 @@ export function openBook(local: Local | null, networkId: string, nowMs: () => nu
     );
     const kept = [...parsed.values()].filter((it) => it !== null).filter(({ id }) => !unkept.has(id));
     listed = [...kept, ...unkept.values()].toSorted((a, b) => b.addedAtMs - a.addedAtMs);
-    listeners.tell();
+    listeners.emit();
   }
 
   function write(givenId: Hex, { name, abi, addedAtMs }: Pick<Contract, "name" | "abi" | "addedAtMs">): void {

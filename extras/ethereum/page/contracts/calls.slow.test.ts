@@ -14,7 +14,7 @@ import { callOf, deploymentOf, findContract, readResult } from "./calls";
 import { decodeEvent } from "./codec";
 import { createLogSearch } from "./events";
 import { readForm } from "./inputs";
-import { causeWords, readCause, sendRefusal } from "./reverts";
+import { describeCause, readCause, sendRefusal } from "./reverts";
 import GUESTBOOK from "./testing/guestbook.json";
 
 const [ALICE, BOB] = ACCOUNTS;
@@ -97,7 +97,9 @@ test("says why a constructor, a read and a write revert", async () => {
   order([raw]);
   const { transaction, receipt } = await outcomeOf(keccak256(raw));
   const cause = await readCause(provider, transaction, receipt);
-  expect("message" in cause && causeWords(cause, abi.errors)).toBe("execution reverted: TooLong(length: 8, limit: 5)");
+  expect("message" in cause && describeCause(cause, abi.errors)).toBe(
+    "execution reverted: TooLong(length: 8, limit: 5)",
+  );
 });
 
 test("attaches only to an address with code, and notices a result that does not fit the ABI", async () => {

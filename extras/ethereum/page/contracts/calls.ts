@@ -4,7 +4,7 @@ import { concat, type Hex } from "ox/Hex";
 import type { TransactionRequest } from "@/extras/ethereum/page/account";
 import { safeLine } from "@/extras/ethereum/page/explorer/decode";
 import { ask, type Provider, requireResponse } from "@/extras/ethereum/page/explorer/rpc";
-import { etherWords } from "@/extras/ethereum/page/selectors/etherWords";
+import { formatEther } from "@/extras/ethereum/page/selectors/etherText";
 import { err, ok, type Result } from "@/lib/base/result";
 import type { AbiFunction, Item } from "./abi";
 import { decodeResult, type Shown } from "./codec";
@@ -24,7 +24,7 @@ export const callOf = (to: Hex, { selector }: Item, { args, value }: Encoded): T
 
 /** The title of a deployment or a call in the list of sent transactions. */
 export const titleOf = (action: string, { value }: Encoded): string =>
-  value === 0n ? action : `${action} with ${etherWords(value)}`;
+  value === 0n ? action : `${action} with ${formatEther(value)}`;
 
 interface Query {
   readonly from: Hex;

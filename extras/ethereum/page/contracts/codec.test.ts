@@ -10,7 +10,7 @@ import {
 } from "viem";
 import { expect, test } from "vitest";
 import { decodeEvent, decodeSelected } from "./codec";
-import { callRefusal, revertWords } from "./reverts";
+import { callRefusal, describeRevert } from "./reverts";
 import { abiOf } from "./testing/abis";
 
 const word = (value: number): Hex => pad(toHex(value));
@@ -74,7 +74,7 @@ test.each([
   ["a truncated Error(string) gives no reason", "0x08c379a0" as const, null],
   ["zero bytes gives no reason", "0x" as const, null],
 ])("revert data of %s", (_, data, words) => {
-  expect(revertWords(data, abiOf(...ERRORS.slice(2)).errors)).toBe(words);
+  expect(describeRevert(data, abiOf(...ERRORS.slice(2)).errors)).toBe(words);
 });
 
 test.each([

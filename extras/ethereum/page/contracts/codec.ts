@@ -5,7 +5,7 @@
 import { type Parameter as CodecParameter, decode, encode } from "ox/AbiParameters";
 import { type Hex, toBytes } from "ox/Hex";
 import { format } from "ox/Value";
-import { addressWords } from "@/extras/ethereum/page/explorer/address";
+import { formatAddress } from "@/extras/ethereum/page/explorer/address";
 import { safeLine } from "@/extras/ethereum/page/explorer/decode";
 import type { Log } from "@/extras/ethereum/page/explorer/rpc";
 import { present } from "@/lib/base/assert";
@@ -136,7 +136,7 @@ function textOf(type: AbiType, value: Value): string {
       : `[${texts.join(", ")}]`;
   }
   if (type.kind === "number") return format(BigInt(value), type.decimals);
-  if (type.kind === "address") return addressWords(String(value));
+  if (type.kind === "address") return formatAddress(String(value));
   if (type.kind !== "string") return String(value);
   return JSON.stringify(new TextDecoder("utf-8", { ignoreBOM: true }).decode(toBytes(value as Hex)));
 }

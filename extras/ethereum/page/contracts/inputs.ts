@@ -2,7 +2,7 @@
 import { fromString, type Hex } from "ox/Hex";
 import { format } from "ox/Value";
 import { safeLine } from "@/extras/ethereum/page/explorer/decode";
-import { countWords } from "@/extras/ethereum/page/selectors/etherWords";
+import { formatCount } from "@/extras/ethereum/page/selectors/etherText";
 import { readAmount, readRecipient, withDecimalPoint } from "@/extras/ethereum/page/wallet/payment";
 import { visible } from "@/lib/base/pasted";
 import { err, ok, type Result } from "@/lib/base/result";
@@ -79,7 +79,7 @@ function readJson(type: AbiType, json: unknown, path: string): Read {
   if (type.kind === "array") {
     if (!Array.isArray(json)) return refuse(`Enter a list, such as ${exampleOf(type)}.`);
     if (type.length !== null && json.length !== type.length)
-      return refuse(`Enter ${countWords(type.length, "item")}, not ${json.length}.`);
+      return refuse(`Enter ${formatCount(type.length, "item")}, not ${json.length}.`);
     return collect(json.map((item, at) => readJson(type.item, item, `${path}[${at}]`)));
   }
   if (type.kind === "tuple") {
@@ -96,7 +96,7 @@ function readJson(type: AbiType, json: unknown, path: string): Read {
 function itemsOf(components: readonly Parameter[], json: unknown): Result<readonly unknown[], string> {
   if (Array.isArray(json) && json.length === components.length) return ok(json);
   if (typeof json !== "object" || json === null || Array.isArray(json) || !hasNames(components))
-    return err(`Enter ${countWords(components.length, "field")}.`);
+    return err(`Enter ${formatCount(components.length, "field")}.`);
   const given = new Map(Object.entries(json));
   const unknown = [...given.keys()].find((key) => !components.some(({ name }) => name === key));
   if (unknown !== undefined) return err(`There is no field “${safeLine(unknown, 40)}”.`);
@@ -128,7 +128,7 @@ function readBytes(length: number | null, text: string): Read {
   if (!/^0x[0-9a-f]*$/i.test(text) || text.length % 2 !== 0)
     return err("Enter 0x and two hexadecimal digits for each byte.");
   const bytes = text.length / 2 - 1;
-  if (length !== null && bytes !== length) return err(`Enter ${countWords(length, "byte")}, not ${bytes}.`);
+  if (length !== null && bytes !== length) return err(`Enter ${formatCount(length, "byte")}, not ${bytes}.`);
   return ok<Hex>(`0x${text.slice(2)}`);
 }
 

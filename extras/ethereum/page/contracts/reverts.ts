@@ -4,7 +4,7 @@ import { decodeNumber, decodeString, safeLine } from "@/extras/ethereum/page/exp
 import type { Provider, Receipt, Transaction } from "@/extras/ethereum/page/explorer/rpc";
 import { readTrace } from "@/extras/ethereum/page/explorer/traces";
 import { type Failure, readFailure } from "@/extras/ethereum/page/explorer/transactions";
-import { refusalWords } from "@/extras/ethereum/page/wallet/payment";
+import { describeRefusal } from "@/extras/ethereum/page/wallet/payment";
 import type { Item } from "./abi";
 import { decodeSelected } from "./codec";
 
@@ -26,7 +26,7 @@ const PANICS = new Map([
 ]);
 
 /** Null if the data is empty or unknown. */
-export function revertWords(data: Hex, errors: readonly Item[]): string | null {
+export function describeRevert(data: Hex, errors: readonly Item[]): string | null {
   const body: Hex = `0x${data.slice(10)}`;
   if (data.startsWith(ERROR_SELECTOR)) return decodeString(body, REASON_CHARS_MAX) || null;
   const code = data.startsWith(PANIC_SELECTOR) ? decodeNumber(body) : null;
@@ -46,9 +46,9 @@ export const sendRefusal = (cause: unknown, errors: readonly Item[]): string =>
 
 function refusalOf(cause: unknown, errors: readonly Item[], lead: string): string {
   const { data } = Object(cause);
-  if (typeof data !== "string" || !data.startsWith("0x")) return refusalWords(cause);
+  if (typeof data !== "string" || !data.startsWith("0x")) return describeRefusal(cause);
   if (data === "0x") return `${lead} without a reason.`;
-  const words = revertWords(`0x${data.slice(2)}`, errors);
+  const words = describeRevert(`0x${data.slice(2)}`, errors);
   return words === null ? `${lead} with an error that is not in the ABI: ${safeLine(data, 138)}` : `${lead}: ${words}`;
 }
 
@@ -60,16 +60,16 @@ export async function readCause(provider: Provider, transaction: Transaction, re
   const [outermost] = (await readTrace(provider, transaction.hash))?.calls ?? [];
   if (outermost?.error == null) return readFailure(provider, transaction, receipt);
   const { error, output } = outermost;
-  const words = revertWords(output, []);
+  const words = describeRevert(output, []);
   if (words !== null) return { type: "traced", message: `${error}: ${words}`, data: null };
   return { type: "traced", message: error, data: output === "0x" ? null : output };
 }
 
 /** The node's message, with the custom error if it is among these. */
-export function causeWords(
+export function describeCause(
   { message, data }: { readonly message: string; readonly data: string | null },
   errors: readonly Item[],
 ): string {
-  const words = data === null ? null : revertWords(`0x${data.slice(2)}`, errors);
+  const words = data === null ? null : describeRevert(`0x${data.slice(2)}`, errors);
   return words === null ? message : `${message}: ${words}`;
 }

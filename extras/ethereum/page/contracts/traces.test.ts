@@ -4,7 +4,7 @@ import { expect, test } from "vitest";
 import type { CallFrame, Provider, Receipt, Transaction } from "@/extras/ethereum/page/explorer/rpc";
 import { readTrace } from "@/extras/ethereum/page/explorer/traces";
 import { PROVIDER_CODES, ProviderError } from "@/extras/ethereum/page/providerError";
-import { causeWords, readCause } from "./reverts";
+import { describeCause, readCause } from "./reverts";
 import { abiOf } from "./testing/abis";
 
 const frame = (type: string, fields: Partial<CallFrame> = {}): CallFrame => ({
@@ -55,7 +55,7 @@ test.each([
   ["out of gas", undefined, "out of gas"],
 ])("a failed call's reason is read from its call trace as $2", async (error, output, words) => {
   const cause = await causeAt(tracing(frame("CALL", { error, ...(output && { output }) })));
-  expect(cause.type === "traced" && causeWords(cause, abiOf("error Late(uint256 by)").errors)).toBe(words);
+  expect(cause.type === "traced" && describeCause(cause, abiOf("error Late(uint256 by)").errors)).toBe(words);
 });
 
 test("a node that lacks the trace method or the state gives no trace; an unavailable node throws", async () => {

@@ -2,4 +2,4 @@
 import { checksum } from "ox/Address";
 
 /** In the mixed case of EIP-55, as wallets display it. */
-export const addressWords = (address: string): string => checksum(address.toLowerCase());
+export const formatAddress = (address: string): string => checksum(address.toLowerCase());

@@ -53,7 +53,7 @@ export const TRANSFER_TOPIC = hashOf(TRANSFER);
 
 export function decodeCall(input: Hex): Decoded | null {
   const shape = FUNCTIONS.get(input.slice(0, 10));
-  return shape === undefined ? null : decodeWords(shape, input.slice(10));
+  return shape === undefined ? null : describeDecode(shape, input.slice(10));
 }
 
 export function decodeLog({ topics: [topic = "0x", ...indexed], data }: Pick<Log, "topics" | "data">): Decoded | null {
@@ -61,12 +61,12 @@ export function decodeLog({ topics: [topic = "0x", ...indexed], data }: Pick<Log
   // ERC-721 has events with the same signatures, whose last argument is indexed.
   if (shape === undefined || indexed.length !== Object.values(shape[1]).filter((it) => it === "address").length)
     return null;
-  return decodeWords(shape, [...indexed, data].map((hex) => hex.slice(2)).join(""));
+  return describeDecode(shape, [...indexed, data].map((hex) => hex.slice(2)).join(""));
 }
 
 const WORD_DIGITS = 64;
 
-function decodeWords([name, parameters]: Shape, digits: string): Decoded | null {
+function describeDecode([name, parameters]: Shape, digits: string): Decoded | null {
   const entries = Object.entries(parameters);
   if (digits.length !== entries.length * WORD_DIGITS) return null;
   const args: Argument[] = [];

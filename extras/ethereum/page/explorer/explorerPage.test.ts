@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { addressFor, queryIn } from "@/lib/page/state/chain/tableAddress";
-import { sightUrl } from "@/lib/page/state/history/sight";
+import { sharedViewUrl } from "@/lib/page/state/history/sharedView";
 import { askedBy } from "@/lib/page/state/joining/invite";
 import { addressOfPath } from "@/lib/page/state/joining/roomCode";
 import { explorerPaths, parseExplorerPage } from "./explorerPage";
@@ -22,7 +22,7 @@ test.each([
   expect(Object.fromEntries(query)).toEqual({ v: "ethereum", page: path });
   expect(addressFor(TABLE, query, PATHS)).toEqual({ pathname, search: new URLSearchParams() });
   expect(addressOfPath(["7QK4MZ2X", ...path.split("/")], "", PATHS)).toBe(pathname);
-  expect(sightUrl("", "7QK4MZ2X", null, `${query}`, PATHS)).toBe(pathname);
+  expect(sharedViewUrl("", "7QK4MZ2X", null, `${query}`, PATHS)).toBe(pathname);
   expect(askedBy({ pathname, search: "" }, false).watch).toBe(true);
 });
 

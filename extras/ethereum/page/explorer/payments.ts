@@ -2,12 +2,12 @@
 import { keccak256 } from "ox/Hash";
 import { fromBytes, type Hex } from "ox/Hex";
 import { toHex as decodeRlp } from "ox/Rlp";
-import { etherWords, SHORT_DIGITS, shortHex } from "@/extras/ethereum/page/selectors/etherWords";
-import { addressWords } from "./address";
+import { formatEther, SHORT_DIGITS, shortHex } from "@/extras/ethereum/page/selectors/etherText";
+import { formatAddress } from "./address";
 import { readSummary } from "./blocks";
 import { type Decoded, decodeAddress, decodeCall, decodeLog } from "./decode";
 import { ask, firstOf, nullIfPruned, type Provider, type Receipt, type Transaction } from "./rpc";
-import { amountWords, readToken } from "./tokens";
+import { formatAmount, readToken } from "./tokens";
 import { hasFailed } from "./transactions";
 
 type Call = Pick<Transaction, "to" | "value" | "input">;
@@ -63,7 +63,7 @@ export async function readOrdered(
   // Before the receipt, so that a transaction which is executed between the two reads is not taken for a skipped one.
   const settled = Number(await provider.request({ method: "roundtable_settledHeight", params: [] }));
   const receipt = await ask(provider, "eth_getTransactionReceipt", hash).catch(nullIfPruned);
-  const words = await paymentWords(provider, paymentOf(call, receipt), call);
+  const words = await describePayment(provider, paymentOf(call, receipt), call);
   if (receipt === null) {
     if (settled < height) return { words, result: "waiting" };
     const first = await firstOf(provider);
@@ -78,15 +78,15 @@ export async function readOrdered(
   return { words, result: hasFailed(receipt) ? "failed" : "executed", blockNumber };
 }
 
-async function paymentWords(provider: Provider, payment: Payment, { input }: Call): Promise<string> {
+async function describePayment(provider: Provider, payment: Payment, { input }: Call): Promise<string> {
   const { to, amount, token, isWithdrawal } = payment;
   const known = token && (await readToken(provider, token));
   const paid =
     token === null
-      ? etherWords(amount, SHORT_DIGITS)
-      : `${amountWords(amount, known, SHORT_DIGITS)} ${known?.symbol ?? "units"}`;
+      ? formatEther(amount, SHORT_DIGITS)
+      : `${formatAmount(amount, known, SHORT_DIGITS)} ${known?.symbol ?? "units"}`;
   if (to === null) return `deployment with ${paid}`;
-  const recipient = shortHex(addressWords(to));
+  const recipient = shortHex(formatAddress(to));
   if (isWithdrawal) return `withdrawal of ${paid} to ${recipient}`;
   return token === null && input !== "0x" ? `call of ${recipient} with ${paid}` : `${paid} to ${recipient}`;
 }

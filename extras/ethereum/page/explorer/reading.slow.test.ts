@@ -5,7 +5,7 @@ import { expect, test } from "vitest";
 import { withdrawal } from "@/extras/bridge/user/actions";
 import { ACCOUNTS, sign } from "@/extras/ethereum/chain/testing/testChain";
 import { PROVIDER_CODES, ProviderError } from "@/extras/ethereum/page/providerError";
-import { shortHex } from "@/extras/ethereum/page/selectors/etherWords";
+import { shortHex } from "@/extras/ethereum/page/selectors/etherText";
 import SAMPLE from "@/extras/ethereum/page/wallet/sampleToken.json";
 import { createTestServer, STORE_ABI, STORE_CODE } from "@/extras/ethereum/rpc/testing/testServer";
 import { present } from "@/lib/base/assert";

@@ -1,8 +1,8 @@
 /** What the page's search finds in the Ethereum chain: an address, a whole hash, a block number, or a pasted link. */
 
-import { shortHex } from "@/extras/ethereum/page/selectors/etherWords";
+import { shortHex } from "@/extras/ethereum/page/selectors/etherText";
 import { numberIn, tableLinkIn } from "@/lib/base/pasted";
-import { addressWords } from "./address";
+import { formatAddress } from "./address";
 import { readBlock } from "./blocks";
 import { type ExplorerPage, parseExplorerPage, wholeHexIn } from "./explorerPage";
 import { ask, headOf, type Provider } from "./rpc";
@@ -46,6 +46,6 @@ function lineFor(page: ExplorerPage): string {
     case "tx":
       return `Ethereum transaction ${shortHex(page.id)}`;
     case "address":
-      return `Ethereum account ${shortHex(addressWords(page.id))}`;
+      return `Ethereum account ${shortHex(formatAddress(page.id))}`;
   }
 }

@@ -1,6 +1,6 @@
 /** Asks a contract whether it is an ERC-20 token. The contract is untrusted: its gas and its strings are bounded. */
 import type { Hex } from "ox/Hex";
-import { unitsWords, wholeWords } from "@/extras/ethereum/page/selectors/etherWords";
+import { formatUnits, formatWhole } from "@/extras/ethereum/page/selectors/etherText";
 import { cached } from "./cache";
 import { decodeAddress, decodeNumber, decodeString } from "./decode";
 import { ask, type Provider, quantity, requireResponse } from "./rpc";
@@ -52,5 +52,5 @@ export const readSupply = async (provider: Provider, token: Hex): Promise<bigint
   decodeNumber(await call(provider, token, "totalSupply"));
 
 /** Without the symbol. If the token is unknown, the amount is in its smallest unit. */
-export const amountWords = (amount: bigint, token: Token | null, digitsMax?: number): string =>
-  token === null ? wholeWords(amount) : unitsWords(amount, token.decimals, digitsMax);
+export const formatAmount = (amount: bigint, token: Token | null, digitsMax?: number): string =>
+  token === null ? formatWhole(amount) : formatUnits(amount, token.decimals, digitsMax);

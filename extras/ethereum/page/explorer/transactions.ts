@@ -37,7 +37,7 @@ export const hasFailed = ({ status }: Receipt): boolean => Number(status) === 0;
 export const feeOf = ({ gasUsed, effectiveGasPrice }: Receipt): bigint => BigInt(gasUsed) * BigInt(effectiveGasPrice);
 
 /** What the transaction does, in a word or two. */
-export function actionWords({ to, input, authorizationList, mint }: Transaction): string {
+export function describeAction({ to, input, authorizationList, mint }: Transaction): string {
   if (mint !== undefined) return BigInt(mint) > 0n ? "deposit" : "forced";
   if (to === null) return "deployment";
   if (input === "0x") return authorizationList === undefined ? "payment" : "delegation";
@@ -46,7 +46,7 @@ export function actionWords({ to, input, authorizationList, mint }: Transaction)
 
 const TYPE_NAMES = ["legacy", "EIP-2930", "EIP-1559", "EIP-4844", "EIP-7702"];
 
-export const typeWords = ({ type, mint }: Transaction): string =>
+export const describeType = ({ type, mint }: Transaction): string =>
   `${Number(type)} (${mint === undefined ? TYPE_NAMES[Number(type)] : "deposit from the Layer 1"})`;
 
 export type Failure =

@@ -23,17 +23,17 @@ const announcementSchema = z.object({
 export function watchWallets(
   page: EventTarget,
   own: Requester,
-  tell: (wallets: readonly ExternalWallet[]) => void,
+  emit: (wallets: readonly ExternalWallet[]) => void,
 ): () => void {
   const announced = new Map<string, ExternalWallet>();
   function onAnnouncement(event: Event): void {
     const detail = announcementSchema.safeParse(event).data?.detail;
     if (detail === undefined || detail.provider === own) return;
     announced.set(detail.info.uuid, { id: detail.info.uuid, name: detail.info.name, provider: detail.provider });
-    tell([...announced.values()]);
+    emit([...announced.values()]);
   }
   const injected = providerField.safeParse(Reflect.get(page, "ethereum")).data;
-  tell(injected === undefined ? [] : [{ id: "injected", name: "your wallet", provider: injected }]);
+  emit(injected === undefined ? [] : [{ id: "injected", name: "your wallet", provider: injected }]);
   page.addEventListener("eip6963:announceProvider", onAnnouncement);
   page.dispatchEvent(new Event("eip6963:requestProvider"));
   return () => page.removeEventListener("eip6963:announceProvider", onAnnouncement);

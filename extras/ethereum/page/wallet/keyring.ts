@@ -83,13 +83,13 @@ export async function openKeyring(
 
   /** Resolves to false if another tab holds the account's lock. */
   const hold = ({ address }: KeptAccount, options: LockOptions) =>
-    new Promise<boolean>((tell) => {
-      if (locks === undefined) return tell(false);
+    new Promise<boolean>((emit) => {
+      if (locks === undefined) return emit(false);
       const onLock = (lock: unknown) => {
-        tell(lock !== null);
+        emit(lock !== null);
         return lock === null ? undefined : closed;
       };
-      locks.request(prefix + address, options, onLock).catch(() => tell(false));
+      locks.request(prefix + address, options, onLock).catch(() => emit(false));
     });
   /** The page before a reload, or a duplicate of this tab, may hold the lock for any time. */
   function use(account: KeptAccount): KeptAccount {

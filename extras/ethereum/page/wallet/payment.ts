@@ -64,7 +64,7 @@ export function readAmount(typed: string, { symbol, decimals, balance }: Asset):
 }
 
 /** The node's message as a sentence. The faucet's message states its rate limit and the time to wait. */
-export function refusalWords(cause: unknown): string {
+export function describeRefusal(cause: unknown): string {
   const { message } = failureOf(cause);
   if (/insufficient funds|gas required exceeds allowance/.test(message))
     return "The account has too little ether for this transaction and its fee.";

@@ -18,18 +18,18 @@ interface TurnDeps {
   after(delayMs: number, run: () => void): unknown;
 }
 
-const LOOK_MS = 100;
+const POLL_MS = 100;
 const WAIT_MS = 30_000;
 
 /** @throws if an earlier transaction is still under way after {@link WAIT_MS} */
 export async function awaitTurn(deps: TurnDeps, isSealed: boolean): Promise<void> {
-  for (let waitedMs = 0; !(await isTurn(deps, isSealed)); waitedMs += LOOK_MS) {
+  for (let waitedMs = 0; !(await isTurn(deps, isSealed)); waitedMs += POLL_MS) {
     if (waitedMs >= WAIT_MS)
       throw new ProviderError(
         PROVIDER_CODES.refused,
         "nothing was sent, because an earlier transaction is still pending",
       );
-    await new Promise<void>((resolve) => deps.after(LOOK_MS, resolve));
+    await new Promise<void>((resolve) => deps.after(POLL_MS, resolve));
   }
 }
 

@@ -10,7 +10,7 @@ import { returnToLive } from "@/lib/page/state/liveActions";
 import { useAsync } from "@/lib/page/state/useAsync";
 import { useTab, useTabState } from "@/lib/page/state/useTab";
 import { type ExternalWallet, type Gateway, probeGateway, watchWallets, withKey } from "./externalWallets";
-import { refusalWords } from "./payment";
+import { describeRefusal } from "./payment";
 import { failureOf } from "./responses";
 import type { Wallet, WalletState } from "./wallet";
 
@@ -31,7 +31,7 @@ export interface Action {
 }
 
 /** @param words turns a failure into a sentence */
-export function useAction(words: (cause: unknown) => string = refusalWords): Action {
+export function useAction(words: (cause: unknown) => string = describeRefusal): Action {
   const tab = useTab();
   const [isRunning, setRunning] = useState(false);
   const [failure, setFailure] = useState<{ readonly cause: unknown } | null>(null);

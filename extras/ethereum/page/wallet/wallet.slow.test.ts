@@ -8,7 +8,7 @@ import { sleep } from "@/lib/base/sleep";
 import { memoryStorage } from "@/lib/base/testing/memoryStorage";
 import { compileSolidity } from "@/tools/testing/solidity";
 import { type AccountChoice, type KeyringPlatform, openKeyring } from "./keyring";
-import { assetOf, readAmount, readRecipient, refusalWords } from "./payment";
+import { assetOf, describeRefusal, readAmount, readRecipient } from "./payment";
 import SAMPLE from "./sampleToken.json";
 import { signerOf } from "./signer";
 import { sampleDeployment, tokensReceived, tokenTransfer } from "./token";
@@ -201,7 +201,7 @@ test("a payment in a token that the wallet no longer lists is refused, not paid 
 
 test("a payment that the balance cannot cover is rejected with the reason", async () => {
   const { wallet, granted } = await fundedWallet();
-  expect(await wallet.send("All", { to: BOB, value: granted }).catch(refusalWords)).toMatch(/too little ether/);
+  expect(await wallet.send("All", { to: BOB, value: granted }).catch(describeRefusal)).toMatch(/too little ether/);
 });
 
 test("viem signs and sends through the page's provider, which refuses another account or chain", async () => {

@@ -177,7 +177,7 @@ function repeatOnBlocks(
   let quietMs = POLL_MS;
   let seen = head();
   let cancel = (): void => undefined;
-  async function look(): Promise<void> {
+  async function poll(): Promise<void> {
     const number = head();
     quietMs += PAUSE_MS;
     if (number !== seen || quietMs >= POLL_MS) {
@@ -185,9 +185,9 @@ function repeatOnBlocks(
       // The node's status says why it does not answer, and the next turn asks again.
       await refresh().catch(() => undefined);
     }
-    if (!isStopped) cancel = after(PAUSE_MS, () => void look());
+    if (!isStopped) cancel = after(PAUSE_MS, () => void poll());
   }
-  void look();
+  void poll();
   return () => {
     isStopped = true;
     cancel();

@@ -9,7 +9,7 @@ import { CONTRACTS_MAX, errorsOf, hasRoom } from "@/extras/ethereum/page/contrac
 import { deploymentOf, findContract, titleOf } from "@/extras/ethereum/page/contracts/calls";
 import { sendRefusal } from "@/extras/ethereum/page/contracts/reverts";
 import type { Provider } from "@/extras/ethereum/page/explorer/rpc";
-import { countWords } from "@/extras/ethereum/page/selectors/etherWords";
+import { formatCount } from "@/extras/ethereum/page/selectors/etherText";
 import { useAction } from "@/extras/ethereum/page/wallet/useWallet";
 import type { WalletProps } from "@/extras/ethereum/ui/accountCard";
 import { Refusal } from "@/extras/ethereum/ui/card";
@@ -40,8 +40,8 @@ export function ArtifactPanel({ provider, onClose, ...props }: ArtifactProps) {
             <bdi>{name}</bdi>
           </h4>
           <p className="text-muted text-xs">
-            {`${countWords(abi.functions.length, "function")}, ${countWords(abi.events.length, "event")}`}
-            {code.ok && `, ${countWords(code.value.length / 2 - 1, "byte")} of creation code`}
+            {`${formatCount(abi.functions.length, "function")}, ${formatCount(abi.events.length, "event")}`}
+            {code.ok && `, ${formatCount(code.value.length / 2 - 1, "byte")} of creation code`}
           </p>
         </div>
         <Button variant="ghost" size="icon" aria-label="Close the artifact" onClick={onClose}>

@@ -4,7 +4,7 @@ import { Trash2 } from "lucide-react";
 import { Button } from "@/components/ui/button";
 import { CopyButton } from "@/components/ui/copyButton";
 import { isDeployed } from "@/extras/ethereum/page/contracts/book";
-import { addressWords } from "@/extras/ethereum/page/explorer/address";
+import { formatAddress } from "@/extras/ethereum/page/explorer/address";
 import { AddressLink } from "@/extras/ethereum/ui/explorer/links";
 import { EventList } from "./eventList";
 import { type ContractProps, FunctionList } from "./functionList";
@@ -22,7 +22,7 @@ export function ContractPanel({ onRemove, ...props }: ContractProps & { readonly
         {isDeployed(contract) && (
           <span className="flex min-w-0 items-center gap-1 @max-2xl:order-last @max-2xl:basis-full">
             <AddressLink address={id} whole />
-            <CopyButton variant="ghost" size="icon" text={addressWords(id)} label="Copy the contract's address" />
+            <CopyButton variant="ghost" size="icon" text={formatAddress(id)} label="Copy the contract's address" />
           </span>
         )}
         <Button

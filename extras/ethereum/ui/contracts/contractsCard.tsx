@@ -7,9 +7,9 @@ import { cn } from "@/components/ui/cn";
 import { offerArtifact } from "@/extras/ethereum/page/artifactFile";
 import { FILE_MIB_MAX } from "@/extras/ethereum/page/contracts/artifact";
 import { CONTRACTS_MAX, type Contract, isDeployed } from "@/extras/ethereum/page/contracts/book";
-import { addressWords } from "@/extras/ethereum/page/explorer/address";
+import { formatAddress } from "@/extras/ethereum/page/explorer/address";
 import type { Provider } from "@/extras/ethereum/page/explorer/rpc";
-import { shortHex } from "@/extras/ethereum/page/selectors/etherWords";
+import { shortHex } from "@/extras/ethereum/page/selectors/etherText";
 import type { WalletProps } from "@/extras/ethereum/ui/accountCard";
 import { Card, Refusal } from "@/extras/ethereum/ui/card";
 import { ArtifactPanel } from "./artifactPanel";
@@ -141,7 +141,7 @@ const Choice = ({ contracts, chosen, onChoose }: ChoiceProps) => (
         >
           <bdi className="truncate">{contract.name}</bdi>
           <span className="font-mono font-normal text-muted text-xs">
-            {isDeployed(contract) ? shortHex(addressWords(contract.id)) : "not deployed"}
+            {isDeployed(contract) ? shortHex(formatAddress(contract.id)) : "not deployed"}
           </span>
         </Button>
       </li>

@@ -5,10 +5,10 @@ import { Row, Rows, Section } from "@/components/inspect/rows";
 import { Button } from "@/components/ui/button";
 import { contractAt } from "@/extras/ethereum/page/contracts/book";
 import { type Account, createHistorySearch, readAccount } from "@/extras/ethereum/page/explorer/accounts";
-import { addressWords } from "@/extras/ethereum/page/explorer/address";
+import { formatAddress } from "@/extras/ethereum/page/explorer/address";
 import type { Provider } from "@/extras/ethereum/page/explorer/rpc";
-import { amountWords, type Token } from "@/extras/ethereum/page/explorer/tokens";
-import { etherWords, shortHex, wholeWords } from "@/extras/ethereum/page/selectors/etherWords";
+import { formatAmount, type Token } from "@/extras/ethereum/page/explorer/tokens";
+import { formatEther, formatWhole, shortHex } from "@/extras/ethereum/page/selectors/etherText";
 import { useContracts } from "@/extras/ethereum/ui/contracts/useContracts";
 import { AddressLink } from "./links";
 import { GrantList, TransactionList, TransferList } from "./lists";
@@ -25,7 +25,7 @@ export function AccountPage({ address }: { readonly address: Hex }) {
   const own = contractAt(useContracts(), address);
   if (reading.type !== "read") return <Unread reading={reading} />;
   const { balance, nonce, code, delegate, token, supply } = reading.value;
-  const text = addressWords(address);
+  const text = formatAddress(address);
   const isContract = code !== "0x" && delegate === null;
   return (
     <>
@@ -39,8 +39,8 @@ export function AccountPage({ address }: { readonly address: Hex }) {
             <bdi>{own.name}</bdi>
           </Row>
         )}
-        <Row name="Balance">{etherWords(balance)}</Row>
-        <Row name="Nonce">{wholeWords(nonce)}</Row>
+        <Row name="Balance">{formatEther(balance)}</Row>
+        <Row name="Nonce">{formatWhole(nonce)}</Row>
         {delegate !== null && (
           <Row name="Delegates to">
             <AddressLink address={delegate} whole />
@@ -66,7 +66,7 @@ const TokenFacts = ({ token, supply }: { readonly token: Token } & Pick<Account,
         <bdi>{token.symbol}</bdi>
       </Row>
       <Row name="Decimals">{token.decimals}</Row>
-      {supply !== null && <Row name="Total supply">{amountWords(supply, token)}</Row>}
+      {supply !== null && <Row name="Total supply">{formatAmount(supply, token)}</Row>}
     </Rows>
   </Section>
 );

@@ -8,7 +8,7 @@ import { Row, Rows, Section } from "@/components/inspect/rows";
 import { grantsIn } from "@/extras/ethereum/page/explorer/accounts";
 import { readBlock } from "@/extras/ethereum/page/explorer/blocks";
 import { type Block, headOf, type Provider } from "@/extras/ethereum/page/explorer/rpc";
-import { countWords, gasWords, gweiWords } from "@/extras/ethereum/page/selectors/etherWords";
+import { formatCount, formatGas, formatGwei } from "@/extras/ethereum/page/selectors/etherText";
 import { useFirstBlock } from "@/extras/ethereum/page/useEthereum";
 import { LINK, PageLink, TableLink } from "./links";
 import { GrantList, TransactionList } from "./lists";
@@ -56,8 +56,8 @@ export function BlockPage({ id }: { readonly id: number | `0x${string}` }) {
         <Row name="Time">
           <BlockTime atMs={1000 * Number(block.timestamp)} />
         </Row>
-        <Row name="Gas used">{gasWords(Number(block.gasUsed), Number(block.gasLimit))}</Row>
-        <Row name="Base fee">{gweiWords(BigInt(block.baseFeePerGas))}</Row>
+        <Row name="Gas used">{formatGas(Number(block.gasUsed), Number(block.gasLimit))}</Row>
+        <Row name="Base fee">{formatGwei(BigInt(block.baseFeePerGas))}</Row>
       </Rows>
       <TransactionList hashes={block.transactions} />
       <GrantList grants={grantsIn(block)} />
@@ -118,7 +118,7 @@ const Header = ({ block }: { readonly block: Block }) => (
           <span className="break-all font-mono text-xs">{block[field]}</span>
         </Row>
       ))}
-      <Row name="Size">{countWords(Number(block.size), "byte")}</Row>
+      <Row name="Size">{formatCount(Number(block.size), "byte")}</Row>
     </Rows>
   </Section>
 );

@@ -7,8 +7,8 @@ import { Hash } from "@/components/glyphs/hash";
 import { BLOCKS_PER_PAGE, type BlockRun, type BlockSummary, readBlocks } from "@/extras/ethereum/page/explorer/blocks";
 import { type ExplorerPage, NEWEST_BLOCKS } from "@/extras/ethereum/page/explorer/explorerPage";
 import type { Provider } from "@/extras/ethereum/page/explorer/rpc";
-import { countWords, wholeWords } from "@/extras/ethereum/page/selectors/etherWords";
-import { clockWords, utcWords } from "@/lib/page/selectors/clockWords";
+import { formatCount, formatWhole } from "@/extras/ethereum/page/selectors/etherText";
+import { formatClock, formatUtc } from "@/lib/page/selectors/clockText";
 import { PageLink } from "./links";
 import { LIST, StepLink, Title, Unread } from "./parts";
 import { LIVE, useRead } from "./useRead";
@@ -70,10 +70,10 @@ export const BlockLines = ({ label, blocks }: { readonly label: string; readonly
         >
           <span className="min-w-10 font-mono font-semibold">{`#${block.number}`}</span>
           <Hash hash={block.hash.slice(2)} className="shrink-0" />
-          <span className="min-w-0 flex-1 truncate">{contentWords(block)}</span>
-          <span className="hidden text-muted tabular-nums @lg:inline">{`${wholeWords(block.gasUsed)} gas`}</span>
-          <span title={utcWords(block.timestampMs)} className="text-muted tabular-nums @lg:w-20 @lg:text-right">
-            {clockWords(block.timestampMs)}
+          <span className="min-w-0 flex-1 truncate">{describeContent(block)}</span>
+          <span className="hidden text-muted tabular-nums @lg:inline">{`${formatWhole(block.gasUsed)} gas`}</span>
+          <span title={formatUtc(block.timestampMs)} className="text-muted tabular-nums @lg:w-20 @lg:text-right">
+            {formatClock(block.timestampMs)}
           </span>
         </PageLink>
       </li>
@@ -81,11 +81,11 @@ export const BlockLines = ({ label, blocks }: { readonly label: string; readonly
   </ol>
 );
 
-function contentWords({ number, transactions, grants }: BlockSummary): string {
+function describeContent({ number, transactions, grants }: BlockSummary): string {
   if (number === 0) return "genesis";
   const parts = [
-    transactions > 0 && countWords(transactions, "transaction"),
-    grants > 0 && countWords(grants, "faucet grant"),
+    transactions > 0 && formatCount(transactions, "transaction"),
+    grants > 0 && formatCount(grants, "faucet grant"),
   ];
   return parts.filter(Boolean).join(", ");
 }

@@ -6,8 +6,8 @@ import { contractAt } from "@/extras/ethereum/page/contracts/book";
 import { decodeEvent, type Shown } from "@/extras/ethereum/page/contracts/codec";
 import { type Argument, type Decoded, decodeLog } from "@/extras/ethereum/page/explorer/decode";
 import type { Log, Provider } from "@/extras/ethereum/page/explorer/rpc";
-import { amountWords, readPoolToken, readToken } from "@/extras/ethereum/page/explorer/tokens";
-import { etherWords } from "@/extras/ethereum/page/selectors/etherWords";
+import { formatAmount, readPoolToken, readToken } from "@/extras/ethereum/page/explorer/tokens";
+import { formatEther } from "@/extras/ethereum/page/selectors/etherText";
 import { useContracts } from "@/extras/ethereum/ui/contracts/useContracts";
 import { AddressLink, LINK, PageLink } from "./links";
 import { Bytes } from "./parts";
@@ -31,7 +31,7 @@ export function TokenAmount({ contract, amount, isPool = false, digitsMax }: Tok
   const id = token?.address ?? contract;
   return (
     <span className="wrap-anywhere">
-      {`${amountWords(amount, token, digitsMax)} `}
+      {`${formatAmount(amount, token, digitsMax)} `}
       <PageLink page={{ type: "address", id }} title={`Contract ${id}`} className={LINK}>
         <bdi>{token?.symbol ?? "units"}</bdi>
       </PageLink>
@@ -48,7 +48,7 @@ export const Arguments = ({ decoded, contract }: { readonly decoded: Decoded; re
 
 function Value({ argument, contract }: { readonly argument: Argument; readonly contract: Hex }) {
   if (argument.kind === "address") return <AddressLink address={argument.value} whole />;
-  if (argument.kind === "ether") return etherWords(argument.value);
+  if (argument.kind === "ether") return formatEther(argument.value);
   return <TokenAmount contract={contract} amount={argument.value} isPool={argument.kind === "poolTokens"} />;
 }
 

@@ -4,7 +4,7 @@ import { useCallback } from "react";
 import { Section } from "@/components/inspect/rows";
 import { type DerivedBlocks as Derived, readDerivedBlocks } from "@/extras/ethereum/page/explorer/blocks";
 import type { Provider } from "@/extras/ethereum/page/explorer/rpc";
-import { countWords } from "@/extras/ethereum/page/selectors/etherWords";
+import { formatCount } from "@/extras/ethereum/page/selectors/etherText";
 import { BlockLines } from "./blocksPage";
 import { useRead } from "./useRead";
 
@@ -18,7 +18,7 @@ export function DerivedBlocks({ height }: { readonly height: number }) {
   if (reading.type !== "read" || reading.value.count === 0) return null;
   const { count, blocks } = reading.value;
   return (
-    <Section title={countWords(count, "Ethereum block")}>
+    <Section title={formatCount(count, "Ethereum block")}>
       <div className="@container">
         <BlockLines label="Ethereum blocks of this block" blocks={blocks} />
       </div>

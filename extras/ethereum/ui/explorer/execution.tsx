@@ -5,11 +5,11 @@ import { Missing } from "@/components/inspect/missing";
 import { Section } from "@/components/inspect/rows";
 import { Badge } from "@/components/ui/badge";
 import { contractAt, errorsOf, functionName } from "@/extras/ethereum/page/contracts/book";
-import { causeWords, readCause } from "@/extras/ethereum/page/contracts/reverts";
+import { describeCause, readCause } from "@/extras/ethereum/page/contracts/reverts";
 import { decodeCall } from "@/extras/ethereum/page/explorer/decode";
 import type { Provider, Receipt, Transaction } from "@/extras/ethereum/page/explorer/rpc";
 import { type Call, readTrace } from "@/extras/ethereum/page/explorer/traces";
-import { countWords, etherWords, SHORT_DIGITS, wholeWords } from "@/extras/ethereum/page/selectors/etherWords";
+import { formatCount, formatEther, formatWhole, SHORT_DIGITS } from "@/extras/ethereum/page/selectors/etherText";
 import { useContracts } from "@/extras/ethereum/ui/contracts/useContracts";
 import { AddressLink } from "./links";
 import { Bytes, Paged } from "./parts";
@@ -32,7 +32,7 @@ export function Reason({ transaction, receipt }: { readonly transaction: Transac
   return (
     <div className="rounded-md border border-fail/45 p-3">
       <p className="wrap-anywhere font-mono text-fail text-sm">
-        <bdi>{causeWords(cause, errorsOf(contracts, contractAt(contracts, transaction.to)?.abi))}</bdi>
+        <bdi>{describeCause(cause, errorsOf(contracts, contractAt(contracts, transaction.to)?.abi))}</bdi>
       </p>
       {cause.data !== null && <Bytes label="Revert data" hex={cause.data} />}
       {cause.type === "repeated" && (
@@ -52,9 +52,9 @@ export function Calls({ hash }: { readonly hash: `0x${string}` }) {
   );
   if (reading.type !== "read" || reading.value === null || reading.value.count === 1) return null;
   const { calls, count } = reading.value;
-  const cut = count > calls.length ? `, of which the first ${wholeWords(calls.length)} are listed` : "";
+  const cut = count > calls.length ? `, of which the first ${formatWhole(calls.length)} are listed` : "";
   return (
-    <Section title={`${countWords(count, "call")}${cut}`}>
+    <Section title={`${formatCount(count, "call")}${cut}`}>
       <Paged what="calls" items={calls}>
         {(call, index) => <CallLine key={index} call={call} />}
       </Paged>
@@ -78,12 +78,12 @@ function CallLine({ call }: { readonly call: Call }) {
         {contract && <bdi className="wrap-anywhere">{contract.name}</bdi>}
         {to !== null && <AddressLink address={to} />}
         {input !== "0x" && <span className="wrap-anywhere font-medium font-mono">{name}</span>}
-        {value > 0n && <span>{etherWords(value, SHORT_DIGITS)}</span>}
-        <span className="ml-auto text-muted">{`${wholeWords(gasUsed)} gas`}</span>
+        {value > 0n && <span>{formatEther(value, SHORT_DIGITS)}</span>}
+        <span className="ml-auto text-muted">{`${formatWhole(gasUsed)} gas`}</span>
       </p>
       {error !== null && (
         <p className="wrap-anywhere mt-1 font-mono text-fail text-xs">
-          <bdi>{causeWords({ message: error, data: output }, errorsOf(contracts, contract?.abi))}</bdi>
+          <bdi>{describeCause({ message: error, data: output }, errorsOf(contracts, contract?.abi))}</bdi>
         </p>
       )}
     </li>

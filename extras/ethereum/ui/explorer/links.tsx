@@ -3,9 +3,9 @@
 import type { ComponentProps, MouseEvent } from "react";
 import { useChainPage, usePathUrl, usePlaceUrl } from "@/components/navigation/chainAddress";
 import { cn } from "@/components/ui/cn";
-import { addressWords } from "@/extras/ethereum/page/explorer/address";
+import { formatAddress } from "@/extras/ethereum/page/explorer/address";
 import { type ExplorerPage, formatExplorerPage } from "@/extras/ethereum/page/explorer/explorerPage";
-import { shortHex } from "@/extras/ethereum/page/selectors/etherWords";
+import { shortHex } from "@/extras/ethereum/page/selectors/etherText";
 import type { Place } from "@/lib/page/state/chain/tableAddress";
 import { useExplorerPage } from "./useExplorerPage";
 
@@ -15,7 +15,7 @@ type AnchorProps = Omit<ComponentProps<"a">, "href" | "onClick">;
 export const LINK = "underline decoration-edge decoration-dotted underline-offset-4 hover:decoration-solid";
 
 export function AddressLink({ address, whole = false }: { readonly address: Hex; readonly whole?: boolean }) {
-  const text = addressWords(address);
+  const text = formatAddress(address);
   return (
     <PageLink page={{ type: "address", id: address }} title={text} className={hexClass(whole)}>
       {whole ? text : shortHex(text)}

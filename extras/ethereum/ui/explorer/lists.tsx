@@ -10,8 +10,8 @@ import { functionName } from "@/extras/ethereum/page/contracts/book";
 import type { Grant, Transfer } from "@/extras/ethereum/page/explorer/accounts";
 import { paymentOf } from "@/extras/ethereum/page/explorer/payments";
 import type { Provider } from "@/extras/ethereum/page/explorer/rpc";
-import { actionWords, hasFailed, readTransaction } from "@/extras/ethereum/page/explorer/transactions";
-import { countWords, etherWords, SHORT_DIGITS } from "@/extras/ethereum/page/selectors/etherWords";
+import { describeAction, hasFailed, readTransaction } from "@/extras/ethereum/page/explorer/transactions";
+import { formatCount, formatEther, SHORT_DIGITS } from "@/extras/ethereum/page/selectors/etherText";
 import { useIsUndone } from "@/extras/ethereum/page/useEthereum";
 import { useContracts } from "@/extras/ethereum/ui/contracts/useContracts";
 import { TokenAmount } from "./decoded";
@@ -22,7 +22,7 @@ import { ONCE, useRead } from "./useRead";
 type Hex = `0x${string}`;
 
 export const TransactionList = ({ hashes }: { readonly hashes: readonly Hex[] }) => (
-  <Section title={countWords(hashes.length, "transaction")}>
+  <Section title={formatCount(hashes.length, "transaction")}>
     {hashes.length > 0 && (
       <Paged what="transactions" items={hashes}>
         {(hash) => <TransactionLine key={hash} hash={hash} />}
@@ -45,7 +45,7 @@ function TransactionLine({ hash }: { readonly hash: Hex }) {
   const { transaction, receipt } = reading.value;
   const isFailed = receipt !== null && hasFailed(receipt);
   const { to, amount, token, isWithdrawal } = paymentOf(transaction, receipt);
-  const action = isWithdrawal && transaction.mint === undefined ? "withdrawal" : actionWords(transaction);
+  const action = isWithdrawal && transaction.mint === undefined ? "withdrawal" : describeAction(transaction);
   return (
     <Line
       name={
@@ -62,7 +62,7 @@ function TransactionLine({ hash }: { readonly hash: Hex }) {
       amount={
         <span className={cn((isFailed || isUndone) && "text-muted line-through")}>
           {token === null ? (
-            etherWords(amount, SHORT_DIGITS)
+            formatEther(amount, SHORT_DIGITS)
           ) : (
             <TokenAmount contract={token} amount={amount} digitsMax={SHORT_DIGITS} />
           )}
@@ -74,7 +74,7 @@ function TransactionLine({ hash }: { readonly hash: Hex }) {
 
 export const TransferList = ({ transfers }: { readonly transfers: readonly Transfer[] }) =>
   transfers.length > 0 && (
-    <Section title={countWords(transfers.length, "token transfer")}>
+    <Section title={formatCount(transfers.length, "token transfer")}>
       <Paged what="token transfers" items={transfers}>
         {({ key, transaction, token, from, to, amount }) => (
           <Line
@@ -90,7 +90,7 @@ export const TransferList = ({ transfers }: { readonly transfers: readonly Trans
 
 export const GrantList = ({ grants }: { readonly grants: readonly Grant[] }) =>
   grants.length > 0 && (
-    <Section title={countWords(grants.length, "faucet grant")}>
+    <Section title={formatCount(grants.length, "faucet grant")}>
       <Paged what="faucet grants" items={grants}>
         {({ key, block, address, wei }) => (
           <Line
@@ -101,7 +101,7 @@ export const GrantList = ({ grants }: { readonly grants: readonly Grant[] }) =>
               </span>
             }
             parties={<Parties from={null} to={address} />}
-            amount={etherWords(wei, SHORT_DIGITS)}
+            amount={formatEther(wei, SHORT_DIGITS)}
           />
         )}
       </Paged>

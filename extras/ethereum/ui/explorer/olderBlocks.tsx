@@ -1,7 +1,7 @@
 "use client";
 /** Says that this tab lacks old Ethereum blocks, and offers to execute them if the table's blocks still exist. */
 import { Button } from "@/components/ui/button";
-import { countWords } from "@/extras/ethereum/page/selectors/etherWords";
+import { formatCount } from "@/extras/ethereum/page/selectors/etherText";
 import { useEthereum, useFirstBlock } from "@/extras/ethereum/page/useEthereum";
 import { useTabState } from "@/lib/page/state/useTab";
 
@@ -20,7 +20,9 @@ export function OlderBlocks() {
         {canExecute
           ? "It can execute the older ones too. Until it has caught up again, it answers no requests and signs no new states."
           : "A gateway with a full archive has the older ones."}
-        {canExecute && missing > 0 && ` The tab must first download ${countWords(missing, "more block")} of the table.`}
+        {canExecute &&
+          missing > 0 &&
+          ` The tab must first download ${formatCount(missing, "more block")} of the table.`}
       </p>
       {canExecute && (
         <Button size="sm" disabled={missing > 0} onClick={() => void node?.loadHistory()}>

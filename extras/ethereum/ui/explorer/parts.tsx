@@ -9,8 +9,8 @@ import { Scroller } from "@/components/ui/scroller";
 import { Skeleton } from "@/components/ui/skeleton";
 import type { ExplorerPage } from "@/extras/ethereum/page/explorer/explorerPage";
 import type { Reading } from "@/extras/ethereum/page/explorer/follow";
-import { countWords, wholeWords } from "@/extras/ethereum/page/selectors/etherWords";
-import { dateWords, utcWords } from "@/lib/page/selectors/clockWords";
+import { formatCount, formatWhole } from "@/extras/ethereum/page/selectors/etherText";
+import { formatDate, formatUtc } from "@/lib/page/selectors/clockText";
 import { PageLink } from "./links";
 
 export const LIST = "flex flex-col divide-y divide-line border-line border-y text-sm";
@@ -24,7 +24,7 @@ export const Title = ({ text, children }: { readonly text: string; readonly chil
 
 /** A block's time, which has whole seconds. */
 export const BlockTime = ({ atMs }: { readonly atMs: number }) => (
-  <span title={utcWords(atMs)}>{dateWords(atMs).replace(/\.000$/, "")}</span>
+  <span title={formatUtc(atMs)}>{formatDate(atMs).replace(/\.000$/, "")}</span>
 );
 
 /** In place of what has not been read. */
@@ -60,11 +60,11 @@ const DISPLAYED_BYTES_MAX = 4096;
 
 export function Bytes({ label, hex }: { readonly label: string; readonly hex: string }) {
   const bytes = hex.length / 2 - 1;
-  const cut = bytes > DISPLAYED_BYTES_MAX ? `, of which the first ${wholeWords(DISPLAYED_BYTES_MAX)} are shown` : "";
+  const cut = bytes > DISPLAYED_BYTES_MAX ? `, of which the first ${formatWhole(DISPLAYED_BYTES_MAX)} are shown` : "";
   return (
     <div>
       <p className="flex items-center justify-between text-muted text-xs">
-        {`${label}: ${countWords(bytes, "byte")}${cut}`}
+        {`${label}: ${formatCount(bytes, "byte")}${cut}`}
         <CopyButton variant="ghost" size="icon" text={hex} label={`Copy: ${label}`} />
       </p>
       <Scroller label={label} className="max-h-40 overflow-auto rounded-md border border-line bg-panel p-3">
@@ -106,7 +106,7 @@ export function Paged<T>({ what, items, children }: PagedProps<T>) {
     <>
       {last > 0 && (
         <div className="mb-2 flex flex-wrap items-center gap-1.5">
-          <span className="mr-auto text-muted text-sm">{`${wholeWords(first + 1)} to ${wholeWords(end)}`}</span>
+          <span className="mr-auto text-muted text-sm">{`${formatWhole(first + 1)} to ${formatWhole(end)}`}</span>
           {step(0, "First", "First")}
           {step(Math.max(0, page - 1), "Previous", <ChevronLeft />)}
           {step(Math.min(last, page + 1), "Next", <ChevronRight />)}

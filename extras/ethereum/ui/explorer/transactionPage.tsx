@@ -10,21 +10,21 @@ import { readSummary } from "@/extras/ethereum/page/explorer/blocks";
 import { decodeCall } from "@/extras/ethereum/page/explorer/decode";
 import type { Provider, Receipt, Transaction } from "@/extras/ethereum/page/explorer/rpc";
 import {
+  describeType,
   feeOf,
   hasFailed,
   type Outcome,
   readCarrier,
   readTransaction,
-  typeWords,
 } from "@/extras/ethereum/page/explorer/transactions";
 import {
-  countWords,
-  etherWords,
-  gasWords,
-  gweiWords,
+  formatCount,
+  formatEther,
+  formatGas,
+  formatGwei,
+  formatWhole,
   shortHex,
-  wholeWords,
-} from "@/extras/ethereum/page/selectors/etherWords";
+} from "@/extras/ethereum/page/selectors/etherText";
 import { useFirstBlock, useIsUndone } from "@/extras/ethereum/page/useEthereum";
 import { useContracts } from "@/extras/ethereum/ui/contracts/useContracts";
 import { shortHash } from "@/lib/trace/selectors/hashes";
@@ -104,14 +104,14 @@ function Known({ transaction, receipt }: Outcome) {
             <AddressLink address={created} whole />
           </Row>
         )}
-        {mint !== undefined && <Row name="Minted">{`${etherWords(BigInt(mint))}, for the sender`}</Row>}
-        <Row name="Value">{etherWords(BigInt(value))}</Row>
-        {receipt !== null && <Row name="Fee">{etherWords(feeOf(receipt))}</Row>}
+        {mint !== undefined && <Row name="Minted">{`${formatEther(BigInt(mint))}, for the sender`}</Row>}
+        <Row name="Value">{formatEther(BigInt(value))}</Row>
+        {receipt !== null && <Row name="Fee">{formatEther(feeOf(receipt))}</Row>}
       </Rows>
       <Input transaction={transaction} />
       {receipt !== null && <Calls hash={hash} />}
       {receipt !== null && receipt.logs.length > 0 && (
-        <Section title={countWords(receipt.logs.length, "log")}>
+        <Section title={formatCount(receipt.logs.length, "log")}>
           <Paged what="logs" items={receipt.logs}>
             {(log) => <LogItem key={log.logIndex} log={log} />}
           </Paged>
@@ -198,19 +198,19 @@ function Details({ transaction, receipt }: Outcome) {
   return (
     <Section title="Details">
       <Rows>
-        <Row name="Type">{typeWords(transaction)}</Row>
-        {transaction.mint === undefined && <Row name="Nonce">{wholeWords(BigInt(nonce))}</Row>}
+        <Row name="Type">{describeType(transaction)}</Row>
+        {transaction.mint === undefined && <Row name="Nonce">{formatWhole(BigInt(nonce))}</Row>}
         {receipt === null ? (
-          <Row name="Gas limit">{wholeWords(BigInt(gas))}</Row>
+          <Row name="Gas limit">{formatWhole(BigInt(gas))}</Row>
         ) : (
-          <Row name="Gas used">{gasWords(Number(receipt.gasUsed), Number(gas))}</Row>
+          <Row name="Gas used">{formatGas(Number(receipt.gasUsed), Number(gas))}</Row>
         )}
         {(receipt !== null || maxFeePerGas === undefined) && (
-          <Row name="Gas price">{gweiWords(BigInt(receipt?.effectiveGasPrice ?? gasPrice))}</Row>
+          <Row name="Gas price">{formatGwei(BigInt(receipt?.effectiveGasPrice ?? gasPrice))}</Row>
         )}
-        {maxFeePerGas !== undefined && <Row name="Max fee">{gweiWords(BigInt(maxFeePerGas))}</Row>}
+        {maxFeePerGas !== undefined && <Row name="Max fee">{formatGwei(BigInt(maxFeePerGas))}</Row>}
         {maxPriorityFeePerGas !== undefined && (
-          <Row name="Max priority fee">{gweiWords(BigInt(maxPriorityFeePerGas))}</Row>
+          <Row name="Max priority fee">{formatGwei(BigInt(maxPriorityFeePerGas))}</Row>
         )}
         {delegates.length > 0 && (
           <Row name="Authorizes">

@@ -12,7 +12,7 @@ const ALICE = `0x${"a1".repeat(20)}`;
 async function open(env: Record<string, string> = {}, folder = testFolder()) {
   const settings = readSettings(env, 0);
   if (!settings.ok) throw new Error(settings.error);
-  const quiet = { directory: async () => [], tell() {}, report() {} };
+  const quiet = { directory: async () => [], emit() {}, report() {} };
   const gateway = await openGateway({ origin: "http://127.0.0.1:1", folder, settings: settings.value, ...quiet });
   let closed: Promise<void> | undefined;
   const close = () => (closed ??= gateway.close());

@@ -18,7 +18,7 @@ import { sqliteFileAt } from "@/lib/base/files/sqliteFile";
 import { createWhole } from "@/lib/cli/wholeFile";
 import { StorageError } from "@/lib/validator/storage/store";
 
-export interface CopyWanted {
+export interface CopyOptions {
   /** The validator's data folder. */
   readonly from: string;
   /** The gateway's data folder. */
@@ -38,7 +38,7 @@ interface States {
 const BUSY_MS = 2_000;
 
 /** @throws SnapshotError, and the errors of the file system */
-export async function copyChain(wanted: CopyWanted): Promise<States & { readonly file: string }> {
+export async function copyChain(wanted: CopyOptions): Promise<States & { readonly file: string }> {
   const { from, data, roomCode, networkId } = wanted;
   const [source, folder] = [chainFileIn(from, networkId), join(data, roomCode)];
   if (!existsSync(source)) throw new SnapshotError(whyMissing(wanted));
@@ -67,14 +67,14 @@ export async function copyChain(wanted: CopyWanted): Promise<States & { readonly
 
 const namesIn = (folder: string): readonly string[] => (existsSync(folder) ? readdirSync(folder) : []);
 
-function whyMissing({ from, networkId }: CopyWanted): string {
+function whyMissing({ from, networkId }: CopyOptions): string {
   const [other] = namesIn(from).flatMap((name) => /^evm-([0-9a-f]{64})\.db$/.exec(name)?.[1] ?? []);
   return other === undefined
     ? `${from} has no Ethereum chain. Pass the folder that the validator has as --data.`
     : `${from} has the Ethereum chain of network ${other}, but --room names network ${networkId}.`;
 }
 
-function checkedCopy(source: string, target: string, { from, networkId, block }: CopyWanted): States {
+function checkedCopy(source: string, target: string, { from, networkId, block }: CopyOptions): States {
   let found: ReturnType<typeof readChain>;
   try {
     copyDatabase(source, target);

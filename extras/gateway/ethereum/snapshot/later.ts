@@ -1,7 +1,7 @@
 /** Finds the final Ethereum transactions that a gateway has executed after a certified block. The gateway's word is unproven. */
 
 import { type Ask, dataForm, quantityForm } from "@/extras/sdk/ethereum/verifying/gateway";
-import { countOf } from "@/lib/base/words";
+import { countOf } from "@/lib/base/format";
 import { type Form, fields, list } from "@/lib/protocol/lightClient/forms";
 
 export interface Later {

@@ -4,7 +4,7 @@ import { setTimeout } from "node:timers/promises";
 import { certificateCodec, type SignedState } from "@/extras/ethereum/certificates/format";
 import { bytesOf, hexOf } from "@/extras/ethereum/rpc/params";
 import { PIECES_PER_REQUEST_MAX } from "@/extras/ethereum/snapshot/pieces";
-import { createWalk } from "@/extras/ethereum/snapshot/walk";
+import { createTraversal } from "@/extras/ethereum/snapshot/traversal";
 import { SnapshotError } from "@/extras/ethereum/snapshotFile/error";
 import { encodeHead, encodePieces } from "@/extras/ethereum/snapshotFile/file";
 import { type Snapshot, type VerifiedHead, verifyHead } from "@/extras/ethereum/snapshotFile/verify";
@@ -93,8 +93,8 @@ async function fetchHead({ transport, heads }: OpenTable, ask: Ask): Promise<Ver
 }
 
 async function copyPieces(ask: Ask, state: SignedState, file: FileHandle) {
-  const walk = createWalk(state);
-  for (let wanted = walk.next(PIECES_PER_REQUEST_MAX); wanted.length > 0; ) {
+  const traversal = createTraversal(state);
+  for (let wanted = traversal.next(PIECES_PER_REQUEST_MAX); wanted.length > 0; ) {
     const keys = wanted.map(({ key }) => hexOf(key));
     const values = await ask(list(keys.length, dataForm), "roundtable_getPieces", state.tableHeight, keys);
     if (values.length === 0)
@@ -103,12 +103,12 @@ async function copyPieces(ask: Ask, state: SignedState, file: FileHandle) {
       );
     const pieces = values.map(bytesOf).map((value, at) => {
       const piece = wanted[at];
-      if (piece === undefined || !walk.accept(piece, value)) throw notProven("the gateway has sent a false piece");
+      if (piece === undefined || !traversal.accept(piece, value)) throw notProven("the gateway has sent a false piece");
       return { key: piece.key, value };
     });
     await file.appendFile(encodePieces(pieces));
     const left = wanted.slice(pieces.length);
-    wanted = [...left, ...walk.next(PIECES_PER_REQUEST_MAX - left.length)];
+    wanted = [...left, ...traversal.next(PIECES_PER_REQUEST_MAX - left.length)];
   }
-  return walk;
+  return traversal;
 }

@@ -1,6 +1,6 @@
 /** Tells an operator why a change of the validator set gets no approvals, and why the validator does not prune. */
 
-import { missingWords } from "@/extras/headless/attendance";
+import { describeMissing } from "@/extras/headless/attendance";
 import { quorum } from "@/lib/protocol/chain/quorum";
 import type { SeatsState } from "./seats";
 
@@ -20,6 +20,6 @@ function missingLines({ seats, missing }: Pick<SeatsState, "seats" | "missing">)
   if (seats.length < 4 || present !== quorum(seats.length)) return [];
   const adding = present < quorum(seats.length + 1) ? ", and no seat can be added" : "";
   return [
-    `Until a missing validator is back or replaced, no other validator can be replaced${adding}${missingWords(missing)}.`,
+    `Until a missing validator is back or replaced, no other validator can be replaced${adding}${describeMissing(missing)}.`,
   ];
 }

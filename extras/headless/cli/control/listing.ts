@@ -1,8 +1,8 @@
 /** A validator's responses as the lines that `seats`, `amend` and `revive` print. */
-import { countOf } from "@/lib/base/words";
+import { countOf } from "@/lib/base/format";
 import type { Seat } from "@/lib/protocol/chain/ids";
-import { namesOf, shortId } from "@/lib/validator/session/requestWords";
-import { scopeWords } from "@/lib/validator/session/seatChoices";
+import { namesOf, shortId } from "@/lib/validator/session/requestText";
+import { describeScope } from "@/lib/validator/session/seatChoices";
 import { heldUpLines } from "./heldUp";
 import type { SeatsState } from "./seats";
 
@@ -44,7 +44,7 @@ function newcomerLine(state: SeatsState, standIn: SeatsState["standIns"][number]
     state,
     approvals.map((approval) => approval.seat),
   );
-  const scope = vouchedFor === undefined ? "" : `: ${scopeWords(state.seats, vouchedFor)}`;
+  const scope = vouchedFor === undefined ? "" : `: ${describeScope(state.seats, vouchedFor)}`;
   const notes = [
     `asks for seat ${seat}`,
     `${countOf(approvals.length, "approval")}${approvers && ` by ${approvers}`}`,

@@ -4,7 +4,7 @@ import type { Height, PublicKey, Seat } from "@/lib/protocol/chain/ids";
 import type { Motion } from "@/lib/protocol/chain/standing";
 import { amendableValues } from "@/lib/trace/paramChanges";
 import type { RequestView, StuckView } from "@/lib/trace/trace";
-import { motionLines, requestWords, revivalOutlook } from "@/lib/validator/session/requestWords";
+import { describeRequest, motionLines, revivalOutlook } from "@/lib/validator/session/requestText";
 import { tableOf } from "@/lib/validator/session/seatsApi";
 
 export interface Pending {
@@ -57,7 +57,7 @@ export function pendingOf(vitals: Vitals): Pending {
     requests: requests.map(({ id, request, expiresAtMs }) => ({
       id,
       type: request.type,
-      text: requestWords(table, request),
+      text: describeRequest(table, request),
       expiresAt: new Date(expiresAtMs).toISOString(),
     })),
     motions: motions.map(({ id, motion, seats, obstacle }) => ({

@@ -5,10 +5,10 @@ import { type Motion, motionIdOf } from "@/lib/protocol/chain/standing";
 import type { ParamChange } from "@/lib/trace/paramChanges";
 import type { RequestView, TableView } from "@/lib/trace/trace";
 import type { View } from "@/lib/trace/view";
-import { type AmendmentInput, changesOf, changeWords, readAmendment } from "@/lib/validator/session/amendments";
+import { type AmendmentInput, changesOf, describeChange, readAmendment } from "@/lib/validator/session/amendments";
 import { amendmentWarnings } from "@/lib/validator/session/amendmentWarnings";
 import { NodeError } from "@/lib/validator/session/node";
-import { endingLines, removalEffect, replacedIn, revivalOutlook } from "@/lib/validator/session/requestWords";
+import { endingLines, removalEffect, replacedIn, revivalOutlook } from "@/lib/validator/session/requestText";
 import { tableOf, validatorKey } from "@/lib/validator/session/seatsApi";
 
 export interface Plan {
@@ -52,7 +52,7 @@ export async function planAmendment(
       ? [...idle, "The table already has these values."]
       : [
           "The amendment changes:",
-          ...changes.map((it) => `  ${changeWords(it)}`),
+          ...changes.map((it) => `  ${describeChange(it)}`),
           ...idle,
           ...amendmentWarnings(changes),
         ];

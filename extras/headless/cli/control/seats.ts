@@ -8,7 +8,7 @@ import { keyField, parse, seatField } from "@/lib/network/signaling/fields";
 import { identityOf, inviteUrl } from "@/lib/page/state/joining/invite";
 import type { PublicKey, Seat } from "@/lib/protocol/chain/ids";
 import { NodeError } from "@/lib/validator/session/node";
-import { requestWords } from "@/lib/validator/session/requestWords";
+import { describeRequest } from "@/lib/validator/session/requestText";
 import { planHandOver, planVouch, type SeatList, seatListOf, tableOf } from "@/lib/validator/session/seatsApi";
 import { paramsIn } from "@/lib/validator/session/state";
 import { type Pending, pendingOf } from "./pending";
@@ -158,7 +158,7 @@ async function withdraw(given: string, validator: Controlled): Promise<SeatsStat
   const { view } = await presentVitals(validator);
   const { id, request } = requestNamed(view, given);
   await validator.session.seats.withdraw(id);
-  const effect = `Withdrawn: ${requestWords(tableOf(view), request)}. An approval that this validator has already signed stays valid.`;
+  const effect = `Withdrawn: ${describeRequest(tableOf(view), request)}. An approval that this validator has already signed stays valid.`;
   return { ...stateOf(validator, await presentVitals(validator)), effect };
 }
 

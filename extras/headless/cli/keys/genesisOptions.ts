@@ -74,7 +74,7 @@ export const USAGE = helpText("genesis", "FILE [options]", [
   ["--json", "print the file's content as one line of JSON"],
 ]);
 
-export interface Wanted {
+export interface CommandOptions {
   readonly path: string;
   /** Null with --show and --from. The room code is not derived yet. */
   readonly pinned: GenesisFile | null;
@@ -111,7 +111,7 @@ const OPTIONS = {
   json: { type: "boolean" },
 } as const;
 
-export function readWanted(args: readonly string[]): Result<Wanted, string> {
+export function readOptions(args: readonly string[]): Result<CommandOptions, string> {
   const parsed = attemptParse(() => parseArgs({ args: [...args], options: OPTIONS, allowPositionals: true }));
   if (!parsed.ok) return parsed;
   const { positionals } = parsed.value;

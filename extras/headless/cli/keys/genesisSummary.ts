@@ -3,7 +3,7 @@
 import { chainIdOf } from "@/extras/ethereum/chain/chainId";
 import { allocRows, evmRows } from "@/extras/headless/ethereum/evmOptions";
 import { type GenesisFile, genesisJson } from "@/extras/headless/keys/genesisFile";
-import { countOf } from "@/lib/base/words";
+import { countOf } from "@/lib/base/format";
 import { faultyMax, quorum } from "@/lib/protocol/chain/quorum";
 import { canRecover } from "@/lib/protocol/consensus/recovery/memory";
 

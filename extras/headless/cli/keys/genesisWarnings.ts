@@ -6,7 +6,7 @@ import { chainIdOf } from "@/extras/ethereum/chain/chainId";
 import { DEVELOPMENT_ACCOUNTS } from "@/extras/ethereum/development/keys";
 import type { Snapshot } from "@/extras/ethereum/snapshotFile/verify";
 import type { GenesisFile } from "@/extras/headless/keys/genesisFile";
-import { countOf } from "@/lib/base/words";
+import { countOf } from "@/lib/base/format";
 import { EVM_RULES_RANGES, type EvmParams } from "@/lib/protocol/chain/evmParams";
 import { networkIdOf } from "@/lib/protocol/chain/genesis";
 import { harmIn } from "@/lib/protocol/chain/harm";

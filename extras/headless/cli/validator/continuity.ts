@@ -7,13 +7,13 @@ import type { BlockDetail } from "@/lib/protocol/chain/proof";
 import { SUMMARY_TX_IDS_MAX } from "@/lib/trace/trace";
 import type { SessionApi } from "@/lib/validator/session/api";
 
-type Tell = (event: HeadlessEvent) => void;
+type Emit = (event: HeadlessEvent) => void;
 
 export interface Continuity {
   /** The last block that was reported; null if there was none. */
   readonly height: Height | null;
   /** Passes an event on, unless an earlier run has reported it. */
-  readonly take: Tell;
+  readonly take: Emit;
   /** Reports that the crashed run's links are down. */
   crashed(): void;
 }
@@ -22,7 +22,7 @@ export interface Continuity {
 const ONCE: readonly HeadlessEvent["event"][] = ["joined", "sealed", "table"];
 
 /** The supervisor's part. */
-export function createContinuity(tell: Tell): Continuity {
+export function createContinuity(emit: Emit): Continuity {
   const reported = new Set<HeadlessEvent["event"]>();
   let earlier: ReadonlySet<HeadlessEvent["event"]> = new Set();
   const links = new Map<string, Extract<HeadlessEvent, { event: "peer-up" }>>();
@@ -40,12 +40,12 @@ export function createContinuity(tell: Tell): Continuity {
         height = event.height;
       } else if (event.event === "peer-up") links.set(event.peer, event);
       else if (event.event === "peer-down") links.delete(event.peer);
-      tell(event);
+      emit(event);
     },
     crashed() {
       earlier = new Set(reported);
       for (const link of links.values())
-        tell({ ...link, event: "peer-down", code: "closed", detail: "this validator has crashed" });
+        emit({ ...link, event: "peer-down", code: "closed", detail: "this validator has crashed" });
       links.clear();
     },
   };
@@ -64,9 +64,9 @@ const GAP_MAX = 1_024;
 export function fillingGap(
   reported: Height | null,
   api: () => Pick<SessionApi, "block" | "view"> | undefined,
-  tell: Tell,
+  emit: Emit,
 ): (event: HeadlessEvent) => Promise<void> {
-  if (reported === null) return async (event) => tell(event);
+  if (reported === null) return async (event) => emit(event);
   const inTurn = createSerialQueue();
   let next = reported + 1;
   let isFilled = false;
@@ -79,10 +79,10 @@ export function fillingGap(
           ?.block(next)
           .catch(() => null);
         if (!block) break;
-        tell(eventOf(block));
+        emit(eventOf(block));
       }
       isFilled ||= event.event === "block";
-      tell(event);
+      emit(event);
     });
   };
 }

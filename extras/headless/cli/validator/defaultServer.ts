@@ -4,15 +4,15 @@
  */
 import type { HeadlessEvent } from "@/extras/headless/events";
 
-type Tell = (event: HeadlessEvent) => void;
+type Emit = (event: HeadlessEvent) => void;
 
-export function ignoringAbsentServer(origin: string, tell: Tell): Tell {
+export function ignoringAbsentServer(origin: string, emit: Emit): Emit {
   const detail = `a --peer that has the table, or a server that starts the table (--server, default ${origin})`;
   let hasResponded = false;
   return (event) => {
     hasResponded ||= event.event === "online";
-    if (hasResponded) return tell(event);
+    if (hasResponded) return emit(event);
     if (event.event === "offline" || (event.event === "warning" && event.code === "unreachable")) return;
-    tell(event.event === "waiting" && event.what === "server" ? { ...event, detail } : event);
+    emit(event.event === "waiting" && event.what === "server" ? { ...event, detail } : event);
   };
 }

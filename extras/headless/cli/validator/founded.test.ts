@@ -3,7 +3,7 @@ import { mkdirSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { chainFileIn } from "@/extras/ethereum/thread/plan";
-import { readWanted } from "@/extras/headless/cli/keys/genesisOptions";
+import { readOptions } from "@/extras/headless/cli/keys/genesisOptions";
 import type { HeadlessEvent } from "@/extras/headless/events";
 import { generateKeyPair } from "@/extras/headless/keys/keyFile";
 import { assert } from "@/lib/base/assert";
@@ -28,7 +28,7 @@ function createSite() {
     for (const path of [keyPath, genesisPath]) writeFileSync(path, "");
   }
   reset(PLACES);
-  const asked = readWanted(["table.json", `--validator=ada=${identityLine(identity)}`]);
+  const asked = readOptions(["table.json", `--validator=ada=${identityLine(identity)}`]);
   assert(asked.ok && asked.value.pinned !== null, "the options describe a genesis");
   const { pinned } = asked.value;
   const founder = { genesis: pinned, identity, keyPath, genesisPath, folder };

@@ -8,10 +8,10 @@ import { dirname, join } from "node:path";
 import { chainFileIn } from "@/extras/ethereum/thread/plan";
 import type { HeadlessEvent } from "@/extras/headless/events";
 import { FILE_MODE } from "@/lib/base/files/privateFiles";
-import { countOf } from "@/lib/base/words";
+import { countOf } from "@/lib/base/format";
 import { networkIdOf } from "@/lib/protocol/chain/genesis";
 import type { TabStore } from "@/lib/validator/session/store";
-import type { Wanted } from "./options";
+import type { CommandOptions } from "./options";
 
 export interface Founding {
   /** Why this validator does not sign the genesis, and how to recover; null if it may sign. */
@@ -20,14 +20,14 @@ export interface Founding {
   watch(store: Pick<TabStore, "subscribe">): void;
 }
 
-type Founder = Pick<Wanted, "genesis" | "genesisPath" | "identity" | "keyPath" | "folder" | "foundAgain">;
+type Founder = Pick<CommandOptions, "genesis" | "genesisPath" | "identity" | "keyPath" | "folder" | "foundAgain">;
 
-export function checkFounding(founder: Founder, tell: (event: HeadlessEvent) => void): Founding {
+export function checkFounding(founder: Founder, emit: (event: HeadlessEvent) => void): Founding {
   const { identity, folder, keyPath, genesisPath, foundAgain } = founder;
   const genesis = founder.genesis?.genesis;
   if (!genesis?.validators.some(({ signingKey }) => signingKey === identity?.signingKey))
     return { refusal: null, watch: () => undefined };
-  const warn = (code: string, detail: string) => tell({ event: "warning", code, detail });
+  const warn = (code: string, detail: string) => emit({ event: "warning", code, detail });
   const networkId = networkIdOf(genesis);
   const name = `${networkId}.founded`;
   const inFolder = join(folder, name);

@@ -8,24 +8,24 @@ import type { HeadlessEvent } from "@/extras/headless/events";
 import { FORK_FILE } from "@/extras/headless/forkFile";
 import { FILE_MODE } from "@/lib/base/files/privateFiles";
 
-type Tell = (event: HeadlessEvent) => void;
+type Emit = (event: HeadlessEvent) => void;
 
 const HALTED_FILE = "halted";
 
 /** Passes events on. Notes a new halt in the folder, and turns a known one into a warning. */
 export const notingHalt =
-  (folder: string, tell: Tell): Tell =>
+  (folder: string, emit: Emit): Emit =>
   (event) => {
-    if (event.event !== "failed" || event.code !== "halted") return tell(event);
+    if (event.event !== "failed" || event.code !== "halted") return emit(event);
     const path = join(folder, HALTED_FILE);
     const detail = `${event.detail}; the evidence is in ${join(folder, FORK_FILE)}`;
-    if (existsSync(path)) return tell({ event: "warning", code: "halted", detail });
+    if (existsSync(path)) return emit({ event: "warning", code: "halted", detail });
     try {
       writeFileSync(path, `${detail}\n`, { mode: FILE_MODE });
     } catch (error) {
-      tell({ event: "warning", code: "storage", detail: String(error) });
+      emit({ event: "warning", code: "storage", detail: String(error) });
     }
-    tell({ ...event, detail });
+    emit({ ...event, detail });
   };
 
 /** Releases before 2.0.0 stored no certificates, so only their file, which names no evidence, tells of the halt. Null otherwise. */

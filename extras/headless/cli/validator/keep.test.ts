@@ -2,10 +2,10 @@ import { expect, test } from "vitest";
 import { defaultEvm } from "@/lib/protocol/chain/evmParams";
 import { PRESETS, unboundedParams } from "@/lib/protocol/chain/params";
 import { keepWarning } from "./keep";
-import { readWanted } from "./options";
+import { readOptions } from "./options";
 
 const HOUR_MS = 3_600_000;
-const read = (...args: readonly string[]) => readWanted(["--room", "7QK4MZ2X", ...args]);
+const read = (...args: readonly string[]) => readOptions(["--room", "7QK4MZ2X", ...args]);
 
 test.each([
   [[], undefined],

@@ -8,7 +8,7 @@ import { openKeyFile } from "@/extras/headless/keys/keyFile";
 import { serverIn } from "@/lib/base/pasted";
 import { err, ok, type Result } from "@/lib/base/result";
 import type { OptionSpec } from "@/lib/cli/arguments";
-import { readTable, type TableWanted } from "@/lib/cli/tableOptions";
+import { readTable, type TableOptions } from "@/lib/cli/tableOptions";
 import type { Alloc } from "@/lib/protocol/chain/evmAlloc";
 import { networkIdOf } from "@/lib/protocol/chain/genesis";
 import { identityLine } from "@/lib/protocol/chain/identityLine";
@@ -29,7 +29,7 @@ export const KNOWN_OPTIONS = {
   "stand-in": { type: "flag", what: "join a running table as a newcomer that waits for a seat" },
 } as const satisfies Record<string, OptionSpec>;
 
-export interface KnownTable extends TableWanted {
+export interface KnownTable extends TableOptions {
   readonly genesis?: PinnedGenesis;
   readonly alloc?: Alloc;
   /** The operator has given a genesis file and has named no server (defaultServer.ts). */

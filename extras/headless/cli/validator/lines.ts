@@ -1,11 +1,11 @@
 /** Formats a headless validator's events as human-readable lines. */
 
-import { missingWords, seatWords } from "@/extras/headless/attendance";
+import { describeMissing, describeSeat } from "@/extras/headless/attendance";
 import type { HeadlessEvent } from "@/extras/headless/events";
 import type { Member } from "@/extras/headless/failedRounds";
 import { unreachable } from "@/lib/base/assert";
-import { countOf, mibWords } from "@/lib/base/words";
-import { changeWords } from "@/lib/validator/session/amendments";
+import { countOf, formatMib } from "@/lib/base/format";
+import { describeChange } from "@/lib/validator/session/amendments";
 
 export function lineOf(event: HeadlessEvent): string {
   switch (event.event) {
@@ -18,11 +18,11 @@ export function lineOf(event: HeadlessEvent): string {
     case "validators":
       return setChangeLine(event);
     case "amended":
-      return `the table is amended from height ${event.from}: ${event.changes.map(changeWords).join(", ")}`;
+      return `the table is amended from height ${event.from}: ${event.changes.map(describeChange).join(", ")}`;
     case "revived":
       return `the table is revived at height ${event.height}, from ${countOf(event.survivors, "surviving store")}`;
     case "readiness":
-      return event.reason === null ? "ready" : `not ready: ${event.detail}${missingWords(event.missing)}`;
+      return event.reason === null ? "ready" : `not ready: ${event.detail}${describeMissing(event.missing)}`;
     case "listening":
       return `listens for peers at ${event.peers ?? "no TCP address"}${event.metrics === null ? "" : `, metrics at ${event.metrics}`}`;
     case "mode":
@@ -38,15 +38,15 @@ export function lineOf(event: HeadlessEvent): string {
     }
     case "round-failed": {
       if (event.skipped)
-        return `round ${event.round} of height ${event.height} skipped: ${event.waitedFor ? seatWords(event.waitedFor.seat, event.waitedFor.name) : "its leader"} is silent`;
+        return `round ${event.round} of height ${event.height} skipped: ${event.waitedFor ? describeSeat(event.waitedFor.seat, event.waitedFor.name) : "its leader"} is silent`;
       const reasons = Object.entries(event.reasons).map(([reason, seats]) => `${reason} (seats ${seats.join(", ")})`);
-      const waited = event.waitedFor ? ` waiting for ${seatWords(event.waitedFor.seat, event.waitedFor.name)}` : "";
-      return `round ${event.round} of height ${event.height} failed${waited}: ${reasons.join("; ")}${rejectedWords(event)}`;
+      const waited = event.waitedFor ? ` waiting for ${describeSeat(event.waitedFor.seat, event.waitedFor.name)}` : "";
+      return `round ${event.round} of height ${event.height} failed${waited}: ${reasons.join("; ")}${describeRejected(event)}`;
     }
     case "peer-up":
-      return `link to ${seatWords(event.seat, event.validator)} is up`;
+      return `link to ${describeSeat(event.seat, event.validator)} is up`;
     case "peer-down":
-      return `link to ${seatWords(event.seat, event.validator)} is down: ${event.code}, ${event.detail}`;
+      return `link to ${describeSeat(event.seat, event.validator)} is down: ${event.code}, ${event.detail}`;
     case "warning":
       return `warning: ${whyOf(event)}`;
     case "failed":
@@ -68,7 +68,7 @@ export function lineOf(event: HeadlessEvent): string {
     case "history":
       return `the stored history starts at block ${event.first}`;
     case "snapshot":
-      return `loading the snapshot of Ethereum block ${event.blockNumber}: ${countOf(event.pieces, "piece")} (${mibWords(event.bytes)}) received, at least ${event.missing} left`;
+      return `loading the snapshot of Ethereum block ${event.blockNumber}: ${countOf(event.pieces, "piece")} (${formatMib(event.bytes)}) received, at least ${event.missing} left`;
     case "snapshot-loaded":
       return `loaded the snapshot of Ethereum block ${event.blockNumber}`;
     case "certificates-resumed":
@@ -92,10 +92,10 @@ export function lineOf(event: HeadlessEvent): string {
   }
 }
 
-function rejectedWords({ rejected }: Extract<HeadlessEvent, { event: "round-failed" }>): string {
+function describeRejected({ rejected }: Extract<HeadlessEvent, { event: "round-failed" }>): string {
   if (rejected === undefined) return "";
   const proposal =
-    rejected.seat === undefined ? "a proposal" : `the proposal of ${seatWords(rejected.seat, rejected.name)}`;
+    rejected.seat === undefined ? "a proposal" : `the proposal of ${describeSeat(rejected.seat, rejected.name)}`;
   return rejected.detail === undefined
     ? `; other validators rejected ${proposal}, and their logs say why`
     : `; ${proposal} was rejected: ${rejected.detail}`;

@@ -1,6 +1,6 @@
 /** A table is found by its code or link, as people copy them. */
 import { expect, test } from "vitest";
-import { readWanted } from "./options";
+import { readOptions } from "./options";
 
 const ID = "ab".repeat(32);
 
@@ -13,18 +13,18 @@ test.each([
   "--room accepts a room code or a table's link, and extracts any server and network ID: %j",
   (room, origin, networkId, watch) => {
     const value = { roomCode: "7QK4MZ2X", origin, networkId, watch, folder: ".data/7QK4MZ2X" };
-    expect(readWanted(["--room", room])).toMatchObject({ ok: true, value });
-    const elsewhere = readWanted(["--room", room, "--server", "http://other.example/"]);
+    expect(readOptions(["--room", room])).toMatchObject({ ok: true, value });
+    const elsewhere = readOptions(["--room", room, "--server", "http://other.example/"]);
     expect(elsewhere).toMatchObject({ ok: true, value: { origin: "http://other.example" } });
   },
 );
 
 test.each(["--watch", "--stand-in"])("with %s, only a server on loopback may choose the network", (role) => {
-  const read = (room: string, ...more: string[]) => readWanted(["--room", room, role, ...more]);
+  const read = (room: string, ...more: string[]) => readOptions(["--room", room, role, ...more]);
   const link = "https://table.example/r/7QK4MZ2X";
   expect(read(link)).toEqual({ ok: false, error: expect.stringContaining("table.example could choose") });
-  for (const wanted of [read(`${link}#${ID}`), read(link, "--allow-unknown-network"), read("7QK4MZ2X")])
-    expect(wanted).toMatchObject({ ok: true });
+  for (const options of [read(`${link}#${ID}`), read(link, "--allow-unknown-network"), read("7QK4MZ2X")])
+    expect(options).toMatchObject({ ok: true });
 });
 
 test.each([
@@ -39,5 +39,5 @@ test.each([
   ],
   [[], "missing required option --room"],
 ])("`validator` refuses the arguments %j with the error '%s'", (args, error) => {
-  expect(readWanted(args)).toEqual({ ok: false, error: expect.stringContaining(error) });
+  expect(readOptions(args)).toEqual({ ok: false, error: expect.stringContaining(error) });
 });

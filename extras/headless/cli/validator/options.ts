@@ -37,7 +37,7 @@ export const USAGE = usage("validator", OPTIONS, [
   ...variableRows(MONITOR, LOG, SUPERVISE, WEBRTC, VOLUME),
 ]);
 
-export type Wanted = HeadlessOptions & {
+export type CommandOptions = HeadlessOptions & {
   readonly keyPath?: string;
   readonly genesisPath?: string;
   readonly foundAgain?: boolean;
@@ -46,7 +46,7 @@ export type Wanted = HeadlessOptions & {
 } & Pick<KnownTable, "alloc" | "authorization" | "isServerOptional"> &
   Pick<Options<typeof OPTIONS>, "stdin" | "salt" | "from-line" | "json">;
 
-export function readWanted(args: readonly string[]): Result<Wanted, string> {
+export function readOptions(args: readonly string[]): Result<CommandOptions, string> {
   const parsed = parseOptions(OPTIONS, args);
   if (!parsed.ok) return parsed;
   const {

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { BridgeView } from "@/extras/bridge/format/view";
-import { missingWords } from "@/extras/headless/attendance";
+import { describeMissing } from "@/extras/headless/attendance";
 import { block, counted, entered, IDLE, peerUp, tableOf, viewOf } from "@/lib/trace/testing/samples";
 import type { Mode, TraceFact } from "@/lib/trace/trace";
 import { EMPTY_SEAT } from "@/lib/trace/view";
@@ -146,9 +146,11 @@ test("a validator of a stalled table stays healthy, and names the validators tha
   const votes = [0, 1].map((seat) => ({ ...counted("nullify", seat, { reason: 1 }), height: 2 }) as TraceFact);
   const waiting = vitalsAfter(votes, { peers: WELL.view.peers.slice(0, 2) });
   const [, , third, fourth] = tableOf().validators.map(({ name }) => name);
-  expect(missingWords(missingIn(waiting))).toBe(`; not connected: ${fourth} (seat 3)`);
+  expect(describeMissing(missingIn(waiting))).toBe(`; not connected: ${fourth} (seat 3)`);
   const overdue = { ...waiting, roundMs: 17_000 };
-  expect(missingWords(missingIn(overdue))).toBe(`; not connected: ${fourth} (seat 3); not voting: ${third} (seat 2)`);
+  expect(describeMissing(missingIn(overdue))).toBe(
+    `; not connected: ${fourth} (seat 3); not voting: ${third} (seat 2)`,
+  );
   expect(whyUnhealthy(overdue)).toBeNull();
 });
 

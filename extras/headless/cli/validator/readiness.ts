@@ -6,14 +6,14 @@
 import { portalConflict, stallSeconds } from "@/extras/bridge/format/view";
 import { connectedSeats, type Missing, missingOf } from "@/extras/headless/attendance";
 import type { Execution } from "@/extras/headless/ethereum/execution";
-import { countOf } from "@/lib/base/words";
+import { countOf } from "@/lib/base/format";
 import type { PublicKey } from "@/lib/protocol/chain/ids";
 import { logLevel } from "@/lib/protocol/chain/logCapacity";
 import { BEFORE_ALL } from "@/lib/trace/reduce";
 import type { Mode, ObserverReason, StuckView, TableView } from "@/lib/trace/trace";
 import type { View } from "@/lib/trace/view";
 import type { Duties } from "@/lib/validator/port/port";
-import { stuckWords } from "@/lib/validator/session/requestWords";
+import { describeStuck } from "@/lib/validator/session/requestText";
 
 /** The facts about a running validator (vitals.ts collects them). */
 export interface Vitals {
@@ -123,7 +123,7 @@ export function stuckAtPresent({ agenda: { stuck }, table }: View): StuckView | 
 }
 
 export const stuckDetail = (table: TableView, stuck: StuckView): string =>
-  `the table is stuck, and continues when every operator has run \`roundtable revive\`: ${stuckWords(table, stuck)}`;
+  `the table is stuck, and continues when every operator has run \`roundtable revive\`: ${describeStuck(table, stuck)}`;
 
 type Started = Vitals & { readonly table: TableView; readonly duties: Duties };
 
@@ -153,7 +153,7 @@ const CHECKS = {
     return `the validator has yet to find the portal's output ${execution?.newestOutput?.number} in its chain`;
   },
   "not-voting": ({ view: { mode } }) =>
-    mode.type !== "validating" && mode.type !== "observing" && `the validator does not vote: ${modeWords(mode)}`,
+    mode.type !== "validating" && mode.type !== "observing" && `the validator does not vote: ${describeMode(mode)}`,
   "clock-off"({ view, table }) {
     const aheadMs = clockAheadMs(view) ?? 0;
     const by = `${Math.round(Math.abs(aheadMs) / 1_000)} s ${aheadMs > 0 ? "ahead of" : "behind"}`;
@@ -230,7 +230,7 @@ const SEAT_LOST: Readonly<Partial<Record<ObserverReason, string>>> = {
   "no-seat": "the table has no seat for this process: start it with --watch or --stand-in",
 };
 
-function modeWords(mode: Mode): string {
+function describeMode(mode: Mode): string {
   if (mode.type !== "amnesiac" && mode.type !== "listening") return `its mode is ${mode.type}`;
   return mode.type === "amnesiac" && mode.votesFrom !== undefined
     ? `its mode is amnesiac until the others reach height ${mode.votesFrom}`

@@ -3,7 +3,7 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { parseAddress } from "@/extras/headless/addresses";
-import { readWanted } from "@/extras/headless/cli/keys/genesisOptions";
+import { readOptions } from "@/extras/headless/cli/keys/genesisOptions";
 import type { HeadlessEvent } from "@/extras/headless/events";
 import { openHeadless } from "@/extras/headless/headless";
 import { generateKeyPair } from "@/extras/headless/keys/keyFile";
@@ -29,7 +29,7 @@ test("a restored validator votes again without a restart and without a server", 
   });
   const keys = { ada: generateKeyPair(), ben: generateKeyPair(), cleo: generateKeyPair(), dan: generateKeyPair() };
   const founders = (["ada", "ben", "cleo"] as const).map((name) => `--validator=${name}=${identityLine(keys[name])}`);
-  const asked = readWanted(["table.json", "--preset=fast", ...founders]);
+  const asked = readOptions(["table.json", "--preset=fast", ...founders]);
   assert(asked.ok && asked.value.pinned !== null, "the options describe a genesis");
   const genesis = await withOwnCode(asked.value.pinned.genesis);
   const table = { roomCode: genesis.roomCode, networkId: networkIdOf(genesis), genesis: { genesis, api: false } };
@@ -79,7 +79,7 @@ test(
   async () => {
     const home = testFolder();
     const [identity, genesisPath] = [generateKeyPair(), join(home, "table.json")];
-    const asked = readWanted([genesisPath, "--preset=fast", `--validator=ada=${identityLine(identity)}`]);
+    const asked = readOptions([genesisPath, "--preset=fast", `--validator=ada=${identityLine(identity)}`]);
     assert(asked.ok && asked.value.pinned !== null, "the options describe a genesis");
     const pinned = { genesis: await withOwnCode(asked.value.pinned.genesis), api: false };
     writeFileSync(genesisPath, "");

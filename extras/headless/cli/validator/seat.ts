@@ -13,8 +13,8 @@ import { type Headless, openHeadless } from "@/extras/headless/headless";
 import { createServerFetch } from "@/extras/headless/serverFetch";
 import { reportWaits } from "@/extras/headless/waiting";
 import { describeFileError } from "@/lib/base/fileError";
+import { countOf } from "@/lib/base/format";
 import { err, ok, type Result } from "@/lib/base/result";
-import { countOf } from "@/lib/base/words";
 import { readMonitorAddress } from "@/lib/cli/monitorAddress";
 import type { Height } from "@/lib/protocol/chain/ids";
 import { paramsIn } from "@/lib/validator/session/state";
@@ -26,7 +26,7 @@ import { haltRefusal, notingHalt } from "./halted";
 import { harmWarning } from "./harm";
 import { keepWarning } from "./keep";
 import type { Monitor } from "./monitor";
-import type { Wanted } from "./options";
+import type { CommandOptions } from "./options";
 import { NO_VITALS, type Vitals } from "./readiness";
 import { type LineDeps, notStarted } from "./submitLines";
 import { type VitalsWatch, watchVitals } from "./vitals";
@@ -43,13 +43,13 @@ export interface Restart {
   readonly height: Height | null;
 }
 
-type Tell = (event: HeadlessEvent) => void;
+type Emit = (event: HeadlessEvent) => void;
 
 /**
  * @param restart null for the first run
  * @param linkOf for a test that changes the messages of the executor
  */
-export function runSeat(wanted: Wanted, restart: Restart | null, tell: Tell, linkOf = tableLinkOf): Seat {
+export function runSeat(options: CommandOptions, restart: Restart | null, emit: Emit, linkOf = tableLinkOf): Seat {
   let headless: Headless | null = null;
   let monitor: Monitor | null = null;
   let watch: VitalsWatch | null = null;
@@ -59,22 +59,22 @@ export function runSeat(wanted: Wanted, restart: Restart | null, tell: Tell, lin
   const ending = new Promise<number>((resolve) => {
     end = resolve;
   });
-  const gap = fillingGap(restart?.height ?? null, () => headless?.api, tell);
+  const gap = fillingGap(restart?.height ?? null, () => headless?.api, emit);
 
-  const take = wanted.isServerOptional ? ignoringAbsentServer(wanted.origin, handle) : handle;
+  const take = options.isServerOptional ? ignoringAbsentServer(options.origin, handle) : handle;
 
   function handle(event: HeadlessEvent): void {
     monitor?.count(event);
     void gap(event);
     if (event.event === "failed") end(1);
     const params = headless ? paramsIn(headless.session.store.getState()) : undefined;
-    for (const warning of [keepWarning(event, wanted.keep, params), harmWarning(event, params)])
+    for (const warning of [keepWarning(event, options.keep, params), harmWarning(event, params)])
       if (warning) take(warning);
   }
 
   /** Listens first, so that a port that is in use ends the command before it takes a seat. */
   async function runMonitored(): Promise<number> {
-    const refusal = haltRefusal(wanted.folder);
+    const refusal = haltRefusal(options.folder);
     const opened = refusal === null ? await monitorIfWanted(vitals) : err(refusal);
     if (!opened.ok) {
       console.error(opened.error);
@@ -85,36 +85,36 @@ export function runSeat(wanted: Wanted, restart: Restart | null, tell: Tell, lin
   }
 
   async function run(): Promise<number> {
-    const fetch = serverFetchOf(wanted, restart, take);
+    const fetch = serverFetchOf(options, restart, take);
     const warn = (code: string, detail: string) => take({ event: "warning", code, detail });
-    const { refusal, watch: markFounding } = checkFounding(wanted, take);
+    const { refusal, watch: markFounding } = checkFounding(options, take);
     const awaitSpace = awaitingSpace(ending, (detail) => {
       starting = { ...NO_VITALS, view: { ...NO_VITALS.view, storageFull: true } };
       warn("disk-full", detail);
     });
-    const opened = await openHeadless({ ...wanted, warn, fetch, awaitSpace, isFounded: refusal !== null });
+    const opened = await openHeadless({ ...options, warn, fetch, awaitSpace, isFounded: refusal !== null });
     starting = NO_VITALS;
     if (!opened.ok) {
       console.error(opened.error);
       return 1;
     }
-    const unseeded = await seedIfWanted(wanted, ending, take);
+    const unseeded = await seedIfWanted(options, ending, take);
     if (unseeded !== null) return opened.value.close().then(() => unseeded);
     headless = opened.value;
     const { session, pending, close } = headless;
     process.once("unhandledRejection", (reason) => take({ event: "failed", code: "crash", detail: String(reason) }));
     take({ event: "listening", peers: headless.address, metrics: monitor?.url ?? null });
     markFounding(session.store);
-    exportForks(session, wanted.folder, warn);
-    report(session, notingHalt(wanted.folder, take));
-    const executor = keepExecutor({ session, folder: wanted.folder, l1: wanted.l1, linkOf, tell: take });
+    exportForks(session, options.folder, warn);
+    report(session, notingHalt(options.folder, take));
+    const executor = keepExecutor({ session, folder: options.folder, l1: options.l1, linkOf, emit: take });
     watch = watchVitals(session, take, executor.read, refusal);
-    const stopReporting = reportWaits(session.store, take, wanted.genesis?.genesis.validators, refusal);
-    const closeControl = await openControl(wanted, headless, vitals, take);
-    if (restart === null) checkEndpoint(session, wanted, take);
+    const stopReporting = reportWaits(session.store, take, options.genesis?.genesis.validators, refusal);
+    const closeControl = await openControl(options, headless, vitals, take);
+    if (restart === null) checkEndpoint(session, options, take);
     void session.start();
     const stopping = new AbortController();
-    void submitAlloc(session, wanted, stopping.signal, take);
+    void submitAlloc(session, options, stopping.signal, take);
     const code = await ending;
     stopping.abort();
     watch.stop();
@@ -124,7 +124,7 @@ export function runSeat(wanted: Wanted, restart: Restart | null, tell: Tell, lin
     await executor.close();
     const notFinal = await pending();
     await close();
-    if (notFinal > 0) take(pendingWarning(notFinal, wanted.folder));
+    if (notFinal > 0) take(pendingWarning(notFinal, options.folder));
     await gap({ event: "stopped" });
     return code;
   }
@@ -141,19 +141,21 @@ export function runSeat(wanted: Wanted, restart: Restart | null, tell: Tell, lin
   };
 }
 
-function serverFetchOf(wanted: Wanted, restart: Restart | null, tell: Tell) {
+function serverFetchOf(options: CommandOptions, restart: Restart | null, emit: Emit) {
   // A proxy's refusal is not fatal after a restart: the URL is known to be correct, and a table runs without its
   // server. At the default address, another program may be the one that refuses.
   const onRefused = (detail: string) =>
-    restart === null && !wanted.isServerOptional ? tell({ event: "failed", code: "proxy-refused", detail }) : undefined;
-  return createServerFetch({ origin: wanted.origin, authorization: wanted.authorization, onRefused });
+    restart === null && !options.isServerOptional
+      ? emit({ event: "failed", code: "proxy-refused", detail })
+      : undefined;
+  return createServerFetch({ origin: options.origin, authorization: options.authorization, onRefused });
 }
 
 /** E21. Resolves to null if the validator can start, or else to the exit code. */
 async function seedIfWanted(
-  { from, folder, genesis }: Wanted,
+  { from, folder, genesis }: CommandOptions,
   ending: Promise<number>,
-  tell: Tell,
+  emit: Emit,
 ): Promise<number | null> {
   if (from === undefined || genesis === undefined) return null;
   const stopping = new AbortController();
@@ -163,7 +165,7 @@ async function seedIfWanted(
   try {
     await seedValidator(from, folder, genesis.genesis, () => {
       stopping.signal.throwIfAborted();
-      if (steps++ === 0) tell({ event: "waiting", what: "executor", detail: `the import of ${from}` });
+      if (steps++ === 0) emit({ event: "waiting", what: "executor", detail: `the import of ${from}` });
     });
     return null;
   } catch (error) {
@@ -174,11 +176,16 @@ async function seedIfWanted(
 }
 
 /** Some file systems have no sockets. The validator then runs without `roundtable seats`. */
-const openControl = ({ folder, identity, origin }: Wanted, headless: Headless, vitals: () => Vitals, tell: Tell) =>
+const openControl = (
+  { folder, identity, origin }: CommandOptions,
+  headless: Headless,
+  vitals: () => Vitals,
+  emit: Emit,
+) =>
   serveControl(folder, (line) =>
     respondTo(line, { ...headless, vitals, origin, hasKeyFile: identity !== undefined }),
   ).catch((error) => {
-    tell({
+    emit({
       event: "warning",
       code: "no-control",
       detail: `the seats command will not work: ${describeFileError(error)}`,

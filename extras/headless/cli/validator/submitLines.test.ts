@@ -24,7 +24,7 @@ test("an invalid input line is refused with the reason, and later lines are stil
       if (textOf(payload) === "bad") throw new NodeError("oversize", "got 3 bytes, want 2");
       return { id: textOf(payload) as TxId, duplicate: false };
     },
-    tell: (event) => told.push(event),
+    emit: (event) => told.push(event),
     pause: () => expect.unreachable(),
   });
   expect(told.filter(({ event }) => event === "accepted").map((event) => "id" in event && event.id)).toEqual([
@@ -66,7 +66,7 @@ test("a full mempool pauses the reading of stdin, and every line is eventually a
       taken.add(textOf(payload));
       return { id: textOf(payload) as TxId, duplicate: false };
     },
-    tell: ({ event }) => expect(event).toBe("accepted"),
+    emit: ({ event }) => expect(event).toBe("accepted"),
     async pause() {
       expect(read - taken.size).toBeLessThanOrEqual(512);
       room = 100;
@@ -89,7 +89,7 @@ test("a short input line does not overtake a long line when the mempool's byte l
       waitingBytes -= length;
       return { id: `${length}` as TxId, duplicate: false };
     },
-    tell: ({ event }) => expect(event).toBe("accepted"),
+    emit: ({ event }) => expect(event).toBe("accepted"),
     pause: setImmediate,
   });
   expect(taken).toEqual(lines.map(({ length }) => length));
@@ -104,7 +104,7 @@ test("the retry of an unanswered submission carries the chain's transaction coun
       throw new NodeError(errors[attempts.push(retryFrom) - 1] ?? "", "");
     },
     logSize: () => 1_000 * attempts.length,
-    tell: (event) => told.push(event),
+    emit: (event) => told.push(event),
     pause: () => setImmediate(),
   });
   expect(attempts).toEqual([undefined, undefined, 1_000, 1_000]);

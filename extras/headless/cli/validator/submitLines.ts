@@ -19,7 +19,7 @@ export interface LineDeps {
   readonly submit: (payload: Uint8Array, salt: Uint8Array, retryFrom?: number) => Promise<Accepted>;
   /** The last log size that the validator has reported; undefined before it has started. */
   readonly logSize?: () => number | undefined;
-  readonly tell: (response: HeadlessEvent) => void;
+  readonly emit: (response: HeadlessEvent) => void;
   /** Resolves after the retry delay. */
   readonly pause: () => Promise<unknown>;
 }
@@ -48,7 +48,7 @@ interface Entry {
 
 /** Resolves when every line is answered. @throws the error of the input, after the lines before it are answered */
 export async function submitLines(lines: AsyncIterable<SaltedLine>, deps: LineDeps): Promise<void> {
-  const { tell, pause } = deps;
+  const { emit, pause } = deps;
   /** Lines whose result is not reported yet: those in flight, plus up to as many again that were read ahead. */
   const queue: Entry[] = [];
   const [hasRoom, hasNews] = [createSignal(), createSignal()];
@@ -66,7 +66,7 @@ export async function submitLines(lines: AsyncIterable<SaltedLine>, deps: LineDe
     entry.response = await respondTo(entry, deps);
     for (let response = queue[0]?.response; response; response = queue[0]?.response) {
       queue.shift();
-      tell(response);
+      emit(response);
     }
     hasRoom.give();
   }

@@ -9,10 +9,10 @@ vi.mock("@/extras/headless/cli/supervise", () => ({ EARLIER_RUNS: 0, supervise: 
 function startChild(isForProgram: boolean) {
   vi.useFakeTimers();
   onTestFinished(() => void vi.useRealTimers());
-  let tell = (_event: HeadlessEvent): void => {};
+  let emit = (_event: HeadlessEvent): void => {};
   let end = (_code: number): void => {};
   const ended = serveSupervisor((_restart, given) => {
-    tell = given;
+    emit = given;
     return { ended: new Promise((resolve) => (end = resolve)), submit: vi.fn(), stop() {} };
   }, isForProgram);
   link.onMessage.mock.lastCall?.[0]({ identity: undefined });
@@ -20,8 +20,8 @@ function startChild(isForProgram: boolean) {
   link.send.mockClear();
   type Sent = readonly { readonly event: { readonly event: string; readonly height?: number } }[];
   return {
-    tell,
-    blocks: (...heights: number[]) => heights.map((height) => tell({ event: "block", height } as HeadlessEvent)),
+    emit,
+    blocks: (...heights: number[]) => heights.map((height) => emit({ event: "block", height } as HeadlessEvent)),
     sent: () => link.send.mock.calls.map(([all]) => (all as Sent).map(({ event }) => event.height ?? event.event)),
     end() {
       end(0);
@@ -36,7 +36,7 @@ test("close blocks reach the log together, in order, and before any other event 
   expect(child.sent()).toEqual([[1]]);
   vi.advanceTimersByTime(200);
   child.blocks(4);
-  child.tell({ event: "stopped" });
+  child.emit({ event: "stopped" });
   child.blocks(5);
   await child.end();
   expect(child.sent()).toEqual([[1], [2, 3], [4, "stopped"], [5]]);

@@ -13,7 +13,7 @@ import { createContinuity } from "./continuity";
 import type { Restart, Seat } from "./seat";
 import { type Accepted, notStarted, refusalOf } from "./submitLines";
 
-type Tell = (event: HeadlessEvent) => void;
+type Emit = (event: HeadlessEvent) => void;
 
 /** Lines submitted in the same task are sent as one message, so that a restart cannot fall between them. */
 type Submissions = (readonly [request: number, payload: Uint8Array, salt: Uint8Array, retryFrom: number | undefined])[];
@@ -27,8 +27,8 @@ type FromSeat =
   | { readonly type: "refused"; readonly request: number; readonly code: string; readonly detail: string };
 
 /** The supervisor's side. */
-export function superviseSeat(tell: Tell, identity?: KeyPair): Seat {
-  const continuity = createContinuity(tell);
+export function superviseSeat(emit: Emit, identity?: KeyPair): Seat {
+  const continuity = createContinuity(emit);
   const requests = createCalls<Accepted>();
   let unsent: Submissions = [];
   /** A crashed run does not report that it has stopped. */
@@ -57,7 +57,7 @@ export function superviseSeat(tell: Tell, identity?: KeyPair): Seat {
     onCrash(detail, willRestart) {
       hasCrashed = true;
       refuseAll();
-      tell({ event: willRestart ? "warning" : "failed", code: "crash", detail });
+      emit({ event: willRestart ? "warning" : "failed", code: "crash", detail });
       continuity.crashed();
     },
   });
@@ -69,7 +69,7 @@ export function superviseSeat(tell: Tell, identity?: KeyPair): Seat {
 
   return {
     ended: supervisor.ended.then((code) => {
-      if (!hasStopped && (code === 0 || hasCrashed)) tell({ event: "stopped" });
+      if (!hasStopped && (code === 0 || hasCrashed)) emit({ event: "stopped" });
       return code;
     }),
     submit: (payload, salt, retryFrom) =>
@@ -88,7 +88,7 @@ const BLOCKS_GAP_MS = 200;
  * @param isForProgram false if the events only go to a log for people. Blocks that follow each other closely are then sent together.
  */
 export async function serveSupervisor(
-  run: (restart: Restart | null, tell: Tell, identity?: KeyPair) => Seat,
+  run: (restart: Restart | null, emit: Emit, identity?: KeyPair) => Seat,
   isForProgram: boolean,
 ): Promise<number> {
   const height = process.env.ROUNDTABLE_REPORTED_HEIGHT ?? "";
@@ -116,11 +116,11 @@ export async function serveSupervisor(
 
   function start(identity: KeyPair | undefined): void {
     const restart = EARLIER_RUNS === 0 ? null : { height: height === "" ? null : Number(height) };
-    const tell: Tell = (event) => {
+    const emit: Emit = (event) => {
       if (event.event === "block") link.progressed();
       send({ type: "event", event });
     };
-    seat = run(restart, tell, identity);
+    seat = run(restart, emit, identity);
     end(seat.ended);
   }
 

@@ -13,18 +13,18 @@ export interface VitalsWatch {
   stop(): void;
 }
 
-const LOOK_MS = 500;
+const POLL_MS = 500;
 /** A reason is logged when it has lasted this many looks, so that the log leaves out the stages of an ordinary start. */
-const LOOKS_UNTIL_TOLD = 10;
+const POLLS_UNTIL_REPORTED = 10;
 
 export function watchVitals(
   session: Session,
-  tell: (event: HeadlessEvent) => void,
+  emit: (event: HeadlessEvent) => void,
   execution = (): Vitals["execution"] => null,
   foundingRefusal: string | null = null,
 ): VitalsWatch {
   const [inRound, atHeight, whileStuck] = [createStopwatch(), createStopwatch(), createStopwatch()];
-  const logs = [createChangeLog(tell), createWaitLog(tell)];
+  const logs = [createChangeLog(emit), createWaitLog(emit)];
   const hasLost = createLossWatch();
   let duties: Duties | null = null;
   let isStopping = false;
@@ -54,7 +54,7 @@ export function watchVitals(
   const timer = setInterval(async () => {
     duties = await ask().catch(() => null);
     if (!isStopping) for (const log of logs) log(read());
-  }, LOOK_MS);
+  }, POLL_MS);
 
   return {
     read,
@@ -74,7 +74,7 @@ function createStopwatch(): (key: string) => number {
   };
 }
 
-function createChangeLog(tell: (event: HeadlessEvent) => void): (vitals: Vitals) => void {
+function createChangeLog(emit: (event: HeadlessEvent) => void): (vitals: Vitals) => void {
   let [seen, looks, told] = ["", 0, ""];
   return (vitals) => {
     const [first] = whyNotReady(vitals);
@@ -82,21 +82,21 @@ function createChangeLog(tell: (event: HeadlessEvent) => void): (vitals: Vitals)
     const key = JSON.stringify([first?.reason, missing]);
     looks = key === seen ? looks + 1 : 0;
     seen = key;
-    if (key === told || (first !== undefined && looks < LOOKS_UNTIL_TOLD)) return;
+    if (key === told || (first !== undefined && looks < POLLS_UNTIL_REPORTED)) return;
     told = key;
     // The event `waiting` reports these two reasons.
     if (first?.reason === "not-started" || first?.reason === "no-quorum") return;
-    tell({ event: "readiness", reason: first?.reason ?? null, detail: first?.detail ?? "", missing });
+    emit({ event: "readiness", reason: first?.reason ?? null, detail: first?.detail ?? "", missing });
   };
 }
 
 /** E19: the validators do not list such a newcomer yet, so its own log must say why. */
-function createWaitLog(tell: (event: HeadlessEvent) => void): (vitals: Vitals) => void {
+function createWaitLog(emit: (event: HeadlessEvent) => void): (vitals: Vitals) => void {
   const detail = "the Ethereum chain's executor to catch up, before this newcomer asks for a seat";
   let looks = 0;
   return ({ view: { mode }, execution }) => {
     const isNewcomer = mode.type === "observing" && mode.why === "standing-in";
     looks = isNewcomer && execution !== null && !execution.status?.isReady ? looks + 1 : 0;
-    if (looks === LOOKS_UNTIL_TOLD) tell({ event: "waiting", what: "executor", detail });
+    if (looks === POLLS_UNTIL_REPORTED) emit({ event: "waiting", what: "executor", detail });
   };
 }

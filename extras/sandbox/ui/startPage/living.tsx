@@ -16,7 +16,7 @@ import { messageOf } from "@/lib/base/messageOf";
 import { watchSight } from "@/lib/page/state/browser/visibility";
 import { useAsync } from "@/lib/page/state/useAsync";
 import { TabProvider, useView } from "@/lib/page/state/useTab";
-import { LivingControls, LivingFrame, Purpose, type Wish } from "./livingFrame";
+import { type Action, LivingControls, LivingFrame, Purpose } from "./livingFrame";
 import { LivingRing } from "./livingRing";
 import { Order } from "./order";
 
@@ -27,14 +27,14 @@ const MomentDialog = later(
 
 export interface LivingProps {
   /** What was asked for before this part was loaded. */
-  readonly wish: Wish | null;
-  readonly onWish: (wish: Wish) => void;
+  readonly action: Action | null;
+  readonly onAction: (action: Action) => void;
   /** The picture and the text until the table is open. */
   readonly still: ReactNode;
   readonly meanwhile: ReactNode;
 }
 
-export function Living({ wish, onWish, still, meanwhile }: LivingProps) {
+export function Living({ action, onAction, still, meanwhile }: LivingProps) {
   const [why, setWhy] = useState<string | null>(null);
   const table = useAsync(
     async ({ onEnd }) => {
@@ -48,27 +48,27 @@ export function Living({ wish, onWish, still, meanwhile }: LivingProps) {
   if (table !== undefined)
     return (
       <TabProvider value={table.tab}>
-        <Running table={table} wish={wish} />
+        <Running table={table} action={action} />
       </TabProvider>
     );
   return (
     <LivingFrame
       ring={still}
       story={why === null ? meanwhile : <p>The validators cannot run in this browser: {why}</p>}
-      controls={<LivingControls isRunning={false} isSilent={false} onWish={onWish} />}
+      controls={<LivingControls isRunning={false} isSilent={false} onAction={onAction} />}
     />
   );
 }
 
-function Running({ table, wish }: { readonly table: LivingTable; readonly wish: Wish | null }) {
+function Running({ table, action }: { readonly table: LivingTable; readonly action: Action | null }) {
   const { isRunning, isSilent, silence } = useLivingState(table);
   const place = useRef<HTMLDivElement>(null);
   const isStill = useMotionLevel() !== "full";
   const stage = useStage(silence);
   const [isSharing, setSharing] = useState(false);
   useEffect(loadToasts, []);
-  const first = useRef(wish ?? (isStill ? null : "run"));
-  const carryOut = (asked: Wish) => (asked === "silence" ? table.silence() : table.run(asked === "run"));
+  const first = useRef(action ?? (isStill ? null : "run"));
+  const carryOut = (asked: Action) => (asked === "silence" ? table.silence() : table.run(asked === "run"));
   // biome-ignore lint/correctness/useExhaustiveDependencies: Only once, when the table is there.
   useEffect(() => {
     if (first.current !== null) carryOut(first.current);
@@ -88,7 +88,7 @@ function Running({ table, wish }: { readonly table: LivingTable; readonly wish: 
             </Button>
           )
         }
-        controls={<LivingControls isRunning={isRunning} isSilent={isSilent} onWish={carryOut} />}
+        controls={<LivingControls isRunning={isRunning} isSilent={isSilent} onAction={carryOut} />}
         order={<Order />}
       />
       {isSharing && (

@@ -33,23 +33,23 @@ export const Purpose = () => (
   </p>
 );
 
-export type Wish = "run" | "stop" | "silence";
+export type Action = "run" | "stop" | "silence";
 
 export interface LivingControlsProps {
   readonly isRunning: boolean;
   readonly isSilent: boolean;
-  readonly onWish: (wish: Wish) => void;
+  readonly onAction: (action: Action) => void;
 }
 
-export const LivingControls = ({ isRunning, isSilent, onWish }: LivingControlsProps) => (
+export const LivingControls = ({ isRunning, isSilent, onAction }: LivingControlsProps) => (
   <>
-    <Button aria-disabled={isSilent} onClick={() => onWish("silence")}>
+    <Button aria-disabled={isSilent} onClick={() => onAction("silence")}>
       <CirclePause /> Pause a validator
     </Button>
     <Button
       variant="ghost"
       aria-label={isRunning ? "Stop the validators" : "Let the validators run"}
-      onClick={() => onWish(isRunning ? "stop" : "run")}
+      onClick={() => onAction(isRunning ? "stop" : "run")}
     >
       {isRunning ? <Pause /> : <Play />}
       {isRunning ? "Stop" : "Play"}

@@ -8,17 +8,17 @@ import { type ComponentType, type ReactNode, useState } from "react";
 import { Loading } from "@/components/ui/loading";
 import { useAsync } from "@/lib/page/state/useAsync";
 import type { LivingProps } from "./living";
-import { LivingControls, LivingFrame, Purpose, type Wish } from "./livingFrame";
+import { type Action, LivingControls, LivingFrame, Purpose } from "./livingFrame";
 
 /** @param still the picture until the validators are loaded */
 export function LivingPart({ still }: { readonly still: ReactNode }) {
   const [Living, setLiving] = useState<ComponentType<LivingProps> | null>(null);
-  const [wish, setWish] = useState<Wish | null>(null);
+  const [action, setAction] = useState<Action | null>(null);
   const [hasFailed, setFailed] = useState(false);
   const [retries, setRetries] = useState(0);
-  const isWanted = wish !== null;
-  function onWish(next: Wish): void {
-    setWish(next);
+  const isWanted = action !== null;
+  function onAction(next: Action): void {
+    setAction(next);
     if (hasFailed) setRetries(retries + 1);
     setFailed(false);
   }
@@ -34,7 +34,7 @@ export function LivingPart({ still }: { readonly still: ReactNode }) {
     [retries],
   );
   const meanwhile = isWanted ? <Loading what="the validators" className="p-0!" /> : <Purpose />;
-  if (Living !== null) return <Living wish={wish} onWish={setWish} still={still} meanwhile={meanwhile} />;
+  if (Living !== null) return <Living action={action} onAction={setAction} still={still} meanwhile={meanwhile} />;
   return (
     <LivingFrame
       ring={still}
@@ -45,7 +45,7 @@ export function LivingPart({ still }: { readonly still: ReactNode }) {
           meanwhile
         )
       }
-      controls={<LivingControls isRunning={false} isSilent={false} onWish={onWish} />}
+      controls={<LivingControls isRunning={false} isSilent={false} onAction={onAction} />}
     />
   );
 }

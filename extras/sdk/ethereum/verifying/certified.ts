@@ -38,7 +38,7 @@ export interface Certified {
 /** A running table has certified a new block after this time. */
 const USUAL_WAIT_MS = 2 * STATE_PERIOD_MS;
 /** Between two requests for the certificate: during the usual wait, and after it. */
-const LOOK_MS = { first: 200, later: 1_000 };
+const POLL_MS = { first: 200, later: 1_000 };
 
 export function createCertified(deps: CertifiedDeps): Certified {
   const { ask, table, timeoutMs, onRetry } = deps;
@@ -75,8 +75,8 @@ export function createCertified(deps: CertifiedDeps): Certified {
       // If a table enters idle mode just after an empty block, that block's certificate follows only a minute later.
       if (isLate && number > least && (await ask(isEmpty, "eth_getBlockByNumber", quantity(number), false))) number--;
       // All waiting reads wake together, so that they share one request.
-      const lookMs = isLate ? LOOK_MS.later : LOOK_MS.first;
-      await deps.transport.pause(lookMs - (Date.now() % lookMs));
+      const pollMs = isLate ? POLL_MS.later : POLL_MS.first;
+      await deps.transport.pause(pollMs - (Date.now() % pollMs));
     }
   }
 

@@ -14,7 +14,7 @@ import { list } from "@/lib/protocol/lightClient/forms";
 import { followCertificates } from "./certified";
 import { type Ask, createAsk, dataForm } from "./gateway";
 
-const LOOK_MS = 300;
+const POLL_MS = 300;
 /** On a local L1, the validators have seen a new portal after this time. On a public one, that takes minutes. */
 const WAIT_MS = 5_000;
 
@@ -47,7 +47,7 @@ async function awaitPortal(connection: Connection): Promise<PortalNames> {
     ask,
     chainId: chainIdOf(networkId, params.evm),
   });
-  for (const startMs = Date.now(); ; await connection.transport.pause(LOOK_MS)) {
+  for (const startMs = Date.now(); ; await connection.transport.pause(POLL_MS)) {
     const { portal, l1OutputNumber, isFrozen } = await ask(Object, "roundtable_getBridge");
     const claimed = typeof portal === "string" && /^0x[\da-f]{40}$/i.test(portal) ? portal : null;
     const isSeen = l1OutputNumber > 0 || isFrozen === true;

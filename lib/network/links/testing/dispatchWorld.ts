@@ -4,7 +4,7 @@ import { assert } from "@/lib/base/assert";
 import { toHex } from "@/lib/base/bytes";
 import { createDispatch } from "@/lib/network/links/dispatch";
 import { createMesh, type Mesh } from "@/lib/network/links/mesh";
-import { PULSE_MS } from "@/lib/network/meshPort";
+import { TICK_MS } from "@/lib/network/meshPort";
 import { createSignalChecks } from "@/lib/network/signaling/checks";
 import type { DialMessage } from "@/lib/network/signaling/dialMessage";
 import type { SessionId } from "@/lib/network/signaling/fields";
@@ -30,7 +30,7 @@ export interface Tab {
   readonly sent: DialMessage[];
   /** The ICE servers known when each connection was made. */
   readonly dialledWith: IceServers[];
-  tell(event: SignalingEvent): void;
+  emit(event: SignalingEvent): void;
 }
 
 export interface World {
@@ -88,7 +88,7 @@ export async function open(world: World, name: string): Promise<Tab> {
         sent.push(dialMessage);
         const to = world.tabs.find((tab) => tab.session === dialMessage.to);
         if (world.isUp && world.isHonest)
-          world.time.after(20, () => to?.tell({ type: "envelope", envelope: dialMessage, path: "server" }));
+          world.time.after(20, () => to?.emit({ type: "envelope", envelope: dialMessage, path: "server" }));
       },
       on(handler) {
         handlers.add(handler);
@@ -118,15 +118,15 @@ export async function open(world: World, name: string): Promise<Tab> {
     if (event.type === "linkUp") links.set(event.peer, event.session as SessionId);
     if (event.type === "linkDown") links.delete(event.peer);
   });
-  world.time.every(PULSE_MS, () => mesh.obey({ type: "pulse" }));
-  const tell = (event: SignalingEvent): void => [...handlers].forEach((handler) => void handler(event));
-  const tab: Tab = { name, key, session, presence, mesh, links, sent, dialledWith, tell };
+  world.time.every(TICK_MS, () => mesh.obey({ type: "pulse" }));
+  const emit = (event: SignalingEvent): void => [...handlers].forEach((handler) => void handler(event));
+  const tab: Tab = { name, key, session, presence, mesh, links, sent, dialledWith, emit };
   world.tabs.push(tab);
   return tab;
 }
 
 const introduce = (tab: Tab, ...others: readonly Tab[]): void => {
-  for (const { presence } of others) tab.tell({ type: "presence", presence, path: "server" });
+  for (const { presence } of others) tab.emit({ type: "presence", presence, path: "server" });
 };
 
 /** Tabs that the server has introduced to each other, linked. */
@@ -152,5 +152,5 @@ export function isRelinked([ada, ben, ...others]: readonly Tab[]): () => boolean
 
 export function takeDown(world: World): void {
   world.isUp = false;
-  for (const tab of world.tabs) tab.tell({ type: "offline" });
+  for (const tab of world.tabs) tab.emit({ type: "offline" });
 }

@@ -20,34 +20,34 @@ export interface MemoryRelay {
   forwardedBytes: number;
 }
 
-type Tell = (type: string, event?: object) => void;
+type Emit = (type: string, event?: object) => void;
 
 const LATENCY_MS = 20;
 
 export function createMemoryRelay(time: VirtualTime, isUp: () => boolean): MemoryRelay {
-  const sockets = new Map<string, Tell>();
+  const sockets = new Map<string, Emit>();
 
   function forward(from: string, packet: Bytes): void {
-    const tell = sockets.get(toHex(packet.subarray(1, 1 + PEER_BYTES)));
-    if (tell === undefined) {
+    const emit = sockets.get(toHex(packet.subarray(1, 1 + PEER_BYTES)));
+    if (emit === undefined) {
       packet[0] = ROUTE.none;
       return sockets.get(from)?.("message", { data: packet.slice(0, PACKET_HEADER_BYTES).buffer });
     }
     packet.set([ROUTE.arrived, ...fromHex(from)]);
     relay.forwardedBytes += packet.length;
-    tell("message", { data: packet.buffer });
+    emit("message", { data: packet.buffer });
   }
 
   function open(session: SessionId): RelaySocket {
     const peer = session.slice(0, 2 * PEER_BYTES);
     const listeners = new Map<string, (event: never) => void>();
-    const tell: Tell = (type, event = {}) => void time.after(LATENCY_MS, () => listeners.get(type)?.(event as never));
-    const onArrival = (run: () => void) => void time.after(LATENCY_MS, () => sockets.get(peer) === tell && run());
+    const emit: Emit = (type, event = {}) => void time.after(LATENCY_MS, () => listeners.get(type)?.(event as never));
+    const onArrival = (run: () => void) => void time.after(LATENCY_MS, () => sockets.get(peer) === emit && run());
     relay.opened++;
     time.after(relay.openingMs, () => {
-      tell("open");
-      if (relay.refusal === null) sockets.set(peer, tell);
-      else tell("close", { code: 4_000, reason: relay.refusal });
+      emit("open");
+      if (relay.refusal === null) sockets.set(peer, emit);
+      else emit("close", { code: 4_000, reason: relay.refusal });
     });
     return {
       binaryType: "blob",
@@ -60,7 +60,7 @@ export function createMemoryRelay(time: VirtualTime, isUp: () => boolean): Memor
   const relay: MemoryRelay = {
     open: (session) => (isUp() ? open(session) : null),
     cut(isSilent = false) {
-      if (!isSilent) for (const tell of sockets.values()) tell("close", { code: 1_006, reason: "" });
+      if (!isSilent) for (const emit of sockets.values()) emit("close", { code: 1_006, reason: "" });
       sockets.clear();
     },
     refusal: null,

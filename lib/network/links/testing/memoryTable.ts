@@ -11,10 +11,10 @@ import type {
   MeshEvent,
   MeshPresence,
   SessionKeys,
-  WireEvents,
-  Wires,
+  TcpEvents,
+  TcpTransport,
 } from "@/lib/network/links/ports";
-import { PULSE_MS, type Traffic } from "@/lib/network/meshPort";
+import { TICK_MS, type Traffic } from "@/lib/network/meshPort";
 import type { SessionId } from "@/lib/network/signaling/fields";
 import type { PublicKey } from "@/lib/protocol/chain/ids";
 import { type SubmitterProof, submitterBytes } from "@/lib/protocol/chain/submitter";
@@ -81,7 +81,7 @@ export function createMemoryTable(seed: number, server: Partial<Server> = {}, sh
     server: { isUp: true, delayMs: [1, 60], loss: 0, repeats: 0, ...server },
     tabs: new Map(),
     presences: new Map(),
-    wires: new Map(),
+    tcp: new Map(),
   };
   return {
     time,
@@ -137,7 +137,7 @@ interface Table {
   readonly tabs: Map<SessionId, Tab>;
   readonly presences: Map<SessionId, MeshPresence>;
   /** By name, which is also the address. */
-  readonly wires: Map<string, WireEvents>;
+  readonly tcp: Map<string, TcpEvents>;
 }
 
 interface Kind {
@@ -161,7 +161,7 @@ function open(table: Table, name: string, seat: string | null, { hasWebRtc, hasW
     links: hasWebRtc ? network.host(name) : null,
     openData: () => null,
     openRelay: () => table.relay.open(session),
-    ...(hasWires && { openWires: (events: WireEvents) => openWires(table, name, events, book) }),
+    ...(hasWires && { openTcp: (events: TcpEvents) => openTcp(table, name, events, book) }),
     path: {
       send(to, kind, connectionId, body) {
         const dialMessage = { from: session, kind, connectionId, seq: sent.length, body };
@@ -207,7 +207,7 @@ function open(table: Table, name: string, seat: string | null, { hasWebRtc, hasW
     table.tabs.delete(session);
   }
   mesh.on((event) => observe(tab, event));
-  time.every(PULSE_MS, () => {
+  time.every(TICK_MS, () => {
     if (isAlive && time.nowMs() >= busyUntilMs) mesh.obey({ type: "pulse", traffic: onAllLinks(tab, reported) });
   });
   table.tabs.set(session, tab);
@@ -216,10 +216,10 @@ function open(table: Table, name: string, seat: string | null, { hasWebRtc, hasW
 }
 
 /** The TCP connections of a process whose address book is only written. */
-function openWires({ time, wires, network }: Table, name: string, events: WireEvents, book: string[]): Wires {
+function openTcp({ time, tcp, network }: Table, name: string, events: TcpEvents, book: string[]): TcpTransport {
   const nothing = (): void => undefined;
-  const dial = (address: string): string[] => (wires.has(address) ? [address] : []);
-  wires.set(name, events);
+  const dial = (address: string): string[] => (tcp.has(address) ? [address] : []);
+  tcp.set(name, events);
   return {
     addresses: name,
     book: {
@@ -231,9 +231,9 @@ function openWires({ time, wires, network }: Table, name: string, events: WireEv
     dialable: dial,
     dial,
     call: (address) => address,
-    send(way, id, message) {
+    send(transport, id, message) {
       const copy = message.slice();
-      if (!network.isSevered(name, way)) time.after(1, () => wires.get(way)?.message(id, name, copy));
+      if (!network.isSevered(name, transport)) time.after(1, () => tcp.get(transport)?.message(id, name, copy));
       return true;
     },
     hangUp: nothing,

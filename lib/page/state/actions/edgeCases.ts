@@ -37,7 +37,7 @@ export function edgeObstacle(state: TabState, isSandbox = false): string | null 
 export function runEdgeCase(tab: Tab, id: string, keepsPauses = false): string | null {
   const obstacle = edgeObstacle(tab.session.store.getState(), tab.isSandbox);
   if (obstacle !== null) return obstacle;
-  tab.walk.live();
+  tab.roundStepper.live();
   if (isStopped(tab)) tab.player.toggle();
   if (!keepsPauses) resumeAll(tab);
   return tab.lab.run(EDGE_CASES.find(({ scenario }) => scenario.id === id)?.scenario ?? id, { isInLive: true });

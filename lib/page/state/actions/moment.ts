@@ -83,11 +83,11 @@ function eventsFor(history: History, position: Position): { from: number; to: nu
   return span && { from: span.from, to: span.heightEnd };
 }
 
-function whatOf({ displayed, walk }: Tab, position: Position): string {
+function whatOf({ displayed, roundStepper }: Tab, position: Position): string {
   const { view } = displayed.store.getState();
   if ("seq" in position) return `at block ${view.height}`;
   const round = `round ${position.round} of block ${position.height}`;
-  const { held } = walk.store.getState();
+  const { held } = roundStepper.store.getState();
   if (held !== null) return `at step ${held.at + 1} of ${round}${held.failure === null ? "" : `: ${held.failure}`}`;
   const story = failureStory(view, [], true);
   return story?.isStuck === false ? `when ${round} failed: ${story.text.slice(0, -1)}` : `when ${round} timed out`;

@@ -17,7 +17,7 @@ export async function setPaused(tab: Tab, seat: number, isPaused: boolean): Prom
     ?.session.node();
   returnToLive(tab);
   // P14: in idle mode, the first failed round would take a minute.
-  if (isPaused && browser !== undefined) session.rouse();
+  if (isPaused && browser !== undefined) session.exitIdle();
   node?.post({ type: isPaused ? "pause" : "resume" });
   if (isPaused && node === undefined) await faults.inject({ type: "pause" }, seat);
   const injected = faults.list().filter((it) => it.seat === seat && it.fault.type === "pause");

@@ -9,9 +9,9 @@ export interface Visibility {
 export const pageVisibility = (page: Document): Visibility => ({
   isVisible: () => page.visibilityState === "visible",
   onVisible(run) {
-    const look = () => page.visibilityState === "visible" && run();
-    page.addEventListener("visibilitychange", look);
-    return () => page.removeEventListener("visibilitychange", look);
+    const poll = () => page.visibilityState === "visible" && run();
+    page.addEventListener("visibilitychange", poll);
+    return () => page.removeEventListener("visibilitychange", poll);
   },
 });
 
@@ -19,22 +19,22 @@ export const pageVisibility = (page: Document): Visibility => ({
 export const ALWAYS_VISIBLE: Visibility = { isVisible: () => true, onVisible: () => () => {} };
 
 /** Tells whether an element is on the screen, also when its tab is hidden or shown. Returns a function that stops watching. */
-export function watchSight(element: HTMLElement, tell: (isSeen: boolean) => void): () => void {
+export function watchSight(element: HTMLElement, emit: (isSeen: boolean) => void): () => void {
   let isInWindow = true;
-  const look = () => tell(isInWindow && document.visibilityState === "visible");
+  const poll = () => emit(isInWindow && document.visibilityState === "visible");
   const watching = new IntersectionObserver((seen) => {
     isInWindow = seen.at(-1)?.isIntersecting ?? isInWindow;
-    look();
+    poll();
   });
   watching.observe(element);
-  document.addEventListener("visibilitychange", look);
+  document.addEventListener("visibilitychange", poll);
   return () => {
     watching.disconnect();
-    document.removeEventListener("visibilitychange", look);
+    document.removeEventListener("visibilitychange", poll);
   };
 }
 
-const LOOK_MS = 100;
+const POLL_MS = 100;
 
 /**
  * Calls `run` once, when an element in a frame is on the screen and, as far as the browser tells, not transparent. Returns a
@@ -44,7 +44,7 @@ const LOOK_MS = 100;
  */
 export function onceShown(element: HTMLElement, run: () => void): () => void {
   const frame = window.frameElement;
-  const options = { threshold: 0, trackVisibility: true, delay: LOOK_MS };
+  const options = { threshold: 0, trackVisibility: true, delay: POLL_MS };
   let last: (IntersectionObserverEntry & { readonly isVisible?: boolean }) | undefined;
   const watching = new IntersectionObserver((seen) => {
     last = seen.at(-1);
@@ -57,7 +57,7 @@ export function onceShown(element: HTMLElement, run: () => void): () => void {
     if (!isShown) return;
     stop();
     run();
-  }, LOOK_MS);
+  }, POLL_MS);
   function stop(): void {
     clearInterval(timer);
     watching.disconnect();

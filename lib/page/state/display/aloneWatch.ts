@@ -9,7 +9,7 @@ import type { TabState } from "@/lib/validator/session/state";
 import type { TabStore } from "@/lib/validator/session/store";
 import type { DisplayClock } from "./displayedView";
 
-const LOOK_MS = 5_000;
+const POLL_MS = 5_000;
 /** A tab that hears nothing should soon stop catching up. */
 const SOON_MS = 500;
 /** After this time no seat counts as connecting. */
@@ -17,9 +17,9 @@ const SETTLED_MS = 20_000;
 
 /** Returns a function that stops watching. */
 export function watchAlone(store: TabStore, { dateMs, after }: DisplayClock): () => void {
-  let cancel = after(LOOK_MS, look);
+  let cancel = after(POLL_MS, poll);
   let seenSeq: number | null = null;
-  function look(): void {
+  function poll(): void {
     const state = store.getState();
     const { view } = state;
     if (view.peers.length === 0 && (isCatchingUp(view) || isSettling(view)))
@@ -27,12 +27,12 @@ export function watchAlone(store: TabStore, { dateMs, after }: DisplayClock): ()
     // A busy page may not have read the newest events, so it waits until a whole interval has brought none.
     else if (isCatchingUp(view) && view.seq === seenSeq) store.setState({ view: passTime(view, dateMs()) });
     seenSeq = view.seq;
-    cancel = after(isCatchingUp(store.getState().view) ? SOON_MS : LOOK_MS, look);
+    cancel = after(isCatchingUp(store.getState().view) ? SOON_MS : POLL_MS, poll);
   }
   const unsubscribe = store.subscribe(({ view }, before) => {
     if (!isCatchingUp(view) || isCatchingUp(before.view)) return;
     cancel();
-    cancel = after(SOON_MS, look);
+    cancel = after(SOON_MS, poll);
   });
   return () => {
     unsubscribe();

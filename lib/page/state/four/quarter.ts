@@ -14,7 +14,7 @@ export interface Host {
   readonly index: number;
   /** Null when the guest's page unloads. */
   attach(guest: Guest | null): void;
-  tell(report: Report): void;
+  emit(report: Report): void;
   close(): void;
   moveToTab(): void;
   enlarge(isEnlarged: boolean): void;

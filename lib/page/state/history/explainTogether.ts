@@ -6,7 +6,7 @@ import { type Cut, deliveriesIn, laterOf, withoutUnsent, withSenders } from "@/l
 import { type RoundStep, STAGES } from "@/lib/page/selectors/roundSteps";
 import type { History } from "@/lib/trace/history";
 import { atStart } from "@/lib/trace/selectors/names";
-import { listWords, seatName } from "@/lib/trace/selectors/rounds";
+import { formatList, seatName } from "@/lib/trace/selectors/rounds";
 import type { View } from "@/lib/trace/view";
 import {
   type Explained,
@@ -65,7 +65,7 @@ export async function explainTogether(
   const steps = await Promise.all(
     explained.steps.map(async (step, at) => {
       const views = await Promise.all(histories.map((history, trace) => viewAt(history, moments[at]?.[trace]?.seq)));
-      const paused = step.stage === "failure" && !step.text.includes("had paused") ? pausedWords(views) : "";
+      const paused = step.stage === "failure" && !step.text.includes("had paused") ? describePaused(views) : "";
       return { ...step, text: step.text.replace(/this tab/gi, () => name) + paused };
     }),
   );
@@ -81,9 +81,9 @@ const viewAt = async (history: History | null | undefined, seq: number | undefin
   history && seq !== undefined ? history.load(seq) : null;
 
 /** A sentence with a space before it; empty if no validator was paused. */
-function pausedWords(views: readonly (View | null)[]): string {
+function describePaused(views: readonly (View | null)[]): string {
   const names = views.flatMap((it) => (it?.mode.type === "paused" && it.seat !== null ? [seatName(it, it.seat)] : []));
-  return names.length === 0 ? "" : ` ${atStart(listWords(names))} ${names.length === 1 ? "was" : "were"} paused.`;
+  return names.length === 0 ? "" : ` ${atStart(formatList(names))} ${names.length === 1 ? "was" : "were"} paused.`;
 }
 
 async function nameIn(history: History, { steps }: Explained): Promise<string> {

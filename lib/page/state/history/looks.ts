@@ -19,7 +19,7 @@ export type Look =
 const REFUSALS = ["unwilling", "unable"] as const;
 export type Refusal = (typeof REFUSALS)[number];
 
-export const REFUSED_WORDS: Readonly<Record<Refusal, string>> = {
+export const REFUSED_TEXTS: Readonly<Record<Refusal, string>> = {
   unwilling: "The request was declined.",
   unable: "The view could not be uploaded: the server is unreachable or out of space.",
 };

@@ -56,9 +56,9 @@ function sender(facts = FACTS): Promise<Tab> {
   return opened(momentText(header, { base: BEFORE_ALL, events }));
 }
 
-function screenOf({ walk, displayed }: Tab) {
+function screenOf({ roundStepper, displayed }: Tab) {
   const { view, lingers } = displayed.store.getState();
-  return { held: walk.store.getState().held, round: shownRound(view, lingers), atMs: displayed.nowMs() };
+  return { held: roundStepper.store.getState().held, round: shownRound(view, lingers), atMs: displayed.nowMs() };
 }
 
 describe.each([
@@ -67,14 +67,14 @@ describe.each([
 ])("%s", (_kind, write) => {
   test.each([0, 1, 2])("opens at each step of failed round %i, also if it is passed on", async (round) => {
     const tab = await sender();
-    await tab.walk.open({ height: 1, round }, "begin");
+    await tab.roundStepper.open({ height: 1, round }, "begin");
     expect(screenOf(tab).held?.failure).toEqual(expect.any(String));
     do {
       const recipient = await opened(await write(tab));
       expect(screenOf(recipient)).toEqual(screenOf(tab));
-      recipient.walk.step(-1);
+      recipient.roundStepper.step(-1);
       expect(screenOf(await opened(await write(recipient)))).toEqual(screenOf(recipient));
-    } while (tab.walk.step(1));
+    } while (tab.roundStepper.step(1));
   });
 
   test("of a frozen view keeps its time, and the failed round that lingers", async () => {
@@ -98,7 +98,7 @@ describe.each([
 
 test("a moment of a Lab scenario opens in the Live view", async () => {
   const tab = await sender();
-  await tab.walk.open({ height: 1, round: 1 }, "failure");
+  await tab.roundStepper.open({ height: 1, round: 1 }, "failure");
   const moment = momentOf(tab, "?v=lab&sel=v1");
   expect(moment.what).toBe("at step 3 of round 1 of block 1: no proposal from Ben");
   expect(`${(await opened(await moment.read())).query}`).toBe("step=1.1.failure");
@@ -106,9 +106,9 @@ test("a moment of a Lab scenario opens in the Live view", async () => {
 
 test("a quarter that has missed the held round shares the recording that explains it", async () => {
   const [narrator, paused] = [await sender(), await sender(FACTS.slice(0, 2))];
-  await narrator.walk.open({ height: 1, round: 1 }, "failure");
+  await narrator.roundStepper.open({ height: 1, round: 1 }, "failure");
   const held = screenOf(narrator).held ?? expect.fail("no round is held");
-  paused.walk.follow({ ...held, steps: held.steps.map((step) => ({ ...step, seq: 2 })) }, held.at);
+  paused.roundStepper.follow({ ...held, steps: held.steps.map((step) => ({ ...step, seq: 2 })) }, held.at);
   expect(screenOf(await opened(await momentOf(paused, "", narrator.history).read()))).toEqual(screenOf(narrator));
 });
 

@@ -11,7 +11,7 @@ import { MOMENT_MS } from "@/lib/trace/moment";
 import type { View } from "@/lib/trace/view";
 import type { RoundPlace } from "./looks";
 import type { Player } from "./player";
-import type { Held, Walk } from "./walk";
+import type { Held, RoundStepper } from "./roundStepper";
 
 /** A stage names the step, because two validators may count the steps of a round differently. */
 interface StepPosition extends RoundPlace {
@@ -31,12 +31,12 @@ export interface Displaying {
   readonly displayed: DisplayedView;
   readonly history: History;
   readonly player: Player;
-  readonly walk: Walk;
+  readonly roundStepper: RoundStepper;
 }
 
 /** The held step or event. For a live view it is the round that is failing or has just failed, or else null. */
 export function positionOf(tab: Displaying): Position | null {
-  const { held } = tab.walk.store.getState();
+  const { held } = tab.roundStepper.store.getState();
   if (held !== null) return stepPosition(held);
   const shown = tab.displayed.store.getState();
   return shown.held ? eventPosition(tab) : recentFailure(tab.history, shown.view);
@@ -62,8 +62,11 @@ export function recentFailure(history: Pick<History, "marks">, view: View): Step
 }
 
 /** Holds the view at the position. False if the history does not have it. */
-export async function showPosition({ walk, player, history }: Displaying, position: Position): Promise<boolean> {
-  if ("stage" in position) return walk.open(position, position.stage);
+export async function showPosition(
+  { roundStepper, player, history }: Displaying,
+  position: Position,
+): Promise<boolean> {
+  if ("stage" in position) return roundStepper.open(position, position.stage);
   const { seq, afterMs } = position;
   const view = afterMs === undefined ? null : await history.load(seq);
   return player.seek(seq, view === null ? {} : { atMs: view.at + (afterMs ?? 0), mayLinger: true });

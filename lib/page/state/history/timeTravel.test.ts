@@ -2,7 +2,7 @@ import { describe, expect, test } from "vitest";
 import { createSandboxClient } from "@/extras/sandbox/page/sandboxClient";
 import { createSandboxSession } from "@/extras/sandbox/page/sandboxSession";
 import { sleep } from "@/lib/base/sleep";
-import { eventLine } from "@/lib/page/selectors/eventWords";
+import { eventLine } from "@/lib/page/selectors/eventText";
 import { createDisplayedView } from "@/lib/page/state/display/displayedView";
 import { BEFORE_ALL, reduce } from "@/lib/trace/reduce";
 import { block, counted, entered } from "@/lib/trace/testing/samples";
@@ -132,7 +132,7 @@ describe("a sandbox", () => {
     const timeTravel = createTimeTravel(session, createDisplayedView(session.store, clock), clock, null);
     return {
       timeTravel,
-      async tell(snapshot: View | null, events: readonly TraceEvent[]) {
+      async emit(snapshot: View | null, events: readonly TraceEvent[]) {
         if (snapshot !== null) [base, told] = [snapshot, []];
         told = [...told, ...events];
         post({ type: "batch", status: standingOf(snapshot ?? base), snapshot, events });
@@ -157,25 +157,25 @@ describe("a sandbox", () => {
   });
 
   test("drops undone events when rewound, and lists each new event once", async () => {
-    const { timeTravel, tell } = open();
-    await tell(BEFORE_ALL, STORY);
+    const { timeTravel, emit } = open();
+    await emit(BEFORE_ALL, STORY);
     expect(timeTravel.log.events()).toEqual(STORY);
-    await tell(viewAfter(3), []);
+    await emit(viewAfter(3), []);
     expect(timeTravel.log.events()).toEqual([]);
     expect(timeTravel.history.range()).toEqual({ first: 4, last: 3 });
-    await tell(null, STORY.slice(3));
+    await emit(null, STORY.slice(3));
     expect(timeTravel.log.events()).toEqual(STORY.slice(3));
     expect(timeTravel.log.events().map(({ seq }) => timeTravel.history.eventAt(seq))).toEqual(timeTravel.log.events());
   });
 
   test("counts a transaction once after a rewind and replay", async () => {
-    const { timeTravel, tell } = open();
+    const { timeTravel, emit } = open();
     const counts = () => timeTravel.meter.seconds(2_000, 60).map(({ submitted, final }) => [submitted, final]);
-    await tell(BEFORE_ALL, STORY);
+    await emit(BEFORE_ALL, STORY);
     expect(counts()).toEqual([[3, 3]]);
-    await tell(viewAfter(3), []);
+    await emit(viewAfter(3), []);
     expect(counts()).toEqual([]);
-    await tell(null, STORY.slice(3));
+    await emit(null, STORY.slice(3));
     expect(counts()).toEqual([[3, 3]]);
   });
 });

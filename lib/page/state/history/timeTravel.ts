@@ -15,12 +15,12 @@ import { createTraceLog, type TraceLog } from "@/lib/trace/traceLog";
 import type { Session } from "@/lib/validator/session/session";
 import type { PaymentReader } from "./explainRound";
 import { createPlayer, type Player } from "./player";
-import { createWalk, type Walk } from "./walk";
+import { createRoundStepper, type RoundStepper } from "./roundStepper";
 
 export interface TimeTravel {
   readonly history: History;
   readonly player: Player;
-  readonly walk: Walk;
+  readonly roundStepper: RoundStepper;
   readonly log: TraceLog;
   readonly meter: PoolMeter;
   close(): void;
@@ -48,7 +48,7 @@ export function createTimeTravel(
   });
   const meter = createPoolMeter();
   const player = createPlayer(history, displayed, clock, true);
-  const walk = createWalk(history, player, payments);
+  const roundStepper = createRoundStepper(history, player, payments);
   // Between two sessions `session.node()` throws; `async` turns that into a rejection, which the backfill handles.
   const ask = async (fromSeq: number) => session.node().ask({ type: "trace", fromSeq });
   const backfill = createBackfill(history, BEFORE_ALL, ask, log.take);
@@ -69,13 +69,13 @@ export function createTimeTravel(
       if (state.view === before.view) return;
       backfill.reach(state.view.seq);
       history.offer(state.view);
-      walk.extend();
+      roundStepper.extend();
     }),
   ];
   return {
     history,
     player,
-    walk,
+    roundStepper,
     log,
     meter,
     close() {

@@ -7,9 +7,9 @@ import { noticesOf } from "@/components/notices/notices";
 import { timelineOf } from "@/components/timeline/selectors/timeline";
 import { around, bounded, extentOf, latest } from "@/components/timeline/selectors/timelinePlan";
 import { whyFailed } from "@/components/timeline/selectors/whyFailed";
-import { browserWords, healthOf, rosterOf, spareWords } from "@/components/validators/selectors/roster";
-import { eventLine, isMainEvent } from "@/lib/page/selectors/eventWords";
-import { blockWords } from "@/lib/page/selectors/finality";
+import { describeBrowser, describeSpare, healthOf, rosterOf } from "@/components/validators/selectors/roster";
+import { eventLine, isMainEvent } from "@/lib/page/selectors/eventText";
+import { describeBlock } from "@/lib/page/selectors/finality";
 import { createPoolMeter } from "@/lib/page/selectors/poolMeter";
 import { votingOf } from "@/lib/page/selectors/quorum";
 import { phaseOf } from "@/lib/trace/phase";
@@ -17,7 +17,7 @@ import { BEFORE_ALL, reduce } from "@/lib/trace/reduce";
 import { announcement, explain, plain } from "@/lib/trace/selectors/explain";
 import { failureOf } from "@/lib/trace/selectors/failure";
 import { failedRounds, lastFailed, nextChangeMs } from "@/lib/trace/selectors/rounds";
-import { seatSummaries, seatWords } from "@/lib/trace/selectors/seatSummary";
+import { describeSeat, seatSummaries } from "@/lib/trace/selectors/seatSummary";
 import { numbered, someFact } from "@/lib/trace/testing/testFacts";
 import { changed, pathsOf, SAMPLES } from "@/lib/trace/testing/traceSamples";
 import type { TraceEvent } from "@/lib/trace/trace";
@@ -84,15 +84,15 @@ function drawView(view: View, before: View): void {
     noticesOf(state);
     const rows = rosterOf(view, state, new Set());
     const health = healthOf(view, votingOf(state), rows, new Set());
-    spareWords(health);
-    browserWords(health);
-    seatSummaries(view, state).map((it) => seatWords(it));
+    describeSpare(health);
+    describeBrowser(health);
+    seatSummaries(view, state).map((it) => describeSeat(it));
   }
   for (const round of [...view.rounds, ...failedRounds(view), ...view.failed]) failureOf(view, round);
   lastFailed(view);
   nextChangeMs(view, nowMs);
   for (const block of view.blocks) {
-    blockWords(block, "Ada");
+    describeBlock(block, "Ada");
     new Date(block.timestampMs).toISOString();
   }
   changesOf(before, view);

@@ -4,8 +4,8 @@ import { useStore } from "zustand";
 import { createStore } from "zustand/vanilla";
 import type { Bytes } from "@/lib/base/bytes";
 import { messageOf } from "@/lib/base/messageOf";
-import { amendmentLines } from "@/lib/page/selectors/amendmentWords";
-import { ANSWER_LABEL, answerWords, sealingAt } from "@/lib/page/selectors/envelopeWords";
+import { amendmentLines } from "@/lib/page/selectors/amendmentText";
+import { ANSWER_LABEL, describeAnswer, sealingAt } from "@/lib/page/selectors/envelopeText";
 import { openingOf, sealRefusal } from "@/lib/page/state/actions/sealing";
 import { useAsync } from "@/lib/page/state/useAsync";
 import { useDisplayed, useLiveView, useTab } from "@/lib/page/state/useTab";
@@ -75,7 +75,7 @@ export function useContent(id: TxId, tx: Transaction, height: Height): Content {
   });
   const { status: newest, error } = useFollowed(type === "envelope" ? id : null, height);
   const status = useDisplayedStatus(newest);
-  const words = useAnswerWords(type === "answer" ? tx : null);
+  const words = useAnswerText(type === "answer" ? tx : null);
   const change = changeIn(tx)?.change;
   if (change?.type === "amend") return { type: "amendment", lines: amendmentLines(change.amendment) };
   if (type === "envelope") return { type, status, error };
@@ -113,7 +113,7 @@ function useFollowed(id: TxId | null, height: Height): Followed {
 }
 
 /** Null if the transaction has an answer's tag but not its format. */
-function useAnswerWords(tx: Transaction | null): string | null {
+function useAnswerText(tx: Transaction | null): string | null {
   const [read, setRead] = useState<{ readonly tx: Transaction; readonly words: string | null } | null>(null);
   useEffect(() => {
     if (tx === null) return;
@@ -121,7 +121,7 @@ function useAnswerWords(tx: Transaction | null): string | null {
     import("@/lib/protocol/envelope/answer").then(
       ({ answerIn }) => {
         const answer = answerIn(tx);
-        setRead({ tx, words: answer === null ? null : answerWords(answer) });
+        setRead({ tx, words: answer === null ? null : describeAnswer(answer) });
       },
       () => undefined,
     );

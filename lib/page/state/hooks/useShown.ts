@@ -11,6 +11,6 @@ export const useShown = <T>(selector: (round: ShownRound | undefined, view: View
 
 /** The seats with their parts in that round. */
 export function useShownSeats(): readonly SeatSummary[] {
-  const presence = useTabState(({ members, online, serverWay }) => ({ members, online, serverWay }));
+  const presence = useTabState(({ members, online, relayUse }) => ({ members, online, relayUse }));
   return useShown((round, view) => seatSummaries(view, presence, round));
 }

@@ -14,15 +14,15 @@ export function useThrottledView(): View {
   const [view, setView] = useState(() => displayed.store.getState().view);
   useEffect(() => {
     let cancel: (() => void) | null = null;
-    const look = () => {
+    const poll = () => {
       cancel = null;
       setView(displayed.store.getState().view);
     };
     const stop = displayed.store.subscribe(({ held }) => {
       if (held || displayed.racingMs() !== undefined) setView(displayed.store.getState().view);
-      else cancel ??= pageTimers.after(untilRenderMs(Date.now()), look);
+      else cancel ??= pageTimers.after(untilRenderMs(Date.now()), poll);
     });
-    look();
+    poll();
     return () => {
       stop();
       cancel?.();

@@ -3,7 +3,7 @@
  * (P25). Once the validator set has changed, it also contains a recent block, so that former validators cannot
  * substitute another chain (P34).
  */
-import { countOf } from "@/lib/base/words";
+import { countOf } from "@/lib/base/format";
 import { isPlace } from "@/lib/page/state/chain/tableAddress";
 import { identityText, readIdentity } from "@/lib/protocol/chain/checkpoint";
 import type { View } from "@/lib/trace/view";

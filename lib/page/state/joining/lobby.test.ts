@@ -2,7 +2,7 @@ import { describe, expect, test } from "vitest";
 import { memberOf } from "@/lib/network/signaling/testing/samples";
 import { initialState, type Self, type TabState } from "@/lib/validator/session/state";
 import { userErrorOf } from "@/lib/validator/session/userError";
-import { distinctName, lobbyOf, practiceWords, withoutHost } from "./lobby";
+import { describePractice, distinctName, lobbyOf, withoutHost } from "./lobby";
 
 const members = [0, 1, 2].map(memberOf);
 const keys = members.flatMap(({ seatKey }) => (seatKey === null ? [] : [seatKey]));
@@ -70,7 +70,7 @@ describe("the lobby", () => {
     "with %i of the seats taken, explains what filling %i more with in-page validators will do",
     (taken, more, words) => {
       const lobby = lobbyOf(stateOf({ self: selfOf(1), lobbySeats: keys.slice(0, taken) }));
-      expect(practiceWords(lobby, more).startsWith(words)).toBe(true);
+      expect(describePractice(lobby, more).startsWith(words)).toBe(true);
     },
   );
 
@@ -135,9 +135,9 @@ describe("the lobby", () => {
   });
 
   test("suggests another network only if WebRTC is available and the server is reachable", () => {
-    const serverWay = { sessions: [], error: "The relay is off." };
+    const relayUse = { sessions: [], error: "The relay is off." };
     const wordsOf = (changes: Partial<TabState>) =>
-      lobbyOf(stateOf({ linkage: linkageOf([0, 1]), serverWay, ...changes })).unreached;
+      lobbyOf(stateOf({ linkage: linkageOf([0, 1]), relayUse, ...changes })).unreached;
     expect(wordsOf({})).toMatch(/The relay is off\. Another network may help\. A tab that was closed/);
     expect(wordsOf({ trouble: userErrorOf("no-webrtc", "") })).toBe(
       "Ada has no connection with Ben. The relay is off.",

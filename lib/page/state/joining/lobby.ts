@@ -1,11 +1,11 @@
 /** The table before it starts: who holds which seat, according to the server, and the progress of founding (P25). */
-import { countOf } from "@/lib/base/words";
+import { countOf } from "@/lib/base/format";
 import { type Applicant, applicantsOf } from "@/lib/network/signaling/applicants";
 import type { Linkage } from "@/lib/network/signaling/links";
 import { longestSeated } from "@/lib/network/signaling/starter";
 import { quorum } from "@/lib/protocol/chain/quorum";
 import { freeName, isGivenName, nameParts, sharesWord } from "@/lib/trace/selectors/names";
-import { listWords } from "@/lib/trace/selectors/rounds";
+import { formatList } from "@/lib/trace/selectors/rounds";
 import type { TabState } from "@/lib/validator/session/state";
 import { describeRelayError } from "@/lib/validator/session/userError";
 import type { HostPresence } from "./hostPresence";
@@ -43,7 +43,7 @@ export interface Lobby {
 
 type Known = Pick<
   TabState,
-  "room" | "members" | "lobbySeats" | "acknowledged" | "self" | "freed" | "linkage" | "serverWay" | "online" | "trouble"
+  "room" | "members" | "lobbySeats" | "acknowledged" | "self" | "freed" | "linkage" | "relayUse" | "online" | "trouble"
 >;
 
 export function lobbyOf(
@@ -88,7 +88,7 @@ export function lobbyOf(
       : isAdmissible
         ? WAITING
         : sentenceOf(seats.length, taken, isFounding, { freed, linkage }, awaitsHost),
-    unreached: isFounding || hasStarted || linkage === null ? null : unreachedWords(linkage, taken, remedyOf(ways)),
+    unreached: isFounding || hasStarted || linkage === null ? null : describeUnreached(linkage, taken, remedyOf(ways)),
   };
 }
 
@@ -120,14 +120,14 @@ export function distinctName(
 const NAMES_MAX = 4;
 
 /** The seated participants, for use in a sentence: "you and Ben". */
-export const presentWords = (lobby: Lobby): string => listWords(presentOf(lobby));
+export const describePresent = (lobby: Lobby): string => formatList(presentOf(lobby));
 
 /** Describes the effect of seating `more` practice validators. If no seat stays free, that starts the table. */
-export function practiceWords(lobby: Lobby, more: number): string {
+export function describePractice(lobby: Lobby, more: number): string {
   const theirs =
     more === 1 ? "It runs in this page, and returns with it." : "They run in this page, and return with it.";
   if (lobby.takenCount + more < lobby.seats.length) return theirs;
-  const all = listWords([...presentOf(lobby), countOf(more, "practice validator")]);
+  const all = formatList([...presentOf(lobby), countOf(more, "practice validator")]);
   return `Starts the table with ${all}. ${theirs}`;
 }
 
@@ -158,7 +158,7 @@ const JOINING = "The table is running, and this tab is joining it.";
 
 const WAITING = "This table is by invitation. Waiting for its creator to admit you to a seat.";
 
-function quorumWords(n: number): string {
+function describeQuorum(n: number): string {
   if (quorum(n) < n) return `${quorum(n)} of the ${n}`;
   return n === 2 ? "both" : `all ${n}`;
 }
@@ -176,25 +176,25 @@ function sentenceOf(
   if (isFounding)
     return missing.length === 0
       ? "All validators have signed. The table is starting."
-      : `Starting the table: ${listWords(missing)} still ${missing.length === 1 ? "has" : "have"} to sign.`;
+      : `Starting the table: ${formatList(missing)} still ${missing.length === 1 ? "has" : "have"} to sign.`;
   const free = size - taken.length;
   const isUnlinked = linkage !== null && linkage.unlinked.length > 0;
   const now =
     isUnlinked && (free <= 0 || linkage.starting)
-      ? `${free <= 0 ? "All seats are taken." : "An early start was requested."} The table starts when ${quorumWords(taken.length)} are connected to each other.`
+      ? `${free <= 0 ? "All seats are taken." : "An early start was requested."} The table starts when ${describeQuorum(taken.length)} are connected to each other.`
       : free <= 0
         ? "All seats are taken. The table is about to start."
         : `${taken.length} of ${countOf(size, "seat")} taken. The table starts when ${free === 1 ? "the last one is" : "all are"}${awaitsHost ? ", or when the host starts it" : ""}.`;
-  return freed === null ? now : `${freedWords(freed)} ${now}`;
+  return freed === null ? now : `${describeFreed(freed)} ${now}`;
 }
 
-function freedWords({ names, reason }: NonNullable<Known["freed"]>): string {
-  const who = names.length === 0 ? "A validator" : listWords(names);
+function describeFreed({ names, reason }: NonNullable<Known["freed"]>): string {
+  const who = names.length === 0 ? "A validator" : formatList(names);
   return `${who} ${reason === "left" ? "left" : "did not respond"} while the table was starting.`;
 }
 
 /** Lists each missing connection once, starting with this tab and then the seats that lack the most connections. */
-function unreachedWords({ seats, unlinked }: Linkage, taken: readonly Taken[], remedy: string): string | null {
+function describeUnreached({ seats, unlinked }: Linkage, taken: readonly Taken[], remedy: string): string | null {
   const whoIs = (seat: number): Taken | undefined => taken.find(({ signingKey }) => signingKey === seats[seat]);
   let pairs = unlinked
     .map((pair) => pair.map(whoIs))
@@ -206,14 +206,14 @@ function unreachedWords({ seats, unlinked }: Linkage, taken: readonly Taken[], r
     if (most === undefined) break;
     const others = pairs.filter((pair) => pair.includes(most)).map(([a, b]) => (a === most ? b : a));
     said.push(
-      `${most.isSelf ? "You have" : `${most.name} has`} no connection with ${listWords(others.map(({ name }) => name))}.`,
+      `${most.isSelf ? "You have" : `${most.name} has`} no connection with ${formatList(others.map(({ name }) => name))}.`,
     );
     pairs = pairs.filter((pair) => !pair.includes(most));
   }
   return said.length === 0 ? null : [...said, remedy].join(" ").trim();
 }
 
-function remedyOf({ serverWay: { error }, online, trouble }: Pick<Known, "serverWay" | "online" | "trouble">): string {
+function remedyOf({ relayUse: { error }, online, trouble }: Pick<Known, "relayUse" | "online" | "trouble">): string {
   // In these two cases, a notice says what to do.
   if (online === false) return "";
   if (trouble?.code === "no-webrtc") return error ?? "";

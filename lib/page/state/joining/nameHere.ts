@@ -39,9 +39,9 @@ export function createNamesHere(
 
   /** Resolves to a function that releases the lock, or to null if another tab holds it. */
   const lock = (what: string): Promise<(() => void) | null> =>
-    new Promise((tell) => {
-      const unlocked = () => tell(() => undefined);
-      const onLock = (held: Lock | null) => (held === null ? tell(null) : new Promise<void>((done) => tell(done)));
+    new Promise((emit) => {
+      const unlocked = () => emit(() => undefined);
+      const onLock = (held: Lock | null) => (held === null ? emit(null) : new Promise<void>((done) => emit(done)));
       if (locks === undefined) unlocked();
       else locks.request(`${key}/${what}`, { ifAvailable: true }, onLock).catch(unlocked);
     });

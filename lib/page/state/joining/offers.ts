@@ -5,7 +5,7 @@ import { type Offer, offersSchema } from "@/lib/network/signaling/offer";
 import { seatName } from "@/lib/trace/selectors/rounds";
 import type { View } from "@/lib/trace/view";
 import type { TabStore } from "@/lib/validator/session/store";
-import { patiently } from "./patiently";
+import { withRetries } from "./withRetries";
 
 export type Browser = Pick<typeof globalThis, "fetch" | "crypto">;
 
@@ -47,7 +47,7 @@ export function watchOffers(
 export async function exchangeOffers(browser: Browser, store: TabStore, own?: Offer): Promise<void> {
   const sent = own && { method: "POST", headers: { "content-type": "application/json" }, body: JSON.stringify(own) };
   const path = `/api/rooms/${store.getState().roomCode}/offers`;
-  const response = await patiently(() => browser.fetch(path, { ...sent, signal: AbortSignal.timeout(REQUEST_MS) }));
+  const response = await withRetries(() => browser.fetch(path, { ...sent, signal: AbortSignal.timeout(REQUEST_MS) }));
   const reply = await response.json();
   const read = parse(offersSchema, reply);
   if (!read.ok) throw new Error(String(Object(reply).detail ?? read.error.detail));

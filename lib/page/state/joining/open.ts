@@ -104,7 +104,7 @@ function practising(platform: TabPlatform): TabPlatform {
   const stored = new Map<string, string>();
   return {
     ...platform,
-    onVisible: (tell) => tell(false),
+    onVisible: (emit) => emit(false),
     memory: {
       getItem: (key) => stored.get(key) ?? null,
       setItem: (key, value) => void stored.set(key, value),

@@ -1,7 +1,7 @@
 /** The form for a new table, and its validation. The server validates the request again by the same rules (P1). */
 
+import { countOf } from "@/lib/base/format";
 import { numberIn } from "@/lib/base/pasted";
-import { countOf } from "@/lib/base/words";
 import type { EvmParams } from "@/lib/protocol/chain/evmParams";
 import { defaultEvm, EVM_MAX_TX_BYTES } from "@/lib/protocol/chain/evmParams";
 import { validateDrift } from "@/lib/protocol/chain/harm";

@@ -1,11 +1,11 @@
 /** Holds the view on the round that a scenario was started to show. No other failure moves the view. */
-import type { Walk } from "@/lib/page/state/history/walk";
+import type { RoundStepper } from "@/lib/page/state/history/roundStepper";
 import type { Lab } from "./lab";
 
-export const holdFailures = (lab: Lab, walk: Walk): (() => void) =>
+export const holdFailures = (lab: Lab, roundStepper: RoundStepper): (() => void) =>
   lab.store.subscribe(({ play }, before) => {
     if (play?.failed === before.play?.failed) return;
-    if (play?.failed) walk.hold(play.failed.height, play.failed.round);
+    if (play?.failed) roundStepper.hold(play.failed.height, play.failed.round);
     // A scenario was started or closed.
-    else if (walk.store.getState().held !== null) walk.live();
+    else if (roundStepper.store.getState().held !== null) roundStepper.live();
   });

@@ -21,7 +21,7 @@ function staged({ n = 4, cast = [1, 0] as readonly number[], breaks = false } = 
       hasTabs: true,
       scenarios: SCENARIOS,
       sight: () => (isThere ? sight : null),
-      rouse: () => void roused++,
+      exitIdle: () => void roused++,
       perform(act) {
         acts.push(act);
         if (breaks && act.type === "submit") return Promise.reject(new Error("got a full pool"));
@@ -142,7 +142,7 @@ test("a scenario fails with a reason if its fault expires before a round fails",
 });
 
 test("the fork scenario is available only in an environment that lists it, such as the sandbox", () => {
-  const stage = { sight: () => null, perform: async () => null, rouse: () => undefined };
+  const stage = { sight: () => null, perform: async () => null, exitIdle: () => undefined };
   const never = () => () => undefined;
   expect(createLab(stage, never).unmet(fork)).toBe("It runs only in the sandbox.");
   expect(createLab({ ...stage, scenarios: [fork] }, never).run("fork")).toMatch(/^There is no table/);
@@ -155,7 +155,7 @@ test("after a rewind, a scenario shows its state of that moment and continues fr
   const goTo = async (position: number) => {
     const isBack = STARTED_MS + position < sight.nowMs;
     sight.nowMs = STARTED_MS + position;
-    if (isBack) rewinds.tell(position);
+    if (isBack) rewinds.emit(position);
     await look();
     await look();
     return lab.store.getState().play;

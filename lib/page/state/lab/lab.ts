@@ -23,7 +23,7 @@ export interface Stage {
    */
   perform(act: Act): Promise<Sent | Reading | null>;
   /** Ends idle mode, so that there are rounds to see (P14). */
-  rouse(): void;
+  exitIdle(): void;
   /** Why this stage cannot show a scenario although it has the validators for it, as a sentence; null if it can. */
   unfit?(scenario: Scenario): string | null;
 }
@@ -76,11 +76,11 @@ export interface Lab {
 }
 
 /** Interval at which the table's state is polled. */
-const LOOK_MS = 100;
+const POLL_MS = 100;
 /** A scenario plays without the tabs that have sent no view after this many looks. */
-const LOOKS_FOR_TABS = 20;
+const POLLS_FOR_TABS = 20;
 /** P14: idle mode begins after about a minute. */
-const ROUSE_MS = 20_000;
+const EXIT_IDLE_MS = 20_000;
 
 const NOTHING = { play: null, isInLive: false, isWaiting: false, refused: null } as const;
 
@@ -134,10 +134,10 @@ function createRunner(stage: Stage, store: StoreApi<LabState>, after: After) {
 
   async function look(of: number, looks = 0): Promise<void> {
     const { play, isAuto, isWaiting } = store.getState();
-    const sight = looks < LOOKS_FOR_TABS ? stage.sight() : withoutStoppedTabs(stage);
+    const sight = looks < POLLS_FOR_TABS ? stage.sight() : withoutStoppedTabs(stage);
     if (isOver(of) || play === null) return;
     if (sight === null) return stop(TABLE_GONE);
-    if (looks === LOOKS_FOR_TABS && lacksCast(play, sight)) return stop("another tab of this browser does not respond");
+    if (looks === POLLS_FOR_TABS && lacksCast(play, sight)) return stop("another tab of this browser does not respond");
     if (!isWaiting && isWhole(sight)) {
       keepAwake(play, sight);
       const { play: next, acts } = advance(play, sight);
@@ -146,7 +146,7 @@ function createRunner(stage: Stage, store: StoreApi<LabState>, after: After) {
       if (next.state !== "running") await healAll(stage);
     }
     if (of === number) past.note(store.getState());
-    if (!isOver(of)) cancel = after(LOOK_MS, () => void look(of, looks + 1));
+    if (!isOver(of)) cancel = after(POLL_MS, () => void look(of, looks + 1));
   }
 
   async function carryOut(act: Act, of: number): Promise<void> {
@@ -181,7 +181,7 @@ function createRunner(stage: Stage, store: StoreApi<LabState>, after: After) {
     const of = ++number;
     cancel();
     store.setState(then === undefined ? NOTHING : { play: then.play, isWaiting: then.isWaiting && !isAuto });
-    if (!isOver(of)) cancel = after(LOOK_MS, () => void look(of));
+    if (!isOver(of)) cancel = after(POLL_MS, () => void look(of));
   }
 
   function follow(given: Rewindable): () => void {
@@ -199,7 +199,7 @@ const healAll = (stage: Stage): Promise<unknown> => stage.perform({ type: "heal"
  * Restarts the step's clock, because reading time does not count, and ends idle mode, which may have begun meanwhile.
  */
 function goOn(stage: Stage, play: Play, { nowMs }: Sight): Play {
-  stage.rouse();
+  stage.exitIdle();
   return { ...play, sinceMs: nowMs };
 }
 
@@ -208,12 +208,12 @@ const isToRead = (play: Play, before: Play): boolean =>
   play.at > before.at && play.state === "running" && play.failed === null;
 
 function createWaker(stage: Stage): (play: Play, sight: Sight) => void {
-  let rousedMs = 0;
+  let exitedIdleMs = 0;
   return ({ first }, { nowMs }) => {
     // A sandbox may have been rewound.
-    if (Math.abs(nowMs - Math.max(rousedMs, first.at)) < ROUSE_MS) return;
-    rousedMs = nowMs;
-    stage.rouse();
+    if (Math.abs(nowMs - Math.max(exitedIdleMs, first.at)) < EXIT_IDLE_MS) return;
+    exitedIdleMs = nowMs;
+    stage.exitIdle();
   };
 }
 

@@ -22,7 +22,7 @@ function createPhone() {
     setMode,
     decline: requests.decline,
     expire: () => expire(),
-    hear: (query: string, from = "host") => listeners.tell({ from: from as SessionId, query }),
+    hear: (query: string, from = "host") => listeners.emit({ from: from as SessionId, query }),
     state: () => requests.store.getState()?.state,
   };
 }

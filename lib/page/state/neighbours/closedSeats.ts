@@ -27,18 +27,18 @@ export function watchClosedSeats(store: TabStore, deps: ClosedSeatsDeps): () => 
   let cancel = (): void => undefined;
   let turn = 0;
 
-  async function look(): Promise<void> {
+  async function poll(): Promise<void> {
     const own = ++turn;
     cancel();
     const missing = await missingSeats(store.getState(), deps);
     if (own !== turn) return;
-    if (missing.length > 0) cancel = deps.after(POLL_MS, () => void look());
+    if (missing.length > 0) cancel = deps.after(POLL_MS, () => void poll());
     const closed = missing.flatMap(({ isClosed, ...seat }) => (isClosed ? [seat] : []));
     if (!isEqual(closed, store.getState().closed)) store.setState({ closed });
   }
 
   const stop = store.subscribe((state, before) => {
-    if (attendanceOf(state) !== attendanceOf(before)) void look();
+    if (attendanceOf(state) !== attendanceOf(before)) void poll();
   });
   return () => {
     stop();

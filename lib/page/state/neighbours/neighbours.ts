@@ -26,7 +26,7 @@ export interface BrowserSeats extends OwnSeats {
   /** While this is on, the neighbours send their whole views. */
   survey(isOn: boolean): void;
   /** Reports the highest final block of this browser's validators, now and at each change. Returns a function that stops. */
-  watchTip(tell: (height: number) => void): () => void;
+  watchTip(emit: (height: number) => void): () => void;
   close(): void;
 }
 

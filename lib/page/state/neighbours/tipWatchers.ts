@@ -3,7 +3,7 @@ import type { View } from "@/lib/trace/view";
 
 interface TipWatchers {
   isWanted(): boolean;
-  watch(tell: (height: number) => void): () => void;
+  watch(emit: (height: number) => void): () => void;
   take(seats: readonly { readonly view: Partial<Pick<View, "tip">> }[]): void;
 }
 
@@ -13,20 +13,20 @@ export function createTipWatchers(onChange: () => void): TipWatchers {
   const told = new Map<(height: number) => void, number>();
   return {
     isWanted: () => told.size > 0,
-    watch(tell) {
-      told.set(tell, 0);
+    watch(emit) {
+      told.set(emit, 0);
       onChange();
       return () => {
-        told.delete(tell);
+        told.delete(emit);
         onChange();
       };
     },
     take(seats) {
-      for (const [tell, known] of told) {
+      for (const [emit, known] of told) {
         const height = Math.max(...seats.map(({ view }) => view.tip?.height ?? 0));
         if (height <= known) continue;
-        told.set(tell, height);
-        tell(height);
+        told.set(emit, height);
+        emit(height);
       }
     },
   };

@@ -8,7 +8,7 @@ function device() {
   const look = createClockWatch({
     dateMs: () => world.realMs + world.setByMs,
     nowMs: () => world.realMs - world.sleptMs,
-    tell: (aheadMs) => told.push(aheadMs),
+    emit: (aheadMs) => told.push(aheadMs),
     async askServer() {
       world.asked++;
       const serverMs = world.realMs + 100;

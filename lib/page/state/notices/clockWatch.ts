@@ -12,14 +12,14 @@ export interface ClockDeps {
   /** The server's time; null if it cannot be reached. */
   askServer(): Promise<number | null>;
   /** Called after every jump with the milliseconds by which this clock is ahead of the server's. */
-  tell(aheadMs: number): void;
+  emit(aheadMs: number): void;
 }
 
 /** Far more than the two clocks drift apart between two checks. */
 const JUMP_MS = 1_000;
 
 /** Returns a function that checks once per call. */
-export function createClockWatch({ dateMs, nowMs, askServer, tell }: ClockDeps): () => Promise<void> {
+export function createClockWatch({ dateMs, nowMs, askServer, emit }: ClockDeps): () => Promise<void> {
   const apart = () => dateMs() - nowMs();
   let knownMs = apart();
   let isAsking = false;
@@ -32,21 +32,21 @@ export function createClockWatch({ dateMs, nowMs, askServer, tell }: ClockDeps):
     isAsking = false;
     if (serverMs === null) return; // Tried again at the next check.
     knownMs = seenMs;
-    tell(clockOff(seenMs + nowMs() - serverMs, nowMs() - askedMs));
+    emit(clockOff(seenMs + nowMs() - serverMs, nowMs() - askedMs));
   };
 }
 
-const LOOK_MS = 5_000;
+const POLL_MS = 5_000;
 
 /**
  * Watches the clock of a page. Returns a function that stops watching.
- * @param tell called with the milliseconds by which the clock is ahead of the server's
+ * @param emit called with the milliseconds by which the clock is ahead of the server's
  */
-export function watchClock(page: Window, roomCode: string, tell: (aheadMs: number) => void): () => void {
-  const look = createClockWatch({
+export function watchClock(page: Window, roomCode: string, emit: (aheadMs: number) => void): () => void {
+  const poll = createClockWatch({
     dateMs: () => Date.now(),
     nowMs: () => page.performance.now(),
-    tell,
+    emit,
     async askServer() {
       try {
         const room: unknown = await (await page.fetch(`/api/rooms/${roomCode}`)).json();
@@ -57,6 +57,6 @@ export function watchClock(page: Window, roomCode: string, tell: (aheadMs: numbe
       }
     },
   });
-  const timer = page.setInterval(() => void look(), LOOK_MS);
+  const timer = page.setInterval(() => void poll(), POLL_MS);
   return () => page.clearInterval(timer);
 }

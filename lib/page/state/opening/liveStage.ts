@@ -31,7 +31,7 @@ export function createLiveStage(
 
   return {
     hasTabs: true,
-    rouse: host.rouse,
+    exitIdle: host.exitIdle,
     sight() {
       const { view, left } = host.store.getState();
       // A tab that has left still displays its last view, but receives nothing.

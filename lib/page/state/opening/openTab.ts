@@ -48,7 +48,7 @@ export function openTab(
   roomCode: string,
   extensions: readonly PageExtension[],
 ): Tab & { readonly payments: Payments } {
-  const { watch, another, keyStart } = wishesOf(page, roomCode);
+  const { watch, another, keyStart } = askedRoleOf(page, roomCode);
   const name = another ? friendlyName(Math.random) : ownName(localMemory(), Math.random);
   const session = openSession(page, roomCode, { name, watch, another, keyStart, practice: false });
   const { after } = pageTimers;
@@ -74,7 +74,7 @@ export function openTab(
   page.roundtable = { ...createApi(session, pageFaults, ethereum?.provider, ethereum?.hasEnded), exportTrace };
   const stops = [
     ...opened.map(({ close }) => close),
-    holdFailures(controls.lab, timeTravel.walk),
+    holdFailures(controls.lab, timeTravel.roundStepper),
     closeControls,
     respondToScans(session),
     watchOffers(page, session.store, after),
@@ -99,7 +99,7 @@ export function openTab(
     displayed,
     log: timeTravel.log,
     history: timeTravel.history,
-    walk: timeTravel.walk,
+    roundStepper: timeTravel.roundStepper,
     player: timeTravel.player,
     submissions,
     practice,
@@ -186,7 +186,7 @@ function onRestored(page: Window, rejoin: () => void): () => void {
  * The role that the URL requests. A tab that was opened at a block only watches. `?watch` is added to its URL, so that
  * it does not take a seat when it is reloaded in another view.
  */
-function wishesOf({ location, history }: Window, roomCode: string) {
+function askedRoleOf({ location, history }: Window, roomCode: string) {
   const { pathname, search, hash } = location;
   const asked = askedBy(location, rememberedSeat(sessionMemory(), roomCode) !== null);
   if (asked.watch && !askedFor(search).watch)

@@ -4,7 +4,7 @@ import { createStore } from "zustand/vanilla";
 import { createPoolMeter } from "@/lib/page/selectors/poolMeter";
 import { createDisplayedView } from "@/lib/page/state/display/displayedView";
 import { createPlayer } from "@/lib/page/state/history/player";
-import { createWalk } from "@/lib/page/state/history/walk";
+import { createRoundStepper } from "@/lib/page/state/history/roundStepper";
 import { createLab } from "@/lib/page/state/lab/lab";
 import { NO_PRACTICE } from "@/lib/page/state/lab/practice";
 import type { Tab } from "@/lib/page/state/tab";
@@ -76,7 +76,7 @@ export function tabAt({
     log: createTraceLog(nothing),
     history,
     player,
-    walk: createWalk(history, player),
+    roundStepper: createRoundStepper(history, player),
     submissions: { ...createSubmissions(), store: createStore(() => submissions) },
     practice: NO_PRACTICE,
     faults: {
@@ -89,7 +89,7 @@ export function tabAt({
     },
     load: { ...load, store: createStore(load.store.getState) },
     meter: createPoolMeter(),
-    lab: createLab({ sight: () => null, perform: async () => null, rouse: nothing }, CLOCK.after),
+    lab: createLab({ sight: () => null, perform: async () => null, exitIdle: nothing }, CLOCK.after),
     isSandbox: false,
     extensions: [],
     ...as,
@@ -108,7 +108,7 @@ const sessionAt = (now: View, left: boolean): Session => ({
   start: async () => undefined,
   pause: nothing,
   resume: nothing,
-  rouse: nothing,
+  exitIdle: nothing,
   seats: NO_SEAT_COMMANDS,
   begin: async () => undefined,
   rename: async () => undefined,

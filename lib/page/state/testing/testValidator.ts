@@ -74,7 +74,7 @@ export function createTestValidator() {
     /** @param isHidden the event arrives, but the view stays as it was */
     grow(height: number, isHidden = false): void {
       chain.tip = height;
-      if (isHidden) for (const event of numbered([final(height)])) finals.tell(event);
+      if (isHidden) for (const event of numbered([final(height)])) finals.emit(event);
       else show({ tip: { height, id: hashOf(`block ${height}`) } });
     },
   };

@@ -22,7 +22,7 @@ export function followOwn(
   let waiting: TraceEvent[] = [];
   let { transactions } = store.getState().view;
 
-  function tell(): void {
+  function emit(): void {
     const events = waiting;
     waiting = [];
     if (events.length > 0) submissions.take(events);
@@ -34,12 +34,12 @@ export function followOwn(
 
   const stops = [
     nameRestored(session, submissions),
-    beforeDraw(tell),
+    beforeDraw(emit),
     onEvents((events) => {
       waiting.push(...events.filter(concernsOwn));
       if (visibility.isVisible()) return;
       // A hidden page does not render, but the user is still notified when a typed transaction is final (news.ts).
-      if (submissions.store.getState().some(isAwaited)) tell();
+      if (submissions.store.getState().some(isAwaited)) emit();
       else if (waiting.length > 2 * WAITING_MAX) waiting = waiting.slice(-WAITING_MAX);
     }),
   ];

@@ -56,7 +56,7 @@ export function createPayments(
         ? store.subscribe((now, before) => now.view.tip.height > before.view.tip.height && plan())
         : null;
       if (isOn) plan();
-      changes.tell(isOn);
+      changes.emit(isOn);
     },
   };
 }

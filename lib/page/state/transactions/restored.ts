@@ -3,7 +3,7 @@
  * reads them from the validator, so it stores nothing itself.
  */
 import { toHex } from "@/lib/base/bytes";
-import { sealingAt } from "@/lib/page/selectors/envelopeWords";
+import { sealingAt } from "@/lib/page/selectors/envelopeText";
 import { isEnvelope } from "@/lib/protocol/chain/envelopeTags";
 import type { TxId } from "@/lib/protocol/chain/ids";
 import type { Transaction } from "@/lib/protocol/chain/transaction";

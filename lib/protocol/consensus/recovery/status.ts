@@ -11,17 +11,17 @@ import { carriable } from "./revival";
 
 export function broadcastStatus(context: StepContext): void {
   emit(context, { type: "broadcast", message: { type: "status", status: statusOf(context) } });
-  tellSilent(context);
+  notifySilent(context);
 }
 
 /** To the seats whose turn it is. */
 export function spreadStatus(context: StepContext, occasion: Occasion): void {
   spread(context, { type: "status", status: statusOf(context) }, context.state.current.round, occasion);
-  tellSilent(context);
+  notifySilent(context);
 }
 
 /** P44: a validator that follows by sync gets no broadcast, but one Status in each half of `roundMs`. */
-export function tellSilent(context: StepContext): void {
+export function notifySilent(context: StepContext): void {
   const { table, state, now } = context;
   for (const mark of state.bySeat.silent) {
     if (now.monotonicMs - mark.toldMs < table.params.roundMs / 2 || !followsBySync(table, state, mark.seat)) continue;

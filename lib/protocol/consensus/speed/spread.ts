@@ -6,7 +6,7 @@
 
 import type { Round, Seat } from "@/lib/protocol/chain/ids";
 import type { ConsensusMessage } from "@/lib/protocol/chain/messages";
-import { isLarge, TELLERS } from "@/lib/protocol/chain/traffic";
+import { isLarge, NOTIFIERS } from "@/lib/protocol/chain/traffic";
 import { emit, type StepContext } from "@/lib/protocol/consensus/stepContext";
 import { followsBySync } from "./silent";
 
@@ -21,10 +21,10 @@ const OCCASIONS: readonly Occasion[] = ["entry", "half", "deadline"];
  * True if this validator is one of those that send an update to the validator `other` in this turn. The senders rotate
  * from turn to turn, so that delivery does not depend on any one link.
  */
-export function isToTell({ state, table }: StepContext, other: Seat, turn: number): boolean {
+export function isToNotify({ state, table }: StepContext, other: Seat, turn: number): boolean {
   const seats = table.validators.length;
   if (followsBySync(table, state, other)) return false;
-  return ((state.seat ?? 0) + seats - other + turn) % seats < TELLERS;
+  return ((state.seat ?? 0) + seats - other + turn) % seats < NOTIFIERS;
 }
 
 /**
@@ -34,7 +34,7 @@ export function isToTell({ state, table }: StepContext, other: Seat, turn: numbe
 export function spread(context: StepContext, message: ConsensusMessage, round: Round, occasion: Occasion): void {
   const { seat, peers, current } = context.state;
   if (seat === null || !isLarge(context.table.n)) return emit(context, { type: "broadcast", message });
-  const turn = current.height + TELLERS * (OCCASIONS.length * round + OCCASIONS.indexOf(occasion));
+  const turn = current.height + NOTIFIERS * (OCCASIONS.length * round + OCCASIONS.indexOf(occasion));
   for (const [to, peer] of peers)
-    if (peer.seat === null || isToTell(context, peer.seat, turn)) emit(context, { type: "send", to, message });
+    if (peer.seat === null || isToNotify(context, peer.seat, turn)) emit(context, { type: "send", to, message });
 }

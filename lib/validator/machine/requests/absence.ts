@@ -14,7 +14,7 @@ import type { NodeState } from "@/lib/validator/machine/state/state";
  * How often a validator re-evaluates absent validators and seat requests. A timer is needed because a validator can
  * become absent without any message arriving.
  */
-export const LOOK_MS = 5_000;
+export const POLL_MS = 5_000;
 
 /** Records that a verified vote or Status message from this seat has arrived, directly or through another peer. */
 export function hear({ table, seating }: NodeState, seat: Seat, nowMs: number): void {
@@ -61,9 +61,9 @@ export function updateAbsenceWatch(node: NodeState, nowMs: number): void {
 
 /**
  * If this much time passes between two inputs, the validator assumes that its tab or process was suspended. While
- * liveness tracking runs, a timer normally produces an input every {@link LOOK_MS}.
+ * liveness tracking runs, a timer normally produces an input every {@link POLL_MS}.
  */
-const ASLEEP_MS = 3 * LOOK_MS;
+const ASLEEP_MS = 3 * POLL_MS;
 
 /**
  * Resets the peers' absence timers if this validator's tab or process was suspended. A suspended validator receives no

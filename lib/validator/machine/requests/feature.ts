@@ -1,6 +1,6 @@
 /** P31, P41: requests for a change of the set, as two features: those that ask for a seat, and those of the operator. */
 
-import { countOf } from "@/lib/base/words";
+import { countOf } from "@/lib/base/format";
 import { isOwn } from "@/lib/protocol/mempool/pool";
 import { reportUnsendable } from "@/lib/validator/machine/mempool/submitters";
 import type { Context, Feature, Handled } from "@/lib/validator/machine/state/context";
@@ -10,7 +10,7 @@ import { endOvertaken } from "./ending";
 import { historyObstacle } from "./historyHold";
 import { greetReaders, pumpRequests } from "./requests";
 import { renewSeating, reviewAsks } from "./seating";
-import { tellHeight } from "./standIn";
+import { announceHeight } from "./standIn";
 
 export const SEAT_REQUESTS: Feature = {
   onFinal({ node, now }, { synced }, { height, signers }) {
@@ -32,7 +32,7 @@ export const SEAT_REQUESTS: Feature = {
 function reviewAfterBlock(context: Context, { height }: Handled): void {
   if (context.node.core.tip.height <= height) return;
   reviewAsks(context);
-  tellHeight(context);
+  announceHeight(context);
 }
 
 export const OPERATOR_REQUESTS: Feature = { onHandled: [reviewRequests] };

@@ -23,7 +23,7 @@ import type { WriteBatch } from "@/lib/validator/records/writes";
 import { endAmendedSubjects, endOvertaken, endReplaced, isFulfilled, replacedBy, retract } from "./ending";
 import { correctedBy, pumpMotions, signedAndValid, validateMotion } from "./motions";
 import { boundOf, extendReach, heldSeat, lostUntilOf, pumpRevival, requestRevival, validateRevival } from "./reviving";
-import { reviewAsks, tellStandIns } from "./seating";
+import { reportStandIns, reviewAsks } from "./seating";
 
 /** Why this node refuses its operator's request, or undefined. */
 export function validateRequest(node: NodeState, request: OperatorRequest): string | undefined {
@@ -78,7 +78,7 @@ export function pumpRequests(context: Context, hasMoved: boolean): void {
   requests.needsReview = false;
   if (requests.isChanged) store(context, promise);
   announceStanding(context);
-  tellStandIns(context);
+  reportStandIns(context);
 }
 
 /** Sends a changed standing. If only its vouches have changed, and too often, a later input sends it. */
@@ -94,7 +94,7 @@ function announceStanding(context: Context): void {
     requests.isVouchHeld = !takeToken(vouchNews, VOUCH_NEWS_RATE, now.monotonicMs);
     if (requests.isVouchHeld) return;
   }
-  tellStanding(context, neighbours(context));
+  sendStanding(context, neighbours(context));
   requests.told = standing;
 }
 
@@ -179,13 +179,13 @@ function standingOf(node: NodeState): Standing {
 const isBlank = ({ lostUntil, vouched, motions, revival, bound }: Standing): boolean =>
   lostUntil === 0 && vouched.length + motions.length === 0 && revival === null && bound === null;
 
-export function tellStanding(context: Context, peers: readonly PeerId[]): void {
+export function sendStanding(context: Context, peers: readonly PeerId[]): void {
   sendTo(context, peers, standingOf(context.node));
 }
 
 /** A peer may have missed the standing, for example while it could not read (P42). */
 export function repeatStanding(context: Context): void {
-  if (context.node.seating.requests.told !== null) tellStanding(context, neighbours(context));
+  if (context.node.seating.requests.told !== null) sendStanding(context, neighbours(context));
 }
 
 /** Keeps an observer's standing too, because this node may learn later that the sender has a seat. */
@@ -230,5 +230,5 @@ function isNewReader(node: NodeState, peer: Neighbour | undefined): boolean {
 export function greetReaders(context: Context, peers: readonly PeerId[] = neighbours(context)): void {
   if (context.node.table.params.readers === undefined) return;
   for (const peer of peers) feed(context, { type: "tellHeight", peer });
-  tellStanding(context, peers);
+  sendStanding(context, peers);
 }

@@ -50,7 +50,7 @@ import {
   type SeatRequest,
 } from "@/lib/validator/machine/state/seatingState";
 import type { NodeState } from "@/lib/validator/machine/state/state";
-import { isAway, LOOK_MS, renewAbsence, silentSince, updateAbsenceWatch, votingSeats } from "./absence";
+import { isAway, POLL_MS, renewAbsence, silentSince, updateAbsenceWatch, votingSeats } from "./absence";
 import { repeatApproval, signApproval } from "./approvals";
 import { isAskedBy, keepAsk, keysOf } from "./asks";
 import { endReplaced } from "./ending";
@@ -88,7 +88,7 @@ export function onAsk(context: Context, from: PeerId | null, message: Extract<Se
     // A newcomer is approved only after several more blocks. Leaving idle mode sends a Status to every peer.
     if (node.core.restFrom < node.core.current.height + heightsUntilIdle(node.table)) leaveIdleMode(context);
   }
-  tellStandIns(context);
+  reportStandIns(context);
   reviewAsks(context);
 }
 
@@ -113,7 +113,7 @@ export function onApproval(context: Context, from: PeerId | null, id: ChangeId, 
   ask.approvals.set(approval.seat, approval);
   // `repeatAsks` sends this validator's own approval of a quiet request.
   if (!ask.isQuiet) sendTo(context, othersThan(context, from), { type: "approval", id, approval });
-  tellStandIns(context);
+  reportStandIns(context);
   reviewAsks(context);
   submitOwn(context, ask);
 }
@@ -136,7 +136,7 @@ export function reviewAsks(context: Context): void {
   const isIdle = node.bySeat.asks.size === 0 && !node.table.params.awayMs && requestsOf(node.seating).length === 0;
   if (node.seating.timerScheduled || isIdle) return;
   node.seating.timerScheduled = true;
-  out.push({ type: "schedule", timer: { type: "seating" }, delayMs: LOOK_MS });
+  out.push({ type: "schedule", timer: { type: "seating" }, delayMs: POLL_MS });
 }
 
 /**
@@ -226,7 +226,7 @@ function isPossible(context: Context, change: SeatChange): boolean {
 }
 
 /** Tells the UI that the seat requests have changed, and lists the validators that the UI should show as absent. */
-export function tellStandIns(context: Context): void {
+export function reportStandIns(context: Context): void {
   const { node, now } = context;
   const away = node.table.validators.flatMap((_, seat) => {
     const sinceMs = silentSince(node, seat);
@@ -248,7 +248,7 @@ export function onVouch(context: Context, key: PublicKey, scope: VouchScope): vo
     if (seating.leaving?.successor === key) seating.leaving = null;
     invite(context, key, scope);
   }
-  tellStandIns(context);
+  reportStandIns(context);
   reviewAsks(context);
 }
 
@@ -269,7 +269,7 @@ export function onLeave(context: Context, successor: PublicKey | null): void {
   if (successor !== null) invite(context, successor, seat);
   const ask = successor === null ? askForRemoval(node, seat) : null;
   if (ask !== null) onAsk(context, null, ask);
-  tellStandIns(context);
+  reportStandIns(context);
   reviewAsks(context);
 }
 

@@ -62,7 +62,7 @@ const isBehind = ({ sync, core }: NodeState): boolean => sync.goal > core.tip.he
  * Validators approve only a newcomer that is at most `LAG_MAX` blocks behind, and an observer sends them no Status while
  * rounds succeed (P13). So a newcomer with an open request sends Status after each block.
  */
-export function tellHeight(context: Context): void {
+export function announceHeight(context: Context): void {
   if (context.node.seating.own !== null && isStandingIn(context.node)) feed(context, { type: "tellHeight" });
 }
 

@@ -42,7 +42,7 @@ import { examineNewest, onNewestVerified } from "./newest";
 export function pumpSync(context: Context): void {
   const { node, now } = context;
   const { height } = node.core.tip;
-  if (openAncestry(node) !== null) return tellUnserved(context);
+  if (openAncestry(node) !== null) return reportUnserved(context);
   if (awaitsAnchor(context)) return;
   if ((node.sync.heads.size > 0 || node.sync.requests.size > 0) && !awaitsTransactions(context)) {
     const newest = isBelowCheckpoint(node) ? [] : newestDue(node.sync, height, now.monotonicMs);
@@ -50,7 +50,7 @@ export function pumpSync(context: Context): void {
       sendTo(context, [to], { type: "wantRange", from, count });
   }
   if (node.sync.heads.size === 0) node.settledHeight = height;
-  tellUnserved(context);
+  reportUnserved(context);
   if (node.writing !== null) return;
   if (node.applying !== null) return finish(context, node.applying);
   const next = node.sync.ranges.size > 0 ? nextRange(node.sync, height) : null;
@@ -85,7 +85,7 @@ export function syncLastBlock({ core, table, peers, sync, assembly }: NodeState)
 }
 
 /** Emits a trace event if no connected peer can serve the missing blocks. The event is emitted once per outage. */
-function tellUnserved(context: Context): void {
+function reportUnserved(context: Context): void {
   const { node } = context;
   const by = node.applying === null && node.writing === null ? unservedBlocks(node) : 0;
   if (by > 0 && !node.isUnserved) trace(context, { type: "unserved", by });

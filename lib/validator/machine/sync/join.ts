@@ -47,7 +47,7 @@ export function pumpJoin(context: Context): void {
   if (node.writing !== null) return;
   if (attempt !== null) pumpAttempt(context, attempt);
   if (joining.attempt !== null || sync.heads.size === 0 || node.writing !== null) return;
-  if (needsEveryBlock(node)) return tellIfPruned(context);
+  if (needsEveryBlock(node)) return reportIfPruned(context);
   const logSizeMin = wantedFrom(context);
   if (logSizeMin === null) return;
   // A peer can have an anchor only if it is ahead by enough blocks to hold a whole window.
@@ -132,7 +132,7 @@ function isPruningConfirmed(context: Context): boolean {
 const needsEveryBlock = ({ sync, core }: NodeState): boolean => sync.wholeUntil === IN_ORDER && core.tip.height > 0;
 
 /** Tells a node that must fetch every block that it cannot. The event is emitted once for each tip. */
-function tellIfPruned(context: Context): void {
+function reportIfPruned(context: Context): void {
   const { joining, sync, core } = context.node;
   const next = core.tip.height + 1;
   const peers = [...sync.heads.keys()];

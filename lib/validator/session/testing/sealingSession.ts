@@ -92,7 +92,7 @@ export function createChain(sealedMax = 256, preset: keyof typeof PRESETS = "liv
     state.blocks.push(block);
     const blocks = [{ ...blockAt(height), timestampMs: Date.now() - state.behindMs }];
     session.store.setState(({ view }) => ({ view: { ...view, blocks } }));
-    for (const event of numbered([final(height)])) finals.tell(event);
+    for (const event of numbered([final(height)])) finals.emit(event);
     return block;
   }
 

@@ -94,7 +94,7 @@ interface Tab extends TestTab {
   readonly keys: { readonly signingKey: PublicKey; readonly vrfKey: PublicKey };
   /** Its links by the other's index, each under the name that this tab knows it by. */
   readonly links: Map<number, PeerId>;
-  tell: (message: MeshMessage) => void;
+  emit: (message: MeshMessage) => void;
 }
 
 const isOf =
@@ -106,7 +106,7 @@ async function openTab(index: number, tabs: readonly Tab[], time: Time): Promise
   const said: FromNode[] = [];
   const disk: Disk = { tables: null, failingWrites: 0, isFull: false, isLocked: false };
   const links = new Map<number, PeerId>();
-  let tell: Tab["tell"] = () => undefined;
+  let emit: Tab["emit"] = () => undefined;
   const platform: Platform = {
     seats: seatsOn(disk, time.clock),
     subtle: undefined,
@@ -115,13 +115,16 @@ async function openTab(index: number, tabs: readonly Tab[], time: Time): Promise
     post: (message) => void said.push(message),
     defer: queueMicrotask,
     openMesh: () => (onMessage) => {
-      tell = onMessage;
+      emit = onMessage;
       return meshOf(index, links, tabs);
     },
   };
   const { port1 } = new MessageChannel();
   const wish = { type: "new", purpose: "seat" } as const;
-  const post = await createHost({ type: "open", roomCode: ROOM, networkId: null, wish, mesh: port1 }, platform);
+  const post = await createHost(
+    { type: "open", roomCode: ROOM, networkId: null, storeRequest: wish, mesh: port1 },
+    platform,
+  );
   port1.close();
   const opened = present(said.find(isOf("opened")), "the seat");
   const ask = createAsk(post, said);
@@ -131,7 +134,7 @@ async function openTab(index: number, tabs: readonly Tab[], time: Time): Promise
     links,
     post,
     ask,
-    tell: (message) => tell(message),
+    emit: (message) => emit(message),
     keys: { signingKey: present(opened.signingKey, "a key"), vrfKey: present(opened.vrfKey, "a key") },
     get failingWrites() {
       return disk.failingWrites;
@@ -209,7 +212,7 @@ function meshOf(index: number, links: ReadonlyMap<number, PeerId>, tabs: readonl
         queueMicrotask(() => {
           const back = tabs[other]?.links.get(index);
           if (links.get(other) === peer && back !== undefined)
-            tabs[other]?.tell({ type: "bytes", peer: back, priority, bytes: copy });
+            tabs[other]?.emit({ type: "bytes", peer: back, priority, bytes: copy });
         });
       }
       return true;
@@ -218,7 +221,7 @@ function meshOf(index: number, links: ReadonlyMap<number, PeerId>, tabs: readonl
     ban: () => undefined,
     broken: () => undefined,
     restrict: () => undefined,
-    pulse: () => undefined,
+    onTick: () => undefined,
   };
 }
 
@@ -229,12 +232,12 @@ function link(one: Tab, other: Tab): void {
   one.links.set(other.index, `${other.index}/${session}` as PeerId);
   other.links.set(one.index, `${one.index}/${session}` as PeerId);
   for (const [a, b] of bothWays(one, other))
-    a.tell({ type: "linkUp", peer: nameOf(a, b), session, seatKey: b.keys.signingKey, direct: false });
+    a.emit({ type: "linkUp", peer: nameOf(a, b), session, seatKey: b.keys.signingKey, direct: false });
 }
 
 function linkAnew(one: Tab, other: Tab): void {
   for (const [a, b] of bothWays(one, other))
-    a.tell({ type: "linkDown", peer: nameOf(a, b), reason: { code: "closed", detail: "it broke" } });
+    a.emit({ type: "linkDown", peer: nameOf(a, b), reason: { code: "closed", detail: "it broke" } });
   link(one, other);
 }
 
