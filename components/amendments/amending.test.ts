@@ -1,6 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { noticesOf } from "@/components/notices/notices";
-import { stuckNotice } from "@/components/notices/tableNotices";
+import { noticesOf, stuckNotice } from "@/components/notices/notices";
 import { seatNews } from "@/components/seats/selectors/seatNews";
 import { present } from "@/lib/base/assert";
 import { amendedBy } from "@/lib/page/selectors/amendmentText";

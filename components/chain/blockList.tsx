@@ -5,8 +5,10 @@
  * reads it or points at it; a button shows how many blocks have arrived meanwhile.
  */
 import { ArrowUp, ChevronsUpDown } from "lucide-react";
-import { useRef, useState } from "react";
+import { type RefObject, useEffect, useRef, useState } from "react";
 import type { BlockLine } from "@/components/chain/selectors/blockLines";
+import { blockLines, RUN_BLOCKS_MAX } from "@/components/chain/selectors/blockLines";
+import { type RowWindow, rowWindow, type Scrolled } from "@/components/chain/selectors/rowWindow";
 import { Hash } from "@/components/glyphs/hash";
 import { Tick } from "@/components/glyphs/provenance";
 import type { BlockBook } from "@/components/inspect/blockBook";
@@ -20,12 +22,12 @@ import { Skeleton } from "@/components/ui/skeleton";
 import { useRowPx } from "@/components/ui/useRowPx";
 import { countOf } from "@/lib/base/format";
 import { describeTry } from "@/lib/page/selectors/finality";
-import { useView } from "@/lib/page/state/useTab";
+import { useTab, useView } from "@/lib/page/state/useTab";
 import { asOf } from "@/lib/trace/selectors/pastSeats";
 import { seatName } from "@/lib/trace/selectors/rounds";
 import { BlockLink } from "./blockLink";
+import { createReader, type Reader } from "./chainReader";
 import { SignaturePips } from "./signaturePips";
-import { useBlockLines } from "./useBlockLines";
 import { useHold } from "./useHold";
 
 export interface BlockListProps {
@@ -167,4 +169,83 @@ function About({ row }: { readonly row: BlockRow }) {
       <span className="ml-auto truncate">{proposer}</span>
     </span>
   );
+}
+
+/** The visible lines of the block list. Older blocks are read and folded when scrolling reaches them. */
+function useBlockLines(scroller: RefObject<HTMLElement | null>, rowPx: number, tip: number, selected: number | null) {
+  const { session, replay } = useTab();
+  // A recording has only the blocks of its views.
+  const firstKept = useView((view) => (replay === undefined ? view.firstKept : view.blocks[0]?.height) ?? 1);
+  const recent = useView(({ blocks }) => blocks);
+  // A cache by height. The view's blocks replace its entries, because a sandbox can go back and decide other blocks.
+  const [{ plain }, setRead] = useState(() => ({ plain: new Map<number, boolean>() }));
+  for (const { height, txCount, finalRound } of recent) plain.set(height, isPlain(txCount, finalRound));
+  const [unfolded, setUnfolded] = useState<readonly BlockLine[]>([]);
+  const isApart = (at: number) => unfolded.some(({ newest, oldest }) => oldest <= at && at <= newest);
+  // A block keeps its line when another is selected, so that no line moves under the pointer.
+  if (selected !== null && !isApart(selected)) setUnfolded([...unfolded, { newest: selected, oldest: selected }]);
+  const { count, at, unread } = blockLines(tip, firstKept, (height) => plain.get(height) && !isApart(height));
+  const { heightPx, topPx, first, until } = useRowWindow(scroller, count, rowPx);
+
+  // Folding above the visible lines would move them, so a jump into the past shows single blocks.
+  const wanted = unread !== null && first <= unread.index && unread.index < until ? unread.height : null;
+  const [read] = useState(() =>
+    createReader({
+      blocks: async (from, most) => (await session.node().ask({ type: "blocks", from, count: most })).blocks,
+    }),
+  );
+  useEffect(() => {
+    if (wanted === null) return;
+    void readRun(read, wanted).then((run) => {
+      for (const [height, folds] of run) plain.set(height, folds);
+      setRead({ plain });
+    });
+  }, [read, wanted, plain]);
+
+  const lines = Array.from({ length: until - first }, (_, index) => at(first + index));
+  return { heightPx, topPx, lines, unfold: (run: BlockLine) => setUnfolded([...unfolded, run]) };
+}
+
+/** A block after a failed round keeps its line, even if it is empty. */
+const isPlain = (txCount: number, round: number | null): boolean => txCount === 0 && (round ?? 0) === 0;
+
+/** Reads down to the end of a run. An unreadable block keeps its line, and its page says why. */
+async function readRun(read: Reader, newest: number): Promise<ReadonlyMap<number, boolean>> {
+  const run = new Map<number, boolean>();
+  for (let height = newest; height > Math.max(0, newest - RUN_BLOCKS_MAX); height--) {
+    const block = await read(height).catch(() => null);
+    run.set(height, block !== null && isPlain(block.header.txCount, (block.certificate ?? block.header).round));
+    if (!run.get(height)) break;
+  }
+  return run;
+}
+
+const TOP: Scrolled = { abovePx: 0, sightPx: 0 };
+
+/** The lines of a long list that are in sight, kept up to date while it is scrolled or changes its size. */
+function useRowWindow(scroller: RefObject<HTMLElement | null>, rows: number, rowPx: number): RowWindow {
+  const [scrolled, setScrolled] = useState(TOP);
+  useEffect(() => {
+    const element = scroller.current;
+    if (element === null) return;
+    const poll = () => {
+      const next = { abovePx: element.scrollTop, sightPx: element.clientHeight };
+      setScrolled((last) => (isSame(last, next, rows, rowPx) ? last : next));
+    };
+    poll();
+    element.addEventListener("scroll", poll, { passive: true });
+    const observer = new ResizeObserver(poll);
+    observer.observe(element);
+    return () => {
+      element.removeEventListener("scroll", poll);
+      observer.disconnect();
+    };
+  }, [scroller, rows, rowPx]);
+  return rowWindow(rows, rowPx, scrolled);
+}
+
+/** Scrolling within a line changes nothing, unless the list is drawn less high than it is. */
+function isSame(last: Scrolled, next: Scrolled, rows: number, rowPx: number): boolean {
+  const [a, b] = [rowWindow(rows, rowPx, last), rowWindow(rows, rowPx, next)];
+  return last.sightPx === next.sightPx && a.first === b.first && a.until === b.until && a.topPx === b.topPx;
 }

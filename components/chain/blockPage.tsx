@@ -1,7 +1,8 @@
 "use client";
 /** The page of one block: its content, its rounds, its certificate, and its verification in this tab. */
 
-import { type ReactNode, useState } from "react";
+import { type ReactNode, useEffect, useState } from "react";
+import { Glyph } from "@/components/glyphs/glyph";
 import { Hash } from "@/components/glyphs/hash";
 import type { BlockBook } from "@/components/inspect/blockBook";
 import { BlockDetails } from "@/components/inspect/blockDetails";
@@ -12,6 +13,7 @@ import { LISTED_MAX, OrderList } from "@/components/inspect/orderList";
 import { Row, Rows, Section } from "@/components/inspect/rows";
 import { type BlockFacts, factsOf } from "@/components/inspect/selectors/blockFacts";
 import { useBlock } from "@/components/inspect/useBlock";
+import { cn } from "@/components/ui/cn";
 import { CopyButton } from "@/components/ui/copyButton";
 import { Moment } from "@/components/ui/moment";
 import { Scroller } from "@/components/ui/scroller";
@@ -20,19 +22,19 @@ import { Tabs } from "@/components/ui/tabs";
 import { countOf } from "@/lib/base/format";
 import { amendedBy } from "@/lib/page/selectors/amendmentText";
 import { describePrunedBlock } from "@/lib/page/selectors/pruned";
-import { useParts, useTab, useView } from "@/lib/page/state/useTab";
+import { useParts, useTab, useView, useWholeView } from "@/lib/page/state/useTab";
 import type { BlockDetail } from "@/lib/protocol/chain/proof";
 import { presentUnknown } from "@/lib/trace/phase";
 import { isOnItsWay } from "@/lib/trace/selectors/catchUp";
+import { asOf } from "@/lib/trace/selectors/pastSeats";
+import { formatList, seatName } from "@/lib/trace/selectors/rounds";
 import type { TableView } from "@/lib/trace/trace";
 import { BlockRounds } from "./blockRounds";
-import { CertificateRow } from "./certificateRow";
 import { GrowthPanel } from "./growthPanel";
 import { Namespaces } from "./namespaces";
 import { PlaceLink } from "./placeLink";
 import { Raw } from "./raw";
 import { Transactions } from "./transactions";
-import { useSimulatedBeta } from "./useSimulatedBeta";
 import { VerifyPanel } from "./verifyPanel";
 
 export interface BlockPageProps {
@@ -238,3 +240,54 @@ const Loading = () => (
     <Skeleton className="h-40 w-full" />
   </div>
 );
+
+// The random value of a sandbox's block. Only the sandbox can compute it from a simulated VRF proof.
+
+/** Undefined at a real table; null until the sandbox has responded. */
+function useSimulatedBeta(detail: BlockDetail): string | null | undefined {
+  const { checkSimulated } = useTab();
+  const [beta, setBeta] = useState<string | null>(null);
+  useEffect(() => {
+    void checkSimulated?.(detail).then((checked) => setBeta(checked.beta));
+  }, [checkSimulated, detail]);
+  return checkSimulated && beta;
+}
+
+/** The names of the seats whose finality votes are in the certificate, and of those that were not needed. */
+function CertificateRow({ detail, facts }: { readonly detail: BlockDetail; readonly facts: BlockFacts }) {
+  const view = asOf(useWholeView(), detail.header.height);
+  const { signers, missing } = facts;
+  if (detail.certificate === null)
+    return (
+      <Section title="Finality certificate">
+        <Missing>
+          Final because a later block with a certificate builds on it. This block's own certificate is not stored here.
+        </Missing>
+      </Section>
+    );
+  const n = signers.length + missing.length;
+  return (
+    <Section title={`Finality certificate: ${signers.length} of ${n}, ${view.table?.q ?? "?"} needed`}>
+      <ul className="flex flex-wrap gap-1.5">
+        {Array.from({ length: n }, (_, seat) => seat).map((seat) => (
+          <li
+            key={seat}
+            className={cn(
+              "flex h-7 items-center gap-1.5 rounded-sm border px-2 text-sm",
+              signers.includes(seat) ? "border-final/40" : "border-line border-dashed text-muted",
+            )}
+          >
+            {signers.includes(seat) && <Glyph kind="finality" label="signed" className="size-3.5" />}
+            <span className="font-mono text-muted text-xs">{seat}</span>
+            {seatName(view, seat)}
+          </li>
+        ))}
+      </ul>
+      <p className="mt-1.5 text-muted text-sm">
+        {missing.length === 0
+          ? "All validators signed in time."
+          : `Not needed: ${formatList(missing.map((seat) => seatName(view, seat)))}. The certificate holds the first quorum of votes; later votes are not added.`}
+      </p>
+    </Section>
+  );
+}

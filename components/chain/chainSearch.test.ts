@@ -7,8 +7,8 @@ import type { TxId } from "@/lib/protocol/chain/ids";
 import type { StoredBlock } from "@/lib/protocol/chain/proof";
 import { hexId, sampleHeader, seededDraw } from "@/lib/protocol/chain/testing/samples";
 import { TABLE } from "@/lib/trace/testing/fixtures";
-import { searchChain } from "./chainSearch";
 import { createChainTexts } from "./chainTexts";
+import { searchChain } from "./useChainSearch";
 
 const TIP = 100;
 const txOf = (height: number) => `${"beef"}${height.toString(16).padStart(60, "0")}` as TxId;

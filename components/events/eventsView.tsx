@@ -2,21 +2,25 @@
 /** The Events view: every event of the trace on a line, with a query field, and details on a click. */
 import { Download, FolderOpen, History } from "lucide-react";
 import { parseAsString, useQueryState } from "nuqs";
-import { useCallback, useId, useMemo, useRef, useState } from "react";
+import { useCallback, useEffect, useId, useMemo, useRef, useState } from "react";
 import { ColumnsMenu } from "@/components/dataGrid/columnsMenu";
+import { matches } from "@/components/events/selectors/eventMatch";
 import { parseQuery, QUERY_CHARS_MAX, type QueryError, type Term } from "@/components/events/selectors/eventQuery";
 import { type FoundEvents, findEvents } from "@/components/events/selectors/foundEvents";
+import { OLDER_EVENTS_MAX, type Older, searchOlder } from "@/components/events/selectors/olderEvents";
 import { useRoutes } from "@/components/navigation/routes";
 import { Button } from "@/components/ui/button";
 import { Input } from "@/components/ui/field";
 import { countOf } from "@/lib/base/format";
+import { hashIn } from "@/lib/base/pasted";
+import type { Selection } from "@/lib/page/state/display/selection";
+import { useAsync } from "@/lib/page/state/useAsync";
 import { useActiveSession, useTab, useTraceLog, useView } from "@/lib/page/state/useTab";
 import { nameParts } from "@/lib/trace/selectors/names";
+import type { TraceEvent } from "@/lib/trace/trace";
 import { EventLog } from "./eventLog";
 import { EVENT_COLUMNS } from "./eventRow";
 import { exportTrace } from "./exportTrace";
-import { type OlderEvents, useOlder } from "./useOlder";
-import { usePlaced } from "./usePlaced";
 
 export function EventsView() {
   const tab = useTab();
@@ -141,4 +145,88 @@ function ReplayLink() {
       </a>
     </Button>
   );
+}
+
+// Events older than those in the list, searched on request. The results are reset when the query or the session
+// changes.
+
+interface OlderEvents {
+  readonly found: readonly TraceEvent[];
+  /** Number of older events that have been searched. */
+  readonly looked: number;
+  /**
+   * Number of events not searched yet. 0 if there are none, if they were deleted, or if no more results can be
+   * displayed.
+   */
+  readonly left: number;
+  readonly isLooking: boolean;
+  look(): void;
+}
+
+interface Known extends Older {
+  /** The query and the session that the result belongs to. */
+  readonly terms: readonly Term[] | null;
+  readonly session: number;
+  /** The first event of the list when the result was added to it. */
+  readonly until: number;
+}
+
+const NOTHING: Known = { terms: null, session: 0, found: [], from: 0, isLost: false, until: 0 };
+
+/** @param listed the matching events in the list of recent events */
+function useOlder(terms: readonly Term[], listed: readonly TraceEvent[]): OlderEvents {
+  const { history } = useTab();
+  const events = useTraceLog();
+  const session = useActiveSession();
+  const [response, setResponse] = useState(NOTHING);
+  const [looking, setLooking] = useState<readonly Term[] | null>(null);
+  const { first } = history.range();
+  const known = response.terms === terms && response.session === session ? response : NOTHING;
+  const until = Math.max(first, events[0]?.seq ?? first);
+  const from = known === NOTHING ? until : known.from;
+  const before = useRef(listed);
+  useEffect(() => {
+    // Events that leave the list while older ones are displayed are kept, so that there is no gap.
+    const forgotten = before.current.filter(({ seq }) => seq >= known.until && seq < until);
+    before.current = listed;
+    if (known === NOTHING || until <= known.until) return;
+    setResponse({ ...known, until, found: [...known.found, ...forgotten].slice(-OLDER_EVENTS_MAX) });
+  }, [known, listed, until]);
+
+  async function poll(): Promise<void> {
+    setLooking(terms);
+    const more = await searchOlder(history, from, (event) => matches(terms, event, history.tableAt(event.seq)));
+    setLooking((now) => (now === terms ? null : now));
+    const found = [...more.found, ...known.found].slice(-OLDER_EVENTS_MAX);
+    setResponse({ ...more, terms, session, found, until: known === NOTHING ? until : known.until });
+  }
+
+  return {
+    found: known.found,
+    looked: until - from,
+    left: known.isLost || known.found.length >= OLDER_EVENTS_MAX ? 0 : Math.max(0, from - first),
+    isLooking: looking === terms,
+    look: () => void poll(),
+  };
+}
+
+type Selected = Extract<Selection, { readonly type: "transaction" }>;
+
+/**
+ * Looks up the block of a transaction whose id is searched, because events list only some of a block's transactions.
+ */
+function usePlaced(terms: readonly Term[]): readonly Term[] {
+  const { session } = useTab();
+  const placed = useAsync(async () => {
+    const place = async (term: Term): Promise<Term> => {
+      const txId = term.key === "text" ? hashIn(term.text) : null;
+      if (term.key !== "text" || txId === null) return term;
+      const { status } = await session.node().ask({ type: "transaction", txId: txId as Selected["id"] });
+      return status.type === "final" ? { ...term, height: status.height } : term;
+    };
+    // Recordings and tabs that have left have no worker to ask.
+    const found = await Promise.all(terms.map(place)).catch(() => terms);
+    return found.some((term, at) => term !== terms[at]) ? { of: terms, terms: found } : undefined;
+  }, [session, terms]);
+  return placed?.of === terms ? placed.terms : terms;
 }

@@ -8,7 +8,7 @@ import { verifyZip215 } from "@/lib/protocol/crypto/ed25519";
 import { generateSigningKey } from "@/lib/protocol/crypto/signer";
 import { tableOf, viewOf } from "@/lib/trace/testing/samples";
 import type { Session } from "@/lib/validator/session/session";
-import { evidenceFile, evidenceSheets } from "./evidence";
+import { evidenceFile, evidenceSheets } from "./validatorDetails";
 
 test("exported evidence of double signing contains the two conflicting votes, with valid signatures", async () => {
   const key = await generateSigningKey();

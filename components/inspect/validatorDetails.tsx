@@ -1,7 +1,7 @@
 "use client";
 /** The details of a validator: its key, this tab's link to it, and its record. */
 
-import { Eye, Footprints } from "lucide-react";
+import { Download, Eye, Footprints } from "lucide-react";
 import { Face } from "@/components/glyphs/face";
 import { Hash } from "@/components/glyphs/hash";
 import { usePerspective } from "@/components/navigation/perspective";
@@ -10,15 +10,18 @@ import { Badge } from "@/components/ui/badge";
 import { Button } from "@/components/ui/button";
 import { cn } from "@/components/ui/cn";
 import { CopyButton } from "@/components/ui/copyButton";
+import { toHex } from "@/lib/base/bytes";
 import { formatBytes } from "@/lib/base/format";
 import { usePausedSeats } from "@/lib/page/state/actions/pauses";
 import { peopleOf } from "@/lib/page/state/history/sharedView";
 import { useLinkText } from "@/lib/page/state/hooks/useLinkText";
-import { useTab, useTabState, useWholeView } from "@/lib/page/state/useTab";
+import { useAsync } from "@/lib/page/state/useAsync";
+import { useTab, useTabState, useView, useWholeView } from "@/lib/page/state/useTab";
+import { type SlotMessage, signedBytes, slotOf } from "@/lib/protocol/chain/votes";
 import { currentRound } from "@/lib/trace/phase";
 import { seatSummaries, THROUGH_SERVER_TEXT } from "@/lib/trace/selectors/seatSummary";
 import type { SeatView } from "@/lib/trace/view";
-import { EvidencePanel } from "./evidencePanel";
+import type { Session } from "@/lib/validator/session/session";
 import { FaultMenu } from "./faultMenu";
 import { Missing } from "./missing";
 import { Row, Rows, Section } from "./rows";
@@ -148,3 +151,87 @@ function RecentVotes({ recent }: { readonly recent: SeatView["recent"] }) {
     </div>
   );
 }
+
+/** Two signatures of a seat in one slot, and a file with them that anybody can verify (P18). */
+function EvidencePanel({ seat }: { readonly seat: number }) {
+  const { session } = useTab();
+  const count = useView(({ seats }) => seats[seat]?.evidence ?? 0);
+  const networkId = useView(({ table }) => table?.networkId ?? "");
+  const sheets = useAsync<readonly EvidenceSheet[] | undefined>(
+    async () => (count === 0 ? undefined : evidenceSheets(session, seat).catch(() => [])),
+    [session, seat, count],
+  );
+  if (count === 0 || sheets === undefined || sheets.length === 0) return null;
+  return (
+    <Section title="Signed twice">
+      {sheets.map((sheet) => (
+        <div key={`${sheet.height}/${sheet.round}/${sheet.kind}`} className="mb-3 flex flex-col gap-1 text-xs">
+          <p className="text-sm">{`${sheet.kind} at #${sheet.height} round ${sheet.round}`}</p>
+          {sheet.signed.map(({ value, signature }) => (
+            <dl key={signature} className="grid grid-cols-[auto_1fr] gap-x-2 font-mono">
+              <dt className="text-muted">value</dt>
+              <dd className="truncate">{value}</dd>
+              <dt className="text-muted">signature</dt>
+              <dd className="truncate">{signature}</dd>
+            </dl>
+          ))}
+        </div>
+      ))}
+      <Button size="sm" asChild>
+        <a
+          download={`evidence-seat-${seat}.json`}
+          href={`data:application/json,${encodeURIComponent(evidenceFile(networkId, sheets))}`}
+        >
+          <Download /> Export the evidence
+        </a>
+      </Button>
+    </Section>
+  );
+}
+
+// Evidence for display and export: both signed messages, in hexadecimal (P18).
+
+export interface EvidenceSheet {
+  /** The signer's number at that height. */
+  readonly seat: number;
+  readonly signingKey: string;
+  readonly height: number;
+  readonly round: number;
+  /** Kind of the slot: propose, attest or resolve (P16). */
+  readonly kind: string;
+  readonly signed: readonly Signed[];
+}
+
+interface Signed {
+  readonly type: SlotMessage["type"];
+  readonly value: string;
+  /** The signed bytes (P26); empty if the network is unknown. */
+  readonly bytes: string;
+  readonly signature: string;
+}
+
+/**
+ * @param seat in the present set
+ * @throws NodeError if there is no table
+ */
+export async function evidenceSheets(session: Session, seat: number): Promise<readonly EvidenceSheet[]> {
+  const { evidence } = await session.node().ask({ type: "evidence" });
+  const { networkId, validators } = session.store.getState().view.table ?? {};
+  const signingKey = validators?.[seat]?.signingKey ?? "";
+  return evidence
+    .filter((accusation) => accusation.signingKey === signingKey)
+    .map(({ first, second }) => {
+      const { height, round, kind } = slotOf(first);
+      const signed = [first, second].map((message) => ({
+        type: message.type,
+        value: message.type === "nullify" ? `reason ${message.reason}` : message.blockId,
+        bytes: networkId === undefined ? "" : toHex(signedBytes(networkId, message)),
+        signature: toHex(message.signature),
+      }));
+      return { seat: first.seat, signingKey, height, round, kind, signed };
+    });
+}
+
+/** An evidence file: both Ed25519 signatures can be verified over their bytes with `signingKey`. */
+export const evidenceFile = (networkId: string, sheets: readonly EvidenceSheet[]): string =>
+  JSON.stringify({ format: "roundtable evidence", version: 1, networkId, evidence: sheets }, null, 1);

@@ -2,7 +2,7 @@ import { afterEach, expect, test, vi } from "vitest";
 import { htmlOf } from "@/components/shell/testPage";
 import { proposerSilent } from "@/lib/scenarios/proposerSilent";
 import { entered, viewOf } from "@/lib/trace/testing/samples";
-import { ScenarioCard } from "./scenarioCard";
+import { ScenarioCard } from "./labView";
 
 afterEach(() => vi.unstubAllGlobals());
 

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { pastedAddress } from "./pastedAddress";
+import { pastedAddress } from "./actions";
 
 const ID = "ab".repeat(32);
 const FOUR = `/four/7QK4MZ2X?seats=00000000,11111111,22222222,33333333#${ID}`;

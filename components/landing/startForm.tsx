@@ -1,12 +1,25 @@
 "use client";
+import { ChevronRight } from "lucide-react";
 /** The form to start a table. The defaults are enough to start one. */
-import type { FormEvent } from "react";
+import type { FormEvent, ReactNode } from "react";
+import { useId, useState } from "react";
 import { Button } from "@/components/ui/button";
+import { cn } from "@/components/ui/cn";
 import { Field, Input } from "@/components/ui/field";
-import { errorsOf, paceOf, type TableForm } from "@/lib/page/state/joining/tableForm";
+import { numberIn } from "@/lib/base/pasted";
+import {
+  errorsOf,
+  type FormErrors,
+  PARAM_TEXTS,
+  paceOf,
+  paramsOf,
+  quorumSentence,
+  SEAT_STEP_MAX,
+  seatsAt,
+  stepOfSeats,
+  type TableForm,
+} from "@/lib/page/state/joining/tableForm";
 import { Choice, ChoiceGroup, PresetField, Switch, type SwitchProps } from "./choices";
-import { ParamsFields } from "./paramsFields";
-import { SeatsField } from "./seatsField";
 import { Refused, useStart, useStartPage } from "./starting";
 
 export function StartForm() {
@@ -111,3 +124,96 @@ interface ApiSwitchProps extends Pick<SwitchProps, "children" | "className"> {
 const ApiSwitch = ({ form, onChange, ...rest }: ApiSwitchProps) => (
   <Switch title="Open to programs" checked={form.api} onChange={(api) => onChange({ api })} {...rest} />
 );
+
+interface ParamsFieldsProps {
+  readonly form: TableForm;
+  readonly errors: FormErrors;
+  readonly onChange: (overrides: TableForm["overrides"]) => void;
+  /** What else few people change. */
+  readonly children?: ReactNode;
+}
+
+/** Fields for all parameters of a table (P1), folded away. */
+function ParamsFields({ form, errors, onChange, children }: ParamsFieldsProps) {
+  const params = paramsOf(form);
+  return (
+    <details className="group border-line border-t pt-3">
+      <summary className="touchable flex list-none items-center gap-1 font-medium text-muted text-sm hover:text-ink">
+        <ChevronRight aria-hidden className="size-4 transition-transform group-open:rotate-90" />
+        All parameters
+      </summary>
+      <div className="mt-3 grid grid-cols-2 gap-x-3 gap-y-2">
+        {PARAM_TEXTS.map(({ name, title, unit, text }) => (
+          <Field key={name} label={`${title}, ${unit}`} hint={text} error={errors.params[name]}>
+            {(aria) => (
+              <Input
+                {...aria}
+                inputMode="numeric"
+                autoComplete="off"
+                value={form.overrides[name] ?? String(params[name] ?? 0)}
+                onChange={(event) => onChange({ ...form.overrides, [name]: event.target.value })}
+                className="font-mono"
+              />
+            )}
+          </Field>
+        ))}
+      </div>
+      {children}
+    </details>
+  );
+}
+
+interface SeatsFieldProps {
+  /** NaN while no number is typed. */
+  readonly seats: number;
+  readonly error: string | undefined;
+  readonly onChange: (seats: number) => void;
+}
+
+/** The number of seats, by a slider or typed, and what it means for quorum and failures. */
+function SeatsField({ seats, error, onChange }: SeatsFieldProps) {
+  const id = useId();
+  const [typed, setTyped] = useState<string | null>(null);
+
+  function type(text: string): void {
+    setTyped(text);
+    onChange(numberIn(text) ?? Number.NaN);
+  }
+
+  return (
+    <div className="flex flex-col gap-1.5">
+      <div className="flex items-center justify-between">
+        <label htmlFor={id} className="font-medium text-sm">
+          Seats
+        </label>
+        <input
+          aria-label="Number of seats"
+          aria-describedby={`${id}-about`}
+          aria-invalid={error !== undefined}
+          inputMode="numeric"
+          autoComplete="off"
+          value={typed ?? seats}
+          onChange={(event) => type(event.target.value)}
+          className="touchable h-7 w-14 rounded-md border border-edge/70 bg-page text-center font-mono font-semibold text-lg transition-colors hover:border-edge aria-invalid:border-fail disabled:opacity-45"
+        />
+      </div>
+      <input
+        id={id}
+        type="range"
+        min={0}
+        max={SEAT_STEP_MAX}
+        value={stepOfSeats(seats)}
+        aria-valuetext={`${seats}`}
+        aria-describedby={`${id}-about`}
+        onChange={(event) => {
+          setTyped(null);
+          onChange(seatsAt(event.target.valueAsNumber));
+        }}
+        className="slider disabled:opacity-45"
+      />
+      <p id={`${id}-about`} className={cn("min-h-4 text-xs", error === undefined ? "text-faint" : "text-fail")}>
+        {error ?? quorumSentence(seats)}
+      </p>
+    </div>
+  );
+}

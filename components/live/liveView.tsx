@@ -2,6 +2,7 @@
 /** The Live view: the current round, its explanation, and own transactions. */
 import { Circle } from "lucide-react";
 import { type ReactNode, useEffect, useRef } from "react";
+import { Glyph } from "@/components/glyphs/glyph";
 import { COMPOSER_ID, useShell } from "@/components/navigation/shellState";
 import { Composer } from "@/components/submit/composer";
 import { Tracker } from "@/components/submit/tracker";
@@ -16,17 +17,20 @@ import { Guarded } from "@/components/ui/errorBoundary";
 import { later } from "@/components/ui/later";
 import { Loading } from "@/components/ui/loading";
 import { useIsTile, useWide } from "@/components/ui/useWide";
+import { countOf } from "@/lib/base/format";
 import { withholding } from "@/lib/page/selectors/withholding";
 import { useIsBeside } from "@/lib/page/state/four/useQuarter";
 import { useRoundStepper } from "@/lib/page/state/hooks/useRoundStepper";
-import { useTab, useTabState, useView } from "@/lib/page/state/useTab";
-import { isCatchingUp } from "@/lib/trace/phase";
+import { useShown } from "@/lib/page/state/hooks/useShown";
+import { useDisplayed, usePhase, useTab, useTabState, useView } from "@/lib/page/state/useTab";
+import { PRESETS } from "@/lib/protocol/chain/params";
+import { currentRound, isCatchingUp, isIdle, type Phase, skippedNow } from "@/lib/trace/phase";
+import { describeMissingVote, tallyOf } from "@/lib/trace/selectors/rounds";
+import type { View } from "@/lib/trace/view";
 import { FailureCard } from "./failureCard";
 import { LivePanel, usePresentedWidth } from "./livePanel";
 import { Ring } from "./ring";
 import { Sentence } from "./sentence";
-import { TallyCaption } from "./tallyCaption";
-import { useKeptPace } from "./useKeptPace";
 
 const SeatTable = later(() => import("./seatTable").then((it) => it.SeatTable), <Loading what="the list of seats" />);
 
@@ -203,3 +207,79 @@ const OwnTransactions = ({ takesAny, children }: { readonly takesAny: boolean; r
     </div>
   </div>
 );
+
+interface TallyCaptionProps {
+  readonly kind: "attest" | "finality";
+  readonly className?: string;
+}
+
+const OVER: ReadonlySet<Phase> = new Set(["overdue", "givenUp"]);
+
+/** The tally of a vote in words: the count, the quorum, and who signed. */
+export function TallyCaption({ kind, className }: TallyCaptionProps) {
+  const phase = usePhase();
+  const tally = useShown((round, view) => {
+    if (round === undefined) return null;
+    const { count, of, need, isReached } = tallyOf(view, kind === "attest" ? round.attested : round.finality);
+    return {
+      count,
+      of,
+      need,
+      isReached,
+      rest: describeMissingVote(
+        view,
+        round,
+        kind,
+        round.outcome !== null || OVER.has(phase) || skippedNow(view) !== undefined,
+      ),
+    };
+  });
+  if (tally === null) return null;
+  return (
+    <div className={cn("flex min-w-0 flex-col text-sm", className)}>
+      <span className="flex items-center gap-1.5">
+        <Glyph kind={kind} className="size-3.5" />
+        <span className="font-medium">{kind === "attest" ? "Attestations" : "Finality votes"}</span>
+      </span>
+      <span className="text-muted">
+        {tally.isReached ? (
+          <>
+            <b className="font-semibold text-final">Quorum</b>
+            {` · ${countOf(tally.count, "signature")}`}
+          </>
+        ) : (
+          <>
+            <b className="font-mono font-semibold text-ink">{`${tally.count}/${tally.of}`}</b>
+            {` signatures · need ${tally.need}`}
+          </>
+        )}
+      </span>
+      {/* Two elements, because a flex item cannot be clamped. */}
+      <span className="min-h-8 text-faint text-xs">
+        <span className="line-clamp-2">{tally.rest}</span>
+      </span>
+    </div>
+  );
+}
+
+// P14: a table whose pace is meant for people stays out of idle mode while a validator's tab shows its rounds.
+
+/** Fewer than the blocks of a minute, after which idle mode begins. */
+const HEIGHTS_APART = 8;
+
+/** The displayed view of a hidden tab stands still, so a table that no tab shows becomes idle. */
+function useKeptPace(): void {
+  const { session, isSandbox } = useTab();
+  const occasion = useDisplayed(({ view, held }) => (held || isSandbox ? null : wakingOccasion(view)));
+  useEffect(() => {
+    if (occasion !== null) session.exitIdle();
+  }, [occasion, session]);
+}
+
+/** A value that changes whenever idle mode must be put off again; null if the table may become idle. */
+export function wakingOccasion(view: View): number | "idle" | null {
+  const round = currentRound(view);
+  const isForPeople = (view.table?.params.clearingMs ?? 0) >= PRESETS.lecture.clearingMs;
+  if (!isForPeople || round === undefined || view.mode.type !== "validating") return null;
+  return isIdle(view, round) ? "idle" : Math.floor(view.height / HEIGHTS_APART);
+}

@@ -6,18 +6,25 @@
 import { useCallback, useMemo, useRef, useState } from "react";
 import { isCutBetween } from "@/components/faults/links";
 import { SeatMenu, SplitDialog } from "@/components/faults/parts";
+import { Glyph, SIGNS } from "@/components/glyphs/glyph";
 import { useSelection } from "@/components/navigation/address";
+import { useShownSign } from "@/components/rounds/phasePill";
+import { cn } from "@/components/ui/cn";
 import { usePausedSeats } from "@/lib/page/state/actions/pauses";
 import { useLinkText } from "@/lib/page/state/hooks/useLinkText";
-import { useShownSeats } from "@/lib/page/state/hooks/useShown";
+import { useShown, useShownSeats } from "@/lib/page/state/hooks/useShown";
 import { useLab, useLiveView, useSeatSummaries, useTab, useView } from "@/lib/page/state/useTab";
+import { presentUnknown } from "@/lib/trace/phase";
+import { isSeatNumber } from "@/lib/trace/selectors/names";
+import { isFailure } from "@/lib/trace/selectors/rounds";
+import type { SeatSummary } from "@/lib/trace/selectors/seatSummary";
 import { isShort } from "@/lib/trace/selectors/seatSummary";
+import { roundsBefore } from "@/lib/trace/selectors/shownRound";
 import { AnimationCanvas } from "./animationCanvas";
-import { Centre } from "./centre";
-import { CrowdLabels } from "./crowdLabels";
 import { IslandsSvg, LinksSvg } from "./linksSvg";
 import { Needle } from "./needle";
-import { isCrowd, RingFrame } from "./ringFrame";
+import { isCrowd, placeAt, RingFrame } from "./ringFrame";
+import { onCircle, seatAngle } from "./ringPlan";
 import { Clock, Gauges } from "./roundLayers";
 import { SeatNode } from "./seatNode";
 
@@ -151,6 +158,91 @@ function Seats({ selected, onSelect, onMenu }: SeatsProps) {
           onMenu={onMenu}
         />
       ))}
+    </div>
+  );
+}
+
+/** The middle of the ring: height, round and phase. */
+export function Centre() {
+  const { sign, words } = useShownSign();
+  const isUnknown = useView(presentUnknown) !== null;
+  const { height, round, failed, skipped } = useShown((it, view) => {
+    const before = it === undefined ? [] : roundsBefore(view, it);
+    const failed = before.filter(isFailure).length;
+    return { height: it?.height ?? view.height, round: it?.round ?? 0, failed, skipped: before.length - failed };
+  });
+  return (
+    <div className="absolute top-1/2 left-1/2 flex w-[31cqw] -translate-x-1/2 -translate-y-1/2 flex-col items-center text-center tiled:leading-tight">
+      {!isUnknown && (
+        <>
+          <span className="text-[clamp(0.6875rem,2.1cqw,0.8125rem)] text-muted tiled:@max-[13rem]:sr-only presenting:text-[max(0.6875rem,2.7cqw)]">
+            round {round}
+            {/* A small ring has no room for them. */}
+            <span className="@max-[27rem]:sr-only">
+              {failed > 0 && <span className="text-fail">{` · ${failed} failed`}</span>}
+              {skipped > 0 && ` · ${skipped} skipped`}
+            </span>
+          </span>
+          <span className="font-semibold text-[clamp(1.25rem,6.6cqw,2.5rem)] leading-none tracking-tight presenting:text-[7.6cqw]">
+            #{height}
+          </span>
+        </>
+      )}
+      <span
+        className={cn(
+          "mt-1 tiled:mt-0 tiled:@max-[11rem]:sr-only flex items-center gap-1 font-medium text-[clamp(0.6875rem,2.3cqw,0.875rem)] presenting:text-[max(0.6875rem,3.2cqw)]",
+          SIGNS[sign].color,
+        )}
+      >
+        <Glyph kind={sign} className="size-[1em]" />
+        {words}
+      </span>
+    </div>
+  );
+}
+
+const NUMBER_RADIUS = 455;
+
+/** The labels of a ring that has no room for names: a number at each seat, and the committer and proposer in the corners. */
+const CrowdLabels = ({ seats }: { readonly seats: readonly SeatSummary[] }) => (
+  <div aria-hidden className="pointer-events-none text-[clamp(0.6875rem,2.7cqw,1.125rem)] leading-tight">
+    {seats.map(({ seat, isCommitter, isProposer }) => (
+      <span
+        key={seat}
+        style={placeAt(onCircle(seatAngle(seat, seats.length), NUMBER_RADIUS))}
+        className={cn(
+          "absolute -translate-1/2 rounded-sm px-0.5 font-mono text-[0.9em]",
+          isProposer
+            ? "bg-propose font-semibold text-page"
+            : isCommitter
+              ? "bg-commit font-semibold text-page"
+              : "text-faint",
+        )}
+      >
+        {seat}
+      </span>
+    ))}
+    <Duty kind="commit" of={seats.find(({ isCommitter }) => isCommitter)} />
+    <Duty kind="propose" of={seats.find(({ isProposer }) => isProposer)} />
+  </div>
+);
+
+function Duty({ kind, of }: { readonly kind: "commit" | "propose"; readonly of: SeatSummary | undefined }) {
+  if (of === undefined) return null;
+  return (
+    <div
+      className={cn(
+        "absolute top-0 flex max-w-[28cqw] flex-col font-medium",
+        kind === "commit" ? "left-0 text-commit" : "right-0 items-end text-propose",
+      )}
+    >
+      <span className="max-w-full truncate text-ink">
+        {isSeatNumber(of.name, of.seat) ? of.name : `${of.seat} ${of.name}`}
+      </span>
+      <span className="flex items-center gap-1">
+        <Glyph kind={kind} className="size-[1em]" />
+        {kind === "commit" ? "committer" : "proposer"}
+      </span>
     </div>
   );
 }

@@ -1,15 +1,19 @@
 "use client";
+import type { FormEvent } from "react";
 /** The invitation to a table: a QR code, links, and the code to read aloud. */
 import { useState } from "react";
 import { useIsLocal, useOrigins } from "@/components/navigation/origins";
+import { Button } from "@/components/ui/button";
 import { cn } from "@/components/ui/cn";
 import { CopyButton } from "@/components/ui/copyButton";
 import { Guarded } from "@/components/ui/errorBoundary";
+import { Field, Input } from "@/components/ui/field";
 import { later } from "@/components/ui/later";
 import { Loading } from "@/components/ui/loading";
+import { Popover } from "@/components/ui/popover";
 import { inviteUrl } from "@/lib/page/state/joining/invite";
+import { readPublicAddress, setPublicAddress, usePublicAddress } from "@/lib/page/state/joining/publicAddress";
 import { halves } from "@/lib/page/state/joining/roomCode";
-import { PublicAddressField } from "./publicAddressField";
 
 /** The QR encoder is loaded when it is needed. */
 const QrCode = later(
@@ -88,3 +92,71 @@ const Reach = ({ origins, chosen, onChoose }: ReachProps) =>
       </select>
     </label>
   );
+
+/** Lets a host who has opened `localhost` put a tunnel's address into the invitation. */
+function PublicAddressField() {
+  const given = usePublicAddress();
+  const [isOpen, setOpen] = useState(false);
+  return (
+    <Popover
+      label="Public address"
+      align="center"
+      side="top"
+      className="w-80"
+      open={isOpen}
+      onOpenChange={setOpen}
+      trigger={
+        <button type="button" className="touchable text-muted text-sm underline underline-offset-2 hover:text-ink">
+          {given === null ? "Use a tunnel" : "Change"}
+        </button>
+      }
+    >
+      <AddressForm given={given} onDone={() => setOpen(false)} />
+    </Popover>
+  );
+}
+
+function AddressForm({ given, onDone }: { readonly given: string | null; readonly onDone: () => void }) {
+  const [typed, setTyped] = useState(given ?? "");
+  const [error, setError] = useState<string>();
+
+  function save(event: FormEvent): void {
+    event.preventDefault();
+    const read = readPublicAddress(typed);
+    if (!read.ok) return setError(read.error);
+    setPublicAddress(read.value);
+    onDone();
+  }
+
+  const hint = given === null ? "Links and the QR code will use it." : "Leave it empty to use this network again.";
+  return (
+    <form onSubmit={save} noValidate className="flex flex-col gap-2">
+      <Field label="The tunnel's address" hint={hint} error={error}>
+        {(aria) => (
+          <div className="flex gap-2">
+            <Input
+              {...aria}
+              inputMode="url"
+              placeholder="https://…"
+              value={typed}
+              onChange={({ target }) => {
+                setTyped(target.value);
+                setError(undefined);
+              }}
+            />
+            <Button type="submit">Save</Button>
+          </div>
+        )}
+      </Field>
+      {/* Opens in a new tab, so that this one keeps its seat. */}
+      <a
+        href="/docs/guides/share"
+        target="_blank"
+        rel="noreferrer"
+        className="text-muted text-sm underline underline-offset-2"
+      >
+        How to invite people on other networks
+      </a>
+    </form>
+  );
+}

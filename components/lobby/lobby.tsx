@@ -10,11 +10,18 @@ import { ActionButton } from "@/components/notices/actionButton";
 import { NameField } from "@/components/seats/nameField";
 import { Button } from "@/components/ui/button";
 import { cn } from "@/components/ui/cn";
+import { sleep } from "@/lib/base/sleep";
+import { HOSTED_HEADER } from "@/lib/network/signaling/starter";
+import { pageTimers } from "@/lib/page/state/browser/timers";
 import { quarterHost } from "@/lib/page/state/four/quarter";
 import type { HostPresence } from "@/lib/page/state/joining/hostPresence";
+import { announceHost, type Browser, watchHost } from "@/lib/page/state/joining/hostPresence";
 import { identityOf, inviteUrl } from "@/lib/page/state/joining/invite";
 import { type Lobby as LobbyState, lobbyOf, withoutHost } from "@/lib/page/state/joining/lobby";
+import { starterOf } from "@/lib/page/state/joining/starter";
+import { withRetries } from "@/lib/page/state/joining/withRetries";
 import { actionFor } from "@/lib/page/state/notices/notice";
+import { useAsync } from "@/lib/page/state/useAsync";
 import { useLiveView, useTab, useTabState } from "@/lib/page/state/useTab";
 import type { TabState, UserError } from "@/lib/validator/session/state";
 import { keptOut } from "@/lib/validator/session/userError";
@@ -23,8 +30,6 @@ import { InvitationTo } from "./invitation";
 import { JoinSteps } from "./joinSteps";
 import { LobbyActions, openAnotherTab, StartNow } from "./lobbyActions";
 import { LobbySeatNode } from "./lobbySeat";
-import { useHostPresence } from "./useHostPresence";
-import { useLobbyRole } from "./useLobbyRole";
 import { Welcome } from "./welcome";
 
 export function Lobby() {
@@ -305,4 +310,52 @@ export function Invitation({ isLarge = false }: { readonly isLarge?: boolean }) 
   // The link stays as it is while it is displayed, though blocks come.
   const identity = useMemo(() => identityOf({ ...session.store.getState(), networkId }), [networkId, session]);
   return <InvitationTo roomCode={roomCode} identity={identity} isLarge={isLarge} />;
+}
+
+const BROWSER: Browser = { fetch: (url, init) => fetch(url, init), after: pageTimers.after };
+
+/** Announces a host's page to the server, or watches for the host on a guest's page (hostPresence.ts). */
+function useHostPresence(isGuest: boolean): HostPresence {
+  const { roomCode, session } = useTab();
+  const [presence, setPresence] = useState<HostPresence>("here");
+  // Without the server, the list of members is outdated.
+  const own = useTabState(({ online, room, self }) =>
+    online === true && room !== null && room.phase !== "sealed" ? self?.session : undefined,
+  );
+  useEffect(() => {
+    if (own === undefined) return;
+    const starter = starterOf(roomCode);
+    if (starter !== null) return announceHost(BROWSER, roomCode, starter, own);
+    if (!isGuest) return;
+    const isMember = (id: string) => session.store.getState().members.some((member) => member.session === id);
+    const stop = watchHost(BROWSER, roomCode, isMember, setPresence);
+    return () => {
+      stop();
+      setPresence("here");
+    };
+  }, [roomCode, session, own, isGuest]);
+  return presence;
+}
+
+// Whether this page may fill and start the table. At a table that a program created, every page is a host.
+
+const RETRY_MS = 2_000;
+
+/** Null until the server has answered. */
+function useLobbyRole(): "host" | "guest" | null {
+  const { roomCode } = useTab();
+  const [role, setRole] = useState<"host" | "guest" | null>(() => (starterOf(roomCode) === null ? null : "host"));
+  const isInLobby = useTabState(({ online, room }) => online === true && room !== null && room.phase !== "sealed");
+  useAsync(
+    async ({ signal }) => {
+      if (role !== null || !isInLobby) return;
+      while (!signal.aborted) {
+        const response = await withRetries(() => fetch(`/api/rooms/${roomCode}`)).catch(() => null);
+        if (response?.ok) return setRole(response.headers.has(HOSTED_HEADER) ? "guest" : "host");
+        await sleep(RETRY_MS);
+      }
+    },
+    [roomCode, role, isInLobby],
+  );
+  return role;
 }

@@ -3,11 +3,14 @@
  * Remaining time. The text is written directly into an element of fixed size, so that React does not render
  * and the browser does not lay out anything else. The caller sets the width.
  */
-import { useRef } from "react";
+import { useEffect, useRef } from "react";
 import { cn } from "@/components/ui/cn";
+import { createListeners } from "@/lib/base/listeners";
+import { untilRenderMs } from "@/lib/page/selectors/renderInterval";
+import { pageTimers } from "@/lib/page/state/browser/timers";
+import { pageVisibility } from "@/lib/page/state/browser/visibility";
 import { useTab } from "@/lib/page/state/useTab";
 import { countdown } from "@/lib/trace/selectors/explain";
-import { useTick } from "./ticker";
 
 export interface CountdownProps {
   /** Milliseconds since the Unix epoch, or on the clock `nowMs`. */
@@ -52,4 +55,44 @@ function Passing({ text, className }: PassingProps) {
       {text()}
     </span>
   );
+}
+
+// Calls back at every render interval while the page is visible, for components that show elapsed time. They share one
+// timer.
+
+const listeners = createListeners((mistake) => reportError(mistake));
+let callOff: (() => void) | null = null;
+
+/** Calls the function of the newest render at each interval. */
+function useTick(onTick: () => void): void {
+  const latest = useRef(onTick);
+  useEffect(() => {
+    latest.current = onTick;
+  });
+  useEffect(() => {
+    const remove = listeners.add(() => latest.current());
+    callOff ??= next();
+    return () => {
+      remove();
+      if (listeners.size > 0) return;
+      callOff?.();
+      callOff = null;
+    };
+  }, []);
+}
+
+/** A hidden page sets no timer. */
+function next(): () => void {
+  const { isVisible, onVisible } = pageVisibility(document);
+  if (isVisible()) return pageTimers.after(untilRenderMs(Date.now()), tickAll);
+  return onVisible(() => {
+    callOff?.();
+    callOff = next();
+  });
+}
+
+function tickAll(): void {
+  callOff = next();
+  if (document.visibilityState !== "visible") return;
+  listeners.emit();
 }

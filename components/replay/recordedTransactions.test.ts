@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { toText } from "@/lib/base/plainText";
 import type { NetworkId } from "@/lib/protocol/chain/ids";
 import { type Transaction, txIdOf } from "@/lib/protocol/chain/transaction";
-import { recordedTransactions } from "./recordedTransactions";
+import { recordedTransactions } from "./openReplay";
 
 const NETWORK = "ab".repeat(32) as NetworkId;
 const txOf = (text: string): Transaction => ({

@@ -24,7 +24,7 @@ export function WaitingList() {
   const standIns = useLiveView((view) => view.standIns);
   const hasReaders = useLiveView(({ table }) => table?.params.readers !== undefined);
   const parts = useParts();
-  // A validator sees its own reasons above the list (validators/waits.tsx).
+  // A validator sees its own reasons above the list (validators/validatorsView.tsx).
   const obstacles = useLiveView(({ seat, seatedFrom }) =>
     seat === null ? parts.flatMap((it) => it.seatObstacle?.(seatedFrom) ?? []) : [],
   );

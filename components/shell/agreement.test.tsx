@@ -1,19 +1,19 @@
 /** What is said of one moment in several places is the same in each. */
 import { describe, expect, test } from "vitest";
-import { PeerList } from "@/components/inspect/peerList";
-import { Centre } from "@/components/live/centre";
+import { PeerList } from "@/components/inspect/overview";
+import { TallyCaption } from "@/components/live/liveView";
+import { Centre } from "@/components/live/ring";
 import { SeatTable } from "@/components/live/seatTable";
 import { Sentence } from "@/components/live/sentence";
-import { TallyCaption } from "@/components/live/tallyCaption";
 import { PhasePill } from "@/components/rounds/phasePill";
-import { HealthLine } from "@/components/validators/healthLine";
 import { healthOf, rosterOf } from "@/components/validators/selectors/roster";
+import { HealthLine } from "@/components/validators/validatorsView";
 import { votingOf } from "@/lib/page/selectors/quorum";
 import { STARTED_MS } from "@/lib/protocol/chain/testing/samples";
 import { block, counted, drawn, entered, peerUp, viewOf } from "@/lib/trace/testing/samples";
 import type { Mode } from "@/lib/trace/trace";
-import { PeersChip } from "./chips";
 import { wordsOf } from "./testPage";
+import { PeersChip } from "./topBar";
 
 describe("the page", () => {
   test.each<[string, Mode, boolean]>([

@@ -10,9 +10,8 @@ import { TooltipProvider } from "@/components/ui/tooltip";
 import { STARTED_MS } from "@/lib/protocol/chain/testing/samples";
 import { entered, txId, viewOf } from "@/lib/trace/testing/samples";
 import type { TraceFact } from "@/lib/trace/trace";
-import { HeldBar } from "./bars";
+import { FaultChips, HeldBar } from "./bars";
 import { useCommands } from "./commands";
-import { FaultChips } from "./faultChips";
 import { htmlOf, wordsOf } from "./testPage";
 import { PauseButton } from "./topBar";
 

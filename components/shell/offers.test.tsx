@@ -1,10 +1,9 @@
 import { expect, test } from "vitest";
 import { BlockPage } from "@/components/chain/blockPage";
 import { createBlockBook } from "@/components/inspect/blockBook";
-import { PeerList } from "@/components/inspect/peerList";
+import { PeerList } from "@/components/inspect/overview";
 import { Sentence } from "@/components/live/sentence";
-import { OwnList } from "@/components/pool/ownList";
-import { PoolView } from "@/components/pool/poolView";
+import { OwnList, PoolView } from "@/components/pool/poolView";
 import { WaitingList } from "@/components/seats/waitingList";
 import { ValidatorsView } from "@/components/validators/validatorsView";
 import { present } from "@/lib/base/assert";

@@ -8,7 +8,9 @@
 import { Command as Cmdk } from "cmdk";
 import { Dialog as Radix } from "radix-ui";
 import { type KeyboardEvent, type ReactNode, useEffect, useState } from "react";
-import { useViewId } from "@/components/navigation/address";
+import { useChainSearch } from "@/components/chain/useChainSearch";
+import { useSelection, useViewId } from "@/components/navigation/address";
+import { useChainPage, useExtraPage } from "@/components/navigation/chainAddress";
 import { useRoutes } from "@/components/navigation/routes";
 import { useShell } from "@/components/navigation/shellState";
 import { Overlay } from "@/components/ui/dialog";
@@ -16,15 +18,19 @@ import { useFocusReturn } from "@/components/ui/focusReturn";
 import { isComposing, stayOpenIfComposing } from "@/components/ui/isComposing";
 import { Kbd } from "@/components/ui/kbd";
 import type { SearchResult } from "@/lib/page/selectors/finds";
+import { findsAtOnce, keyOf, merged } from "@/lib/page/selectors/finds";
 import { describePrunedHistory } from "@/lib/page/selectors/pruned";
 import { folded } from "@/lib/page/selectors/textMatch";
+import type { ChainPage } from "@/lib/page/state/chain/chainPage";
+import { placeOfLink } from "@/lib/page/state/chain/tableAddress";
 import { PAPER_COMPARISON, PAPER_TERMS } from "@/lib/page/state/display/glossary";
-import { useLiveView } from "@/lib/page/state/useTab";
+import type { FoundPage } from "@/lib/page/state/extension";
+import { useAsync } from "@/lib/page/state/useAsync";
+import { useLiveView, useOwnTransactions, useParts, useTab, useView } from "@/lib/page/state/useTab";
 import { shortHash } from "@/lib/trace/selectors/hashes";
 import type { Command } from "./command";
 import { groupsOf, openBeside, useCommands } from "./commands";
 import { takeTyped } from "./earlyTyping";
-import { type Find, keyOfFind, useFound } from "./useFound";
 
 /** The value of the line that searches on, which no id has. */
 const GO_ON = "go on";
@@ -208,3 +214,56 @@ function NoMatch({ isDone }: { readonly isDone: boolean }) {
     </Cmdk.Empty>
   );
 }
+
+// What the search field finds, at once and in the chain, and how a result is opened.
+
+type Find = SearchResult | FoundPage;
+
+/** A search has at most one result in the view of each extension. */
+const keyOfFind = (it: Find): string => (it.type === "page" ? it.view : keyOf(it));
+
+interface Found {
+  readonly found: readonly Find[];
+  readonly isDone: boolean;
+  /** The height that a long search has reached. */
+  readonly at: number | null;
+  /** Searches on from there, once it has found enough; null at the end of the chain. */
+  readonly goOn: (() => void) | null;
+  readonly show: (it: Find) => void;
+}
+
+function useFound(typed: string): Found {
+  const { roomCode } = useTab();
+  const own = useOwnTransactions();
+  const atOnce = useView((view) => findsAtOnce(typed, view, own));
+  const linked = placeOfLink(typed, roomCode);
+  const { found, isDone, at, goOn } = useChainSearch(linked === null ? typed : "");
+  const pages = useFoundPages(typed);
+  const [, openPage] = useExtraPage();
+  const [, openInChain] = useChainPage();
+  const [selection, select] = useSelection();
+  function show(it: Find): void {
+    if (it.type === "page") return openPage(it.view, it.page);
+    if (it.type !== "validator") return openInChain(pageOf(it));
+    // Selecting the selected seat would deselect it.
+    if (selection?.type !== "validator" || selection.seat !== it.seat) select({ type: "validator", seat: it.seat });
+  }
+  const known = merged(linked === null ? atOnce : [linked]);
+  // The search through the table's blocks comes last: it also finds an address in the payloads that contain it.
+  const all = [...known, ...(pages ?? []), ...merged(known, found).slice(known.length)];
+  return { found: all, isDone: isDone && pages !== null, at, goOn, show };
+}
+
+/** What the extensions find for this text; null while they search. */
+function useFoundPages(text: string): readonly FoundPage[] | null {
+  const parts = useParts();
+  const found = useAsync(async () => {
+    const pages = await Promise.all(parts.map(async ({ search }) => (await search?.(text)) ?? []));
+    return { text, pages: pages.flat() };
+  }, [parts, text]);
+  if (!parts.some(({ search }) => search)) return [];
+  return found?.text === text ? found.pages : null;
+}
+
+const pageOf = (it: Exclude<SearchResult, { type: "validator" }>): ChainPage =>
+  it.type === "block" ? { type: "block", height: it.height } : { type: "transaction", id: it.id };

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { press } from "./press";
+import { press } from "./shortcuts";
 
 /** Something in the page that has the focus, with all that it lies in: its tag and its role, and theirs. */
 const within = (...around: readonly string[]) => ({

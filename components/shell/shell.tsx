@@ -7,9 +7,14 @@ import { prepareRingThread } from "@/components/live/ringThread";
 import { Lobby } from "@/components/lobby/lobby";
 import { useViewId } from "@/components/navigation/address";
 import { ShellProvider, useShell } from "@/components/navigation/shellState";
+import { FreezeButton } from "@/components/playback/playbackBar";
+import { Scrubber } from "@/components/playback/scrubber";
+import { useMoment } from "@/components/playback/useMoment";
 import { StartOverDialog } from "@/components/seats/startOver";
 import { Composer } from "@/components/submit/composer";
 import { Steps } from "@/components/submit/tracker";
+import { ROW_FRAME } from "@/components/tile/blockRow";
+import { TileBlocks } from "@/components/tile/blocks";
 import { cn } from "@/components/ui/cn";
 import { Broken, ErrorBoundary, Guarded, Opened } from "@/components/ui/errorBoundary";
 import { fetchParts, later, loadedAhead } from "@/components/ui/later";
@@ -21,21 +26,19 @@ import { sessionMemory } from "@/lib/page/state/browser/storages";
 import { useIsBeside } from "@/lib/page/state/four/useQuarter";
 import { useRoundStepper } from "@/lib/page/state/hooks/useRoundStepper";
 import type { Tab } from "@/lib/page/state/tab";
-import { useOwnTransactions, useTab, useTabState, useView } from "@/lib/page/state/useTab";
+import { useDisplayed, useOwnTransactions, usePlayer, useTab, useTabState, useView } from "@/lib/page/state/useTab";
 import { loadProofWriters } from "@/lib/validator/session/api";
+import type { TabMemory } from "@/lib/validator/session/platform";
 import { keptOut } from "@/lib/validator/session/userError";
 import { Bars } from "./bars";
 import { BottomTabs } from "./bottomTabs";
 import { DisplayDialog } from "./displayDialog";
-import { Dock } from "./dock";
 import { FileDrop } from "./fileDrop";
-import { Frames } from "./frames";
 import { HelpDialog } from "./helpDialog";
 import { LiveRegion } from "./liveRegion";
 import { MoreSheet } from "./moreSheet";
 import { Notifier } from "./notifier";
 import { Rail } from "./rail";
-import { isSeatedByScript } from "./scripted";
 import { ShareDialog } from "./shareDialog";
 import { Shortcuts } from "./shortcuts";
 import { SidePanel } from "./sidePanel";
@@ -269,4 +272,63 @@ function SubmitForm({ onFollowed }: { readonly onFollowed: () => void }) {
       />
     </>
   );
+}
+
+/** A frame around the page while it is not live: hatched for a paused validator, a blue line for a held view. */
+function Frames() {
+  const isPaused = useView(({ mode }) => mode.type === "paused");
+  const isHeld = useDisplayed(({ held }) => held);
+  const isBeside = useIsBeside();
+  const hasLeft = useTabState(({ left }) => left);
+  if (isPaused && !hasLeft) return <div aria-hidden className="paused-frame keep-colors" />;
+  return isHeld && !isBeside ? (
+    <div aria-hidden className="pointer-events-none fixed inset-0 z-40 border-2 border-frozen" />
+  ) : null;
+}
+
+/** Whether a script has opened this tab, and fills its table. The Playwright fixture says so before the page loads. */
+const isSeatedByScript = (memory: TabMemory | null, roomCode: string): boolean =>
+  memory?.getItem(`roundtable/scripted/${roomCode}`) === "true";
+
+// The bottom of every view: the time slider and the chain. In Live and on a phone, the slider appears only while the view is
+// frozen or held. A sandbox has no slider, because its own bar shows the time. In a low window the two share a row.
+// The Live view of a tile has a slider only in a replay, so that freezing moves no block.
+
+/** @param isDrawn false: only its space is reserved */
+function Dock({ isDrawn }: { readonly isDrawn: boolean }) {
+  const { isSandbox, replay } = useTab();
+  const isHeld = useRoundStepper(({ held }) => held !== null);
+  const [view] = useViewId();
+  const isLive = usePlayer(({ mode }) => mode === "live");
+  const hasSlider = !isSandbox && (view !== "live" || !isLive || replay !== undefined);
+  if (useIsTile() && view === "live")
+    return (
+      <section aria-label="Chain" className={cn(ROW_FRAME, "flex items-center")}>
+        <Address />
+        {replay !== undefined && !isHeld && <Scrubber hasMoment={false} />}
+        <div className="h-full min-w-0 flex-2">{isDrawn && <TileBlocks />}</div>
+      </section>
+    );
+  return (
+    <section aria-label="Chain" className="border-line border-t compact:flex compact:justify-end">
+      <Address />
+      {hasSlider && <Scrubber />}
+      <div className={cn("flex items-center flat:hidden", hasSlider ? "compact:w-[38rem]" : "compact:flex-1")}>
+        {!isSandbox && (
+          <span className={cn("pl-1 md:w-[4.5rem] md:pl-0 md:text-center", hasSlider && "md:hidden")}>
+            <FreezeButton />
+          </span>
+        )}
+        <div className="h-14 min-w-0 flex-1 px-2 py-1.5 tall:h-[5.75rem] tall:px-3 tall:py-2">
+          {isDrawn && <TileBlocks />}
+        </div>
+      </div>
+    </section>
+  );
+}
+
+/** A component of its own, because it renders at every interval. */
+function Address() {
+  useMoment();
+  return null;
 }

@@ -4,8 +4,7 @@ import { entered, viewOf } from "@/lib/trace/testing/samples";
 import type { View } from "@/lib/trace/view";
 import { initialState, type TabState } from "@/lib/validator/session/state";
 import { createTabStore } from "@/lib/validator/session/store";
-import { tabTitle } from "./tabTitle";
-import { watchTitle } from "./title";
+import { tabTitle, watchTitle } from "./notifier";
 
 const LOBBY = initialState("7QK4MZ2X", "Fair Badger", null);
 

@@ -1,7 +1,9 @@
 "use client";
 /** The bar above every view: the table's name, the state of the round, this tab's seat, and general actions. */
 
-import { Pause, Play, Presentation, Search, Share2 } from "lucide-react";
+import { CloudOff, EllipsisVertical, Pause, Play, Presentation, Search, Share2 } from "lucide-react";
+import { DropdownMenu } from "radix-ui";
+import { Fragment, useRef } from "react";
 import { QuarterButtons } from "@/components/four/quarterButtons";
 import { useRoutes } from "@/components/navigation/routes";
 import { useShell } from "@/components/navigation/shellState";
@@ -13,15 +15,17 @@ import { Button } from "@/components/ui/button";
 import { cn } from "@/components/ui/cn";
 import { Tooltip } from "@/components/ui/tooltip";
 import { useIsTile } from "@/components/ui/useWide";
+import { describeVoting, votingShare } from "@/lib/page/selectors/quorum";
 import { setOwnPaused } from "@/lib/page/state/actions/pauses";
 import { useKeyOf } from "@/lib/page/state/browser/preferences";
 import { useIsBeside, useIsLed, useIsSplit } from "@/lib/page/state/four/useQuarter";
+import { useVoting } from "@/lib/page/state/hooks/useVoting";
 import { halves } from "@/lib/page/state/joining/roomCode";
 import { useDisplayed, useTab, useTabState, useView } from "@/lib/page/state/useTab";
-import { PeersChip, ServerChip } from "./chips";
+import { isAtStandstill } from "@/lib/trace/phase";
+import { useCommands } from "./commands";
 import { SelfMenu, SelfName } from "./selfMenu";
 import { modKey } from "./spellings";
-import { TableMenu } from "./tableMenu";
 
 export function TopBar() {
   const { open } = useShell();
@@ -169,4 +173,127 @@ function Title() {
       </h1>
     </div>
   );
+}
+
+/** Indicators in the top bar: who is voting, and the signaling server. */
+export function PeersChip() {
+  const voting = useVoting();
+  const { need, quorum } = voting;
+  const hasLeft = useTabState(({ left }) => left);
+  const isStill = useView(isAtStandstill);
+  if (need === 0 || hasLeft || isStill) return null;
+  if (voting.uncounted !== undefined)
+    return (
+      <span className="whitespace-nowrap text-muted text-sm tile:hidden @max-[22rem]:hidden">
+        {describeVoting(voting)}
+      </span>
+    );
+  const tone = quorum === "missing" ? "text-warn" : "text-muted";
+  return (
+    <>
+      <span
+        className={cn(
+          "hidden overflow-hidden whitespace-nowrap text-center text-2xs leading-tight tile:text-sm @min-[22rem]:@max-[64rem]:block",
+          tone,
+        )}
+      >
+        <b className="block font-semibold text-xs tile:inline tile:text-sm">{votingShare(voting)}</b> voting
+      </span>
+      <span className={cn("hidden items-center gap-2 whitespace-nowrap text-sm @min-[64rem]:flex", tone)}>
+        {quorum === "missing" && <b className="font-medium">no quorum</b>}
+        {quorum === "present" && <span className="sr-only">quorum</span>}
+        {quorum === "present" && <span aria-hidden className="size-1.5 rounded-full bg-final" />}
+        <span>{describeVoting(voting)}</span>
+      </span>
+    </>
+  );
+}
+
+/** Displayed only if the server is unreachable. */
+function ServerChip() {
+  const isLost = useTabState(({ online }) => online === false);
+  if (!isLost) return null;
+  return (
+    <Tooltip label="The server is unreachable. Validators with direct links keep running. Links through the server, and new visitors, wait for it.">
+      {/* biome-ignore lint/a11y/noNoninteractiveTabindex: What a tooltip says must be reachable by keyboard. */}
+      <span tabIndex={0} className="flex items-center gap-1.5 font-medium text-sm text-warn">
+        <CloudOff className="size-4" aria-hidden />
+        <span className="hidden @min-[80rem]:inline">server lost</span>
+      </span>
+    </Tooltip>
+  );
+}
+
+/** The IDs of commands, in groups. */
+const GROUPS = [
+  ["share", "moment", "export"],
+  ["seat-table", "split", "start-over"],
+  ["display", "theme", "help", "search", "manual"],
+] as const;
+
+const ITEM =
+  "touchable flex h-8 tile:h-6 cursor-default items-center justify-between gap-6 rounded-md px-2 outline-none data-highlighted:bg-chosen";
+
+/** The table's menu: the actions that are too rare for a button of their own. */
+function TableMenu() {
+  const [isTile, routes] = [useIsTile(), useRoutes()];
+  const chosen = useRef<(() => void) | null>(null);
+  return (
+    <DropdownMenu.Root modal={false}>
+      <DropdownMenu.Trigger asChild>
+        <Button variant="ghost" size="icon" aria-label="Table menu">
+          <EllipsisVertical />
+        </Button>
+      </DropdownMenu.Trigger>
+      <DropdownMenu.Portal>
+        <DropdownMenu.Content
+          align="end"
+          sideOffset={6}
+          collisionPadding={8}
+          // In a low window the menu scrolls, and a region that scrolls must be focusable.
+          tabIndex={0}
+          // The command runs when the focus is back on the button, to which a dialog returns it.
+          onCloseAutoFocus={() => {
+            if (chosen.current !== null) queueMicrotask(chosen.current);
+            chosen.current = null;
+          }}
+          className="z-50 max-h-(--radix-dropdown-menu-content-available-height) min-w-56 max-w-(--radix-dropdown-menu-content-available-width) tile:grid tile:grid-cols-[repeat(3,auto)] overflow-y-auto rounded-lg border border-line bg-raised p-1 text-sm shadow-pop"
+        >
+          <Items
+            onChoose={(run) => {
+              chosen.current = run;
+            }}
+          />
+          {isTile && routes !== null && (
+            <DropdownMenu.Item asChild className={ITEM}>
+              <routes.HomeLink>Start page</routes.HomeLink>
+            </DropdownMenu.Item>
+          )}
+        </DropdownMenu.Content>
+      </DropdownMenu.Portal>
+    </DropdownMenu.Root>
+  );
+}
+
+function Items({ onChoose }: { readonly onChoose: (run: () => void) => void }) {
+  const commands = useCommands();
+  const views = commands.map(({ id }) => id).filter((id) => id.startsWith("view-"));
+  // A tile has no other buttons for these.
+  const all = useIsTile() ? [views, ["freeze", "present"], ...GROUPS] : GROUPS;
+  const groups = all.map((ids) => ids.flatMap((id) => commands.filter((command) => command.id === id)));
+  return groups
+    .filter((group) => group.length > 0)
+    .map((group, at) => (
+      <Fragment key={group[0]?.id}>
+        {at > 0 && <DropdownMenu.Separator className="col-span-full my-1 h-px bg-line" />}
+        {group.map(({ id, title, shows, run }) => (
+          <DropdownMenu.Item key={id} onSelect={() => onChoose(run)} className={ITEM}>
+            {id === "display" ? "Display" : title}
+            <span aria-hidden className="font-mono text-faint text-xs pointer-coarse:hidden">
+              {shows}
+            </span>
+          </DropdownMenu.Item>
+        ))}
+      </Fragment>
+    ));
 }

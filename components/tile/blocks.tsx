@@ -1,14 +1,21 @@
 "use client";
 /** The row of blocks of this tab's validator. It stands still under the pointer, so that a click hits the right block. */
-import { useRef } from "react";
+import { useEffect, useRef, useState } from "react";
+import { useStore } from "zustand";
+import { useShallow } from "zustand/react/shallow";
 import { useHold } from "@/components/chain/useHold";
 import { useSelection } from "@/components/navigation/address";
 import { useBlockHref, useOpenBlock } from "@/components/navigation/chainAddress";
 import { ROW_BLOCKS } from "@/components/tile/selectors/rowPlan";
+import { isDelayed, type TxLine, waitingIn } from "@/lib/page/selectors/blockRow";
+import type { BlockText } from "@/lib/page/selectors/blockTexts";
 import { withFirst } from "@/lib/page/selectors/blockTexts";
 import { describeBlock } from "@/lib/page/selectors/finality";
+import type { NamedTx } from "@/lib/page/selectors/roundPayment";
 import { useRoundStepper } from "@/lib/page/state/hooks/useRoundStepper";
-import { useDisplayed, useView } from "@/lib/page/state/useTab";
+import { readWaiting } from "@/lib/page/state/transactions/readWaiting";
+import { useDisplayed, useTab, useView } from "@/lib/page/state/useTab";
+import type { TxId } from "@/lib/protocol/chain/ids";
 import { newestBlocks } from "@/lib/trace/selectors/catchUp";
 import { asOf } from "@/lib/trace/selectors/pastSeats";
 import { seatName } from "@/lib/trace/selectors/rounds";
@@ -16,9 +23,8 @@ import type { View } from "@/lib/trace/view";
 import { BlockRow } from "./blockRow";
 import type { RowBlock } from "./blockRowPlaces";
 import type { Wanted } from "./rowTexts";
-import { useRowTexts } from "./useRowTexts";
+import { rowTextsOf } from "./rowTexts";
 import { useRowTop } from "./useRowTop";
-import { useWaiting } from "./useWaiting";
 
 export function TileBlocks() {
   const { isHeld: isPointedAt, handlers } = useHold();
@@ -73,4 +79,66 @@ function blocksOf(view: View): Readonly<Record<number, RowBlock & Wanted>> {
     };
   }
   return blocks;
+}
+
+// Reads the texts of blocks for as long as a row of blocks is displayed.
+
+/** The validator reads a whole block for a few texts. At a racing table, a larger one is not worth that. */
+const RACING_TXS_MAX = 64;
+
+/**
+ * @param tip the blocks above this height are not in the store yet
+ * @returns the texts of each block; undefined if the block is empty or has not been read
+ */
+function useRowTexts(blocks: readonly Wanted[], tip: number): readonly (readonly BlockText[] | undefined)[] {
+  const { session, displayed, replay } = useTab();
+  const lines = rowTextsOf(session, replay);
+  useEffect(() => {
+    const txsMax = displayed.racingMs() === undefined ? Number.POSITIVE_INFINITY : RACING_TXS_MAX;
+    for (const block of blocks) if (block.height <= tip && block.txCount <= txsMax) void lines.read(block);
+  }, [blocks, tip, lines, displayed]);
+  // A new block is read before it is displayed, so that it appears with its text, in one frame.
+  useEffect(
+    () =>
+      session.store.subscribe(({ view }, before) => {
+        const block = view.tip.height === before.view.tip.height ? undefined : view.blocks.at(-1);
+        const isShown = !document.hidden && !displayed.store.getState().held && displayed.racingMs() === undefined;
+        if (block !== undefined && isShown) void lines.read(block);
+      }),
+    [session, displayed, lines],
+  );
+  return useStore(
+    lines.store,
+    useShallow((known) => blocks.map(({ id }) => known.get(id))),
+  );
+}
+
+// The transactions that the row shows as waiting.
+
+/**
+ * A healthy live table shows only the person's own transactions, because the others would cost a render and a request each.
+ * @param preferred stands for all while it is in the mempool
+ */
+function useWaiting(preferred: NamedTx | null): { first: TxLine | undefined; count: number } | undefined {
+  const { session, submissions, displayed, replay } = useTab();
+  const waiting = useDisplayed(({ view, held }) => {
+    const all = waitingIn(view);
+    if (all === undefined || displayed.racingMs() !== undefined) return undefined;
+    const typed = submissions.store.getState().find(({ text }) => text !== null);
+    const id = [preferred?.id, typed?.id].find((it) => view.pool.shown.some(({ id }) => id === it));
+    if (id !== undefined) return { ...all, id };
+    return held || isDelayed(view) ? all : undefined;
+  });
+  const id = waiting?.id === preferred?.id ? undefined : waiting?.id;
+  const [read, setRead] = useState<{ readonly id: TxId; readonly line: TxLine | undefined }>();
+  useEffect(() => {
+    if (id === undefined) return;
+    let isWanted = true;
+    void readWaiting(session, id, replay).then((line) => isWanted && setRead({ id, line }));
+    return () => {
+      isWanted = false;
+    };
+  }, [session, id, replay]);
+  if (waiting === undefined) return undefined;
+  return { first: [preferred, read].find((it) => it?.id === waiting.id)?.line, count: waiting.count };
 }

@@ -1,7 +1,7 @@
 /** A practice seat signs two blocks in one round: every honest tab gets to know, shows it, and hands it on (P18). */
 import { readFile } from "node:fs/promises";
 import { expect } from "@playwright/test";
-import type { EvidenceSheet } from "@/components/inspect/evidence";
+import type { EvidenceSheet } from "@/components/inspect/validatorDetails";
 import { type Actor, expectRole, expectSameTip, JOIN_MS, test } from "@/e2e/helpers/actors";
 import { fromHex } from "@/lib/base/bytes";
 import { verifyZip215 } from "@/lib/protocol/crypto/ed25519";

@@ -1,7 +1,7 @@
 import { afterEach, expect, test, vi } from "vitest";
 import type { NetworkId, TxId } from "@/lib/protocol/chain/ids";
-import { trackAccepted } from "./accepted";
 import { LISTED_MS } from "./archive/pending";
+import { trackAccepted } from "./table";
 
 afterEach(() => vi.useRealTimers());
 

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { testFolder } from "@/lib/base/files/testing/folders";
-import { defaultName } from "./defaultName";
 import { openFolder } from "./folder";
+import { defaultName } from "./headless";
 
 async function nameIn(path: string): Promise<string> {
   const folder = await openFolder(path);

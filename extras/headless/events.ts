@@ -3,16 +3,16 @@
  * Without `--json` each is a sentence (extras/headless/cli/validator/lines.ts).
  */
 
+import { isTooOld, OLDEST_PEER } from "@/lib/base/version";
 import type { BlockId, Height, NetworkId, PublicKey, Round, Seat, TxId } from "@/lib/protocol/chain/ids";
 import { logWarningOf } from "@/lib/trace/logWarning";
-import type { Mode, TraceEvent } from "@/lib/trace/trace";
+import type { AgendaView, Mode, TraceEvent } from "@/lib/trace/trace";
 import type { View } from "@/lib/trace/view";
 import type { Session } from "@/lib/validator/session/session";
 import type { Self, TabState, UserError } from "@/lib/validator/session/state";
 import { describeSeat, type Missing } from "./attendance";
 import { failedRound, type Known, learn, type Member, membersOf, nothingKnown, type RoundFailed } from "./failedRounds";
 import { createMilestones, type Milestone } from "./milestones";
-import { createReleaseWarnings } from "./oldReleases";
 
 export type HeadlessEvent =
   /** In the room; `seatKey` is null for an observer. */
@@ -319,3 +319,21 @@ function modeEvent(mode: Mode): HeadlessEvent {
   const { type, ...more } = mode;
   return { event: "mode", mode: type, ...more };
 }
+
+// Finds the validators whose standing (P41) names a release that is too old. Their links stay, but nothing tests them.
+
+/** The returned function gives the texts of the warnings. It warns once about each validator, whatever releases it names. */
+function createReleaseWarnings(): (agenda: AgendaView, validators: Known["validators"]) => string[] {
+  const warned = new Set<PublicKey>();
+  return ({ releases }, validators) =>
+    validators.flatMap(({ name, signingKey }, seat) => {
+      const release = releases[seat] ?? "";
+      if (!isTooOld(release) || warned.has(signingKey)) return [];
+      warned.add(signingKey);
+      return [
+        `${describeSeat(seat, name)} runs release ${release}, want ${OLDEST_PEER} or later; upgrade Roundtable there`,
+      ];
+    });
+}
+
+export type Emit = (event: HeadlessEvent) => void;

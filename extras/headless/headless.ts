@@ -3,6 +3,7 @@
  * extras/headless/commands/validator.ts.
  */
 
+import { randomBytes } from "node:crypto";
 import { describeFileError } from "@/lib/base/fileError";
 import { codeOf } from "@/lib/base/files/processes";
 import { err, ok, type Result } from "@/lib/base/result";
@@ -13,9 +14,9 @@ import type { PinnedGenesis } from "@/lib/protocol/chain/pinned";
 import type { ActiveFault, Delay } from "@/lib/trace/fault";
 import type { Keep } from "@/lib/validator/port/port";
 import { createApi, type SessionApi } from "@/lib/validator/session/api";
+import type { TabMemory } from "@/lib/validator/session/platform";
 import { createSession, type Session } from "@/lib/validator/session/session";
 import { StorageError, type Store } from "@/lib/validator/storage/store";
-import { defaultName } from "./defaultName";
 import { openFolder, type SeatFolder } from "./folder";
 import { withKeyFile } from "./keys/binding";
 import type { KeyPair } from "./keys/keyFile";
@@ -206,4 +207,19 @@ async function enter(options: HeadlessOptions, untilMs = Date.now() + ENDING_MS)
       : "Fix that, or correct --data. If the validator has run before, only its own folder has its votes";
     return err(`The folder ${path} cannot be used: ${describeFileError(error)}. ${way}.`);
   }
+}
+
+// The name of a validator whose operator gave none. Every receipt has it for ever, so it says nothing about the machine.
+
+const KEY = "default-name";
+
+/** Random, and the same at every start with this memory. */
+export function defaultName(memory: TabMemory): string {
+  const name = memory.getItem(KEY) ?? `validator-${randomBytes(3).toString("hex")}`;
+  try {
+    memory.setItem(KEY, name);
+  } catch {
+    // A validator must start on a full disk. A seat has its name in the genesis or in its amendment.
+  }
+  return name;
 }

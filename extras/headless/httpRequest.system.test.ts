@@ -4,7 +4,7 @@ import type { AddressInfo } from "node:net";
 import { setImmediate } from "node:timers/promises";
 import { gzipSync } from "node:zlib";
 import { expect, onTestFinished, test } from "vitest";
-import { httpRequest } from "./httpRequest";
+import { httpRequest } from "./serverFetch";
 
 async function ask(respond: RequestListener, init?: RequestInit): Promise<Response> {
   const server = createServer(respond).listen(0, "127.0.0.1");

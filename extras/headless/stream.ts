@@ -6,13 +6,13 @@
 
 import { toHex } from "@/lib/base/bytes";
 import { boundedJson, JSON_LIMITS } from "@/lib/base/json";
+import { readEvents as readAny, type ServerSentEvent } from "@/lib/base/sse";
 import type { StreamId } from "@/lib/network/signaling/fields";
 import { GREETED_POLLS_APART_MS, HELD_BACK_MS, POLLS_APART_MS, type Poll } from "@/lib/network/signaling/polls";
 import { createBackoff } from "@/lib/network/signaling/signalingBackoff";
 import { createCalls } from "@/lib/network/signaling/signalingCalls";
 import type { FromStream } from "@/lib/network/signaling/signalingPort";
 import type { OpenStream } from "@/lib/network/signaling/signalingStream";
-import { readEvents } from "./sse";
 
 export interface StreamDeps {
   /** The server's origin, without a slash at the end. */
@@ -176,3 +176,14 @@ async function read(deps: StreamDeps, cursor: Cursor, { poll, signal, onEvent }:
   }
   return outcome;
 }
+
+// The events of the signaling server's stream, for Node, which has no EventSource. stream.ts connects.
+
+/** Forty times the snapshot of a full room; a longer event is an error. */
+const EVENT_CHARS_MAX = 4 * 1024 * 1024;
+
+/** @param onBlock called for every event and comment @throws RangeError on an event that is too long, and on a stream of junk */
+export const readEvents = (
+  chunks: AsyncIterable<Uint8Array>,
+  onBlock: () => void = () => {},
+): AsyncGenerator<ServerSentEvent> => readAny(chunks, new TextDecoder(), { charsMax: EVENT_CHARS_MAX, onBlock });

@@ -1,8 +1,7 @@
 import { expect, test } from "vitest";
 import { SANDBOX_SEATS_MAX } from "@/lib/validator/port/sandbox";
 import { formatInstant, parseInstant } from "@/lib/validator/port/sandboxLink";
-import { configOf } from "./settings";
-import { advance, createSandbox, perform } from "./table";
+import { advance, configOf, createSandbox, perform } from "./table";
 import { openInstant, seek } from "./timeline";
 
 const { settings } = parseInstant(new URLSearchParams()).instant;

@@ -1,4 +1,4 @@
-/** The responses of the gateway as values: their form is checked here, what they claim in chain.ts. Unknown fields pass. */
+/** The responses of the gateway as values: their form is checked here, what they claim in blocks.ts. Unknown fields pass. */
 
 import type { Bytes } from "@/lib/base/bytes";
 import type { FinalityCertificate } from "@/lib/protocol/chain/certificate";

@@ -6,7 +6,7 @@ import { readKey } from "@/extras/bridge/cli/key";
 import { readKept } from "@/extras/devnet/cli/keptTable";
 import { readAllocFile } from "@/extras/ethereum/alloc/allocFile";
 import { openPeersFile } from "@/extras/headless/peersFile";
-import { passwordFromFile } from "@/extras/postgres/client/passwordFile";
+import { passwordFromFile } from "@/extras/postgres/client/target";
 import { testFolder } from "@/lib/base/files/testing/folders";
 import { readEnvFiles } from "@/lib/cli/server/envFiles";
 import { readJsonFile } from "./document";

@@ -1,6 +1,6 @@
 import type { Page, TestInfo } from "@playwright/test";
 import { expect, test } from "vitest";
-import { recordVideos } from "./videos";
+import { recordVideos } from "./context";
 
 /** Recording needs Playwright's own build of FFmpeg, which a machine with only a system browser lacks. */
 const page = { video: () => ({ saveAs: async () => {}, delete: async () => {} }) } as unknown as Page;

@@ -4,7 +4,7 @@ import type { Fault } from "@/lib/trace/fault";
 import { BEFORE_ALL } from "@/lib/trace/reduce";
 import { drawn, entered, peerUp, viewOf } from "@/lib/trace/testing/samples";
 import type { View } from "@/lib/trace/view";
-import { approversIn } from "./join";
+import { approversIn } from "./roundtable";
 import type { Tab } from "./tab";
 import { waitingOf } from "./waiting";
 

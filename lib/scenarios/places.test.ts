@@ -1,7 +1,7 @@
 /** Where a play saw its transactions, also after views have dropped them. */
 import { expect, test } from "vitest";
 import { block, txId, viewOf } from "@/lib/trace/testing/samples";
-import { placesSeen } from "./places";
+import { placesSeen } from "./play";
 
 const [mine, other] = [txId(0xa1), txId(0xa2)];
 const first = viewOf([]);

@@ -5,8 +5,7 @@
 import { FAULT_MS_MAX } from "@/lib/trace/fault";
 import type { View } from "@/lib/trace/view";
 import { namesOf } from "./people";
-import { placesSeen } from "./places";
-import type { Act, Chains, Exhibit, Scenario, Scene, Sent, Step } from "./scenario";
+import type { Act, Chains, Exhibit, Place, Scenario, Scene, Sent, Step } from "./scenario";
 import type { Reading } from "./swaps";
 import { about } from "./waiting";
 
@@ -187,3 +186,31 @@ function failed(play: Play, why: string): Advanced {
 /** The length of a round, which may have doubled up to four times (P14). */
 const roundMs = ({ table, rounds }: View): number =>
   Math.max(table?.params.roundMs ?? 0, ...rounds.map(({ deadlineMs }) => deadlineMs));
+
+// Collects where the transactions of a play are in the log. Views list the first transactions of recent blocks and the
+// seat's own recent submissions, so each look may add places and none are removed.
+
+/** @returns the same map if this look tells nothing new */
+export function placesSeen(
+  known: Scene["places"],
+  { sent, views, first }: Pick<Scene, "sent" | "views" | "first">,
+): Scene["places"] {
+  if (sent.length === 0) return known;
+  const places = new Map(sent.map(({ id }) => [id, known.get(id) ?? []]));
+  let isNews = false;
+  for (const view of views.values())
+    for (const [id, place] of placesIn(view, first.tip.height)) {
+      const before = places.get(id);
+      if (before === undefined || before.some(({ index }) => index === place.index)) continue;
+      places.set(id, [...before, place]);
+      isNews = true;
+    }
+  return isNews ? places : known;
+}
+
+function* placesIn({ blocks, transactions }: View, above: number): Generator<readonly [string, Place]> {
+  for (const { height, logSize, txCount, txIds } of blocks)
+    if (height > above) for (const [at, id] of txIds.entries()) yield [id, { height, index: logSize - txCount + at }];
+  for (const { id, status } of transactions)
+    if (status.type === "final" && status.height > above) yield [id, { height: status.height, index: status.index }];
+}

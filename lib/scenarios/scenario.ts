@@ -175,7 +175,7 @@ export interface Scene {
   readonly sent: readonly Sent[];
   /** The result of the latest `readSwaps`. */
   readonly read: Reading | null;
-  /** Places in the log by transaction id, as far as any look has shown them (places.ts). */
+  /** Places in the log by transaction id, as far as any look has shown them (play.ts). */
   readonly places: ReadonlyMap<string, readonly Place[]>;
 }
 

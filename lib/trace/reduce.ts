@@ -9,9 +9,7 @@ import { mayBeCollected } from "@/lib/protocol/chain/traffic";
 import type { ActiveFault } from "./fault";
 import { closerBy, NO_BLOCKS, reduceBehind } from "./reduceBehind";
 import { followCatchUp, wakesAt } from "./reduceCatchUp";
-import { countCheck } from "./reduceChecks";
 import { countDelay } from "./reduceDelays";
-import { reducePool } from "./reducePool";
 import { closeHeight, noteSignedTwice, noteUnverified, reduceRounds } from "./reduceRounds";
 import {
   countBlame,
@@ -26,12 +24,15 @@ import {
   noteLateVote,
 } from "./reduceSeats";
 import { changeSeats, learnSets, withoutHealed } from "./reduceSet";
-import type { BlockSummary, TableView, TraceEvent } from "./trace";
+import type { BlockSummary, EventOf, TableView, TraceEvent } from "./trace";
+import type { CheckedView } from "./view";
 import {
   type DraftView,
   EMPTY_AGENDA,
   EMPTY_SEAT,
   type PeerView,
+  POOL_SHOWN_MAX,
+  type PoolView,
   RECENT_BLOCKS_MAX,
   TRACKED_TXS_MAX,
   type View,
@@ -303,5 +304,54 @@ function reducePeers(peers: readonly PeerView[], event: PeerEvent): readonly Pee
         return { ...it, rttMs, bytesIn, bytesOut, queuedBytes, state: link.suspect ? "suspect" : "connected" };
       });
     }
+  }
+}
+
+type PoolChange = EventOf<"pooled" | "pool"> | BlockSummary;
+
+/**
+ * The waiting transactions, as far as events listed them. They leave the pool in the order in which they came (P19).
+ */
+function reducePool(pool: PoolView, change: PoolChange): PoolView {
+  if ("txIds" in change) {
+    if (pool.shown.length === 0) return pool;
+    const final = new Set(change.txIds);
+    return { ...pool, shown: pool.shown.filter(({ id }) => !final.has(id)) };
+  }
+  if (change.type === "pooled") {
+    const { ids, sizes, own, at } = change;
+    const fresh = ids.map((id, i) => ({ id, bytes: sizes[i] ?? 0, at, own }));
+    return { ...pool, shown: [...pool.shown, ...fresh].slice(-POOL_SHOWN_MAX) };
+  }
+  const { waiting, own } = change;
+  // A large block lists only some of its transactions, so the oldest ones here may be final already.
+  return { waiting, own, shown: waiting === 0 ? [] : pool.shown.slice(-waiting) };
+}
+
+/** Counts what this validator has verified itself. */
+function countCheck(view: DraftView, event: TraceEvent): void {
+  const counter = counterOf(view, event);
+  if (counter === null) return;
+  const checked = { ...view.checked };
+  checked[counter]++;
+  view.checked = checked;
+}
+
+function counterOf(view: View, event: TraceEvent): keyof CheckedView | null {
+  switch (event.type) {
+    case "counted":
+      // Own votes need no verification.
+      return event.seat === view.seat ? null : "votes";
+    case "drawn":
+      return "draws";
+    case "certified":
+      return "certificates";
+    case "final":
+      return event.synced ? "synced" : "blocks";
+    case "message":
+      if (event.verified === null) return null;
+      return event.verified ? "messages" : "refused";
+    default:
+      return null;
   }
 }

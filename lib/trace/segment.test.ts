@@ -1,8 +1,8 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import type { BlockId } from "@/lib/protocol/chain/ids";
+import { append, CHECKPOINT_EVENTS_MAX, createTraceSegment, eventAt, lastSeq, stateAt } from "./history";
 import { emptyView, reduce } from "./reduce";
-import { append, CHECKPOINT_EVENTS_MAX, createTraceSegment, eventAt, lastSeq, stateAt } from "./segment";
 import { manyEvents, numbered, someFact } from "./testing/testFacts";
 import type { TraceEvent } from "./trace";
 import type { View } from "./view";

@@ -10,8 +10,8 @@ import { tmpdir } from "node:os";
 import { dirname, join, resolve } from "node:path";
 import { extract } from "tar";
 import { writeDurably } from "@/lib/base/files/durable";
+import { tarballOf } from "@/lib/cli/build/offers";
 import { releasedManual } from "@/lib/cli/build/releasedManual";
-import { tarballOf } from "@/lib/cli/build/tarball";
 
 /** npm also packs every file at the top whose name begins with README. */
 const MAY_BE_USERS = /^(docs\/|examples\/|readme)/i;

@@ -16,7 +16,7 @@ import { hashOfWords } from "@/extras/bridge/format/parts";
 import { PASSER } from "@/extras/bridge/portal/passer";
 import { controlPayload } from "@/extras/ethereum/chain/controls";
 import { ACCOUNTS, sign } from "@/extras/ethereum/chain/testing/testChain";
-import { entriesOf } from "@/extras/ethereum/development/log";
+import { entriesOf } from "@/extras/ethereum/development/development";
 import { formatBlock, formatReceipts } from "@/extras/ethereum/rpc/format";
 import { hexOf } from "@/extras/ethereum/rpc/params";
 import { serveChain } from "@/extras/ethereum/rpc/testing/testServer";

@@ -258,7 +258,7 @@ function openStream(
   time.every(KEEP_ALIVE_MS, () => void keepAlive());
 }
 
-/** Links whose descriptions have candidates in them (lib/network/links/gather.ts), and of which more come later. */
+/** Links whose descriptions have candidates in them (lib/network/links/link.ts), and of which more come later. */
 const talkative =
   (links: LinkFactory): LinkFactory =>
   (isInitiator, events) => {

@@ -1,6 +1,6 @@
 /** A simulated table without transactions, which seat 0 wakes when its Live view would. */
 import { expect, test } from "vitest";
-import { wakingOccasion } from "@/components/live/useKeptPace";
+import { wakingOccasion } from "@/components/live/liveView";
 import { advance, createSandbox, perform, watch } from "@/extras/sandbox/table";
 import { present } from "@/lib/base/assert";
 import { phaseOf } from "@/lib/trace/phase";

@@ -2,7 +2,7 @@
 import { expect, test } from "vitest";
 import { createSandboxHost } from "@/extras/sandbox/host";
 import { createSandboxClient } from "@/extras/sandbox/page/sandboxClient";
-import { submitAnew } from "@/extras/sandbox/page/submitAnew";
+import { submitAnew } from "@/extras/sandbox/page/sandboxTab";
 import { type FromSandbox, SETTINGS } from "@/lib/validator/port/sandbox";
 
 test("a text that is typed twice in a sandbox makes two transactions", async () => {

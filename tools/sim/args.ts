@@ -1,6 +1,6 @@
 /** Parses the arguments of `npm run sim`. */
 import { parseArgs } from "node:util";
-import { effectsToCrashAt } from "@/extras/simulator/campaigns/everyEffect";
+import { effectsToCrashAt } from "@/extras/simulator/campaigns/campaign";
 import { messageOf } from "@/lib/base/messageOf";
 import { err, ok, type Result } from "@/lib/base/result";
 import { SEALED_SEATS_MIN } from "@/lib/protocol/chain/params";

@@ -8,7 +8,7 @@ const bug = (name: string, file: string, find: string, replace = ""): Mutant => 
 });
 
 const REPORTS = "extras/bridge/chain/reports";
-const OUTPUTS = "extras/bridge/chain/outputs";
+const OUTPUTS = "extras/bridge/chain/settlement";
 
 export const BRIDGE_MUTANTS: readonly Mutant[] = [
   bug("a deposit needs a report less", REPORTS, ".length < quorum(seats.length)", ".length + 1 < quorum(seats.length)"),

@@ -1,7 +1,6 @@
 /** The arguments and exit codes of `npm run sim`, and the commands that it prints to repeat a run. */
 import { expect, test } from "vitest";
-import { emptyTally, type Failure } from "@/extras/simulator/campaigns/campaign";
-import { effectsToCrashAt } from "@/extras/simulator/campaigns/everyEffect";
+import { effectsToCrashAt, emptyTally, type Failure } from "@/extras/simulator/campaigns/campaign";
 import { parseSimArgs, type SimPlan } from "./args";
 import { parseMutantArgs } from "./mutantArgs";
 import { MUTANTS } from "./mutantList";

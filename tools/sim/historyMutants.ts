@@ -22,7 +22,7 @@ export const HISTORY_MUTANTS: readonly Mutant[] = [
   ),
   {
     name: "outline: served with the last block's IDs twice",
-    edits: [edit("lib/validator/runtime/outline", "header.logSize - header.txCount", "header.logSize")],
+    edits: [edit("lib/validator/runtime/respond", "header.logSize - header.txCount", "header.logSize")],
     hunt: "history",
   },
   inSync("backfill: not started after an outline", "finalize", "    readMissing(context);\n", ""),

@@ -1,6 +1,6 @@
 /** Divides a campaign into parts, so that every CPU has work until the end. */
 import type { Part } from "@/extras/simulator/campaigns/campaign";
-import { effectsToCrashAt } from "@/extras/simulator/campaigns/everyEffect";
+import { effectsToCrashAt } from "@/extras/simulator/campaigns/campaign";
 import type { SimPlan } from "./args";
 
 /** The number of runs in one part, which takes about a second. */

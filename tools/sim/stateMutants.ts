@@ -66,7 +66,7 @@ export const STATE_MUTANTS: readonly Mutant[] = [
     "const { rules } = draft.params;",
     "const { rules } = draft.params; draft.params = source.amended ?? draft.params;",
   ),
-  bug("a newcomer never becomes ready", "extras/ethereum/executor/status", "node.hasCaughtUp || "),
+  bug("a newcomer never becomes ready", "extras/ethereum/executor/executor", "node.hasCaughtUp || "),
   bug("the certified state is pruned", "extras/ethereum/chain/pruning", ", retention.pinnedFrom"),
   bug(
     "the validator prunes regardless of its executor",

@@ -20,7 +20,7 @@ const README: readonly Guarded[] = [
   promise(
     "a paused validator resumes",
     "lib/validator/runtime/pause",
-    edit("lib/validator/runtime/pause", "for (const input of paused.waiting) dispatch(runtime, input);", ""),
+    edit("lib/validator/runtime/runner", "for (const input of paused.waiting) dispatch(runtime, input);", ""),
   ),
   promise(
     "the edge cases make a round fail",
@@ -106,7 +106,7 @@ const README: readonly Guarded[] = [
   promise(
     "a gateway recognizes a duplicate in its archive",
     "extras/gateway/unbounded.story",
-    edit("extras/gateway/duplicates", "known.has(id)", "false"),
+    edit("extras/gateway/tableSubmit", "known.has(id)", "false"),
   ),
 ];
 
@@ -173,7 +173,7 @@ const SECURITY: readonly Guarded[] = [
   promise(
     "the SDK refuses an incomplete namespace",
     "extras/sdk/client",
-    edit("extras/sdk/chain", "validateNamespaceProof(header, namespace, txIds, proof)", "undefined"),
+    edit("extras/sdk/blocks", "validateNamespaceProof(header, namespace, txIds, proof)", "undefined"),
   ),
   promise(
     "the verifying transport checks reads",

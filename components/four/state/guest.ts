@@ -6,18 +6,19 @@ import { ROW_BLOCKS } from "@/components/tile/selectors/rowPlan";
 import { present } from "@/lib/base/assert";
 import { edgeObstacle, isEdgeCase, runEdgeCase } from "@/lib/page/state/actions/edgeCases";
 import { isEqual } from "@/lib/page/state/display/sharing";
+import type { Host, Shown } from "@/lib/page/state/four/quarter";
 import { type Halves, type KeptBlock, quarterHost, type Report } from "@/lib/page/state/four/quarter";
 import { around } from "@/lib/page/state/four/useQuarter";
 import { paymentReader } from "@/lib/page/state/history/paymentReader";
 import { identityOf } from "@/lib/page/state/joining/invite";
 import { keyStartOf } from "@/lib/page/state/joining/seatAddress";
+import { returnToLive } from "@/lib/page/state/liveActions";
 import type { Tab } from "@/lib/page/state/tab";
 import { draftRefusal, freshSalt } from "@/lib/page/state/transactions/draft";
 import type { Payments } from "@/lib/page/state/transactions/payments";
 import type { View } from "@/lib/trace/view";
 import { paymentOf } from "@/lib/validator/port/samplePayments";
 import type { RoundtableApi } from "@/lib/validator/session/api";
-import { followHost } from "./guestSteps";
 import { listenForKeys } from "./keys";
 
 /** Returns the tab with a switch for sample payments that is the host's. */
@@ -163,4 +164,37 @@ function noting<Api extends RoundtableApi>(api: Api, note: () => void): Api {
     submit: (...given) => api.submit(...given).then(noted),
     submitSealed: (...given) => api.submitSealed(...given).then(noted),
   };
+}
+
+/** Keeps a quarter at the step of the page around it. If the quarter itself holds a round or goes live, all four do. */
+function followHost(host: Host, tab: Pick<Tab, "roundStepper" | "player">) {
+  const { roundStepper } = tab;
+  let [isAlone, isFollowing, hadStep] = [false, false, false];
+  const stop = roundStepper.store.subscribe(({ held }, before) => {
+    if (isAlone || isFollowing) return;
+    if (held === null && before.held?.isLed) host.live();
+    else if (held !== null && !held.isLed && held.of !== before.held?.of) host.hold(held.of, held.at);
+  });
+  return {
+    stop,
+    show({ isEnlarged, step }: Shown): void {
+      const { held } = roundStepper.store.getState();
+      const [wasAlone, isNews] = [isAlone, !(isAlone && hadStep)];
+      [isAlone, hadStep] = [isEnlarged, step !== null];
+      // An enlarged quarter has its own steps, and takes the others along when it returns.
+      if (isEnlarged && step !== null && isNews)
+        roundStepper.hold(step.explained.of.height, step.explained.of.round, step.at);
+      if (isEnlarged) return;
+      if (wasAlone) return held === null ? goLive() : host.hold(held.of, held.at);
+      isFollowing = true;
+      if (step === null) returnToLive(tab);
+      else roundStepper.follow(step.explained, step.at);
+      isFollowing = false;
+    },
+  };
+
+  function goLive(): void {
+    returnToLive(tab);
+    host.live();
+  }
 }

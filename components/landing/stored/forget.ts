@@ -1,4 +1,6 @@
 /** Deletes all that this browser stores of one table, after a question. No other code deletes a seat or an account. */
+
+import { countOf } from "@/lib/base/format";
 import { messageOf } from "@/lib/base/messageOf";
 import { localMemory } from "@/lib/page/state/browser/storages";
 import type { StoredItems } from "@/lib/page/state/extension";
@@ -11,7 +13,6 @@ import { deleteSeat } from "@/lib/validator/storage/seats";
 import { browserSeats } from "@/lib/validator/worker/browserSeats";
 import { deleteEvents } from "./events";
 import { type StoredTable, storedTables } from "./inventory";
-import { lossesOf } from "./losses";
 
 export interface Question {
   readonly losses: readonly string[];
@@ -87,4 +88,24 @@ async function erase({ code, ownsCode, seats, journals, chains, items }: StoredT
   await deleteEvents(code);
   forgetStarter(code);
   forgetTable(local, code);
+}
+
+// Names the keys that are lost with a table, and what they control. Reads only storage, because the table is not running.
+
+/** One text for each loss. Empty if no key in this browser controls anything. */
+export function lossesOf(
+  { seats, items, networkId }: Pick<StoredTable, "seats" | "items" | "networkId">,
+  local: Pick<Storage, "getItem"> | null,
+  extras: readonly StoredItems[],
+): readonly string[] {
+  const validators = seats.filter(({ holds }) => holds === "seat" || (holds === "lobby" && networkId === null));
+  const count = (wanted: string): number => validators.filter(({ purpose }) => purpose === wanted).length;
+  const listed = seats.filter(({ holds }) => holds === "access").length;
+  return [
+    count("seat") > 0 && `${countOf(count("seat"), "validator")} will be deleted, and can never vote again.`,
+    count("practice") > 0 &&
+      `${countOf(count("practice"), "practice validator")} will be deleted, and can never vote again.`,
+    listed > 0 && `${countOf(listed, "key")} that the table allows to read or submit will be deleted.`,
+    ...items.flatMap((item) => extras.flatMap(({ lossOf }) => lossOf(item, local?.getItem(item) ?? null) ?? [])),
+  ].filter((loss) => loss !== false);
 }

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { storedItems } from "@/extras/ethereum/page/storedKeys";
 import type { PublicKey } from "@/lib/protocol/chain/ids";
-import { lossesOf } from "./losses";
+import { lossesOf } from "./forget";
 
 const TABLE = { networkId: "ab", seats: [], items: ["roundtable/ethereum/ab/0xAda", "roundtable/contracts/ab/0x01"] };
 const KEY = { name: "", roomCode: "", signingKey: "" as PublicKey, createdAtMs: 0, table: null };

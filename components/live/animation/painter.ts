@@ -5,7 +5,6 @@
 
 import { CLOCK_RADIUS, RING_UNITS } from "@/components/live/ringPlan";
 import { createFlights } from "./flights";
-import { createFrames, type FrameClock } from "./frames";
 import { type Colors, displayedMs, handPauseMs, type Scene, type ToPainter } from "./scene";
 import { type Brush, paintFlight, paintHand } from "./shapes";
 
@@ -96,4 +95,58 @@ function leastPauseMs({ isBusy, isCostly }: Scene, flights: number): number {
   if (isBusy) return BUSY_PAUSE_MS;
   if (isCostly) return COSTLY_PAUSE_MS;
   return flights > CROWD ? CROWDED_PAUSE_MS : 0;
+}
+
+/** The clocks and timers of the painter's thread, replaced in tests. */
+interface FrameClock {
+  /** Runs before the next frame; a hidden page has no frames. */
+  onFrame(run: () => void): void;
+  /** Returns how to cancel it. */
+  after(delayMs: number, run: () => void): () => void;
+}
+
+interface Frames {
+  /** Paints in the next frame, or when the pause is over. */
+  request(): void;
+  /** The same after this pause, which no request cuts short. */
+  follow(pauseMs: number): void;
+  /** Paints after this delay; null: not before the next request. */
+  later(delayMs: number | null): void;
+}
+
+/** When the ring is painted: in the next frame, or after a pause. */
+function createFrames(clock: FrameClock, paint: () => void): Frames {
+  let isRequested = false;
+  let isPausing = false;
+  let cancelTimer: (() => void) | null = null;
+
+  function request(): void {
+    if (isRequested || isPausing) return;
+    isRequested = true;
+    clock.onFrame(() => {
+      isRequested = false;
+      paint();
+    });
+  }
+
+  function later(delayMs: number | null): void {
+    cancelTimer?.();
+    cancelTimer = null;
+    isPausing = false;
+    if (delayMs !== null)
+      cancelTimer = clock.after(delayMs, () => {
+        isPausing = false;
+        request();
+      });
+  }
+
+  return {
+    request,
+    later,
+    follow(pauseMs) {
+      if (pauseMs === 0) return request();
+      later(pauseMs);
+      isPausing = true;
+    },
+  };
 }

@@ -1,13 +1,13 @@
 /** Reads both chains and the portal for the page's account. */
 
 import { fromNumber, type Hex } from "ox/Hex";
+import { type Deposit, depositHash } from "@/extras/bridge/format/deposit";
 import type { BridgeView } from "@/extras/bridge/format/view";
 import type { Call } from "@/extras/bridge/l1/call";
-import { type PortalStatus, readInbox, readStatus } from "@/extras/bridge/l1/read";
+import { createLogReader, type PortalStatus, readDeposits, readInbox, readStatus } from "@/extras/bridge/l1/read";
 import { type BridgeSight, PAYEE } from "@/extras/bridge/scenarios/bridgeSight";
 import { type Chains, hasPaid, type Withdrawal } from "@/extras/bridge/user/actions";
 import { quantity } from "@/extras/bridge/user/sender";
-import { createCallReader, type InboxCall } from "./inboxCalls";
 import type { Withdrawals } from "./withdrawals";
 
 export interface Reading extends BridgeSight {
@@ -151,4 +151,34 @@ function withdrawalStage(
   if (l2BlockNumber <= status.l2BlockNumber) return "settled";
   if (status.frozen) return "undone";
   return l2BlockNumber <= (view.certified.at(-1)?.output.l2BlockNumber ?? 0) ? "signed" : "final";
+}
+
+// What the newest deposits call on the L2, and with what result. The portal itself stores only their senders and their ether.
+
+interface InboxCall extends Pick<Deposit, "to" | "value"> {
+  /** Null if the tab's node has no receipt: it has not executed the deposit, or has pruned the block. */
+  readonly hasFailed: boolean | null;
+}
+
+/**
+ * The returned function resolves to the calls from the index `first` on, and to fewer if the L1 does not give their logs.
+ * It reads the logs again only when `inboxHash` has changed.
+ */
+function createCallReader() {
+  const errors: unknown[] = [];
+  const logs = createLogReader((cause) => errors.push(cause));
+  let known: { readonly inboxHash: Hex | null; readonly deposits: readonly Deposit[] } | undefined;
+  return async ({ l1, l2, portal }: Chains, first: number, inboxHash: Hex, l1Block: Hex): Promise<InboxCall[]> => {
+    if (known?.inboxHash !== inboxHash) {
+      errors.length = 0;
+      const deposits = await readDeposits(l1, { portal, from: first, block: l1Block }, logs);
+      known = { inboxHash: errors.length === 0 ? inboxHash : null, deposits };
+    }
+    const calls = (known?.deposits ?? []).map(async (deposit) => {
+      const receipt = await l2("eth_getTransactionReceipt", [depositHash(deposit)]).catch(() => null);
+      const hasFailed = receipt === null ? null : Number(Object(receipt).status) === 0;
+      return { to: deposit.to, value: deposit.value, hasFailed };
+    });
+    return Promise.all(calls);
+  };
 }

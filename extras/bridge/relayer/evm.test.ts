@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { RpcRefusal } from "@/extras/bridge/l1/call";
-import { checkEvm } from "./evm";
+import { checkEvm } from "./relayer";
 
 /** An L1 that refuses its first calls. */
 function refusing(count: number, code: number) {

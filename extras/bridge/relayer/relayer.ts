@@ -1,24 +1,24 @@
 /**
- * B5: deploys the portal, and submits certified outputs to it when they are due (schedule.ts). A relayer stores nothing:
+ * B5: deploys the portal, and submits certified outputs to it when they are due. A relayer stores nothing:
  * each round compares the two chains, and sends at most one transaction. It needs no trust, so any L1 account can relay.
  */
 
 import { encodeData, fromAbi } from "ox/AbiFunction";
 import type { Hex } from "ox/Hex";
+import { fromNumber } from "ox/Hex";
+import type { Output } from "@/extras/bridge/format/output";
 import { isHandover } from "@/extras/bridge/format/output";
-import { type BridgeView, type CertifiedView, stallSeconds } from "@/extras/bridge/format/view";
-import { type Call, checkL1, RpcRefusal } from "@/extras/bridge/l1/call";
-import { type PortalStatus, readStatus } from "@/extras/bridge/l1/read";
+import { type BridgeView, type CertifiedView, NOT_ON_ARBITRUM, stallSeconds } from "@/extras/bridge/format/view";
+import { type Call, checkL1, isVerdict, RpcRefusal } from "@/extras/bridge/l1/call";
+import { type PortalStatus, readOutput, readStatus } from "@/extras/bridge/l1/read";
+import { PASSER } from "@/extras/bridge/portal/passer";
 import { PORTAL_ABI, portalAddress, portalDeployment } from "@/extras/bridge/portal/portal";
 import { addressOf, quantity, type Request } from "@/extras/bridge/user/sender";
 import { doubled } from "@/lib/base/doubled";
 import { createDeployer } from "./deployer";
 import { errorOf, RelayerError, type RelayerReason } from "./error";
-import { checkEvm } from "./evm";
-import { pastLaggingNodes } from "./lagging";
 import { createHandoverCheck } from "./lostHandover";
 import { createOffers, noFunds } from "./offers";
-import { createSchedule } from "./schedule";
 import { createTurn } from "./turn";
 
 export interface RelayerOptions {
@@ -280,4 +280,81 @@ function explain(error: unknown): null {
     "false-inbox",
     "The L2 has executed deposits that the portal does not have. Unless this L1 endpoint lags, an endpoint has lied to the validators, or the L1 has reorganized below their depth. The portal then takes no further output, and users must freeze it and escape.",
   );
+}
+
+// A round needs four reads of the newest block, and behind a load balancer each may reach a node that lacks it.
+
+const ATTEMPTS = 4;
+/** What nodes say of a block that they do not have. */
+const UNKNOWN_BLOCK = /not (?:be )?found|(?:unknown|requested) block|out ?of ?range/i;
+
+/** Repeats a read that was refused for its block. */
+const pastLaggingNodes =
+  (call: Call): Call =>
+  async (method, params) => {
+    for (let attempt = 1; ; attempt++)
+      try {
+        return await call(method, params);
+      } catch (error) {
+        if (attempt === ATTEMPTS || !(error instanceof RpcRefusal && UNKNOWN_BLOCK.test(error.message))) throw error;
+      }
+  };
+
+// Checks that the L1's EVM can run the portal. The deployment itself also succeeds where deposits would fail.
+
+/** Every chain with Arbitrum's software has code at this address. */
+const ARB_SYS = "0x0000000000000000000000000000000000000064";
+/** MCOPY(0, 0, 0) and TLOAD(0). A header would not tell, because some chains have these instructions without blobs. */
+const CANCUN_CODE = "0x5f5f5f5e5f5c";
+const STOP = "0x00";
+
+/** @throws RelayerError if it cannot */
+export async function checkEvm(l1: Call): Promise<void> {
+  if ((await l1("eth_getCode", [ARB_SYS, "latest"])) !== "0x") throw unfit(NOT_ON_ARBITRUM);
+  // An endpoint may refuse all calls without a recipient, or one call by chance. Neither says anything about the EVM.
+  if (!(await runs(l1, CANCUN_CODE)) && (await runs(l1, STOP)) && !(await runs(l1, CANCUN_CODE)))
+    throw unfit("the L1 lacks the instructions of the Cancun upgrade, so deposits would fail");
+}
+
+const unfit = (cause: string) => new RelayerError("wrong-chain", `The relayer deploys no portal, because ${cause}.`);
+
+const runs = (l1: Call, data: string): Promise<boolean> =>
+  l1("eth_call", [{ data }, "latest"]).then(
+    () => true,
+    (error: unknown) => (isVerdict(error) ? false : Promise.reject(error)),
+  );
+
+// B5: which certified outputs are worth their gas. The L2 certifies one every second, and the L1 needs few of them.
+
+/** The passer's storage slot that counts the withdrawals. */
+const COUNT_SLOT = "0x1";
+
+/**
+ * The returned function says whether to submit this output now: if it is the first, a handover, or has a deposit or a withdrawal
+ * that the portal lacks, and otherwise once the portal's newest output is `intervalMs` old.
+ */
+function createSchedule({ l1, l2 }: { readonly l1: Call; readonly l2: Call }, intervalMs: number) {
+  const withdrawalsAt = (block: number) =>
+    l2("eth_getStorageAt", [PASSER.address, COUNT_SLOT, fromNumber(block)]).catch(() => null);
+  let settled: { readonly number: number; readonly atMs: number; readonly withdrawals: unknown } | undefined;
+  let checked = 0;
+
+  async function readSettled(address: Hex, { outputNumber: number, l2BlockNumber }: PortalStatus) {
+    // After a start, the L1's clock dates the output, so that a restart does not postpone the next one.
+    const dated = async () => 1_000 * Number((await readOutput(l1, address, number))?.timestamp ?? 0);
+    const atMs = settled === undefined ? Math.min(Date.now(), await dated()) : Date.now();
+    return { number, atMs, withdrawals: await withdrawalsAt(l2BlockNumber) };
+  }
+
+  return async (address: Hex, portal: PortalStatus, output: Output): Promise<boolean> => {
+    if (intervalMs === 0 || portal.outputNumber === 0 || isHandover(output) || output.deposits > portal.executed)
+      return true;
+    if (settled?.number !== portal.outputNumber) [settled, checked] = [await readSettled(address, portal), 0];
+    // A node that has loaded a snapshot may lack the older state. The next output ends that.
+    if (Date.now() >= settled.atMs + intervalMs || settled.withdrawals === null) return true;
+    if (checked === output.number) return false;
+    if ((await withdrawalsAt(output.l2BlockNumber)) !== settled.withdrawals) return true;
+    checked = output.number;
+    return false;
+  };
 }

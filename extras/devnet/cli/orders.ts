@@ -1,18 +1,21 @@
 /** Carries out a page's orders in the validators of a devnet, and keeps the list of their active faults. */
 
+import { MESSAGE_TAG } from "@/extras/bridge/format/messages";
 import type { Order, Outcome } from "@/extras/devnet/protocol";
+import { controlIn } from "@/extras/ethereum/chain/controls";
 import { fromHex } from "@/lib/base/bytes";
 import { createSerialQueue } from "@/lib/base/serialQueue";
+import type { Seat, TxId } from "@/lib/protocol/chain/ids";
 import { storedRoundOf } from "@/lib/scenarios/driver/rounds";
-import type { ActiveFault } from "@/lib/trace/fault";
+import type { ActiveFault, Fault } from "@/lib/trace/fault";
+import type { View } from "@/lib/trace/view";
 import { parseNamespace, parseSalt, parseTxId } from "@/lib/validator/session/arguments";
 import { createFaults } from "@/lib/validator/session/faults";
 import { NodeError } from "@/lib/validator/session/node";
+import type { Controlled } from "@/lib/validator/session/ownSeats";
 import { createOwnSeats } from "@/lib/validator/session/ownSeats";
 import { recentTransactions } from "@/lib/validator/session/recent";
 import type { Session } from "@/lib/validator/session/session";
-import { createLiars } from "./liars";
-import { lookUp } from "./lookUp";
 import type { Ordered } from "./messages";
 
 export interface Orders {
@@ -154,3 +157,70 @@ function refusalOf(fault: unknown): NonNullable<Outcome["refused"]> {
   if (fault instanceof TypeError && "code" in fault) return { code: String(fault.code), detail: fault.message };
   return { code: "crash", detail: String(fault) };
 }
+
+/** What one validator of a devnet knows of a transaction. */
+async function lookUp({ node, store }: Controlled, txId: TxId): Promise<Pick<Outcome, "transaction" | "isRoutine">> {
+  const { status } = await node().ask({ type: "transaction", txId });
+  const namespace = store.getState().view.table?.params.evm?.namespace;
+  const tx = namespace === undefined ? undefined : (await node().ask({ type: "content", txId })).content?.tx;
+  const isRoutine =
+    tx !== undefined &&
+    tx.namespace === namespace &&
+    (tx.payload[0] === MESSAGE_TAG || controlIn(tx.payload)?.type === "mine");
+  return { transaction: status, isRoutine };
+}
+
+// Limits a devnet's lying validators to f, the most that the protocol tolerates. A validator still counts after its lie has
+// ended, until it has voted at a later height. Before that, its false messages could meet those of the next liar, and
+// evidence against itself may keep it from voting (P17).
+
+interface Liars {
+  /** Call when a fault has ended. */
+  ended(fault: ActiveFault): void;
+  /** The seats whose lie has ended, and that have not voted since. */
+  recovering(): Seat[];
+  /** Why this seat must not get the fault; undefined if it may. */
+  problem(fault: Fault, seat: Seat, active: readonly ActiveFault[]): string | undefined;
+}
+
+/** By then a liar has sent its delayed messages (tamper.ts), and has received the evidence. */
+const EVIDENCE_MS = 500;
+
+/** @param rouse takes the table out of idle mode, in which the next vote could take a minute */
+function createLiars(views: () => readonly View[], exitIdle: () => void): Liars {
+  /** By seat, the height at which a vote ends the recovery. */
+  const due = new Map<Seat, { height: number }>();
+
+  function recovering(): Seat[] {
+    for (const [seat, { height }] of due)
+      if (views().some(({ seats }) => (seats[seat]?.votedAt ?? 0) >= height)) due.delete(seat);
+    return [...due.keys()];
+  }
+
+  return {
+    recovering,
+    ended({ seat, fault }) {
+      if (!isLimited(fault)) return;
+      const recovery = { height: Number.POSITIVE_INFINITY };
+      due.set(seat, recovery);
+      exitIdle();
+      setTimeout(() => {
+        recovery.height = Math.max(...views().map(({ height }) => height)) + 1;
+      }, EVIDENCE_MS).unref();
+    },
+    problem(fault, seat, active) {
+      const table = views()[0]?.table;
+      if (!isLimited(fault) || !table) return undefined;
+      const lying = active.filter((it) => isLimited(it.fault)).map((it) => it.seat);
+      const others = [...new Set([...lying, ...recovering()])].filter((other) => other !== seat);
+      if (others.length < table.f) return undefined;
+      if (table.f === 0) return `got a lie at a table of ${table.n}, which tolerates no liar, want at least 4 seats`;
+      const stateOf = (at: Seat) => (lying.includes(at) ? "lies" : "has not voted since its lie ended");
+      const states = others.map((at) => `${table.validators[at]?.name} ${stateOf(at)}`).join(" and ");
+      return `got another liar while ${states}, want at most ${table.f} of ${table.n} validators to lie; heal the devnet first`;
+    },
+  };
+}
+
+/** Any number of validators may censor, which is how a devnet censors an address. */
+const isLimited = (fault: Fault): boolean => fault.type === "lie" && fault.how !== "censor";

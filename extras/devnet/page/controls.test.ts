@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
 import type { ActiveFault } from "@/lib/trace/fault";
 import type { Faults } from "@/lib/validator/session/faults";
-import { faultsWithDevnet } from "./controls";
 import { openDevnet } from "./devnet";
+import { faultsWithDevnet } from "./extension";
 
 const PAUSE: ActiveFault = { id: 1, seat: 3, fault: { type: "pause" }, sinceMs: 1, untilMs: 2 };
 

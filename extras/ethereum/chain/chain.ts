@@ -8,18 +8,27 @@ import { remember } from "@/lib/base/recent";
 import { sha256 } from "@/lib/protocol/crypto/hash";
 import { type Origin, PLAIN_ORIGIN } from "./alloc";
 import { createBatch } from "./batch";
-import { createBloomSpans } from "./bloomSpans";
 import { UNSTEERED } from "./controls";
 import { contextAfter, type Derivation, type Draft, deriveGenesis, type Tip } from "./derive";
 import { refusalOf } from "./faucet";
-import { baseFeeAfter } from "./header";
+import { baseFeeAfter, NO_TRANSACTIONS } from "./header";
 import { DEFAULT_RETENTION, type Retention } from "./pruning";
 import { BODY, blockHashKey, HEADER, LOCATION, NUMBER, OPENED_KEYS, transactionHashKey } from "./records";
 import { applyRules, startOf } from "./rules";
 import { timestampAt } from "./secondRules";
 import { stateIn, withStateCache } from "./states";
 import { isEmpty, readTip, setDifference, setFirstTip, setProgress } from "./storedTip";
-import type { Change, Derived, EvmBlock, EvmChain, EvmGenesis, EvmHeader, Storage, TableBlock } from "./types";
+import type {
+  BloomSpan,
+  Change,
+  Derived,
+  EvmBlock,
+  EvmChain,
+  EvmGenesis,
+  EvmHeader,
+  Storage,
+  TableBlock,
+} from "./types";
 
 /** Table blocks that change nothing cause one write per so many heights. After a restart the host appends the rest again. */
 const UNSTORED_HEIGHTS_MAX = 64;
@@ -227,3 +236,33 @@ function start(engine: Engine, storage: Storage, genesis: EvmGenesis, origin: Or
   storage.write(batch.changes(), true);
   return tip;
 }
+
+/** The union of more blocks would have most bits set, even if each block had only a few logs. */
+export const SPAN_BLOCKS = 64;
+/** Two million blocks, in at most 20 MB. */
+const SPANS_MAX = 32_768;
+
+/**
+ * The union of the bloom filters of consecutive blocks, with which a search for logs skips them without reading a header.
+ * The unions are kept only in memory, and grow with the headers that the chain derives or reads in ascending order.
+ */
+function createBloomSpans() {
+  /** By the number of their first block. */
+  const spans = new Map<number, BloomSpan>();
+  const firstOf = (number: number): number => number - (number % SPAN_BLOCKS);
+  return {
+    add({ number, logsBloom }: Pick<EvmHeader, "number" | "logsBloom">): void {
+      const first = firstOf(number);
+      const span = spans.get(first) ?? { until: first, bloom: NO_TRANSACTIONS.logsBloom };
+      if (span.until === number)
+        remember(spans, first, { until: number + 1, bloom: union(span.bloom, logsBloom) }, SPANS_MAX);
+    },
+    spanAt(number: number): BloomSpan | null {
+      const span = spans.get(firstOf(number));
+      return span !== undefined && number < span.until ? span : null;
+    },
+  };
+}
+
+const union = (a: Hex, b: Hex): Hex =>
+  b === NO_TRANSACTIONS.logsBloom ? a : `0x${(BigInt(a) | BigInt(b)).toString(16).padStart(512, "0")}`;

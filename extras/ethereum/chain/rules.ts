@@ -1,8 +1,20 @@
 /** The two versions of the derivation. This file is the only place that chooses between them, and that changes from one to the other. */
-import type { Engine } from "@/extras/ethereum/engine/types";
+import type { BlockContext, Engine, Execution } from "@/extras/ethereum/engine/types";
 import { startClock } from "./clock";
-import { addOverrides, contextAfter, type Derivation, type Draft, secondOf } from "./derive";
-import { applyFirstRules } from "./firstRules";
+import {
+  addOverrides,
+  applyStep,
+  candidatesOf,
+  contextAfter,
+  cutQueue,
+  type Derivation,
+  type Draft,
+  decideRequests,
+  executeStep,
+  queuedOf,
+  secondOf,
+  TABLE_BLOCK_GAS_MAX,
+} from "./derive";
 import multicall3 from "./multicall3.json" with { type: "json" };
 import { applySecondRules, startPacing } from "./secondRules";
 import type { EvmGenesis, Pacing, TableBlock } from "./types";
@@ -48,4 +60,34 @@ function addContracts(derivation: Derivation, draft: Draft, source: TableBlock):
   const timestamp = Math.max(secondOf(source.timestampMs), draft.head.timestamp + draft.params.blockSeconds);
   const contracts = SECOND_RULES_CONTRACTS.map(({ address, nonce, code }) => ({ address, nonce: BigInt(nonce), code }));
   addOverrides(derivation, draft, contextAfter(draft, source, timestamp), contracts);
+}
+
+// The first rules of the derivation, for parameters without `evm.rules`. They must never change a block hash.
+
+/** E4 */
+function* applyFirstRules(derivation: Derivation, draft: Draft, source: TableBlock): Iterable<void> {
+  draft.queue = draft.queue.concat(source.transactions.flatMap((_, at) => queuedOf(derivation, source, at) ?? []));
+  decideRequests(draft, source);
+  const timestamp = secondOf(source.timestampMs);
+  const hasWork = () => draft.queue.length > 0 || draft.faucet.unpaid.length > 0;
+  const isTime = () => draft.params.blockSeconds === 0 || timestamp > draft.head.timestamp;
+  let expected = draft.queue.length;
+  for (let gas = 0; hasWork() && gas < TABLE_BLOCK_GAS_MAX && isTime(); yield) {
+    const context = contextAfter(draft, source, timestamp);
+    const execution = executeAll(derivation, draft, context, 2 * expected);
+    applyStep(derivation, draft, context, execution);
+    gas += execution.gasUsed;
+    expected = execution.outcomes.length;
+  }
+  cutQueue(draft);
+}
+
+/**
+ * Has the result of executing all candidates of E5. Copying them all to the engine for each block would take quadratic
+ * time, so the engine gets only the first `count`, and starts again with more if these do not fill the block.
+ */
+function executeAll(derivation: Derivation, draft: Draft, context: BlockContext, count: number): Execution {
+  const execution = executeStep(derivation, draft, context, candidatesOf(draft, count));
+  const isComplete = execution.outcomes.length < count || count >= draft.queue.length;
+  return isComplete ? execution : executeAll(derivation, draft, context, 8 * count);
 }

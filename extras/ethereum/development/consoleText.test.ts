@@ -1,6 +1,6 @@
 import { concat, encodeAbiParameters, type Hex, keccak256, stringToHex } from "viem";
 import { expect, test } from "vitest";
-import { consoleText } from "./consoleText";
+import { consoleText } from "./console";
 
 const ADDRESS = "0xf39Fd6e51aad88F6F4ce6aB8827279cffFb92266";
 

@@ -18,9 +18,8 @@ import { expect, test } from "vitest";
 import { controlPayload } from "@/extras/ethereum/chain/controls";
 import { createTestChain, secondRules, tableBlock } from "@/extras/ethereum/chain/testing/testChain";
 import { createTestServer, STORE_ABI, STORE_CODE, ZERO_ERROR } from "@/extras/ethereum/rpc/testing/testServer";
-import { developmentNode } from "./development";
+import { developmentNode, entriesOf, logLine } from "./development";
 import { DEVELOPMENT_ACCOUNTS } from "./keys";
-import { entriesOf, logLine } from "./log";
 
 const [{ address: account }, { address: to, privateKey }] = DEVELOPMENT_ACCOUNTS;
 const chain = null;

@@ -1,5 +1,7 @@
 /** E17: signs the due states of an open chain, counts the votes of the seats, and stores the newest certified state. */
 
+import type { Hex } from "ox/Hex";
+import type { Vote } from "@/extras/ethereum/certificates/format";
 import { type Certificate, STATE_PERIOD_MS, stateDigest } from "@/extras/ethereum/certificates/format";
 import { votesOfSeats } from "@/extras/ethereum/certificates/signatures";
 import type { OpenChain } from "@/extras/ethereum/chain/chain";
@@ -9,7 +11,6 @@ import { doubled } from "@/lib/base/doubled";
 import { faultyMax, quorum } from "@/lib/protocol/chain/quorum";
 import { type Context, checkVotes, send } from "./context";
 import { type Due, type OwnState, type OwnStates, ownStateOf, STATES_MAX, trim, wholeStates } from "./ownStates";
-import { addVotes, hasVoted, type Tally, votesAt } from "./tally";
 
 export interface Certifier {
   readonly chain: OpenChain;
@@ -167,3 +168,33 @@ export function offerOf({ facts }: Context, { certified, states, tally }: Certif
 }
 
 const OFFERED_STATES = 8;
+
+interface Ballot {
+  readonly tableHeight: number;
+  readonly digest: Hex;
+  readonly vote: Vote;
+}
+
+/** By signing key. Each list ascends by height. */
+type Tally = Map<string, readonly Ballot[]>;
+
+/** E17: the checked votes of each seat. A seat has its own room, so a lying seat displaces only its own votes. */
+const hasVoted = (tally: Tally, signingKey: string, digest: Hex): boolean =>
+  tally.get(signingKey)?.some((ballot) => ballot.digest === digest) ?? false;
+
+function addVotes(tally: Tally, tableHeight: number, digest: Hex, votes: readonly Vote[]): void {
+  for (const vote of votes) {
+    if (hasVoted(tally, vote.signingKey, digest)) continue;
+    const ballots = [...(tally.get(vote.signingKey) ?? []), { tableHeight, digest, vote }];
+    tally.set(vote.signingKey, ballots.sort((a, b) => a.tableHeight - b.tableHeight).slice(-STATES_MAX));
+  }
+}
+
+/** The votes of these seats for each state of one height, in seat order. */
+function votesAt(tally: Tally, seats: readonly string[], height: number): ReadonlyMap<Hex, readonly Vote[]> {
+  const byDigest = new Map<Hex, Vote[]>();
+  for (const seat of seats)
+    for (const { tableHeight, digest, vote } of tally.get(seat) ?? [])
+      if (tableHeight === height) byDigest.set(digest, [...(byDigest.get(digest) ?? []), vote]);
+  return byDigest;
+}

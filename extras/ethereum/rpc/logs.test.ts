@@ -1,6 +1,6 @@
 import { pad, toHex } from "viem";
 import { expect, test, vi } from "vitest";
-import { SPAN_BLOCKS } from "@/extras/ethereum/chain/bloomSpans";
+import { SPAN_BLOCKS } from "@/extras/ethereum/chain/chain";
 import { controlPayload } from "@/extras/ethereum/chain/controls";
 import { ACCOUNTS, createTestChain, secondRules, sign } from "@/extras/ethereum/chain/testing/testChain";
 import { serveChain } from "./testing/testServer";

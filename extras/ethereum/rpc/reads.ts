@@ -2,7 +2,7 @@
 import type { Hex } from "ox/Hex";
 import type { EvmChain } from "@/extras/ethereum/chain/types";
 import { VERSION } from "@/lib/base/version";
-import { invalidParams } from "./errors";
+import { invalidParams, RpcError } from "./errors";
 import { formatBlock, formatReceipt, formatReceipts, formatTransaction, type Place, transactionAt } from "./format";
 import { READ_SLOTS_MAX } from "./limits";
 import {
@@ -22,7 +22,6 @@ import {
   quantity,
 } from "./params";
 import type { Pool } from "./pool";
-import { stateToProve } from "./provenState";
 
 export interface TableReader {
   /** The table's receipt (JSON) of one of its transactions; null if there is none. */
@@ -173,3 +172,24 @@ function parseSlotsByAddress(value: unknown) {
   if (count > READ_SLOTS_MAX) throw invalid("requests", `at most ${READ_SLOTS_MAX} storage keys in all`);
   return accounts;
 }
+
+// The state for `eth_getProof`. On a chain with a Layer 1, users need old proofs to get their ether out (B5).
+
+/** @throws RpcError with geth's code and text. If the state is pruned, the way to get it follows that text. */
+function stateToProve(chain: EvmChain, block: unknown) {
+  try {
+    return parseState(chain, block).state;
+  } catch (error) {
+    if (!(error instanceof RpcError) || chain.genesis.params.l1 === undefined || !PRUNED.test(error.message))
+      throw error;
+    const number = typeof block === "string" && QUANTITY.test(block) ? Number(block) : "<number>";
+    throw new RpcError(
+      error.code,
+      `${error.message}; validators keep the state of the portal's last output: to prove an escape or a withdrawal, start a gateway from "roundtable snapshot copy <validator's folder> --block ${number}"`,
+    );
+  }
+}
+
+const PRUNED = /^(pruned history|historical state)/;
+/** Neither a tag nor a hash. */
+const QUANTITY = /^0x[0-9a-f]{1,13}$/i;

@@ -3,6 +3,7 @@ import { keccak256 } from "ox/Hash";
 import { type Hex, padLeft } from "ox/Hex";
 import { baseFeeAfter, encodeHeader, FIXED_HEADER } from "@/extras/ethereum/chain/header";
 import type { EvmBlock, EvmChain, EvmHeader, EvmTransaction } from "@/extras/ethereum/chain/types";
+import { SYSTEM_CONTRACTS } from "@/extras/ethereum/engine/systemContracts";
 import type {
   Action,
   BlockContext,
@@ -13,17 +14,28 @@ import type {
   SkipReason,
   State,
   Trace,
+  Withdrawal,
 } from "@/extras/ethereum/engine/types";
 import { present } from "@/lib/base/assert";
-import { type CallRequest, callIn } from "./callFields";
+import { type CallRequest, callIn, parseCall } from "./callFields";
 import { reasonText, revertError } from "./calls";
 import { encodeBlock, encodeReceipts, encodeUnsigned, encodeWithdrawal } from "./encodings";
-import { CODES, RpcError } from "./errors";
+import { CODES, invalidParams, RpcError } from "./errors";
 import { bloomOf, formatBlock, formatLog } from "./format";
-import { CALL_GAS_MAX } from "./limits";
-import { bytesOf, type Methods, parseFlag, parseRecord, parseState, quantity } from "./params";
+import { CALL_GAS_MAX, CALL_ITEMS_MAX, SIMULATED_BLOCKS_MAX, SIMULATED_CALLS_MAX } from "./limits";
+import { type BlockOverrides, parseBlockOverrides, parseStateOverrides, type StateOverrides } from "./overrides";
+import {
+  bytesOf,
+  type Methods,
+  parseAddress,
+  parseFlag,
+  parseList,
+  parseRecord,
+  parseState,
+  parseUnsigned,
+  quantity,
+} from "./params";
 import { createOverlay, onlyTrace, startRehearsals } from "./rehearsing";
-import { type PlannedBlock, planBlocks, SIMULATION_CODES } from "./simulationPlan";
 
 interface Simulation {
   readonly chain: EvmChain;
@@ -173,6 +185,89 @@ function checkSender(
   if (call.to === null && call.data.length / 2 - 1 > INIT_CODE_BYTES_MAX)
     throw new RpcError(SIMULATION_CODES.initCodeSize, "max initcode size exceeded");
   return nonce;
+}
+
+// Parses the request of `eth_simulateV1` into a list of consecutive blocks, before anything is executed.
+
+/** The codes that ethereum/execution-apis defines for this method. */
+const SIMULATION_CODES = {
+  halted: -32015,
+  nonceTooLow: -38010,
+  nonceTooHigh: -38011,
+  feeTooLow: -38012,
+  intrinsicGas: -38013,
+  insufficientFunds: -38014,
+  blockFull: -38015,
+  blockNumber: -38020,
+  timestamp: -38021,
+  initCodeSize: -38025,
+  limit: -38026,
+} as const;
+
+/** The method's specification fixes this default, whatever the chain's own pace is. */
+const BLOCK_SECONDS = 12;
+
+interface PlannedBlock extends StateOverrides, BlockOverrides {
+  readonly context: Partial<BlockContext> & Pick<BlockContext, "number" | "timestamp">;
+  readonly calls: readonly CallRequest[];
+  readonly withdrawals: readonly (Withdrawal & { readonly validatorIndex: number })[];
+}
+
+/** Empty blocks fill the gaps between the blocks' numbers. */
+function planBlocks(chain: EvmChain, base: EvmHeader, value: unknown): readonly PlannedBlock[] {
+  const items = parseList(value ?? [], "blockStateCalls", Number.MAX_SAFE_INTEGER);
+  if (items.length === 0) throw invalidParams("empty input");
+  const planned: PlannedBlock[] = [];
+  const last = () => planned.at(-1)?.context ?? base;
+  let callsLeft = SIMULATED_CALLS_MAX;
+  for (const item of items) {
+    const block = parseBlock(chain, item, callsLeft);
+    callsLeft -= block.calls.length;
+    const { number = last().number + 1 } = block.context;
+    if (number <= last().number)
+      throw new RpcError(SIMULATION_CODES.blockNumber, `block numbers must be in order: ${number} <= ${last().number}`);
+    if (number - base.number > SIMULATED_BLOCKS_MAX) throw new RpcError(SIMULATION_CODES.limit, "too many blocks");
+    while (last().number + 1 < number)
+      planned.push({ ...EMPTY, context: { number: last().number + 1, timestamp: last().timestamp + BLOCK_SECONDS } });
+    const earlier = last().timestamp;
+    const { timestamp = earlier + BLOCK_SECONDS } = block.context;
+    if (timestamp <= earlier)
+      throw new RpcError(SIMULATION_CODES.timestamp, `block timestamps must be in order: ${timestamp} <= ${earlier}`);
+    planned.push({ ...block, context: { ...block.context, number, timestamp } });
+  }
+  return planned;
+}
+
+const EMPTY = { overrides: [], precompiles: [], blobBaseFee: null, calls: [], withdrawals: [] } as const;
+
+function parseBlock(chain: EvmChain, value: unknown, callsMax: number) {
+  const { blockOverrides, stateOverrides, calls } = parseRecord(value, "blockStateCalls");
+  const items = parseList(calls ?? [], "calls", Number.MAX_SAFE_INTEGER);
+  if (items.length > callsMax)
+    throw new RpcError(SIMULATION_CODES.limit, `too many calls: the limit is ${SIMULATED_CALLS_MAX}`);
+  const state = parseStateOverrides(stateOverrides);
+  // No limit of the request applies to the gas of system calls.
+  for (const { address, code } of state.overrides)
+    if (code !== null && SYSTEM_CONTRACTS.some((contract) => contract.address === address))
+      throw invalidParams(`the code of the system contract ${address} cannot be overridden in a simulation`);
+  const { withdrawals } = parseRecord(blockOverrides ?? {}, "block override");
+  return {
+    ...state,
+    ...parseBlockOverrides(blockOverrides, ["beaconRoot", "withdrawals"]),
+    calls: items.map((call) => parseCall(chain, call)),
+    withdrawals: parseList(withdrawals ?? [], "withdrawals", CALL_ITEMS_MAX).map(parseWithdrawal),
+  };
+}
+
+function parseWithdrawal(value: unknown): PlannedBlock["withdrawals"][number] {
+  const fields = parseRecord(value, "withdrawal");
+  const count = (name: string) => Number(parseUnsigned(fields[name] ?? "0x0", name, 53));
+  return {
+    index: count("index"),
+    validatorIndex: count("validatorIndex"),
+    address: parseAddress(fields.address),
+    amountGwei: count("amount"),
+  };
 }
 
 const REASON_CODES: { readonly [Reason in SkipReason]?: number } = {

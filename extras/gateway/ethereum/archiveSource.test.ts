@@ -10,7 +10,7 @@ import { defaultEvm, EVM_MAX_TX_BYTES } from "@/lib/protocol/chain/evmParams";
 import { DEDUP_WINDOW_RANGE } from "@/lib/protocol/chain/params";
 import { growingChain } from "@/lib/protocol/lightClient/testing/growingChain";
 import { txOf } from "@/lib/protocol/lightClient/testing/realChain";
-import { archiveSource } from "./archiveSource";
+import { archiveSource } from "./tableServices";
 
 test("the EVM worker is fed each block's decryption shares and validator set, even if the shares need several archive reads", async () => {
   const chain = await growingChain({ dedupWindow: DEDUP_WINDOW_RANGE[0], sealedMax: 1 });

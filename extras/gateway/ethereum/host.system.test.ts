@@ -11,7 +11,7 @@ import { createListeners } from "@/lib/base/listeners";
 import { defaultEvm } from "@/lib/protocol/chain/evmParams";
 import { lateChain } from "@/lib/protocol/lightClient/testing/growingChain";
 import { txOf } from "@/lib/protocol/lightClient/testing/realChain";
-import { archiveSource } from "./archiveSource";
+import { archiveSource } from "./tableServices";
 
 /** A gateway whose archive has the blocks from `first` to 2. */
 async function serve(first: number) {

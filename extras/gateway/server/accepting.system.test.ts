@@ -1,7 +1,7 @@
 import { once } from "node:events";
 import { type AddressInfo, connect, createServer } from "node:net";
 import { expect, test } from "vitest";
-import { afterAccepting } from "./accepting";
+import { afterAccepting } from "./server";
 
 test("tasks scheduled while the server accepts a connection run afterwards in order, and other tasks run immediately", async () => {
   const server = createServer((socket) => socket.destroy());

@@ -1,7 +1,7 @@
 /** Listens for the gateway's HTTP interface. */
 import { once } from "node:events";
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
-import type { AddressInfo } from "node:net";
+import type { AddressInfo, Server } from "node:net";
 import { getRequestListener } from "@hono/node-server";
 import { L1_PATH, RPC_PATH, replyToL1, replyToRpc } from "@/extras/gateway/ethereum/rpcRoute";
 import { createRpcSockets, STOPPING_REFUSAL } from "@/extras/gateway/ethereum/rpcSockets";
@@ -15,7 +15,6 @@ import { originOfAddress } from "@/lib/server/http/reach";
 import { respondToClientError, respondWithRefusal, validateHost } from "@/lib/server/http/refusals";
 import { FRONT_OPTIONS, STUCK_MS } from "@/lib/server/http/serverOptions";
 import { watchClients } from "@/lib/server/http/timeouts";
-import { afterAccepting } from "./accepting";
 import type { AppDeps } from "./admission";
 import { createApp } from "./app";
 import { type Borrower, createBorrower } from "./borrower";
@@ -151,4 +150,34 @@ function directRouteOf({ method, url = "", headers }: IncomingMessage): DirectRo
   if (isL1Url(url)) return { path: L1_PATH, reply: replyToL1 };
   const target = targetOf(url, headers.host);
   return target && { path: target.route.path, reply: (deps, exchange) => replyToSubmit(deps, exchange, target) };
+}
+
+// Gives new connections priority over submissions. Node accepts one connection in each turn of its event loop, and the
+// turns of a busy gateway are long. A client that opens a connection for every unanswered request would see some of its
+// requests wait for seconds in the listen queue, while later ones pass on connections that are already open.
+
+/** Submissions wait at most this long, however many connections keep arriving. */
+const HOLD_MS_MAX = 100;
+
+/** Returns a function that calls `run` at once, or, while connections are being accepted, afterwards and in order. */
+export function afterAccepting(server: Server): (run: () => void) => void {
+  let held: (() => void)[] | null = null;
+  let hasAccepted = false;
+
+  function endTurn(untilMs: number): void {
+    const mayHaveMore = hasAccepted;
+    hasAccepted = false;
+    if (mayHaveMore && performance.now() < untilMs) return void setImmediate(endTurn, untilMs);
+    const due = held ?? [];
+    held = null;
+    for (const run of due) run();
+  }
+
+  server.on("connection", () => {
+    hasAccepted = true;
+    if (held !== null) return;
+    held = [];
+    setImmediate(endTurn, performance.now() + HOLD_MS_MAX);
+  });
+  return (run) => (held === null ? run() : void held.push(run));
 }

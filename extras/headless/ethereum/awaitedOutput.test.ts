@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { CertifiedView } from "@/extras/bridge/format/view";
-import { createAwaitedOutput } from "./awaitedOutput";
+import { createAwaitedOutput } from "./execution";
 
 const certified = (number: number, deposits: number, nextCommittee: `0x${string}` = "0x01"): CertifiedView => ({
   output: {

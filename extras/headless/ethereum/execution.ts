@@ -4,9 +4,10 @@
  */
 
 import { join } from "node:path";
-import type { L1Endpoint, NewestOutput } from "@/extras/bridge/format/view";
+import type { BridgeView, L1Endpoint, NewestOutput } from "@/extras/bridge/format/view";
 import type { EvmGenesis } from "@/extras/ethereum/chain/types";
 import type { ExecutorStatus } from "@/extras/ethereum/executor/types";
+import type { BlockSource } from "@/extras/ethereum/host/feed";
 import {
   createRestartLoop,
   KEEP_TRYING,
@@ -14,6 +15,7 @@ import {
   type RestartPlan,
   type RestartPolicy,
 } from "@/extras/ethereum/host/restartLoop";
+import type { SessionBlocks } from "@/extras/ethereum/host/sessionBlocks";
 import { sessionBlocks } from "@/extras/ethereum/host/sessionBlocks";
 import { takeRestored } from "@/extras/ethereum/snapshotFile/restored";
 import { chainFileIn, evmGenesisOf } from "@/extras/ethereum/thread/plan";
@@ -21,12 +23,11 @@ import type { HeadlessEvent } from "@/extras/headless/events";
 import { present } from "@/lib/base/assert";
 import { describeFileError } from "@/lib/base/fileError";
 import { messageOf } from "@/lib/base/messageOf";
+import { sleep } from "@/lib/base/sleep";
 import { hasStateCertificates } from "@/lib/protocol/chain/stateBinding";
 import type { TableLink } from "@/lib/validator/port/execution";
 import type { Session } from "@/lib/validator/session/session";
 import { paramsIn } from "@/lib/validator/session/state";
-import { createAwaitedOutput } from "./awaitedOutput";
-import { createLagClock, inBatches } from "./executionPace";
 import { createStateLog } from "./signals";
 import { type Ending, startThread, type Thread } from "./thread";
 
@@ -235,4 +236,50 @@ function recover(state: State, ending: Ending, detail: string): void {
   state.failure = { detail, tipHeight: state.session.store.getState().view.tip.height };
   if (state.restarts.failed(ending)?.isDamaged)
     warn("state-damaged", `the Ethereum state will be loaded again, and its file renamed to ${state.file}.damaged`);
+}
+
+// B5: a relayer leaves most outputs out, so a validator expects only some of them on the Layer 1.
+
+/** The returned function gives the lowest number that the portal's output can have once it has every deposit and handover. */
+export function createAwaitedOutput() {
+  let awaited = 0;
+  return ({ certified }: Pick<BridgeView, "certified">, portal: NewestOutput["status"]): number => {
+    for (const { output } of certified) {
+      const withDeposit = portal && output.deposits > portal.executed ? portal.outputNumber + 1 : 1;
+      awaited = Math.max(awaited, output.committee === output.nextCommittee ? withDeposit : output.number);
+    }
+    return awaited;
+  };
+}
+
+// How often a validator's executor gets blocks, and how far it trails the table.
+
+/** An eighth of the period of states (E16), so a certificate is hardly later. */
+const BATCH_MS = 250;
+
+/**
+ * Collects new blocks during a pause, because each read of the store runs on the thread that votes. Blocks that were
+ * already final at the end of the last pause are read at once.
+ */
+export function inBatches(source: SessionBlocks): BlockSource {
+  let collected = 0;
+  async function collect(from: number) {
+    await sleep(BATCH_MS);
+    collected = source.height();
+    return source.read(from);
+  }
+  return { ...source, read: (from) => (from > collected && from <= source.height() ? collect : source.read)(from) };
+}
+
+/**
+ * Times one block after another, from the call that shows it final to the call that shows it executed. A lag in blocks would
+ * not do, because a table makes between one block a minute and hundreds a second.
+ */
+export function createLagClock(): (executed: number, tip: number) => number {
+  let [timed, sinceMs, lastMs] = [0, performance.now(), 0];
+  return (executed, tip) => {
+    const nowMs = performance.now();
+    if (executed >= timed) [timed, sinceMs, lastMs] = [tip, nowMs, nowMs - sinceMs];
+    return executed >= tip ? 0 : Math.max(lastMs, nowMs - sinceMs);
+  };
 }

@@ -1,7 +1,7 @@
 /** What an operator sees of the executor of an Ethereum chain, at a gateway and at a validator: gauges and log events. */
 import type { ExecutorStatus } from "@/extras/ethereum/executor/types";
 import { describeSeat } from "@/extras/headless/attendance";
-import type { HeadlessEvent } from "@/extras/headless/events";
+import type { Emit } from "@/extras/headless/events";
 import type { View } from "@/lib/trace/view";
 
 /** Each gauge's name without the prefix, its help text, and its value, which is undefined while it is not known. */
@@ -60,7 +60,6 @@ const PROGRESS_EVERY_MS = 5_000;
 /** A validator that alternates between right and wrong votes must not flood the log. */
 const DIFFERS_AGAIN_MS = 600_000;
 
-type Emit = (event: HeadlessEvent) => void;
 type Look = (status: ExecutorStatus, view: View, nowMs: number) => void;
 
 /** Call the result for each new status, and also on a timer or for each block. `nowMs` is monotonic. */

@@ -4,18 +4,20 @@
  * name. An import that was cut off is done again or finished at the next start.
  */
 
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { type IdentityRecord, identityRecord } from "@/extras/headless/seats/identityRecord";
-import { fillNew, identityPut, renameDurably } from "@/extras/headless/seats/sqliteSeat";
+import { FLOOR_LOST, fillNew, identityPut, renameDurably } from "@/extras/headless/seats/sqliteSeat";
 import type { Bytes } from "@/lib/base/bytes";
 import { syncFolder } from "@/lib/base/files/durable";
 import { removeTree } from "@/lib/base/files/rename";
 import { taggedHash } from "@/lib/protocol/crypto/hash";
 import { unguard } from "@/lib/validator/storage/checksum";
+import type { Reader } from "@/lib/validator/storage/engine";
 import { type Change, TABLES } from "@/lib/validator/storage/engine";
+import { onwards } from "@/lib/validator/storage/keys";
+import { heightRecord, open } from "@/lib/validator/storage/records";
 import { readLog } from "./segments";
-import { slotChanges } from "./slots";
 
 /**
  * Brings `<folder>.db` to where the seat is complete in it. Does nothing if there is no folder that holds a key. The caller
@@ -60,3 +62,32 @@ function readIdentity(folder: string): IdentityRecord | undefined {
 /** Logs with an index in pages have the second name. */
 const logName = (folder: string): string => (existsSync(join(folder, "log2")) ? "log2" : "log");
 const logSecret = ({ vrfSecret }: IdentityRecord): Bytes => taggedHash("rt/log/v1", vrfSecret);
+
+// P16: the vote slots of a seat's folder. Each has a file of its own besides its record in the log, and either may be
+// damaged or missing; a vote that one of them holds was perhaps sent.
+
+/**
+ * What has to change after the log was copied, for the slots to hold every vote.
+ * @param folder with the files
+ * @param whole false if the log has lost something: the vote floor counts as damaged then, until it is raised (P17)
+ */
+async function slotChanges(folder: string, reader: Reader, whole: boolean): Promise<readonly Change[]> {
+  const floor = open("marks", "floor", heightRecord, await reader.get("marks", "floor"));
+  const counting = onwards(typeof floor === "number" ? floor : 0);
+  const logged = new Map((await reader.entries("slots", counting)).map(({ key, value }) => [key, value]));
+  const changes: Change[] = [];
+  let isComplete = whole;
+  for (const name of readdirSync(folder)) {
+    const key = name.replaceAll("-", "/");
+    if (key < counting.from) continue;
+    const value = new Uint8Array(readFileSync(join(folder, name)));
+    const inLog = logged.get(key);
+    isComplete &&= inLog !== undefined;
+    // An intact file wins: if the two differ, another process voted.
+    if (inLog === undefined || isIntact(key, value)) changes.push({ type: "put", table: "slots", key, value });
+  }
+  if (!isComplete) changes.push(FLOOR_LOST);
+  return changes;
+}
+
+const isIntact = (key: string, value: Bytes): boolean => unguard(`slots/${key}`, value) !== undefined;

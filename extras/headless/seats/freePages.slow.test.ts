@@ -7,7 +7,7 @@ import { end } from "@/extras/headless/testing/end";
 import { testFolder } from "@/lib/base/files/testing/folders";
 import type { Change } from "@/lib/validator/storage/engine";
 import { openSqliteEngine, type SqliteEngine } from "./sqliteEngine";
-import { isWalDamaged } from "./walDamage";
+import { isWalDamaged } from "./sqliteSeat";
 
 const MIB = 2 ** 20;
 const RECORDS = Array.from({ length: 160 }, (_, index) => ({

@@ -1,20 +1,22 @@
 /** Opens the database that several servers share, and keeps this server's in-memory copy up to date. */
 
+import { sql } from "kysely";
+import type { DatabaseHealth } from "@/extras/postgres/client/health";
 import { DatabaseFailure, databaseMetrics, healthOf } from "@/extras/postgres/client/health";
 import { openPostgres, type Postgres, TIMING, type Timing, untilAvailable } from "@/extras/postgres/client/postgres";
+import type { RelayNews } from "@/lib/server/hub";
 import type { SharedDatabase } from "@/lib/server/instance";
+import type { MomentStore } from "@/lib/server/moments/moments";
 import type { Listeners, OnChange, Rooms } from "@/lib/server/rooms/rooms";
 import { createRoomClock, type RoomClock } from "./clock";
-import { createEcho } from "./echo";
 import { hearNews, type News, readNews } from "./news";
-import { createRelayNews, RELAY_CHANNEL } from "./relayNews";
 import { FORGET_MS } from "./replica";
 import { CHANNEL, createRoomLog } from "./roomLog";
-import { createSharedMoments } from "./sharedMoments";
 import { createSharedRemotes, REMOTES_CHANNEL, type SharedRemotes } from "./sharedRemotes";
 import { createSharedRooms } from "./sharedRooms";
 import { createSigns, notifySigns, SIGNS_CHANNEL } from "./signs";
-import { ROOM_SCHEMA, type RoomTables } from "./tables";
+import type { Database } from "./tables";
+import { failed, ROOM_SCHEMA, type RoomTables } from "./tables";
 
 /**
  * Only the first server to read the clock sees that the database has reverted. The others find out by rereading their
@@ -148,6 +150,93 @@ function attend(deps: AttendDeps, onChange: OnChange, listeners: Listeners): Att
     close() {
       for (const timer of timers) clearInterval(timer);
       news.close();
+    },
+  };
+}
+
+const RELAY_CHANNEL = "room_relays";
+
+/** Short notices between the relays of several servers (relay/splits.ts). Packets never pass through the database. */
+function createRelayNews(database: Database): RelayNews & { hear(news: string): void } {
+  let listener: ((news: string) => void) | undefined;
+  return {
+    // A notice that is lost is repeated while its cause lasts.
+    emit: (news) => void sql`select pg_notify(${RELAY_CHANNEL}, ${news})`.execute(database).catch(() => undefined),
+    listen(hear) {
+      listener = hear;
+    },
+    hear: (news) => listener?.(news),
+  };
+}
+
+/** Shared moments in the database, for servers that have no folder in common. */
+const createSharedMoments = (database: Database): MomentStore => ({
+  async list() {
+    const { rows } = await sql<{ readonly id: string; readonly bytes: number; readonly stored_ms: number }>`
+      select id, length(bytes) as bytes, stored_ms from moments`
+      .execute(database)
+      .catch(failed);
+    return rows.map(({ id, bytes, stored_ms: storedMs }) => ({ id, bytes, storedMs }));
+  },
+  async write(id, bytes, nowMs) {
+    const row = { id, bytes: Buffer.from(bytes), stored_ms: nowMs };
+    await database.insertInto("moments").values(row).execute().catch(failed);
+  },
+  async read(id) {
+    const query = database.selectFrom("moments").selectAll().where("id", "=", id);
+    const row = await query.executeTakeFirst().catch(failed);
+    return row === undefined ? null : { bytes: new Uint8Array(row.bytes), storedMs: row.stored_ms };
+  },
+  async remove(id) {
+    await database.deleteFrom("moments").where("id", "=", id).execute().catch(failed);
+  },
+});
+
+/** Numbers of sends without any notification, after which the server starts polling, and reports and reconnects. */
+const UNHEARD = { poll: 3, report: 5 };
+/** A pooler in transaction mode lets an occasional notification through, so recovery requires several in a row. */
+const HEARD_MIN = 3;
+
+const NO_ECHO = new DatabaseFailure(
+  "no-notifications",
+  "this server polls once a second instead. LISTEN needs a direct connection, or a pooler in session mode",
+);
+
+interface Echo {
+  /** True while the server has to poll. */
+  isMissing(): boolean;
+  /** The database has accepted a notification from this server. */
+  sent(): void;
+  /** A notification has arrived. */
+  heard(): void;
+}
+
+/**
+ * Checks that notifications arrive. A server broadcasts keep-alives once a second, even if the list is empty, and
+ * receives its own broadcasts. It must therefore receive a notification at least that often.
+ */
+export function createEcho(health: Pick<DatabaseHealth, "report">, reconnect: () => void): Echo {
+  let isMissing = false;
+  let unheard = 0;
+  /** The number of consecutive sends that were followed by a notification. */
+  let run = 0;
+  return {
+    isMissing: () => isMissing,
+    sent() {
+      unheard += 1;
+      if (unheard < UNHEARD.poll) return;
+      isMissing = true;
+      run = 0;
+      if (unheard % UNHEARD.report !== 0) return;
+      health.report("notifications", NO_ECHO);
+      reconnect();
+    },
+    heard() {
+      if (unheard > 0) run += 1;
+      unheard = 0;
+      if (run < HEARD_MIN) return;
+      isMissing = false;
+      health.report("notifications", null);
     },
   };
 }

@@ -1,7 +1,7 @@
 /** When a server takes its notifications for missing, and for working again. */
 import { expect, test } from "vitest";
 import { createDatabaseHealth } from "@/extras/postgres/client/health";
-import { createEcho } from "./echo";
+import { createEcho } from "./connect";
 
 test.each([
   ["arrive one by one", "shshshshshsh", "ok", false, 0],

@@ -3,7 +3,7 @@ import { createStore } from "zustand/vanilla";
 import type { Player, PlayerState } from "@/lib/page/state/history/player";
 import { type SandboxStatus, SETTINGS } from "@/lib/validator/port/sandbox";
 import type { SandboxState } from "./sandboxClient";
-import { createSandboxPlayer } from "./sandboxPlayer";
+import { createSandboxPlayer } from "./sandboxTab";
 
 test("play and step control the simulation, but only move through history while the user views a past event", () => {
   const done: string[] = [];

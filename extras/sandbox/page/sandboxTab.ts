@@ -1,11 +1,13 @@
 /** The page's state for a sandbox. It has the interface of a live table, so that every view can display both. */
 
 import { ADDED_SCENARIOS, SANDBOX_SCENARIOS } from "@/extras/sandbox/scenarios";
+import { toHex } from "@/lib/base/bytes";
 import { lacksGpu } from "@/lib/page/state/browser/gpu";
 import { watched } from "@/lib/page/state/browser/outdated";
 import { createDisplayedView } from "@/lib/page/state/display/displayedView";
 import { measureFrame } from "@/lib/page/state/display/pace";
 import { paymentReader } from "@/lib/page/state/history/paymentReader";
+import type { Player } from "@/lib/page/state/history/player";
 import { traceTextOf } from "@/lib/page/state/history/tabTrace";
 import { createTimeTravel } from "@/lib/page/state/history/timeTravel";
 import { holdFailures } from "@/lib/page/state/lab/holdFailures";
@@ -13,6 +15,7 @@ import { createLab, type Stage } from "@/lib/page/state/lab/lab";
 import { performOnMarket } from "@/lib/page/state/lab/marketActs";
 import { NO_PRACTICE } from "@/lib/page/state/lab/practice";
 import type { Tab } from "@/lib/page/state/tab";
+import { freshSalt } from "@/lib/page/state/transactions/draft";
 import { createLoad, loadClock } from "@/lib/page/state/transactions/load";
 import { createSubmissions, submitted } from "@/lib/page/state/transactions/submissions";
 import { isPaying } from "@/lib/validator/port/sandbox";
@@ -21,9 +24,7 @@ import { createApi } from "@/lib/validator/session/api";
 import type { Faults } from "@/lib/validator/session/faults";
 import type { Session } from "@/lib/validator/session/session";
 import { createSandboxClient, type Sandbox, type Screen } from "./sandboxClient";
-import { createSandboxPlayer } from "./sandboxPlayer";
 import { createSandboxSession } from "./sandboxSession";
-import { submitAnew } from "./submitAnew";
 
 export interface SandboxTab extends Tab {
   readonly sandbox: Sandbox;
@@ -183,4 +184,40 @@ function createSandboxStage(sandbox: Sandbox, session: Session): Stage {
       return null;
     },
   };
+}
+
+/**
+ * The player of a sandbox. While the newest view is displayed, its controls move the table itself; while an earlier
+ * moment is held, they only move the displayed view.
+ */
+export function createSandboxPlayer(
+  sandbox: Pick<Sandbox, "store" | "run" | "step" | "seek">,
+  timeTravel: Player,
+): Player {
+  const status = () => sandbox.store.getState().status;
+  const isLive = (): boolean => timeTravel.store.getState().mode === "live";
+  return {
+    ...timeTravel,
+    toggle() {
+      if (isLive()) sandbox.run((status()?.speed ?? 0) > 0 ? 0 : 1);
+      else timeTravel.toggle();
+    },
+    stepEvent(step) {
+      if (!isLive()) timeTravel.stepEvent(step);
+      else if (step === 1) sandbox.step("event");
+      else sandbox.seek(Math.max(0, (status()?.instant.events ?? 0) - 1));
+    },
+    stepRound(step) {
+      if (isLive() && step === 1) sandbox.step("round");
+      else timeTravel.stepRound(step);
+    },
+  };
+}
+
+// Submits a typed text in a sandbox. As at a live table, the same text twice makes two transactions (P19).
+
+/** Only a repeated text gets a random salt, so that the same steps otherwise give the same run. */
+export async function submitAnew(sandbox: Sandbox, seat: number, text: string): ReturnType<Sandbox["submit"]> {
+  const first = await sandbox.submit(seat, text);
+  return first.duplicate ? sandbox.submit(seat, text, { salt: toHex(freshSalt()) }) : first;
 }

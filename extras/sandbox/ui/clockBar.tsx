@@ -1,19 +1,20 @@
 "use client";
 /** The controls of a sandbox: its clock, a link to the moment, and the debugger behind Settings. */
-import { GitFork, Pause, Play, RotateCcw, Settings2, SkipForward, StepForward } from "lucide-react";
+import { GitFork, Pause, Play, RotateCcw, Settings2, SkipForward, StepForward, Waypoints } from "lucide-react";
 import { useId, useState } from "react";
 import { Button } from "@/components/ui/button";
 import { cn } from "@/components/ui/cn";
 import { CopyButton } from "@/components/ui/copyButton";
+import { Popover } from "@/components/ui/popover";
+import { Slider } from "@/components/ui/slider";
 import { Tooltip } from "@/components/ui/tooltip";
 import type { Sandbox } from "@/extras/sandbox/page/sandboxClient";
 import { formatPosition, stepPosition } from "@/lib/page/state/history/position";
 import { useLiveView, useTab } from "@/lib/page/state/useTab";
 import { seatName } from "@/lib/trace/selectors/rounds";
-import { type SandboxStatus, SETTINGS } from "@/lib/validator/port/sandbox";
+import { LOSS_PERCENT_MAX, type Network, type SandboxStatus, SETTINGS } from "@/lib/validator/port/sandbox";
 import { formatInstant, whyNoLink } from "@/lib/validator/port/sandboxLink";
 import { EmbedButton } from "./embedButton";
-import { NetworkMenu } from "./networkMenu";
 import { Rewind } from "./rewind";
 import { SettingsMenu } from "./settingsMenu";
 import { useSandboxState } from "./useSandbox";
@@ -242,5 +243,48 @@ function LinkButton({ sandbox }: PartProps) {
         </span>
       )}
     </>
+  );
+}
+
+/** Longer than the way round the earth. */
+const SLIDER_MS_MAX = 1_000;
+
+/**
+ * Sliders for the delay and loss of all links. A change is recorded as a command, so rewinding undoes it and a link
+ * repeats it.
+ */
+function NetworkMenu({ sandbox }: { readonly sandbox: Sandbox }) {
+  const network = useSandboxState(sandbox, ({ status }) => status?.network ?? SETTINGS);
+  const set = (change: Partial<Network>) => void sandbox.perform({ type: "network", ...network, ...change });
+  return (
+    <Popover
+      label="Network conditions"
+      trigger={
+        <Button size="sm" variant="ghost">
+          <Waypoints /> {`${network.delayMs} ms, ${network.lossPercent} %`}
+          <span className="sr-only">delay and loss of every link</span>
+        </Button>
+      }
+    >
+      <p className="mb-2 text-muted text-sm">
+        Sets the mean message delay and the loss rate of every link, from now on.
+      </p>
+      <Slider
+        label="Delay"
+        value={network.delayMs}
+        max={SLIDER_MS_MAX}
+        step={5}
+        words={(delayMs) => `${delayMs} ms`}
+        onCommit={(delayMs) => set({ delayMs })}
+      />
+      <Slider
+        label="Loss"
+        value={network.lossPercent}
+        max={LOSS_PERCENT_MAX}
+        step={1}
+        words={(percent) => `${percent} %`}
+        onCommit={(lossPercent) => set({ lossPercent })}
+      />
+    </Popover>
   );
 }

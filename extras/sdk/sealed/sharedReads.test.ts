@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { createSharedReads } from "./sharedReads";
+import { createSharedReads } from "./waitForOpening";
 
 const NEVER = Number.POSITIVE_INFINITY;
 const create = () => createSharedReads<number, string>((text) => text.length, 4);

@@ -5,17 +5,17 @@
  */
 
 import type { SimConfig, Weakness } from "@/extras/simulator/world/config";
-import { chance, integer, pick, type Random, randomStream, shuffled } from "@/extras/simulator/world/random";
-import { AWAY_RANGE_MS, CHANGE_BYTES_MIN } from "@/lib/protocol/chain/params";
+import { calmConfig } from "@/extras/simulator/world/config";
+import { chance, integer, pick, type Random, randomStream, shuffled, unit } from "@/extras/simulator/world/random";
+import { AWAY_RANGE_MS, CHANGE_BYTES_MIN, PRESETS } from "@/lib/protocol/chain/params";
+import type { BehaviourName } from "@/lib/validator/faults/catalogue";
 import { BEHAVIOUR_NAMES } from "@/lib/validator/faults/catalogue";
 import { mixedConfig, withOwedAnswers } from "./envelopeMixes";
 import { envelopeConfig } from "./envelopeSwarm";
 import { historyConfig } from "./historySwarm";
-import { lateRoundsOf, longHeightOf } from "./lateRoundSwarm";
 import { withProbe } from "./probeSwarm";
 import { farStragglerOf, stragglerOf } from "./stragglerSwarm";
 import { configOf } from "./swarm";
-import { thinUplinksOf } from "./uplinkSwarm";
 import { sometimesVersion3, version3, windowConfig } from "./windowSwarm";
 
 /** The share of the swarm's tables whose validator set changes, and the maximum size of those tables. */
@@ -190,3 +190,71 @@ const liar = (random: Random, seat: number): Weakness => ({
   kind: "liar",
   behaviours: shuffled(random, BEHAVIOUR_NAMES).slice(0, integer(random, 1, 3)),
 });
+
+// Draws runs about later rounds, which independent faults rarely reach. An illegal proposal (P7, P8) needs a liar that is drawn
+// as proposer right after a round in which a block was proposed but did not become final.
+
+const SEATS = 4;
+const ROUNDS = 60;
+const PROPOSALS: readonly BehaviourName[] = ["propose afresh", "replay block", "claim carried"];
+
+/** The liar withholds its finality votes, so that one lost vote is enough to leave an attested block undecided. */
+function lateRoundsOf(seed: number): SimConfig {
+  const random = randomStream(seed, "late rounds");
+  const calm = calmConfig(SEATS, PRESETS.fast);
+  const behaviours: BehaviourName[] = [pick(random, PROPOSALS), "withhold finality"];
+  return {
+    ...calm,
+    variant: seed,
+    chaosMs: ROUNDS * PRESETS.fast.roundMs,
+    network: { ...calm.network, loss: 0.15 + 0.2 * unit(random) },
+    load: { transactions: integer(random, 0, 20), sizeMax: 40 },
+    weak: [{ seat: integer(random, 0, SEATS - 1), kind: "liar", behaviours }],
+  };
+}
+
+/** Enough for twenty rounds at the longest deadline. */
+const LONG_HEIGHT_ROUNDS = 320;
+
+/** P44: a height goes beyond the rounds that may be skipped, while one validator is silent. */
+function longHeightOf(seed: number): SimConfig {
+  const random = randomStream(seed, "long height");
+  const calm = calmConfig(SEATS, PRESETS.fast);
+  const longHeights = { absent: integer(random, 0, SEATS - 1), rounds: integer(random, 17, 22) };
+  return {
+    ...calm,
+    variant: seed,
+    chaosMs: LONG_HEIGHT_ROUNDS * PRESETS.fast.roundMs,
+    network: { ...calm.network, longHeights },
+    load: { transactions: integer(random, 0, 20), sizeMax: 40 },
+  };
+}
+
+const CHAOS_MS = 8_000;
+/** In bytes per millisecond: 1 to 3 Mbit/s. A faster uplink would need more transactions to fill it. */
+const UPLINKS = [125, 125, 250, 375];
+
+/** Draws the runs with finite uplinks and large transactions (S38). Their links lose nothing, but some break, and hosts restart. */
+function thinUplinksOf(seed: number): SimConfig {
+  const random = randomStream(seed, "uplinks");
+  const calm = calmConfig(pick(random, [4, 4, 5, 7]), pick(random, [PRESETS.fast, PRESETS.live]));
+  const [uplink, sizeMax] = [pick(random, UPLINKS), pick(random, [16_000, 60_000, 60_000])];
+  // The share of each uplink that one copy of each transaction needs, roughly.
+  const share = pick(random, [0.5, 1, 1.5]);
+  const sometimes = (everyMs: number): number => (chance(random, 0.3) ? everyMs : 0);
+  return sometimesVersion3(seed, {
+    ...calm,
+    variant: seed,
+    observers: integer(random, 0, 1),
+    chaosMs: CHAOS_MS,
+    network: { ...calm.network, delay: { kind: "constant", meanMs: 25 }, uplink, deathEveryMs: sometimes(3_000) },
+    node: {
+      ...calm.node,
+      crashEveryMs: sometimes(4_000),
+      downMs: 1_000,
+      pauseEveryMs: sometimes(4_000),
+      pauseMs: 2_000,
+    },
+    load: { transactions: Math.ceil((share * uplink * CHAOS_MS) / (sizeMax / 2)), sizeMax },
+  });
+}

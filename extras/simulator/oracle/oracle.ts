@@ -10,12 +10,16 @@ import type { PeerId } from "@/lib/base/peer";
 import type { Rejection } from "@/lib/protocol/chain/rejection";
 import type { SlotMessage } from "@/lib/protocol/chain/votes";
 import type { StandDownReason } from "@/lib/protocol/consensus/effect";
+import { agenda } from "@/lib/trace/agenda";
+import { BEFORE_ALL, reduceAll } from "@/lib/trace/reduce";
+import { readBase } from "@/lib/trace/traceBase";
+import { readEvent } from "@/lib/trace/traceEvents";
 import type { NodeEffect, NodeInput, NodeNote } from "@/lib/validator/machine/state/effect";
+import { agendaViewOf } from "@/lib/validator/recording/agenda";
 import { judgeAccess } from "./access";
 import { judgeAdmission, judgeAwake, noteAdmission } from "./admission";
 import { judgePruned, markAnswered, notePooled } from "./answers";
 import { type Before, judgeBehaviour, lookBefore, markForwarding } from "./behaviour";
-import { judgeBounds } from "./bounds";
 import { judgeCertificate } from "./certificates";
 import { judgeDisks, judgeFinal, judgeFound } from "./chain";
 import { judgeAnswered, judgeSecrecy } from "./envelopes";
@@ -33,7 +37,6 @@ import { latestSet } from "./setBooks";
 import { judgeSet } from "./sets";
 import { judgeSilence, noteSilence, noteStatus, noteTimer } from "./silence";
 import { fail, freshHostBook, hostBook } from "./state";
-import { judgeAgenda, judgeTraces } from "./traces";
 import {
   judgeForgetful,
   judgeIntent,
@@ -232,4 +235,79 @@ function onUnjudged({ oracle }: World, host: Host, effect: NodeEffect): void {
   const [a, b] = effect.certificates;
   const liars = a.signers.filter((seat) => b.signers.includes(seat));
   oracle.halts.push({ host: host.index, height: a.height, liars });
+}
+
+/** A trace file can begin with the view after any event, but reading a view costs as much as hundreds of events. */
+const VIEW_EVERY = 500;
+
+/** S39: whatever a correct host admits, the replay page can read its trace. Checked in runs with the dial `boundaries`. */
+function judgeTraces({ config, recording, hosts }: World): void {
+  if (!config.boundaries || recording === null) return;
+  for (const host of hosts.filter(isCorrect)) {
+    const events = recording.lines.flatMap((line) =>
+      line.type === "host" && line.host === host.index ? line.event : [],
+    );
+    for (const event of events) {
+      const read = readEvent(event, event.seq);
+      if (!read.ok) unreadable(host, read.error);
+    }
+    let view = BEFORE_ALL;
+    for (let at = 0; at < events.length; at += VIEW_EVERY) {
+      view = reduceAll(view, events.slice(at, at + VIEW_EVERY));
+      const read = readBase(view);
+      if (!read.ok) unreadable(host, read.error);
+    }
+  }
+}
+
+/** A real validator also traces its agenda, which repeats what the standings of its peers say. */
+function judgeAgenda({ config }: World, host: Host, input: NodeInput): void {
+  if (!config.boundaries || host.node === null || input.type !== "message" || input.message.type !== "standing") return;
+  const error = agenda(agendaViewOf(host.node), "agenda");
+  if (error !== null) unreadable(host, error);
+}
+
+const unreadable = ({ index }: Host, error: string): never =>
+  fail("S39", `the trace of host ${index} is unreadable: ${error}`);
+
+const ROUNDS_AHEAD = 16;
+const AHEAD_PER_NEIGHBOUR = 64;
+const WANTS_PER_ANNOUNCER = 4_096;
+const RANGES = 6;
+const FETCHES = 1_024;
+const REPAIRS = 16;
+const RECENT = 256;
+const KEPT_ACCUSATIONS = 16;
+
+/** S10: nothing that a validator holds exceeds its bound, whatever peers send (P23). */
+function judgeBounds(world: World, host: Host): void {
+  const { node } = host;
+  if (node === null) return;
+  const { core } = node;
+  const { current } = core;
+  const { n } = node.table;
+  const check = (what: string, size: number, max: number): void => {
+    if (size > max) fail("S10", `host ${host.index} holds ${size} ${what}, at most ${max} are allowed`);
+  };
+  check("far votes", current.far.size, 3 * n);
+  // While a decision is being stored, valid certificates of later rounds may still arrive.
+  if (current.decision === null)
+    for (const round of current.rounds.keys())
+      if (round > current.round + ROUNDS_AHEAD) check("as its highest round", round, current.round + ROUNDS_AHEAD);
+  // Each round can add the blocks of one proposal and two certificates. A restart adds the blocks read from disk.
+  check("blocks of a height", current.blocks.size, 3 * (current.rounds.size + 1));
+  check("own messages of a height", current.own.length, 3 * (current.round + 1));
+  for (const { heights } of node.accused.values()) check("accusations of one key", heights.size, KEPT_ACCUSATIONS);
+  check("neighbours of the core", core.peers.size, world.hosts.length);
+  check("blocks being assembled", node.assembly.blocks.size, current.blocks.size + 1);
+  check(
+    "wanted transactions",
+    node.txWants.wants.size,
+    (world.hosts.length + 1) * WANTS_PER_ANNOUNCER + world.table.params.maxBlockTxs,
+  );
+  check("ranges", node.sync.ranges.size + node.sync.requests.size, RANGES + world.hosts.length);
+  check("queued fetches", node.history.queue.length, FETCHES + REPAIRS);
+  check("peer costs", node.history.costs.size, node.peers.size);
+  check("recent ids", node.recentIds.size, RECENT);
+  for (const { ahead } of node.peers.values()) check("messages of the next height", ahead.length, AHEAD_PER_NEIGHBOUR);
 }

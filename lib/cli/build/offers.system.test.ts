@@ -12,7 +12,7 @@ import { Parser } from "tar";
 import { afterAll, expect, test } from "vitest";
 import { suiteFolder } from "@/lib/base/files/testing/folders";
 import { installCommands, npxCommand } from "@/lib/base/npmCommands";
-import { launcherOf } from "@/lib/cli/launcher";
+import { launcherOf } from "@/lib/cli/tools";
 import { listenLocally } from "@/lib/network/testing/loopback";
 import { type Offers, offerPackages, type PackageName, packagePath } from "@/lib/server/front/packages";
 import { type Contents, LIST, readOffers } from "./offers";

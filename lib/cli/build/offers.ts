@@ -3,16 +3,16 @@
  * written. A checkout assembles them after its server has begun to listen.
  */
 import { createHash } from "node:crypto";
+import type { Stats } from "node:fs";
 import { existsSync, readFileSync } from "node:fs";
-import { readFile } from "node:fs/promises";
-import { join, resolve } from "node:path";
+import { readFile, stat } from "node:fs/promises";
+import { join, resolve, sep } from "node:path";
 import { VERSION } from "@/lib/base/version";
 import { INTERRUPTED, IS_PACKAGE, programArgs, ROOT, run } from "@/lib/cli/tools";
 import type { Offers, PackageName, PendingOffers } from "@/lib/server/front/packages";
 import { type ManualFiles, readManualFiles } from "@/lib/server/published/files";
 import { buildBundle, builtFingerprint, isBundleFresh } from "./bundle";
 import { releasedManual } from "./releasedManual";
-import { tarballOf } from "./tarball";
 
 /** Where a checkout keeps the content of its package: inside the build, so that the next build removes it. */
 export const OFFERED = resolve(ROOT, ".next", "offered");
@@ -97,4 +97,23 @@ export function publishedManual(): ManualFiles {
   const folder = resolve(ROOT, "..");
   const { digests } = JSON.parse(readFileSync(join(folder, LIST), "utf8")) as Contents;
   return new Map([...readManualFiles(folder)].filter(([path, text]) => digestOf(text) === digests[path]));
+}
+
+// Packs files as npm does.
+
+/** npm's fixed date. It makes the tarball reproducible and reveals nothing about the machine. */
+const DATE = new Date("1985-10-26T08:15:00Z");
+
+/** @param files paths inside `folder`, with forward slashes @throws Error if a file cannot be read */
+export async function tarballOf(folder: string, files: readonly string[]): Promise<Buffer> {
+  // Loaded on the first download, not when the server starts.
+  const { Pack } = await import("tar");
+  // Pack every file as a regular file: pnpm installs hard links, and npm ignores link entries in a tarball.
+  const statCache = new Map<string, Stats>();
+  for (const path of files.map((file) => resolve(folder, file)))
+    statCache.set(path.replaceAll(sep, "/"), Object.assign(await stat(path), { nlink: 1, mode: 0o100644 }));
+  const options = { cwd: folder, prefix: "package", gzip: true, portable: true, mtime: DATE, strict: true };
+  const pack = new Pack({ ...options, statCache });
+  for (const file of files) pack.add(file);
+  return pack.end().concat();
 }

@@ -3,7 +3,7 @@ import { existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from "node:
 import { join } from "node:path";
 import { beforeEach, expect, test } from "vitest";
 import { testFolder } from "@/lib/base/files/testing/folders";
-import { addEarlierParts, BUILDS_MAX, keepParts, ownParts } from "./parts";
+import { addEarlierParts, BUILDS_MAX, keepParts, ownParts } from "./bundle";
 
 let next: string;
 beforeEach(() => {

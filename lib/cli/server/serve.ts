@@ -1,7 +1,8 @@
 /** Answers the web server's requests for `start`, `dev` and `devnet`: static files, packages, the API and the pages. */
 
-import { readFileSync } from "node:fs";
-import { resolve } from "node:path";
+import { readdirSync, readFileSync } from "node:fs";
+import { join, posix, resolve, sep } from "node:path";
+import { unescape as decode } from "node:querystring";
 import { buildBundle, isBundleFresh } from "@/lib/cli/build/bundle";
 import { openOffers, publishedManual } from "@/lib/cli/build/offers";
 import { IS_PACKAGE, NO_ENV_FILES, ROOT } from "@/lib/cli/tools";
@@ -11,10 +12,9 @@ import { createFront, type FrontDeps, type Handle } from "@/lib/server/front/fro
 import { offerPackages } from "@/lib/server/front/packages";
 import { trackResponses, waitUpTo } from "@/lib/server/http/openResponses";
 import { routes } from "@/lib/server/instance";
-import { setManualSource } from "@/lib/server/published/files";
+import { PUBLIC_PATHS, setManualSource } from "@/lib/server/published/files";
 import { closeReader } from "@/lib/server/streams/stream";
 import { type Listening, respondNotYet } from "./listen";
-import { hidingAddedFiles } from "./publicFiles";
 
 export interface Served
   extends Pick<
@@ -105,4 +105,18 @@ export async function buildIfStale(output: NodeJS.WriteStream = process.stdout):
   if (isBundleFresh()) return true;
   console.log("The build is missing or older than the sources. Building now, which takes up to a minute.");
   return (await buildBundle(output)) === 0;
+}
+
+// Next.js serves every file in the folder `public`. This hides the files that a user has added there.
+
+/** Call this after Next.js has started, which is when it lists the folder. */
+function hidingAddedFiles(root: string, pages: Handle): Handle {
+  const added = readdirSync(join(root, "public"), { recursive: true, encoding: "utf8" })
+    .map((name) => `/${name.replaceAll(sep, "/")}`)
+    .filter((path) => !PUBLIC_PATHS.includes(`public${path}`));
+  return (request, response) => {
+    const [path = ""] = (request.url ?? "").replace(/^\w+:\/\/[^/]*/, "").split(/[?#]/);
+    if (added.includes(posix.normalize(decode(path)))) request.url = "/_not-found";
+    return pages(request, response);
+  };
 }

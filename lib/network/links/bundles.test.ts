@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { type Bytes, toHex } from "@/lib/base/bytes";
-import { BUNDLE_FRAMES_MAX, createBundler, framesIn } from "./bundles";
+import { BUNDLE_FRAMES_MAX, createBundler, framesIn } from "./dataPath";
 import { FRAME_BYTES_MAX } from "./frames";
 import { offersEncryption, withFeatures } from "./sdp";
 

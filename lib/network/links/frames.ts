@@ -1,6 +1,6 @@
 /**
  * Encodes and decodes the frames of a link: handshake, heartbeat, chunks of messages, credit. One frame is one `send`
- * on the channel, or part of a bundle (bundles.ts), and has exactly one encoding. Which frames are allowed when is decided
+ * on the channel, or part of a bundle (dataPath.ts), and has exactly one encoding. Which frames are allowed when is decided
  * by handshake.ts, peerLink.ts and mux.ts.
  */
 import { assert } from "@/lib/base/assert";

@@ -1,6 +1,6 @@
 /** When a description leaves, and which candidates are in it. The connection is a fake with the events of a real one. */
 import { beforeEach, expect, test } from "vitest";
-import { createGathering, QUIET_MS, TCP_AFTER_MS } from "./gather";
+import { createGathering, QUIET_MS, TCP_AFTER_MS } from "./link";
 import { createVirtualTime, type VirtualTime } from "./testing/virtualTime";
 
 let time: VirtualTime;

@@ -1,6 +1,5 @@
 /** A sender that fills its window as the mux does, over a path with a bottleneck, in steps of one millisecond. */
 import { expect, test } from "vitest";
-import { BUFFER_HIGH_BYTES } from "./frames";
 import {
   ACKNOWLEDGE_BYTES,
   createSendWindow,
@@ -9,7 +8,8 @@ import {
   queuedBytes,
   TRANSIT_BYTES_MAX,
   unreadBytes,
-} from "./sendWindow";
+} from "./encryptedLink";
+import { BUFFER_HIGH_BYTES } from "./frames";
 
 const FRAME_BYTES = ACKNOWLEDGE_BYTES;
 const TRIP_MS = 100;

@@ -3,6 +3,8 @@
  * can overtake each other, so the server's events are held until the response says from which revision on they apply. An
  * event that fails verification is dropped and reported as a `problem`.
  */
+
+import { err, type Result } from "@/lib/base/result";
 import { createSerialQueue } from "@/lib/base/serialQueue";
 import type { ProvenRecord, SignalChecks } from "./checks";
 import type { DialMessage } from "./dialMessage";
@@ -11,10 +13,9 @@ import { parse, type RoomCode, type SessionId } from "./fields";
 import { sayMistake } from "./isolate";
 import { RECORDS_MAX, type RoomSnapshot } from "./messages";
 import type { Presence } from "./presence";
-import { problemOf, type Refusal } from "./problem";
+import { problemOf, type Refusal, refuse } from "./problem";
 import type { RoomView, SignalingEvent } from "./signalingEvents";
 import type { Path } from "./signalingPort";
-import { provenNetwork, provenView } from "./signalingProof";
 
 export interface InboxDeps {
   readonly session: SessionId;
@@ -240,3 +241,35 @@ function emitNetwork(state: State, network: ProvenRecord, path: Path): void {
 
 const blame = (state: State, refusal: Refusal): void =>
   state.emit({ type: "problem", about: "server", problem: problemOf(refusal) });
+
+// Verifies the snapshot of a room: members and networks that fail are left out.
+
+type SignedGenesis = RoomSnapshot["records"][number];
+
+/** @param blame called for each member and network that was left out */
+async function provenView(
+  { records, ...rest }: RoomSnapshot,
+  checks: SignalChecks,
+  blame: (refusal: Refusal) => void,
+): Promise<RoomView> {
+  const networks = await Promise.all(records.map((record) => provenNetwork(record, rest.code, checks)));
+  const members = await Promise.all(rest.members.map((presence) => checks.presence(presence)));
+  const kept = <T>(results: readonly Result<T, Refusal>[]): T[] =>
+    results.flatMap((result) => {
+      if (result.ok) return [result.value];
+      blame(result.error);
+      return [];
+    });
+  return { ...rest, members: kept(members), networks: kept(networks) };
+}
+
+/** Verifies a record and checks that it is of this room (P25). */
+async function provenNetwork(
+  record: SignedGenesis,
+  room: RoomCode,
+  checks: SignalChecks,
+): Promise<Result<ProvenRecord, Refusal>> {
+  const { roomCode } = record.genesis;
+  if (roomCode === room) return checks.record(record);
+  return err(refuse("bad-record", `got the record of room ${roomCode}, want ${room}`));
+}

@@ -1,4 +1,4 @@
-/** The state of a visit (one session in one room), changed by signalingVisit.ts and signalingJoin.ts. */
+/** The state of a visit (one session in one room), changed by signalingVisit.ts and signalingVisit.ts. */
 import type { Result } from "@/lib/base/result";
 import type { SignalChecks } from "./checks";
 import type { StreamId } from "./fields";

@@ -1,6 +1,6 @@
 /** Encodes and decodes messages: a version byte, then the message. Everything else is refused. */
 
-import { type Bytes, equalBytes } from "@/lib/base/bytes";
+import { type Bytes, concatBytes, equalBytes } from "@/lib/base/bytes";
 import { err, ok, type Result } from "@/lib/base/result";
 import { type CertificateParts, certificateParts } from "@/lib/protocol/chain/certificate";
 import {
@@ -12,6 +12,7 @@ import {
   type Part,
   refine,
   struct,
+  textUpTo,
   u8,
   u32,
   u64,
@@ -22,6 +23,8 @@ import { headerPart } from "@/lib/protocol/chain/header";
 import { blockIdPart, txIdPart } from "@/lib/protocol/chain/ids";
 import { logPartOf } from "@/lib/protocol/chain/logPart";
 import { consensusMembers, txIdsPart } from "@/lib/protocol/chain/messages";
+import { namePart, roomCodePart } from "@/lib/protocol/chain/names";
+import { pack } from "@/lib/protocol/chain/packing";
 import { PARAM_RANGES } from "@/lib/protocol/chain/params";
 import { type Rejection, reject } from "@/lib/protocol/chain/rejection";
 import { seatMembers } from "@/lib/protocol/chain/seatChange";
@@ -41,6 +44,7 @@ import {
   MESSAGE_BYTES_MAX,
   OUTLINE_IDS_MAX,
   RANGE_BLOCKS_MAX,
+  TXS_PER_MESSAGE_MAX,
 } from "./limits";
 import type {
   AnchorStart,
@@ -49,13 +53,13 @@ import type {
   ExecutorMessage,
   Level,
   LobbyMessage,
+  Predecessor,
   RangeBlock,
   TransactionMessage,
+  TransactionsMessage,
   UpgradeNotice,
   WireMessage,
 } from "./message";
-import { transactionsPart } from "./transactions";
-import { UPGRADE_NOTICE } from "./upgradeNotice";
 
 export const WIRE_VERSION = 1;
 
@@ -124,6 +128,60 @@ const versionPart: Part<number> = refine(u8, (version) =>
 const idsPart = listUpTo(IDS_PER_MESSAGE_MAX, txIdPart);
 
 type Member<M extends { type: string }, K extends M["type"]> = Extract<M, { type: K }>;
+
+// The encoding of a `transactions` message: the transactions, then optionally their predecessors, then optionally the
+// sender's log size, then optionally the byte 1 for `toAll` (P19). The remaining length tells the last two apart.
+
+/** By tag byte. The next tag is followed by an ID. */
+const NAMED: readonly Predecessor[] = ["none", "previous", "unknown"];
+
+const predecessorPart: Part<Predecessor> = {
+  write(writer, value) {
+    const isNamed = value === "none" || value === "previous" || value === "unknown";
+    u8.write(writer, isNamed ? NAMED.indexOf(value) : NAMED.length);
+    if (!isNamed) txIdPart.write(writer, value);
+  },
+  read(reader) {
+    const tag = u8.read(reader);
+    if (tag > NAMED.length) throw new RangeError(`got kind ${tag} of predecessor, want at most ${NAMED.length}`);
+    return NAMED[tag] ?? txIdPart.read(reader);
+  },
+};
+
+const TO_ALL = 1;
+
+const txsPart = listUpTo(TXS_PER_MESSAGE_MAX, transactionPart);
+const afterPart = listUpTo(TXS_PER_MESSAGE_MAX, predecessorPart);
+
+/** A message of the last release ends after the transactions, until its sender has got the receiver's greeting. */
+const transactionsPart: Part<TransactionsMessage> = refine<TransactionsMessage>(
+  {
+    write(writer, { txs, after, pendingAt, toAll }) {
+      txsPart.write(writer, txs);
+      if (after !== undefined) afterPart.write(writer, after);
+      if (pendingAt !== undefined) u64.write(writer, pendingAt);
+      if (toAll) u8.write(writer, TO_ALL);
+    },
+    read(reader) {
+      const txs = txsPart.read(reader);
+      if (reader.at === reader.bytes.length) return { type: "transactions", txs };
+      const after = afterPart.read(reader);
+      const pendingAt = reader.bytes.length - reader.at > 1 && { pendingAt: u64.read(reader) };
+      if (reader.at === reader.bytes.length) return { type: "transactions", txs, after, ...pendingAt };
+      const flag = u8.read(reader);
+      if (flag !== TO_ALL) throw new RangeError(`got flag ${flag}, want ${TO_ALL}`);
+      return { type: "transactions", txs, after, ...pendingAt, toAll: true };
+    },
+  },
+  errorOf,
+);
+
+function errorOf({ txs, after, pendingAt, toAll }: TransactionsMessage): string | undefined {
+  if (after === undefined && toAll) return "got a flag without predecessors";
+  if (after === undefined) return pendingAt === undefined ? undefined : "got a log size without predecessors";
+  if (after.length !== txs.length) return `got ${after.length} predecessors, want ${txs.length}`;
+  return after[0] === "previous" ? "got a first transaction that follows the previous one" : undefined;
+}
 
 const transactionMembers = {
   announce: [32, struct<Member<TransactionMessage, "announce">>({ type: literal("announce"), ids: idsPart })],
@@ -198,3 +256,19 @@ const blockMembers = ({ finality }: CertificateParts) => {
     ],
   } as const;
 };
+
+/**
+ * The bytes of the message `upgrade`: the start of a `hello` whose genesis has an unknown parameter. The last release sends
+ * them to a peer whose `level` it has not yet heard, so a decoder must not take them for a malformed `hello`.
+ */
+const UPGRADE_NOTICE = concatBytes(
+  // Wire version 1, a `hello` with a genesis, genesis version 3.
+  Uint8Array.of(1, 16, 1, 3),
+  pack(roomCodePart, "00000000"),
+  pack(namePart, "-"),
+  // The fixed parameters, and then one named parameter with an empty value.
+  new Uint8Array(33),
+  Uint8Array.of(0, 0, 0, 1),
+  pack(textUpTo(32), "amended: upgrade Roundtable"),
+  Uint8Array.of(0, 0, 0, 0),
+);

@@ -6,8 +6,8 @@ import { createClient } from "@/extras/sdk/index";
 import { present } from "@/lib/base/assert";
 import { currentRound } from "@/lib/trace/phase";
 import type { View } from "@/lib/trace/view";
+import type { Omitted } from "./failDuring";
 import { failDuring, TIMEOUT_MS } from "./failDuring";
-import type { Omitted } from "./roundFaults";
 import { sleep } from "./sleep";
 import type { Validator } from "./validator";
 

@@ -27,6 +27,7 @@ import {
 import { CLIENT_HEADER, isForGateway, withoutRpcAlias } from "@/lib/server/http/gatewayLink";
 import { FORWARDED } from "@/lib/server/http/lending";
 import { createHostCheck, DECLARE_PROXY, markLocal } from "@/lib/server/http/local";
+import { SECURITY_HEADERS } from "@/lib/server/http/policy";
 import {
   respondToClientError,
   respondToExpectation,
@@ -47,8 +48,7 @@ import { forwardSocket, type Handshake, refuseHandshake } from "./forwardSocket"
 import { createGate, type Gate } from "./gate";
 import { createLanes, type Lanes } from "./lanes";
 import { lendWhenBusy } from "./lender";
-import { admitPageRequest } from "./pageRequests";
-import { kindOf } from "./paths";
+import { kindOf, MISSING_ICON } from "./paths";
 import { createResponseDelay, type ResponseDelay } from "./responseDelay";
 import { boundSockets } from "./sockets";
 import { createTransfers, isMomentRead, type Transfers } from "./transfers";
@@ -316,4 +316,25 @@ function keepUpgrades({ server, onUpgrade }: Front): void {
   if (server.listenerCount("upgrade") === 1) return;
   server.removeAllListeners("upgrade");
   server.on("upgrade", onUpgrade);
+}
+
+// Pages and files allow only GET and HEAD. Next would render a page for any method, and respond with 500 for a file.
+
+/** Next responds with 500 where these headers call for 412 or 416. Its files are small, so the whole file is sent. */
+const IGNORED = ["range", "if-range", "if-match", "if-unmodified-since"];
+
+/** Returns true if a request for a page or file may proceed to Next. Otherwise this function has responded. */
+function admitPageRequest(request: IncomingMessage, response: ServerResponse): boolean {
+  const { method, url = "", headers } = request;
+  for (const name of IGNORED) delete headers[name];
+  // Next would render a whole page for each of these.
+  if (MISSING_ICON.test(url.split("?", 1)[0] ?? "")) {
+    response.writeHead(404, { ...SECURITY_HEADERS, "content-length": 0 }).end();
+    return false;
+  }
+  if (method === "GET" || method === "HEAD") return true;
+  response.setHeader("allow", "GET, HEAD, OPTIONS");
+  if (method === "OPTIONS") response.writeHead(204, SECURITY_HEADERS).end();
+  else respondWithRefusal(request, response, refuse("method-not-allowed", `got ${method}, want GET or HEAD`));
+  return false;
 }

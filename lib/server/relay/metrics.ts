@@ -12,7 +12,7 @@ const RELAY_METRICS = {
 } as const;
 
 export type RelayCounts = Record<Exclude<keyof typeof RELAY_METRICS, "refusals">, number> & {
-  /** By the code of the problem, by the name of the closing (closings.ts), or `no-upgrade`. */
+  /** By the code of the problem, by the name of the closing (relay.ts), or `no-upgrade`. */
   readonly refusals: Record<string, number>;
 };
 

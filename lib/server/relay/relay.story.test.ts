@@ -14,8 +14,8 @@ import { createFront } from "@/lib/server/front/front";
 import { FRONT_OPTIONS } from "@/lib/server/http/serverOptions";
 import type { RelayNews } from "@/lib/server/hub";
 import { startServer, streamId } from "@/lib/server/testing/serverFixtures";
-import { CLOSINGS } from "./closings";
 import { RELAY_LIMITS, type RelayLimits } from "./limits";
+import { CLOSINGS } from "./relay";
 
 interface Joined {
   readonly code: string;

@@ -4,7 +4,7 @@
  */
 import type { IncomingHttpHeaders, IncomingMessage } from "node:http";
 import type { Duplex } from "node:stream";
-import { type ServerOptions, WebSocketServer } from "ws";
+import { type ServerOptions, WebSocket, WebSocketServer } from "ws";
 import { err, ok, type Result } from "@/lib/base/result";
 import { fullBucket, takeToken } from "@/lib/base/tokenBucket";
 import { parse, type RoomCode, type SessionId, sessionField, streamField } from "@/lib/network/signaling/fields";
@@ -16,12 +16,39 @@ import { validateOriginIn } from "@/lib/server/http/exchange";
 import type { Hub } from "@/lib/server/hub";
 import { keyOf, owns, type StreamKey } from "@/lib/server/rooms/entry";
 import { unknownRoom, unreached } from "@/lib/server/rooms/rooms";
-import { CLOSINGS, type Closing, ExplainingSocket } from "./closings";
 import { createExchange, type Exchange, type ExchangeDeps, type Member, peerOf, type Room } from "./exchange";
 import { RELAY_LIMITS, type RelayLimits } from "./limits";
 import { noCounts } from "./metrics";
-import { createProxyAdvice } from "./proxyAdvice";
 import { watchSplits } from "./splits";
+
+// Why the relay closes a socket: a close code (RFC 6455 §7.4), and a reason that pages show. A reason has at most 123 bytes.
+
+export const CLOSINGS = {
+  stopping: [1001, "The server is stopping."],
+  moved: [1001, "The room's relay has moved to another server."],
+  malformed: [1002, "The server's relay got a malformed packet."],
+  text: [1003, "The server's relay got text, but it forwards only binary packets."],
+  "too-many-frames": [1008, "The server's relay got too many pings or fragments."],
+  "too-large": [1009, `The server's relay got a packet of more than ${PACKET_BYTES_MAX} bytes.`],
+  off: [4000, "This server does not relay traffic: its operator has turned the relay off."],
+  budget: [
+    4001,
+    "Your network has used its hourly allowance of traffic through this server. Try again in a few minutes.",
+  ],
+  full: [4002, "The server's relay has too many connections. Try again in a few minutes."],
+  replaced: [4003, "A newer connection of this session has replaced this one."],
+  left: [4004, "This session has left the room."],
+  stalled: [4005, "The connection to the server's relay has stalled."],
+} as const;
+
+type Closing = keyof typeof CLOSINGS;
+
+/** After a protocol error the library closes the socket with a code only. This class adds the reason. */
+class ExplainingSocket extends WebSocket {
+  override close(code?: number, reason?: string | Buffer): void {
+    super.close(code, reason ?? Object.values(CLOSINGS).find(([known]) => known === code)?.[1]);
+  }
+}
 
 const SOCKET_OPTIONS = {
   noServer: true,
@@ -246,4 +273,36 @@ function close(state: State, { socket, wire }: Connection, closing: Closing): vo
 
 function count({ counts: { refusals } }: State, reason: string): void {
   refusals[reason] = (refusals[reason] ?? 0) + 1;
+}
+
+/** For each kind of warning. */
+const WARNINGS = { burst: 1, perSecond: 1 / 600, keysMax: 3 };
+const PASS_UPGRADE = "A proxy in front of this server must pass on the headers Upgrade and Connection";
+const OTHERWISE = 'or visitors without a direct path cannot connect: see "Deploy a server" in the manual.';
+
+/** Notices the ways in which a proxy can break the relay, and logs the remedy. */
+function createProxyAdvice(now: () => number) {
+  const warnings = createBuckets(WARNINGS);
+  function warn(kind: string, what: string): void {
+    // biome-ignore lint/suspicious/noConsole: the command directs the console to its log (lib/cli/log.ts).
+    if (warnings.take(kind, 1, now()) === 0) console.warn(what);
+  }
+  return {
+    /** The refusal of an ordinary request to the relay's path. */
+    noUpgrade(): Refusal {
+      warn("upgrade", `A request for the relay did not open a WebSocket. ${PASS_UPGRADE}, ${OTHERWISE}`);
+      return refuse("malformed", `got an ordinary request, want a WebSocket handshake. ${PASS_UPGRADE}`);
+    },
+    /** Call this function if a session that was allowed to join opens its socket from a foreign origin. */
+    foreignOrigin: (): void =>
+      warn(
+        "origin",
+        `The relay refused a member of a room as cross-site. A proxy in front of this server must set X-Forwarded-Host to the public host and port, ${OTHERWISE}`,
+      ),
+    split: (room: RoomCode): void =>
+      warn(
+        "split",
+        `Members of room ${room} have relay sockets at different servers, so they cannot reach each other. Have the load balancer send all requests for /api/rooms/<code>/relay to one server per code: see "Scale out" in the manual.`,
+      ),
+  };
 }

@@ -23,9 +23,9 @@ import { type PinnedGenesis, timeOfAttempt } from "@/lib/protocol/chain/pinned";
 import { publicKeyOf } from "@/lib/protocol/crypto/ed25519";
 import { startServer } from "@/lib/server/testing/serverFixtures";
 import { keyOf as keyOfStream } from "./entry";
+import { pinRoom } from "./join";
 import { listTables } from "./listing";
 import { ownsCode, withOwnCode } from "./ownCode";
-import { pinRoom } from "./pin";
 import { createRoomFiles } from "./roomFiles";
 import { entryFromJson, entryToJson, inputFromJson, inputToJson } from "./storedRoom";
 

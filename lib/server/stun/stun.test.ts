@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { fromHex, toHex } from "@/lib/base/bytes";
-import { REQUEST_BYTES_MAX, RESPONSE_BYTES_MAX, respondToStun } from "./stun";
+import { REQUEST_BYTES_MAX, RESPONSE_BYTES_MAX, respondToStun } from "./stunSocket";
 
 const COOKIE = "2112a442";
 /** That of the test vectors in RFC 5769. */

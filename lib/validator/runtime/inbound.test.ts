@@ -17,7 +17,7 @@ import type { WireMessage } from "@/lib/protocol/wire/message";
 import { chainOf, type TestBlock } from "@/lib/validator/machine/testing/testChain";
 import { createTestNode } from "@/lib/validator/machine/testing/testNode";
 import { dropInbox, receive, reconsider } from "./inbound";
-import { pause, resume } from "./pause";
+import { pause, resume } from "./runner";
 import { createTestInbound, settled } from "./testing/testInbound";
 import { end } from "./validatorRuntime";
 

@@ -20,7 +20,7 @@ import { runAsync } from "@/lib/validator/storage/procedure";
 import type { Store } from "@/lib/validator/storage/store";
 import { writeTo } from "@/lib/validator/storage/tables";
 import type { MessageVerifier } from "./messageVerifier";
-import { outlineFor } from "./outline";
+import { outlineFor } from "./respond";
 
 const { table, node: anyNode } = createTestNode();
 const ids = ["a", "b", "c", "d"].map((text) => idIn(table, txOf(text)));

@@ -109,7 +109,7 @@ export type Received = {
   | { readonly type: "decoded"; readonly message: WireMessage }
 );
 
-/** See pause.ts. */
+/** See runner.ts. */
 interface Pause {
   readonly over: Promise<void>;
   /** Inputs that are dispatched after the pause. */

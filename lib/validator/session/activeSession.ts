@@ -4,28 +4,30 @@
  */
 
 import { type Bytes, toHex } from "@/lib/base/bytes";
+import type { Mesh } from "@/lib/network/links/mesh";
 import { createSignalChecks, type SignalChecks } from "@/lib/network/signaling/checks";
 import type { SessionId } from "@/lib/network/signaling/fields";
 import { type Offer, signOffer } from "@/lib/network/signaling/offer";
 import type { Presence } from "@/lib/network/signaling/presence";
+import { SIGNAL_VERSION, signPresence } from "@/lib/network/signaling/presence";
 import { createSignalingClient, type SignalingClient } from "@/lib/network/signaling/signaling";
 import type { Checkpoint } from "@/lib/protocol/chain/checkpoint";
 import type { NetworkId, PublicKey } from "@/lib/protocol/chain/ids";
 import type { PinnedGenesis } from "@/lib/protocol/chain/pinned";
 import { type SubmitterProof, submitterBytes } from "@/lib/protocol/chain/submitter";
 import { publicKeyOf } from "@/lib/protocol/crypto/ed25519";
+import type { SigningKey } from "@/lib/protocol/crypto/signer";
 import { generateSigningKey, signWith } from "@/lib/protocol/crypto/signer";
 import { createVerifier } from "@/lib/protocol/crypto/verifier";
-import type { TraceEvent } from "@/lib/trace/trace";
+import type { Mode, TraceEvent } from "@/lib/trace/trace";
 import type { FromNode, Keep, StoreRequest } from "@/lib/validator/port/port";
 import { createLinks, type TabLinks } from "./links";
 import { createNodeClient, type NodeClient, NodeError, type Report, type WorkerLike } from "./node";
 import type { TabPlatform } from "./platform";
-import { createPresenceMaker } from "./presence";
-import { followRefusals } from "./refusals";
-import { followSeatClaim } from "./seatClaim";
+import type { Self } from "./state";
 import { showStorageWarning } from "./storageWarning";
 import { type BatchSink, createBatchSink, type TabStore } from "./store";
+import { userErrorOf } from "./userError";
 
 export interface SessionOptions {
   readonly platform: TabPlatform;
@@ -242,3 +244,120 @@ const createSignaling = ({ platform, pinned }: SessionOptions, checks: SignalChe
     random: Math.random,
     schedule: (callback, delayMs) => platform.after(delayMs, callback),
   });
+
+interface PresenceMaker {
+  make(
+    self: Pick<Self, "signingKey" | "purpose"> & Pick<Presence, "vrfKey"> & { readonly isStandIn: boolean },
+    networkId: NetworkId | null,
+  ): Promise<Presence>;
+}
+
+/** Makes this session's signed presences: a new one whenever a field changes, each with a greater sequence number. */
+function createPresenceMaker(
+  about: { readonly room: string; readonly session: SessionId },
+  nameOf: () => string,
+  sessionKey: SigningKey,
+  node: NodeClient,
+  nowMs: () => number,
+): PresenceMaker {
+  let seq = 0;
+  return {
+    make(self, networkId) {
+      const isSeat = self.signingKey !== null;
+      const unsigned = {
+        version: SIGNAL_VERSION,
+        ...about,
+        name: nameOf(),
+        seatKey: self.signingKey,
+        vrfKey: isSeat ? self.vrfKey : null,
+        role: self.isStandIn ? "standin" : isSeat ? "seat" : "observer",
+        practice: self.purpose === "practice",
+        networkId,
+        seq: seq++,
+        issuedAtMs: nowMs(),
+      } as const;
+      return signPresence(unsigned, sessionKey, isSeat ? { sign: node.signPresence } : null);
+    },
+  };
+}
+
+// P42: records that the validators turn this node away, until it receives a block again.
+
+/** Returns how to stop. @param key the key that this node proves to its peers, if it has one */
+export function followRefusals(store: TabStore, mesh: Pick<Mesh, "on">, key: PublicKey | undefined): () => void {
+  /** A refusal that is not shown yet. The view comes from the worker, so it may still list a link that has ended. */
+  let isPending = false;
+  function showRefusal(): void {
+    const { unlisted, view } = store.getState();
+    if (!isPending || view.peers.some(({ seat }) => seat !== null)) return;
+    isPending = false;
+    if (unlisted === null) store.setState({ unlisted: { key: key ?? null } });
+  }
+  const stops = [
+    mesh.on((event) => {
+      if (event.type === "turnedAway") isPending = true;
+      if (event.type === "linkUp" && event.seatKey !== null) isPending = false;
+      if (isPending) showRefusal();
+    }),
+    store.subscribe(({ unlisted, view }, before) => {
+      // A link alone proves nothing, because a validator that may be behind dials strangers too. A block alone may have
+      // arrived before the refusal.
+      const hasGrown = before.view.table !== null && view.tip.height > before.view.tip.height;
+      if (unlisted !== null && hasGrown && view.peers.length > 0) store.setState({ unlisted: null });
+      showRefusal();
+    }),
+  ];
+  return () => {
+    for (const stop of stops) stop();
+    store.setState({ unlisted: null });
+  };
+}
+
+// P26: peers link only with the newest session that claims a seat. This file reports another session with the same key (a
+// rival), and decides when a validator that does not vote withdraws its claim, so that the rival gets the links.
+
+interface SeatClaim {
+  /** True while the session's presence must name no key. */
+  isReleased(): boolean;
+  stop(): void;
+}
+
+const RIVAL =
+  "another process is running with this validator's key, and peers link only with the one that started last: stop the copy";
+
+/** @param announce sends a new presence */
+export function followSeatClaim(store: TabStore, links: Pick<TabLinks, "onRival">, announce: () => void): SeatClaim {
+  let hasRival = false;
+  let isReleased = false;
+  function review(mustAnnounce: boolean): void {
+    const { mode } = store.getState().view;
+    const wasReleased = isReleased;
+    // A pause hides the validator's mode.
+    if (mode.type !== "paused") isReleased = releases(mode, hasRival);
+    if (mustAnnounce || isReleased !== wasReleased) announce();
+  }
+  const stops = [
+    store.subscribe(({ view }, before) => {
+      if (view.mode !== before.view.mode) review(false);
+    }),
+    links.onRival(() => {
+      const isNews = !hasRival;
+      hasRival = true;
+      store.setState({ trouble: userErrorOf("replaced", RIVAL) });
+      // The rival cannot tell this session from one that has ended, until it sees a newer presence.
+      review(isNews);
+    }),
+  ];
+  return {
+    isReleased: () => isReleased,
+    stop() {
+      for (const stop of stops) stop();
+    },
+  };
+}
+
+/** Without a rival, a validator that has lost memory needs its links for a revival (P43), and a halted one for its proof (P24). */
+function releases(mode: Mode, hasRival: boolean): boolean {
+  if (mode.type === "observing") return mode.why === "another-signer" || (hasRival && mode.why === "memory-lost");
+  return hasRival && (mode.type === "halted" || mode.type === "stopped");
+}

@@ -4,7 +4,7 @@ import type { PeerId } from "@/lib/base/peer";
 import type { MeshEvent } from "@/lib/network/links/ports";
 import type { PublicKey } from "@/lib/protocol/chain/ids";
 import { viewOf } from "@/lib/trace/testing/samples";
-import { followRefusals } from "./refusals";
+import { followRefusals } from "./activeSession";
 import { initialState } from "./state";
 import { createTabStore } from "./store";
 

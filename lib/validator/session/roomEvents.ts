@@ -149,7 +149,7 @@ async function onProblem(
   { about, problem }: Extract<SignalingEvent, { type: "problem" }>,
 ): Promise<void> {
   if (about === "join" && (problem.code === "stale" || problem.code === "foreign-session")) return active.refresh();
-  if (problem.code === "replaced") return; // Shown by seatClaim.ts.
+  if (problem.code === "replaced") return; // Shown by activeSession.ts.
   // A dial message to a tab that has just left is refused; dialling goes on by itself. A bad signature is another matter:
   // the dial message was changed on its way to the server.
   if (about === "envelope" && problem.code !== "bad-signature") return;

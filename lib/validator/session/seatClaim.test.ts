@@ -1,7 +1,7 @@
 import { expect, test, vi } from "vitest";
 import { createListeners } from "@/lib/base/listeners";
 import type { Mode } from "@/lib/trace/trace";
-import { followSeatClaim } from "./seatClaim";
+import { followSeatClaim } from "./activeSession";
 import { initialState } from "./state";
 import { createTabStore } from "./store";
 

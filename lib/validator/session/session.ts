@@ -3,14 +3,17 @@
  * store. Blocks and votes are handled in the worker alone.
  */
 
+import { toHex } from "@/lib/base/bytes";
 import { createListeners } from "@/lib/base/listeners";
 import type { Result } from "@/lib/base/result";
 import type { PageMessages } from "@/lib/network/links/pageMessages";
 import type { SharedViews } from "@/lib/network/links/sharedViews";
+import type { SignatureHex } from "@/lib/network/signaling/fields";
 import { sayMistake } from "@/lib/network/signaling/isolate";
 import type { Offer } from "@/lib/network/signaling/offer";
-import type { Problem } from "@/lib/network/signaling/problem";
-import type { PublicKey } from "@/lib/protocol/chain/ids";
+import type { Problem, ProblemCode } from "@/lib/network/signaling/problem";
+import type { SignalingEvent } from "@/lib/network/signaling/signalingEvents";
+import type { NetworkId, PublicKey } from "@/lib/protocol/chain/ids";
 import { afterLeaving } from "@/lib/trace/phase";
 import type { TraceEvent } from "@/lib/trace/trace";
 import type { EnvelopeReader } from "@/lib/validator/port/envelopes";
@@ -18,17 +21,17 @@ import type { TableLink } from "@/lib/validator/port/execution";
 import type { StoreRequest } from "@/lib/validator/port/port";
 import { type ActiveSession, openActiveSession, type SessionOptions } from "./activeSession";
 import type { TabLinks } from "./links";
+import type { Report } from "./node";
 import { type NodeClient, NodeError } from "./node";
 import type { TabPlatform } from "./platform";
-import { onReport } from "./reports";
 import { onMesh, onSignaling, showStartRefusal } from "./roomEvents";
 import { createSeatCommands, type SeatCommands } from "./seatCommands";
 import { rememberedSeat, rememberSeat } from "./seatMemory";
-import { initialState, type UserError } from "./state";
-import { trackSteps } from "./steps";
+import type { TabState } from "./state";
+import { initialState, STEPS, type Step, type UserError } from "./state";
+import { showStorageWarning, storageWarningIn } from "./storageWarning";
 import { createTabStore, type TabStore } from "./store";
 import { createTableLink, type TableLinkEnd } from "./tableLink";
-import { isTurnedAway, mustWatch } from "./turnedAway";
 import { userErrorOf, userErrorOfProblem } from "./userError";
 import { createWatchers, type Watchers } from "./watchers";
 
@@ -260,3 +263,124 @@ async function enterRoom(active: ActiveSession, platform: TabPlatform, on: JoinH
 }
 
 const ASK_AGAIN_MS = 5_000;
+
+// Decides when a tab that wants a seat has to watch instead, because the room has none left.
+
+/** Joining was refused because there is no seat, and watching is possible. */
+export const mustWatch = ({ trouble, self }: TabState): boolean =>
+  self?.signingKey !== null && trouble?.action === "watch";
+
+/**
+ * The room's seats were taken, or the table started, while this tab was away or the server had lost its rooms. A
+ * validator that has a seat in the signed genesis keeps it, whatever the server says.
+ */
+export const isTurnedAway = ({ self, view }: Pick<TabState, "self" | "view">, event: SignalingEvent): boolean =>
+  event.type === "problem" &&
+  (event.about === "join" || event.about === "presence") &&
+  NO_SEAT.includes(event.problem.code) &&
+  self !== null &&
+  self.signingKey !== null &&
+  view.seat === null;
+
+const NO_SEAT: readonly ProblemCode[] = ["room-full", "room-sealed"];
+
+/** Handles the worker's reports other than the trace: acknowledgements of a draft, the start, failures. */
+async function onReport(
+  active: ActiveSession,
+  report: Exclude<Report, { type: "batch" | "events" | "tableFacts" | "fromExecutor" }>,
+): Promise<void> {
+  const { store, signaling, opened } = active;
+  switch (report.type) {
+    case "opened":
+    case "seatFree":
+      return; // Handled by the session (session.ts).
+    case "acknowledged": {
+      const { attempt, networkId, signature } = report;
+      if (opened.signingKey === null) return;
+      return signaling.acknowledge({
+        attempt,
+        networkId,
+        seatKey: opened.signingKey,
+        signature: toHex(signature) as SignatureHex,
+      });
+    }
+    case "refused": {
+      // After a refused draft comes another one; a refused record belongs to another table.
+      if (report.what === "draft" && !active.isPinned) active.hasRefused = true;
+      const code = report.what === "genesis" ? "wrong-network" : report.code;
+      return store.setState({ trouble: userErrorOf(code, report.detail) });
+    }
+    case "started":
+      return onStarted(active, report);
+    case "warning":
+      return showStorageWarning(store, report.warning);
+    case "failed":
+      return store.setState({ trouble: userErrorOf(report.code, report.detail) });
+  }
+}
+
+/** Tells the room which network this tab follows. */
+async function onStarted(
+  active: ActiveSession,
+  { record, networkId }: Extract<Report, { type: "started" }>,
+): Promise<void> {
+  const { store, signaling } = active;
+  active.networkId = networkId as NetworkId;
+  const trouble = storageWarningIn(store.getState().trouble);
+  store.setState({ networkId: active.networkId, record, acknowledged: null, trouble });
+  signaling.announceGenesis(record);
+  await active.refresh();
+}
+
+// Measures the steps of joining: derived from the state, each with the time after which it was first done.
+
+/**
+ * Measures from now on, and again from zero when the tab joins again.
+ *
+ * @returns the store
+ */
+export function trackSteps(store: TabStore, nowMs: () => number): TabStore {
+  let beganMs = nowMs();
+  store.subscribe(({ left }, before) => {
+    if (before.left && !left) beganMs = nowMs();
+    look(store, nowMs() - beganMs);
+  });
+  return store;
+}
+
+function look(store: TabStore, sinceMs: number): void {
+  const state = store.getState();
+  const reached = STEPS.filter((step) => isDone(step, state));
+  const last = reached.at(-1);
+  if (
+    last === undefined ||
+    state.steps.every(({ step, doneAtMs }) => doneAtMs !== null || STEPS.indexOf(step) > STEPS.indexOf(last))
+  )
+    return;
+  const at = STEPS.indexOf(last);
+  store.setState({
+    steps: state.steps.map((it, i) => (i <= at && it.doneAtMs === null ? { ...it, doneAtMs: sinceMs } : it)),
+  });
+}
+
+function isDone(step: Step, { self, room, view, online }: TabState): boolean {
+  switch (step) {
+    case "keys":
+      return self !== null;
+    case "rendezvous":
+      return room !== null || online === true;
+    case "table":
+      return view.table !== null;
+    case "peers":
+      return enoughPeers(view);
+    case "validating":
+      return enoughPeers(view) && (view.mode.type === "validating" || view.mode.type === "observing");
+  }
+}
+
+/** A seat needs links to a quorum, itself included; an observer needs one peer. */
+function enoughPeers({ table, seat, peers }: TabState["view"]): boolean {
+  if (table === null) return false;
+  const seats = new Set(peers.flatMap((peer) => (peer.seat === null ? [] : [peer.seat])));
+  return seat === null ? peers.length > 0 : seats.size + 1 >= table.q;
+}

@@ -1,7 +1,7 @@
 /** How long each step of joining took. */
 import { expect, test } from "vitest";
+import { trackSteps } from "./session";
 import { initialState, type Self } from "./state";
-import { trackSteps } from "./steps";
 import { createTabStore } from "./store";
 
 const SELF: Self = {

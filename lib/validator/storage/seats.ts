@@ -4,7 +4,7 @@
  * it.
  */
 
-import { deleteDB, type IDBPDatabase } from "idb";
+import { type DBSchema, deleteDB, type IDBPDatabase, openDB } from "idb";
 import { assert } from "@/lib/base/assert";
 import { type Bytes, toHex } from "@/lib/base/bytes";
 import { STORE_PREFIX, storeNameOf } from "@/lib/base/storeNames";
@@ -16,7 +16,6 @@ import { TABLES } from "./engine";
 import type { Schema } from "./indexeddb";
 import { openBrowserFiles } from "./journal/browserFiles";
 import { connect, openConnected, type SeatOptions, type Upgrade } from "./seatDatabase";
-import { canListDatabases, register, registered, unregister } from "./seatRegistry";
 import { type Identity, StorageError } from "./store";
 
 const NAME = new RegExp(`^${STORE_PREFIX}([^/]+)/([0-9a-f]{64})$`);
@@ -151,5 +150,38 @@ function fill(
     // `put` throws if a value cannot be cloned (https://w3c.github.io/IndexedDB/#clone).
     onRefused(cause);
     upgrade.abort();
+  }
+}
+
+interface RegistrySchema extends DBSchema {
+  names: { key: string; value: true };
+}
+
+/**
+ * A database with the names of all others, for browsers without `indexedDB.databases()` (Firefox before 126).
+ * https://developer.mozilla.org/docs/Web/API/IDBFactory/databases
+ */
+const canListDatabases = (): boolean => typeof indexedDB.databases === "function";
+
+const registered = (registry: string): Promise<readonly string[]> =>
+  within(registry, (database) => database.getAllKeys("names"));
+
+const register = (registry: string, name: string): Promise<unknown> =>
+  within(registry, (database) => database.put("names", true, name));
+
+const unregister = (registry: string, name: string): Promise<unknown> =>
+  within(registry, (database) => database.delete("names", name));
+
+async function within<T>(
+  registry: string,
+  operation: (database: IDBPDatabase<RegistrySchema>) => Promise<T>,
+): Promise<T> {
+  const database = await openDB<RegistrySchema>(registry, 1, {
+    upgrade: (created) => void created.createObjectStore("names"),
+  });
+  try {
+    return await operation(database);
+  } finally {
+    database.close();
   }
 }

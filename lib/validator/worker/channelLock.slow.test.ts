@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { holdByChannel } from "./channelLock";
+import { holdByChannel } from "./browserSeats";
 
 test("exactly one of several tabs that request a lock together gets it, and the other requests fail at once or time out", async () => {
   const releases = await Promise.all(Array.from({ length: 5 }, () => holdByChannel("crowd", 0)));

@@ -7,7 +7,7 @@ import { addToPool, removeFromPool } from "@/lib/protocol/mempool/pool";
 import { createExecution } from "@/lib/validator/machine/state/executionState";
 import { KEEP_WINDOW } from "@/lib/validator/machine/state/joinState";
 import { createTestNode } from "@/lib/validator/machine/testing/testNode";
-import { dutiesOf } from "./duties";
+import { dutiesOf } from "./responses";
 
 test("after a validator set change, a node reports a double signer under the signer's new index, and notices its own removal", () => {
   const { node } = createTestNode({ params: { awayMs: 0 } });

@@ -4,16 +4,17 @@
  * validator: the peer does not repeat its hello, so the new runtime gets the one that was kept here.
  */
 import type { PeerId } from "@/lib/base/peer";
-import type { MeshPort, MeshToNode } from "@/lib/network/meshPort";
+import type { MeshPort, MeshToNode, Readers } from "@/lib/network/meshPort";
 import { type ChainConfig, seatOf as seatIn } from "@/lib/protocol/chain/genesis";
 import type { PublicKey } from "@/lib/protocol/chain/ids";
 import type { SignedGenesis } from "@/lib/protocol/chain/signedGenesis";
 import { createWire } from "@/lib/protocol/wire/codec";
 import type { LinkStats } from "@/lib/trace/linkFacts";
+import { seatedUntil, vouchedByAny } from "@/lib/validator/machine/state/readers";
+import type { NodeState } from "@/lib/validator/machine/state/state";
 import type { Tracer } from "@/lib/validator/recording/tracer";
 import type { Runner } from "@/lib/validator/runtime/runner";
 import type { Link } from "@/lib/validator/runtime/validatorRuntime";
-import { followReaders } from "./readers";
 
 /** Opens the worker's end of the mesh's port. */
 export type OpenMesh = (onMessage: (message: MeshMessage) => void) => MeshPort;
@@ -181,4 +182,38 @@ function handOver(runner: Runner, linked: LinkedPeer | undefined, { peer, priori
 function genesisIn(bytes: Uint8Array): SignedGenesis | null {
   const opened = LOBBY_WIRE.decode(bytes);
   return opened.ok && opened.value.type === "hello" ? opened.value.sealed : null;
+}
+
+// P42: tells the mesh which keys may have links, whenever the state machine's answer changes.
+
+/** A validator that left more changes ago is turned away like any stranger. */
+const FORMER_SETS_MAX = 64;
+
+/** Returns the function to call on every pulse. */
+function followReaders(mesh: Pick<MeshPort, "restrict">): (node: NodeState) => void {
+  /** The former validators that have reported a height after their removal. */
+  const informed = new Set<PublicKey>();
+  let told = "null";
+  return (node) => {
+    const readers = readersOf(node, informed);
+    const text = JSON.stringify(readers);
+    if (text !== told) mesh.restrict(readers);
+    told = text;
+  };
+}
+
+function readersOf(node: NodeState, informed: Set<PublicKey>): Readers | null {
+  const { readers, submitters = [] } = node.table.params;
+  if (readers === undefined) return null;
+  for (const peer of node.peers.values()) {
+    const until = seatedUntil(node, peer);
+    if (peer.key !== null && until > 0 && peer.height >= until) informed.add(peer.key);
+  }
+  const seated = node.table.validators.map(({ signingKey }) => signingKey);
+  const ever = new Set(node.sets.slice(-FORMER_SETS_MAX).flatMap(({ seats }) => seats.map((seat) => seat.signingKey)));
+  return {
+    listed: [...seated, ...readers, ...submitters],
+    vouched: vouchedByAny(node),
+    former: [...ever].filter((key) => !seated.includes(key) && !informed.has(key)),
+  };
 }

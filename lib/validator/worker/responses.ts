@@ -2,7 +2,8 @@
 
 import { unreachable } from "@/lib/base/assert";
 import { isEnvelope } from "@/lib/protocol/chain/envelopeTags";
-import type { BlockId, TxId } from "@/lib/protocol/chain/ids";
+import { seatOf } from "@/lib/protocol/chain/genesis";
+import type { BlockId, Seat, TxId } from "@/lib/protocol/chain/ids";
 import { windowStart } from "@/lib/protocol/chain/params";
 import { isOwn, poolBytes, pooledTx, poolSize } from "@/lib/protocol/mempool/pool";
 import { wireOf } from "@/lib/protocol/wire/codec";
@@ -10,11 +11,15 @@ import { RANGE_BLOCKS_MAX, RANGE_BYTES } from "@/lib/protocol/wire/limits";
 import type { TxStatus } from "@/lib/trace/trace";
 import type { FaultInjector } from "@/lib/validator/faults/faultInjector";
 import { withSigners } from "@/lib/validator/machine/evidence";
+import { canVoteUnseated, handoverObstacle } from "@/lib/validator/machine/execution/handover";
+import { FEATURES } from "@/lib/validator/machine/features";
 import { EXPIRED } from "@/lib/validator/machine/mempool/window";
 import { acceptedSize, isStranded, STRANDED } from "@/lib/validator/machine/state/logRoom";
 import type { NodeState } from "@/lib/validator/machine/state/state";
 import { isUnsendable, UNSENDABLE } from "@/lib/validator/machine/state/submitters";
 import { withUnstored } from "@/lib/validator/machine/state/unstored";
+import { whyNotPruning } from "@/lib/validator/machine/sync/prune";
+import type { Duties } from "@/lib/validator/port/port";
 import { EVENTS_PER_RESPONSE_MAX, type NodeResponse, type Question } from "@/lib/validator/port/port";
 import { writeRecording } from "@/lib/validator/recording/replay";
 import type { Tracer } from "@/lib/validator/recording/tracer";
@@ -25,7 +30,6 @@ import { receiptOf } from "@/lib/validator/runtime/receipt";
 import type { Runner } from "@/lib/validator/runtime/runner";
 import { isUnreadable } from "@/lib/validator/storage/readable";
 import type { Store } from "@/lib/validator/storage/store";
-import { dutiesOf } from "./duties";
 import { takeRequest } from "./requests";
 
 export interface Responder {
@@ -203,3 +207,26 @@ async function statusOf(node: NodeState, store: Store, txId: TxId): Promise<TxSt
     if (proposal !== null && inBlock(proposal.proposal.blockId)) return { type: "proposed", height, round };
   return { type: "pooled", own: isOwn(node.pool, txId) };
 }
+
+/** Reads from the validator's state what a health check or an operator needs and the view does not have. */
+export function dutiesOf(node: NodeState): Duties {
+  const { answering, core, sets, signingKey, table } = node;
+  const signed = Array.from(answering.signed.values(), ({ height }) => height);
+  const open = [...answering.owed.keys(), ...answering.unseen, ...signed];
+  const hadSeat = sets.some(({ seats }) => seats.some((validator) => validator.signingKey === signingKey));
+  const isReplaced = signingKey !== null && hadSeat && seatOf(table, signingKey) === null;
+  const leaver = node.seating.leaving === null ? null : core.seat;
+  return {
+    answersLateBlocks: open.reduce((most, height) => Math.max(most, core.tip.height - height), 0),
+    isReplaced,
+    accused: [...node.accused.keys()].flatMap((key) => seatOf(table, key) ?? []),
+    // A former validator that is shut out has no vote to give, and may never see the handover.
+    handover: isReplaced && !canVoteUnseated(node, signingKey) ? undefined : handoverObstacle(node, leaver),
+    waits: [...whyNotPruning({ node, features: FEATURES }), ...(core.seat === null ? [] : seatWaits(node, leaver))],
+  };
+}
+
+const seatWaits = (node: NodeState, leaver: Seat | null): string[] =>
+  FEATURES.flatMap(({ obstacleTo }) => obstacleTo?.(node, leaver) ?? []).map(
+    ({ reason }) => `Changes of the seats wait: ${reason}.`,
+  );

@@ -6,7 +6,7 @@ import { noticesOf } from "@/components/notices/notices";
 import { describePending } from "@/components/pool/selectors/pendingText";
 import { gridRows } from "@/components/rounds/selectors/gridRows";
 import { seatNews } from "@/components/seats/selectors/seatNews";
-import { tabTitle } from "@/components/shell/tabTitle";
+import { tabTitle } from "@/components/shell/notifier";
 import { ownRole } from "@/components/tile/selectors/ownRole";
 import { describeBrowser, describeSpare, healthOf, rosterOf } from "@/components/validators/selectors/roster";
 import { keyAt } from "@/extras/simulator/oracle/setBooks";

@@ -1,13 +1,11 @@
 /** Makes the events of a validator that was restarted after a crash look like those of a single run. */
 
-import type { HeadlessEvent } from "@/extras/headless/events";
+import type { Emit, HeadlessEvent } from "@/extras/headless/events";
 import { createSerialQueue } from "@/lib/base/serialQueue";
 import type { Height } from "@/lib/protocol/chain/ids";
 import type { BlockDetail } from "@/lib/protocol/chain/proof";
 import { SUMMARY_TX_IDS_MAX } from "@/lib/trace/trace";
 import type { SessionApi } from "@/lib/validator/session/api";
-
-type Emit = (event: HeadlessEvent) => void;
 
 export interface Continuity {
   /** The last block that was reported; null if there was none. */

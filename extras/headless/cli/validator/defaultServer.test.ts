@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { HeadlessEvent } from "@/extras/headless/events";
-import { ignoringAbsentServer } from "./defaultServer";
+import { ignoringAbsentServer } from "./seat";
 
 const ABSENT: readonly HeadlessEvent[] = [
   { event: "offline" },

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import type { HeadlessEvent } from "@/extras/headless/events";
 import { testFolder } from "@/lib/base/files/testing/folders";
-import { haltRefusal, notingHalt } from "./halted";
+import { haltRefusal, notingHalt } from "./seat";
 
 const HALT = { event: "failed", code: "halted", detail: "two final blocks at height 7" } as const;
 

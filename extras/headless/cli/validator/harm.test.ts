@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { defaultEvm } from "@/lib/protocol/chain/evmParams";
 import { PRESETS } from "@/lib/protocol/chain/params";
-import { harmWarning } from "./harm";
+import { harmWarning } from "./seat";
 
 test("P40: a ready validator warns of a large clock drift tolerance (maxDriftMs) only if the table has an Ethereum chain", () => {
   const ready = { event: "readiness", reason: null, detail: "", missing: [] } as const;

@@ -32,7 +32,7 @@ export const KNOWN_OPTIONS = {
 export interface KnownTable extends TableOptions {
   readonly genesis?: PinnedGenesis;
   readonly alloc?: Alloc;
-  /** The operator has given a genesis file and has named no server (defaultServer.ts). */
+  /** The operator has given a genesis file and has named no server (seat.ts). */
   readonly isServerOptional?: boolean;
 }
 

@@ -1,5 +1,7 @@
 /** Runs the validator of `npm run validator`, in the process that owns its store and its links. */
 
+import { existsSync, readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
 import { awaitingSpace } from "@/extras/headless/cli/awaitSpace";
 import { respondTo } from "@/extras/headless/cli/control/seats";
 import { serveControl } from "@/extras/headless/cli/control/socket";
@@ -7,23 +9,24 @@ import { EARLIER_RUNS } from "@/extras/headless/cli/supervise";
 import { submitAlloc } from "@/extras/headless/ethereum/alloc";
 import { keepExecutor } from "@/extras/headless/ethereum/execution";
 import { checkEndpoint } from "@/extras/headless/ethereum/l1";
+import type { Emit } from "@/extras/headless/events";
 import { type HeadlessEvent, report } from "@/extras/headless/events";
-import { exportForks } from "@/extras/headless/forkFile";
+import { exportForks, FORK_FILE } from "@/extras/headless/forkFile";
 import { type Headless, openHeadless } from "@/extras/headless/headless";
 import { createServerFetch } from "@/extras/headless/serverFetch";
 import { reportWaits } from "@/extras/headless/waiting";
 import { describeFileError } from "@/lib/base/fileError";
+import { FILE_MODE } from "@/lib/base/files/privateFiles";
 import { countOf } from "@/lib/base/format";
 import { err, ok, type Result } from "@/lib/base/result";
 import { readMonitorAddress } from "@/lib/cli/monitorAddress";
+import { harmIn } from "@/lib/protocol/chain/harm";
 import type { Height } from "@/lib/protocol/chain/ids";
+import type { Params } from "@/lib/protocol/chain/params";
 import { paramsIn } from "@/lib/validator/session/state";
 import { tableLinkOf } from "@/lib/validator/session/tableLink";
 import { fillingGap } from "./continuity";
-import { ignoringAbsentServer } from "./defaultServer";
 import { checkFounding } from "./founded";
-import { haltRefusal, notingHalt } from "./halted";
-import { harmWarning } from "./harm";
 import { keepWarning } from "./keep";
 import type { Monitor } from "./monitor";
 import type { CommandOptions } from "./options";
@@ -42,8 +45,6 @@ export interface Restart {
   /** The last block that the crashed run reported; null if it reported none. */
   readonly height: Height | null;
 }
-
-type Emit = (event: HeadlessEvent) => void;
 
 /**
  * @param restart null for the first run
@@ -206,3 +207,51 @@ const pendingWarning = (count: number, folder: string): HeadlessEvent => ({
   code: "not-final",
   detail: `${countOf(count, "accepted transaction is", "accepted transactions are")} not final. Start this validator again with the folder ${folder}, which may have the only copy.`,
 });
+
+// P40: a table can have a harmful value from its history, or from the server's API.
+
+/** Warns when the validator becomes ready, because until then it may not know of an amendment that has corrected the value. */
+export function harmWarning(event: HeadlessEvent, params: Params | undefined): HeadlessEvent | null {
+  const harm = params && event.event === "readiness" && !event.reason ? harmIn(params) : undefined;
+  if (harm === undefined) return null;
+  return { event: "warning", code: "harmful-value", detail: `${harm}. Correct it with \`roundtable amend\`` };
+}
+
+export function ignoringAbsentServer(origin: string, emit: Emit): Emit {
+  const detail = `a --peer that has the table, or a server that starts the table (--server, default ${origin})`;
+  let hasResponded = false;
+  return (event) => {
+    hasResponded ||= event.event === "online";
+    if (hasResponded) return emit(event);
+    if (event.event === "offline" || (event.event === "warning" && event.code === "unreachable")) return;
+    emit(event.event === "waiting" && event.what === "server" ? { ...event, detail } : event);
+  };
+}
+
+// P24: the file `halted` in a validator's folder. A validator exits when it first sees a fork. After a restart it stays up, halted
+// by its store, so that its readiness and its metrics report the fork.
+
+const HALTED_FILE = "halted";
+
+/** Passes events on. Notes a new halt in the folder, and turns a known one into a warning. */
+export const notingHalt =
+  (folder: string, emit: Emit): Emit =>
+  (event) => {
+    if (event.event !== "failed" || event.code !== "halted") return emit(event);
+    const path = join(folder, HALTED_FILE);
+    const detail = `${event.detail}; the evidence is in ${join(folder, FORK_FILE)}`;
+    if (existsSync(path)) return emit({ event: "warning", code: "halted", detail });
+    try {
+      writeFileSync(path, `${detail}\n`, { mode: FILE_MODE });
+    } catch (error) {
+      emit({ event: "warning", code: "storage", detail: String(error) });
+    }
+    emit({ ...event, detail });
+  };
+
+/** Releases before 2.0.0 stored no certificates, so only their file, which names no evidence, tells of the halt. Null otherwise. */
+export function haltRefusal(folder: string): string | null {
+  const path = join(folder, HALTED_FILE);
+  if (!existsSync(path) || readFileSync(path, "utf8").includes(FORK_FILE)) return null;
+  return `This validator has seen two final blocks at one height, as ${path} records, and must not vote again. Create a new table without the faulty validators.`;
+}

@@ -5,15 +5,13 @@
  */
 
 import { EARLIER_RUNS, joinSupervisor, supervise } from "@/extras/headless/cli/supervise";
-import type { HeadlessEvent } from "@/extras/headless/events";
+import type { Emit, HeadlessEvent } from "@/extras/headless/events";
 import type { KeyPair } from "@/extras/headless/keys/keyFile";
 import { createCalls } from "@/lib/base/calls";
 import { NodeError } from "@/lib/validator/session/node";
 import { createContinuity } from "./continuity";
 import type { Restart, Seat } from "./seat";
 import { type Accepted, notStarted, refusalOf } from "./submitLines";
-
-type Emit = (event: HeadlessEvent) => void;
 
 /** Lines submitted in the same task are sent as one message, so that a restart cannot fall between them. */
 type Submissions = (readonly [request: number, payload: Uint8Array, salt: Uint8Array, retryFrom: number | undefined])[];

@@ -3,16 +3,17 @@
  * announces its validators, and records the faults of its neighbours in its own trace.
  */
 import { createStore, type StoreApi } from "zustand/vanilla";
+import { createCalls } from "@/lib/base/calls";
 import { isEqual } from "@/lib/page/state/display/sharing";
 import { faultChanges } from "@/lib/page/state/lab/faultChanges";
 import type { ActiveFault } from "@/lib/trace/fault";
-import { BEFORE_ALL } from "@/lib/trace/reduce";
+import { BEFORE_ALL, reduce } from "@/lib/trace/reduce";
+import type { View } from "@/lib/trace/view";
+import { type NodeClient, NodeError } from "@/lib/validator/session/node";
 import { type Controlled, createOwnSeats, type OwnSeats, seatSeenBy } from "@/lib/validator/session/ownSeats";
+import { createSeatCommands } from "@/lib/validator/session/seatCommands";
 import type { Session } from "@/lib/validator/session/session";
 import type { Announced, Announcement, Channel, Message } from "./messages";
-import { type PageSeat, watchPageSeats } from "./pageSeats";
-import { createRemoteCalls } from "./remoteCalls";
-import { createTipWatchers } from "./tipWatchers";
 
 export interface RunSeat {
   readonly seat: number;
@@ -143,5 +144,156 @@ function createWitness(host: Session, dateMs: () => number): (faults: readonly A
     const facts = isFollowing ? faultChanges(recorded, faults, false, dateMs()) : [];
     recorded = isFollowing ? faults : [];
     for (const fact of facts) host.node().post({ type: "witness", fact });
+  };
+}
+
+// The validators of this page as other tabs see them. A hidden page gets its views late, so modes and faults are watched.
+
+interface PageSeat {
+  readonly session: Session;
+  /** The session's view, with every change of its mode and faults applied. */
+  readonly view: View;
+}
+
+interface PageSeats {
+  /** Those that have a seat. */
+  list(): readonly PageSeat[];
+  close(): void;
+}
+
+/** @param sessions the page's own first; its store must change whenever the list does */
+export function watchPageSeats(sessions: () => readonly Session[], onChange: () => void): PageSeats {
+  const watched = new Map<Session, { view: View; readonly stops: readonly (() => void)[] }>();
+
+  function watch(session: Session): void {
+    const take = (view: View): void => {
+      seen.view = view;
+      onChange();
+    };
+    const stops = [
+      session.store.subscribe(({ view }, before) => {
+        sync();
+        // A session that has joined again numbers its events from the start.
+        take(view.seq >= seen.view.seq || view.seq < before.view.seq ? view : seen.view);
+      }),
+      ...(["mode", "fault", "healed"] as const).map((type) =>
+        session.onEvent(type, (event) => {
+          // The events in between are still to come, so the gap is no freeze.
+          if (event.seq > seen.view.seq) take(reduce({ ...seen.view, at: event.at }, event));
+        }),
+      ),
+    ];
+    const seen = { view: session.store.getState().view, stops };
+    watched.set(session, seen);
+  }
+
+  function sync(all = sessions()): void {
+    for (const session of all) if (!watched.has(session)) watch(session);
+    for (const [session, { stops }] of watched) {
+      if (all.includes(session)) continue;
+      for (const stop of stops) stop();
+      watched.delete(session);
+    }
+  }
+
+  sync();
+  return {
+    list: () =>
+      Array.from(watched, ([session, { view }]) => ({ session, view })).filter(
+        ({ session, view }) => view.seat !== null && view.table !== null && !session.store.getState().left,
+      ),
+    close: () => sync([]),
+  };
+}
+
+interface RemoteCalls {
+  control(seat: Announced): Controlled;
+  take(message: Exclude<Message, Announcement>): void;
+}
+
+interface RemoteCallsDeps {
+  readonly pageId: string;
+  readonly send: (message: Message) => void;
+  /** The validator of this page that has the session ID. */
+  readonly nodeOf: (session: string) => Pick<NodeClient, "ask" | "post"> | undefined;
+  readonly after: (delayMs: number, run: () => void) => () => void;
+}
+
+/** A tab that is silent for this long was closed, or the browser has frozen it. */
+const RESPONSE_MS = 15_000;
+
+/** Passes commands and questions to a validator in another tab, and serves those for the validators of this page. */
+function createRemoteCalls({ pageId, send, nodeOf, after }: RemoteCallsDeps): RemoteCalls {
+  const calls = createCalls<unknown>();
+
+  const remoteNode = (session: string): Pick<NodeClient, "ask" | "post"> => ({
+    post: (message) => send({ type: "post", session, message }),
+    ask(question) {
+      let cancel = (): void => undefined;
+      const response = calls.ask((id) => {
+        cancel = after(RESPONSE_MS, () =>
+          calls.fail(id, new NodeError("unreachable", "the other tab does not respond")),
+        );
+        send({ type: "ask", session, from: pageId, id, question });
+      });
+      return response.finally(() => cancel()) as Promise<never>;
+    },
+  });
+
+  function serve({ session, from: to, id, question }: Extract<Message, { type: "ask" }>): void {
+    nodeOf(session)
+      ?.ask(question)
+      .then(
+        (response) => send({ type: "response", to, id, response }),
+        ({ code = "crash", message }) => send({ type: "refusal", to, id, code, detail: message }),
+      );
+  }
+
+  return {
+    control({ session, purpose, view }) {
+      const node = () => remoteNode(session);
+      const state = { view: { ...BEFORE_ALL, ...view }, left: false, self: { purpose } };
+      return { store: { getState: () => state }, node, seats: createSeatCommands(node, async () => undefined) };
+    },
+    take(message) {
+      if (message.type === "post") nodeOf(message.session)?.post(message.message);
+      else if (message.type === "ask") serve(message);
+      else if (message.to !== pageId) return;
+      else if (message.type === "response") calls.settle(message.id, message.response);
+      else calls.fail(message.id, new NodeError(message.code, message.detail));
+    },
+  };
+}
+
+// The parts of a page that follow the highest final block of this browser's validators.
+
+interface TipWatchers {
+  isWanted(): boolean;
+  watch(emit: (height: number) => void): () => void;
+  take(seats: readonly { readonly view: Partial<Pick<View, "tip">> }[]): void;
+}
+
+/** @param onChange called when a watcher has come or gone */
+function createTipWatchers(onChange: () => void): TipWatchers {
+  /** Each watcher with the height that it has been told. A final block stays final when the tab that reported it closes. */
+  const told = new Map<(height: number) => void, number>();
+  return {
+    isWanted: () => told.size > 0,
+    watch(emit) {
+      told.set(emit, 0);
+      onChange();
+      return () => {
+        told.delete(emit);
+        onChange();
+      };
+    },
+    take(seats) {
+      for (const [emit, known] of told) {
+        const height = Math.max(...seats.map(({ view }) => view.tip?.height ?? 0));
+        if (height <= known) continue;
+        told.set(emit, height);
+        emit(height);
+      }
+    },
   };
 }

@@ -5,7 +5,7 @@ import type { TraceEvent } from "@/lib/trace/trace";
 import type { Session } from "@/lib/validator/session/session";
 import { initialState } from "@/lib/validator/session/state";
 import { createTabStore } from "@/lib/validator/session/store";
-import { watchPageSeats } from "./pageSeats";
+import { watchPageSeats } from "./neighbours";
 
 test("a hidden page whose view is late catches up after a pause, but not after another event", () => {
   const view = viewOf([peerUp(1), peerUp(2), entered()]);

@@ -1,15 +1,18 @@
 import { toHex } from "@/lib/base/bytes";
 import { pageTimers } from "@/lib/page/state/browser/timers";
 import type { OpenExtension } from "@/lib/page/state/extension";
+import type { Stage } from "@/lib/page/state/lab/lab";
 import { createLab, type Lab } from "@/lib/page/state/lab/lab";
 import { type PauseRequests, receivePauseRequests, sendPauseRequests } from "@/lib/page/state/lab/pauseRequests";
 import type { Practice } from "@/lib/page/state/lab/practice";
 import { channelName } from "@/lib/page/state/neighbours/messages";
 import { type BrowserSeats, openBrowserSeats } from "@/lib/page/state/neighbours/neighbours";
+import type { Act, Sent } from "@/lib/scenarios/scenario";
+import type { View } from "@/lib/trace/view";
 import { createFaults, type Faults } from "@/lib/validator/session/faults";
+import type { Controlled } from "@/lib/validator/session/ownSeats";
 import { createOwnSeats, type OwnSeats } from "@/lib/validator/session/ownSeats";
 import type { Session } from "@/lib/validator/session/session";
-import { createLiveStage } from "./liveStage";
 
 export interface Controls {
   readonly browser: BrowserSeats;
@@ -57,3 +60,97 @@ export function openControls(
   }
   return { browser, faults, pageFaults, lab, pauseRequests, close };
 }
+
+/**
+ * The live table as a stage for the lab. Scenarios act on this browser's validators, and observe the table through this
+ * page's view.
+ */
+export function createLiveStage(
+  host: Session,
+  own: OwnSeats,
+  faults: Pick<Faults, "inject" | "healAll">,
+  dateMs: () => number,
+): Stage {
+  async function submit(seat: number, text: string): Promise<Sent> {
+    const { txId, duplicate } = await own
+      .sessionOf(seat)
+      .node()
+      .ask({
+        type: "submit",
+        payload: new TextEncoder().encode(text),
+        namespace: 0,
+        salt: new Uint8Array(0),
+      });
+    return { seat, id: txId, duplicate };
+  }
+
+  return {
+    hasTabs: true,
+    exitIdle: host.exitIdle,
+    sight() {
+      const { view, left } = host.store.getState();
+      // A tab that has left still displays its last view, but receives nothing.
+      if (view.table === null || left) return null;
+      const seated = own.seated().filter(({ session }) => !isSetAside(session.store.getState().view));
+      const practice = own.practice().filter((seat) => seated.some((it) => it.seat === seat));
+      const people = seated.map(({ seat }) => seat).filter((seat) => !practice.includes(seat));
+      const views = seated.map(({ seat, session }) => [seat, session.store.getState().view] as const);
+      return {
+        nowMs: dateMs(),
+        view,
+        // The user's own validator is used last, because faults in it would stop the displayed view.
+        cast: [...practice, ...people.toSorted((a, b) => Number(a === view.seat) - Number(b === view.seat))],
+        liars: practice,
+        // Another tab sends its whole view only during a scenario.
+        views: new Map(views.filter(([, { table, seq }]) => table !== null && seq > 0)),
+      };
+    },
+    async perform(act: Act) {
+      switch (act.type) {
+        case "inject":
+          await faults.inject(act.fault, act.seat);
+          return null;
+        case "heal":
+          await faults.healAll();
+          return null;
+        case "restart":
+          own.sessionOf(act.seat).node().post({ type: "restart" });
+          return null;
+        case "vouch": {
+          const { store, seats } = own.sessionOf(act.seat);
+          const [newcomer] = store.getState().view.standIns;
+          if (newcomer !== undefined) await seats.vouch(newcomer.signingKey, act.given ?? "handover");
+          return null;
+        }
+        case "handOver": {
+          const { store, seats } = own.sessionOf(act.seat);
+          const [newcomer] = store.getState().view.standIns;
+          if (newcomer !== undefined) await seats.handOver(newcomer.signingKey);
+          return null;
+        }
+        case "submit":
+          return submit(act.seat, act.text);
+        case "extra":
+          throw new Error("no extension of this page takes the order");
+        case "buy":
+        case "split":
+          throw new Error(`only a sandbox can ${act.type}`);
+        case "swap":
+        case "readSwaps": {
+          const session = own.sessionOf(act.seat);
+          return (await import("@/lib/page/state/lab/marketActs")).performOnMarket(
+            isOfPage(session) ? session : host,
+            act,
+          );
+        }
+      }
+    },
+  };
+}
+
+/** A validator that the user has paused takes no part in a scenario. A scenario's own pause is an injected fault. */
+const isSetAside = ({ seat, mode, faults }: View): boolean =>
+  mode.type === "paused" && !faults.some((it) => it.seat === seat && it.fault.type === "pause");
+
+/** Sealing and opening need a whole session, which another tab cannot lend. */
+const isOfPage = (session: Controlled): session is Session => "onEvent" in session;

@@ -5,7 +5,7 @@ import { viewOf } from "@/lib/trace/testing/samples";
 import { NodeError } from "@/lib/validator/session/node";
 import { initialState } from "@/lib/validator/session/state";
 import { createTabStore } from "@/lib/validator/session/store";
-import { createLiveStage } from "./liveStage";
+import { createLiveStage } from "./controls";
 
 const NOBODY = {
   seated: () => [],

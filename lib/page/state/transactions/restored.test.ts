@@ -6,7 +6,7 @@ import { tableViewOf } from "@/lib/validator/recording/describe";
 import { sealFor } from "@/lib/validator/session/envelopes";
 import { createChain } from "@/lib/validator/session/testing/sealingSession";
 import { freshSalt } from "./draft";
-import { nameRestored } from "./restored";
+import { nameRestored } from "./followOwn";
 import { createSubmissions } from "./submissions";
 
 const txOf = (payload: string | readonly number[], salt = freshSalt()): Transaction => ({

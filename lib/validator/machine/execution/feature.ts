@@ -1,11 +1,61 @@
 /** E19: the executor of an Ethereum chain with state certificates, as a feature. */
+
+import type { Height } from "@/lib/protocol/chain/ids";
 import { hasStateCertificates } from "@/lib/protocol/chain/stateBinding";
-import type { Feature } from "@/lib/validator/machine/state/context";
+import { FAR_BEHIND } from "@/lib/protocol/sync/gaps";
+import type { Context, Feature, Handled } from "@/lib/validator/machine/state/context";
 import type { NodeInput } from "@/lib/validator/machine/state/effect";
-import { createExecution } from "@/lib/validator/machine/state/executionState";
-import type { NodeState } from "@/lib/validator/machine/state/state";
-import { noteCaughtUp } from "./caughtUp";
+import { createExecution, SKIPPING_BLOCKS } from "@/lib/validator/machine/state/executionState";
+import { hasWindow, isBelowCheckpoint } from "@/lib/validator/machine/state/joinState";
+import { LAG_MAX } from "@/lib/validator/machine/state/seatingState";
+import type { Neighbour, NodeState } from "@/lib/validator/machine/state/state";
 import { handoverObstacle } from "./handover";
+
+/** The wait if too few validators have reported their height, so that further links can open. */
+const FEW_REPORTS_MS = 1_000;
+/** The wait if a peer claims a later height and delivers nothing, or if no peer has reported. It spans two sync timeouts. */
+const DOUBT_MS = 15_000;
+/**
+ * P34: decides when a node on a table with state certificates has caught up for the first time. Until then its validator
+ * set may be a former one, so its executor must believe no votes. No node can prove that it has the newest block, so the
+ * node waits the longer, the less its peers agree.
+ */
+function noteCaughtUp({ node, now }: Context, { height: before }: Handled): void {
+  const { execution, core, table } = node;
+  if (execution === undefined || execution.hasCaughtUp) return;
+  const waitMs = isProvenBehind(node) ? null : waitMsOf(node);
+  // While sync follows set changes, its progress is the only proof that the peers' claims are true (P33).
+  const hasLeapt = core.tip.height > before + LAG_MAX || table.from > before + 1;
+  if (waitMs === null || hasLeapt) execution.quietSinceMs = null;
+  if (waitMs === null) return;
+  execution.quietSinceMs ??= now.monotonicMs;
+  if (now.monotonicMs < execution.quietSinceMs + waitMs) return;
+  execution.hasCaughtUp = true;
+  execution.quietSinceMs = null;
+  // From now on the executor needs every block.
+  if (node.sync.farBehind === SKIPPING_BLOCKS) node.sync.farBehind = FAR_BEHIND;
+}
+
+const isProvenBehind = (node: NodeState): boolean =>
+  isBelowCheckpoint(node) ||
+  !hasWindow(node) ||
+  node.joining.trial !== null ||
+  node.sync.goal > node.core.tip.height + LAG_MAX;
+
+/** Returns null if the node knows too little for any wait to be enough. */
+function waitMsOf({ peers, core, table }: NodeState): number | null {
+  const otherSeats = table.n - (core.seat === null ? 0 : 1);
+  if (otherSeats === 0) return 0;
+  const heard = [...peers.values()].filter((peer) => heightOf(peer) > 0);
+  const hasBlocks = core.tip.height > 0;
+  if (heard.length === 0) return hasBlocks && (core.seat !== null || core.peers.size > 0) ? DOUBT_MS : null;
+  if (heard.some((peer) => heightOf(peer) > core.current.height + LAG_MAX)) return DOUBT_MS;
+  const seats = new Set(heard.flatMap(({ seat }) => seat ?? [])).size;
+  if (seats > table.f) return 0;
+  return hasBlocks || core.seat !== null ? FEW_REPORTS_MS : DOUBT_MS;
+}
+
+const heightOf = ({ height, claimedHeight = 0 }: Neighbour): Height => Math.max(height, claimedHeight);
 
 export const EXECUTION: Feature = {
   onSetChanged({ node, now }) {

@@ -17,7 +17,7 @@ export interface Execution {
   readonly awaitedUntilMs: number;
   /** True if this run began with an empty store and no seat, so that the executor probably has no state. */
   readonly isNew: boolean;
-  /** True once the node has caught up with the table in this run (execution/caughtUp.ts). */
+  /** True once the node has caught up with the table in this run (execution/feature.ts). */
   hasCaughtUp: boolean;
   /** Since when the node has had no proof that it is behind; null while it has one, and once it has caught up. */
   quietSinceMs: number | null;
