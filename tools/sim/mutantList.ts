@@ -159,8 +159,8 @@ export function writeTo(tables: MemoryTables, batch: WriteBatch): WriteResult {
     edits: [
       edit(
         "lib/protocol/consensus/rules",
-        "if (!isValid(context, proposal.blockId) ||",
-        "if (!current.blocks.get(proposal.blockId)?.header ||",
+        "if (!isValid(context, proposal.blockId))",
+        "if (!current.blocks.get(proposal.blockId)?.header)",
       ),
     ],
   },
@@ -252,7 +252,7 @@ export function writeTo(tables: MemoryTables, batch: WriteBatch): WriteResult {
       edit(
         "lib/protocol/consensus/tally",
         "if ((far.get(key)?.round ?? -1) < vote.round)",
-        "draftHeight(context).far = new Map(far).set(key + String(vote.round), vote);\n  if (vote.round < 0)",
+        "editHeight(context).far = new Map(far).set(key + String(vote.round), vote);\n  if (vote.round < 0)",
       ),
     ],
   },

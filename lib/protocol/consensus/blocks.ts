@@ -3,7 +3,7 @@ import type { BlockId } from "@/lib/protocol/chain/ids";
 import type { CheckBlock } from "./effect";
 import type { Input } from "./input";
 import type { BlockState } from "./state";
-import { draftHeight, emit, note, type StepContext } from "./stepContext";
+import { editHeight, emit, note, type StepContext } from "./stepContext";
 
 type Wanted = Pick<CheckBlock, "blockId" | "header" | "txIds" | "holders">;
 
@@ -35,11 +35,11 @@ export function onReplied(context: StepContext, blockId: BlockId): void {
 }
 
 /** P38: on a table with `sealedMax`, true until the host reports that this validator's answers allow the block. */
-export const awaitsAnswers = ({ state, table }: StepContext, blockId: BlockId): boolean =>
+export const awaitsDecryptionAnswers = ({ state, table }: StepContext, blockId: BlockId): boolean =>
   !!table.params.sealedMax && !state.current.blocks.get(blockId)?.isAnswered;
 
 export function setBlock(context: StepContext, blockId: BlockId, block: BlockState): void {
-  draftHeight(context).blocks = new Map(context.state.current.blocks).set(blockId, block);
+  editHeight(context).blocks = new Map(context.state.current.blocks).set(blockId, block);
 }
 
 export const isValid = (context: StepContext, blockId: BlockId): boolean =>

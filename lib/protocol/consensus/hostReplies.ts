@@ -4,12 +4,12 @@ import type { CheckedCommitment } from "@/lib/protocol/chain/messages";
 import { type SlotMessage, sameValue, type Unsigned } from "@/lib/protocol/chain/votes";
 import { setBlock } from "./blocks";
 import type { Input } from "./input";
-import { bundleOf, takeCommitment, takeProposal } from "./proposal";
+import { bundleOf, recordCommitment, recordProposal } from "./proposal";
 import { standDown } from "./recovery/memory";
 import { persistProposal, votingSeat } from "./rules";
-import { commitAhead, onProvedAhead } from "./speed/ahead";
-import { sendVote } from "./speed/collect";
-import { draftHeight, draftRound, emit, note, roundOf, type StepContext } from "./stepContext";
+import { commitEarlyForNextHeight, settleEarlyCommitment } from "./speed/ahead";
+import { publishVote } from "./speed/collect";
+import { editHeight, editRound, emit, note, roundOf, type StepContext } from "./stepContext";
 import { countVote } from "./tally";
 
 /** P16: the slot is durable, so its message is sent, in the form in which the store has it. */
@@ -19,33 +19,35 @@ export function onStored(context: StepContext, asked: Unsigned<SlotMessage>, mes
   if (message.height !== current.height) return;
   // After a second signer or lost memory was found, not even votes that were being stored are sent (P16, P17).
   if (seat === null || mode.type !== "active") return;
-  draftHeight(context).own = [...current.own, message];
+  editHeight(context).own = [...current.own, message];
   if (message.type === "propose") return broadcastProposal(context, message);
-  sendVote(context, message);
+  publishVote(context, message);
   countVote(context, message);
-  if (message.type === "finality") commitAhead(context, message);
+  if (message.type === "finality") commitEarlyForNextHeight(context, message);
 }
 
 function broadcastProposal(context: StepContext, proposal: Extract<SlotMessage, { type: "propose" }>): void {
   const { height, round, seat, blockId, carriedFrom } = proposal;
   const at = roundOf(context, round);
   const atMs = context.now.monotonicMs;
-  if (at.proposal === null) draftRound(context, round).proposal = { proposal, from: null, asked: true, atMs };
+  if (at.proposal === null) editRound(context, round).proposal = { proposal, from: null, asked: true, atMs };
   const bundle = bundleOf(context, round);
   if (bundle === null || at.commitment === null) return;
-  // The round already holds our proposal, so `takeProposal` will not emit this note.
+  // The round already holds our proposal, so `recordProposal` will not emit this note.
   const { txCount } = bundle.header;
   if (at.proposal === null)
     note(context, { type: "proposed", height, round, proposer: seat, blockId, carriedFrom, txCount });
   emit(context, { type: "broadcast", message: { type: "proposal", bundle } });
-  takeProposal(context, null, { ...bundle, commitment: at.commitment });
+  recordProposal(context, null, { ...bundle, commitment: at.commitment });
 }
 
 /** P5: a commitment is sent without being stored, since there is only one that the seat can make. */
 export function onProved(context: StepContext, commitment: CheckedCommitment): void {
-  if (commitment.height < context.state.current.height || !onProvedAhead(context, commitment)) return;
+  if (commitment.height < context.state.current.height) return;
+  const isStillValid = settleEarlyCommitment(context, commitment);
+  if (!isStillValid) return;
   emit(context, { type: "broadcast", message: { type: "commitment", commitment } });
-  takeCommitment(context, commitment);
+  recordCommitment(context, commitment);
 }
 
 /** P7: the host has built a fresh block. The round may be over by now. */

@@ -1,6 +1,6 @@
 /** Why a seat does not attest a block that is valid (P8, P15, P38), in words for the log and the page. */
 import type { BlockId } from "@/lib/protocol/chain/ids";
-import { awaitsAnswers } from "./blocks";
+import { awaitsDecryptionAnswers } from "./blocks";
 import type { StepContext } from "./stepContext";
 
 export const UNJUSTIFIED = {
@@ -15,7 +15,7 @@ export function objectionTo(context: StepContext, blockId: BlockId): typeof UNJU
     const detail = `its timestamp is ${aheadMs} ms ahead of this validator's clock, and maxDriftMs is ${context.table.params.maxDriftMs}, so the proposer's clock or this validator's clock is wrong`;
     return { code: "clock-off", detail };
   }
-  return awaitsAnswers(context, blockId)
+  return awaitsDecryptionAnswers(context, blockId)
     ? { code: "unanswered", detail: "this validator's answers to earlier sealed transactions do not allow it yet" }
     : null;
 }

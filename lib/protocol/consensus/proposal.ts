@@ -7,24 +7,24 @@ import { BUNDLED_NULLIFICATIONS_MAX, type CheckedCommitment, type ProposalBundle
 import { type Proposal, sameValue } from "@/lib/protocol/chain/votes";
 import { wantBlock } from "./blocks";
 import { failsDoubleSignCheck } from "./recovery/memory";
-import { clearSilent } from "./speed/silent";
+import { unmarkSilent } from "./speed/silent";
 import { FUTURE_ROUNDS_MAX, withSeat } from "./state";
-import { draftRound, note, roundOf, type StepContext } from "./stepContext";
-import { accuse, takeCertificate } from "./tally";
+import { editRound, note, roundOf, type StepContext } from "./stepContext";
+import { accuse, recordPeerCertificate } from "./tally";
 
 /** All commitments of a round have the same β (P5), so the first one is kept. */
-export function takeCommitment(context: StepContext, commitment: CheckedCommitment): void {
+export function recordCommitment(context: StepContext, commitment: CheckedCommitment): void {
   const { current } = context.state;
   const { height, round, seat } = commitment;
   if (height !== current.height || round > current.round + FUTURE_ROUNDS_MAX) return;
   if (roundOf(context, round).commitment !== null) return;
-  draftRound(context, round).commitment = commitment;
+  editRound(context, round).commitment = commitment;
   const proposer = proposerOf(context.table, commitment.beta);
   note(context, { type: "drawn", height, round, committer: seat, proposer });
-  clearSilent(context, seat);
+  unmarkSilent(context, seat);
 }
 
-export function takeProposal(
+export function recordProposal(
   context: StepContext,
   from: PeerId | null,
   bundle: ProposalBundle<CheckedCommitment>,
@@ -34,15 +34,15 @@ export function takeProposal(
   const { current } = context.state;
   if (height !== current.height || round > current.round + FUTURE_ROUNDS_MAX || failsDoubleSignCheck(context, proposal))
     return;
-  takeCommitment(context, bundle.commitment);
+  recordCommitment(context, bundle.commitment);
   for (const certificate of [attestation, ...nullifications])
-    if (certificate !== null) takeCertificate(context, certificate);
+    if (certificate !== null) recordPeerCertificate(context, certificate);
   countProposal(context, proposal);
   const error = validateProposal(context, bundle);
   if (error !== undefined)
     return note(context, { type: "refused", height, round, blockId, code: "wrong-proposer", detail: error });
   if (roundOf(context, round).proposal !== null) return;
-  draftRound(context, round).proposal = { proposal, from, asked: false, atMs: context.now.monotonicMs };
+  editRound(context, round).proposal = { proposal, from, asked: false, atMs: context.now.monotonicMs };
   const { carriedFrom } = proposal;
   note(context, { type: "proposed", height, round, proposer: seat, blockId, carriedFrom, txCount: header.txCount });
   wantBlock(context, { blockId, header, txIds, holders: [seat] });
@@ -53,7 +53,7 @@ function countProposal(context: StepContext, proposal: Proposal): void {
   const { round, seat } = proposal;
   const { proposals } = roundOf(context, round);
   const first = proposals[seat];
-  if (!first) draftRound(context, round).proposals = withSeat(proposals, seat, proposal);
+  if (!first) editRound(context, round).proposals = withSeat(proposals, seat, proposal);
   else if (!sameValue(first, proposal)) accuse(context, evidenceOf(first, proposal));
 }
 

@@ -4,19 +4,19 @@ import type { PeerId } from "@/lib/base/peer";
 import type { Certificate } from "@/lib/protocol/chain/certificate";
 import type { Evidence } from "@/lib/protocol/chain/evidence";
 import type { VerifiedMessage } from "@/lib/protocol/chain/messages";
-import { takeCommitment, takeProposal } from "./proposal";
+import { recordCommitment, recordProposal } from "./proposal";
 import { haltIfForked } from "./recovery/fork";
 import { failsDoubleSignCheck } from "./recovery/memory";
 import { onStatus } from "./recovery/respondToStatus";
 import { emit, type StepContext } from "./stepContext";
-import { accuse, countVote, takeCertificate } from "./tally";
+import { accuse, countVote, recordPeerCertificate } from "./tally";
 
 export function onMessage(context: StepContext, from: PeerId, message: VerifiedMessage): void {
   switch (message.type) {
     case "commitment":
-      return takeCommitment(context, message.commitment);
+      return recordCommitment(context, message.commitment);
     case "proposal":
-      return takeProposal(context, from, message.bundle);
+      return recordProposal(context, from, message.bundle);
     case "ownProposal":
       failsDoubleSignCheck(context, message.proposal);
       return;
@@ -37,7 +37,7 @@ export function onMessage(context: StepContext, from: PeerId, message: VerifiedM
 function onCertificate(context: StepContext, from: PeerId, certificate: Certificate): void {
   const { current } = context.state;
   if (certificate.type === "finality" && haltIfForked(context, certificate)) return;
-  if (certificate.height === current.height) takeCertificate(context, certificate);
+  if (certificate.height === current.height) recordPeerCertificate(context, certificate);
   else if (certificate.height > current.height && certificate.type === "finality")
     emit(context, { type: "behind", peer: from, height: certificate.height });
 }

@@ -1,6 +1,6 @@
 /**
- * The rules of the protocol, in the order in which they are tried (P12). A rule whose condition holds changes the state
- * and emits its effects; then the list starts again, until no condition holds.
+ * The rules of the protocol (P12). `fireOne` tries them. A rule whose condition holds changes the state and emits its effects;
+ * then the list starts again, until no condition holds. The rules follow in the order of a round, and then their helpers.
  */
 import { assert } from "@/lib/base/assert";
 import { type Certificate, certificateKey } from "@/lib/protocol/chain/certificate";
@@ -8,21 +8,21 @@ import { committerOf, proposerOf } from "@/lib/protocol/chain/delegation";
 import type { BlockId, Round, Seat } from "@/lib/protocol/chain/ids";
 import { ROUNDS_MAX } from "@/lib/protocol/chain/status";
 import { type NullifyReason, REASON, type SlotMessage, slotOf, type Unsigned } from "@/lib/protocol/chain/votes";
-import { awaitsAnswers, isValid } from "./blocks";
+import { awaitsDecryptionAnswers, isValid } from "./blocks";
 import { deadlineMs, graceMs } from "./clock";
 import { earlyMs, objectionTo, UNJUSTIFIED } from "./objections";
-import { carriable, isSkipped, revivalAt } from "./recovery/revival";
+import { isSkipped, latestAttested, revivalAt } from "./recovery/revival";
 import { sendStatus } from "./recovery/status";
 import { enterRound, schedule } from "./rounds";
-import { isSkipping } from "./speed/silent";
-import { spread } from "./speed/spread";
+import { isSkippingSilentLeader } from "./speed/silent";
+import { shareWithPeers } from "./speed/spread";
 import { finalityIn, type RoundState, type State } from "./state";
 import {
   currentRound,
-  draftHeight,
-  draftMine,
-  draftPhase,
-  draftRound,
+  editHeight,
+  editOwnRound,
+  editPhase,
+  editRound,
   emit,
   note,
   roundOf,
@@ -43,7 +43,8 @@ export function settle(context: StepContext): void {
  * compiler can then inline them, which it cannot with a list of functions.
  */
 function fireOne(context: StepContext): boolean {
-  if (decide(context) || enterByRevival(context) || enterByCertificate(context) || exitIdle(context)) return true;
+  if (decide(context) || enterRoundAgreedByRevival(context)) return true;
+  if (enterByCertificate(context) || restartRoundAfterIdle(context)) return true;
   const seat = votingSeat(context.state);
   if (seat === null) return false;
   const at = currentRound(context);
@@ -56,12 +57,67 @@ function fireOne(context: StepContext): boolean {
   );
 }
 
-/** Our seat if it may vote at the current height, otherwise null (P16, P17, P43). */
-export function votingSeat(state: State): Seat | null {
-  const { seat, mode, voteFloor, current } = state;
-  const revival = revivalAt(state, current.height);
-  if (revival !== undefined && (!revival.isOpen || current.round < revival.round)) return null;
-  return mode.type === "active" && current.height >= voteFloor && current.decision === null ? seat : null;
+/** P5: the round's committer proves the random value that draws the proposer. */
+function commit(context: StepContext, seat: Seat, { commitment, mine }: RoundState): boolean {
+  const { tip, current, ahead } = context.state;
+  const { height, round, phase } = current;
+  if (phase.clearing || phase.deadlinePassed || mine.proved) return false;
+  if (committerOf(context.table, height, round) !== seat || commitment !== null) return false;
+  if (round === 0 && ahead?.height === height) return false; // It is being proved.
+  editOwnRound(context, round).proved = true;
+  emit(context, { type: "prove", height, round, seed: tip.seed });
+  return true;
+}
+
+/** P7: the drawn proposer builds a block, or carries the latest attested block into this round. */
+function propose(context: StepContext, seat: Seat, { commitment, mine, attested, proposal }: RoundState): boolean {
+  const { current, poolWaiting } = context.state;
+  const { height, round, phase } = current;
+  if (phase.clearing || phase.deadlinePassed || mine.proposed || commitment === null) return false;
+  if (attested !== null || proposal !== null || proposerOf(context.table, commitment.beta) !== seat) return false;
+  const highest = latestAttested(context.state, round);
+  if (!allNullified(context.state, highest === null ? 0 : highest.round + 1, round)) return false;
+  if (highest === null) {
+    if (poolWaiting === 0 && !phase.idleOver) return false;
+    editOwnRound(context, round).proposed = true;
+    emit(context, { type: "build", height, round, commitment, wallMs: context.now.wallMs });
+    return true;
+  }
+  if (!isValid(context, highest.blockId)) return false;
+  editOwnRound(context, round).proposed = true;
+  persistProposal(context, seat, highest.blockId, highest.round);
+  return true;
+}
+
+/** P8: a validator signs the round's proposal, if the block is valid. */
+function attest(context: StepContext, seat: Seat, { proposal: received, mine, attested }: RoundState): boolean {
+  const { current } = context.state;
+  const { height, round, phase } = current;
+  if (phase.clearing || received === null) return false;
+  if (mine.attested || mine.resolved !== null || attested !== null) return false;
+  const { proposal, from, asked } = received;
+  if (!isJustified(context, proposal.carriedFrom, proposal.blockId)) {
+    if (asked || from === null || !context.state.peers.has(from)) return false;
+    editRound(context, round).proposal = { ...received, asked: true };
+    sendStatus(context, from); // The response brings the missing certificates (P13).
+    return true;
+  }
+  if (!isValid(context, proposal.blockId)) return false;
+  if (proposal.carriedFrom === null && !hasTimelyTimestamp(context, proposal.blockId)) return false;
+  // A carried block is exempt, because it may be the only block that this height can still decide.
+  if (proposal.carriedFrom === null && awaitsDecryptionAnswers(context, proposal.blockId)) return false;
+  editOwnRound(context, round).attested = true;
+  persist(context, { type: "attest", height, round, seat, blockId: proposal.blockId }, [proposal.blockId]);
+  return true;
+}
+
+/** P9: once a quorum has attested the block, a validator votes to make it final. */
+function voteForFinality(context: StepContext, seat: Seat, { attested, mine }: RoundState): boolean {
+  const { height, round } = context.state.current;
+  if (attested === null || mine.resolved !== null || !isValid(context, attested.blockId)) return false;
+  editOwnRound(context, round).resolved = "finality";
+  persist(context, { type: "finality", height, round, seat, blockId: attested.blockId }, []);
+  return true;
 }
 
 /** P12: on a finality certificate of any round. The block is stored once its transactions are here. */
@@ -70,7 +126,7 @@ function decide(context: StepContext): boolean {
   if (current.decision === null) {
     const certificate = finalityIn(current);
     if (certificate === null) return false;
-    draftHeight(context).decision = { certificate, asked: false };
+    editHeight(context).decision = { certificate, asked: false };
     return true;
   }
   const { certificate, asked } = current.decision;
@@ -80,18 +136,33 @@ function decide(context: StepContext): boolean {
   const isForked = typeof verdict === "object" && verdict.code === "wrong-parent";
   assert(isForked || typeof verdict !== "object", "a block that a quorum made final is valid here");
   if (asked || !isValid(context, certificate.blockId)) return false;
-  draftHeight(context).decision = { certificate, asked: true };
+  editHeight(context).decision = { certificate, asked: true };
   emit(context, { type: "decide", blockId: certificate.blockId, certificate });
   return true;
 }
 
-/** P43. */
-function enterByRevival(context: StepContext): boolean {
-  const { current } = context.state;
-  const revival = revivalAt(context.state, current.height);
-  if (!revival?.isOpen || current.round >= revival.round || current.decision !== null) return false;
-  enterRound(context, revival.round, "restart");
+/** P10, P44: a validator votes that the round has failed. */
+function nullify(context: StepContext, seat: Seat, at: RoundState): boolean {
+  const { height, round, phase } = context.state.current;
+  if (at.mine.resolved !== null) return false;
+  const skips = isSkippingSilentLeader(context.table, context.state);
+  if (!(phase.deadlinePassed || skips || hasHonestNullifyVote(context, at))) return false;
+  const reason = phase.deadlinePassed || skips ? reasonOf(context) : REASON.followed;
+  reportWhyNotAttested(context, at);
+  editOwnRound(context, round).resolved = "nullify";
+  persist(context, { type: "nullify", height, round, seat, reason }, []);
+  if (skips) commitEarlyForNextRound(context, seat);
   return true;
+}
+
+function reasonOf(context: StepContext): NullifyReason {
+  const { commitment, proposal, mine } = currentRound(context);
+  if (mine.attested) return REASON.noQuorum;
+  if (proposal !== null) {
+    const verdict = context.state.current.blocks.get(proposal.proposal.blockId)?.verdict;
+    return verdict === "checking" ? REASON.bodyMissing : REASON.invalidProposal;
+  }
+  return commitment === null ? REASON.noCommitment : REASON.noProposal;
 }
 
 /** P11: the highest round that a certificate leads to. */
@@ -116,16 +187,8 @@ function enterByCertificate(context: StepContext): boolean {
   const isOver = isInDoubt ? phase.graceOver || phase.deadlinePassed : phase.graceOver && phase.deadlinePassed;
   if (isOver) return enter(context, current.round + 1, "grace", here);
   if (phase.graceScheduled) return false;
-  draftPhase(context).graceScheduled = true;
+  editPhase(context).graceScheduled = true;
   schedule(context, "grace", graceMs(context.table, current));
-  return true;
-}
-
-/** P14: enters the round again, so that its clock restarts and no seat is nullified for having waited in idle mode. */
-function exitIdle(context: StepContext): boolean {
-  const { current, restFrom } = context.state;
-  if (!current.phase.resting || current.decision !== null || current.height >= restFrom) return false;
-  enterRound(context, current.round, "roused");
   return true;
 }
 
@@ -136,40 +199,17 @@ function enter(
   certificate: Certificate,
 ): boolean {
   if (round >= ROUNDS_MAX) return false; // P23
-  spread(context, { type: "certificate", certificate }, round, "entry"); // P13
+  shareWithPeers(context, { type: "certificate", certificate }, round, "entry"); // P13
   enterRound(context, round, cause);
   return true;
 }
 
-/** P9. */
-function voteForFinality(context: StepContext, seat: Seat, { attested, mine }: RoundState): boolean {
-  const { height, round } = context.state.current;
-  if (attested === null || mine.resolved !== null || !isValid(context, attested.blockId)) return false;
-  draftMine(context, round).resolved = "finality";
-  persist(context, { type: "finality", height, round, seat, blockId: attested.blockId }, []);
-  return true;
-}
-
-/** P8. */
-function attest(context: StepContext, seat: Seat, { proposal: received, mine, attested }: RoundState): boolean {
-  const { current } = context.state;
-  const { height, round, phase } = current;
-  if (phase.clearing || received === null) return false;
-  if (mine.attested || mine.resolved !== null || attested !== null) return false;
-  const { proposal, from, asked } = received;
-  if (!isJustified(context, proposal.carriedFrom, proposal.blockId)) {
-    if (asked || from === null || !context.state.peers.has(from)) return false;
-    draftRound(context, round).proposal = { ...received, asked: true };
-    sendStatus(context, from); // The response brings the missing certificates (P13).
-    return true;
-  }
-  if (!isValid(context, proposal.blockId) || (proposal.carriedFrom === null && !isTimely(context, proposal.blockId)))
-    return false;
-  // A carried block is exempt, because it may be the only block that this height can still decide.
-  if (proposal.carriedFrom === null && awaitsAnswers(context, proposal.blockId)) return false;
-  draftMine(context, round).attested = true;
-  persist(context, { type: "attest", height, round, seat, blockId: proposal.blockId }, [proposal.blockId]);
-  return true;
+/** Our seat if it may vote at the current height, otherwise null (P16, P17, P43). */
+export function votingSeat(state: State): Seat | null {
+  const { seat, mode, voteFloor, current } = state;
+  const revival = revivalAt(state, current.height);
+  if (revival !== undefined && (!revival.isOpen || current.round < revival.round)) return null;
+  return mode.type === "active" && current.height >= voteFloor && current.decision === null ? seat : null;
 }
 
 /** Whether the certificates that P8 requires for this proposal are known. */
@@ -187,44 +227,25 @@ function allNullified(state: State, from: Round, until: Round): boolean {
 }
 
 /** P15: whether the timestamp is acceptable. If it will be before the deadline, a timer checks it again then. */
-function isTimely(context: StepContext, blockId: BlockId): boolean {
+function hasTimelyTimestamp(context: StepContext, blockId: BlockId): boolean {
   const { current } = context.state;
   const { table, now } = context;
   const early = earlyMs(context, blockId);
   if (early <= 0) return true;
   const leftMs = current.enteredAtMs + deadlineMs(table, current, current.round) - now.monotonicMs;
   if (early < leftMs && !current.phase.holdScheduled) {
-    draftPhase(context).holdScheduled = true;
+    editPhase(context).holdScheduled = true;
     schedule(context, "hold", early);
   }
   return false;
 }
 
-/** P10, P44. */
-function nullify(context: StepContext, seat: Seat, at: RoundState): boolean {
-  const { height, round, phase } = context.state.current;
-  if (at.mine.resolved !== null) return false;
-  const skips = isSkipping(context.table, context.state);
-  if (!(phase.deadlinePassed || skips || isGivenUp(context, at))) return false;
-  const reason = phase.deadlinePassed || skips ? reasonOf(context) : REASON.followed;
-  noteObjection(context, at);
-  draftMine(context, round).resolved = "nullify";
-  persist(context, { type: "nullify", height, round, seat, reason }, []);
-  if (skips) commitToNext(context, seat);
-  return true;
-}
-
-/** P44: the next round's commitment travels beside the nullify votes, and not after them. */
-function commitToNext(context: StepContext, seat: Seat): void {
-  const { tip, current } = context.state;
-  const [height, round] = [current.height, current.round + 1];
-  if (committerOf(context.table, height, round) !== seat || roundOf(context, round).commitment !== null) return;
-  draftMine(context, round).proved = true;
-  emit(context, { type: "prove", height, round, seed: tip.seed });
-}
+/** Whether a correct seat has nullified the round. */
+const hasHonestNullifyVote = ({ table }: StepContext, { nullifications }: RoundState): boolean =>
+  nullifications.filter(Boolean).length > table.f;
 
 /** Says why this seat has not attested a valid block. The verdict on an invalid block has its own note. */
-function noteObjection(context: StepContext, { proposal: received, mine, attested }: RoundState): void {
+function reportWhyNotAttested(context: StepContext, { proposal: received, mine, attested }: RoundState): void {
   if (received === null || mine.attested || attested !== null || !isValid(context, received.proposal.blockId)) return;
   const { height, round, blockId, carriedFrom } = received.proposal;
   const objection = isJustified(context, carriedFrom, blockId)
@@ -233,49 +254,29 @@ function noteObjection(context: StepContext, { proposal: received, mine, atteste
   if (objection) note(context, { type: "refused", height, round, blockId, ...objection });
 }
 
-/** Whether a correct seat has nullified the round. */
-const isGivenUp = ({ table }: StepContext, { nullifications }: RoundState): boolean =>
-  nullifications.filter(Boolean).length > table.f;
-
-function reasonOf(context: StepContext): NullifyReason {
-  const { commitment, proposal, mine } = currentRound(context);
-  if (mine.attested) return REASON.noQuorum;
-  if (proposal !== null) {
-    const verdict = context.state.current.blocks.get(proposal.proposal.blockId)?.verdict;
-    return verdict === "checking" ? REASON.bodyMissing : REASON.invalidProposal;
-  }
-  return commitment === null ? REASON.noCommitment : REASON.noProposal;
+/** P44: the next round's commitment travels beside the nullify votes, and not after them. */
+function commitEarlyForNextRound(context: StepContext, seat: Seat): void {
+  const { tip, current } = context.state;
+  const [height, round] = [current.height, current.round + 1];
+  if (committerOf(context.table, height, round) !== seat || roundOf(context, round).commitment !== null) return;
+  editOwnRound(context, round).proved = true;
+  emit(context, { type: "prove", height, round, seed: tip.seed });
 }
 
-/** P5. */
-function commit(context: StepContext, seat: Seat, { commitment, mine }: RoundState): boolean {
-  const { tip, current, ahead } = context.state;
-  const { height, round, phase } = current;
-  if (phase.clearing || phase.deadlinePassed || mine.proved) return false;
-  if (committerOf(context.table, height, round) !== seat || commitment !== null) return false;
-  if (round === 0 && ahead?.height === height) return false; // It is being proved.
-  draftMine(context, round).proved = true;
-  emit(context, { type: "prove", height, round, seed: tip.seed });
+/** P14: enters the round again, so that its clock restarts and no seat is nullified for having waited in idle mode. */
+function restartRoundAfterIdle(context: StepContext): boolean {
+  const { current, restFrom } = context.state;
+  if (!current.phase.resting || current.decision !== null || current.height >= restFrom) return false;
+  enterRound(context, current.round, "roused");
   return true;
 }
 
-/** P7. */
-function propose(context: StepContext, seat: Seat, { commitment, mine, attested, proposal }: RoundState): boolean {
-  const { current, poolWaiting } = context.state;
-  const { height, round, phase } = current;
-  if (phase.clearing || phase.deadlinePassed || mine.proposed || commitment === null) return false;
-  if (attested !== null || proposal !== null || proposerOf(context.table, commitment.beta) !== seat) return false;
-  const highest = carriable(context.state, round);
-  if (!allNullified(context.state, highest === null ? 0 : highest.round + 1, round)) return false;
-  if (highest === null) {
-    if (poolWaiting === 0 && !phase.idleOver) return false;
-    draftMine(context, round).proposed = true;
-    emit(context, { type: "build", height, round, commitment, wallMs: context.now.wallMs });
-    return true;
-  }
-  if (!isValid(context, highest.blockId)) return false;
-  draftMine(context, round).proposed = true;
-  persistProposal(context, seat, highest.blockId, highest.round);
+/** P43: after lost disks, the operators agree on a round in which no validator can have voted. */
+function enterRoundAgreedByRevival(context: StepContext): boolean {
+  const { current } = context.state;
+  const revival = revivalAt(context.state, current.height);
+  if (!revival?.isOpen || current.round >= revival.round || current.decision !== null) return false;
+  enterRound(context, revival.round, "restart");
   return true;
 }
 
@@ -293,6 +294,6 @@ function persist(context: StepContext, vote: Unsigned<SlotMessage>, blocks: read
     for (const certificate of [at.attested, at.nullified])
       if (certificate !== null && !current.durable.has(certificateKey(certificate))) basis.push(certificate);
   }
-  if (basis.length > 0) draftHeight(context).durable = new Set([...current.durable, ...basis.map(certificateKey)]);
+  if (basis.length > 0) editHeight(context).durable = new Set([...current.durable, ...basis.map(certificateKey)]);
   emit(context, { type: "persist", slot: slotOf(vote), vote, certificates: basis, blocks });
 }

@@ -9,7 +9,7 @@ import type { Seating } from "./input";
 import { enterAmnesia, isAwaitingFloor } from "./recovery/memory";
 import { checkOwnVotes } from "./rounds";
 import { NOTHING_BY_SEAT, type PeerState } from "./state";
-import { draftState, emit, note, type StepContext } from "./stepContext";
+import { editState, emit, note, type StepContext } from "./stepContext";
 
 /** P17: also checks the new tip's certificate for a forgotten vote. A validator that stands down for it takes no new seat. */
 export function changeSeats(context: StepContext, seating: Seating, certificate: FinalityCertificate | null): void {
@@ -27,23 +27,23 @@ function renumber(context: StepContext, { seat, peers, mayHaveVoted }: Seating):
   const mustRecover = isAwaitingFloor(state, context.table);
   const renumbered = new Map<PeerId, PeerState>();
   for (const [id, peer] of state.peers) renumbered.set(id, { ...peer, seat: peers.get(id) ?? null });
-  const next = draftState(context);
+  const next = editState(context);
   next.seat = seat;
   next.peers = renumbered;
   next.bySeat = NOTHING_BY_SEAT;
   if (state.revival !== undefined) next.revival = undefined;
   if (seat === null) {
     if (state.seat !== null) emit(context, { type: "standDown", reason: "replaced" }); // P32
-    if (state.mode.type !== "stopped") draftState(context).mode = { type: "active" };
+    if (state.mode.type !== "stopped") editState(context).mode = { type: "active" };
     return;
   }
   // A newcomer has never voted, unless its keys come from a key file and had another store before (P36).
   if (state.seat === null) {
-    if (state.mode.type !== "stopped") draftState(context).mode = { type: "active" };
+    if (state.mode.type !== "stopped") editState(context).mode = { type: "active" };
     if (mayHaveVoted && state.mode.type !== "stopped") return enterAmnesia(context);
     return note(context, { type: "voting" });
   }
   // P17: the recovery starts again, with the heights of the new set.
-  if (state.mode.type === "amnesiac") draftState(context).mode = { type: "amnesiac", raising: false };
+  if (state.mode.type === "amnesiac") editState(context).mode = { type: "amnesiac", raising: false };
   else if (state.mode.type !== "stopped" && mustRecover) enterAmnesia(context);
 }

@@ -36,7 +36,7 @@ import { settle } from "./rules";
 import { changeSeats } from "./seating";
 import { hasLostCollector, voteToAll } from "./speed/collect";
 import type { State } from "./state";
-import { beginStep, changePeer, draftState, type StepContext } from "./stepContext";
+import { beginStep, changePeer, editState, type StepContext } from "./stepContext";
 import { onTimer } from "./timers";
 
 export interface StepResult {
@@ -81,7 +81,7 @@ function apply(context: StepContext, input: Input): void {
       return onFloorRaised(context, input.voteFloor);
     case "pool":
       if (input.waiting > 0) postponeIdle(context, context.state.current.height);
-      draftState(context).poolWaiting = input.waiting;
+      editState(context).poolWaiting = input.waiting;
       return;
     case "peerUp": {
       const peers = new Map(context.state.peers).set(input.peer, {
@@ -91,7 +91,7 @@ function apply(context: StepContext, input: Input): void {
         uncollectedMs: 0,
         answeredAtMs: { behind: [], level: [] },
       });
-      draftState(context).peers = peers;
+      editState(context).peers = peers;
       postponeIdle(context, context.state.current.height); // P14: a new connection counts as activity.
       return sendStatus(context, input.peer); // P13
     }
@@ -102,7 +102,7 @@ function apply(context: StepContext, input: Input): void {
     case "peerDown": {
       const peers = new Map(context.state.peers);
       peers.delete(input.peer);
-      draftState(context).peers = peers;
+      editState(context).peers = peers;
       if (hasLostCollector(context)) voteToAll(context);
       return;
     }

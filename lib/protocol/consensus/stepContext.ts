@@ -1,7 +1,7 @@
 /**
- * The working copy of one `step`: the state and the effects so far, and the time. Whoever changes something asks for its
- * draft and writes into that: `draftHeight(context).decision = …`. The step copies the state, its height and the map of
- * rounds once, and all else with each draft. No draft outlives the call, so `step` is pure to its callers.
+ * The working copy of one `step`: the state and the effects so far, and the time. A rule that changes a part of the state
+ * asks for an editable copy, and assigns to that: `editHeight(context).decision = …`. The step copies the state, its height and the map of
+ * rounds once, and all else with each edit. No copy outlives the call, so `step` is pure to its callers.
  */
 import type { PeerId } from "@/lib/base/peer";
 import type { ChainConfig } from "@/lib/protocol/chain/genesis";
@@ -50,53 +50,51 @@ export const roundOf = (context: StepContext, round: Round): RoundState =>
 
 export const currentRound = (context: StepContext): RoundState => roundOf(context, context.state.current.round);
 
-export function draftState(context: StepContext): Draft<State> {
+export function editState(context: StepContext): Draft<State> {
   context.isDecisive = true;
   return copiedState(context);
 }
 
 export function changeBySeat(context: StepContext, change: Partial<BySeat>): void {
   const { silent, returned, voteMs, reported } = context.state.bySeat;
-  draftState(context).bySeat = { silent, returned, voteMs, reported, ...change };
+  editState(context).bySeat = { silent, returned, voteMs, reported, ...change };
 }
 
 export function changePeer(context: StepContext, id: PeerId, change: Partial<PeerState>): void {
   const peer = context.state.peers.get(id);
-  if (peer !== undefined) draftState(context).peers = new Map(context.state.peers).set(id, { ...peer, ...change });
+  if (peer !== undefined) editState(context).peers = new Map(context.state.peers).set(id, { ...peer, ...change });
 }
 
-export function draftHeight(context: StepContext): Draft<HeightState> {
+export function editHeight(context: StepContext): Draft<HeightState> {
   context.isDecisive = true;
   return copiedHeight(context);
 }
 
-export function draftPhase(context: StepContext): Draft<RoundPhase> {
+export function editPhase(context: StepContext): Draft<RoundPhase> {
   const phase = copyOfPhase(context.state.current.phase);
-  draftHeight(context).phase = phase;
+  editHeight(context).phase = phase;
   return phase;
 }
 
-export function draftRound(context: StepContext, round: Round): Draft<RoundState> {
+export function editRound(context: StepContext, round: Round): Draft<RoundState> {
   context.isDecisive = true;
   return copiedRound(context, round);
 }
 
-export function draftMine(context: StepContext, round: Round): Draft<OwnRound> {
+export function editOwnRound(context: StepContext, round: Round): Draft<OwnRound> {
   const mine = copyOfMine(roundOf(context, round).mine);
-  draftRound(context, round).mine = mine;
+  editRound(context, round).mine = mine;
   return mine;
 }
 
 /** Only a timer reads this time, so no rule needs to run. */
-export function keepHeardMs(context: StepContext): void {
+export function noteLastVoteTime(context: StepContext): void {
   copiedHeight(context).heardMs = context.now.monotonicMs;
 }
 
 /** For votes that are no certificate yet: no rule depends on how many attestations or finality votes there are. */
-export const draftVotes = (
-  context: StepContext,
-  round: Round,
-): Pick<Draft<RoundState>, "attestations" | "finalities"> => copiedRound(context, round);
+export const editVotes = (context: StepContext, round: Round): Pick<Draft<RoundState>, "attestations" | "finalities"> =>
+  copiedRound(context, round);
 
 function copiedState(context: StepContext): Draft<State> {
   if (context.stateCopy === null) {

@@ -12,16 +12,16 @@ import { deadlineMs } from "./clock";
 import { haltIfForked } from "./recovery/fork";
 import { failsDoubleSignCheck } from "./recovery/memory";
 import { sendCertificate } from "./speed/collect";
-import { clearSilent, noteSkipped } from "./speed/silent";
+import { noteSkipped, unmarkSilent } from "./speed/silent";
 import { certificateIn, FUTURE_ROUNDS_MAX, type RoundState, type State, withSeat } from "./state";
 import {
   type Draft,
-  draftHeight,
-  draftRound,
-  draftVotes,
+  editHeight,
+  editRound,
+  editVotes,
   emit,
-  keepHeardMs,
   note,
+  noteLastVoteTime,
   roundOf,
   type StepContext,
 } from "./stepContext";
@@ -42,8 +42,8 @@ function tally(context: StepContext, vote: Vote): void {
   const votes = withSeat<Vote | null>(votesBySeat(at, vote.type), vote.seat, vote);
   keepVotes(context, vote, votes);
   noteCounted(context, vote);
-  keepHeardMs(context);
-  clearSilent(context, vote.seat);
+  noteLastVoteTime(context);
+  unmarkSilent(context, vote.seat);
   if (certificateIn(at, vote.type) === null) certify(context, vote, votes);
 }
 
@@ -63,13 +63,13 @@ function votesBySeat(at: RoundState, type: Vote["type"]): readonly (Vote | null)
 function keepVotes(context: StepContext, { type, round }: Vote, votes: readonly (Vote | null)[]): void {
   switch (type) {
     case "attest":
-      draftVotes(context, round).attestations = votes as RoundState["attestations"];
+      editVotes(context, round).attestations = votes as RoundState["attestations"];
       return;
     case "finality":
-      draftVotes(context, round).finalities = votes as RoundState["finalities"];
+      editVotes(context, round).finalities = votes as RoundState["finalities"];
       return;
     case "nullify": // P10: nullifications count before they make a certificate.
-      draftRound(context, round).nullifications = votes as RoundState["nullifications"];
+      editRound(context, round).nullifications = votes as RoundState["nullifications"];
   }
 }
 
@@ -79,7 +79,7 @@ function certify(context: StepContext, vote: Vote, votes: readonly (Vote | null)
   for (const other of votes) if (other !== null && sameValue(other, vote)) agreeing++;
   if (agreeing < context.table.q) return;
   const certificate = certificateFrom(votes.filter((other) => other !== null && sameValue(other, vote)) as Vote[]);
-  if (record(context, certificate)) sendCertificate(context, certificate);
+  if (recordCertificate(context, certificate)) sendCertificate(context, certificate);
 }
 
 export const votesOf = (at: RoundState, type: Vote["type"]): Vote[] =>
@@ -92,19 +92,19 @@ export function countedVote({ current }: State, { type, height, round, seat }: V
 }
 
 /** Takes over a certificate of the current height from a peer or from the store. */
-export function takeCertificate(context: StepContext, certificate: Certificate): void {
-  if (!record(context, certificate)) return;
+export function recordPeerCertificate(context: StepContext, certificate: Certificate): void {
+  if (!recordCertificate(context, certificate)) return;
   // Votes that were not seen before are shown on the page and may be evidence.
   for (const vote of votesIn(certificate)) if (!failsDoubleSignCheck(context, vote)) tally(context, vote);
 }
 
 /** Returns false if one like it is held, or if it proves a fork. */
-function record(context: StepContext, certificate: Certificate): boolean {
+function recordCertificate(context: StepContext, certificate: Certificate): boolean {
   const { current } = context.state;
   assert(certificate.height === current.height, "a certificate is taken over at its own height");
   if (certificate.type === "finality" && haltIfForked(context, certificate)) return false; // P24
   if (certificateIn(roundOf(context, certificate.round), certificate.type) !== null) return false;
-  hold(draftRound(context, certificate.round), certificate);
+  setCertificate(editRound(context, certificate.round), certificate);
   if (certificate.type === "nullify" && certificate.round === current.round)
     noteSkipped(context, deadlineMs(context.table, current, current.round));
   note(context, { type: "certified", certificate });
@@ -113,7 +113,7 @@ function record(context: StepContext, certificate: Certificate): boolean {
   return true;
 }
 
-function hold(round: Draft<RoundState>, certificate: Certificate): void {
+function setCertificate(round: Draft<RoundState>, certificate: Certificate): void {
   switch (certificate.type) {
     case "attest":
       round.attested = certificate;
@@ -144,7 +144,7 @@ function conflictOf(at: RoundState, vote: Vote): SlotMessage | null {
 function putAside(context: StepContext, vote: Vote): void {
   const { far } = context.state.current;
   const key = `${vote.seat}/${vote.type}`;
-  if ((far.get(key)?.round ?? -1) < vote.round) draftHeight(context).far = new Map(far).set(key, vote);
+  if ((far.get(key)?.round ?? -1) < vote.round) editHeight(context).far = new Map(far).set(key, vote);
 }
 
 /** Counts the votes set aside whose round is now within reach. */
@@ -153,7 +153,7 @@ export function countNear(context: StepContext, round: Round): void {
   if (far.size === 0) return;
   const near = [...far].filter(([, vote]) => vote.round <= round + FUTURE_ROUNDS_MAX);
   if (near.length === 0) return;
-  draftHeight(context).far = new Map([...far].filter(([, vote]) => vote.round > round + FUTURE_ROUNDS_MAX));
+  editHeight(context).far = new Map([...far].filter(([, vote]) => vote.round > round + FUTURE_ROUNDS_MAX));
   for (const [, vote] of near) tally(context, vote);
 }
 

@@ -4,7 +4,7 @@
  */
 import type { FinalityCertificate, Fork } from "@/lib/protocol/chain/certificate";
 import { finalityIn } from "@/lib/protocol/consensus/state";
-import { draftState, emit, type StepContext } from "@/lib/protocol/consensus/stepContext";
+import { editState, emit, type StepContext } from "@/lib/protocol/consensus/stepContext";
 
 /** Stops the validator and returns true if the certificate contradicts what is final here. */
 export function haltIfForked(context: StepContext, certificate: FinalityCertificate): boolean {
@@ -19,6 +19,6 @@ export function haltIfForked(context: StepContext, certificate: FinalityCertific
 /** Stops the core: no further vote could be safe. */
 export function onForked(context: StepContext, certificates: Fork): void {
   if (context.state.mode.type === "stopped") return;
-  draftState(context).mode = { type: "stopped", fork: certificates };
+  editState(context).mode = { type: "stopped", fork: certificates };
   emit(context, { type: "halt", certificates });
 }

@@ -9,7 +9,7 @@ import type { Height, Seat } from "@/lib/protocol/chain/ids";
 import type { Status } from "@/lib/protocol/chain/status";
 import { type SlotMessage, sameValue, slotOf } from "@/lib/protocol/chain/votes";
 import type { State } from "@/lib/protocol/consensus/state";
-import { changeBySeat, draftState, emit, note, type StepContext } from "@/lib/protocol/consensus/stepContext";
+import { changeBySeat, editState, emit, note, type StepContext } from "@/lib/protocol/consensus/stepContext";
 import { revivalAt } from "./revival";
 import { broadcastStatus } from "./status";
 
@@ -40,12 +40,12 @@ function ownIn(context: StepContext, vote: SlotMessage): SlotMessage | undefined
 export function standDown(context: StepContext): void {
   if (context.state.seat === null) return;
   observe(context);
-  draftState(context).hasSecondSigner = true;
+  editState(context).hasSecondSigner = true;
   emit(context, { type: "standDown", reason: "another-signer" });
 }
 
 function observe(context: StepContext): void {
-  const state = draftState(context);
+  const state = editState(context);
   state.seat = null;
   state.mode = { type: "active" };
 }
@@ -70,11 +70,11 @@ export function enterAmnesia(context: StepContext): void {
   emit(context, { type: "forgot" });
   if (!canRecover(n)) {
     observe(context);
-    draftState(context).hasLostSeat = true;
+    editState(context).hasLostSeat = true;
     emit(context, { type: "standDown", reason: "memory-lost" });
     return;
   }
-  draftState(context).mode = { type: "amnesiac", raising: false };
+  editState(context).mode = { type: "amnesiac", raising: false };
   changeBySeat(context, { reported: new Map() });
   note(context, { type: "amnesia", heard: 0, needed: q });
   broadcastStatus(context);
@@ -106,7 +106,7 @@ function countListened(context: StepContext, heard: number): void {
 /** Starts to vote, and repeats the own votes of this height. */
 export function endListening(context: StepContext): void {
   if (context.state.mode.type !== "listening") return;
-  draftState(context).mode = { type: "active" };
+  editState(context).mode = { type: "active" };
   note(context, { type: "voting" });
   for (const vote of context.state.current.own)
     if (vote.type !== "propose") emit(context, { type: "broadcast", message: { type: "vote", vote } });
@@ -116,12 +116,12 @@ export function endListening(context: StepContext): void {
 function collectFinalHeight(context: StepContext, heights: ReadonlyMap<Seat, Height>): void {
   const { q } = context.table;
   const raising = heights.size >= q;
-  draftState(context).mode = { type: "amnesiac", raising };
+  editState(context).mode = { type: "amnesiac", raising };
   note(context, { type: "amnesia", heard: heights.size, needed: q });
   if (!raising) return;
   const voteFloor = Math.max(context.state.voteFloor, ...heights.values()) + FORGOTTEN_HEIGHTS;
   // Set before the write completes, so that `isAwaitingFloor` holds for a change of the set that is written meanwhile.
-  draftState(context).voteFloor = voteFloor;
+  editState(context).voteFloor = voteFloor;
   emit(context, { type: "raiseFloor", voteFloor });
 }
 
@@ -129,7 +129,7 @@ export function onFloorRaised(context: StepContext, voteFloor: Height): void {
   const { mode } = context.state;
   // During the write, the set may have changed, so that the seat collects heights again, or a revival may have opened.
   if (mode.type !== "amnesiac" || !mode.raising) return;
-  draftState(context).voteFloor = Math.max(voteFloor, context.state.voteFloor);
-  draftState(context).mode = { type: "active" };
+  editState(context).voteFloor = Math.max(voteFloor, context.state.voteFloor);
+  editState(context).mode = { type: "active" };
   note(context, { type: "voting" });
 }

@@ -12,19 +12,20 @@ import { bundleOf } from "@/lib/protocol/consensus/proposal";
 import { postponeIdle } from "@/lib/protocol/consensus/rounds";
 import { noteLag } from "@/lib/protocol/consensus/speed/silent";
 import { type PeerState, STATUS_RESPONSES_PER_SECOND_MAX } from "@/lib/protocol/consensus/state";
-import { changePeer, draftState, emit, roundOf, type StepContext } from "@/lib/protocol/consensus/stepContext";
-import { takeCertificate, votesOf } from "@/lib/protocol/consensus/tally";
+import { changePeer, editState, emit, roundOf, type StepContext } from "@/lib/protocol/consensus/stepContext";
+import { recordPeerCertificate, votesOf } from "@/lib/protocol/consensus/tally";
 import { haltIfForked } from "./fork";
 import { isRecovering, noteFinalHeight } from "./memory";
-import { carriable } from "./revival";
+import { latestAttested } from "./revival";
 
 export function onStatus(context: StepContext, from: PeerId, status: Status): void {
   const { current } = context.state;
   if (status.tipCertificate !== null && haltIfForked(context, status.tipCertificate)) return; // P24
   if (status.tipCertificate !== null && status.height - 1 === current.height)
-    takeCertificate(context, status.tipCertificate);
+    recordPeerCertificate(context, status.tipCertificate);
   if (status.height > current.height) emit(context, { type: "behind", peer: from, height: status.height - 1 });
-  if (status.height === current.height && status.attestation !== null) takeCertificate(context, status.attestation);
+  if (status.height === current.height && status.attestation !== null)
+    recordPeerCertificate(context, status.attestation);
   learnIdleFrom(context, status);
   const peer = context.state.peers.get(from);
   if (peer === undefined) return;
@@ -57,7 +58,7 @@ function learnIdleFrom(context: StepContext, { height, restFrom }: Status): void
   if (height + heights <= current.height) postponeIdle(context, current.height);
   const believed = Math.min(restFrom, Math.max(height, current.height) + heights);
   // The limit can make it lower than an earlier value.
-  if (believed > context.state.restFrom) draftState(context).restFrom = believed;
+  if (believed > context.state.restFrom) editState(context).restFrom = believed;
 }
 
 /** The two kinds are counted separately, so that a peer that has just caught up still gets what it missed of this height. */
@@ -75,7 +76,7 @@ function respond(context: StepContext, to: PeerId, status: Status): void {
   // The block is final, though its transactions are not here yet: the peer may have them (P12).
   if (current.decision !== null)
     emit(context, { type: "send", to, message: { type: "certificate", certificate: current.decision.certificate } });
-  const attested = carriable(context.state);
+  const attested = latestAttested(context.state);
   if (attested !== null && attested.round > (status.attestation?.round ?? -1))
     emit(context, { type: "send", to, message: { type: "certificate", certificate: attested } });
   for (const [round, at] of current.rounds)

@@ -13,13 +13,13 @@ import { NOTHING_BY_SEAT, type State } from "@/lib/protocol/consensus/state";
 import type { StepResult } from "@/lib/protocol/consensus/step";
 import {
   beginStep,
-  draftHeight,
-  draftMine,
-  draftRound,
+  editHeight,
+  editOwnRound,
+  editRound,
   note,
   type StepContext,
 } from "@/lib/protocol/consensus/stepContext";
-import { countVote, takeCertificate } from "@/lib/protocol/consensus/tally";
+import { countVote, recordPeerCertificate } from "@/lib/protocol/consensus/tally";
 import { listenersNeeded } from "./memory";
 
 /** What the store holds for the core. Slots, certificates and blocks are those of the height after the tip. */
@@ -68,8 +68,8 @@ export function restore(durable: Durable, now: Instant, table: ChainConfig): Ste
   for (const message of own) recall(context, message);
   for (const block of durable.blocks) wantBlock(context, { ...block, holders: [block.header.proposer] });
   for (const certificate of durable.certificates)
-    if (certificate.height === height) takeCertificate(context, certificate);
-  draftHeight(context).durable = new Set(durable.certificates.map(certificateKey));
+    if (certificate.height === height) recordPeerCertificate(context, certificate);
+  editHeight(context).durable = new Set(durable.certificates.map(certificateKey));
   enterRound(context, roundToReenter(context.state), durable.restarted ? "restart" : "start");
   if (listening) {
     if (!mustHearOthers) schedule(context, "listen", table.params.roundMs);
@@ -81,13 +81,13 @@ export function restore(durable: Durable, now: Instant, table: ChainConfig): Ste
 /** Marks the slot of a stored message as filled, and counts it if it is a vote. */
 function recall(context: StepContext, message: SlotMessage): void {
   const { round } = message;
-  draftHeight(context).own = [...context.state.current.own, message];
+  editHeight(context).own = [...context.state.current.own, message];
   if (message.type === "propose") {
-    draftRound(context, round).proposal = { proposal: message, from: null, asked: true };
-    draftMine(context, round).proposed = true;
+    editRound(context, round).proposal = { proposal: message, from: null, asked: true };
+    editOwnRound(context, round).proposed = true;
     return;
   }
-  const mine = draftMine(context, round);
+  const mine = editOwnRound(context, round);
   if (message.type === "attest") mine.attested = true;
   else mine.resolved = message.type;
   countVote(context, message);

@@ -6,7 +6,7 @@ import type { AttestationCertificate } from "@/lib/protocol/chain/certificate";
 import type { Height, Round, Seat } from "@/lib/protocol/chain/ids";
 import type { Revival } from "@/lib/protocol/chain/standing";
 import { highestAttested, type State } from "@/lib/protocol/consensus/state";
-import { draftState, note, type StepContext } from "@/lib/protocol/consensus/stepContext";
+import { editState, note, type StepContext } from "@/lib/protocol/consensus/stepContext";
 
 /** If the revival's height may have been decided before, the next one may have forgotten votes too. */
 export function revivalAt({ revival }: Pick<State, "revival">, height: Height): Revival | undefined {
@@ -25,12 +25,12 @@ export function isSkipped(state: State, round: Round): boolean {
 }
 
 /** The highest attestation certificate below a round, except in rounds that a revival has passed over, whose blocks may be lost. */
-export const carriable = (state: State, below = Number.POSITIVE_INFINITY): AttestationCertificate | null =>
+export const latestAttested = (state: State, below = Number.POSITIVE_INFINITY): AttestationCertificate | null =>
   highestAttested(state.current, (round) => round < below && !isSkipped(state, round));
 
 /** @param seat a validator of a small table has given up its seat when it lost memory (P17) */
 export function onRevival(context: StepContext, revival: Revival, seat: Seat): void {
-  const state = draftState(context);
+  const state = editState(context);
   state.revival = revival;
   if (!revival.isOpen) return;
   state.seat = seat;

@@ -4,10 +4,10 @@ import type { PeerId } from "@/lib/base/peer";
 import { roundsToBitmap, type SeenOfRound, type Status } from "@/lib/protocol/chain/status";
 import type { Vote } from "@/lib/protocol/chain/votes";
 import { changeMark, followsBySync } from "@/lib/protocol/consensus/speed/silent";
-import { type Occasion, spread } from "@/lib/protocol/consensus/speed/spread";
+import { type Occasion, shareWithPeers } from "@/lib/protocol/consensus/speed/spread";
 import type { RoundState } from "@/lib/protocol/consensus/state";
 import { currentRound, emit, type StepContext } from "@/lib/protocol/consensus/stepContext";
-import { carriable } from "./revival";
+import { latestAttested } from "./revival";
 
 export function broadcastStatus(context: StepContext): void {
   emit(context, { type: "broadcast", message: { type: "status", status: statusOf(context) } });
@@ -16,7 +16,7 @@ export function broadcastStatus(context: StepContext): void {
 
 /** To the seats whose turn it is. */
 export function spreadStatus(context: StepContext, occasion: Occasion): void {
-  spread(context, { type: "status", status: statusOf(context) }, context.state.current.round, occasion);
+  shareWithPeers(context, { type: "status", status: statusOf(context) }, context.state.current.round, occasion);
   notifySilent(context);
 }
 
@@ -41,7 +41,7 @@ function statusOf(context: StepContext): Status {
     tipId: tip.id,
     tipCertificate,
     round: current.round,
-    attestation: carriable(context.state),
+    attestation: latestAttested(context.state),
     nullified: roundsToBitmap([...current.rounds].filter(([, at]) => at.nullified !== null).map(([round]) => round)),
     voteFloor: cannotVote ? Number.MAX_SAFE_INTEGER : voteFloor,
     restFrom,

@@ -8,11 +8,11 @@ import { committerOf } from "@/lib/protocol/chain/delegation";
 import type { Seed } from "@/lib/protocol/chain/ids";
 import type { CheckedCommitment } from "@/lib/protocol/chain/messages";
 import type { FinalityVote } from "@/lib/protocol/chain/votes";
-import { takeCommitment } from "@/lib/protocol/consensus/proposal";
-import { draftState, emit, type StepContext } from "@/lib/protocol/consensus/stepContext";
+import { recordCommitment } from "@/lib/protocol/consensus/proposal";
+import { editState, emit, type StepContext } from "@/lib/protocol/consensus/stepContext";
 
 /** This seat has voted for a block to be final, and hardly another one will be. */
-export function commitAhead(context: StepContext, { height, seat, blockId }: FinalityVote): void {
+export function commitEarlyForNextHeight(context: StepContext, { height, seat, blockId }: FinalityVote): void {
   const { table, state } = context;
   const header = state.current.blocks.get(blockId)?.header;
   // Other validators may decide the next height, with another committer (P28).
@@ -20,7 +20,7 @@ export function commitAhead(context: StepContext, { height, seat, blockId }: Fin
   const { ahead } = state;
   const isProving = ahead?.height === height + 1 && ahead.commitment === null;
   if (isProving || ahead?.seed === header.seedAfter) return;
-  draftState(context).ahead = { height: height + 1, seed: header.seedAfter, commitment: null };
+  editState(context).ahead = { height: height + 1, seed: header.seedAfter, commitment: null };
   emit(context, { type: "prove", height: height + 1, round: 0, seed: header.seedAfter });
 }
 
@@ -28,8 +28,8 @@ export function commitAhead(context: StepContext, { height, seat, blockId }: Fin
 export function takeAhead(context: StepContext): void {
   const { ahead, current } = context.state;
   if (ahead?.height !== current.height || ahead.commitment === null) return;
-  draftState(context).ahead = null;
-  if (holds(context, ahead.seed, ahead.commitment)) takeCommitment(context, ahead.commitment);
+  editState(context).ahead = null;
+  if (holds(context, ahead.seed, ahead.commitment)) recordCommitment(context, ahead.commitment);
 }
 
 /** P28: another block of the same round has the same seed, but may have changed the set, and so the committer or its number. */
@@ -37,10 +37,10 @@ const holds = ({ state, table }: StepContext, seed: Seed, { height, seat }: Chec
   seed === state.tip.seed && seat === state.seat && seat === committerOf(table, height, 0);
 
 /** Returns false if the commitment that was proved is not to be sent, because another block became final meanwhile. */
-export function onProvedAhead(context: StepContext, commitment: CheckedCommitment): boolean {
+export function settleEarlyCommitment(context: StepContext, commitment: CheckedCommitment): boolean {
   const { ahead, current } = context.state;
   if (ahead?.height !== commitment.height || ahead.commitment !== null || commitment.round !== 0) return true;
   const isAhead = ahead.height > current.height;
-  draftState(context).ahead = isAhead ? { ...ahead, commitment } : null;
+  editState(context).ahead = isAhead ? { ...ahead, commitment } : null;
   return isAhead || holds(context, ahead.seed, commitment);
 }

@@ -17,8 +17,8 @@ import type { RoundState, State } from "@/lib/protocol/consensus/state";
 import {
   changePeer,
   currentRound,
-  draftPhase,
-  draftState,
+  editPhase,
+  editState,
   emit,
   roundOf,
   type StepContext,
@@ -39,18 +39,18 @@ const UNCOLLECTED_MAX = 3;
 const RETRY_MS = 60_000;
 
 /** Sends this validator's vote, either to the proposer or to all peers. The vote must already be stored durably. */
-export function sendVote(context: StepContext, vote: Vote): void {
+export function publishVote(context: StepContext, vote: Vote): void {
   const { current, heardMs } = context.state;
   const { monotonicMs } = context.now;
   const isCollectable = vote.type !== "nullify" && vote.round === current.round && !current.phase.isUncollected;
   const to = isCollectable && monotonicMs - heardMs < HEARD_MS ? collectorOf(context, currentRound(context)) : null;
   if (to === null) {
-    draftState(context).heardMs = monotonicMs;
+    editState(context).heardMs = monotonicMs;
     return emit(context, { type: "broadcast", message: { type: "vote", vote } });
   }
   if (to !== "own") emit(context, { type: "send", to, message: { type: "vote", vote } });
   if (current.phase.collectScheduled) return;
-  draftPhase(context).collectScheduled = true;
+  editPhase(context).collectScheduled = true;
   emit(context, { type: "schedule", timer: timerFor(current, "collect", collectMs(context.table, current)) });
 }
 
@@ -66,7 +66,7 @@ export function voteToAll(context: StepContext): void {
   const { current } = context.state;
   // P23: once in a round, however often the proposer connects and disconnects.
   if (current.decision !== null || current.phase.isUncollected) return;
-  draftPhase(context).isUncollected = true;
+  editPhase(context).isUncollected = true;
   for (const vote of current.own)
     if (vote.type !== "propose" && vote.round === current.round)
       emit(context, { type: "broadcast", message: { type: "vote", vote } });

@@ -20,7 +20,7 @@ import {
   type TestSeatOptions,
   votesAsked,
 } from "@/lib/protocol/consensus/testing/testSeat";
-import { followsBySync, isSkipping } from "./silent";
+import { followsBySync, isSkippingSilentLeader } from "./silent";
 
 const N = 7;
 /** At height 1, seat r mod 7 commits in round r. */
@@ -257,7 +257,7 @@ describe("P44: a round", () => {
           [1, 2, 3, 4].find((each) => committerOf(table, each, round) === SILENT),
           "a height",
         );
-        return isSkipping(table, { ...state, current: { ...emptyHeight(height, 0), round } });
+        return isSkippingSilentLeader(table, { ...state, current: { ...emptyHeight(height, 0), round } });
       };
       expect([0, 4].filter(isSkipped)).toEqual(skipped);
     },

@@ -32,7 +32,7 @@ export function awaitedMark(table: ChainConfig, state: State): SilentMark | unde
 const isForSpeed = ({ params }: ChainConfig, { alwaysSkips }: State): boolean => alwaysSkips || params.clearingMs === 0;
 
 /** True if this validator does not wait for the leader of its current round. */
-export function isSkipping(table: ChainConfig, state: State): boolean {
+export function isSkippingSilentLeader(table: ChainConfig, state: State): boolean {
   const { round, phase, enteredAtMs } = state.current;
   const mark = awaitedMark(table, state);
   // The leader of a new mark may only have voted last. The clearing phase gives its vote time to arrive.
@@ -107,7 +107,7 @@ export function changeMark(context: StepContext, mark: SilentMark, change: Parti
 }
 
 /** Call for a vote or a commitment of this seat. */
-export function clearSilent(context: StepContext, seat: Seat): void {
+export function unmarkSilent(context: StepContext, seat: Seat): void {
   const { silent } = context.state.bySeat;
   const mark = silent.find((each) => each.seat === seat);
   if (mark === undefined) return;
@@ -148,7 +148,7 @@ export function noteLag(context: StepContext, seat: Seat, height: Height): void 
   if (mark === undefined) return;
   const isRecent = recentlyPassed(context, mark).some((passed) => passed.height <= height);
   const isNear = current.height - height <= LAG_MAX;
-  if (isRecent || isNear) clearSilent(context, seat);
+  if (isRecent || isNear) unmarkSilent(context, seat);
   if (isRecent && !isNear) changeBySeat(context, { returned: new Map(bySeat.returned).set(seat, tickOf(context)) });
 }
 

@@ -31,7 +31,12 @@ export function isToNotify({ state, table }: StepContext, other: Seat, turn: num
  * Sends an update to all observers and to a subset of the validators. The subset rotates with each occasion, so that
  * successive updates reach every validator. At a small table, or if this node is an observer, broadcasts the update.
  */
-export function spread(context: StepContext, message: ConsensusMessage, round: Round, occasion: Occasion): void {
+export function shareWithPeers(
+  context: StepContext,
+  message: ConsensusMessage,
+  round: Round,
+  occasion: Occasion,
+): void {
   const { seat, peers, current } = context.state;
   if (seat === null || !isLarge(context.table.n)) return emit(context, { type: "broadcast", message });
   const turn = current.height + NOTIFIERS * (OCCASIONS.length * round + OCCASIONS.indexOf(occasion));
