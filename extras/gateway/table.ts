@@ -21,7 +21,7 @@ import {
   startArchiving,
   untilArchived,
 } from "./archiving";
-import { unlessEnded } from "./ethereum/endedChain";
+import { unlessEnded } from "./ethereum/bridgeEnded";
 import { createEvmHost, type EvmHost, type EvmPlace } from "./ethereum/host";
 import { type Newest, type NewestDeps, trackNewest } from "./newest";
 import type { Observer } from "./observer";

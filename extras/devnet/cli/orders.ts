@@ -1,8 +1,7 @@
 /** Carries out a page's orders in the validators of a devnet, and keeps the list of their active faults. */
 
-import { MESSAGE_TAG } from "@/extras/bridge/format/messages";
+import { isRoutinePayload } from "@/extras/devnet/ethereum/routine";
 import type { Order, Outcome } from "@/extras/devnet/protocol";
-import { controlIn } from "@/extras/ethereum/chain/controls";
 import { fromHex } from "@/lib/base/bytes";
 import { createSerialQueue } from "@/lib/base/serialQueue";
 import type { Seat, TxId } from "@/lib/protocol/chain/ids";
@@ -163,10 +162,7 @@ async function lookUp({ node, store }: Controlled, txId: TxId): Promise<Pick<Out
   const { status } = await node().ask({ type: "transaction", txId });
   const namespace = store.getState().view.table?.params.evm?.namespace;
   const tx = namespace === undefined ? undefined : (await node().ask({ type: "content", txId })).content?.tx;
-  const isRoutine =
-    tx !== undefined &&
-    tx.namespace === namespace &&
-    (tx.payload[0] === MESSAGE_TAG || controlIn(tx.payload)?.type === "mine");
+  const isRoutine = tx !== undefined && tx.namespace === namespace && isRoutinePayload(tx.payload);
   return { transaction: status, isRoutine };
 }
 

@@ -2,7 +2,7 @@
 import type { Hex } from "ox/Hex";
 import type { Derived } from "@/extras/ethereum/chain/types";
 import { SKIP_TEXTS } from "@/extras/ethereum/rpc/admission";
-import { refuseIfEnded } from "@/extras/ethereum/rpc/ended";
+import { refuseIfEnded } from "@/extras/ethereum/rpc/bridgeEnded";
 import { refused } from "@/extras/ethereum/rpc/errors";
 import { bytesOf, parseData } from "@/extras/ethereum/rpc/params";
 import type { Extended } from "@/extras/ethereum/rpc/rpc";

@@ -2,7 +2,7 @@
 
 import { type BalanceControl, type Control, controlPayload } from "@/extras/ethereum/chain/controls";
 import type { Derived } from "@/extras/ethereum/chain/types";
-import { hasEnded, refuseIfEnded } from "@/extras/ethereum/rpc/ended";
+import { hasEnded, refuseIfEnded } from "@/extras/ethereum/rpc/bridgeEnded";
 import { invalidParams, refused, unavailable } from "@/extras/ethereum/rpc/errors";
 import { randomBytes } from "@/extras/ethereum/rpc/params";
 import { newSalt } from "@/extras/ethereum/rpc/pool";

@@ -10,8 +10,8 @@ import { formatEther } from "ox/Value";
 import { allowsBalanceControl, type Control, OWED_BLOCKS_MAX, TIMESTAMP_MAX } from "@/extras/ethereum/chain/controls";
 import type { Derived, EvmBlock, EvmTransaction } from "@/extras/ethereum/chain/types";
 import { SKIP_TEXTS } from "@/extras/ethereum/rpc/admission";
+import { refuseIfEnded } from "@/extras/ethereum/rpc/bridgeEnded";
 import { revertError, revertReason } from "@/extras/ethereum/rpc/calls";
-import { refuseIfEnded } from "@/extras/ethereum/rpc/ended";
 import { invalidParams, RpcError, refused } from "@/extras/ethereum/rpc/errors";
 import {
   invalid,

@@ -8,7 +8,7 @@ import type { SignedTransaction } from "@/extras/ethereum/engine/types";
 import type { Bytes } from "@/lib/base/bytes";
 import { messageOf } from "@/lib/base/messageOf";
 import { admit, SKIP_TEXTS } from "./admission";
-import { ended, hasEnded, refuseIfEnded } from "./ended";
+import { ended, hasEnded, refuseIfEnded } from "./bridgeEnded";
 import { CODES, RpcError, refused } from "./errors";
 import { checkEntry, createHeld, type Entry, entryOf, type Held } from "./held";
 import { LARGE_SUBMISSION_MIN, POOL_LIFETIME_MS, RETRY_MS_MIN } from "./limits";

@@ -21,7 +21,7 @@ import type { Client } from "@/extras/sdk/api";
 import { RoundtableError } from "@/extras/sdk/error";
 import { hasCode, pauseOrAbort } from "@/extras/sdk/retry";
 import { doubled } from "@/lib/base/doubled";
-import { CHAIN_ENDED } from "@/lib/protocol/chain/chainEnded";
+import { CHAIN_ENDED } from "@/lib/protocol/chain/bridgeEnded";
 import { evmOf } from "./viemEndpoint";
 
 type Rpc = EIP1193RequestFn<

@@ -16,7 +16,7 @@ import { type SubmitDeps, submitOne } from "@/extras/sdk/submit";
 import type { Transport } from "@/extras/sdk/transport";
 import type { Submitted } from "@/extras/sdk/values";
 import { remember } from "@/lib/base/recent";
-import { CHAIN_ENDED } from "@/lib/protocol/chain/chainEnded";
+import { CHAIN_ENDED } from "@/lib/protocol/chain/bridgeEnded";
 import { ANSWERS_NAMESPACE } from "@/lib/protocol/chain/envelopeTags";
 import type { ChainConfig } from "@/lib/protocol/chain/genesis";
 import type { Header } from "@/lib/protocol/chain/header";

@@ -1,4 +1,7 @@
-/** Responses of the host to effects: a slot was stored, a commitment proved, a block built. */
+/**
+ * The host is the code that performs the rules' effects. These are its responses: a vote was stored, a commitment proved, a block
+ * built. A slot holds one vote of this validator for a height, a round and a kind. Finality and nullify votes share one slot.
+ */
 import { proposerOf } from "@/lib/protocol/chain/delegation";
 import type { CheckedCommitment } from "@/lib/protocol/chain/messages";
 import { type SlotMessage, sameValue, type Unsigned } from "@/lib/protocol/chain/votes";

@@ -70,11 +70,13 @@ function commit(context: StepContext, seat: Seat, { commitment, mine }: RoundSta
 }
 
 /** P7: the drawn proposer builds a block, or carries the latest attested block into this round. */
-function propose(context: StepContext, seat: Seat, { commitment, mine, attested, proposal }: RoundState): boolean {
+function propose(context: StepContext, seat: Seat, at: RoundState): boolean {
+  const { commitment, mine, proposal, attested: attestCertificate } = at;
   const { current, poolWaiting } = context.state;
   const { height, round, phase } = current;
   if (phase.clearing || phase.deadlinePassed || mine.proposed || commitment === null) return false;
-  if (attested !== null || proposal !== null || proposerOf(context.table, commitment.beta) !== seat) return false;
+  if (attestCertificate !== null || proposal !== null || proposerOf(context.table, commitment.beta) !== seat)
+    return false;
   const highest = latestAttested(context.state, round);
   if (!allNullified(context.state, highest === null ? 0 : highest.round + 1, round)) return false;
   if (highest === null) {
@@ -90,20 +92,22 @@ function propose(context: StepContext, seat: Seat, { commitment, mine, attested,
 }
 
 /** P8: a validator signs the round's proposal, if the block is valid. */
-function attest(context: StepContext, seat: Seat, { proposal: received, mine, attested }: RoundState): boolean {
+function attest(context: StepContext, seat: Seat, at: RoundState): boolean {
+  const { proposal: received, mine, attested: attestCertificate } = at;
   const { current } = context.state;
   const { height, round, phase } = current;
   if (phase.clearing || received === null) return false;
-  if (mine.attested || mine.resolved !== null || attested !== null) return false;
-  const { proposal, from, asked } = received;
+  if (mine.attested || mine.resolved !== null || attestCertificate !== null) return false;
+  const { proposal, from, asked: statusSent } = received;
   if (!isJustified(context, proposal.carriedFrom, proposal.blockId)) {
-    if (asked || from === null || !context.state.peers.has(from)) return false;
+    if (statusSent || from === null || !context.state.peers.has(from)) return false;
     editRound(context, round).proposal = { ...received, asked: true };
     sendStatus(context, from); // The response brings the missing certificates (P13).
     return true;
   }
   if (!isValid(context, proposal.blockId)) return false;
   if (proposal.carriedFrom === null && !hasTimelyTimestamp(context, proposal.blockId)) return false;
+  // P38: with sealed transactions, a block waits for this validator's decryption shares.
   // A carried block is exempt, because it may be the only block that this height can still decide.
   if (proposal.carriedFrom === null && awaitsDecryptionAnswers(context, proposal.blockId)) return false;
   editOwnRound(context, round).attested = true;
@@ -112,11 +116,12 @@ function attest(context: StepContext, seat: Seat, { proposal: received, mine, at
 }
 
 /** P9: once a quorum has attested the block, a validator votes to make it final. */
-function voteForFinality(context: StepContext, seat: Seat, { attested, mine }: RoundState): boolean {
+function voteForFinality(context: StepContext, seat: Seat, { attested: attestCertificate, mine }: RoundState): boolean {
   const { height, round } = context.state.current;
-  if (attested === null || mine.resolved !== null || !isValid(context, attested.blockId)) return false;
+  if (attestCertificate === null || mine.resolved !== null || !isValid(context, attestCertificate.blockId))
+    return false;
   editOwnRound(context, round).resolved = "finality";
-  persist(context, { type: "finality", height, round, seat, blockId: attested.blockId }, []);
+  persist(context, { type: "finality", height, round, seat, blockId: attestCertificate.blockId }, []);
   return true;
 }
 
@@ -129,13 +134,13 @@ function decide(context: StepContext): boolean {
     editHeight(context).decision = { certificate, asked: false };
     return true;
   }
-  const { certificate, asked } = current.decision;
+  const { certificate, asked: decideEmitted } = current.decision;
   const verdict = current.blocks.get(certificate.blockId)?.verdict;
   // A final block that does not build on our tip means a fork below it, which a peer will prove with certificates
   // (P24).
   const isForked = typeof verdict === "object" && verdict.code === "wrong-parent";
   assert(isForked || typeof verdict !== "object", "a block that a quorum made final is valid here");
-  if (asked || !isValid(context, certificate.blockId)) return false;
+  if (decideEmitted || !isValid(context, certificate.blockId)) return false;
   editHeight(context).decision = { certificate, asked: true };
   emit(context, { type: "decide", blockId: certificate.blockId, certificate });
   return true;
@@ -189,6 +194,23 @@ function enterByCertificate(context: StepContext): boolean {
   if (phase.graceScheduled) return false;
   editPhase(context).graceScheduled = true;
   schedule(context, "grace", graceMs(context.table, current));
+  return true;
+}
+
+/** P14: enters the round again, so that its clock restarts and no seat is nullified for having waited in idle mode. */
+function restartRoundAfterIdle(context: StepContext): boolean {
+  const { current, restFrom } = context.state;
+  if (!current.phase.resting || current.decision !== null || current.height >= restFrom) return false;
+  enterRound(context, current.round, "roused");
+  return true;
+}
+
+/** P43: after lost disks, the operators agree on a round in which no validator can have voted. */
+function enterRoundAgreedByRevival(context: StepContext): boolean {
+  const { current } = context.state;
+  const revival = revivalAt(context.state, current.height);
+  if (!revival?.isOpen || current.round >= revival.round || current.decision !== null) return false;
+  enterRound(context, revival.round, "restart");
   return true;
 }
 
@@ -261,23 +283,6 @@ function commitEarlyForNextRound(context: StepContext, seat: Seat): void {
   if (committerOf(context.table, height, round) !== seat || roundOf(context, round).commitment !== null) return;
   editOwnRound(context, round).proved = true;
   emit(context, { type: "prove", height, round, seed: tip.seed });
-}
-
-/** P14: enters the round again, so that its clock restarts and no seat is nullified for having waited in idle mode. */
-function restartRoundAfterIdle(context: StepContext): boolean {
-  const { current, restFrom } = context.state;
-  if (!current.phase.resting || current.decision !== null || current.height >= restFrom) return false;
-  enterRound(context, current.round, "roused");
-  return true;
-}
-
-/** P43: after lost disks, the operators agree on a round in which no validator can have voted. */
-function enterRoundAgreedByRevival(context: StepContext): boolean {
-  const { current } = context.state;
-  const revival = revivalAt(context.state, current.height);
-  if (!revival?.isOpen || current.round >= revival.round || current.decision !== null) return false;
-  enterRound(context, revival.round, "restart");
-  return true;
 }
 
 export function persistProposal(context: StepContext, seat: Seat, blockId: BlockId, carriedFrom: Round | null): void {

@@ -113,6 +113,7 @@ export interface HeightState {
 
 /** How far the clock of the current round has come (P14). */
 export interface RoundPhase {
+  /** A pause at the start of a round, in which late votes arrive. The validator does not commit, propose or attest during it. */
   readonly clearing: boolean;
   /** Idle mode: the proposer of an empty block waits a minute, and the deadline is that much later. */
   readonly resting: boolean;

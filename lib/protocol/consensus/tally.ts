@@ -148,7 +148,7 @@ function putAside(context: StepContext, vote: Vote): void {
 }
 
 /** Counts the votes set aside whose round is now within reach. */
-export function countNear(context: StepContext, round: Round): void {
+export function countSetAsideVotes(context: StepContext, round: Round): void {
   const { far } = context.state.current;
   if (far.size === 0) return;
   const near = [...far].filter(([, vote]) => vote.round <= round + FUTURE_ROUNDS_MAX);

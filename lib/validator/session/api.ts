@@ -5,7 +5,7 @@
  * `npm run docs` copies the docstrings into docs/reference/window-roundtable.md.
  */
 
-import { CHAIN_ENDED } from "@/lib/protocol/chain/chainEnded";
+import { CHAIN_ENDED } from "@/lib/protocol/chain/bridgeEnded";
 import type { Height, TxId } from "@/lib/protocol/chain/ids";
 import type { BlockDetail } from "@/lib/protocol/chain/proof";
 import type { RecentTransactions } from "@/lib/trace/recent";

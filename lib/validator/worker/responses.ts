@@ -11,7 +11,7 @@ import { RANGE_BLOCKS_MAX, RANGE_BYTES } from "@/lib/protocol/wire/limits";
 import type { TxStatus } from "@/lib/trace/trace";
 import type { FaultInjector } from "@/lib/validator/faults/faultInjector";
 import { withSigners } from "@/lib/validator/machine/evidence";
-import { canVoteUnseated, handoverObstacle } from "@/lib/validator/machine/execution/handover";
+import { canVoteUnseated, handoverObstacle } from "@/lib/validator/machine/execution/bridgeHandover";
 import { FEATURES } from "@/lib/validator/machine/features";
 import { EXPIRED } from "@/lib/validator/machine/mempool/window";
 import { acceptedSize, isStranded, STRANDED } from "@/lib/validator/machine/state/logRoom";

@@ -8,7 +8,7 @@ import type { WhyRefused } from "@/extras/ethereum/page/account";
 import { type Account, createAccount, type TransactionRequest } from "@/extras/ethereum/page/account";
 import { PROVIDER_CODES, ProviderError } from "@/extras/ethereum/page/providerError";
 import { present } from "@/lib/base/assert";
-import { CHAIN_ENDED } from "@/lib/protocol/chain/chainEnded";
+import { CHAIN_ENDED } from "@/lib/protocol/chain/bridgeEnded";
 import type { Kept, Keyring } from "./keyring";
 import { ask, quantityField, type Requester } from "./responses";
 import { type Sealer, type Sent, stageOf } from "./stages";

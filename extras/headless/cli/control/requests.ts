@@ -1,5 +1,6 @@
 /** The validator's side of `amend`, `seats remove`, `seats withdraw` and `revive`: what each request would do (P41, P43). */
-import { conflictIn, isStuckWithout, stuckIn, type Vitals } from "@/extras/headless/cli/validator/readiness";
+import { isStuckWithout, stuckIn, type Vitals } from "@/extras/headless/cli/validator/readiness";
+import { conflictIn } from "@/extras/headless/ethereum/bridgeHealth";
 import type { PublicKey } from "@/lib/protocol/chain/ids";
 import { type Motion, motionIdOf } from "@/lib/protocol/chain/standing";
 import type { ParamChange } from "@/lib/trace/paramChanges";

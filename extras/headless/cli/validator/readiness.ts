@@ -3,8 +3,8 @@
  * the table's newest block. `/ready`, the metrics, the log and `roundtable seats list` all use this one list of reasons.
  */
 
-import { portalConflict, stallSeconds } from "@/extras/bridge/format/view";
 import { connectedSeats, type Missing, missingOf } from "@/extras/headless/attendance";
+import { conflictIn, stalledSeconds } from "@/extras/headless/ethereum/bridgeHealth";
 import type { Execution } from "@/extras/headless/ethereum/execution";
 import { countOf } from "@/lib/base/format";
 import type { PublicKey } from "@/lib/protocol/chain/ids";
@@ -31,7 +31,7 @@ export interface Vitals {
   readonly foundingRefusal: string | null;
   /** Null on a table without state certificates. */
   readonly execution: Execution | null;
-  /** B4: the chain lacks the portal's newest output, and catching up cannot change that (lostBlocks.ts). */
+  /** B4: the chain lacks the portal's newest output, and catching up cannot change that (bridgeLostBlocks.ts). */
   readonly hasLostBlocks: boolean;
 }
 
@@ -197,8 +197,8 @@ const CHECKS = {
   "l1-behind"({ execution, view }) {
     // The seat's reports of the Layer 1 count only once its own chain has executed them.
     if (view.behindBy > 0 || conflictIn(execution) !== null) return false;
-    const [bridge, seconds] = [execution?.status?.bridge, (execution?.l1LateMs ?? 0) / 1_000];
-    if (bridge === undefined || bridge.isFrozen || seconds <= stallSeconds(bridge)) return false;
+    const seconds = stalledSeconds(execution);
+    if (seconds === null) return false;
     return `the validator has not seen a certified output on the Layer 1 for ${Math.round(seconds)} s: no relayer works, --l1-url lags, or --l1-depth is too great`;
   },
   backfilling: ({ view: { missing, missingPruned } }) =>
@@ -207,12 +207,6 @@ const CHECKS = {
 
 type Reason = "fork" | "stopped" | "not-started" | keyof typeof CHECKS;
 export const REASONS = ["fork", "stopped", "not-started", ...Object.keys(CHECKS)] as readonly Reason[];
-
-/** B4: null unless the validator has seen an output in the portal that its chain has not made, or not yet. */
-export function conflictIn(execution: Execution | null): string | null {
-  const [bridge, newest] = [execution?.status?.bridge, execution?.newestOutput];
-  return bridge && newest ? portalConflict(bridge, newest) : null;
-}
 
 const failureOf = ({ failure, status }: Execution): string | null =>
   failure ?? (status?.hasGivenUp ? status.waiting : null);

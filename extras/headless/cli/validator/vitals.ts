@@ -1,6 +1,6 @@
 /** Collects the facts from which readiness.ts decides, and reports when the decision changes. */
 
-import { createLossWatch } from "@/extras/headless/ethereum/lostBlocks";
+import { createLossWatch } from "@/extras/headless/ethereum/bridgeLostBlocks";
 import type { HeadlessEvent } from "@/extras/headless/events";
 import { awaitsFounding } from "@/extras/headless/waiting";
 import type { Duties } from "@/lib/validator/port/port";

@@ -9,7 +9,7 @@ import { createExecution, SKIPPING_BLOCKS } from "@/lib/validator/machine/state/
 import { hasWindow, isBelowCheckpoint } from "@/lib/validator/machine/state/joinState";
 import { LAG_MAX } from "@/lib/validator/machine/state/seatingState";
 import type { Neighbour, NodeState } from "@/lib/validator/machine/state/state";
-import { handoverObstacle } from "./handover";
+import { handoverObstacle } from "./bridgeHandover";
 
 /** The wait if too few validators have reported their height, so that further links can open. */
 const FEW_REPORTS_MS = 1_000;

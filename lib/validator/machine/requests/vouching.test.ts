@@ -15,7 +15,7 @@ import { changeIdOf, NO_CONSENT } from "@/lib/protocol/chain/seatChange";
 import { sampleTable } from "@/lib/protocol/chain/testing/samples";
 import { carrying, nullifyVote, peerOf } from "@/lib/protocol/consensus/testing/testMessages";
 import { vrfKey } from "@/lib/protocol/crypto/ecvrf";
-import { handoverObstacle } from "@/lib/validator/machine/execution/handover";
+import { handoverObstacle } from "@/lib/validator/machine/execution/bridgeHandover";
 import { FEATURES } from "@/lib/validator/machine/features";
 import type { NodeEffect, NodeInput } from "@/lib/validator/machine/state/effect";
 import { contextAt, createTestNode, effectsOf } from "@/lib/validator/machine/testing/testNode";

@@ -6,7 +6,7 @@ import type { GivenTransaction } from "@/extras/gateway/submissions";
 import type { Outcome, Submission } from "@/extras/gateway/tableSubmit";
 import { present } from "@/lib/base/assert";
 import { err, ok } from "@/lib/base/result";
-import { CHAIN_ENDED } from "@/lib/protocol/chain/chainEnded";
+import { CHAIN_ENDED } from "@/lib/protocol/chain/bridgeEnded";
 import { TRANSACTION_VERSION, txIdsOf } from "@/lib/protocol/chain/transaction";
 import type { EvmHost } from "./host";
 

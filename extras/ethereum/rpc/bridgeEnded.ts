@@ -1,6 +1,6 @@
 /** B4: once the validators have reported a frozen portal, the chain makes no further block. */
 import type { EvmChain } from "@/extras/ethereum/chain/types";
-import { CHAIN_ENDED } from "@/lib/protocol/chain/chainEnded";
+import { CHAIN_ENDED } from "@/lib/protocol/chain/bridgeEnded";
 import { type RpcError, refused } from "./errors";
 
 export const hasEnded = (chain: EvmChain): boolean => chain.bridge()?.isFrozen === true;

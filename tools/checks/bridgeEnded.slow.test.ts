@@ -1,4 +1,4 @@
-/** B4: after a freeze, each way to send says that the chain has ended. frozenTable.system.test.ts has the gateway's ways. */
+/** B4: after a freeze, each way to send says that the chain has ended. bridgeFrozen.system.test.ts has the gateway's ways. */
 import { custom } from "viem";
 import { expect, test } from "vitest";
 import { createBoundBridge, depositAt, SEATS } from "@/extras/bridge/chain/testing/testBridge";
