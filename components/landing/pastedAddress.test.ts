@@ -14,7 +14,7 @@ test.each([
   [`https://example.org/remote/${ID.slice(32)}`, `/remote/${ID.slice(32)}`],
   ["https://example.org/sandbox?seed=12345678", "/sandbox?seed=12345678"],
   ["https://example.org/replay", "/replay"],
-  ["https://docs.example.org/docs/guides/lab#faults", "/docs/guides/lab#faults"],
+  ["https://docs.example.org/docs/sequencer/lab#faults", "/docs/sequencer/lab#faults"],
   [`https://example.org/sandbox/r/7QK4MZ2X#${ID}`, `/r/7QK4MZ2X#${ID}`],
   ["https://example.org/api/v1/tables/7QK4MZ2X", "/r/7QK4MZ2X"],
   ["7qk4 mz2x", "/r/7QK4MZ2X"],

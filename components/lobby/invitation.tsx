@@ -150,7 +150,7 @@ function AddressForm({ given, onDone }: { readonly given: string | null; readonl
       </Field>
       {/* Opens in a new tab, so that this one keeps its seat. */}
       <a
-        href="/docs/guides/share"
+        href="/docs/sequencer/share"
         target="_blank"
         rel="noreferrer"
         className="text-muted text-sm underline underline-offset-2"

@@ -1,5 +1,5 @@
 /**
- * The flow of docs/guides/known-validators.md from the installed package, under load (P36). The tests of the first group
+ * The flow of docs/extras/validators.md from the installed package, under load (P36). The tests of the first group
  * continue one table, whose log passes its deduplication window several times.
  */
 import { readdirSync, readFileSync, rmSync, statSync } from "node:fs";

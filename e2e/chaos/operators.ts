@@ -1,4 +1,4 @@
-/** The commands of docs/guides/known-validators.md, run from the installed package in one folder. */
+/** The commands of docs/extras/validators.md, run from the installed package in one folder. */
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";

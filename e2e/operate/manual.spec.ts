@@ -22,7 +22,7 @@ test("a protocol rule's URL scrolls to the rule, and a printout has dark text ev
 });
 
 test("an unknown manual page returns 404, and its skip link bypasses the navigation", async ({ page }) => {
-  expect((await page.goto("/docs/guides/unknown"))?.status()).toBe(404);
+  expect((await page.goto("/docs/sequencer/unknown"))?.status()).toBe(404);
   await expect(page.getByRole("heading", { name: "The manual has no such page" })).toBeVisible();
   for (const key of ["Tab", "Enter", "Tab"]) await page.keyboard.press(key);
   await expect(page.getByRole("link", { name: "all pages" })).toBeFocused();

@@ -62,7 +62,7 @@ export async function expectOwnDevnets(shell: Shell): Promise<void> {
   write("tsconfig.json", JSON.stringify({ compilerOptions: STRICT }));
   await must(shell, `node "${toolEntry("typescript")}" && ${node} --test faults.mjs`);
 
-  const [retry, deploy = "", suite = "", ...unknown] = blocksIn(read("docs/guides/failing-sequencer.md"), "js");
+  const [retry, deploy = "", suite = "", ...unknown] = blocksIn(read("docs/extras/devnet.md"), "js");
   expect([retry, unknown]).toEqual([read("examples/retry/checkout.test.mjs"), []]);
   copyTree(join(ROOT, "examples/retry"), join(shell.folder, "retry"));
   expect((await shell.run(`${node} --test retry/checkout.test.mjs`)).said).toContain("200n !== 100n");

@@ -127,7 +127,7 @@ export async function expectOldestPlaywright(shell: Shell): Promise<void> {
 
 async function writeTests(shell: Shell): Promise<void> {
   const write = (name: string, text = ""): void => writeFileSync(join(shell.folder, name), text);
-  const [tabs, race, edgeCases, devnet, ...unknown] = blocksIn(read("docs/guides/playwright.md"), "js");
+  const [tabs, race, edgeCases, devnet, ...unknown] = blocksIn(read("docs/sequencer/playwright.md"), "js");
   expect([blocksIn(read("README.md"), "js"), read("examples/playwright/tabs.spec.ts"), unknown]).toEqual([
     [tabs],
     tabs,

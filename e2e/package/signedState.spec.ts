@@ -103,7 +103,7 @@ test("a quorum keeps signing the Ethereum state while all four validators are re
   expect(warnings.filter(({ code }) => /^(state|executor|certificates)-/.test(code))).toEqual([]);
 });
 
-/** As in docs/guides/known-validators.md. The leaver is killed as soon as it has lost its seat. */
+/** As in docs/extras/validators.md. The leaver is killed as soon as it has lost its seat. */
 async function replace(seat: number, newcomer: Member): Promise<void> {
   const leaver = present(seats[seat], "the leaver");
   await expectReady(newcomer);

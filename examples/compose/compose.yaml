@@ -2,7 +2,7 @@
 #
 #   docker compose up --build --detach
 #
-# See the manual, which every server has at /docs/guides/compose.
+# See the manual, which every server has at /docs/operating/deploy.
 name: roundtable
 
 x-service: &service

@@ -15,7 +15,7 @@ test.each([
   ["../../examples/dapp/src/Pool.sol", { href: "/docs/examples/dapp#srcpoolsol" }],
   ["../../extras/ethereum/README.md", { sourcePath: "extras/ethereum/README.md" }],
 ])("a guide's link to %s leads to %j", (link, target) => {
-  expect(targetOf(link, "docs/guides/lab.md")).toEqual(target);
+  expect(targetOf(link, "docs/sequencer/lab.md")).toEqual(target);
 });
 
 test.each([
@@ -35,8 +35,8 @@ test.each([
 });
 
 test.each([
-  ["quorum", "concepts/glossary", ""],
-  ["Finality votes", "concepts/glossary", /^Finality vote/],
+  ["quorum", "sequencer/glossary", ""],
+  ["Finality votes", "sequencer/glossary", /^Finality vote/],
   ["not-starter", "reference/errors", /^not-starter/],
   ["STUN_PORT", "reference/configuration", /^STUN_PORT/],
   ["--data", "reference/commands", /^--data /],

@@ -88,7 +88,7 @@ export function pageOf(href: string, path: string, tokens: readonly Token[]): Pa
   return { href, path, title: first?.title ?? path, tokens: known(tokens), headings };
 }
 
-const GLOSSARY = "docs/concepts/glossary.md";
+const GLOSSARY = "docs/sequencer/glossary.md";
 
 /** The glossary defines what it prints in bold, and a row of a reference table defines the names in its first cell. */
 function passagesOf(token: MarkedToken, path: string): readonly Passage[] {

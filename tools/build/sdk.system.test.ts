@@ -173,7 +173,7 @@ function programOf(page: string, table = link): (...args: readonly string[]) => 
 }
 
 test("the example in first-transaction.md saves a receipt that `roundtable verify` accepts", async () => {
-  const printed = await programOf("docs/getting-started/first-transaction.md")();
+  const printed = await programOf("docs/extras/programs.md")();
   expect(printed).toMatch(new RegExp(`^accepted \\w{64}\\nfinal in block ${chain.blocks.length} at index \\d+\\n$`));
   const receipt = join(home, "ben", "ledger", "receipt.json");
   const verify = [...programArgs("extras/sdk/commands/verify.ts"), receipt, "--network", link];
@@ -182,14 +182,14 @@ test("the example in first-transaction.md saves a receipt that `roundtable verif
 
 test("the example in sealed-transactions.md saves a receipt that proves the decrypted payload", async () => {
   const sealingLink = await newSealingTable();
-  expect(await programOf("docs/guides/sealed-transactions.md", sealingLink)()).toBe("opened buy 5 at 101\n");
+  expect(await programOf("docs/extras/sealing.md", sealingLink)()).toBe("opened buy 5 at 101\n");
   const receipt = join(home, "ben", "ledger", "receipt.json");
   const verify = [...programArgs("extras/sdk/commands/verify.ts"), receipt, "--network", sealingLink];
   expect((await run(process.execPath, verify, { cwd: ROOT })).stdout).toContain("Opened payload: buy 5 at 101");
 });
 
 test("the rollup of the guide applies a repeated command, skips an invalid one, and derives the same state again from block 1", async () => {
-  const store = programOf("docs/guides/build-a-rollup.md");
+  const store = programOf("docs/extras/programs.md");
   for (const color of ["blue", "red", "blue"]) await store(`set color ${color}`);
   await store("not a command");
   const printed = await store("set size 5");

@@ -11,7 +11,7 @@ export const HASHES_FILE = "tools/build/templates.ts";
 /** The start of each file's SHA-256. `npm run docs -- --templates` rewrites these values. */
 const HASHES = {
   Dockerfile: "273efd0ac9a26ae8",
-  "examples/compose/compose.yaml": "4892eb9c38f8ea6b",
+  "examples/compose/compose.yaml": "5ba6aad0e7a6abc6",
   "examples/compose/createTable.mjs": "d884bca18a9d6090",
   "examples/systemd/roundtable-gateway.service": "3f013795235205cd",
   "examples/systemd/roundtable-server.service": "f503a36b47e713df",

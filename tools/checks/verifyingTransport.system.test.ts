@@ -173,7 +173,7 @@ describe("the verifying transport", { tags: ["long"] }, () => {
   });
 
   test("works in the guide's example, which throws if the table's URL lacks the network ID", async () => {
-    const programs = blocksIn(readFileSync(join(ROOT, "docs/guides/ethereum.md"), "utf8"), "js");
+    const programs = blocksIn(readFileSync(join(ROOT, "docs/extras/ethereum.md"), "utf8"), "js");
     writeFileSync(join(folder, "guide.mjs"), programs.find((code) => code.includes("verifyingTransport")) ?? "");
     const env = { ...process.env, TABLE_URL: devnet.link };
     const { stdout } = await promisify(execFile)(process.execPath, ["guide.mjs"], { cwd: folder, env });

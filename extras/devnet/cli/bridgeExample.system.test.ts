@@ -11,7 +11,7 @@ import { startEvmDevnet } from "@/tools/harness/devnet";
 const TIMEOUT_MS = 120_000;
 
 test("examples/bridge prints what the guide shows", { timeout: 3 * TIMEOUT_MS }, async () => {
-  const guide = readFileSync(join(ROOT, "docs/guides/bridge.md"), "utf8");
+  const guide = readFileSync(join(ROOT, "docs/extras/bridge.md"), "utf8");
   const programs = [...guide.matchAll(/^\$ node (\S+)\n([^$`]+)/gm)];
   expect(programs).toHaveLength(2);
   const devnet = startEvmDevnet(["--evm", "--l1", "--no-webrtc"], { LOG_LEVEL: "warn" });

@@ -191,7 +191,7 @@ describe("a devnet with --evm", () => {
   });
 
   test("runs the programs of the guide", async () => {
-    const guide = readFileSync(join(ROOT, "docs/guides/ethereum.md"), "utf8");
+    const guide = readFileSync(join(ROOT, "docs/extras/ethereum.md"), "utf8");
     const programs = Array.from(guide.matchAll(/^```js\n(.*?)^```/gms), ([, program = ""]) => program);
     // sealedEvm.system.test.ts runs the program that needs the SDK.
     const outputs = programs
@@ -205,7 +205,7 @@ describe("a devnet with --evm", () => {
   });
 
   test("runs examples/dapp, which prints what the guide shows", async () => {
-    const guide = readFileSync(join(ROOT, "docs/guides/ethereum.md"), "utf8");
+    const guide = readFileSync(join(ROOT, "docs/extras/ethereum.md"), "utf8");
     // The contracts' addresses are those of the first account's first two transactions.
     const env = { ...process.env, RPC_URL: devnet.rpc, PRIVATE_KEY: keyOf(0) };
     const { stdout } = await run(process.execPath, ["examples/dapp/swap.mjs"], { cwd: ROOT, env });

@@ -27,7 +27,7 @@ import { type EvmDevnet, startEvmDevnet } from "@/tools/harness/devnet";
 import { installFoundry } from "@/tools/harness/foundry";
 import type { Announcement } from "./announcement";
 
-const GUIDE = readFileSync(join(ROOT, "docs/guides/ethereum.md"), "utf8");
+const GUIDE = readFileSync(join(ROOT, "docs/extras/ethereum.md"), "utf8");
 const TIMEOUT_MS = 120_000;
 const run = promisify(execFile);
 

@@ -158,7 +158,7 @@ describe("with viem's sealedTransport", { tags: ["long"] }, () => {
 
   test("the example in the Ethereum guide runs against the packed SDK, and the SDK's types compile", async () => {
     await installSdk(folder);
-    const guide = readFileSync(join(ROOT, "docs/guides/ethereum.md"), "utf8");
+    const guide = readFileSync(join(ROOT, "docs/extras/ethereum.md"), "utf8");
     writeFileSync(join(folder, "guide.mjs"), /^```js\n(import \{ getChain.*?)^```/ms.exec(guide)?.[1] ?? "");
     const env = { ...process.env, TABLE_URL: devnet.link, PRIVATE_KEY: keyOf(5) };
     const { stdout } = await run(process.execPath, ["guide.mjs"], { cwd: folder, env });

@@ -91,7 +91,7 @@ function mark(path: string, text: string): void {
   }
 }
 
-export const RECOVERY_PAGE = "/docs/operating/data-and-backups#recover-from-the-loss-of-a-site";
+export const RECOVERY_PAGE = "/docs/operating/data#recover-from-the-loss-of-a-site";
 
 const DAY_MS = 86_400_000;
 

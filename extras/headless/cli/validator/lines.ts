@@ -129,7 +129,7 @@ const WORDS: Readonly<Record<string, string>> = {
   "disk-full": "waiting for free disk space",
   "store-unreadable": "continuing without the stored data, which cannot be read",
   "seat-lost":
-    "the key is missing from the seat's file, so this seat cannot be used again: see /docs/operating/data-and-backups#restore-a-validator",
+    "the key is missing from the seat's file, so this seat cannot be used again: see /docs/operating/data#restore-a-validator",
 };
 
 /** P17: an empty store starts in the genesis set, so a table that has grown since then also gives this reason. */
