@@ -3,7 +3,7 @@ import { type BesideRun, besideTable, fileOf } from "./beside";
 import { headlineChart } from "./chart";
 import { parseSettings, settingNamesIn } from "./cometbft";
 import { keysIn } from "./cometbftLoad";
-import { openingSentence, verdictSentences } from "./headline";
+import { verdictSentences } from "./headline";
 
 const run = (rate: number, ours: number, theirs: number, visible = false): BesideRun => ({
   commit: "1234567",
@@ -30,10 +30,10 @@ test("CometBFT comparisons without browser tabs are saved in other files than th
   ]);
 });
 
-test("the CometBFT comparison has one row for each setup, with the medians of both systems and their ratio", () => {
+test("the CometBFT comparison has one row for each setup, with the medians of both systems and of the pairs' ratios", () => {
   const runs = [apiRun(50, 20), run(50, 100, 400), run(50, 100, 50), run(50, 300, 600)];
   expect(besideTable({ runs }).replace(/ +/g, " ").split("\n").slice(2)).toEqual([
-    "| browser tabs, no delay | 50 | 100 / 400 (0.25) | 200 / 400 (0.50) | 50 / 100 (0.50) | 100–300 |",
+    "| browser tabs, no delay | 50 | 100 / 400 (0.50) | 200 / 400 (1.00) | 50 / 100 (0.50) | 100–300 |",
     "| Node processes, no delay | 50 | 20 / 40 (0.50) | 20 / 40 (0.50) | 50 / 100 (0.50) | 20 |",
   ]);
 });
@@ -65,18 +65,11 @@ test("the README's chart shows throughput at the highest rate and latency at the
   expect(headlineChart(runs, [])).toContain(">4,000 offered<");
 });
 
-test("the README's opening sentence has the latency at the lowest load, and a dash for a figure that is not stored", () => {
-  expect(openingSentence([apiRun(500, 30), apiRun(50, 20), run(5, 1, 1)], [])).toMatch(
-    /Fast pace.* 20 ms at 50 tx\/s, and finalize – tx\/s under overload/,
-  );
-});
-
-test("the README claims a lower latency only for a setup that wins at every load, and names each load that it loses", () => {
+test("the README claims a lower latency only for a setup that wins at every load, and names the worst of each setup that loses", () => {
   const tabs = [run(50, 30, 40), run(500, 50, 40), run(4_000, 10, 40), run(4_000, 900, 40, true)];
   expect(verdictSentences([...tabs, apiRun(50, 20), apiRun(500, 39)], [])).toEqual([
-    "Latency is lower than a tuned CometBFT's without network delay.",
-    "The median is higher than CometBFT's in tabs (500 tx/s).",
-    "The p99 is higher than CometBFT's in tabs (50 and 500 tx/s).",
+    "In median latency, Roundtable leads without network delay (0.50 to 0.97).",
+    "At its worst load, it trails in tabs (median 1.25, p99 2.50).",
   ]);
   expect(verdictSentences([apiRun(50, 20), apiRun(500, 40)], []), "a tie").toEqual([]);
 });

@@ -112,9 +112,9 @@ export const tps: Of = (figures) => figures.tps;
 
 export type Pair = Readonly<Record<"ours" | "theirs", LoadFigures>>;
 
-/** The medians of both systems over runs of one load, and their ratio. */
+/** The medians of both systems over runs of one load, and the median of each pair's ratio, in which the machine's speed cancels. */
 export function compare(alike: readonly Pair[], of: Of) {
   const medianAt = (side: "ours" | "theirs"): number => Math.round(median(alike.map((run) => of(run[side]))));
   const [ours, theirs] = [medianAt("ours"), medianAt("theirs")];
-  return { ours, theirs, ratio: ours / theirs };
+  return { ours, theirs, ratio: median(alike.map((run) => of(run.ours) / of(run.theirs))) };
 }

@@ -1,61 +1,41 @@
-/** Writes the README's sentences about performance from the stored results, so that they stay true after the next run. */
-import type { ApiRun } from "./api/results";
+/** Writes the README's two sentences about performance from the stored results, so that they stay true after the next run. */
 import { type BesideRun, compare, type Pair, p50, p99, runsOf } from "./beside";
-import { figure } from "./table";
 import type { ThinRun } from "./thin";
 
 type Run = Pair & { readonly rate: number; readonly bytes?: number };
 
-/** A run on another machine drops the stored runs, so a figure can be missing for a while. */
-export const MISSING = "–";
-
-const LATENCIES = [
-  ["median", p50],
-  ["p99", p99],
-] as const;
-
-const listOf = (items: readonly string[]): string => new Intl.ListFormat("en").format(items);
-
-/** The pace, the latency at the lowest load, and the throughput under the overload of `npm run bench -- api`. */
-export function openingSentence(beside: readonly BesideRun[], api: readonly ApiRun[]): string {
-  const [lightest] = loadsOf(runsOf(beside, "api"));
-  const overload = api.find((run) => run.part === "overload");
-  const [rate, latency, throughput] = [
-    lightest?.rate,
-    lightest && compare(lightest.alike, p50).ours,
-    overload?.tps,
-  ].map((value) => (value === undefined ? MISSING : figure(value)));
-  return `At the Fast pace and without network delay, four Node processes have a median latency of ${latency} ms at ${rate} tx/s, and finalize ${throughput} tx/s under overload.`;
-}
-
-/** Names the setups in which both latencies are lower than CometBFT's at every load, and each load at which one is higher. */
+/** A setup leads if its median is lower at every load. It trails if its median or its p99 is higher at any load. */
 export function verdictSentences(beside: readonly BesideRun[], thin: readonly ThinRun[]): readonly string[] {
   const setups = [
-    { where: "on low-bandwidth links", loads: loadsOf(thin) },
-    { where: "between distant sites", loads: loadsOf(runsOf(beside, "sites")) },
-    { where: "with a distant validator down", loads: loadsOf(runsOf(beside, "down")) },
-    { where: "without network delay", loads: loadsOf(runsOf(beside, "api")) },
-    { where: "in tabs", loads: loadsOf(runsOf(beside, "tabs")) },
-  ].filter(({ loads }) => loads.length > 0);
-  const won = setups
-    .filter(({ loads }) => loads.every(({ alike }) => LATENCIES.every(([, of]) => compare(alike, of).ratio < 1)))
-    .map(({ where }) => where);
-  const losses = LATENCIES.flatMap(([name, of]) => {
-    const lost = setups.flatMap(({ where, loads }) => {
-      const rates = loads.filter(({ alike }) => compare(alike, of).ratio > 1).map(({ rate }) => figure(rate));
-      return rates.length === 0 ? [] : [`${where} (${listOf(rates)} tx/s)`];
-    });
-    return lost.length === 0 ? [] : [`The ${name} is higher than CometBFT's ${listOf(lost)}.`];
+    setupOf("on thin links", thin),
+    setupOf("between distant sites", runsOf(beside, "sites")),
+    setupOf("with a distant validator down", runsOf(beside, "down")),
+    setupOf("without network delay", runsOf(beside, "api")),
+    setupOf("in tabs", runsOf(beside, "tabs")),
+  ].filter(({ medians }) => medians.length > 0);
+  const leads = setups.flatMap(({ where, medians }) =>
+    Math.max(...medians) < 1 ? [`${where} (${rangeOf(medians)})`] : [],
+  );
+  const trails = setups.flatMap(({ where, medians, tails }) => {
+    const worst = Object.entries({ median: Math.max(...medians), p99: Math.max(...tails) });
+    const higher = worst.flatMap(([name, ratio]) => (ratio > 1 ? [`${name} ${ratio.toFixed(2)}`] : []));
+    return higher.length > 0 ? [`${where} (${higher.join(", ")})`] : [];
   });
-  const wins = won.length === 0 ? [] : [`Latency is lower than a tuned CometBFT's ${listOf(won)}.`];
-  return [...wins, ...losses];
+  return [
+    ...(leads.length > 0 ? [`In median latency, Roundtable leads ${listOf(leads)}.`] : []),
+    ...(trails.length > 0 ? [`At its worst load, it trails ${listOf(trails)}.`] : []),
+  ];
 }
 
-/** The runs of each load, from the lowest rate to the highest. */
-function loadsOf(runs: readonly Run[]) {
-  const isAlike = (a: Run, b: Run): boolean => a.rate === b.rate && a.bytes === b.bytes;
-  return runs
-    .filter((run, i) => runs.findIndex((first) => isAlike(first, run)) === i)
-    .map((first) => ({ rate: first.rate, alike: runs.filter((run) => isAlike(first, run)) }))
-    .sort((a, b) => a.rate - b.rate);
+/** The ratios of each load, rounded as the tables show them. */
+function setupOf(where: string, runs: readonly Run[]) {
+  const loadOf = ({ rate, bytes }: Run): string => `${rate}x${bytes}`;
+  const loads = [...new Set(runs.map(loadOf))].map((load) => runs.filter((run) => loadOf(run) === load));
+  const ratios = (of: typeof p50) => loads.map((alike) => Number(compare(alike, of).ratio.toFixed(2)));
+  return { where, medians: ratios(p50), tails: ratios(p99) };
 }
+
+const rangeOf = (ratios: readonly number[]): string =>
+  [...new Set([Math.min(...ratios), Math.max(...ratios)])].map((ratio) => ratio.toFixed(2)).join(" to ");
+
+const listOf = (items: readonly string[]): string => new Intl.ListFormat("en").format(items);

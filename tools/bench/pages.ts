@@ -1,5 +1,5 @@
 /**
- * Generates the tables of README.md and docs/internals from the stored results in tools/bench/results/*.json. Each table stands between
+ * Generates the tables of README.md, docs/internals and this folder's README from the stored results in tools/bench/results/*.json. Each table stands between
  * two marker comments. Commands with `--save` call {@link keepFigures}; `npm run bench -- --tables` only regenerates.
  */
 
@@ -13,11 +13,11 @@ import { evmTable } from "@/tools/bench/evm/results";
 import { relayTable } from "@/tools/bench/relay/results";
 import { sealedTable } from "@/tools/bench/sealed/results";
 import { degradedTable, seatsTable } from "@/tools/bench/seats/results";
-import { timingTable } from "@/tools/bench/timing/results";
+import { type TimingRow, timingTable } from "@/tools/bench/timing/results";
 import { type BesideResults, besideTable } from "./beside";
 import { bridgeTable } from "./bridge";
 import { headlineChart } from "./chart";
-import { MISSING, openingSentence, verdictSentences } from "./headline";
+import { verdictSentences } from "./headline";
 import type { Machine, Source } from "./origin";
 import { campaignTable, demoTable } from "./runTables";
 import { readFigures, type Stored, writeFigures } from "./stored";
@@ -32,47 +32,44 @@ export function keepFigures<K extends keyof Stored>(name: K, figures: Stored[K])
 
 /** The generated tables, by the path of their page and then by the name in their marker. */
 export function tablesOfPages(): Readonly<Record<string, Readonly<Record<string, string>>>> {
+  const timing = readFigures("timing");
   return {
     "README.md": { headline: headline() },
     "docs/internals/benchmarks.md": {
       beside: comparison(besideTable, readFigures("beside")),
-      headless: comparison(besideTable, readFigures("headless")),
       distance: comparison(besideTable, readFigures("distance")),
       thin: comparison(thinTable, readFigures("thin")),
       demo: captioned(demoTable, readFigures("demo")),
       tabs: captioned(tabCostsTable, readFigures("tabs")),
+      waits: captioned(timingTable, { ...timing, rows: timing.rows.filter(isEveryday) }),
+      relay: captioned(relayTable, readFigures("relay")),
+    },
+    "tools/bench/README.md": {
+      headless: comparison(besideTable, readFigures("headless")),
       api: captioned(apiTable, readFigures("api")),
       evm: captioned(evmTable, readFigures("evm")),
       sealed: captioned(sealedTable, readFigures("sealed")),
+      timing: captioned(timingTable, { ...timing, rows: timing.rows.filter((row) => !isEveryday(row)) }),
       seats: captioned(seatsTable, readFigures("seats")),
       degraded: captioned(degradedTable, readFigures("seats")),
-      timing: captioned(timingTable, readFigures("timing")),
-      relay: captioned(relayTable, readFigures("relay")),
       bridge: captioned(bridgeTable, readFigures("bridge")),
     },
     "docs/internals/testing.md": { campaign: campaignTable(readFigures("campaign")) },
   };
 }
 
+/** The situations of the manual: a healthy table, and one whose validators are away. */
+const isEveryday = ({ name }: TimingRow): boolean => /^(healthy|\w+ of \w+ (away|paused), \w+)$/.test(name);
+
 export const CHART_PATH = "public/shots/comparison.svg";
 export const storedChart = (): string => headlineChart(readFigures("beside").runs, readFigures("thin").runs);
 
-/** The README's sentences and chart. The caption also states what visible tabs cost, because the chart's tabs are mostly hidden. */
+/** The README's sentences and chart. */
 function headline(): string {
-  const [beside, thin, api] = [readFigures("beside"), readFigures("thin").runs, readFigures("api").runs];
-  const sentences = [openingSentence(beside.runs, api), ...verdictSentences(beside.runs, thin)];
+  const [beside, thin] = [readFigures("beside"), readFigures("thin").runs];
   const picture = `![Latency and throughput of Roundtable and CometBFT, as in the tables of Benchmarks](${CHART_PATH})`;
-  const [visible, hidden] = ["", " --hidden"].map(
-    (flag) =>
-      readFigures("demo").runs.find(({ command }) => command === `npm run demo -- --seconds 10 --rate 50${flag}`)
-        ?.finalityMs.p50,
-  );
-  return `${sentences.join("\n")}
-
-${captioned(() => picture, { ...beside, runs: [...beside.runs, ...thin, ...api] })}
-Four validators share that machine, as Node processes except in the last row ([method and full tables](docs/internals/benchmarks.md)).
-Each row gives latency at the rate on its left, and throughput at the offered rate on its right.
-Four visible tabs have ${visible && hidden ? (visible / hidden).toFixed(1) : MISSING} times the median latency of one visible and three hidden, at 50 tx/s.`;
+  const chart = captioned(() => picture, { ...beside, runs: [...beside.runs, ...thin] });
+  return `${verdictSentences(beside.runs, thin).join("\n")}\n\n${chart}`;
 }
 
 /** A comparison with CometBFT, whose caption also states the warm-up. */

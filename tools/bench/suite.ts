@@ -2,7 +2,7 @@
 
 /**
  * In the order of their importance. Each name is also the name of a file in tools/bench/results/, and of a table in
- * docs/internals/benchmarks.md.
+ * docs/internals/benchmarks.md or in this folder's README.
  */
 export const BENCHMARKS = [
   "beside",

@@ -72,14 +72,15 @@ const COLUMNS: readonly Column[] = [
 ];
 
 function cell(runs: readonly ThinRun[], { of, decimals = 0, grows }: Column): string {
+  const figureAt = (run: ThinRun, side: "ours" | "theirs"): number => of(run[side], run) ?? Number.POSITIVE_INFINITY;
   function medianAt(side: "ours" | "theirs") {
-    const value = median(runs.map((run) => of(run[side], run) ?? Number.POSITIVE_INFINITY));
+    const value = median(runs.map((run) => figureAt(run, side)));
     const isBound = grows && runs.some((run) => run[side].lost > 0);
     const digits = decimals === 0 ? figure(Math.round(value)) : value.toFixed(decimals);
-    return { value, isBound, text: Number.isFinite(value) ? `${isBound ? "≥ " : ""}${digits}` : "–" };
+    return { isBound, text: Number.isFinite(value) ? `${isBound ? "≥ " : ""}${digits}` : "–" };
   }
   const [ours, theirs] = [medianAt("ours"), medianAt("theirs")];
-  const ratio = ours.value / theirs.value;
+  const ratio = median(runs.map((run) => figureAt(run, "ours") / figureAt(run, "theirs")));
   const hasRatio = Number.isFinite(ratio) && !ours.isBound && !theirs.isBound;
   return `${ours.text} / ${theirs.text}${hasRatio ? ` (${ratio.toFixed(2)})` : ""}`;
 }
