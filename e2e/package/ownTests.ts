@@ -100,7 +100,7 @@ export async function expectOwnTests(shell: Shell, page: Page): Promise<void> {
   mkdirSync(temporary);
   // An app's own variables must not reach Roundtable.
   const { said } = await shell.run(`TMPDIR="${temporary}" PORT=1 DATABASE_URL=none NO_COLOR=1 npx playwright test`);
-  expect(said).toMatch(/1 failed\n.*one of two cannot go on.*\n {2}31 passed/);
+  expect(said).toMatch(/1 failed\n.*one of two cannot go on.*\n {2}32 passed/);
   expect(said).toMatch(
     /not final at Ada\.\s+Ada: seat \d.*The transaction is \w+ here\.\s+Ben: seat \d.* It is paused\./,
   );
@@ -127,15 +127,13 @@ export async function expectOldestPlaywright(shell: Shell): Promise<void> {
 
 async function writeTests(shell: Shell): Promise<void> {
   const write = (name: string, text = ""): void => writeFileSync(join(shell.folder, name), text);
-  const [tabs, race, edgeCases, devnet, ...unknown] = blocksIn(read("docs/sequencer/playwright.md"), "js");
-  expect([blocksIn(read("README.md"), "js"), read("examples/playwright/tabs.spec.ts"), unknown]).toEqual([
-    [tabs],
-    tabs,
-    [],
-  ]);
-  expect(read("examples/playwright/shop.spec.ts")).toContain(`${race}\n${edgeCases}`);
+  const [quorum, edgeCases, devnet, ...unknown] = blocksIn(read("docs/sequencer/playwright.md"), "js");
+  expect(unknown).toEqual([]);
+  expect(blocksIn(read("README.md"), "js")).toEqual([read("examples/playwright/tabs.spec.ts")]);
+  expect(read("examples/playwright/shop.spec.ts")).toContain(edgeCases);
   for (const name of ["playwright", "dapp"]) copyTree(join(ROOT, "examples", name), join(shell.folder, name));
   await must(shell, "cd playwright && npm install");
+  write("quorum.spec.ts", quorum);
   write("devnet.spec.ts", devnet);
   write("shared.spec.ts", SHARED);
   write("own.spec.ts", OWN);
