@@ -1,6 +1,7 @@
 /**
  * Keeps a folder to one process, and to one opener within that process. The lock is SQLite's lock on an empty guard file,
- * which the system releases when the process ends. Beside the guard, a note has the owner's process id, for messages.
+ * which the system releases when the process ends. Node.js has no file locks of its own. Beside the guard, a note has the
+ * owner's process id, for messages.
  *
  * The guard is never deleted, because two processes could then lock two files of one name. Only SQLite may open it in
  * this process: closing any other descriptor of the file releases a POSIX lock (https://sqlite.org/howtocorrupt.html).

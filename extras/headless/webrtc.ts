@@ -1,4 +1,7 @@
-/** Loads WebRTC for Node: a native module, which does not exist for every machine. */
+/**
+ * Loads WebRTC for Node: a native module, which does not exist for every machine. The lighter `node-datachannel` cannot
+ * connect over TCP, which networks that block UDP need.
+ */
 import nodeModule from "node:module";
 import { messageOf } from "@/lib/base/messageOf";
 import { err, ok, type Result } from "@/lib/base/result";

@@ -1,4 +1,7 @@
-/** The parsed manual: its pages and its table of contents. Only the server runs this. */
+/**
+ * The parsed manual: its pages and its table of contents. Only the server runs this, and on request, so that an edit of the
+ * manual needs no build.
+ */
 import { extname } from "node:path";
 import { lexer, type MarkedToken, type Token, type Tokens } from "marked";
 import { present } from "@/lib/base/assert";

@@ -293,7 +293,10 @@ export interface Engine {
     accounts: readonly FirstAccount[],
     moreContracts?: readonly { readonly address: Hex; readonly nonce: number; readonly code: Hex }[],
   ): Pick<Execution, "stateRoot" | "changes">;
-  /** Null for bytes that are no canonical, validly signed transaction of an accepted type. */
+  /**
+   * Null for bytes that are no canonical, validly signed transaction of an accepted type. The k256 crate recovers the sender.
+   * Specialized arithmetic would be faster, but this code decides who has paid, and others review the crate too.
+   */
   recover(raw: Bytes): SignedTransaction | null;
   /**
    * Runs the fork's system calls, the transactions and the withdrawals. Skips a transaction whose gas exceeds the block's limit.

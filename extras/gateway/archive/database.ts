@@ -1,6 +1,7 @@
 /**
  * The tables of the archive, and how they are opened: in a SQLite file of this machine, or in a Postgres database that
  * several gateways may share. Ids and encodings are bytes, heights and places in the log are whole numbers.
+ * SQLite needs no setup and Postgres scales. One set of Kysely queries serves both.
  */
 
 import { type ColumnDataType, CompiledQuery, Kysely, type SqliteDatabase, SqliteDialect, sql } from "kysely";

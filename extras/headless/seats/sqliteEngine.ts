@@ -1,7 +1,7 @@
 /**
  * The engine of lib/validator/storage on a SQLite file, with one table for all records. One transaction runs at a time,
  * reads included: the file is locked for this engine alone. A commit waits for the disk in another thread, and the
- * validator goes on meanwhile.
+ * validator goes on meanwhile. SQLite comes from the native module libsql, because Node.js 20 has none.
  *
  * The file is attached to a connection in memory. Prepared statements keep a closed connection, with its file and its
  * lock, until their objects are collected (https://github.com/tursodatabase/libsql-js/issues/228), and Windows neither

@@ -1,7 +1,8 @@
 /**
  * The web server lends a program's connection to the gateway's process, which then reads the requests itself
  * (front/lender.ts, extras/gateway/server/borrower.ts). This file has the rules that both processes apply. A connection
- * changes hands only while it is idle, so neither process has bytes to pass on.
+ * changes hands only while it is idle, so neither process has bytes to pass on. Even a plain TCP relay would cost CPU
+ * time for each request. In return, a crash of the gateway closes lent connections without a 503.
  */
 import type { IncomingMessage, ServerResponse } from "node:http";
 import type { Socket } from "node:net";

@@ -1,7 +1,7 @@
 /**
  * This server's own STUN port, which tells tabs their address as seen from outside, so that they can connect across
  * routers and on networks without multicast. It is on by default; setting ICE_SERVERS, even to an empty list, turns it
- * off.
+ * off. A public STUN server would learn the tabs' addresses.
  */
 import { createSocket, type Socket } from "node:dgram";
 import { once } from "node:events";

@@ -1,6 +1,7 @@
 /**
  * Corrects one flipped bit in a record. Its checksum could mistake heavier damage for one bit (checksum.ts), so the result
  * counts only if hashes or signatures confirm it. Votes and their marks are never corrected: their loss is safe (P17).
+ * Downloading a record again is not always possible, because no peer has a validator's keys or unsent submissions.
  */
 
 import { type Bytes, equalBytes, fromHex } from "@/lib/base/bytes";

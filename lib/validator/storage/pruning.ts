@@ -1,6 +1,7 @@
 /**
  * P22: drops old history from a durable store. Pruning runs in steps beside the validator's writes. Each step is one
  * transaction that deletes records and moves the mark `kept`, so a crash between two steps leaves a consistent store.
+ * One long deletion would delay votes.
  */
 import type { Height } from "@/lib/protocol/chain/ids";
 import type { Kept, Span } from "@/lib/validator/records/blocks";

@@ -1,6 +1,7 @@
 /**
  * The view that the page draws: the newest one, at most ten times a second and only while the page is visible, or one
  * that is held. Holding a view affects only the page; the validator goes on. (`session.pause` pauses the validator.)
+ * Updates are batched because a small redraw costs about as much as a large one.
  */
 import { createStore, type StoreApi } from "zustand/vanilla";
 import { racingIntervalMs } from "@/lib/page/selectors/hurry";

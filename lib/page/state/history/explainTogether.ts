@@ -1,6 +1,9 @@
 /**
  * Explains one round to several validators at once. One validator's trace supplies the sentences. Every trace gets its own moment
  * for each step, and the moments of a step are consistent (selectors/consistentCut.ts).
+ *
+ * The traces are aligned by stage, not by time: votes take milliseconds, so one instant would show arbitrary differences.
+ * A step is thus a state that could have occurred.
  */
 import { type Cut, deliveriesIn, laterOf, withoutUnsent, withSenders } from "@/lib/page/selectors/consistentCut";
 import { type RoundStep, STAGES } from "@/lib/page/selectors/roundSteps";

@@ -3,6 +3,9 @@
  * that a client wants to read, repairing a damaged block, downloading all skipped blocks in the background
  * (backfill.ts), and fetching missing certificates (review.ts). This file decides which task runs next, and
  * historyJob.ts runs the task. catchUp.ts downloads the blocks above the tip.
+ *
+ * All four kinds share one fetcher, so that peer selection and verification exist once, where the simulator tests them.
+ * A client's read may therefore wait for another task.
  */
 
 import { present } from "@/lib/base/assert";
