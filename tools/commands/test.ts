@@ -1,6 +1,6 @@
 /**
  * `npm test`: runs the tests, and starts no further step after one has failed. `npm test -- unit types` runs
- * only the named steps. docs/internals/testing.md describes the steps, their output and their time budgets.
+ * only the named steps. docs/internals/testing.md and tools/README.md describe the steps.
  */
 import { existsSync, mkdirSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";

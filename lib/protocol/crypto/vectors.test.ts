@@ -1,4 +1,4 @@
-/** The published vector files in the folder `ROUNDTABLE_VECTORS`, if set. docs/internals/testing.md lists their sources. */
+/** The published vector files in the folder `ROUNDTABLE_VECTORS`, if set. tools/README.md lists their sources. */
 import { readFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
 import { present } from "@/lib/base/assert";

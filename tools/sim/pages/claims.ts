@@ -1,4 +1,4 @@
-/** Compares what the real selectors make of one node's trace with the truth. The rules are in docs/internals/testing.md. */
+/** Compares what the real selectors make of one node's trace with the truth. The rules are in tools/sim/README.md. */
 
 import { noticesOf } from "@/components/notices/notices";
 import { gapsAroundMissedTurns, withAbsences, withStopped } from "@/components/rounds/selectors/gridGaps";
