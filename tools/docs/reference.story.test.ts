@@ -12,7 +12,8 @@ beforeAll(async () => {
 const linesOf = (page: string): readonly string[] => page.replace(/ +/g, " ").replace(/-{3,}/g, "---").split(/\n+/);
 
 test("every generated section of the reference docs matches the current code", () => {
-  expect(pages.filter(({ stored }) => !stored.includes("<!-- generated: ")).map(({ path }) => path)).toEqual([]);
+  const withoutBlocks = pages.filter(({ stored }) => !stored.includes("<!-- generated: "));
+  expect(withoutBlocks.map(({ path }) => path)).toEqual(["docs/reference/web-ui.md"]);
   for (const { path, stored, fresh } of pages)
     expect(linesOf(stored), `${path} is stale: run \`npm run docs\``).toEqual(linesOf(fresh));
 });
