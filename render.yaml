@@ -1,4 +1,4 @@
-# A free public server on Render. This template has never been deployed. See docs/sequencer/share.md.
+# A free public server on Render. This template has never been deployed. See docs/operating/deploy.md.
 services:
   - type: web
     name: roundtable

@@ -6,7 +6,7 @@ test.each([
   ["Netlify", { NETLIFY: "true" }],
   ["Netlify", { NETLIFY_LOCAL: "true", npm_lifecycle_event: "build" }],
 ])("a build on %s is refused with the reason and an alternative", (name, env) => {
-  expect(serverlessRefusal(env)).toMatch(new RegExp(`on ${name} .* share no memory.* docs/sequencer/share`));
+  expect(serverlessRefusal(env)).toMatch(new RegExp(`on ${name} .* share no memory.* docs/operating/deploy`));
 });
 
 test.each([

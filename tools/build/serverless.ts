@@ -13,5 +13,5 @@ export function serverlessRefusal(env: Readonly<Record<string, string | undefine
   const host = Object.entries(HOSTS).find(([variable]) => env[variable]);
   if (host === undefined || NOT_SERVERLESS.includes(env.npm_lifecycle_event ?? "")) return null;
   const [variable, name] = host;
-  return `Roundtable cannot run on ${name} (${variable} is set). Serverless instances share no memory, so they would lose tables. For a free container host, see docs/sequencer/share.md#on-render.`;
+  return `Roundtable cannot run on ${name} (${variable} is set). Serverless instances share no memory, so they would lose tables. For a free container host, see docs/operating/deploy.md#on-render.`;
 }
