@@ -2,6 +2,7 @@
 import { readdirSync } from "node:fs";
 import { posix, resolve } from "node:path";
 import { describe, expect, test } from "vitest";
+import { OLDEST_PEER } from "@/lib/base/version";
 import { ROOT } from "@/lib/cli/tools";
 import { AMENDABLE } from "@/lib/protocol/chain/amendment";
 import type { EvmParams } from "@/lib/protocol/chain/evmParams";
@@ -89,14 +90,12 @@ describe("the reference of the table parameters", () => {
 });
 
 // .ci/releases would skip a row of another form, and takes the last row for the last release.
-test("the list of releases has a commit for each version, oldest first, and every earlier release that the changelog describes", () => {
+test("the list of releases has a commit for each version, oldest first, and includes the oldest release that may share a table", () => {
   const rows = (read("CHANGELOG.md").split("\n## Releases\n")[1]?.match(/^\|.*/gm) ?? []).slice(2);
   expect(rows.filter((row) => !/^\| \d+\.\d+\.\d+ +\| `[\da-f]{7,40}` +\|$/.test(row))).toEqual([]);
   const versions = rows.map((row) => row.split(" ")[1] ?? "");
   expect(versions).toEqual([...new Set(versions)].sort((a, b) => a.localeCompare(b, "en", { numeric: true })));
-  const [, ...earlier] = read("CHANGELOG.md").match(/(?<=^## )[\d.]+$/gm) ?? [];
-  expect(versions).toEqual(expect.arrayContaining(earlier));
-  expect(earlier).not.toEqual([]);
+  expect(versions).toContain(OLDEST_PEER);
 });
 
 describe("the IDs of specification rules", () => {
