@@ -62,15 +62,14 @@ export async function expectOwnDevnets(shell: Shell): Promise<void> {
   write("tsconfig.json", JSON.stringify({ compilerOptions: STRICT }));
   await must(shell, `node "${toolEntry("typescript")}" && ${node} --test faults.mjs`);
 
-  const [retry, deploy = "", suite = "", ...unknown] = blocksIn(read("docs/extras/devnet.md"), "js");
-  expect([retry, unknown]).toEqual([read("examples/retry/checkout.test.mjs"), []]);
+  expect(blocksIn(read("docs/extras/devnet.md"), "js")).toEqual([read("examples/retry/checkout.test.mjs")]);
   copyTree(join(ROOT, "examples/retry"), join(shell.folder, "retry"));
   expect((await shell.run(`${node} --test retry/checkout.test.mjs`)).said).toContain("200n !== 100n");
   write("retry/checkout.mjs", read("examples/retry/corrected.mjs"));
   await must(shell, `${node} --test retry/checkout.test.mjs`);
 
-  write("deploy.mjs", deploy);
-  for (const name of ["a.test.mjs", "b.test.mjs"]) write(name, suite);
+  write("deploy.mjs", read("examples/suites/deploy.mjs"));
+  for (const name of ["a.test.mjs", "b.test.mjs"]) write(name, read("examples/suites/shop.test.mjs"));
   await must(shell, `${node} deploy.mjs && ${node} --test --test-concurrency=2 a.test.mjs b.test.mjs`);
 
   write("killed.cjs", KILLED);

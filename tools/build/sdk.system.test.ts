@@ -11,6 +11,7 @@ import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { createTestGateway } from "@/extras/sdk/testing/gateway";
 import { serveGateway } from "@/extras/sdk/testing/gatewayServer";
 import { addAnswered, sealingChain } from "@/extras/sdk/testing/sealingChain";
+import { present } from "@/lib/base/assert";
 import { suiteFolder } from "@/lib/base/files/testing/folders";
 import { VERSION } from "@/lib/base/version";
 import { copyTree } from "@/lib/cli/copyTree";
@@ -163,33 +164,44 @@ test("every example in the SDK reference runs and prints the expected output", a
   expect(JSON.parse(readFileSync(join(cwd, "checkpoint.json"), "utf8"))).toMatchObject({ height: height + 1 });
 });
 
-/** Saves the only program of a page next to the installed SDK. Returns a function that runs it and gives its output. */
-function programOf(page: string, table = link): (...args: readonly string[]) => Promise<string> {
-  const [program = "", ...others] = blocksIn(readFileSync(resolve(ROOT, page), "utf8"), "js");
-  expect(others, "programs that this test does not run").toEqual([]);
+/** The file names that the guides give their programs, in the order of each page. */
+const GUIDES = {
+  "docs/extras/programs.md": ["first.mjs", "store.mjs"],
+  "docs/extras/sealing.md": ["sealed.mjs"],
+};
+
+/** Saves a program of a guide next to the installed SDK. Returns a function that runs it and gives its output. */
+function programOf(
+  page: keyof typeof GUIDES,
+  name: string,
+  table = link,
+): (...args: readonly string[]) => Promise<string> {
+  const programs = blocksIn(readFileSync(resolve(ROOT, page), "utf8"), "js");
+  expect(programs, "the programs that this test runs").toHaveLength(GUIDES[page].length);
+  const program = present(programs[GUIDES[page].indexOf(name)], `the program ${name}`);
   const cwd = join(home, "ben", "ledger");
   writeFileSync(join(cwd, "guide.mjs"), program);
   return async (...args) => (await run(process.execPath, ["guide.mjs", table, ...args], { cwd })).stdout;
 }
 
-test("the example in first-transaction.md saves a receipt that `roundtable verify` accepts", async () => {
-  const printed = await programOf("docs/extras/programs.md")();
+test("the example in programs.md saves a receipt that `roundtable verify` accepts", async () => {
+  const printed = await programOf("docs/extras/programs.md", "first.mjs")();
   expect(printed).toMatch(new RegExp(`^accepted \\w{64}\\nfinal in block ${chain.blocks.length} at index \\d+\\n$`));
   const receipt = join(home, "ben", "ledger", "receipt.json");
   const verify = [...programArgs("extras/sdk/commands/verify.ts"), receipt, "--network", link];
   expect((await run(process.execPath, verify, { cwd: ROOT })).stdout).toContain("my first transaction");
 });
 
-test("the example in sealed-transactions.md saves a receipt that proves the decrypted payload", async () => {
+test("the example in sealing.md saves a receipt that proves the decrypted payload", async () => {
   const sealingLink = await newSealingTable();
-  expect(await programOf("docs/extras/sealing.md", sealingLink)()).toBe("opened buy 5 at 101\n");
+  expect(await programOf("docs/extras/sealing.md", "sealed.mjs", sealingLink)()).toBe("opened buy 5 at 101\n");
   const receipt = join(home, "ben", "ledger", "receipt.json");
   const verify = [...programArgs("extras/sdk/commands/verify.ts"), receipt, "--network", sealingLink];
   expect((await run(process.execPath, verify, { cwd: ROOT })).stdout).toContain("Opened payload: buy 5 at 101");
 });
 
 test("the rollup of the guide applies a repeated command, skips an invalid one, and derives the same state again from block 1", async () => {
-  const store = programOf("docs/extras/programs.md");
+  const store = programOf("docs/extras/programs.md", "store.mjs");
   for (const color of ["blue", "red", "blue"]) await store(`set color ${color}`);
   await store("not a command");
   const printed = await store("set size 5");

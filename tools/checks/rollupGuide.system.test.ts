@@ -1,4 +1,4 @@
-/** Runs the Python node of docs/extras/programs.md against a devnet, while the node, its sidecar and the gateway are killed. */
+/** Runs the Python node of examples/python against a devnet, while the node, its sidecar and the gateway are killed. */
 import { spawnSync } from "node:child_process";
 import { randomInt } from "node:crypto";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -13,9 +13,8 @@ import { programArgs, ROOT } from "@/lib/cli/tools";
 import { seededDraw } from "@/lib/protocol/chain/testing/samples";
 import { startEvmDevnet } from "@/tools/harness/devnet";
 import { type Started, startProcess } from "@/tools/harness/process";
-import { blocksIn } from "./markdown";
 
-const [PROGRAM = ""] = blocksIn(readFileSync(join(ROOT, "docs/extras/programs.md"), "utf8"), "python");
+const PROGRAM = readFileSync(join(ROOT, "examples/python/node.py"), "utf8");
 const NAMESPACE = 7;
 const FAULTS = ["node", "sidecar", "both", "SIGTERM", "gateway"] as const;
 const SEED = Number(process.env.SEED ?? randomInt(2 ** 31));
