@@ -105,6 +105,7 @@ test("B5: after a reorg has dropped a handover, the relayer says so, and the dat
   await l1("anvil_mine", ["0xa", "0xc"]);
   await expect.poll(log, PATIENCE).toMatch(/ERROR The L1 has lost a handover.*--l1-depth.*after output 1, and send/);
   expect(log()).toContain(`send its data to ${portal}`);
+  expect(log()).toContain("/docs/extras/bridge#the-layer-1-has-lost-a-handover");
   expect(log()).not.toContain("present committee");
 
   const data = log().match(/Sent output 2 in \w+\. It is a handover, with the data (\w+)/)?.[1] as Hex;

@@ -35,7 +35,7 @@ export function createHandoverCheck(l1: Call) {
   };
 }
 
-const STEPS_PAGE = "/docs/operating/troubleshooting#the-layer-1-has-lost-a-handover";
+const STEPS_PAGE = "/docs/extras/bridge#the-layer-1-has-lost-a-handover";
 
 /** 0 if the node that answers lacks the block. */
 async function timeOf(l1: Call, block: number): Promise<number> {

@@ -193,7 +193,7 @@ describe("a devnet with --evm", () => {
   test("runs the programs of the guide", async () => {
     const guide = readFileSync(join(ROOT, "docs/extras/ethereum.md"), "utf8");
     const programs = Array.from(guide.matchAll(/^```js\n(.*?)^```/gms), ([, program = ""]) => program);
-    // sealedEvm.system.test.ts runs the program that needs the SDK.
+    // sealedEvm.system.test.ts and verifyingTransport.system.test.ts run the programs that need the SDK.
     const outputs = programs
       .filter((program) => !program.includes("roundtable/sdk"))
       .map(async (program, at) => {
@@ -201,7 +201,7 @@ describe("a devnet with --evm", () => {
         return (await run(process.execPath, ["--input-type=module", "-e", program], { cwd: ROOT, env })).stdout;
       });
     const final = expect.stringMatching(/^Final in block \d+\n$/);
-    expect(await Promise.all(outputs)).toEqual([final, final]);
+    expect(await Promise.all(outputs)).toEqual([final]);
   });
 
   test("runs examples/dapp, which prints what the guide shows", async () => {

@@ -134,8 +134,8 @@ describe("the bridge of a devnet", () => {
           timeout: 300_000,
         });
       if (fork !== "Amsterdam") return;
-      const guide = readFileSync(join(ROOT, "docs/extras/bridge.md"), "utf8");
-      const stated = (pattern: string) => Number(new RegExp(pattern).exec(guide)?.[1]?.replaceAll(",", ""));
+      const page = readFileSync(join(ROOT, "docs/specification/bridge.md"), "utf8");
+      const stated = (pattern: string) => Number(new RegExp(pattern).exec(page)?.[1]?.replaceAll(",", ""));
       expect(Number(gas.submit) / stated("([\\d,]+) gas under Amsterdam")).toBeCloseTo(1, 1);
       expect(Number(gas.deployment) / stated("deployment costs about ([\\d,]+)")).toBeCloseTo(1, 1);
     },
