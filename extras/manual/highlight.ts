@@ -9,7 +9,9 @@ import * as yaml from "sugar-high/lang/yaml";
 const onCommentStart = (char: string, _: string, at: number, code: string) => char === "#" && !code[at - 1]?.trim();
 /** The shell's keywords are left out, because the library also finds them in flags and paths. */
 const sh = { onCommentStart, onCommentEnd: yaml.onCommentEnd };
-const LANGUAGES = new Map(Object.entries<ParseOptions>({ sh, js, mjs: js, ts: js, json, python, yaml, yml: yaml }));
+const LANGUAGES = new Map(
+  Object.entries<ParseOptions>({ sh, js, mjs: js, ts: js, json, python, py: python, yaml, yml: yaml }),
+);
 
 const KINDS = ["keyword", "string", "comment"] as const;
 type Run = { readonly kind: (typeof KINDS)[number] | undefined; text: string };
