@@ -112,7 +112,7 @@ export const tps: Of = (figures) => figures.tps;
 
 export type Pair = Readonly<Record<"ours" | "theirs", LoadFigures>>;
 
-/** The medians of both systems over runs of one load, and the median of each pair's ratio, in which the machine's speed cancels. */
+/** The medians of both systems over runs of one load, and the median of each pair's ratio, which depends less on the machine's speed. */
 export function compare(alike: readonly Pair[], of: Of) {
   const medianAt = (side: "ours" | "theirs"): number => Math.round(median(alike.map((run) => of(run[side]))));
   const [ours, theirs] = [medianAt("ours"), medianAt("theirs")];
