@@ -59,6 +59,9 @@ const UNLISTED = refuse(
     retryAfterMs: 1_000,
   },
 );
+const JOINING = refuse("not-ready", "the gateway does not have its table's genesis yet; try again later", {
+  retryAfterMs: 500,
+});
 
 interface State extends CatalogDeps {
   /** By {@link TableName.name}. */
@@ -119,7 +122,7 @@ async function reach(state: State, name: string, need: Need): Promise<ApiRefusal
     if (!isAnswered) return UNLISTED;
   }
   const found = named(state, name);
-  if (found === undefined) return undefined;
+  if (found === undefined) return mayBecome(state, name) ? JOINING : undefined;
   const { table, roomCode } = found;
   // If the directory gives no response, the table answers from what it has.
   if (needsDirectory(table)) {
@@ -132,6 +135,12 @@ async function reach(state: State, name: string, need: Need): Promise<ApiRefusal
   if (need.archive) await catchUp(found);
   return undefined;
 }
+
+/** A table that the operator has named has no network ID until its observer has the genesis. */
+const mayBecome = (state: State, name: string): boolean =>
+  state.isStandalone &&
+  isNetworkId(name) &&
+  allOf(state).some(({ table, link }) => table.networkId === null && (link?.networkId ?? name) === name);
 
 /** Without a working observer, only the directory can tell whether the table has started and has validators. */
 const needsDirectory = ({ networkId, observer }: GatewayTable): boolean =>

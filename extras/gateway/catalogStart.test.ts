@@ -11,6 +11,7 @@ import { createAttendance } from "./attendance";
 import { type CatalogDeps, createCatalog } from "./catalog";
 import { createCapacity } from "./ethereum/capacity";
 import { tableFolder } from "./tableFolder";
+import { readyRefusal } from "./tables";
 
 const [SLOW, QUICK] = ["7QK4MZ2X", "8QK4MZ2X"];
 
@@ -70,4 +71,17 @@ test("a standalone gateway refuses the code of a table that has been deleted and
   await archive.inventory.markDeleted({ room: QUICK, networkId });
   const catalog = createCatalog({ ...depsOf(folder), archive, deleted: new Set([networkId]), isStandalone: true });
   expect(await catalog.add(QUICK, null)).toEqual(err(expect.stringContaining(`tables allow ${QUICK}`)));
+});
+
+test("a standalone gateway that has yet to join its table lets a client that names the network ID retry", async () => {
+  const folder = testFolder();
+  const archive = await openArchive(folder, undefined);
+  const catalog = createCatalog({ ...depsOf(folder), archive, isStandalone: true });
+  onTestFinished(() => catalog.close().then(archive.close));
+  const [own, other] = ["ab".repeat(32) as NetworkId, "cd".repeat(32)];
+  const codeFor = async (name: string) => (await readyRefusal(catalog, name))?.code;
+  await catalog.add(QUICK, { networkId: own, checkpoint: null });
+  expect([await codeFor(own), await codeFor(other)]).toEqual(["not-ready", "unknown-table"]);
+  await catalog.add(SLOW, null);
+  expect(await codeFor(other), "a link without an ID may lead to any network").toBe("not-ready");
 });

@@ -19,6 +19,8 @@ import { tableFolder } from "./tableFolder";
 export interface ServedTable {
   readonly table: GatewayTable;
   readonly roomCode: string;
+  /** What the operator's link says about the network. */
+  readonly link: LinkIdentity | null;
   /** The server has listed it as a lobby. Until it starts, its folder holds no transaction. */
   wasLobby: boolean;
   /** Takes the server's word on whether a validator is present, and requests an observer if one is. */
@@ -131,6 +133,7 @@ export function serveTable(deps: ServedTableDeps, about: TableName): ServedTable
   return {
     table,
     roomCode: about.roomCode,
+    link: about.link,
     wasLobby: false,
     hear(hasSeat) {
       turn.isSeatKnown = hasSeat;
