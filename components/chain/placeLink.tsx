@@ -11,7 +11,7 @@ export function PlaceLink({ place }: { readonly place: Place }) {
   const forOthers = useForOthers();
   if (url === undefined) return null;
   return (
-    <CopyButton size="sm" text={forOthers(url)} label="Copy the link">
+    <CopyButton size="sm" text={forOthers(url)} label="Copy link">
       Copy link
     </CopyButton>
   );

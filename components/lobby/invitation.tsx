@@ -51,7 +51,7 @@ export function InvitationTo({ roomCode, identity, isLarge = false }: Invitation
         </div>
       )}
       <div className="grid grid-cols-2 gap-2">
-        <CopyButton text={inviteUrl(chosen, roomCode, identity)} label="Copy the link">
+        <CopyButton text={inviteUrl(chosen, roomCode, identity)} label="Copy link">
           Copy link
         </CopyButton>
         <CopyButton text={inviteUrl(chosen, roomCode, identity, "watch")} label="Copy a link to watch">

@@ -76,7 +76,7 @@ function Link({ link: { path, untilMs } }: { readonly link: MomentLink }) {
         className="touchable h-9 w-full rounded-md border border-edge/70 bg-page px-3 font-mono text-sm"
       />
       <div className="flex gap-2">
-        <CopyButton text={url} label="Copy the link to this moment" variant="primary" className="flex-1">
+        <CopyButton text={url} label="Copy link to this moment" variant="primary" className="flex-1">
           Copy link
         </CopyButton>
         {canSend && (

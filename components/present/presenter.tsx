@@ -77,7 +77,7 @@ function PhoneLink({ id }: { readonly id: string }) {
       <div className="mx-auto aspect-square w-full max-w-[17.5rem]">
         <QrCode text={url} />
       </div>
-      <CopyButton text={url} label="Copy the link for the phone">
+      <CopyButton text={url} label="Copy link for the phone">
         Copy link
       </CopyButton>
     </div>

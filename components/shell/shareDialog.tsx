@@ -50,7 +50,7 @@ function SharedViewLink() {
         <b className="font-semibold">What you see</b>
         <span className="block truncate text-muted text-sm">{what}</span>
       </p>
-      <CopyButton text={url} label="Copy a link to what you see">
+      <CopyButton text={url} label="Copy link to what you see">
         Copy link
       </CopyButton>
     </div>

@@ -37,7 +37,7 @@ test("a tab loaded over plain http validates normally, and shows a notice about 
   await expect(cai.page.getByText(onlyHere)).toBeVisible();
   // There is no clipboard to write to: the link is copied all the same.
   await ada.page.bringToFront();
-  await ada.page.getByRole("button", { name: "Copy the link" }).click();
+  await ada.page.getByRole("button", { name: "Copy link", exact: true }).click();
   await expect(ada.page.getByRole("button", { name: "Copied" })).toBeAttached();
   await expect(ada.page.getByText(onlyHere)).toHaveCount(0);
   const dee = await safe.tab(code, "?new");

@@ -32,11 +32,11 @@ test("a user finds a transaction by its text, and a second user opens the transa
   await expect(chain.locator("pre").first()).toHaveText(/^7b22746f22/);
 
   await ada.page.context().grantPermissions(["clipboard-read", "clipboard-write"]);
-  await chain.getByRole("button", { name: "Copy the link" }).click();
+  await chain.getByRole("button", { name: "Copy link", exact: true }).click();
   const link = await page.evaluate(() => navigator.clipboard.readText());
   await page.keyboard.press("s");
   const sharing = page.getByRole("dialog", { name: "Share this table" });
-  await sharing.getByRole("button", { name: "Copy a link to what you see" }).click();
+  await sharing.getByRole("button", { name: "Copy link to what you see" }).click();
   expect(await page.evaluate(() => navigator.clipboard.readText())).toContain(`/r/${room}/tx/${id}`);
   await page.keyboard.press("Escape");
   const elsewhere = await browser.newContext();
