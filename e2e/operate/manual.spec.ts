@@ -46,8 +46,9 @@ test("a reader searches the manual, copies a command, and turns the page on a ph
 
   await page.setViewportSize({ width: 390, height: 800 });
   const contents = page.getByRole("navigation", { name: "Contents" });
-  for (const name of ["Contents", "The sequencer", "How it works"])
-    await contents.getByText(name, { exact: true }).click();
+  for (const name of ["Contents", "Extras"]) await contents.getByText(name, { exact: true }).click();
+  await expect(contents.getByRole("link", { name: "Run a devnet" })).toBeVisible();
+  await contents.getByRole("link", { name: "How it works" }).click();
   await page.waitForURL(/how-it-works/);
   const sections = page.getByRole("navigation", { name: "On this page" });
   for (const name of ["On this page", "A round"]) await sections.getByText(name, { exact: true }).click();
