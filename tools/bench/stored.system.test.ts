@@ -68,7 +68,9 @@ test("the list of stale results names the file and the command of each, or says 
     release: "1.0.0",
     rulesVersion: 8,
   };
-  expect(staleText([run])).toMatch(/^\| bench\/a\.json +\| release 1\.0\.0, rules version 8 +\| npm run a +\|$/m);
+  expect(staleText([run])).toMatch(
+    /^\| tools\/bench\/results\/a\.json +\| release 1\.0\.0, rules version 8 +\| npm run a +\|$/m,
+  );
   expect(staleText([])).toMatch(/^All stored results are current/);
 });
 
