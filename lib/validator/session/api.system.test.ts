@@ -16,6 +16,7 @@ import { createNodeClient, type WorkerLike } from "./node";
 import type { Session } from "./session";
 import { initialState, type Self, type TabState } from "./state";
 import { createTabStore } from "./store";
+import { userErrorOf } from "./userError";
 
 /** A session that has joined, and whose validator answers this to every question. */
 function joined(response: NodeResponse, view = viewOf([])): Session {
@@ -88,6 +89,8 @@ test("status() reports a non-voting tab as 'joining' until the tab is in a lobby
   const started = await foundTable("7QK4MZ2X" as RoomCode, table, [await createPerson("Ada")]);
   expect(roleOf({})).toBe("joining");
   expect(roleOf({ self })).toBe("joining");
+  expect(roleOf({ trouble: userErrorOf("unknown-room", "") }), "it cannot get any further").toBe("observing");
+  expect(roleOf({ trouble: userErrorOf("room-sealed", "") }), "it was refused a seat").toBe("joining");
   expect(roleOf({ room: { ...emptyRoom(), networks: [] } })).toBe("observing");
   expect(roleOf({ room: { ...emptyRoom(), networks: [started] } })).toBe("joining");
   expect(roleOf({ record: started.record })).toBe("observing");

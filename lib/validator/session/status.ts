@@ -79,5 +79,7 @@ export function statusOf(state: TabState): Status {
 function isJoining({ self, room, record, trouble, view }: TabState): boolean {
   if (self === null) return true;
   const hasBegun = room === null || room.networks.length > 0;
-  return view.mode.type === "observing" && record === null && hasBegun && trouble === null;
+  // A tab that was refused a seat still has that error while it joins again to watch.
+  const isStuck = trouble !== null && trouble.action !== "watch";
+  return view.mode.type === "observing" && record === null && hasBegun && !isStuck;
 }
