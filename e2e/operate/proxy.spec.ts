@@ -71,7 +71,7 @@ test(
 );
 
 test("JSON-RPC works through nginx: the largest request, and a WebSocket", { tag: "@long" }, async ({ request }) => {
-  const devnet = startEvmDevnet(["--evm", "--seats", "1"]);
+  const devnet = startEvmDevnet(["--evm", "--seats", "1"], { TRUST_PROXY: "1" });
   try {
     const direct = new URL((await devnet.ready).rpc);
     const nginx = await startNginx(direct.port);
