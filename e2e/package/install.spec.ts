@@ -107,10 +107,14 @@ for (const version of Object.values(NODES))
 test("the CLI tests pass on the newest Node", { tag: "@long" }, async () => {
   const shell = openShell(ROOT, [await installNode(NODES.newest)]);
   // Whole names, because Vitest takes the beginning of a name for every file below a folder of that name too.
-  const tests =
-    `address arguments command.system lines commands/start.system commands/verify.system commands/gateway.system
-    validator/lines validator/options validator/submitLines validator/alloc.system`.split(/\s+/);
-  const files = tests.map((name) => `lib/cli/${name}.test.ts`);
+  const files = [
+    ...["address", "arguments", "command.system", "lines"].map((name) => `lib/cli/${name}`),
+    ...["lines", "options", "submitLines"].map((name) => `extras/headless/cli/validator/${name}`),
+    "lib/commands/start.system",
+    "extras/sdk/commands/verify.system",
+    "extras/gateway/commands/gateway.system",
+    "extras/headless/ethereum/alloc.system",
+  ].map((name) => `${name}.test.ts`);
   expect(files.filter((file) => !existsSync(join(ROOT, file)))).toEqual([]);
   await must(shell, `node node_modules/vitest/vitest.mjs run ${files.join(" ")}`);
 });
