@@ -114,6 +114,7 @@ test("a list of readers ends the streams and sockets of clients without a key, a
   });
 
   await amend("readers", "listed");
+  expect(await statusOf(port, pathOf("/blocks/1"))).toBe(401);
   const { id } = await gateway.emit<{ id: string }>("/transactions?wait=final", { text: "for members" });
   await vi.waitFor(() => expect(told).toContain(id), 30_000);
   expect((await heard).join()).not.toContain(id);
