@@ -89,8 +89,10 @@ test("status() reports a non-voting tab as 'joining' until the tab is in a lobby
   const started = await foundTable("7QK4MZ2X" as RoomCode, table, [await createPerson("Ada")]);
   expect(roleOf({})).toBe("joining");
   expect(roleOf({ self })).toBe("joining");
-  expect(roleOf({ trouble: userErrorOf("unknown-room", "") }), "it cannot get any further").toBe("observing");
-  expect(roleOf({ trouble: userErrorOf("room-sealed", "") }), "it was refused a seat").toBe("joining");
+  const view = { ...session.store.getState().view, table: null };
+  const roleAfter = (code: string) => roleOf({ view, trouble: userErrorOf(code, "") });
+  expect(["unknown-room", "storage"].map(roleAfter), "it cannot get any further").toEqual(["observing", "observing"]);
+  expect(["rate-limited", "room-sealed"].map(roleAfter), "it joins again").toEqual(["joining", "joining"]);
   expect(roleOf({ room: { ...emptyRoom(), networks: [] } })).toBe("observing");
   expect(roleOf({ room: { ...emptyRoom(), networks: [started] } })).toBe("joining");
   expect(roleOf({ record: started.record })).toBe("observing");

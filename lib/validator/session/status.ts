@@ -3,6 +3,7 @@ import type { BlockId, Height, NetworkId, Seat } from "@/lib/protocol/chain/ids"
 import { currentRound, type Phase, phaseOf } from "@/lib/trace/phase";
 import type { Mode, ObserverReason } from "@/lib/trace/trace";
 import type { TabState, UserError } from "./state";
+import { isPassing } from "./userError";
 
 /** The result of `status()`. */
 export interface Status {
@@ -79,7 +80,7 @@ export function statusOf(state: TabState): Status {
 function isJoining({ self, room, record, trouble, view }: TabState): boolean {
   if (self === null) return true;
   const hasBegun = room === null || room.networks.length > 0;
-  // A tab that was refused a seat still has that error while it joins again to watch.
-  const isStuck = trouble !== null && trouble.action !== "watch";
+  // A tab that was refused, for instance a seat, keeps that error while it joins again.
+  const isStuck = trouble !== null && !isPassing({ trouble, room, view });
   return view.mode.type === "observing" && record === null && hasBegun && !isStuck;
 }
