@@ -140,6 +140,7 @@ async function reach(state: State, name: string, need: Need): Promise<ApiRefusal
 const mayBecome = (state: State, name: string): boolean =>
   state.isStandalone &&
   isNetworkId(name) &&
+  !state.deleted.has(name) &&
   allOf(state).some(({ table, link }) => table.networkId === null && (link?.networkId ?? name) === name);
 
 /** Without a working observer, only the directory can tell whether the table has started and has validators. */

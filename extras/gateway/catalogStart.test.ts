@@ -76,12 +76,13 @@ test("a standalone gateway refuses the code of a table that has been deleted and
 test("a standalone gateway that has yet to join its table lets a client that names the network ID retry", async () => {
   const folder = testFolder();
   const archive = await openArchive(folder, undefined);
-  const catalog = createCatalog({ ...depsOf(folder), archive, isStandalone: true });
+  const [own, other, gone] = ["ab".repeat(32) as NetworkId, "cd".repeat(32), "ef".repeat(32) as NetworkId];
+  const catalog = createCatalog({ ...depsOf(folder), archive, deleted: new Set([gone]), isStandalone: true });
   onTestFinished(() => catalog.close().then(archive.close));
-  const [own, other] = ["ab".repeat(32) as NetworkId, "cd".repeat(32)];
   const codeFor = async (name: string) => (await readyRefusal(catalog, name))?.code;
   await catalog.add(QUICK, { networkId: own, checkpoint: null });
   expect([await codeFor(own), await codeFor(other)]).toEqual(["not-ready", "unknown-table"]);
   await catalog.add(SLOW, null);
   expect(await codeFor(other), "a link without an ID may lead to any network").toBe("not-ready");
+  expect(await codeFor(gone)).toBe("unknown-table");
 });
