@@ -1,8 +1,8 @@
 /**
  * The oracle checks the invariants (docs/specification/invariants.md) against what correct hosts request, send, store and
  * finalize, using its own records. It shares no predicate (quorum, draw, validity) with the code that it checks, so a
- * mistake in that code cannot hide itself. This file holds the hooks that the simulator calls. Each kind of check has
- * its own file in this folder.
+ * mistake in that code cannot hide itself. This file holds the hooks that the simulator calls, and a few short checks.
+ * Each other kind of check has its own file in this folder.
  */
 
 import { type Host, isCorrect, mark, type World } from "@/extras/simulator/world/world";
