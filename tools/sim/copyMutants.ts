@@ -4,6 +4,6 @@ import { edit, type Mutant } from "./mutant";
 export const COPY_MUTANTS: readonly Mutant[] = [
   {
     name: "copies: every repeated request is answered",
-    edits: [edit("lib/protocol/gossip/sentLog", "  return false;", "  return true;")],
+    edits: [edit("lib/protocol/gossip/sentLog", "copy === undefined || nowMs >= copy.untilMs", "true")],
   },
 ];
