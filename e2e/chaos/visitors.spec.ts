@@ -131,10 +131,9 @@ test("in Firefox a visitor starts a table, pauses a validator and triggers each 
 async function pressIn(page: FirefoxPage, name: string): Promise<void> {
   function click(pattern: string): boolean {
     const isNamed = (it: HTMLButtonElement) => new RegExp(`^${pattern}$`).test(it.ariaLabel ?? it.textContent.trim());
-    // React has attached its handlers when it has marked the element.
-    const isReady = (it: HTMLButtonElement) => !it.disabled && Object.keys(it).some((key) => key.startsWith("__react"));
-    const found = [...document.querySelectorAll("button")].find(
-      (it) => isNamed(it) && isReady(it) && it.checkVisibility(),
+    // Until the page is hydrated, a fieldset disables its buttons, which their own `disabled` does not show.
+    const found = [...document.querySelectorAll<HTMLButtonElement>("button:enabled")].find(
+      (it) => isNamed(it) && it.checkVisibility(),
     );
     found?.click();
     return found !== undefined;
