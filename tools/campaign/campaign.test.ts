@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { VERSION } from "@/lib/base/version";
 import type { CampaignRun } from "@/tools/bench/runTables";
 import { readFigures } from "@/tools/bench/stored";
-import { type Deps, type Ended, type Outcome, runCampaign } from "./campaign";
+import { type Ended, type Outcome, runCampaign } from "./campaign";
 import { firstSeedOf, KINDS, type Kind, type Lane, minutesOf } from "./plan";
 import { lastJsonIn } from "./runStep";
 
@@ -14,23 +14,20 @@ const kind = (name: string, lane: Lane, steps: number): Kind => ({
 });
 const PLAN = [kind("back", "background", 1), kind("front", "foreground", 1), kind("first", "alone", 2)];
 const ALL = ["build", "first-1", "first-2", "front-1", "back-1"];
-const ORIGIN = { machine: "One", node: "20.1.0", commit: "a", release: "1.0.0", rulesVersion: 1 };
+const ORIGIN = { machine: "One", node: "20.1.0", commit: "1234567", release: "1.0.0", rulesVersion: 1 };
 
 /** A checkout whose saved outcomes outlast each campaign. */
 function createCheckout() {
   const saved = new Map<string, Outcome>();
   const checkout = { code: "a", published: new Map<string, CampaignRun>(), said: new Set<string>(), start };
   /** @param endOf returns how a step ends, if it does not simply pass */
-  async function start(
-    endOf: (id: string, interrupt: () => void) => Partial<Ended> | undefined = () => undefined,
-    affected?: readonly string[],
-  ) {
+  async function start(endOf: (id: string, interrupt: () => void) => Partial<Ended> | undefined = () => undefined) {
     const ran: string[] = [];
     const stopped = new AbortController();
-    const deps: Deps = {
+    const passed = await runCampaign(PLAN, {
       signal: stopped.signal,
       codeNow: () => checkout.code,
-      originNow: () => ({ ...ORIGIN, commit: checkout.code }),
+      originNow: () => ORIGIN,
       build: async () => ran.push("build"),
       async run({ id }) {
         ran.push(id);
@@ -40,8 +37,8 @@ function createCheckout() {
       save: ({ id }, outcome) => void saved.set(id, outcome),
       publish: (run) => void checkout.published.set(run.name, run),
       say: (line) => void checkout.said.add(line),
-    };
-    return { passed: await runCampaign(PLAN, deps, affected), ran };
+    });
+    return { passed, ran };
   }
   return checkout;
 }
@@ -85,18 +82,6 @@ test("the test campaign runs every step again after the code has changed", async
   await checkout.start();
   checkout.code = "b";
   expect(await checkout.start()).toEqual({ passed: true, ran: ALL });
-});
-
-test("after a fix, only the affected steps run again, and the result says how many ran before it", async () => {
-  const checkout = createCheckout();
-  await checkout.start((id) => (id === "first-1" ? { exitCode: 1 } : undefined));
-  expect(await checkout.start(undefined, ["first-1"]), "without a fix").toEqual({ passed: false, ran: [] });
-  checkout.code = "b";
-  expect(await checkout.start(undefined, ["first-2"]), "the failure stays").toMatchObject({ passed: false });
-  checkout.code = "c";
-  expect(await checkout.start(undefined, ["first-1"])).toEqual({ passed: true, ran: ["build", "first-1"] });
-  const result = "first-1 first-2; 1 of 2 steps ran before a fix";
-  expect(checkout.published.get("first")).toMatchObject({ passed: true, result, commit: "c" });
 });
 
 test("a code change during a step stops the test campaign, and discards that step's result", async () => {

@@ -31,15 +31,12 @@ export interface Deps {
   say(line: string): void;
 }
 
-/**
- * Resolves to true if every step has passed, now or in an earlier run.
- * @param affected the IDs of the steps that a fix can affect. All others keep their outcomes from the code before the fix.
- */
-export async function runCampaign(kinds: readonly Kind[], deps: Deps, affected?: readonly string[]): Promise<boolean> {
+/** Resolves to true if every step has passed, now or in an earlier run of the same code. */
+export async function runCampaign(kinds: readonly Kind[], deps: Deps): Promise<boolean> {
   const code = deps.codeNow();
   const outcomeOf = (step: Step): Outcome | null => {
     const outcome = deps.read(step);
-    return outcome?.code === code || affected?.includes(step.id) === false ? outcome : null;
+    return outcome?.code === code ? outcome : null;
   };
   // A failed step does not run again, because a second try could hide a rare fault, and would overwrite its logs.
   const dueOf = (kind: Kind): readonly Step[] => stepsOf(kind).filter((step) => outcomeOf(step) === null);
@@ -62,7 +59,6 @@ export async function runCampaign(kinds: readonly Kind[], deps: Deps, affected?:
       const run = resultOf(
         kind,
         stepsOf(kind).flatMap((step) => outcomeOf(step) ?? []),
-        code,
       );
       deps.publish(run);
       deps.say(`${run.what}: ${resultLabel(run)}`);
@@ -80,16 +76,13 @@ export async function runCampaign(kinds: readonly Kind[], deps: Deps, affected?:
 
 const hasPassed = (outcome: Outcome | null): boolean => outcome?.exitCode === 0 && outcome.output !== null;
 
-function resultOf({ name, what, lineOf }: Kind, outcomes: readonly Outcome[], code: string): CampaignRun {
+function resultOf({ name, what, lineOf }: Kind, outcomes: readonly Outcome[]): CampaignRun {
   const outputs = outcomes.map(({ output }) => output).filter((output) => output !== null);
   const missing = outcomes.length - outputs.length;
-  const earlier = outcomes.filter((outcome) => outcome.code !== code).length;
   const result = [
     ...(missing === 0 ? [] : [`${missing} of ${outcomes.length} steps ended without a result`]),
     ...(outputs.length === 0 ? [] : [lineOf(outputs)]),
-    ...(earlier === 0 ? [] : [`${earlier} of ${outcomes.length} steps ran before a fix`]),
   ].join("; ");
-  const newest = outcomes.findLast((outcome) => outcome.code === code) ?? outcomes.at(-1);
-  const { machine, node, ...source } = present(newest, "a step of the run").origin;
+  const { machine, node, ...source } = present(outcomes.at(-1), "a step of the run").origin;
   return { name, what, passed: outcomes.every(hasPassed), result, machine: `${machine}, Node ${node}`, ...source };
 }

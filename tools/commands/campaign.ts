@@ -12,7 +12,7 @@ import { originNow } from "@/tools/bench/origin";
 import { keepFigures } from "@/tools/bench/pages";
 import type { CampaignRun } from "@/tools/bench/runTables";
 import { readFigures } from "@/tools/bench/stored";
-import { type Deps, runCampaign } from "@/tools/campaign/campaign";
+import { runCampaign } from "@/tools/campaign/campaign";
 import { KINDS, minutesOf, type Step, stepsOf, typed } from "@/tools/campaign/plan";
 import { codeFingerprint, openProgress } from "@/tools/campaign/progress";
 import { runStep } from "@/tools/campaign/runStep";
@@ -22,10 +22,6 @@ const NAMES = KINDS.map(({ name }) => name);
 const OPTIONS = {
   only: { type: "text", what: "comma-separated list of the kinds to run", default: NAMES.join(",") },
   fresh: { type: "flag", what: "also repeat the steps that have passed or failed on this code" },
-  affected: {
-    type: "text",
-    what: "after a fix: comma-separated list of the steps to repeat; the other steps of their kinds keep their results",
-  },
   list: { type: "flag", what: "print the steps and their commands, without running them" },
 } as const satisfies Record<string, OptionSpec>;
 
@@ -35,26 +31,19 @@ const BUILD: Step = { id: "build", command: "test build", lane: "alone" };
 
 process.exitCode = await runWith("campaign", OPTIONS, campaign);
 
-async function campaign({ only, fresh, affected, list }: Options<typeof OPTIONS>): Promise<number> {
+async function campaign({ only, fresh, list }: Options<typeof OPTIONS>): Promise<number> {
   const names = parseNames("only", only, NAMES);
   if (!names.ok) {
     console.error(names.error);
     return EXIT_USAGE;
   }
-  const chosen = KINDS.filter(({ name }) => names.value.includes(name));
-  const ids = chosen.flatMap(stepsOf).map(({ id }) => id);
-  const due = parseNames("affected", affected ?? ids.join(","), ids);
-  if (!due.ok) {
-    console.error(due.error);
-    return EXIT_USAGE;
-  }
-  const kinds = chosen.filter((kind) => stepsOf(kind).some(({ id }) => due.value.includes(id)));
+  const kinds = KINDS.filter(({ name }) => names.value.includes(name));
   const steps = kinds.flatMap(stepsOf);
   if (list) {
     for (const { id, command } of steps) console.log(`${id.padEnd(12)} ${typed(command)}`);
     return 0;
   }
-  if (kinds.some(({ name }) => name === "chaos") && !process.env.ROUNDTABLE_RELEASE) {
+  if (names.value.includes("chaos") && !process.env.ROUNDTABLE_RELEASE) {
     console.error(
       "The chaos tests need the last release in ROUNDTABLE_RELEASE. `.ci/install` installs it and prints the variable.",
     );
@@ -68,7 +57,7 @@ async function campaign({ only, fresh, affected, list }: Options<typeof OPTIONS>
   const { signal } = stopped;
   const run = (step: Step) =>
     runStep({ args: argsOf(step), logs: join(FOLDER, step.id), isBackground: step.lane === "background", signal });
-  const deps: Deps = {
+  const passed = await runCampaign(kinds, {
     ...progress,
     signal,
     codeNow: () => codeFingerprint(ROOT),
@@ -77,8 +66,8 @@ async function campaign({ only, fresh, affected, list }: Options<typeof OPTIONS>
     run,
     publish,
     say: (line) => console.log(`${new Date().toTimeString().slice(0, 8)} ${line}`),
-  };
-  return (await runCampaign(kinds, deps, due.value)) ? 0 : 1;
+  });
+  return passed ? 0 : 1;
 }
 
 /** The arguments for Node. They leave out npm, which would pass each signal on a second time. */
