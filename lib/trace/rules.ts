@@ -4,7 +4,7 @@
  */
 
 /** Rises once for a release in which a validator answers the same inputs differently. */
-export const RULES_VERSION = 38;
+export const RULES_VERSION = 39;
 
 /** The version of recordings that do not name one. */
 export const RULES_FIRST = 1;
