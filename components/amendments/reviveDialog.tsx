@@ -14,6 +14,7 @@ export function ReviveDialog({ onClose }: { readonly onClose: () => void }) {
   const view = useLiveView((live) => live);
   const { table, tip, agenda } = view;
   const [leftOut, leaveOut] = useState<readonly string[]>([]);
+  const [acceptsLoss, setAcceptsLoss] = useState(false);
   const { refusal, ask } = useAsking();
   const lack = agenda.stuck ?? agenda.weakened;
   const isOver = lack === undefined;
@@ -36,7 +37,7 @@ export function ReviveDialog({ onClose }: { readonly onClose: () => void }) {
       open
       onOpenChange={onClose}
       title="Revive the table?"
-      description="The table keeps its network ID and its log. Every operator must ask for the same revival."
+      description="The table keeps its network ID. Every operator must ask for the same revival."
     >
       <div className="flex flex-col gap-4">
         {others.length > 0 && (
@@ -60,10 +61,15 @@ export function ReviveDialog({ onClose }: { readonly onClose: () => void }) {
           />
         </div>
         {practice.length > 0 && <Notes notes={["The practice validators of this page ask for it too."]} />}
+        {warning !== null && (
+          <Choice type="checkbox" isChosen={acceptsLoss} onChange={() => setAcceptsLoss(!acceptsLoss)}>
+            {`I accept that final transactions after block ${tip.height} may be undone`}
+          </Choice>
+        )}
         <Refusal title="Refused" cause={refusal} />
         <Confirm
           variant={warning === null ? "primary" : "danger"}
-          disabled={without.length > table.n - table.q}
+          disabled={without.length > table.n - table.q || (warning !== null && !acceptsLoss)}
           onClick={() => void revive()}
           onCancel={onClose}
         >

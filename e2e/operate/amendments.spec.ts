@@ -144,6 +144,7 @@ test("a table halted by a corrupt store shows a notice, and resumes when both op
   await press(ada.page, "Revive");
   await expect(ada.page.getByRole("dialog")).toContainText("The table continues from block");
   await expectAccessible(ada.page, "the question before a revival");
+  await expect(ada.page.getByRole("checkbox"), "enough stores survive").toHaveCount(0);
   await press(ada.page, /^Revive from block \d+$/);
   await expect(notices(ada.page)).toContainText("You have asked to revive it. Waiting for");
   await expect(notices(ben.page)).toContainText("has asked to revive it");
@@ -153,6 +154,26 @@ test("a table halted by a corrupt store shows a notice, and resumes when both op
   await expectBlocks(ada, 2);
   await expectFinal(ben, id);
   await expect(notices(ada.page)).not.toContainText("stuck");
+});
+
+test("if no store survives, the page revives the table only after its operator has accepted the loss", async ({
+  network,
+}) => {
+  const ada = await network.tab(await network.room({ seats: 1 }));
+  await expectRole(ada, "validating");
+  await expectFinal(ada, (await ada.submit("before the damage")).id);
+  const link = ada.page.url();
+  await ada.page.goto(new URL("/", link).href);
+  await ada.page.evaluate(damageStore);
+  await ada.page.goto(link);
+
+  await expect(notices(ada.page)).toContainText("The table is stuck", { timeout: JOIN_MS });
+  await press(ada.page, "Revive");
+  await expect(ada.page.getByRole("button", { name: /^Revive from block \d+$/ })).toBeDisabled();
+  await ada.page.getByRole("checkbox", { name: /final transactions after block \d+ may be undone/ }).check();
+  await expectAccessible(ada.page, "the question before a revival with a loss");
+  await press(ada.page, /^Revive from block \d+$/);
+  await expectRole(ada, "validating");
 });
 
 /** Runs in a page of the table's origin. P17: a validator has lost memory if a record of its promises fails its checksum. */

@@ -152,7 +152,8 @@ test(
       await until(() =>
         expect(api.view()).toMatchObject({ tip: { id: blockId }, agenda: { stuck: { isCertain: true } } }),
       );
-      await api.seats.revive();
+      await expect(api.seats.revive()).rejects.toMatchObject({ code: "too-few-stores" });
+      await api.seats.revive([], { acceptLoss: true });
     }
     receipts.push(await client.waitForReceipt(waiting));
     expect((await client.getBlock({ height: header.height + 1 })).header.round).toBeGreaterThan(0);

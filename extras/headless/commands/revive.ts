@@ -32,7 +32,7 @@ const USAGE = helpText(
     ],
     [
       "--accept-loss",
-      "also revive from block 0, or from a chain that lacks the portal's newest output or cannot be compared with the portal",
+      "revive although too few stores survive, or the chain lacks the portal's newest output; this can undo final transactions and end the bridge",
     ],
     ["--wait", "wait until the table runs, also while other operators have yet to run the command"],
     ["--dry-run", "print the block from which the table would continue, and do nothing"],

@@ -135,3 +135,13 @@ export function revivalOutlook(
         : `Warning: only ${survivors.length} of the ${survivorsNeeded} stores that guarantee every final block ${survivors.length === 1 ? "takes" : "take"} part. Final blocks after block ${tip.height} may be lost. First connect every gateway and observer that has newer blocks.${table.params.evm?.l1 ? BRIDGE_ENDS : ""}`,
   };
 }
+
+/** Why the operator must accept a loss before this revival, as the parts of an error. Null if enough stores survive. */
+export function lossOf({ survivors, survivorsNeeded }: RevivalOutlook, tip: View["tip"]) {
+  if (survivors.length >= survivorsNeeded) return null;
+  return {
+    code: "too-few-stores",
+    detail: `too few stores survive (${survivors.length}, need ${survivorsNeeded}), so the revival would undo any final transactions after block ${tip.height} (${tip.id})`,
+    remedy: "First start every validator that has its store, and every gateway or observer that may have newer blocks",
+  };
+}

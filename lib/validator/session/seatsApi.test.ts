@@ -9,7 +9,8 @@ import type { StandInView } from "@/lib/trace/trace";
 import type { View } from "@/lib/trace/view";
 import { removalEffect } from "./requestText";
 import { NO_SEAT_COMMANDS } from "./seatCommands";
-import { planHandOver, planVouch, type SeatPlan, tableOf, validatorKey } from "./seatsApi";
+import { createSeats, planHandOver, planVouch, type SeatPlan, tableOf, validatorKey } from "./seatsApi";
+import type { Session } from "./session";
 
 const member = (name: string, key: number) => ({ name, signingKey: hexId(key) as PublicKey });
 const MEMBERS = ["Ada", "Ben", "Cleo", "Dan", "Erin"].map(member);
@@ -106,4 +107,20 @@ test("P41: a removal request accepts a validator's key or seat number, and its p
   expect(() => validatorKey(five, "Cleo")).toThrow("want a signing key, a public identity or a seat");
   expect(removalEffect(five, 2)).toMatch(/^When 4 of 5 operators .* Cleo .* f stays 1. Erin moves to seat 2/);
   expect(removalEffect(four, 3)).toMatch(/Warning: f falls from 1 to 0.$/);
+});
+
+test.each<[string, number[] | null, unknown, string]>([
+  ["asks for a revival if two of four stores survive", [2, 3], undefined, "revive"],
+  ["refuses if only one store survives", [0, 2, 3], undefined, "too-few-stores"],
+  ["takes only `true` as the acceptance of a loss", [0, 2, 3], "false", "too-few-stores"],
+  ["asks for a revival with one surviving store if the loss is accepted", [0, 2, 3], true, "revive"],
+  ["refuses until the view says which stores are lost", null, undefined, "refused"],
+])("P43: seats.revive %s", async (_, lost, acceptLoss, outcome) => {
+  const stuck = lost && { lost, apart: [], absent: [], isCertain: true };
+  const view = { ...viewWith([]), agenda: { ...viewWith([]).agenda, stuck } };
+  const outcomes: string[] = [];
+  const seats = { ...NO_SEAT_COMMANDS, request: async ({ type }: { type: string }) => outcomes.push(type) };
+  const { revive } = createSeats({ store: { getState: () => ({ view }) }, seats } as unknown as Session);
+  await revive([], { acceptLoss: acceptLoss as boolean }).catch(({ code }) => outcomes.push(code));
+  expect(outcomes).toEqual([outcome]);
 });

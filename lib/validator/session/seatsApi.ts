@@ -9,13 +9,13 @@ import { readSigningKey } from "@/lib/protocol/chain/identityLine";
 import type { Height, PublicKey, Seat } from "@/lib/protocol/chain/ids";
 import { type VouchScope, vouchersNeeded } from "@/lib/protocol/chain/seatChange";
 import { type Motion, motionIdOf } from "@/lib/protocol/chain/standing";
-import type { AwayView, StandInView, TableView, ValidatorView } from "@/lib/trace/trace";
+import type { AwayView, RequestView, StandInView, TableView, ValidatorView } from "@/lib/trace/trace";
 import type { View } from "@/lib/trace/view";
 import { type AmendmentInput, changesOf, readAmendment } from "./amendments";
 import { amendmentWarnings } from "./amendmentWarnings";
 import { parseKey, parseSeat, WrongArgument } from "./arguments";
 import { NodeError } from "./node";
-import { endingLines, replacedIn } from "./requestText";
+import { endingLines, lossOf, replacedIn, revivalOutlook } from "./requestText";
 import { canShrink, handOverEffect, soleSuccessor, vouchEffect } from "./seatChoices";
 import type { SeatCommands } from "./seatCommands";
 import type { Session } from "./session";
@@ -104,12 +104,14 @@ export interface Seats {
    * after `view().tip` when all operators have asked for the same revival.
    *
    * @param without Optional. Up to n − q validators that take no part, each as a signing key, public identity or seat.
+   * @param options Optional. `{ acceptLoss: true }` accepts that final transactions after `view().tip` may be undone.
    * @returns A promise that resolves when the request is stored.
+   * @throws `too-few-stores` if too few stores survive to guarantee every final block, unless `acceptLoss` is true.
    * @throws `refused` if the table is not stuck, or if `without` names too many validators.
    * @throws `unknown-key` if the table has no such validator.
    * @throws `no-seat` if this tab has no seat.
    */
-  revive(without?: readonly (string | number)[]): Promise<void>;
+  revive(without?: readonly (string | number)[], options?: { readonly acceptLoss?: boolean }): Promise<void>;
 }
 
 /** The result of `seats.list()`. */
@@ -161,11 +163,23 @@ export function createSeats({ store, seats }: Session): Seats {
       return move({ type: "remove", key: validatorKey(tableOf(view()), key.value) });
     },
     withdraw: async (id) => void (await seats.withdraw(String(id))),
-    async revive(without = []) {
-      const keys = [without].flat().map((validator) => validatorKey(tableOf(view()), validator));
-      await seats.request({ type: "revive", tipId: view().tip.id, without: keys });
+    async revive(without = [], options) {
+      await seats.request(revivalRequest(view(), [without].flat(), options?.acceptLoss === true));
     },
   };
+}
+
+/** @throws as {@link Seats.revive} does */
+function revivalRequest(view: View, absent: readonly unknown[], acceptsLoss: boolean): RequestView {
+  const { table } = seated(view);
+  const without = absent.map((validator) => validatorKey(table, validator));
+  // The worker may find the table stuck before the view says which stores are lost.
+  if (!view.agenda.stuck && !view.agenda.weakened)
+    throw new NodeError("refused", "got a table that is not stuck, want one that lost stores keep from a quorum");
+  const loss = lossOf(revivalOutlook(table, view, without), view.tip);
+  if (loss !== null && !acceptsLoss)
+    throw new NodeError(loss.code, `${loss.detail}. ${loss.remedy}. To revive it anyway, pass { acceptLoss: true }`);
+  return { type: "revive", tipId: view.tip.id, without };
 }
 
 export function seatListOf({ table, seatedFrom, standIns, away }: View): SeatList | null {

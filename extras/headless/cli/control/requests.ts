@@ -9,7 +9,7 @@ import type { View } from "@/lib/trace/view";
 import { type AmendmentInput, changesOf, describeChange, readAmendment } from "@/lib/validator/session/amendments";
 import { amendmentWarnings } from "@/lib/validator/session/amendmentWarnings";
 import { NodeError } from "@/lib/validator/session/node";
-import { endingLines, removalEffect, replacedIn, revivalOutlook } from "@/lib/validator/session/requestText";
+import { endingLines, lossOf, removalEffect, replacedIn, revivalOutlook } from "@/lib/validator/session/requestText";
 import { tableOf, validatorKey } from "@/lib/validator/session/seatsApi";
 
 export interface Plan {
@@ -104,10 +104,12 @@ export function planRevival(vitals: Vitals, absent: readonly string[], acceptsLo
   if (view.halt !== null) throw new NodeError("not-stuck", HALTED);
   const without = [...new Set(absent.map((validator) => validatorKey(table, validator)))].sort();
   if (stuckIn(vitals) === null && !isStuckWithout(vitals, table, without)) throw new NodeError("not-stuck", NOT_STUCK);
-  const { effect, warning } = revivalOutlook(table, view, without);
+  const outlook = revivalOutlook(table, view, without);
+  const { effect, warning } = outlook;
   const danger = dangerOf(vitals, warning !== null);
-  if (danger !== null && !acceptsLoss)
-    throw new NodeError(danger.code, `${danger.detail}. ${danger.remedy}. To revive it anyway, add --accept-loss`);
+  const loss = danger ?? lossOf(outlook, view.tip);
+  if (loss !== null && !acceptsLoss)
+    throw new NodeError(loss.code, `${loss.detail}. ${loss.remedy}. To revive it anyway, add --accept-loss`);
   return {
     effect: [effect, warning, danger && `Warning: ${danger.detail}.`].filter((line) => line !== null).join("\n"),
     request: { type: "revive", tipId: view.tip.id, without },
@@ -118,7 +120,7 @@ const HALTED =
   "This validator has halted at a fork, which no revival can undo. Create a new table without the faulty validators";
 const FIND_BLOCKS = "First start a gateway or an observer that has the newer blocks, if necessary from a backup";
 
-/** What a revival from this tip is known to lose, or cannot be checked for. @param mayLoseBlocks too few stores survive */
+/** What a revival from this tip can lose beyond its newest blocks. @param mayLoseBlocks too few stores survive */
 function dangerOf({ view, execution }: Vitals, mayLoseBlocks: boolean) {
   const conflict = conflictIn(execution);
   if (conflict !== null) {

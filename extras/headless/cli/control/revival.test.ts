@@ -33,14 +33,20 @@ test.each<[string, Vitals, string]>([
   expect(planRevival(vitals, [], true).effect.match(/^Warning/gm)).toHaveLength(2);
 });
 
+test.each<[string, Vitals, string[]]>([
+  ["every store is lost", ALL_LOST, []],
+  ["every store is lost, but no state posted to Layer 1", settling(ALL_LOST, { newestOutput: NO_OUTPUT }), []],
+  ["one of the two surviving stores is left out", STUCK, ["1"]],
+])("a revival needs --accept-loss if %s", (_, vitals, without) => {
+  const message = expect.stringMatching(/undo any final transactions after block 1 .*--accept-loss$/);
+  expect(() => planRevival(vitals, without)).toThrow(expect.objectContaining({ code: "too-few-stores", message }));
+  expect(planRevival(vitals, without, true).effect.match(/^Warning/gm)).toHaveLength(1);
+});
+
 test.each<[string, Vitals]>([
-  ["of a table without a Layer 1", ALL_LOST],
-  ["of a chain that lacks no state posted to Layer 1", settling(ALL_LOST, { newestOutput: NO_OUTPUT })],
-  [
-    "with enough surviving disks but no Layer 1 endpoint",
-    settling(STUCK, { newestOutput: undefined, l1Error: "down" }),
-  ],
-])("a revival %s does not need --accept-loss", (_, vitals) => {
+  ["without a Layer 1", STUCK],
+  ["while the Layer 1 endpoint is down", settling(STUCK, { newestOutput: undefined, l1Error: "down" })],
+])("a revival with enough surviving stores does not need --accept-loss, %s", (_, vitals) => {
   expect(planRevival(vitals, []).request).toMatchObject({ type: "revive" });
 });
 
