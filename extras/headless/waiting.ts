@@ -8,19 +8,25 @@ import type { HeadlessEvent } from "./events";
 
 type Waiting = Extract<HeadlessEvent, { event: "waiting" }>;
 
+/** P36: why a founder does not sign its genesis, and how to go on. */
+export interface FoundingRefusal {
+  readonly code: "founded-before" | "old-genesis";
+  readonly detail: string;
+}
+
 /** A wait is reported when two looks in a row find it. */
 const POLL_MS = 2_500;
 
 /**
  * Reports each wait once; returns how to stop.
  * @param founders the validators of a genesis file
- * @param refusal why this founder does not sign that genesis (P36); reported instead of a wait for the other founders
+ * @param refusal reported instead of a wait for the other founders
  */
 export function reportWaits(
   store: Pick<TabStore, "getState">,
   emit: (event: HeadlessEvent) => void,
   founders: readonly ValidatorView[] = [],
-  refusal: string | null = null,
+  refusal: FoundingRefusal | null = null,
 ): () => void {
   let seen: string | undefined;
   let told: string | undefined;
@@ -30,7 +36,7 @@ export function reportWaits(
     else if (waiting.detail === seen && waiting.detail !== told) {
       told = waiting.detail;
       const isRefusing = refusal !== null && waiting.what === "seats";
-      emit(isRefusing ? { event: "warning", code: "founded-before", detail: refusal } : waiting);
+      emit(isRefusing ? { event: "warning", ...refusal } : waiting);
     }
     seen = waiting?.detail;
   }, POLL_MS);

@@ -1,7 +1,7 @@
 /** P36: which files keep a founder from signing its genesis again. */
 import { mkdirSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { chainFileIn } from "@/extras/ethereum/thread/plan";
 import { readOptions } from "@/extras/headless/cli/keys/genesisOptions";
 import type { HeadlessEvent } from "@/extras/headless/events";
@@ -14,6 +14,7 @@ import { identityLine } from "@/lib/protocol/chain/identityLine";
 import { initialState } from "@/lib/validator/session/state";
 import { createTabStore } from "@/lib/validator/session/store";
 import { checkFounding } from "./founded";
+import { readFoundBy } from "./known";
 
 const identity = generateKeyPair();
 const PLACES = ["keys", "etc", "data"];
@@ -39,7 +40,7 @@ function createSite() {
     watch(store);
     store.setState({ online: true });
     const record = { genesis: pinned.genesis, attempt: 1, acknowledgements: [] };
-    return { refusal, draft: () => store.setState({ acknowledged: [] }), found: () => store.setState({ record }) };
+    return { refusal: refusal?.detail ?? null, found: () => store.setState({ record }) };
   };
   return { home, folder, pinned, told, reset, start };
 }
@@ -101,18 +102,44 @@ test.skipIf(process.platform === "win32")(
   },
 );
 
-test("P36: a validator warns once when it signs a 40-day-old genesis, but not when it joins that table after the start", () => {
-  const { start, pinned, told, reset } = createSite();
-  const genesis = { ...pinned, genesis: { ...pinned.genesis, genesisTimeMs: Date.now() - 40.5 * 86_400_000 } };
-  start().draft();
-  start({ genesis }).found();
-  expect(told).toEqual([]);
+function passDays(days: number): void {
+  vi.setSystemTime(Date.now() + days * 86_400_000);
+  onTestFinished(() => void vi.useRealTimers());
+}
+
+test("P36: a founder whose backup is older than the founding does not sign the genesis again a month later", () => {
+  const { start, reset } = createSite();
+  start().found();
   reset(PLACES);
-  const { refusal, draft } = start({ genesis });
-  draft();
-  draft();
-  expect(refusal).toBeNull();
-  expect(told).toMatchObject([{ code: "old-genesis", detail: expect.stringContaining("40 days") }]);
+  passDays(30);
+  expect(start().refusal).toMatch(/30 days ago.*--found-by.*rejoins by itself/);
+  expect(start({ foundAgain: true }).refusal).toBeNull();
+});
+
+test("P36: the advised --found-by allows a late first founding, but overrides no marker, and expires", () => {
+  const { start, reset } = createSite();
+  passDays(30);
+  const until = readFoundBy(/--found-by ([\d-]+)/.exec(start().refusal ?? "")?.[1] ?? "");
+  assert(until.ok, "the refusal names a date");
+  const late = () => start({ foundByMs: until.value });
+  passDays(1);
+  expect(late().refusal).toBeNull();
+  late().found();
+  expect(late().refusal).toContain("has been founded before");
+  reset(PLACES);
+  passDays(1);
+  expect(late().refusal).toContain("32 days ago");
+});
+
+test.each(["tomorrow", "2027-02-30", "1.2.2027"])("--found-by %s is refused as no date", (day) => {
+  expect(readFoundBy(day)).toMatchObject({ error: expect.stringContaining("YYYY-MM-DD") });
+});
+
+test("P36: a founder with read-only folders is no longer asked to copy the marker once the genesis is old", () => {
+  const { start, told, home } = createSite();
+  passDays(2);
+  start({ keyPath: join(home, "pipe"), genesisPath: join(home, "pipe") }).found();
+  expect(told).toEqual([]);
 });
 
 test("P36: a stored marker counts by its name alone", () => {

@@ -1,12 +1,14 @@
 /**
  * P36: founders that have all lost their stores could sign their genesis again, and start a second chain under its network
- * ID. A founder therefore leaves a marker file outside its store, and signs no genesis for which it finds one. Only local
- * files count, so no peer can prevent a first founding.
+ * ID. A founder therefore leaves a marker file outside its store, and signs no genesis for which it finds one. A missing marker
+ * proves nothing, because a backup may be older than the founding, so an old genesis needs the operator's word. No input comes
+ * from a peer, so no peer can prevent a first founding.
  */
 import { existsSync, realpathSync, statSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { chainFileIn } from "@/extras/ethereum/thread/plan";
 import type { HeadlessEvent } from "@/extras/headless/events";
+import type { FoundingRefusal } from "@/extras/headless/waiting";
 import { FILE_MODE } from "@/lib/base/files/privateFiles";
 import { countOf } from "@/lib/base/format";
 import { networkIdOf } from "@/lib/protocol/chain/genesis";
@@ -15,15 +17,18 @@ import type { CommandOptions } from "./options";
 
 export interface Founding {
   /** Why this validator does not sign the genesis, and how to recover; null if it may sign. */
-  readonly refusal: string | null;
-  /** Writes the marker files as soon as the session has the signed genesis, and warns if it founds an old one. */
+  readonly refusal: FoundingRefusal | null;
+  /** Writes the marker files as soon as the session has the signed genesis. */
   watch(store: Pick<TabStore, "subscribe">): void;
 }
 
-type Founder = Pick<CommandOptions, "genesis" | "genesisPath" | "identity" | "keyPath" | "folder" | "foundAgain">;
+type Founder = Pick<
+  CommandOptions,
+  "genesis" | "genesisPath" | "identity" | "keyPath" | "folder" | "foundAgain" | "foundByMs"
+>;
 
 export function checkFounding(founder: Founder, emit: (event: HeadlessEvent) => void): Founding {
-  const { identity, folder, keyPath, genesisPath, foundAgain } = founder;
+  const { identity, folder, keyPath, genesisPath, foundAgain, foundByMs = 0 } = founder;
   const genesis = founder.genesis?.genesis;
   if (!genesis?.validators.some(({ signingKey }) => signingKey === identity?.signingKey))
     return { refusal: null, watch: () => undefined };
@@ -40,24 +45,21 @@ export function checkFounding(founder: Founder, emit: (event: HeadlessEvent) => 
   if (foundAgain)
     warn("found-again", "with --found-again, a loss of all stores starts a second chain: remove it after the founding");
   const text = `The table ${genesis.roomCode} has been founded. Keep this file with its key files and its genesis file.\n`;
+  const ageMs = Date.now() - genesis.genesisTimeMs;
+  const isOld = ageMs >= DAY_MS && Date.now() >= foundByMs;
+  const hasL1 = genesis.params.evm?.l1 !== undefined;
+  const refusal = sign !== undefined ? foundedBefore(sign, hasL1) : isOld ? oldGenesis(ageMs, hasL1) : null;
   return {
-    refusal: sign === undefined || foundAgain ? null : refusalOf(sign, genesis.params.evm?.l1 !== undefined),
+    refusal: foundAgain ? null : refusal,
     watch(store) {
-      let isAgeDue = sign === undefined;
-      const stop = store.subscribe(({ record, acknowledged }) => {
-        if (record === null) {
-          const days = Math.floor((Date.now() - genesis.genesisTimeMs) / DAY_MS);
-          // The server sends a draft only if its room has no table.
-          if (!isAgeDue || acknowledged === null || days < 1) return;
-          isAgeDue = false;
-          return warn("old-genesis", ageWarning(days));
-        }
+      const stop = store.subscribe(({ record }) => {
+        if (record === null) return;
         stop();
         for (const path of [inFolder, ...files.map(markerOf)]) mark(path, text);
-        if (genesisPath === undefined || files.some((file) => lastsWith(markerOf(file), file))) return;
+        if (isOld || genesisPath === undefined || files.some((file) => lastsWith(markerOf(file), file))) return;
         warn(
           "founding-unmarked",
-          `the folders of the key file and the genesis file are read-only or temporary: copy ${inFolder} into one of them, so that a loss of all stores cannot start a second chain`,
+          `the folders of the key file and the genesis file are read-only or temporary: copy ${inFolder} into one of them, so that a loss of all stores in the table's first days cannot start a second chain`,
         );
       });
     },
@@ -95,15 +97,29 @@ export const RECOVERY_PAGE = "/docs/operating/data#recover-from-the-loss-of-a-si
 
 const DAY_MS = 86_400_000;
 
-/** A backup of the key from before the founding has no marker. But a first founding may be late too, so age refuses nothing. */
-const ageWarning = (days: number): string =>
-  `this validator signs a genesis that was written ${countOf(days, "day")} ago. If the table has run before, this starts a second chain: stop all validators, and follow "Recover from the loss of a site" in the manual, which every server has at ${RECOVERY_PAGE}`;
-
-const refusalOf = (sign: string, hasL1: boolean): string =>
-  [
+const foundedBefore = (sign: string, hasL1: boolean): FoundingRefusal => ({
+  code: "founded-before",
+  detail: [
     `this table has been founded before, as ${sign} shows, so this validator does not sign its genesis again`,
-    `That would start a second chain under the same network ID${hasL1 ? ", against the same portal" : ""}`,
-    "This validator rejoins by itself once it reaches a validator or a gateway that has the chain",
-    "If none is running, start one, if necessary from a backup, and run `roundtable revive` if the table is then stuck",
+    `That would start ${secondChain(hasL1)}`,
+    REJOINS,
     "If no copy is left, write a new genesis file. To start a second chain anyway, add --found-again",
-  ].join(". ");
+  ].join(". "),
+});
+
+const oldGenesis = (ageMs: number, hasL1: boolean): FoundingRefusal => ({
+  code: "old-genesis",
+  detail: [
+    `the genesis was written ${countOf(Math.floor(ageMs / DAY_MS), "day")} ago, and this validator cannot tell whether the table has run since, so it does not sign the genesis`,
+    `If the table has never run, start this validator with --found-by ${new Date(Date.now() + DAY_MS).toISOString().slice(0, 10)}`,
+    `If it has run, signing would start ${secondChain(hasL1)}`,
+    REJOINS,
+    `See ${RECOVERY_PAGE} on any server`,
+  ].join(". "),
+});
+
+const secondChain = (hasL1: boolean): string =>
+  `a second chain under the same network ID${hasL1 ? ", against the same portal" : ""}`;
+
+const REJOINS =
+  "This validator rejoins by itself once it reaches a validator or a gateway that has the chain. If none is running, start one, if necessary from a backup, and run `roundtable revive` if the table is then stuck";

@@ -1,5 +1,6 @@
 /** The options of a validator with a key file and a genesis file (P36), and the checks that they belong together. */
 
+import * as z from "zod/mini";
 import type { HeadlessOptions } from "@/extras/headless/headless";
 import { isBound } from "@/extras/headless/keys/binding";
 import { readGenesisFile } from "@/extras/headless/keys/genesisFile";
@@ -22,6 +23,11 @@ export const KNOWN_OPTIONS = {
     default: "",
   },
   key: { type: "text", what: "key file to use instead of keys in the data folder", default: "" },
+  "found-by": {
+    type: "text",
+    what: "the table has never run: sign a genesis that is older than a day, until the end of this date (YYYY-MM-DD, UTC)",
+    default: "",
+  },
   "found-again": {
     type: "flag",
     what: "sign a genesis that has been founded before; starts a second chain under the same network ID",
@@ -76,4 +82,11 @@ export async function readIdentity(
       ? "A key file founds a table only together with --genesis FILE. To join a running table as a newcomer, add --stand-in."
       : `The key in ${keyPath} is not in the genesis file: its identity is ${line}. To join as a newcomer, or if this key got its seat after the genesis, add --stand-in.`,
   );
+}
+
+/** The end of the day that --found-by names. A date expires, so the option is harmless if it stays in a service file. */
+export function readFoundBy(day: string): Result<number, string> {
+  return z.iso.date().safeParse(day).success
+    ? ok(Date.parse(`${day}T24:00:00Z`))
+    : err(`got --found-by ${day}, want a date as YYYY-MM-DD`);
 }

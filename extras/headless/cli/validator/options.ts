@@ -12,7 +12,7 @@ import { tidyName, validateName } from "@/lib/protocol/chain/names";
 import { variableRows } from "@/lib/server/settings/read";
 import { LOG, MONITOR, SUPERVISE, VOLUME, WEBRTC } from "@/lib/server/settings/variables";
 import { KEEP_OPTIONS, readKeep } from "./keep";
-import { KNOWN_OPTIONS, type KnownTable, readKnownTable } from "./known";
+import { KNOWN_OPTIONS, type KnownTable, readFoundBy, readKnownTable } from "./known";
 
 const OPTIONS = {
   room: { type: "text", what: "room code or link of the table (required without --genesis)", default: "" },
@@ -41,6 +41,7 @@ export type CommandOptions = HeadlessOptions & {
   readonly keyPath?: string;
   readonly genesisPath?: string;
   readonly foundAgain?: boolean;
+  readonly foundByMs?: number;
   readonly from?: string;
   readonly l1?: L1Endpoint;
 } & Pick<KnownTable, "alloc" | "authorization" | "isServerOptional"> &
@@ -57,6 +58,7 @@ export function readOptions(args: readonly string[]): Result<CommandOptions, str
     key,
     "stand-in": standIn,
     "found-again": foundAgain,
+    "found-by": foundBy,
     data,
     name,
     watch,
@@ -73,7 +75,10 @@ export function readOptions(args: readonly string[]): Result<CommandOptions, str
   if (!flags.stdin && (flags.salt !== "" || flags["from-line"] > 1))
     return err("got --salt or --from-line, want --stdin with it");
   if (watch && standIn) return err("got --watch and --stand-in, want at most one of them");
-  if (foundAgain && (genesis === "" || key === "")) return err("got --found-again, want --genesis and --key with it");
+  if ((foundAgain || foundBy !== "") && (genesis === "" || key === ""))
+    return err(`got --found-${foundAgain ? "again" : "by"}, want --genesis and --key with it`);
+  const foundByMs = foundBy === "" ? null : readFoundBy(foundBy);
+  if (foundByMs?.ok === false) return foundByMs;
   const table = readKnownTable(genesis, { room, server });
   if (!table.ok) return table;
   const { query, ...place } = table.value;
@@ -104,6 +109,7 @@ export function readOptions(args: readonly string[]): Result<CommandOptions, str
     ...(key !== "" && { keyPath: key }),
     ...(genesis !== "" && { genesisPath: genesis }),
     ...(foundAgain && { foundAgain }),
+    ...(foundByMs && { foundByMs: foundByMs.value }),
     ...(from !== "" && { from }),
     ...(l1.value && { l1: l1.value }),
     ...(standIn && { standIn }),

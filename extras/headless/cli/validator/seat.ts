@@ -109,7 +109,7 @@ export function runSeat(options: CommandOptions, restart: Restart | null, emit: 
     exportForks(session, options.folder, warn);
     report(session, notingHalt(options.folder, take));
     const executor = keepExecutor({ session, folder: options.folder, l1: options.l1, linkOf, emit: take });
-    watch = watchVitals(session, take, executor.read, refusal);
+    watch = watchVitals(session, take, executor.read, refusal?.detail);
     const stopReporting = reportWaits(session.store, take, options.genesis?.genesis.validators, refusal);
     const closeControl = await openControl(options, headless, vitals, take);
     if (restart === null) checkEndpoint(session, options, take);

@@ -128,7 +128,7 @@ test.each([
   const { state, watch } = watched(null, "refused");
   Object.assign(state, facts, { view: BEFORE_ALL });
   const told: unknown[] = [];
-  reportWaits({ getState: () => state }, (event) => told.push(event), [], "refused");
+  reportWaits({ getState: () => state }, (event) => told.push(event), [], { code: "old-genesis", detail: "refused" });
   await vi.advanceTimersByTimeAsync(10_000);
   const said = [whyNotReady(watch.read()), told].map((each) => JSON.stringify(each).includes("refused"));
   expect(said).toEqual([isSaid, isSaid]);
