@@ -16,7 +16,7 @@ RUN install -d -o 1000 /data
 USER 1000
 # Server and validators keep their files in the folder where they are started. Mount a volume there.
 WORKDIR /data
-# Without a volume, `validator` and `keys new` refuse to run. The server starts, because some hosts have no disk.
+# Without a volume, a command that stores data refuses to run. On a host without a disk, set this variable to 0.
 ENV ROUNDTABLE_REQUIRE_VOLUME=1
 # Only a validator listens on METRICS_PORT, which its health check needs.
 ENV PORT=3000 METRICS_PORT=9464

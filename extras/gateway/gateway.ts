@@ -8,8 +8,7 @@ import type { HeadlessEvent } from "@/extras/headless/events";
 import { guardOf, holdGuard } from "@/extras/headless/fileLock";
 import type { KeyPair } from "@/extras/headless/keys/keyFile";
 import { createServerFetch, type ServerFetch } from "@/extras/headless/serverFetch";
-import { ignoreFolder } from "@/lib/base/files/gitIgnore";
-import { makeFolder } from "@/lib/base/files/privateFiles";
+import { makeDataFolder } from "@/lib/cli/dataFolder";
 import { type Refusal, refuse } from "@/lib/network/signaling/problem";
 import type { NetworkId } from "@/lib/protocol/chain/ids";
 import { StorageError } from "@/lib/validator/storage/store";
@@ -80,8 +79,7 @@ const FULL = refuse("server-full", `the gateway already serves its maximum of ${
 /** @throws where the folder or the port can't be used */
 export async function openGateway(options: GatewayOptions): Promise<Gateway> {
   const folder = resolve(options.folder);
-  makeFolder(folder);
-  ignoreFolder(folder);
+  makeDataFolder(folder);
   // SQLite would only say that it cannot open its file.
   accessSync(folder, constants.W_OK);
   const file = join(folder, ARCHIVE_FILE);

@@ -7,8 +7,8 @@ import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { toHex } from "@/lib/base/bytes";
 import { writeDurablySync } from "@/lib/base/files/durable";
-import { ignoreFolder } from "@/lib/base/files/gitIgnore";
-import { FILE_MODE, makeFolder, makePrivate } from "@/lib/base/files/privateFiles";
+import { FILE_MODE, makePrivate } from "@/lib/base/files/privateFiles";
+import { makeDataFolder } from "@/lib/cli/dataFolder";
 import type { TabMemory } from "@/lib/validator/session/platform";
 import { StorageError } from "@/lib/validator/storage/store";
 import type { Seats } from "@/lib/validator/worker/seats";
@@ -32,8 +32,7 @@ export interface SeatFolder {
  */
 export async function openFolder(path: string, options: SqliteOptions = {}): Promise<SeatFolder> {
   const root = resolve(path);
-  makeFolder(root);
-  ignoreFolder(root);
+  makeDataFolder(root);
   const lock = await acquireLock(join(root, "lock"));
   try {
     tighten(root);

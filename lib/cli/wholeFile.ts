@@ -3,6 +3,7 @@ import { existsSync } from "node:fs";
 import { dirname } from "node:path";
 import { syncFolder } from "@/lib/base/files/durable";
 import { removeFileSync, renameWithRetrySync } from "@/lib/base/files/rename";
+import { requireVolume } from "./dataFolder";
 
 /** @param fill creates the file that it is given, and makes its content durable */
 export async function createWhole<T>(path: string, fill: (partial: string) => Promise<T>): Promise<T> {
@@ -14,6 +15,7 @@ export async function createWhole<T>(path: string, fill: (partial: string) => Pr
       throw Object.assign(new Error(`${path} already exists, and is not overwritten.`), { code: "exists" });
   }
   checkAbsent();
+  requireVolume(path);
   removePartial();
   process.once("exit", removePartial);
   try {

@@ -9,7 +9,7 @@ import { withVariable } from "@/lib/cli/shellHints";
 import { typed } from "@/lib/cli/tools";
 import { pathWarnings, unquoted } from "@/lib/server/settings/kinds";
 import { type Environment, readVariables, type Values, variableRows } from "@/lib/server/settings/read";
-import { FILES, GATEWAY, LOG, SERVER, WEBRTC } from "@/lib/server/settings/variables";
+import { FILES, GATEWAY, LOG, SERVER, VOLUME, WEBRTC } from "@/lib/server/settings/variables";
 import { STUN_PORT_DEFAULT } from "@/lib/server/stun/stunSocket";
 
 export const USAGE = helpText(
@@ -18,12 +18,12 @@ export const USAGE = helpText(
   [
     ["--hostname <text>", "address to listen on, in place of HOSTNAME; also -H or --host"],
     ["--port <n>", "TCP port to listen on, in place of PORT; also -p"],
-    ...variableRows(SERVER, LOG, FILES),
+    ...variableRows(SERVER, LOG, FILES, VOLUME),
   ],
   `Upper-case names are environment variables. Example:${withVariable("PORT", 8080, typed("start"))}\nThe variables listed by \`${typed("gateway", "--help")}\` also apply.`,
 );
 
-const VARIABLES = { ...LOG, ...SERVER, ...GATEWAY, ...WEBRTC };
+const VARIABLES = { ...LOG, ...SERVER, ...GATEWAY, ...WEBRTC, ...VOLUME };
 /** The variables of Postgres, of Next.js, of a proxy and of the gateway's key file, which a .env file may set too. */
 const READ_ELSEWHERE = /^(PG|NEXT_|NODE_ENV$|(HTTPS?|NO)_PROXY$|(https?|no)_proxy$|ROUNDTABLE_PASSPHRASE(_FILE)?$)/;
 const PATHS = ["GATEWAY_DATA", "GATEWAY_KEY_FILE", "ROUNDTABLE_PASSPHRASE_FILE", "PGPASSFILE"];

@@ -15,6 +15,7 @@ import { ok } from "@/lib/base/result";
 import { addressLines } from "@/lib/cli/address";
 import { describeBlockedPort } from "@/lib/cli/blockedPorts";
 import { giveUp } from "@/lib/cli/command";
+import { requireVolume } from "@/lib/cli/dataFolder";
 import { type Log, openLog } from "@/lib/cli/log";
 import { readEnvFiles } from "@/lib/cli/server/envFiles";
 import { type Listening, listen } from "@/lib/cli/server/listen";
@@ -30,6 +31,8 @@ import { listenStun } from "@/lib/server/stun/stunSocket";
 import { readServerSettings, type ServerSettings } from "./serverSettings";
 
 type OpenPages = (listening: Listening) => Promise<Pages>;
+
+const GATEWAY_ROOT = ".data/gateway";
 
 /** Resolves to the exit code. @param openSources the development server's replacement for the build */
 export async function runWebServer(flags: Environment, openSources?: OpenPages): Promise<number> {
@@ -49,6 +52,9 @@ export async function runWebServer(flags: Environment, openSources?: OpenPages):
 
 async function start(settings: ServerSettings, log: Log, openSources?: OpenPages): Promise<number> {
   const { values } = settings;
+  // The server opens its folders only when a visitor needs them, which is too late for a refusal.
+  requireVolume(values.GATEWAY_DATA || GATEWAY_ROOT);
+  if (values.DATABASE_URL === undefined) for (const folder of Object.values(FOLDERS)) requireVolume(folder);
   // The gateway reads the file again in its own process. This check reports a bad file before the server starts.
   const gatewayKey = await readGatewayKey(values.GATEWAY_KEY_FILE);
   if (!gatewayKey.ok) return giveUp(gatewayKey.error);
@@ -150,7 +156,7 @@ async function gatewayFolder(chosen: string, port: number, log: Log): Promise<Ga
   // The parent of a chosen folder may be read-only, so the lock and the note are inside the folder.
   if (chosen)
     return { ...(await takeGatewayFolder(resolve(chosen), port, () => undefined, moveRooms)), path: resolve(chosen) };
-  const root = resolve(".data", "gateway");
+  const root = resolve(GATEWAY_ROOT);
   const folder = await takeGatewayFolder(root, port, warn, moveRooms);
   try {
     takeRestoredChains(root, folder.path);

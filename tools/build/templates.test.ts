@@ -1,6 +1,7 @@
 import { appendFileSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
+import { parse } from "yaml";
 import { testFolder } from "@/lib/base/files/testing/folders";
 import { copyTree } from "@/lib/cli/copyTree";
 import { ROOT } from "@/lib/cli/tools";
@@ -26,6 +27,12 @@ test("no Dockerfile declares a volume or needs BuildKit, which some hosts refuse
     expect(readFileSync(path, "utf8")).not.toMatch(
       /^\s*(VOLUME|RUN\s+--|(COPY|ADD)\s.*--(?!from|chown)|#\s*syntax=)|<</im,
     );
+});
+
+test("the image requires a volume, and the template for a host without a disk accepts the loss", () => {
+  expect(readFileSync(join(ROOT, "Dockerfile"), "utf8")).toMatch(/^ENV ROUNDTABLE_REQUIRE_VOLUME=1$/m);
+  const [service] = parse(readFileSync(join(ROOT, "render.yaml"), "utf8")).services;
+  expect(service.envVars).toContainEqual({ key: "ROUNDTABLE_REQUIRE_VOLUME", value: "0" });
 });
 
 test.each(["Dockerfile", "examples/compose/compose.yaml"])("%s starts a health check only every 30 seconds", (path) => {

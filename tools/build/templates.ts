@@ -10,7 +10,7 @@ export const HASHES_FILE = "tools/build/templates.ts";
 
 /** The start of each file's SHA-256. `npm run docs -- --templates` rewrites these values. */
 const HASHES = {
-  Dockerfile: "273efd0ac9a26ae8",
+  Dockerfile: "758d325a7abd824b",
   "examples/compose/compose.yaml": "5ba6aad0e7a6abc6",
   "examples/compose/createTable.mjs": "d884bca18a9d6090",
   "examples/systemd/roundtable-gateway.service": "3f013795235205cd",

@@ -19,6 +19,8 @@ process.exit(
 
 /** Each process loads only its own code. */
 async function lead(options: CommandOptions): Promise<number> {
+  // Without --data, the folder is deleted at the end anyway. The child processes inherit the variable.
+  if (options.folder === null) process.env.ROUNDTABLE_REQUIRE_VOLUME = "0";
   const { runDevnet, logOutputOf } = await import("@/extras/devnet/cli/devnet");
   return withLog("devnet", runDevnet, logOutputOf)(options);
 }

@@ -2,7 +2,6 @@
 
 import { existsSync } from "node:fs";
 import { parseArgs } from "node:util";
-import { volumeRefusal } from "@/extras/headless/cli/volume";
 import {
   createKeyFile,
   encryptKeyFile,
@@ -15,6 +14,7 @@ import { ignoreFile } from "@/lib/base/files/gitIgnore";
 import { err, ok, type Result } from "@/lib/base/result";
 import { attemptParse } from "@/lib/cli/arguments";
 import { runCommand } from "@/lib/cli/command";
+import { requireVolume } from "@/lib/cli/dataFolder";
 import { helpText } from "@/lib/cli/help";
 import { isConfigured, PASSPHRASE_VARIABLES, readNewPassphrase } from "@/lib/cli/passphrase";
 import { typed } from "@/lib/cli/tools";
@@ -78,9 +78,8 @@ async function create({ path, encrypt }: CommandOptions): Promise<Result<PublicI
   // An existing file is refused in any case, so do not ask for a passphrase first.
   if (existsSync(path))
     return err(`Cannot create the key file ${path}: the file already exists, and is not overwritten.`);
-  const refusal = volumeRefusal(path);
-  if (refusal !== null) return err(refusal);
   try {
+    requireVolume(path);
     ignoreFile(path);
   } catch (error) {
     return err(`Cannot create the key file ${path}: ${describeFileError(error)}.`);

@@ -13,7 +13,6 @@ import { type CommandOptions, readOptions, USAGE } from "@/extras/headless/cli/v
 import type { Seat } from "@/extras/headless/cli/validator/seat";
 import { LINE_BYTES_MAX, submitLines } from "@/extras/headless/cli/validator/submitLines";
 import { serveSupervisor, superviseSeat } from "@/extras/headless/cli/validator/supervisedSeat";
-import { volumeRefusal } from "@/extras/headless/cli/volume";
 import type { HeadlessEvent } from "@/extras/headless/events";
 import { isBound } from "@/extras/headless/keys/binding";
 import { withDoubts } from "@/extras/sdk/cli/doubts";
@@ -43,8 +42,6 @@ process.exit(
 
 /** Resolves to the exit code. */
 async function validate(options: CommandOptions, log: Log): Promise<number> {
-  const refusal = options.watch ? null : volumeRefusal(options.folder);
-  if (refusal !== null) return giveUp(refusal);
   const supervises = isSupervisor();
   if (!supervises.ok) return giveUp(supervises.error);
   let logSize: number | undefined;

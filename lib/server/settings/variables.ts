@@ -174,7 +174,7 @@ export const WEBRTC = {
 
 export const VOLUME = {
   ROUNDTABLE_REQUIRE_VOLUME: {
-    what: "1 refuses to store keys outside a mounted volume (default 0; in the image 1)",
+    what: "1 refuses to store data outside a mounted volume (default 0; in the image 1)",
     schema: kind(onOrOff, false),
   },
 } satisfies Variables;
