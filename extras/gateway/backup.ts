@@ -4,47 +4,50 @@
  */
 
 import { randomUUID } from "node:crypto";
-import { existsSync, readdirSync } from "node:fs";
-import { open, readFile, rm, writeFile } from "node:fs/promises";
-import { dirname, join, resolve } from "node:path";
+import { existsSync, readdirSync, realpathSync, statSync } from "node:fs";
+import { chmod, copyFile, open, rm } from "node:fs/promises";
+import { basename, dirname, join, resolve } from "node:path";
 import Sqlite from "libsql";
 import { describeFileError } from "@/lib/base/fileError";
 import { syncFolder } from "@/lib/base/files/durable";
-import { ignoreFolder } from "@/lib/base/files/gitIgnore";
 import { FILE_MODE, makeFile, makeFolder } from "@/lib/base/files/privateFiles";
 import { renameWithRetry } from "@/lib/base/files/rename";
 import { err, ok, type Result } from "@/lib/base/result";
-import { STORE_FILE } from "./releaseReserve";
+import { makeDataFolder } from "@/lib/cli/dataFolder";
 import { tablesIn } from "./tableFolder";
 
-/** The files of a table's folder that are replaced whole, so that a plain copy is consistent. */
-const NOTES = ["sealed", "halted", "memory.json", "peers.json"];
-/** A gateway locks readers out only while it opens or closes a file. */
-const BUSY_MS = 5_000;
+export interface Backup {
+  /** The names of the tables in the copy. */
+  readonly tables: readonly string[];
+  /** What the copy lacks, as sentences. */
+  readonly omissions: readonly string[];
+}
 
 /**
- * Resolves to the names of the tables in the copy. The copy gets its name only when it is complete and on the disk.
+ * Copies whatever the folder has, except the entries of {@link NOT_COPIED} and the folders of other nodes. The copy gets its
+ * name only when it is complete and on the disk.
  * @param target a folder that does not exist yet
  */
-export async function backUp(folder: string, target: string): Promise<Result<readonly string[], string>> {
+export async function backUp(folder: string, target: string): Promise<Result<Backup, string>> {
   if (existsSync(target)) return err(`${target} already exists, and is not overwritten`);
   const draft = `${resolve(target)}.${randomUUID()}.partial`;
   let current = folder;
   try {
-    const tables = tablesIn(folder).filter((name) => isOfGateway(join(folder, name)));
-    if (tables.length === 0) return err(notOfGateway(folder));
+    const tables = tablesIn(folder).filter((name) => !isOfValidator(join(folder, name)));
+    if (isOfValidator(folder) || (tables.length === 0 && !hasArchive(folder))) return err(notOfGateway(folder));
+    const { folders, files, omissions } = contentsOf(folder);
     current = target;
-    for (const name of tables) makeFolder(join(draft, name));
-    ignoreFolder(draft);
-    for (const file of filesOf(folder, tables)) {
+    makeDataFolder(draft);
+    for (const name of folders) makeFolder(join(draft, name));
+    for (const file of files.toSorted((a, b) => turnOf(a) - turnOf(b))) {
       current = file;
       await copy(join(folder, file), join(draft, file));
     }
     current = target;
-    for (const name of [...tables, ""]) await syncFolder(join(draft, name));
+    for (const name of folders) await syncFolder(join(draft, name));
     await renameWithRetry(draft, target);
     await syncFolder(dirname(draft));
-    return ok(tables);
+    return ok({ tables, omissions });
   } catch (error) {
     // The first fault is the one to report.
     await rm(draft, { recursive: true, force: true }).catch(() => undefined);
@@ -52,59 +55,84 @@ export async function backUp(folder: string, target: string): Promise<Result<rea
   }
 }
 
+const ARCHIVE = "archive.db";
+const hasArchive = (folder: string): boolean => existsSync(join(folder, ARCHIVE));
+
 /**
  * A validator's folder, which holds votes, can have a table's name too. Only a gateway writes the note `sealed`, but not
  * in release 1.0.0. A validator of any release writes `memory.json` before it votes.
  */
-function isOfGateway(table: string): boolean {
-  const has = (name: string): boolean => existsSync(join(table, name));
-  return has("sealed") || !(has("memory.json") || has("binding.json"));
+function isOfValidator(folder: string): boolean {
+  const has = (name: string): boolean => existsSync(join(folder, name));
+  return !has("sealed") && (has("memory.json") || has("binding.json"));
 }
 
-/** What a copy of the folder lacks, as sentences. */
-export const omissionsOf = (folder: string): readonly string[] => [
-  ...(existsSync(join(folder, "archive.db"))
-    ? []
-    : [`The copy has no archive, because ${folder} has no archive.db. With DATABASE_URL, back up Postgres too.`]),
-  ...innerGateways(folder).map((path) => `The copy lacks the gateway in ${path}. Back it up with --data ${path}.`),
-];
-
-/** A web server's gateway uses a folder inside the default one, and its name depends on the release that made it. */
-const innerGateways = (folder: string): readonly string[] =>
-  readdirSync(folder)
-    .map((name) => join(folder, name))
-    .filter((path) => existsSync(join(path, "archive.db")));
-
 function notOfGateway(folder: string): string {
-  const inner = innerGateways(folder);
+  // A web server's gateway uses a folder inside the default one, and its name depends on the release that made it.
+  const inner = readdirSync(folder)
+    .map((name) => join(folder, name))
+    .filter(hasArchive);
   const hint =
     inner.length > 0
       ? `Add ${inner.map((path) => `--data ${path}`).join(" or ")}`
       : "The web server's gateway uses a folder inside .data/gateway";
-  return `${folder} holds no table of a gateway. ${hint}. A validator's folder must never be backed up`;
+  return `${folder} is not a gateway's data folder. ${hint}. A validator's folder must never be backed up`;
+}
+
+/** The names of the entries that must not be restored. */
+const NOT_COPIED = [
+  // The locks of a running process, and the requests that a command is waiting for.
+  /(^|\.)lock$|-guard$|\.request$/,
+  // A database's snapshot includes its log.
+  /\.db-(wal|shm|journal)$/,
+  // Unfinished files and backups.
+  /\.(new|partial)(-wal|-shm|-journal)?$/,
+  // Old counts could delete a table that has been used since the backup.
+  /^expiry\.json$/,
+  // These belong to the folder's place. Only root can read a volume's `lost+found`.
+  /^(\.gitignore|lost\+found)$/,
+];
+
+/** The folders and files to copy, as paths from the root. Follows symbolic links, and skips sockets. */
+function contentsOf(root: string) {
+  const folders: string[] = [];
+  const files: string[] = [];
+  const omissions = hasArchive(root)
+    ? []
+    : [`The copy has no archive, because ${root} has no ${ARCHIVE}. With DATABASE_URL, back up Postgres too.`];
+  function visit(folder: string, parents: readonly string[]): void {
+    const real = realpathSync(join(root, folder));
+    if (parents.includes(real)) return;
+    folders.push(folder);
+    for (const name of readdirSync(real)) {
+      if (NOT_COPIED.some((pattern) => pattern.test(name))) continue;
+      const path = join(root, folder, name);
+      const stats = statSync(path, { throwIfNoEntry: false });
+      if (stats?.isFile()) files.push(join(folder, name));
+      if (!stats?.isDirectory()) continue;
+      if (hasArchive(path)) omissions.push(`The copy lacks the gateway in ${path}. Back it up with --data ${path}.`);
+      else if (isOfValidator(path))
+        omissions.push(`The copy lacks ${path}, because a validator's folder must never be backed up.`);
+      else visit(join(folder, name), [...parents, real]);
+    }
+  }
+  visit("", []);
+  return { folders, files, omissions };
 }
 
 /** The archive comes last: the Ethereum chains follow it, and the observers drop the bodies that it has. */
-function filesOf(folder: string, tables: readonly string[]): readonly string[] {
-  const inTables = (isWanted: (name: string) => boolean): string[] =>
-    tables.flatMap((table) =>
-      readdirSync(join(folder, table))
-        .filter(isWanted)
-        .map((name) => join(table, name)),
-    );
-  return [
-    ...inTables((name) => /^evm-\w+\.db$/.test(name)),
-    ...inTables((name) => STORE_FILE.test(name) || NOTES.includes(name)),
-    ...["archive.db"].filter((name) => existsSync(join(folder, name))),
-  ];
-}
+const turnOf = (file: string): number => (basename(file).startsWith("evm-") ? 0 : file === ARCHIVE ? 2 : 1);
 
+/** A gateway replaces every file other than a database whole, so a plain copy of such a file is consistent. */
 async function copy(from: string, to: string): Promise<void> {
   if (from.endsWith(".db")) snapshot(from, to);
-  else await writeFile(to, await readFile(from), { mode: FILE_MODE });
+  else await copyFile(from, to).then(() => chmod(to, FILE_MODE));
   const file = await open(to, "r+");
   await file.sync().finally(() => file.close());
 }
+
+/** A gateway locks readers out only while it opens or closes a file. */
+const BUSY_MS = 5_000;
 
 /** Reads one consistent state, including the write-ahead log, and blocks no writer. */
 function snapshot(from: string, to: string): void {

@@ -5,7 +5,7 @@ import { sqliteFileAt } from "@/lib/base/files/sqliteFile";
 import { refuseNewer } from "@/lib/validator/storage/format";
 import { RESERVE_KEYS } from "@/lib/validator/storage/reserve";
 
-export const STORE_FILE = /^[0-9A-Z]{8}-\w+\.db$/;
+const STORE_FILE = /^[0-9A-Z]{8}-\w+\.db$/;
 /** The oldest stores shrink only if they are rewritten, which holds up the gateway. This is 16 MiB. */
 const REWRITTEN_PAGES_MAX = 4_096;
 

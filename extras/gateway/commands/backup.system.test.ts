@@ -4,7 +4,7 @@ import { readdirSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { promisify } from "node:util";
 import { expect, onTestFinished, test } from "vitest";
-import { backUp, omissionsOf } from "@/extras/gateway/backup";
+import { backUp } from "@/extras/gateway/backup";
 import { startSite } from "@/extras/gateway/testing/testSite";
 import { type Headless, openHeadless } from "@/extras/headless/headless";
 import { openSqliteEngine } from "@/extras/headless/seats/sqliteEngine";
@@ -86,14 +86,10 @@ test("a clean stop leaves no unmerged write-ahead log, and backup refuses a vali
   expect(await backUp(site.home, copy)).toMatchObject({ error: expect.stringContaining("must never be backed up") });
   expect(await backUp(dirname(data), copy)).toMatchObject({ error: expect.stringContaining(`--data ${data}`) });
   expect(await backUp(data, site.home)).toMatchObject({ error: expect.stringContaining("already exists") });
-  expect([omissionsOf(data), omissionsOf(dirname(data))]).toEqual([
-    [],
-    [expect.stringContaining("has no archive"), expect.stringContaining(`--data ${data}`)],
-  ]);
   // Release 1.0.0 wrote no such note.
   rmSync(join(data, roomCode, "sealed"));
   const older = join(site.home, "older");
-  expect(await backUp(data, older)).toEqual({ ok: true, value: [roomCode] });
+  expect(await backUp(data, older)).toEqual({ ok: true, value: { tables: [roomCode], omissions: [] } });
   expect(readdirSync(join(older, roomCode))).toContain(basename(store));
   writeFileSync(store, "damaged".repeat(1_000));
   expect(await backUp(data, copy)).toMatchObject({ error: expect.stringContaining("not a database") });

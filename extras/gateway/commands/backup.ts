@@ -1,10 +1,10 @@
 /** `roundtable backup FOLDER` copies a gateway's data folder, also while the gateway runs. */
 import { parseArgs } from "node:util";
-import { backUp, omissionsOf } from "@/extras/gateway/backup";
+import { backUp } from "@/extras/gateway/backup";
 import { countOf } from "@/lib/base/format";
 import { err, ok, type Result } from "@/lib/base/result";
 import { attemptParse } from "@/lib/cli/arguments";
-import { runCommand } from "@/lib/cli/command";
+import { giveUp, runCommand } from "@/lib/cli/command";
 import { helpText } from "@/lib/cli/help";
 
 const DATA = ".data/gateway";
@@ -32,12 +32,10 @@ function read(args: readonly string[]): Result<CommandOptions, string> {
 }
 
 async function run({ target, data }: CommandOptions): Promise<number> {
-  const tables = await backUp(data, target);
-  if (!tables.ok) {
-    console.error(`Cannot back up the gateway: ${tables.error}.`);
-    return 1;
-  }
-  console.log(`${target} holds ${countOf(tables.value.length, "table")}: ${tables.value.join(", ")}`);
-  for (const omission of omissionsOf(data)) console.error(`Warning: ${omission}`);
+  const backup = await backUp(data, target);
+  if (!backup.ok) return giveUp(`Cannot back up the gateway: ${backup.error}.`);
+  const { tables, omissions } = backup.value;
+  console.log(`${target} holds ${countOf(tables.length, "table")}${tables.length > 0 ? ": " : ""}${tables.join(", ")}`);
+  for (const omission of omissions) console.error(`Warning: ${omission}`);
   return 0;
 }

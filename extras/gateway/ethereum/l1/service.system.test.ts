@@ -1,10 +1,14 @@
 /** The route of the Layer 1, with the real worker. */
+import { execFile } from "node:child_process";
 import { readdirSync } from "node:fs";
 import { createServer, type ServerResponse } from "node:http";
+import { join } from "node:path";
+import { promisify } from "node:util";
 import { expect, onTestFinished, test } from "vitest";
 import { openGateway } from "@/extras/gateway/gateway";
 import { readSettings } from "@/extras/gateway/settings";
 import { testFolder } from "@/lib/base/files/testing/folders";
+import { programArgs } from "@/lib/cli/tools";
 import { listenLocally } from "@/lib/network/testing/loopback";
 
 const ALICE = `0x${"a1".repeat(20)}`;
@@ -40,6 +44,16 @@ test("the built-in test L1 starts on the first request, pays from its faucet, ad
   const second = await open({}, first.folder);
   expect((await second.ask("eth_getBalance", [ALICE, "latest"])).result).toBe(amount);
   expect((await second.ask("eth_getBlockByNumber", [blockNumber, false])).result).toEqual(paid);
+});
+
+test("a backup of a running gateway restores the balances of the built-in test L1", async () => {
+  const first = await open();
+  const { amount } = (await first.ask("roundtable_requestFunds", [ALICE])).result;
+  const copy = join(testFolder(), "monday");
+  const backup = programArgs("extras/gateway/commands/backup.ts");
+  await promisify(execFile)(process.execPath, [...backup, copy, "--data", first.folder]);
+  const restored = await open({}, copy);
+  expect((await restored.ask("eth_getBalance", [ALICE, "latest"])).result).toBe(amount);
 });
 
 test("the built-in test L1 answers a client without waiting for all queued calls of another client", async () => {
