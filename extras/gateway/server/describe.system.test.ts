@@ -99,8 +99,6 @@ test("read endpoints, called with the OpenAPI document's defaults, return respon
   expect(await call("getBlock", { height: 1 })).toBe(200);
   expect(await call("getTransaction", { id: "0".repeat(64) })).toBe(200);
   expect(await call("streamBlocks", { from: 1, namespace: 7 })).toBe(200);
-  const table = gateway.network.table.networkId;
-  expect(await call("getBlock", { table }, undefined, { "if-none-match": "*" })).toBe(304);
 });
 
 test("responses to submitted transactions match the OpenAPI document", async () => {

@@ -78,10 +78,7 @@ function successesOf(
   }
   const content = { [responseType]: { schema: response } };
   return Object.fromEntries(
-    Object.entries(statuses).map(([status, description]) => [
-      status,
-      status === "304" ? { description } : { description, content },
-    ]),
+    Object.entries(statuses).map(([status, description]) => [status, { description, content }]),
   );
 }
 

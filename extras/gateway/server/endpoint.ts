@@ -26,6 +26,7 @@ export function mount<T extends z.ZodRawShape, A extends z.ZodType>(app: OpenAPI
   });
 }
 
+/** Also for final blocks, because a revival can give a height to another block (P43). */
 export const UNCACHED = { "cache-control": "no-store" };
 
 /** A complete response, for the router or for Node's own `ServerResponse`. */
@@ -55,8 +56,7 @@ export function problemReply(refusal: ApiRefusal): Reply {
 
 const responseOf = ({ status, headers, text }: Reply): Response => new Response(text, { status, headers });
 
-export const json = (value: unknown, status?: number, headers?: Reply["headers"]): Response =>
-  responseOf(jsonReply(value, status, headers));
+export const json = (value: unknown): Response => responseOf(jsonReply(value));
 
 export const problem = (refusal: ApiRefusal): Response => responseOf(problemReply(refusal));
 

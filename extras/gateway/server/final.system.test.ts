@@ -163,11 +163,15 @@ test("a receipt proves a transaction's exact position against the header of its 
   expect(await gateway.emit(`/transactions/${ids[1]}/receipt`)).toEqual(receipt);
 });
 
-test("a block requested by network ID is cacheable, but the head and a block requested by room code are not", async () => {
-  const { networkId } = gateway.network.table;
-  const cached = async (path: string) => (await gateway.ask(path)).headers.get("cache-control");
-  expect(await cached(`/tables/${networkId}/blocks/1`)).toContain("immutable");
-  expect(await cached(`/tables/${gateway.table.room}/blocks/1`)).toBe("no-store");
-  expect(await cached(`/tables/${networkId}/head`)).toBe("no-store");
+test("no cache may keep a final block or a proof, because a revival can replace them", async () => {
+  const { id } = await gateway.emit<{ id: string }>("/transactions?wait=final", { text: "may be lost" });
+  const ofBlocks = ["/blocks/1", "/blocks", "/headers", "/namespaces/0/blocks", "/seats"];
+  const proofs = [`/transactions/${id}/receipt`, `/inclusion?id=${id}`, "/consistency?first=1&second=1"];
+  for (const rest of [...ofBlocks, ...proofs]) {
+    const path = `/tables/${gateway.table.networkId}${rest}`;
+    // Releases up to 2.0.0 gave a block its height as its ETag.
+    const { status, headers } = await gateway.ask(path, undefined, { "if-none-match": 'W/"1"' });
+    expect([status, headers.get("cache-control")], rest).toEqual([200, "no-store"]);
+  }
   expect(gateway.warnings).toEqual([]);
 });

@@ -1,6 +1,5 @@
 /** The endpoints that read final blocks. They answer from the archive, with proofs (extras/gateway/responses.ts). */
 import type { OpenAPIHono, z } from "@hono/zod-openapi";
-import type { Context } from "hono";
 import type { TableArchive } from "@/extras/gateway/archive/archive";
 import { namespaceBlocks } from "@/extras/gateway/namespaces";
 import { type ApiRefusal, refuse } from "@/extras/gateway/problems";
@@ -19,12 +18,12 @@ import {
   tableSchema,
 } from "@/extras/gateway/schemas";
 import type { GatewayTable } from "@/extras/gateway/table";
-import { isNetworkId, type Tables, tableNamed } from "@/extras/gateway/tables";
+import { type Tables, tableNamed } from "@/extras/gateway/tables";
 import { err, ok, type Result } from "@/lib/base/result";
 import type { TxId } from "@/lib/protocol/chain/ids";
 import type { Json } from "@/lib/protocol/lightClient/json";
 import type { Description } from "./describe";
-import { json, mount, responded } from "./endpoint";
+import { mount, responded } from "./endpoint";
 import type { Limits } from "./limits";
 import { bodiesParam, heightParam, namespaceParam, tableParam, txIdParam, wholeParam } from "./parameters";
 import { boundedRead } from "./responses";
@@ -88,15 +87,11 @@ export function addFinalRoutes(app: OpenAPIHono, tables: Tables, limits: Limits)
   });
   add({
     id: "getBlock",
-    path: BLOCK_PATH,
+    path: "/blocks/{height}",
     what: "Returns one final block with its transactions and the data needed to verify them.",
     hasPayloads: true,
     takes: { height: heightParam.describe("The height of the block.") },
     response: blockSchema,
-    statuses: {
-      200: "Success",
-      304: "The block matches `If-None-Match`. Sent only if the table is addressed by its network ID.",
-    },
     needsNewest: ({ tip }, { height }) => height > tip.height,
     read: (archive, { height }) => block(archive, height),
   });
@@ -143,8 +138,6 @@ export function addFinalRoutes(app: OpenAPIHono, tables: Tables, limits: Limits)
 
 const startsAboveTip = ({ tip }: TableArchive, { from }: { readonly from: number }): boolean => from > tip.height;
 
-const BLOCK_PATH = "/blocks/{height}";
-
 const NOT_STARTED = refuse("not-started", "not all validators have signed the table's genesis yet", {
   retryAfterMs: 5_000,
 });
@@ -180,23 +173,7 @@ function addOne<T extends z.ZodRawShape, A extends z.ZodType>(
       const { table, archive } = found.value;
       const behind = needsNewest?.(archive, own) ? await behindRefusal(table) : undefined;
       if (behind !== undefined) return responded(err(behind));
-      return boundedRead(context, limits, async () => {
-        const result = await read(archive, own);
-        // A room code can name another network later.
-        const isForever = result.ok && path === BLOCK_PATH && isNetworkId(name);
-        return isForever ? forever(context, result.value) : responded(result);
-      });
+      return boundedRead(context, limits, async () => responded(await read(archive, own)));
     },
   });
-}
-
-/** A height of a network has one block for ever. Its proof may differ between gateways, so the ETag is weak. */
-function forever({ req }: Context, value: unknown): Response {
-  const tag = `"${req.param("height")?.replace(/\D/g, "")}"`;
-  // `public` would let a shared cache give to any client what a proxy guards with a password (RFC 9111 §3.5).
-  const scope = req.header("authorization") === undefined ? "public" : "private";
-  const caching = { "cache-control": `${scope}, max-age=31536000, immutable`, etag: `W/${tag}` };
-  const known = req.header("if-none-match") ?? "";
-  const isKnown = known === "*" || known.includes(tag);
-  return isKnown ? new Response(null, { status: 304, headers: caching }) : json(value, 200, caching);
 }

@@ -116,21 +116,13 @@ describe.each(WAYS)("the %s", (way) => {
     expect((await headersOf("/health", { authorization: "Bearer unknown" }))["www-authenticate"]).toMatch(/^Bearer /);
   });
 
-  test("marks a block requested by network ID as cacheable, and responses that can change as no-store", async () => {
+  test("marks responses and errors as no-store", async () => {
     const moving = ["", "/head", "/blocks", "/headers", "/blocks/1", "/seats", `/transactions/${"0".repeat(64)}`];
     const errors = [`${block}000000`, "/nothing", "/tables/ZZZZZZZZ"];
     for (const path of [...moving.map((each) => at + each), ...errors, "/health", "/ready"])
       expect((await headersOf(path))["cache-control"], path).toBe("no-store");
-    expect(await headersOf(block)).toMatchObject({ "cache-control": expect.stringMatching(/^public/), vary: "Origin" });
-    expect((await headersOf(block, { authorization: BASIC }))["cache-control"]).toMatch(/^private, .*immutable/);
+    expect(await headersOf(block)).toMatchObject({ "cache-control": "no-store", vary: "Origin" });
     expect(await headersOf(block, { origin: SITE })).toMatchObject({ vary: "Origin" });
-  });
-
-  test("answers a block request with 304 only if If-None-Match has the block's ETag", async () => {
-    const { etag = "" } = await headersOf(block);
-    const known = await ask(block, { headers: { "if-none-match": `"x", ${etag}`, origin: SITE } });
-    expect([known.status, known.headers.get("access-control-allow-origin")]).toEqual([304, SITE]);
-    expect((await ask(block, { headers: { "if-none-match": 'W/"11"' } })).status).toBe(200);
   });
 
   test("answers HEAD with the Content-Length of GET, and sends an Allow header for OPTIONS and unsupported methods", async () => {

@@ -29,7 +29,7 @@ export function siteHeaders(origins: Origins, request: RequestHead): Readonly<Re
   return {
     ...COMMON_HEADERS,
     "cross-origin-resource-policy": "cross-origin",
-    "access-control-expose-headers": "etag,retry-after,www-authenticate",
+    "access-control-expose-headers": "retry-after,www-authenticate",
     ...(isAllowed(origins, origin, request.url) && { "access-control-allow-origin": origin }),
   };
 }
