@@ -11,6 +11,7 @@ import { type Installation, install, type Service } from "./operators";
 
 const expect = expectBriefly.configure({ timeout: 120_000 });
 const WINDOW = 4_096;
+const API_KEY = "made-up-for-this-test";
 /** Too long for the path of a socket. */
 const LONG = "long-".repeat(24);
 const FOUNDERS = ["ada", "ben", "cleo", "dan"];
@@ -200,12 +201,12 @@ function validator(name: string, ...flags: readonly string[]): Service {
 
 function gateway(name: "gateway" | "unlisted"): void {
   const args = ["gateway", "--room", installed.server.origin + tablePath(), "--key", `${name}.key`, "--data", name];
-  start(name, args, { GATEWAY_PORT: `${ports[name]}` });
+  start(name, args, { GATEWAY_PORT: `${ports[name]}`, API_KEYS: `app=${API_KEY}` });
 }
 
 function clientOf(name: "gateway" | "unlisted") {
   const link = `http://127.0.0.1:${ports[name]}${tablePath()}`;
-  return installed.createClient({ url: link, table: link, timeoutMs: 120_000 });
+  return installed.createClient({ url: link, table: link, key: API_KEY, timeoutMs: 120_000 });
 }
 
 function at(folder: string): Service {

@@ -24,8 +24,6 @@ export interface Settings {
   readonly frontPass: string | null;
   /** Whether a reverse proxy in front of a gateway without a web server sets X-Forwarded-For. */
   readonly trustsProxy: boolean;
-  /** Whether a reverse proxy is in front of the gateway or of its web server, so that no client counts as local. */
-  readonly hasProxy: boolean;
   /** How often the web server in front has had to start this process again. */
   readonly restarts: number;
   /** The bounds of the Ethereum chains; undefined for the defaults of evm/capacity.ts. */
@@ -78,7 +76,6 @@ export function settingsOf(
     frontPass: env.ROUNDTABLE_FRONT_PASS || null,
     // A web server's gateway inherits the variable, but the proxy is in front of the web server.
     trustsProxy: values.TRUST_PROXY && !env.ROUNDTABLE_FRONT_PASS,
-    hasProxy: values.TRUST_PROXY,
     restarts: Number(env.ROUNDTABLE_GATEWAY_RESTARTS || 0),
     evmChains: values.GATEWAY_EVM_CHAINS,
     evmDiskMib: values.GATEWAY_EVM_DISK_MIB,

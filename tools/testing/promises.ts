@@ -203,7 +203,7 @@ const SECURITY: readonly Guarded[] = [
   promise(
     "a gateway gives a table with readers only to clients with an API key",
     "extras/gateway/server/access.story",
-    edit("extras/gateway/server/access", 'toRead = () => unlessTrusted("readers")', "toRead = () => undefined"),
+    edit("extras/gateway/server/access", 'toRead = () => unlessKeyed("readers")', "toRead = () => undefined"),
   ),
   promise("submitters guards the table", "lib/validator/machine/mempool/submitters", "submitters: not enforced"),
   promise(

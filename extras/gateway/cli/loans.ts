@@ -6,7 +6,6 @@ import type { KeptChild, ParentLink } from "@/lib/cli/keepChild";
 import { handOn } from "@/lib/server/front/forward";
 import { forwardSocket } from "@/lib/server/front/forwardSocket";
 import type { LoanEvent } from "@/lib/server/http/gatewayLink";
-import { markLocal } from "@/lib/server/http/local";
 import type { FromGateway, ToGateway } from "./messages";
 
 export interface Loans {
@@ -58,11 +57,9 @@ export function takeLoans(server: ParentLink<FromGateway, ToGateway>, gateway: G
   const { hostname, port } = new URL(origin);
   const place = { host: hostname.replace(/^\[|\]$/g, ""), port: Number(port || 80), pass };
   const forward: Lender["forward"] = (request, response) => {
-    markLocal(request, pass);
     handOn({ place }, request.socket.remoteAddress ?? "", request, response);
   };
   const forwardHandshake: Lender["forwardHandshake"] = (request, socket, head) => {
-    markLocal(request, pass);
     forwardSocket(place, request.socket.remoteAddress ?? "", { request, socket, head });
   };
   server.onMessage((message, socket) => {

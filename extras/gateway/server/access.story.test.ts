@@ -5,7 +5,7 @@ import { text } from "node:stream/consumers";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from "vitest";
 import { WebSocket } from "ws";
 import { testGenesis } from "@/extras/ethereum/chain/testing/testChain";
-import { type Served, sendRaw, serveOverSockets, WAYS } from "@/extras/gateway/testing/sockets";
+import { type Served, serveOverSockets, WAYS } from "@/extras/gateway/testing/sockets";
 import { startTestGateway, type TestGateway } from "@/extras/gateway/testing/testGateway";
 import { assert } from "@/lib/base/assert";
 import { PRESETS, unboundedParams } from "@/lib/protocol/chain/params";
@@ -150,49 +150,30 @@ describe.each(WAYS)("at the %s's port, a table with readers", (way) => {
     expect(await (await connect(port, WITH_KEY)).ask(READ)).toContain("result");
   });
 
-  test("serves only this machine while no keys are set", async () => {
-    const port = (await serve({ origins: "*" }))[way];
-    const path = pathOf("/blocks/1");
-    for (const headers of [{}, { host: "localhost:1" }, { origin: "http://localhost:5173" }]) {
-      expect(await statusOf(port, path, headers)).toBe(200);
-      await connect(port, headers);
-    }
-    for (const headers of [
-      VISITOR,
-      { "x-forwarded-for": "127.0.0.1" },
-      { "x-forwarded-proto": "https" },
-      { forwarded: "for=127.0.0.1" },
-      { "x-real-ip": "192.0.2.1" },
-      { via: "1.1 proxy" },
-      { host: "table.example" },
-      { origin: "https://site.example" },
-      { "sec-fetch-site": "cross-site" },
-      { ...VISITOR, "x-roundtable-local": "1" },
-      { "x-roundtable-client": "guess 127.0.0.1", "x-roundtable-local": "1" },
-    ]) {
-      expect(await statusOf(port, path, headers), JSON.stringify(headers)).toBe(401);
-      await expect(connect(port, headers)).rejects.toThrow("401");
-    }
-    expect(await text(sendRaw(port, `GET ${path} HTTP/1.0\r\nhost: 127.0.0.1\r\n\r\n`))).toMatch(/^HTTP\S+ 401/);
-    expect(await statusOf((await serve({ hasProxy: true }))[way], path)).toBe(401);
+  test("serves no client while no keys are set, because a proxy's visitor can look like a local program", async () => {
+    const port = (await serve())[way];
+    for (const { path, body } of await tableEndpoints()) expect(await statusOf(port, path, {}, body), path).toBe(401);
+    expect(await text(await open(port, pathOf("/blocks/1"), WITH_KEY))).toContain("must set API_KEYS");
+    await expect(connect(port)).rejects.toThrow("401");
   });
 });
 
 test("a table with submitters lets a visitor read, but not submit, also on a socket that was open before", async () => {
   await amend("readers", "any");
   const { "web server": port } = await serve();
-  const { ask } = await connect(port, VISITOR);
+  const { ask } = await connect(port);
   expect(await ask(SEND)).not.toContain("API key");
   await amend("submitters", "listed");
   for (const { path, body } of await tableEndpoints())
-    expect((await statusOf(port, path, VISITOR, body)) === 401, path).toBe(body !== undefined);
+    expect((await statusOf(port, path, {}, body)) === 401, path).toBe(body !== undefined);
   for (const call of [SEND, `[${READ},${SEND}]`, callOf("roundtable_requestFunds"), callOf("eth_ofTomorrow")]) {
-    expect(await statusOf(port, pathOf("/rpc"), VISITOR, call), call).toBe(401);
+    expect(await statusOf(port, pathOf("/rpc"), {}, call), call).toBe(401);
     expect(await ask(call)).toContain("submitting requires an API key");
   }
   expect(await ask(READ)).toContain("result");
-  expect(await statusOf(port, pathOf("/rpc"), VISITOR, READ)).toBe(200);
-  expect(await statusOf(port, pathOf("/transactions"), {}, '{"text":"from this machine"}')).toBe(202);
+  expect(await statusOf(port, pathOf("/rpc"), {}, READ)).toBe(200);
+  const { "web server": keyed } = await serve(KEYS);
+  expect(await statusOf(keyed, pathOf("/transactions"), WITH_KEY, '{"text":"with a key"}')).toBe(202);
 });
 
 test("the gateway's own port refuses a host name that a web site could have pointed at loopback", async () => {

@@ -1,6 +1,6 @@
 /**
  * P19, P42: who may use a table that lists its readers or submitters. The gateway holds a listed key, and lends it only to
- * clients with an API key or, while it has no API keys, to clients on its own machine.
+ * clients with an API key. A loopback address proves nothing, because the visitors of a proxy have one too.
  */
 import { requestsIn } from "@/extras/ethereum/rpc/jsonRpc";
 import { type ApiRefusal, refuse } from "@/extras/gateway/problems";
@@ -9,7 +9,6 @@ import type { GatewayTable } from "@/extras/gateway/table";
 import { isNamed } from "@/extras/gateway/tables";
 import { credentialOf } from "@/lib/server/http/credential";
 import { isRpcUrl } from "@/lib/server/http/gatewayLink";
-import { isLocalClient } from "@/lib/server/http/local";
 import { type AppDeps, SEND_KEY, SEND_RPC_KEY } from "./admission";
 import type { RequestHead } from "./limits";
 
@@ -33,35 +32,30 @@ export function accessOf({ tables, settings }: AppDeps, request: RequestHead, na
     return (table?.archive?.config.params[list] ?? table?.observer.view().table?.params[list]) !== undefined;
   }
 
-  function unlessTrusted(list: "readers" | "submitters"): ApiRefusal | undefined {
-    if (!hasList(list)) return undefined;
+  function unlessKeyed(list: "readers" | "submitters"): ApiRefusal | undefined {
+    if (!hasList(list) || holderOf(settings, credentialOf(request)) !== null) return undefined;
     const hasKeys = settings.keys.size > 0;
-    const isTrusted = hasKeys
-      ? holderOf(settings, credentialOf(request)) !== null
-      : !settings.hasProxy && isLocalClient(request, settings.frontPass);
-    if (isTrusted) return undefined;
     const action = list === "readers" ? "every request" : "submitting";
     const remedy = hasKeys ? (isRpcUrl(request.url ?? "") ? SEND_RPC_KEY : SEND_KEY) : SET_KEYS;
     return refuse("unauthorized", `the table lists its ${list}, so ${action} requires an API key: ${remedy}`);
   }
 
-  const toRead = () => unlessTrusted("readers");
+  const toRead = () => unlessKeyed("readers");
   return {
     isPrivate: () => hasList("readers"),
     toRead,
     // A node that is not a reader gets no link, so it cannot submit either.
-    toSubmit: () => toRead() ?? unlessTrusted("submitters"),
+    toSubmit: () => toRead() ?? unlessKeyed("submitters"),
     toCall(text) {
       const unread = toRead();
       if (unread !== undefined) return unread;
-      const refusal = unlessTrusted("submitters");
+      const refusal = unlessKeyed("submitters");
       return refusal && requestsIn(text).some(({ method }) => !isRead(method)) ? refusal : undefined;
     },
   };
 }
 
-const SET_KEYS =
-  "until its operator sets API_KEYS, the gateway allows only clients on its own machine, without a proxy";
+const SET_KEYS = "the gateway has none, so its operator must set API_KEYS and give you one";
 
 /** Any other method counts as a submission, so that a new method is closed by default. */
 const isRead = (method: string): boolean => READ_PREFIX.test(method) || READ_METHODS.has(method);

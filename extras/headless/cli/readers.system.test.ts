@@ -15,6 +15,8 @@ import { openWorkspace, type Workspace } from "@/tools/harness/workspace";
 
 const PATIENCE = { timeout: 90_000, interval: 200 };
 const authorization = `Basic ${btoa("ada:lemons")}`;
+const API_KEY = "made-up-for-this-test";
+const headers = { authorization: `Bearer ${API_KEY}`, "content-type": "application/json" };
 const running = new Set<Headless>();
 let workspace: Workspace;
 let server: Awaited<ReturnType<typeof serveSignaling>>;
@@ -44,7 +46,7 @@ async function start(name: string, options: Partial<HeadlessOptions> = {}): Prom
 /** Supervised, because the validators close these links, and native WebRTC can crash if that happens during a send. */
 function run(command: "validator" | "gateway", name: string, ...args: string[]) {
   const link = `${server.url.replace("//", "//ada:lemons@")}/r/${roomCode}`;
-  return startPeer(workspace, command, name, ["--room", link, ...args], { stderr: "keep" });
+  return startPeer(workspace, command, name, ["--room", link, ...args], { env: { API_KEYS: `app=${API_KEY}` }, stderr: "keep" });
 }
 
 async function keyFile(name: string) {
@@ -90,7 +92,7 @@ test("once a table restricts reading, only validators and nodes with a listed or
   await gateway.line(new RegExp(`not-reader: .*add the key ${ofGateway.key} as a reader`));
   await until(() => expect(guests()).toEqual([]));
   // The gateway could never pass a transaction on, so it accepts none.
-  const submission = { method: "POST", headers: { "content-type": "application/json" }, body: '{"text":"lost"}' };
+  const submission = { method: "POST", headers, body: '{"text":"lost"}' };
   const refusals = [await fetch(`${url}/transactions`, submission), await fetch(new URL("../ready", `${url}`))];
   expect(await Promise.all(refusals.map((response) => response.json()))).toMatchObject([
     { status: 503, detail: expect.stringContaining("do not accept this gateway's key") },
@@ -105,10 +107,9 @@ test("once a table restricts reading, only validators and nodes with a listed or
   expect(stateOf(former).view).toMatchObject({ seat: null, tip: { height: removedAt } });
   // It may have served an observer before it knew the list of readers. Such a link ends 5 seconds later.
   await until(() => expect(stateOf(former).view.peers).toEqual([]));
-  const gatewayTip = () => fetch(`${url}`).then(async (response) => (await response.json()).tip?.height, String);
+  const gatewayTip = () => fetch(`${url}`, { headers }).then(async (response) => (await response.json()).tip?.height, String);
   await gateway.until("a block after the listing", async () => (await gatewayTip()) > listedAt);
-  // The gateway has no API keys, so it serves this machine, but no visitor of a proxy.
-  expect((await fetch(`${url}/blocks/${listedAt}`, { headers: { "x-forwarded-for": "192.0.2.1" } })).status).toBe(401);
+  expect((await fetch(`${url}/blocks/${listedAt}`)).status).toBe(401);
   await agree(validators, (seats) => seats.amend({ revokeReaders: [ofGateway.key] }));
   await until(() => expect(guests()).toEqual([]));
 

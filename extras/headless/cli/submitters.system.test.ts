@@ -19,6 +19,7 @@ vi.mock("@/lib/validator/machine/state/submitters", async (original) => ({
 const PATIENCE = { timeout: 90_000, interval: 200 };
 const PASSWORD = `Basic ${btoa("ada:lemons")}`;
 const API_KEY = "made-up-for-this-test";
+const API_KEYS = `ops=${API_KEY}`;
 
 const workspace = openWorkspace("submitters");
 const server = await serveSignaling(PASSWORD);
@@ -84,14 +85,14 @@ describe("at a table that restricts who may submit", { timeout: 4 * PATIENCE.tim
       const stranger = run("validator", code, ["--watch", "--stdin", "--json"]);
       stranger.say("no key");
       await stranger.line(/"event":"refused","code":"not-submitter"/);
-      const strangeGateway = run("gateway", code, ["--key", unlisted.path]);
-      expect(await post(strangeGateway, "unlisted key")).toMatchObject({ status: 403, code: "not-submitter" });
+      const strangeGateway = run("gateway", code, ["--key", unlisted.path], { API_KEYS });
+      expect(await post(strangeGateway, "unlisted key", API_KEY)).toMatchObject({ status: 403, code: "not-submitter" });
       // Their link has no network ID. The founder's has none either, but the founder has signed the genesis.
       await strangeGateway.line(/--room has no network ID/);
       expect(stranger.err.join()).toContain("--room has no network ID");
       expect(validator.err.join()).not.toContain("network ID");
 
-      const env = { GATEWAY_KEY_FILE: listed.path, API_KEYS: `ops=${API_KEY}` };
+      const env = { GATEWAY_KEY_FILE: listed.path, API_KEYS };
       const gateway = run("gateway", code, [], env);
       expect(await post(gateway, "no API key")).toMatchObject({ status: 401 });
       expect((await fetch(`${(await gateway.line(/The gateway is ready: (\S+)/))[1]}/blocks/1`)).status).not.toBe(401);

@@ -43,7 +43,7 @@ export async function listen(
     return err(listenFailure(failure as NodeJS.ErrnoException, hostname, wanted, hint));
   }
   const { address, port } = server.address() as AddressInfo;
-  // With another name for loopback, such as the host name on Debian, a client would not count as local (lib/server/http/local.ts).
+  // With another name for loopback, such as the host name on Debian, clients would demand a network ID, as from a remote server.
   const name = isLoopback(address) && !isLoopback(hostname) ? address : hostname;
   const origin = originOfAddress(isEveryInterface(name) ? "127.0.0.1" : name, port);
   exemptFromProxy(origin);

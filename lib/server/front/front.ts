@@ -26,7 +26,7 @@ import {
 } from "@/lib/server/http/exchange";
 import { CLIENT_HEADER, isForGateway, withoutRpcAlias } from "@/lib/server/http/gatewayLink";
 import { FORWARDED } from "@/lib/server/http/lending";
-import { createHostCheck, DECLARE_PROXY, markLocal } from "@/lib/server/http/local";
+import { createHostCheck, DECLARE_PROXY } from "@/lib/server/http/local";
 import { SECURITY_HEADERS } from "@/lib/server/http/policy";
 import {
   respondToClientError,
@@ -213,7 +213,6 @@ async function toGateway({ gateway }: Hub, address: string, request: IncomingMes
  */
 function identifyClient({ trustsProxy, hub }: Front, request: IncomingMessage): string {
   const { headers, socket } = request;
-  markLocal(request, hub.gateway?.place?.pass);
   const isProxied = FORWARDED.some((name) => headers[name] !== undefined);
   for (const name of FORWARDED) {
     const isKept = trustsProxy || name === "x-forwarded-host" || name === "x-forwarded-proto";

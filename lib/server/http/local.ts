@@ -1,42 +1,15 @@
 /**
- * What a loopback connection proves. A proxy's visitors also come from loopback, and so do the pages that a browser on this
- * machine has loaded from other sites, which can point their own name at loopback (DNS rebinding).
+ * Keeps web sites away from a port on loopback. A browser on this machine can reach that port, and a site can point its own name
+ * at loopback (DNS rebinding). These checks grant no rights, because the visitors of a proxy pass them too.
  */
 import type { IncomingHttpHeaders } from "node:http";
 import { isIP, type Server } from "node:net";
 import { isLoopback } from "@/lib/base/loopback";
 import { type Refusal, refuse } from "@/lib/network/signaling/problem";
-import { CLIENT_HEADER, forwardedClient } from "./gatewayLink";
 import { logRefusedSite } from "./refusedSites";
 
 interface Head {
-  readonly httpVersion?: string;
   readonly headers: IncomingHttpHeaders;
-  readonly socket?: { readonly remoteAddress?: string | undefined };
-}
-
-/** Counts only together with the pass in {@link CLIENT_HEADER}. */
-const LOCAL_HEADER = "x-roundtable-local";
-const PROXY_HEADER = /^(forwarded|via|x-forwarded-.*|x-real-ip|.*-(client|connecting)-ip)$/;
-
-/**
- * Whether a program or a page of this machine has sent the request, with no sign of a proxy.
- * @param pass the secret that the web server and its gateway share
- */
-export function isLocalClient(request: Head, pass: string | null | undefined): boolean {
-  const { headers, httpVersion, socket } = request;
-  if (headers[CLIENT_HEADER] !== undefined)
-    return forwardedClient(headers, pass) !== undefined && headers[LOCAL_HEADER] === "1";
-  if (!isLoopback(socket?.remoteAddress ?? "") || !isLoopback(hostnameOf(headers.host))) return false;
-  // A bare `proxy_pass` of nginx adds no header and rewrites Host, but it speaks HTTP/1.0.
-  if (httpVersion === "1.0" || Object.keys(headers).some((name) => PROXY_HEADER.test(name))) return false;
-  return headers.origin === undefined ? headers["sec-fetch-site"] !== "cross-site" : isUsersOwn(headers.origin);
-}
-
-/** Notes the result of {@link isLocalClient} for the server's other process. Call this before any header is changed. */
-export function markLocal(request: Head, pass: string | null | undefined): void {
-  if (isLocalClient(request, pass)) request.headers[LOCAL_HEADER] = "1";
-  else delete request.headers[LOCAL_HEADER];
 }
 
 const EXTENSIONS = ["chrome-extension:", "moz-extension:", "safari-web-extension:"];
