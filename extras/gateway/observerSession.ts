@@ -30,6 +30,8 @@ export interface ObserverSession extends Pick<SessionApi, "status" | "view" | "o
   isDurable(): boolean;
   /** P42: true while the validators refuse to link with this node. */
   isTurnedAway(): boolean;
+  /** Calls `run` whenever a validator of the known set refuses to link. Returns how to stop. */
+  onRefusal(run: () => void): () => void;
   /** Whether a validator is in the room or linked; null until the session has joined the room. */
   hasSeat(): boolean | null;
   close(): Promise<void>;
@@ -93,6 +95,8 @@ export async function openObserverSession(
       const { unlisted, view } = session.store.getState();
       return unlisted !== null && view.peers.every(({ seat }) => seat === null);
     },
+    onRefusal: (run) =>
+      session.store.subscribe(({ refusalCount }, before) => (refusalCount > before.refusalCount ? run() : undefined)),
     hasSeat() {
       const { room, members, networkId, view } = session.store.getState();
       if (view.peers.some(({ seat }) => seat !== null)) return true;

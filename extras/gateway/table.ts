@@ -12,6 +12,7 @@ import type { SignedGenesis } from "@/lib/protocol/chain/signedGenesis";
 import type { ArchivableBlock, TableArchive } from "./archive/archive";
 import { LISTED_MS, type PendingEntry, type PendingList } from "./archive/pending";
 import {
+  type Archiving,
   type ArchivingDeps,
   catchUp,
   createArchiving,
@@ -73,6 +74,8 @@ export interface GatewayTable {
    * the observer cannot find out whether they are final.
    */
   isCutOff(): boolean;
+  /** P42: whether a validator has turned a gateway away since the archive's last block, so that the archive may lack the list of readers. */
+  isRefused(): boolean;
   /** What is wrong with this table at present. */
   failures(): Readonly<Record<TableFailure, boolean>>;
   /** Opens the archive of a verified record, if none is open. Resolves after the first try; later ones follow. */
@@ -140,11 +143,8 @@ export function createTable(deps: TableDeps): GatewayTable {
     archived: (height) => untilArchived(archiving, height),
     catchUp: () => catchUp(archiving),
     isCutOff: () => isCutOff,
-    failures: () => ({
-      halted: archiving.isHalted,
-      observer: observer.error() !== null,
-      archive: archiving.error !== null,
-    }),
+    isRefused: trackRefusals(() => table, deps),
+    failures: () => failuresOf(archiving),
     submit(txs, untilMs, client) {
       const { outcomes, withdraw } = unlessEnded(table, txs, (rest) => submitRequest(rest, untilMs, client));
       const reported = outcomes.then(async (all) => {
@@ -187,6 +187,25 @@ export function createTable(deps: TableDeps): GatewayTable {
         .then(evm.start),
   );
   return table;
+}
+
+const failuresOf = ({ isHalted, error, deps }: Archiving): Record<TableFailure, boolean> => ({
+  halted: isHalted,
+  observer: deps.observer.error() !== null,
+  archive: error !== null,
+});
+
+/** Notes the refusals that the observer gets, and returns {@link GatewayTable.isRefused}. */
+function trackRefusals(tableOf: () => GatewayTable, { observer, archive: { refusals } }: TableDeps): () => boolean {
+  observer.onRefusal(() => {
+    const { networkId, archive } = tableOf();
+    // The archive logs its own faults.
+    if (networkId !== null) refusals.note(networkId, archive?.tipTimeMs ?? 0).catch(() => undefined);
+  });
+  return () => {
+    const { networkId, archive } = tableOf();
+    return networkId !== null && refusals.isAfter(networkId, archive?.tipTimeMs ?? 0);
+  };
 }
 
 /** @param onGone gets the transactions that are final, have expired or can no longer be sent */

@@ -14,6 +14,7 @@ import { type SignedGenesis, signedGenesisCodec } from "@/lib/protocol/chain/sig
 import { bytesOf, type Database, openShared, openSqlite, type StorageOptions } from "./database";
 import { createInventory, type Inventory } from "./inventory";
 import { createPendingList, type PendingList } from "./pending";
+import { createRefusals, type Refusals } from "./refusals";
 import { Gap, openTable, type TableArchive } from "./tableArchive";
 import { type ArchivableBlock, Contradiction } from "./writes";
 
@@ -32,6 +33,7 @@ export interface Archive {
   /** Null for a SQLite file, which belongs to one gateway. */
   readonly pending: PendingList | null;
   readonly inventory: Inventory;
+  readonly refusals: Refusals;
   readonly status: DatabaseStatus;
   close(): Promise<void>;
 }
@@ -57,9 +59,11 @@ export async function openArchive(
     : openShared(url, { log, timing }));
   const { database } = storage;
   const inventory = createInventory(storage);
+  const refusals = createRefusals(storage);
   return {
     records: (of) => readRecords(database, of),
     async open(signedGenesis) {
+      await refusals.follow();
       const table = await openTable(storage, signedGenesis);
       // A full or read-only database must still serve the table. The next start tries again.
       if (isOfServer) await inventory.markHosted(networkIdOf(signedGenesis.genesis)).catch(() => undefined);
@@ -68,8 +72,12 @@ export async function openArchive(
     isEmpty: async () => (await database.selectFrom("tables").select("room").limit(1).executeTakeFirst()) === undefined,
     pending: url === undefined ? null : createPendingList(database),
     inventory,
+    refusals,
     status: storage.health,
-    close: storage.close,
+    close() {
+      refusals.close();
+      return storage.close();
+    },
   };
 }
 

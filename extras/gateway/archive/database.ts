@@ -57,6 +57,8 @@ export interface ArchiveTables {
   readonly anchors: { readonly network_id: Stored; readonly height: number; readonly steps: Stored };
   /** The tables that are no longer served (extras/gateway/deletion.ts). */
   readonly deletions: { readonly network_id: Stored; readonly room: string; readonly deleted_ms: number };
+  /** When the validators last turned a gateway away (refusals.ts). */
+  readonly refusals: { readonly network_id: Stored; readonly refused_ms: number };
   /** Nodes of the Merkle log (lib/protocol/merkle/tiles.ts). */
   readonly tiles: { readonly network_id: Stored; readonly level: number; readonly idx: number; readonly bytes: Stored };
 }
@@ -252,6 +254,7 @@ const SCHEMA: Schema<ArchiveTables> = {
     "tiles",
     "anchors",
     "deletions",
+    "refusals",
     "transactions_by_id",
     "transactions_by_namespace",
     "pending",
@@ -343,6 +346,12 @@ async function createTables(
     .addColumn("network_id", bytes, (column) => column.primaryKey())
     .addColumn("room", "text", (column) => column.notNull())
     .addColumn("deleted_ms", "bigint", (column) => column.notNull())
+    .execute();
+  await schema
+    .createTable("refusals")
+    .ifNotExists()
+    .addColumn("network_id", bytes, (column) => column.primaryKey())
+    .addColumn("refused_ms", "bigint", (column) => column.notNull())
     .execute();
   const index = (name: string, columns: ("network_id" | "tx_id" | "namespace" | "log_index")[]) =>
     isMissing(name) && schema.createIndex(name).ifNotExists().on("transactions").columns(columns).execute();

@@ -94,6 +94,7 @@ const BATCH_COLUMNS: Record<Exclude<keyof ArchiveTables, "deletions">, string> =
   tiles: "idx",
   anchors: "height",
   blocks: "height",
+  refusals: "refused_ms",
   tables: "room",
 };
 /** A statement on SQLite holds up the writes of all other tables. */

@@ -45,7 +45,7 @@ test.skipIf(POSTGRES_FOLDER === undefined)(
     const server = await startPostgres({ fsync: "off" });
     onTestFinished(() => server.remove());
     await start(server.url);
-    await runSql(server.url, "drop table deletions, hosted, remotes");
+    await runSql(server.url, "drop table deletions, hosted, refusals, remotes");
     await runSql(server.url, "create role app login");
     for (const what of ["schema", "all tables in schema"])
       await runSql(server.url, `grant all on ${what} public to app`);

@@ -115,7 +115,8 @@ test("a list of readers ends the streams and sockets of clients without a key, a
 
   await amend("readers", "listed");
   expect(await statusOf(port, pathOf("/blocks/1"))).toBe(401);
-  const { id } = await gateway.emit<{ id: string }>("/transactions?wait=final", { text: "for members" });
+  const sent = await open(port, pathOf("/transactions?wait=final"), WITH_KEY, '{"text":"for members"}');
+  const { id } = JSON.parse(await text(sent));
   await vi.waitFor(() => expect(told).toContain(id), 30_000);
   expect((await heard).join()).not.toContain(id);
   socket.send(READ);
@@ -174,6 +175,19 @@ test("a table with submitters lets a visitor read, but not submit, also on a soc
   expect(await statusOf(port, pathOf("/rpc"), {}, READ)).toBe(200);
   const { "web server": keyed } = await serve(KEYS);
   expect(await statusOf(keyed, pathOf("/transactions"), WITH_KEY, '{"text":"with a key"}')).toBe(202);
+});
+
+test("a validator's refusal closes the table as a list of readers does, also on an open socket", async () => {
+  await amend("readers", "any");
+  const { "web server": port } = await serve(KEYS);
+  const { socket } = await connect(port);
+  const isRefused = vi.spyOn(gateway.table, "isRefused").mockReturnValue(true);
+  onTestFinished(() => isRefused.mockRestore());
+  for (const { path, body } of await tableEndpoints()) expect(await statusOf(port, path, {}, body), path).toBe(401);
+  await expect(connect(port)).rejects.toThrow("401");
+  socket.send(READ);
+  expect((await once(socket, "close"))[0]).toBe(1008);
+  expect(await statusOf(port, pathOf("/blocks/1"), WITH_KEY)).toBe(200);
 });
 
 test("the gateway's own port refuses a host name that a web site could have pointed at loopback", async () => {

@@ -29,6 +29,8 @@ export function accessOf({ tables, settings }: AppDeps, request: RequestHead, na
   /** Either the archive or the observer can be ahead of the other. */
   function hasList(list: "readers" | "submitters"): boolean {
     table ??= tables.all().find((each) => isNamed(each, name));
+    // A gateway that is no reader may never get the block that adds the list.
+    if (list === "readers" && table?.isRefused()) return true;
     return (table?.archive?.config.params[list] ?? table?.observer.view().table?.params[list]) !== undefined;
   }
 

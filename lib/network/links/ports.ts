@@ -41,8 +41,8 @@ export type MeshEvent =
   | ({ readonly type: "serverWay" } & RelayUse)
   /** The event stream may be dead: another connection has fallen silent, or (`isCertain`) the network has changed. */
   | { readonly type: "streamSuspect"; readonly isCertain: boolean }
-  /** P42: a validator has refused a dial because this node is no reader, and no other validator has a link with it. */
-  | { readonly type: "turnedAway" }
+  /** P42: the holder of `key` has refused a dial because this node is no reader, and no validator has a link with it. */
+  | { readonly type: "turnedAway"; readonly key: PublicKey }
   /** A peer has sent this verified presence over TCP, and has proved its session key (introductions.ts). */
   | { readonly type: "introduced"; readonly presence: Presence }
   /** A signal relayed by a neighbour: unparsed and unverified. */

@@ -117,5 +117,5 @@ function onTurnedAway(set: PeerSet, member: Member): void {
   postpone(dials, keyOf(member), deps.world.nowMs() + (TURNED_AWAY_MS * (1 + chance(deps.world))) / 2);
   // A peer that is behind may turn a reader away, which then has links to other validators.
   if (member.claimedKey !== null && liveConnections(set).every((each) => each.member.seatKey === null))
-    deps.emit({ type: "turnedAway" });
+    deps.emit({ type: "turnedAway", key: member.claimedKey });
 }

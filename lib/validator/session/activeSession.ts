@@ -293,9 +293,15 @@ export function followRefusals(store: TabStore, mesh: Pick<Mesh, "on">, key: Pub
     isPending = false;
     if (unlisted === null) store.setState({ unlisted: { key: key ?? null } });
   }
+  function onRefusal(sender: PublicKey): void {
+    isPending = true;
+    const { view, refusalCount } = store.getState();
+    if (view.table?.validators.some(({ signingKey }) => signingKey === sender))
+      store.setState({ refusalCount: refusalCount + 1 });
+  }
   const stops = [
     mesh.on((event) => {
-      if (event.type === "turnedAway") isPending = true;
+      if (event.type === "turnedAway") onRefusal(event.key);
       if (event.type === "linkUp" && event.seatKey !== null) isPending = false;
       if (isPending) showRefusal();
     }),

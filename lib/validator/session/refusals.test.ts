@@ -1,5 +1,6 @@
 /** P42: the mesh reports a refusal at once, while the view comes from the worker and lags on a busy machine. */
 import { expect, test } from "vitest";
+import { present } from "@/lib/base/assert";
 import type { PeerId } from "@/lib/base/peer";
 import type { MeshEvent } from "@/lib/network/links/ports";
 import type { PublicKey } from "@/lib/protocol/chain/ids";
@@ -10,6 +11,7 @@ import { createTabStore } from "./store";
 
 const LINKED = viewOf([{ type: "peerUp", peer: "ada", seat: 0, session: "ada" }]);
 const LINK_UP = { peer: "ada" as PeerId, session: "ada", seatKey: "ada" as PublicKey, direct: false };
+const OF_STRANGER = { type: "turnedAway", key: "mallory" as PublicKey } as const;
 
 function open() {
   const store = createTabStore({ ...initialState("7QK4MZ2X", "Eve", null), view: LINKED });
@@ -23,13 +25,14 @@ function open() {
     emit: (event: MeshEvent) => handle(event),
     show: (height: number, isLinked: boolean) =>
       store.setState({ view: { ...LINKED, tip: { ...LINKED.tip, height }, peers: isLinked ? LINKED.peers : [] } }),
+    count: () => store.getState().refusalCount,
     isUnlisted: () => store.getState().unlisted !== null,
   };
 }
 
 test("a tab reports denied read access only once it is connected to no validator", () => {
   const { emit, show, isUnlisted } = open();
-  emit({ type: "turnedAway" });
+  emit(OF_STRANGER);
   expect(isUnlisted()).toBe(false);
   show(0, false);
   expect(isUnlisted()).toBe(true);
@@ -38,7 +41,7 @@ test("a tab reports denied read access only once it is connected to no validator
 test("a tab stops reporting denied read access only after it reconnects and receives a new block", () => {
   const { emit, show, isUnlisted } = open();
   show(0, false);
-  emit({ type: "turnedAway" });
+  emit(OF_STRANGER);
   show(1, false);
   expect(isUnlisted()).toBe(true);
   show(1, true);
@@ -49,8 +52,20 @@ test("a tab stops reporting denied read access only after it reconnects and rece
 
 test("a tab does not show a denial of read access if it has connected to a validator since", () => {
   const { emit, show, isUnlisted } = open();
-  emit({ type: "turnedAway" });
+  emit(OF_STRANGER);
   emit({ type: "linkUp", ...LINK_UP });
   show(0, false);
   expect(isUnlisted()).toBe(false);
+});
+
+test("only a validator's refusals are counted, so a stranger cannot close a gateway's table", () => {
+  const { emit, show, count } = open();
+  show(0, false);
+  emit(OF_STRANGER);
+  expect(count()).toBe(0);
+  const key = present(LINKED.table?.validators[0], "a validator").signingKey;
+  for (const want of [1, 2]) {
+    emit({ type: "turnedAway", key });
+    expect(count()).toBe(want);
+  }
 });

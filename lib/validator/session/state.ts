@@ -51,6 +51,8 @@ export interface TabState {
   readonly trouble: UserError | null;
   /** P42: the validators turn this node away. `key` is what they would have to list; null if the node has no key. */
   readonly unlisted: { readonly key: PublicKey | null } | null;
+  /** How many of those refusals came from validators that this node knows. Any stranger can send the others. */
+  readonly refusalCount: number;
   readonly view: View;
   readonly left: boolean;
   /** Practice validators that run in this page. */
@@ -137,6 +139,7 @@ export const initialState = (roomCode: string, name: string, networkId: NetworkI
   relayUse: { sessions: [], error: null },
   trouble: null,
   unlisted: null,
+  refusalCount: 0,
   view: emptyView(null, null, { height: 0, id: "" as BlockId }),
   left: false,
   practice: 0,
