@@ -46,7 +46,10 @@ async function start(name: string, options: Partial<HeadlessOptions> = {}): Prom
 /** Supervised, because the validators close these links, and native WebRTC can crash if that happens during a send. */
 function run(command: "validator" | "gateway", name: string, ...args: string[]) {
   const link = `${server.url.replace("//", "//ada:lemons@")}/r/${roomCode}`;
-  return startPeer(workspace, command, name, ["--room", link, ...args], { env: { API_KEYS: `app=${API_KEY}` }, stderr: "keep" });
+  return startPeer(workspace, command, name, ["--room", link, ...args], {
+    env: { API_KEYS: `app=${API_KEY}` },
+    stderr: "keep",
+  });
 }
 
 async function keyFile(name: string) {
@@ -107,7 +110,8 @@ test("once a table restricts reading, only validators and nodes with a listed or
   expect(stateOf(former).view).toMatchObject({ seat: null, tip: { height: removedAt } });
   // It may have served an observer before it knew the list of readers. Such a link ends 5 seconds later.
   await until(() => expect(stateOf(former).view.peers).toEqual([]));
-  const gatewayTip = () => fetch(`${url}`, { headers }).then(async (response) => (await response.json()).tip?.height, String);
+  const gatewayTip = () =>
+    fetch(`${url}`, { headers }).then(async (response) => (await response.json()).tip?.height, String);
   await gateway.until("a block after the listing", async () => (await gatewayTip()) > listedAt);
   expect((await fetch(`${url}/blocks/${listedAt}`)).status).toBe(401);
   await agree(validators, (seats) => seats.amend({ revokeReaders: [ofGateway.key] }));
