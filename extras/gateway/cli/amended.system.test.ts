@@ -26,6 +26,7 @@ const PATIENCE = { timeout: 60_000, interval: 100 };
 const LONG = { timeout: 5 * PATIENCE.timeout, retry: 0 };
 const until = <T>(check: () => T) => vi.waitFor(check, PATIENCE);
 const authorization = `Basic ${btoa("ada:lemons")}`;
+const API_KEY = "made-up-for-this-test";
 const workspace = openWorkspace("amended-gateway");
 const server = await serveSignaling(authorization);
 const [port] = await freePorts(1);
@@ -77,7 +78,8 @@ async function startValidators(): Promise<void> {
 
 function startGateway() {
   const link = `${server.url.replace("//", "//ada:lemons@")}/r/${roomCode}#${networkId}`;
-  const launch = { env: { ...UNSUPERVISED, GATEWAY_PORT: String(port) }, stderr: "keep" } as const;
+  const env = { ...UNSUPERVISED, GATEWAY_PORT: String(port), API_KEYS: `app=${API_KEY}` };
+  const launch = { env, stderr: "keep" } as const;
   return startPeer(workspace, "gateway", "gateway", ["--room", link, "--key", ofGateway.path], launch);
 }
 
@@ -96,9 +98,9 @@ test(
   LONG,
   async () => {
     const key = ofGateway.identity.signingKey;
-    const client = createClient({ url, table: networkId });
+    const client = createClient({ url, table: networkId, key: API_KEY });
     const final = async (text: string) => client.waitForReceipt(await client.submit(text));
-    const transport = http(`${url}/api/v1/tables/${roomCode}/rpc`, { retryCount: 0 });
+    const transport = http(`${url}/api/v1/tables/${roomCode}/rpc?key=${API_KEY}`, { retryCount: 0 });
     const wallet = createWalletClient({ account, transport, pollingInterval: 100 }).extend(publicActions);
     const pay = () => wallet.sendTransaction({ chain: null, to: account.address, value: 1n });
     await startValidators();
