@@ -1,9 +1,4 @@
 "use client";
-/**
- * All final blocks, newest first, with runs of empty blocks folded.
- * Only visible lines are rendered and requested. The list does not move while the user
- * reads it or points at it; a button shows how many blocks have arrived meanwhile.
- */
 import { ArrowUp, ChevronsUpDown } from "lucide-react";
 import { type RefObject, useEffect, useRef, useState } from "react";
 import type { BlockLine } from "@/components/chain/selectors/blockLines";
@@ -23,6 +18,12 @@ import { useRowPx } from "@/components/ui/useRowPx";
 import { countOf } from "@/lib/base/format";
 import { describeTry } from "@/lib/page/selectors/finality";
 import { useTab, useView } from "@/lib/page/state/useTab";
+/**
+ * All final blocks, newest first, with runs of empty blocks folded.
+ * Only visible lines are rendered and requested. The list does not move while the user
+ * reads it or points at it; a button shows how many blocks have arrived meanwhile.
+ */
+import { roundInEra } from "@/lib/protocol/chain/era";
 import { asOf } from "@/lib/trace/selectors/pastSeats";
 import { seatName } from "@/lib/trace/selectors/rounds";
 import { BlockLink } from "./blockLink";
@@ -214,7 +215,10 @@ async function readRun(read: Reader, newest: number): Promise<ReadonlyMap<number
   const run = new Map<number, boolean>();
   for (let height = newest; height > Math.max(0, newest - RUN_BLOCKS_MAX); height--) {
     const block = await read(height).catch(() => null);
-    run.set(height, block !== null && isPlain(block.header.txCount, (block.certificate ?? block.header).round));
+    run.set(
+      height,
+      block !== null && isPlain(block.header.txCount, roundInEra((block.certificate ?? block.header).round)),
+    );
     if (!run.get(height)) break;
   }
   return run;

@@ -1,4 +1,5 @@
 "use client";
+
 /** The page of one block: its content, its rounds, its certificate, and its verification in this tab. */
 
 import { type ReactNode, useEffect, useState } from "react";
@@ -23,6 +24,7 @@ import { countOf } from "@/lib/base/format";
 import { amendedBy } from "@/lib/page/selectors/amendmentText";
 import { describePrunedBlock } from "@/lib/page/selectors/pruned";
 import { useParts, useTab, useView, useWholeView } from "@/lib/page/state/useTab";
+import { roundInEra } from "@/lib/protocol/chain/era";
 import type { BlockDetail } from "@/lib/protocol/chain/proof";
 import { presentUnknown } from "@/lib/trace/phase";
 import { isOnItsWay } from "@/lib/trace/selectors/catchUp";
@@ -197,7 +199,7 @@ function Draw({ detail, facts }: { readonly detail: BlockDetail; readonly facts:
   const beta = simulated ?? facts.beta;
   return (
     <Section title="The draw">
-      <DrawText table={table} draw={{ height: header.height, round: header.round, beta }} />
+      <DrawText table={table} draw={{ height: header.height, round: roundInEra(header.round), beta }} />
       <p className="mt-2 flex items-center gap-1 text-muted text-sm">
         VRF proof
         <span className="truncate font-mono text-xs">{`${proof.slice(0, 24)}…`}</span>

@@ -1,10 +1,11 @@
 "use client";
-/** The rounds of one height: the failed ones with their reasons, and the decided one. */
 import { Glyph } from "@/components/glyphs/glyph";
 import { Missing } from "@/components/inspect/missing";
 import { Section } from "@/components/inspect/rows";
 import { countOf } from "@/lib/base/format";
 import { useWholeView } from "@/lib/page/state/useTab";
+/** The rounds of one height: the failed ones with their reasons, and the decided one. */
+import { roundInEra } from "@/lib/protocol/chain/era";
 import type { BlockDetail } from "@/lib/protocol/chain/proof";
 import { failureOf } from "@/lib/trace/selectors/failure";
 import type { View } from "@/lib/trace/view";
@@ -13,7 +14,7 @@ export function BlockRounds({ detail }: { readonly detail: BlockDetail }) {
   const view = useWholeView();
   const { header, certificate } = detail;
   if (certificate === null) return null;
-  const decided = certificate.round;
+  const [proposed, decided] = [roundInEra(header.round), roundInEra(certificate.round)];
   return (
     <Section title={countOf(decided + 1, "round")}>
       <ol className="flex flex-col gap-1 text-sm">
@@ -22,7 +23,7 @@ export function BlockRounds({ detail }: { readonly detail: BlockDetail }) {
           <li key={round} className="flex min-h-7 items-center gap-2">
             <Glyph kind="failed" label="no block" />
             <span className="text-muted">round {round}</span>
-            <Reason view={view} height={header.height} round={round} isCarried={round >= header.round} />
+            <Reason view={view} height={header.height} round={round} isCarried={round >= proposed} />
           </li>
         ))}
         {decided > LISTED_MAX && <li className="text-faint">{`and ${decided - LISTED_MAX} more`}</li>}
@@ -30,9 +31,9 @@ export function BlockRounds({ detail }: { readonly detail: BlockDetail }) {
           <Glyph kind="final" label="decided" />
           <span className="text-muted">round {decided}</span>
           <span>
-            {header.round === decided
+            {proposed === decided
               ? countOf(certificate.signers.length, "finality vote")
-              : `${countOf(certificate.signers.length, "finality vote")}, block carried over from round ${header.round}`}
+              : `${countOf(certificate.signers.length, "finality vote")}, block carried over from round ${proposed}`}
           </span>
         </li>
       </ol>

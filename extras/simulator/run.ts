@@ -24,6 +24,7 @@ import { probeAmendments } from "./amendmentProbe";
 import { probeEnvelopes } from "./envelopeProbe";
 import { probeForgery } from "./forgeryProbe";
 import { probeHistory } from "./historyProbe";
+import { probeLostBranch } from "./lostBranchProbe";
 import { probe } from "./probe";
 import { probeStraggler } from "./stragglerProbe";
 
@@ -144,7 +145,9 @@ export function play(world: World): void {
     for (const untilMs of probeForgery(world)) advance(world, untilMs, () => false);
     observe.end(world);
   }
-  if (config.amendments !== undefined) for (const demand of probeAmendments(world)) enforce(world, demand);
+  if (config.amendments !== undefined && !config.amendments.loss?.branch)
+    for (const demand of probeAmendments(world)) enforce(world, demand);
+  for (const demand of probeLostBranch(world)) enforce(world, demand);
   if (config.envelopes !== undefined) for (const demand of probeEnvelopes(world)) enforce(world, demand);
 }
 

@@ -38,7 +38,7 @@ const slices = (count: number, commandOf: (k: number) => string): readonly strin
 
 /** About ten minutes of one slow CPU, where a run takes one or two seconds, and a Twins run a twentieth of that. */
 const SIM_SLICE =
-  "--pages --seeds 100 --twins 500 --changes 40 --histories 8 --windows 25 --envelopes 250 --forgeries 5 --states 3 --bridges 3 --amendments 20";
+  "--pages --seeds 100 --twins 500 --changes 40 --histories 8 --windows 25 --envelopes 250 --forgeries 5 --states 3 --bridges 3 --amendments 20 --revivals 20";
 /** The largest count in a slice, so that no seed runs twice. */
 const SIM_SLICE_SEEDS = 500;
 

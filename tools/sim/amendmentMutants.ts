@@ -87,7 +87,7 @@ export const AMENDMENT_MUTANTS: readonly Mutant[] = [
   ),
   bug(
     "revival: continues in a round with forgotten votes",
-    inReviving("({ round }) => round)) + 2", "({ round }) => round)) + 0"),
+    inReviving("roundInEra(round))) + 2", "roundInEra(round))) + 0"),
   ),
   bug(
     "revival: needs no request of a silent validator",

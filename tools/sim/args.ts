@@ -17,6 +17,7 @@ export interface SimPlan {
   readonly states: number;
   readonly bridges: number;
   readonly amendments: number;
+  readonly revivals: number;
   readonly twins: number;
   readonly forks: number;
   readonly sealings: number;
@@ -48,6 +49,7 @@ const BARE = {
   states: 8,
   bridges: 4,
   amendments: 28,
+  revivals: 12,
   twins: 480,
   everyEffect: 12,
 };
@@ -70,6 +72,7 @@ const KINDS = [
   "states",
   "bridges",
   "amendments",
+  "revivals",
   "twins",
   "forks",
   "sealings",
@@ -94,6 +97,7 @@ export const USAGE = helpText(
     ["--states <n>", "runs in which every host executes an Ethereum chain, signs its states and serves snapshots"],
     ["--bridges <n>", "like --states, with a Layer 1 whose endpoints lag, fail and lie"],
     ["--amendments <n>", "runs in which operators amend a table, remove members, rotate keys and revive the table"],
+    ["--revivals <n>", "runs in which a revival loses final blocks, and nodes return with them"],
     ["--twins <n>", "runs in which a seat's key is used twice at once"],
     ["--forks <n>", `runs with more liars than the protocol tolerates (default 40 from ${CAMPAIGN_SEEDS} seeds on)`],
     [
@@ -109,7 +113,7 @@ export const USAGE = helpText(
     ["--json", "print the figures as JSON"],
     ["--replay <file>", "repeat the run of a trace file and compare"],
   ],
-  `Without options: --seeds ${BARE.seeds} --changes ${BARE.changes} --windows ${BARE.windows} --envelopes ${BARE.envelopes} --forgeries ${BARE.forgeries} --states ${BARE.states} --bridges ${BARE.bridges} --amendments ${BARE.amendments} --twins ${BARE.twins} --effects ${BARE.everyEffect}.\n` +
+  `Without options: --seeds ${BARE.seeds} --changes ${BARE.changes} --windows ${BARE.windows} --envelopes ${BARE.envelopes} --forgeries ${BARE.forgeries} --states ${BARE.states} --bridges ${BARE.bridges} --amendments ${BARE.amendments} --revivals ${BARE.revivals} --twins ${BARE.twins} --effects ${BARE.everyEffect}.\n` +
     "Exit code: 0 no violation, 2 safety, 3 liveness, 4 assertion, 5 nondeterminism, 6 unreached situation, 64 wrong arguments.",
 );
 
@@ -129,6 +133,7 @@ export function parseSimArgs(args: readonly string[]): Result<SimPlan, string> {
         states: number,
         bridges: number,
         amendments: number,
+        revivals: number,
         twins: number,
         forks: number,
         sealings: number,
@@ -168,6 +173,7 @@ export function parseSimArgs(args: readonly string[]): Result<SimPlan, string> {
       states: bare ? BARE.states : count("states", 0),
       bridges: bare ? BARE.bridges : count("bridges", 0),
       amendments: bare ? BARE.amendments : count("amendments", 0),
+      revivals: bare ? BARE.revivals : count("revivals", 0),
       twins: bare ? BARE.twins : count("twins", 0),
       forks: count("forks", isCampaign ? 40 : 0),
       sealings: count("sealings", isCampaign ? Math.ceil(seeds / 10) : 0),

@@ -14,6 +14,7 @@ import { HISTORY_MUTANTS } from "./historyMutants";
 import { KEY_FILE_MUTANTS } from "./keyFileMutants";
 import { LIVENESS_MUTANTS } from "./livenessMutants";
 import { edit, type Mutant } from "./mutant";
+import { REVIVAL_MUTANTS } from "./revivalMutants";
 import { SEAT_MUTANTS } from "./seatMutants";
 import { SILENCE_MUTANTS } from "./silenceMutants";
 import { STATE_MUTANTS } from "./stateMutants";
@@ -129,12 +130,12 @@ export function writeTo(tables: MemoryTables, batch: WriteBatch): WriteResult {
     edits: [
       edit(
         "lib/protocol/consensus/rules",
-        "return allNullified(context.state, carriedFrom === null ? 0 :",
-        "return carriedFrom === null || allNullified(context.state,",
+        "return allNullified(context.state, carriedFrom,",
+        "return carriedFrom === null || allNullified(context.state, carriedFrom,",
       ),
       edit(
         "lib/protocol/consensus/rules",
-        "if (!allNullified(context.state, highest === null ? 0 :",
+        "if (!allNullified(context.state,",
         "if (highest !== null && !allNullified(context.state,",
       ),
     ],
@@ -194,13 +195,7 @@ export function writeTo(tables: MemoryTables, batch: WriteBatch): WriteResult {
   },
   {
     name: "halt on two certificates of one block",
-    edits: [
-      edit(
-        "lib/protocol/consensus/recovery/fork",
-        "if (held === null || held.blockId === certificate.blockId) return false;",
-        "if (held === null) return false;",
-      ),
-    ],
+    edits: [edit("lib/protocol/consensus/recovery/fork", "held.blockId === certificate.blockId || ", "")],
   },
   {
     name: "timer of another height obeyed",
@@ -272,8 +267,8 @@ export function writeTo(tables: MemoryTables, batch: WriteBatch): WriteResult {
     edits: [
       edit(
         "lib/protocol/consensus/recovery/respondToStatus",
-        "if (at.nullified !== null && !bitmapHas(status.nullified, round))",
-        "if (at.nullified !== null && !bitmapHas(status.nullified, round) && round + 1 >= current.round)",
+        "if (at.nullified !== null && !bitmapHas(status.nullified, roundInEra(round)))",
+        "if (at.nullified !== null && !bitmapHas(status.nullified, roundInEra(round)) && round + 1 >= current.round)",
       ),
     ],
   },
@@ -300,7 +295,7 @@ export function writeTo(tables: MemoryTables, batch: WriteBatch): WriteResult {
     edits: [
       edit(
         "lib/protocol/consensus/clock",
-        "Math.min(EXPONENT_MAX, baseStep + Math.max(tooShort, Math.floor((round - leaderless) / (f + 1))));",
+        "Math.min(EXPONENT_MAX, baseStep + Math.max(tooShort, Math.floor((roundInEra(round) - leaderless) / (f + 1))));",
         "Math.min(0, EXPONENT_MAX + baseStep + tooShort + f + leaderless);",
       ),
     ],
@@ -326,4 +321,5 @@ export function writeTo(tables: MemoryTables, batch: WriteBatch): WriteResult {
   ...STATE_MUTANTS,
   ...BRIDGE_MUTANTS,
   ...AMENDMENT_MUTANTS,
+  ...REVIVAL_MUTANTS,
 ];

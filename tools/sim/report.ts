@@ -49,6 +49,7 @@ export function jsonOf(plan: SimPlan, tally: Tally, seconds: number) {
     states: plan.states,
     bridges: plan.bridges,
     amendments: plan.amendments,
+    revivals: plan.revivals,
     twins: plan.twins,
     situations: plan.situations,
     runs: tally.runs,
@@ -101,6 +102,8 @@ function runCommandOf({ kind, seed, seats }: Failure): string {
       return `npm run sim -- --seeds 0 --bridges 1 --from ${seed}${nodes}`;
     case "amendment":
       return `npm run sim -- --seeds 0 --amendments 1 --from ${seed}${nodes}`;
+    case "revival":
+      return `npm run sim -- --seeds 0 --revivals 1 --from ${seed}${nodes}`;
     case "twins":
       return `npm run sim -- --seeds 0 --twins 1 --from ${seed}`;
     case "fork":
@@ -148,6 +151,7 @@ const KIND_NAMES: Readonly<Record<Part["kind"], string>> = {
   state: "Ethereum states",
   bridge: "bridge",
   amendment: "amendments",
+  revival: "lost branches",
   twins: "duplicated keys",
   fork: "forks",
   founding: "genesis signing",

@@ -45,11 +45,11 @@ export const SILENCE_MUTANTS: readonly Mutant[] = [
   },
   {
     name: "silent leader skipped in round 0 of a table for teaching",
-    edits: [edit(SILENT, "return round > 0 || ", "return round >= 0 || ")],
+    edits: [edit(SILENT, "(round) > 0 || ", "(round) >= 0 || ")],
   },
   {
     name: "silent leader awaited in round 1 of a table for teaching",
-    edits: [edit(SILENT, "return round > 0 || ", "return round > 1 || ")],
+    edits: [edit(SILENT, "(round) > 0 || ", "(round) > 1 || ")],
   },
   {
     name: "newly marked leader skipped in the clearing phase",
@@ -69,7 +69,7 @@ export const SILENCE_MUTANTS: readonly Mutant[] = [
   },
   {
     name: "silent leader skipped in round 16",
-    edits: [edit(SILENT, "current.round >= SKIPPED_ROUNDS_MAX", "current.round > SKIPPED_ROUNDS_MAX")],
+    edits: [edit(SILENT, ">= SKIPPED_ROUNDS_MAX", "> SKIPPED_ROUNDS_MAX")],
   },
   {
     name: "round that makes a silent mark excused",

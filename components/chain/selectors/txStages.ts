@@ -1,4 +1,5 @@
 /** The stages of a transaction on its way into the chain, with the times at which this tab saw them. */
+import { roundInEra } from "@/lib/protocol/chain/era";
 import type { TxId } from "@/lib/protocol/chain/ids";
 import { calledIn } from "@/lib/trace/selectors/names";
 import type { TraceEvent } from "@/lib/trace/trace";
@@ -48,7 +49,10 @@ export function txStages(
   };
   const words = {
     known: own === null ? "Reached this tab" : "Submitted here",
-    proposed: block === null ? "Proposed" : `Proposed by ${calledIn(validators, block.proposer)}, round ${block.round}`,
+    proposed:
+      block === null
+        ? "Proposed"
+        : `Proposed by ${calledIn(validators, block.proposer)}, round ${roundInEra(block.round)}`,
     attested: "Attested by a quorum",
     final: block === null ? "Final" : `Final in #${block.height}`,
   };

@@ -1,5 +1,7 @@
 /** A block for the Chain view: a line of the list, and what can be computed from its bytes without verifying them. */
+
 import { toHex } from "@/lib/base/bytes";
+import { roundInEra } from "@/lib/protocol/chain/era";
 import { headerCodec } from "@/lib/protocol/chain/header";
 import type { BlockDetail } from "@/lib/protocol/chain/proof";
 import { vrfProofToHash } from "@/lib/protocol/crypto/ecvrf";
@@ -33,7 +35,7 @@ export const rowOfDetail = ({
   timestampMs: header.timestampMs,
   proposer: header.proposer,
   txCount: header.txCount,
-  proposedRound: header.round,
+  proposedRound: roundInEra(header.round),
   signers: certificate?.signers ?? null,
   from: "reported",
 });

@@ -6,6 +6,7 @@
 import { amendmentsOf } from "@/extras/simulator/faults/amendmentSwarm";
 import { withBoundaries } from "@/extras/simulator/faults/boundaryLiar";
 import { forgeriesOf } from "@/extras/simulator/faults/forgerySwarm";
+import { revivalsOf } from "@/extras/simulator/faults/revivalSwarm";
 import { changesOf, envelopesOf, historyOf, swarmOf, windowsOf } from "@/extras/simulator/faults/seatingSwarm";
 import { type Broken, play, type RunResult, run } from "@/extras/simulator/run";
 import { createWorld } from "@/extras/simulator/world/build";
@@ -19,7 +20,7 @@ import { twinsOf } from "./twins";
 export interface Part {
   /**
    * Swarm seeds, validator set changes, runs about old blocks, runs of `--windows`, runs with envelopes or with a forged chain, runs
-   * about signed states, the bridge or amendments, Twins scenarios, crashes at an effect, planned forks, or foundings of a table.
+   * about signed states, the bridge, amendments or lost branches, Twins scenarios, crashes at an effect, planned forks, or foundings of a table.
    */
   readonly kind:
     | "swarm"
@@ -31,6 +32,7 @@ export interface Part {
     | "state"
     | "bridge"
     | "amendment"
+    | "revival"
     | "twins"
     | "effect"
     | "fork"
@@ -123,6 +125,7 @@ export function configFor(kind: Part["kind"], seed: number, seats: number | null
 
 function drawnConfig(kind: Part["kind"], seed: number, seats: number | null): SimConfig {
   if (kind === "amendment") return amendmentsOf(seed, seats ?? undefined);
+  if (kind === "revival") return revivalsOf(seed, seats ?? undefined);
   if (kind === "forgery") return forgeriesOf(seed, seats ?? undefined);
   if (kind === "window") return windowsOf(seed, seats ?? undefined);
   if (kind === "envelope") return envelopesOf(seed, seats ?? undefined);

@@ -143,6 +143,8 @@ export const FAULT_NAMES = [
   "survivors cut off",
   "absence during a revival",
   "crash during a revival",
+  "return from a lost branch",
+  "replay of a lost branch",
   ...STATE_LIES,
   "state of former validators",
   "wrong execution",

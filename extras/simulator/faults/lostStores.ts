@@ -67,7 +67,7 @@ function failBeside(world: World, leaver: number, lateMs: number): void {
 export function loseWhenCalm(world: World): void {
   const { oracle, operators, hosts, config } = world;
   const loss = config.amendments?.loss;
-  if (loss?.after !== "calm" || operators.hasFailed || world.healed || world.nowMs < loss.atMs) return;
+  if (loss?.after !== "calm" || loss.branch || operators.hasFailed || world.healed || world.nowMs < loss.atMs) return;
   const isKept = hosts.some(({ role, disk }) => role === "observer" && disk.blocks.length === oracle.chain.size);
   if (!isKept || (oracle.heights.get(oracle.chain.size + 1)?.slots.size ?? 0) > 0) return;
   operators.hasFailed = true;

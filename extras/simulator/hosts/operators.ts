@@ -3,6 +3,7 @@
  * validators one after another. They revive the table when their validator says that it is stuck. After healing they finish what
  * they have begun, and begin nothing new.
  */
+
 import { injectFault } from "@/extras/simulator/faults/draws";
 import { loseWhenCalm } from "@/extras/simulator/faults/lostStores";
 import { drawAmendment } from "@/extras/simulator/faults/motionDraws";
@@ -50,7 +51,7 @@ export function operate(world: World, number: number): void {
   if (!world.healed) agree(world, random, amendments);
   lieInRevival(world);
   if (haveAllAsked(world)) world.operators.askedAtMs ??= world.nowMs;
-  const able = world.hosts.filter(({ node, paused }) => node && paused === null);
+  const able = world.hosts.filter(({ node, paused, role }) => node && paused === null && role !== "returner");
   const host = able[integer(random, 0, Math.max(0, able.length - 1))];
   if (!host?.node) return;
   if (host.liar && amendments.loss === undefined && chance(random, SHARE.lie))

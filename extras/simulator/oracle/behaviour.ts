@@ -8,6 +8,7 @@ import { type Host, mark, type World } from "@/extras/simulator/world/world";
 import type { PeerId } from "@/lib/base/peer";
 import type { Status } from "@/lib/protocol/chain/status";
 import type { NodeEffect, NodeInput } from "@/lib/validator/machine/state/effect";
+import { inEra } from "./ownCodec";
 import { setOf } from "./setBooks";
 import { fail, hostBook } from "./state";
 
@@ -90,7 +91,7 @@ function judgeResponse(
   if (status.restFrom > current.height && current.phase.resting && current.decision === null && !isBelowCheckpoint)
     fail("P14", `host ${host.index} stays in idle mode at height ${current.height}, although ${from} has left it`);
   for (const [round, { nullified }] of current.rounds) {
-    if (nullified === null || ((status.nullified[round >> 3] ?? 0) >> (round & 7)) & 1) continue;
+    if (nullified === null || ((status.nullified[inEra(round) >> 3] ?? 0) >> (round & 7)) & 1) continue;
     const sent = says(({ type, ...rest }) => {
       if (type !== "certificate" || !("certificate" in rest)) return false;
       return rest.certificate.type === "nullify" && rest.certificate.round === round;

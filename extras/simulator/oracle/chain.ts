@@ -16,7 +16,7 @@ import { judgeAnswers } from "./answers";
 import { judgeCertificate } from "./certificates";
 import { judgeEnvelopes } from "./envelopes";
 import { stampOf } from "./ownAmendment";
-import { drawOf, idOfHeader, seedAfter } from "./ownCodec";
+import { drawOf, idOfHeader, inEra, seedAfter } from "./ownCodec";
 import { paramsAt, setAt } from "./setBooks";
 import { judgeExtension } from "./sets";
 import { fail } from "./state";
@@ -112,7 +112,7 @@ function settle(world: World, header: Header, txIds: readonly TxId[]): void {
   if (txIds.length === 0) mark(world, "an empty block became final");
   if (txIds.length === paramsAt(world, height).maxBlockTxs) mark(world, "a block was full");
   const decided = world.oracle.heights.get(height)?.certified;
-  if (round > 0 || decided?.has("nullify/0")) mark(world, "a height was decided after round 0");
+  if (inEra(round) > 0 || decided?.has("nullify/0")) mark(world, "a height was decided after round 0");
   if (
     decided !== undefined &&
     [...decided].some(([key]) => key.startsWith("finality/") && Number(key.slice(9)) > round)

@@ -8,7 +8,7 @@ import type { Height, Round, Seat } from "@/lib/protocol/chain/ids";
 import type { ProposalBundle } from "@/lib/protocol/chain/messages";
 import type { NodeNote } from "@/lib/validator/machine/state/effect";
 import { owesAnswer } from "./answers";
-import { drawOf, faultyMax, quorumOf } from "./ownCodec";
+import { drawOf, faultyMax, inEra, quorumOf } from "./ownCodec";
 import { paramsAt, seatAt, setAt, sizeAt } from "./setBooks";
 import { judgeSet } from "./sets";
 import { fail, freshHostBook, heightBook, hostBook } from "./state";
@@ -25,7 +25,7 @@ export function judgeEntry(world: World, host: Host, note: Entered): void {
   const { height, round, cause, deadlineMs } = note;
   const { roundMs, idleMs } = paramsAt(world, height);
   const idleExtraMs = note.idleMs - idleMs;
-  if (idleExtraMs !== 0 && (idleExtraMs !== IDLE_BLOCK_MS - idleMs || round > 0))
+  if (idleExtraMs !== 0 && (idleExtraMs !== IDLE_BLOCK_MS - idleMs || inEra(round) > 0))
     fail("L1", `round ${round} of height ${height} waits ${note.idleMs} ms for something to order`);
   const book = hostBook(world.oracle, host.index);
   const n = sizeAt(world, height);
@@ -43,13 +43,13 @@ export function judgeEntry(world: World, host: Host, note: Entered): void {
   // times the base length. With more than five seats it also doubles with every round that had a proposal. A round
   // whose leader was silent before does not count.
   const proposed = n > 5 ? [...entry.proposed].filter((earlier) => earlier < round).length : 0;
-  const doublings = Math.max(proposed, Math.floor((round - entry.skipped) / (f + 1)));
+  const doublings = Math.max(proposed, Math.floor((inEra(round) - entry.skipped) / (f + 1)));
   entry.baseStep ??= step < 4 ? step - doublings : null;
   // A round that failed while a validator was disconnected may not count.
   const linked = new Set([host.seat, ...[...(host.node?.core.peers.values() ?? [])].map(({ seat }) => seat)]);
   linked.delete(null);
   if (sameHeight && cause === "nullified" && linked.size < n) entry.excused++;
-  const least = Math.max(proposed, Math.floor(Math.max(0, round - entry.excused - entry.skipped) / (f + 1)));
+  const least = Math.max(proposed, Math.floor(Math.max(0, inEra(round) - entry.excused - entry.skipped) / (f + 1)));
   if (entry.baseStep !== null && (step > entry.baseStep + doublings || step < Math.min(4, entry.baseStep + least)))
     fail(
       "L1",
@@ -59,12 +59,12 @@ export function judgeEntry(world: World, host: Host, note: Entered): void {
     mark(world, "a seat jumped over rounds by a nullification");
   Object.assign(entry, { height, round, enteredAtMs: world.nowMs, deadlineMs });
   if (step === 4) mark(world, "a deadline was sixteen times the round");
-  if (round === 0 && step > 0) mark(world, "a height began with longer rounds");
+  if (inEra(round) === 0 && step > 0) mark(world, "a height began with longer rounds");
   if (cause === "attested") mark(world, "a seat jumped by an attestation certificate");
   if (cause === "roused") mark(world, "a table at rest was roused");
   if (cause === "grace") mark(world, "a seat went on after the grace");
-  if (round >= n) mark(world, "a round ≥ n was reached");
-  if (cause === "restart" && round > 0) mark(world, "a seat came back into a later round");
+  if (inEra(round) >= n) mark(world, "a round ≥ n was reached");
+  if (cause === "restart" && inEra(round) > 0) mark(world, "a seat came back into a later round");
   judgeSet(world, host, height);
   if (world.healed && isReliedOn(world, host, height)) noteEntry(world, host, note, idleExtraMs);
 }
@@ -143,7 +143,7 @@ function isGood(world: World, height: Height, round: Round): boolean {
   // A validator then asks for it with its Status at half its deadline (P13). That wait overlaps the proposer's own wait
   // for transactions. Idle mode must not extend it, because a validator that is not idle wakes the others.
   const { clearingMs, idleMs } = paramsAt(world, height);
-  const mayBeLost = round === 0 && height <= (world.oracle.healedAt?.height ?? 0) + 2;
+  const mayBeLost = inEra(round) === 0 && height <= (world.oracle.healedAt?.height ?? 0) + 2;
   const recoveredAtMs = Math.max(...all.map(({ atMs, endsAtMs, idleExtraMs }) => (atMs + endsAtMs - idleExtraMs) / 2));
   const last = Math.max(
     ...all.map(({ atMs }) => atMs),
@@ -172,7 +172,9 @@ function neededMs(world: World, height: Height, round: Round): number {
   const attested = [...heightBook(world.oracle, height).certified.keys()].some((key) => key.startsWith("attest/"));
   const mayHaveJunk = world.config.probe !== undefined;
   const fetches =
-    world.oracle.waiting > 0 || mayHaveJunk || (round > 0 && attested) ? faultyMax(sizeAt(world, height)) + 2 : 0;
+    world.oracle.waiting > 0 || mayHaveJunk || (inEra(round) > 0 && attested)
+      ? faultyMax(sizeAt(world, height)) + 2
+      : 0;
   const fetchMs = fetches * (RETRY_MS + 2 * delayMs(world));
   return (clearingMs + idleMs) / slowest + 4 * delayMs(world) + earlyMs + fetchMs;
 }
@@ -183,5 +185,6 @@ export function judgeDecision(world: World, note: Extract<NodeNote, { type: "fin
   if (oracle.healedAt === null || oracle.roundsToDecide !== null || note.tip.height !== oracle.healedAt.height + 1)
     return;
   const round = note.certificate?.round;
-  if (round !== undefined && !note.synced) oracle.roundsToDecide = Math.max(0, round - oracle.healedAt.round + 1);
+  if (round !== undefined && !note.synced)
+    oracle.roundsToDecide = Math.max(0, inEra(round) - inEra(oracle.healedAt.round) + 1);
 }

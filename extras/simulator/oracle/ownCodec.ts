@@ -94,7 +94,7 @@ export function drawOf(world: World, height: Height, round: Round): Draw | null 
   const { keys } = setAt(world.oracle, height);
   const n = keys.length;
   const fair = world.table.params.delegation === "fair";
-  const committer = fair ? (height - 1 + round) % n : round % (n - 1);
+  const committer = fair ? (height - 1 + inEra(round)) % n : inEra(round) % (n - 1);
   const alpha = concatBytes(
     ascii("rt/vrf/v1"),
     fromHex(world.table.networkId),
@@ -108,6 +108,9 @@ export function drawOf(world: World, height: Height, round: Round): Draw | null 
   const proposer = Number(BigInt(`0x${toHex(beta)}`) % BigInt(fair ? n : n - 1));
   return { committer, proposer, beta, proof: crypto.prove(key, alpha) };
 }
+
+/** P43: the number of a round within its era. */
+export const inEra = (round: Round): Round => round % 8_192;
 
 /** The seed that a height draws with. */
 function seedBefore({ oracle, table }: World, height: Height): Bytes | null {

@@ -15,7 +15,7 @@ import { keyAt, latestSet } from "./setBooks";
 
 /** A condition that must hold within a bound. */
 export interface Demand {
-  readonly invariant: "L4" | "L5" | "L6" | "L8" | "L9" | "L10" | "L13" | "L14" | "L15" | "L17" | "L18";
+  readonly invariant: "L4" | "L5" | "L6" | "L8" | "L9" | "L10" | "L13" | "L14" | "L15" | "L17" | "L18" | "L21";
   readonly ms: number;
   readonly blocks: number;
   readonly isMet: () => boolean;

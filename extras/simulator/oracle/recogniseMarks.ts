@@ -5,6 +5,7 @@ import { present } from "@/lib/base/assert";
 import type { NodeEffect, NodeInput, NodeNote } from "@/lib/validator/machine/state/effect";
 import { slotKey } from "@/lib/validator/storage/keys";
 import type { Mark } from "./marks";
+import { inEra } from "./ownCodec";
 import { hostBook } from "./state";
 
 const REASONS: readonly Mark[] = [
@@ -20,7 +21,7 @@ export function markNote(world: World, host: Host, note: NodeNote): void {
   switch (note.type) {
     case "proposed":
       if (note.carriedFrom !== null) mark(world, "a block was carried into a later round");
-      else if (note.round > 0) mark(world, "a fresh block was proposed after round 0");
+      else if (inEra(note.round) > 0) mark(world, "a fresh block was proposed after round 0");
       return;
     case "entered":
       if (note.cause === "nullified") count(world, "rounds nullified");

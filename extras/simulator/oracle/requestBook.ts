@@ -20,8 +20,8 @@ export interface RequestBook {
   readonly revivals: Set<string>;
   /** "height/seat/round/kind" of the slots that were filled in a store that is lost. */
   readonly forgotten: Set<string>;
-  /** "height/round" of the rounds that an opened revival treats as nullified. */
-  readonly skipped: Set<string>;
+  /** By height: the spans of rounds that an opened revival treats as nullified. */
+  readonly skipped: Map<Height, { readonly from: Round; readonly until: Round }[]>;
   /** By height: the round in which the newest opened revival continues. */
   readonly continued: Map<Height, Round>;
   /** `host/height/round`: the rounds that a host has entered by opening a revival. */
@@ -52,9 +52,15 @@ export interface AskedMotion {
   isStored: boolean;
 }
 
+/** The first round from this one on that no revival has skipped. */
+export function firstUnskipped(book: RequestBook, height: Height, round: Round): Round {
+  const span = book.skipped.get(height)?.find(({ from, until }) => from <= round && round < until);
+  return span === undefined ? round : firstUnskipped(book, height, span.until);
+}
+
 /** A revival ends with a change of the set, so it skips nothing at the first height of the new set. */
 export function endRevivals({ skipped, continued }: RequestBook, from: Height): void {
-  for (const round of skipped) if (round.startsWith(`${from}/`)) skipped.delete(round);
+  skipped.delete(from);
   continued.delete(from);
 }
 
@@ -67,7 +73,7 @@ export const createRequestBook = (): RequestBook => ({
   reserved: new Set(),
   revivals: new Set(),
   forgotten: new Set(),
-  skipped: new Set(),
+  skipped: new Map(),
   continued: new Map(),
   opened: new Set(),
 });

@@ -3,14 +3,16 @@
  * across its stores. S33: a revival skips no round that may have decided, and a validator never signs in a slot of its lost store.
  * S34: nothing revives unless all participants' operators have asked for it.
  */
+
 import { keyIndexOf } from "@/extras/simulator/world/keys";
 import { type Host, mark, type World } from "@/extras/simulator/world/world";
 import type { Height, Round } from "@/lib/protocol/chain/ids";
 import type { Revival } from "@/lib/protocol/chain/standing";
 import type { NodeInput } from "@/lib/validator/machine/state/effect";
 import { forgetRequests } from "./motions";
-import { bitsIn, quorumOf } from "./ownCodec";
+import { bitsIn, inEra, quorumOf } from "./ownCodec";
 import { releasePromises } from "./pool";
+import { firstUnskipped } from "./requestBook";
 import { faultyAt, seatAt, setAt } from "./setBooks";
 import { fail, heightBook } from "./state";
 
@@ -49,10 +51,12 @@ export function judgeRevival(world: World, host: Host, { height, round, finalRou
       `host ${host.index} revives height ${height}, although only the operators of keys ${asking} have asked`,
     );
   if (!isOpen) return;
-  for (let skipped = (finalRound ?? -1) + 1; skipped < round; skipped++) skip(world, height, skipped);
+  skip(world, height, (finalRound ?? -1) + 1, round);
   const changesSet = setAt(oracle, height + 1).from === height + 1;
   const hasNext = finalRound !== null && !changesSet;
-  for (let skipped = 0; hasNext && skipped < round; skipped++) skip(world, height + 1, skipped);
+  if (hasNext) skip(world, height + 1, 0, round);
+  if (finalRound !== null && finalRound < round - inEra(round))
+    mark(world, "a revival kept a block from the era before");
   const { continued, opened } = oracle.requests;
   for (const at of finalRound === null ? [height] : [height, height + 1]) opened.add(`${host.index}/${at}/${round}`);
   if ((continued.get(height) ?? round) < round) mark(world, "a table was revived twice at one height");
@@ -74,16 +78,17 @@ export function judgeRevival(world: World, host: Host, { height, round, finalRou
     mark(world, "a revival had forgotten votes at the next height");
 }
 
-function skip(world: World, height: Height, round: Round): void {
-  world.oracle.requests.skipped.add(`${height}/${round}`);
+function skip(world: World, height: Height, from: Round, until: Round): void {
+  const { skipped } = world.oracle.requests;
+  skipped.set(height, [...(skipped.get(height) ?? []), { from, until }]);
   for (const [what, seats] of heightBook(world.oracle, height).votes)
-    if (what.startsWith(`finality/${round}/`)) judgeSkippedVotes(world, height, round, seats);
+    if (what.startsWith("finality/")) judgeSkippedVotes(world, height, Number(what.split("/")[1]), seats);
 }
 
 /** Call with the seats that have voted to finalize a block in this round. */
 export function judgeSkippedVotes(world: World, height: Height, round: Round, seats: number): void {
   const isFinal = bitsIn(seats | faultyAt(world, height)) >= quorumOf(setAt(world.oracle, height).keys.length);
-  if (isFinal && world.oracle.requests.skipped.has(`${height}/${round}`))
+  if (isFinal && firstUnskipped(world.oracle.requests, height, round) > round)
     fail("S33", `a revival skips ${height}/${round}, in which a quorum has voted to finalize a block`);
 }
 

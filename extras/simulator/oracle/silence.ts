@@ -2,11 +2,12 @@
  * P44: the oracle's own marks of silent leaders, for each host, from the votes, commitments and Status messages that the host
  * has taken. L19: the host has exactly these marks, and skips the rounds of marked leaders without waiting.
  */
+
 import { instantOf } from "@/extras/simulator/world/clock";
 import { type Host, mark, type World } from "@/extras/simulator/world/world";
 import type { Seat } from "@/lib/protocol/chain/ids";
 import type { NodeInput, NodeNote } from "@/lib/validator/machine/state/effect";
-import { drawOf } from "./ownCodec";
+import { drawOf, inEra } from "./ownCodec";
 import { paramsAt, seatAt, setAt, sizeAt } from "./setBooks";
 import type { SeenRound, SilenceBook } from "./silenceBook";
 import { fail, hostBook } from "./state";
@@ -110,7 +111,7 @@ function onEntered(world: World, host: Host, note: Extract<NodeNote, { type: "en
     for (const [key, seen] of silence.rounds) if (seen.height < note.height) silence.rounds.delete(key);
   }
   silence.isIdle = note.idleMs > paramsAt(world, note.height).idleMs;
-  if (note.round >= SKIPPED_ROUNDS_MAX && silence.marks.size > 0)
+  if (inEra(note.round) >= SKIPPED_ROUNDS_MAX && silence.marks.size > 0)
     mark(world, "round 16 was reached with a silent leader");
 }
 
@@ -147,12 +148,12 @@ export function skippedLeader(world: World, host: Host): Seat | null {
   const { silence, height, round } = hostBook(world.oracle, host.index);
   const [leader, current] = [silentLeader(world, host), host.node?.core.current];
   if (leader !== null && current?.phase.clearing && silence.markedMs.get(leader) === current.enteredAtMs) return null;
-  return round > 0 || skipsRoundZero(world, host, height) ? leader : null;
+  return inEra(round) > 0 || skipsRoundZero(world, host, height) ? leader : null;
 }
 
 function silentLeader(world: World, host: Host): Seat | null {
   const { silence, round } = hostBook(world.oracle, host.index);
-  if (silence.marks.size === 0 || silence.isIdle || round >= SKIPPED_ROUNDS_MAX) return null;
+  if (silence.marks.size === 0 || silence.isIdle || inEra(round) >= SKIPPED_ROUNDS_MAX) return null;
   const leader = awaitedLeader(world, host);
   return leader !== null && silence.marks.has(leader) ? leader : null;
 }

@@ -12,8 +12,9 @@ import type { SlotMessage, Unsigned } from "@/lib/protocol/chain/votes";
 import type { WireMessage } from "@/lib/protocol/wire/message";
 import type { NodeEffect, NodeInput } from "@/lib/validator/machine/state/effect";
 import { slotKey } from "@/lib/validator/storage/keys";
-import { bitsIn, drawOf, faultyMax, quorumOf } from "./ownCodec";
+import { bitsIn, drawOf, faultyMax, inEra, quorumOf } from "./ownCodec";
 import type { Seen } from "./recogniseMarks";
+import { firstUnskipped } from "./requestBook";
 import { judgeRevived, judgeSkippedVotes } from "./revivals";
 import { faultyAt, seatAt, sizeAt } from "./setBooks";
 import { skippedLeader } from "./silence";
@@ -86,9 +87,11 @@ function isLed(
     if (headerRound !== round) return false;
   } else if (carriedFrom >= round || headerRound > carriedFrom) return false;
   else if (!reachable(world, height, book, `attest/${carriedFrom}/${blockId}`)) return false;
-  for (let k = (carriedFrom ?? -1) + 1; k < round; k++)
-    if (!reachable(world, height, book, `nullify/${k}`) && !world.oracle.requests.skipped.has(`${height}/${k}`))
-      return false;
+  // P43: a height begins in the era of its parent's certificate, which is the earliest era with a vote.
+  const lowest = Math.min(round, ...[...book.votes.keys()].map((what) => Number(what.split("/")[1])));
+  const next = (k: Round): Round => firstUnskipped(world.oracle.requests, height, k);
+  for (let k = next(carriedFrom === null ? lowest - inEra(lowest) : carriedFrom + 1); k < round; k = next(k + 1))
+    if (!reachable(world, height, book, `nullify/${k}`)) return false;
   return true;
 }
 
@@ -214,7 +217,7 @@ function judgeBasis({ oracle }: World, { disk, index }: Host, vote: SlotMessage)
     type === "nullify" ? at === round - 1 : type === "attest" && (at === round || at === round - 1);
   // P43: a later promise replaces the stored revival, and the host may still repeat its vote.
   const isRevived = oracle.requests.opened.has(`${index}/${height}/${round}`) && round <= (disk.revival?.round ?? 0);
-  if (round > 0 && !isRevived && !certificates.some(leads))
+  if (inEra(round) > 0 && !isRevived && !certificates.some(leads))
     fail("S5", `seat ${seat} voted in ${height}/${round} without what led there durable`);
 }
 

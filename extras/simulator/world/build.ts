@@ -105,6 +105,12 @@ function seatHosts(world: World): void {
   if (config.repeats?.hasObserver)
     hosts.push({ ...createHost(world, hosts.length, null, "faultyObserver"), liar: true });
   if (config.forgery) hosts.push({ ...createHost(world, hosts.length, null, "forger"), liar: true, ...absent });
+  const { loss } = config.amendments ?? {};
+  if (loss?.branch === undefined) return;
+  for (const key of [...loss.absent, null])
+    hosts.push({ ...createHost(world, hosts.length, key, "returner"), liar: true, ...absent });
+  // The last host follows the table, and replays the messages of the lost branch.
+  hosts.push({ ...createHost(world, hosts.length, null, "faultyObserver"), liar: true });
 }
 
 export function createHost(world: World, index: number, key: number | null, role: Host["role"]): Host {

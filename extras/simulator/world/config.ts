@@ -205,6 +205,11 @@ export interface LossConfig {
   /** The probabilities of a crash, and of a further loss of the same store, after each write of a revival. */
   readonly crashes: number;
   readonly again: number;
+  /**
+   * Too few stores survive, and the table had run on for `lastsMs` after what they know (lostBranch.ts). With `waitsForVote`, they
+   * know a finality vote of a survivor if they can. Requires `after: "calm"`.
+   */
+  readonly branch?: { readonly lastsMs: number; readonly waitsForVote: boolean };
   /** How the run's liar falsifies its report (revivalLies.ts). The operators name the liar as absent after `timeoutMs`. */
   readonly liar?: { readonly seat: Seat; readonly lie: RevivalLie; readonly timeoutMs: number };
 }

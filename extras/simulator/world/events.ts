@@ -18,6 +18,7 @@ import {
 import { attack } from "@/extras/simulator/faults/faultyObservers";
 import { isHeardByForger } from "@/extras/simulator/faults/forger";
 import { historyFault } from "@/extras/simulator/faults/historyFaults";
+import { knowsRevival, loseBranch, returnFromLostBranch } from "@/extras/simulator/faults/lostBranch";
 import { failAtVote, loseStore, vanish } from "@/extras/simulator/faults/lostStores";
 import { overhear, repeatMessages } from "@/extras/simulator/faults/repeaters";
 import { burst, goAway, windowFault } from "@/extras/simulator/faults/windowFaults";
@@ -88,7 +89,9 @@ export function happen(world: World, event: SimEvent): void {
     case "repeat":
       return repeatMessages(world, event.number);
     case "operate":
-      return operate(world, event.number);
+      operate(world, event.number);
+      loseBranch(world, happen);
+      return returnFromLostBranch(world);
     case "vanish":
       return vanish(world, hostAt(world, event.host), event.forMs);
     case "loseStore":
@@ -212,6 +215,9 @@ function attend(world: World, host: Host, event: HostEvent): void {
 
 function read(world: World, host: Host, event: Delivery): void {
   if (isUnheard(world, host, event) || (host.role === "forger" && !isHeardByForger(event.message))) return;
+  // A host that does not know the revival yet would rightly follow the lost branch (lostBranch.ts).
+  const isFromLostBranch = world.operators.lostBranch !== undefined && hostAt(world, event.from).liar;
+  if (isFromLostBranch && host.role !== "returner" && !isIntroduction(event.message) && !knowsRevival(host)) return;
   if (event.message.type === "executor")
     return world.executors?.receive(host, hostAt(world, event.from), event.message.bytes);
   overhear(world, host, event.message);
@@ -257,8 +263,10 @@ function onWritten(world: World, host: Host): void {
   if (write === undefined) return;
   const outcome = carryThrough(world, host, write);
   if (outcome.type === "written" && outcome.slot !== null) failAtVote(world, host, outcome.slot);
-  if (outcome.type === "written")
-    return void dispatch(world, host, { type: "written", purpose: write.purpose, slot: outcome.slot });
+  if (outcome.type === "written") {
+    dispatch(world, host, { type: "written", purpose: write.purpose, slot: outcome.slot });
+    return outcome.slot?.type === "finality" ? loseBranch(world, happen) : undefined;
+  }
   if (outcome.type === "quota" && write.purpose.type === "submitted") {
     dispatch(world, host, { type: "notWritten", purpose: write.purpose });
     return sayFull(world, host, host.fullUntilMs, true);

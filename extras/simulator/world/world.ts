@@ -12,7 +12,7 @@ import type { PeerId } from "@/lib/base/peer";
 import type { Fork } from "@/lib/protocol/chain/certificate";
 import type { Checkpoint } from "@/lib/protocol/chain/checkpoint";
 import type { ChainConfig } from "@/lib/protocol/chain/genesis";
-import type { Seat } from "@/lib/protocol/chain/ids";
+import type { Height, Seat } from "@/lib/protocol/chain/ids";
 import type { SignedGenesis } from "@/lib/protocol/chain/signedGenesis";
 import type { Motion } from "@/lib/protocol/chain/standing";
 import type { Transaction } from "@/lib/protocol/chain/transaction";
@@ -100,6 +100,12 @@ export interface Operators {
   revivedAtMs: number;
   /** When all honest validators that are present first had a request for a revival; null before. */
   askedAtMs: number | null;
+  /** The first height of the lost branch, its messages by height, and the height at which each of its hosts will return. */
+  lostBranch?: {
+    readonly from: Height;
+    readonly messages: ReadonlyMap<Height, readonly WireMessage[]>;
+    readonly returnsAt: Map<number, Height>;
+  };
 }
 
 export interface Host {
@@ -111,7 +117,7 @@ export interface Host {
   key: number | null;
   /** The host's seat in the validator set of its current height. */
   seat: Seat | null;
-  readonly role: "seat" | "newcomer" | "observer" | "twin" | "secondTab" | "faultyObserver" | "forger";
+  readonly role: "seat" | "newcomer" | "observer" | "twin" | "secondTab" | "faultyObserver" | "forger" | "returner";
   /** The host counts as gone until the probe starts it (probe.ts). */
   readonly joinsForProbe: boolean;
   /** The checkpoint in the link with which the host has joined (P34). */

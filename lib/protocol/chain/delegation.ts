@@ -2,9 +2,11 @@
  * Leader election: the committing validator of a round (P4), and the proposing validator that its random value selects
  * (P6). `whitepaper` is the rule as printed in the paper, which never selects the last seat.
  */
+
 import { unreachable } from "@/lib/base/assert";
 import type { Bytes } from "@/lib/base/bytes";
 import { modBytes } from "@/lib/protocol/crypto/modulo";
+import { roundInEra } from "./era";
 import type { ChainConfig } from "./genesis";
 import type { Height, Round, Seat } from "./ids";
 
@@ -12,9 +14,9 @@ import type { Height, Round, Seat } from "./ids";
 export function committerOf({ params, n }: Pick<ChainConfig, "params" | "n">, height: Height, round: Round): Seat {
   switch (params.delegation) {
     case "fair":
-      return (height - 1 + round) % n;
+      return (height - 1 + roundInEra(round)) % n;
     case "whitepaper":
-      return round % (n - 1);
+      return roundInEra(round) % (n - 1);
     default:
       return unreachable(params.delegation);
   }

@@ -13,7 +13,7 @@ export interface Status {
   readonly tipCertificate: FinalityCertificate | null;
   readonly round: Round;
   readonly attestation: AttestationCertificate | null;
-  /** Bit r set: the nullification certificate of round r is known. Trailing zero bytes are cut. */
+  /** Bit r set: the nullification certificate of round r of this era is known. Trailing zero bytes are cut. */
   readonly nullified: Bytes;
   readonly voteFloor: Height;
   /** The first height at which idle mode is possible, as far as the sender knows (P14). */
@@ -30,7 +30,7 @@ export interface SeenOfRound {
   readonly finality: readonly Seat[];
 }
 
-/** 8 192 rounds per height, which take more than a day in every preset (P14, P23). */
+/** 8 192 rounds per height and era, which take more than a day in every preset (P14, P23). */
 export const NULLIFIED_BYTES_MAX = 1024;
 export const ROUNDS_MAX = 8 * NULLIFIED_BYTES_MAX;
 /** P44: from this round on every leader gets its whole deadline, so liveness does not depend on which seats seem silent. */

@@ -30,8 +30,8 @@ export type Effect =
   | CheckBlock
   /** Store a final block with its proof, in one transaction (P12). */
   | { readonly type: "decide"; readonly blockId: BlockId; readonly certificate: FinalityCertificate }
-  /** A peer has this final height, which is missing here: catch up (P22). */
-  | { readonly type: "behind"; readonly peer: PeerId; readonly height: Height }
+  /** A peer has this final height, which is missing here: catch up (P22). `round` is that of its certificate. */
+  | { readonly type: "behind"; readonly peer: PeerId; readonly height: Height; readonly round: Round }
   /** A peer is still at this earlier height: send it the finality certificate (P13). */
   | { readonly type: "serveDecision"; readonly peer: PeerId; readonly height: Height }
   | { readonly type: "evidence"; readonly evidence: Evidence }

@@ -1,6 +1,8 @@
 /** Receiving and checking proposals, and bundling one with what its receiver needs to check it (P7, P8). */
+
 import type { PeerId } from "@/lib/base/peer";
 import { proposerOf } from "@/lib/protocol/chain/delegation";
+import { eraStart } from "@/lib/protocol/chain/era";
 import { evidenceOf } from "@/lib/protocol/chain/evidence";
 import type { Round } from "@/lib/protocol/chain/ids";
 import { BUNDLED_NULLIFICATIONS_MAX, type CheckedCommitment, type ProposalBundle } from "@/lib/protocol/chain/messages";
@@ -93,7 +95,8 @@ export function bundleOf(context: StepContext, round: Round): ProposalBundle | n
   const { carriedFrom } = proposal;
   const attestation = carriedFrom === null ? null : roundOf(context, carriedFrom).attested;
   const nullifications = [];
-  for (let k = round - 1; k > (carriedFrom ?? -1) && nullifications.length < BUNDLED_NULLIFICATIONS_MAX; k--) {
+  const lowest = Math.max(eraStart(round), (carriedFrom ?? -1) + 1);
+  for (let k = round - 1; k >= lowest && nullifications.length < BUNDLED_NULLIFICATIONS_MAX; k--) {
     const { nullified } = roundOf(context, k);
     if (nullified !== null) nullifications.push(nullified);
   }

@@ -3,15 +3,18 @@
 import type { PeerId } from "@/lib/base/peer";
 import type { Certificate } from "@/lib/protocol/chain/certificate";
 import type { Evidence } from "@/lib/protocol/chain/evidence";
-import type { VerifiedMessage } from "@/lib/protocol/chain/messages";
+import type { ConsensusMessage, VerifiedMessage } from "@/lib/protocol/chain/messages";
 import { recordCommitment, recordProposal } from "./proposal";
 import { haltIfForked } from "./recovery/fork";
 import { failsDoubleSignCheck } from "./recovery/memory";
 import { onStatus } from "./recovery/respondToStatus";
+import { isCertificateGivenUp, isGivenUp } from "./recovery/revival";
+import type { State } from "./state";
 import { emit, type StepContext } from "./stepContext";
 import { accuse, countVote, recordPeerCertificate } from "./tally";
 
 export function onMessage(context: StepContext, from: PeerId, message: VerifiedMessage): void {
+  if (message.type !== "ownProposal" && isOfLostBranch(context.state, message)) return;
   switch (message.type) {
     case "commitment":
       return recordCommitment(context, message.commitment);
@@ -34,12 +37,30 @@ export function onMessage(context: StepContext, from: PeerId, message: VerifiedM
   }
 }
 
+/** P43: true if the message speaks of a height above the tip on a branch that a revival has given up. */
+export function isOfLostBranch(state: State, message: ConsensusMessage): boolean {
+  switch (message.type) {
+    case "commitment":
+      return isGivenUp(state, message.commitment);
+    case "proposal":
+      return isGivenUp(state, message.bundle.proposal);
+    case "vote":
+      return isGivenUp(state, message.vote);
+    case "certificate":
+      return isCertificateGivenUp(state, message.certificate);
+    case "status":
+      return message.status.tipCertificate !== null && isGivenUp(state, message.status.tipCertificate);
+    case "evidence": // It convicts its signer on every branch.
+      return false;
+  }
+}
+
 function onCertificate(context: StepContext, from: PeerId, certificate: Certificate): void {
   const { current } = context.state;
   if (certificate.type === "finality" && haltIfForked(context, certificate)) return;
   if (certificate.height === current.height) recordPeerCertificate(context, certificate);
   else if (certificate.height > current.height && certificate.type === "finality")
-    emit(context, { type: "behind", peer: from, height: certificate.height });
+    emit(context, { type: "behind", peer: from, height: certificate.height, round: certificate.round });
 }
 
 /** P18: evidence from a peer. Evidence against our own seat means a second signer or lost memory. */

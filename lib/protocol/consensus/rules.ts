@@ -2,9 +2,11 @@
  * The rules of the protocol (P12). `fireOne` tries them. A rule whose condition holds changes the state and emits its effects;
  * then the list starts again, until no condition holds. The rules follow in the order of a round, and then their helpers.
  */
+
 import { assert } from "@/lib/base/assert";
 import { type Certificate, certificateKey } from "@/lib/protocol/chain/certificate";
 import { committerOf, proposerOf } from "@/lib/protocol/chain/delegation";
+import { eraOf, eraStart, roundInEra } from "@/lib/protocol/chain/era";
 import type { BlockId, Round, Seat } from "@/lib/protocol/chain/ids";
 import { ROUNDS_MAX } from "@/lib/protocol/chain/status";
 import { type NullifyReason, REASON, type SlotMessage, slotOf, type Unsigned } from "@/lib/protocol/chain/votes";
@@ -63,7 +65,7 @@ function commit(context: StepContext, seat: Seat, { commitment, mine }: RoundSta
   const { height, round, phase } = current;
   if (phase.clearing || phase.deadlinePassed || mine.proved) return false;
   if (committerOf(context.table, height, round) !== seat || commitment !== null) return false;
-  if (round === 0 && ahead?.height === height) return false; // It is being proved.
+  if (roundInEra(round) === 0 && ahead?.height === height) return false; // It is being proved.
   editOwnRound(context, round).proved = true;
   emit(context, { type: "prove", height, round, seed: tip.seed });
   return true;
@@ -78,7 +80,7 @@ function propose(context: StepContext, seat: Seat, at: RoundState): boolean {
   if (attestCertificate !== null || proposal !== null || proposerOf(context.table, commitment.beta) !== seat)
     return false;
   const highest = latestAttested(context.state, round);
-  if (!allNullified(context.state, highest === null ? 0 : highest.round + 1, round)) return false;
+  if (!allNullified(context.state, highest?.round ?? null, round)) return false;
   if (highest === null) {
     if (poolWaiting === 0 && !phase.idleOver) return false;
     editOwnRound(context, round).proposed = true;
@@ -220,7 +222,7 @@ function enter(
   cause: "nullified" | "attested" | "grace",
   certificate: Certificate,
 ): boolean {
-  if (round >= ROUNDS_MAX) return false; // P23
+  if (eraOf(round) !== eraOf(certificate.round)) return false; // P23: an era has a last round.
   shareWithPeers(context, { type: "certificate", certificate }, round, "entry"); // P13
   enterRound(context, round, cause);
   return true;
@@ -238,13 +240,22 @@ export function votingSeat(state: State): Seat | null {
 function isJustified(context: StepContext, carriedFrom: Round | null, blockId: BlockId): boolean {
   const { current } = context.state;
   if (carriedFrom !== null && roundOf(context, carriedFrom).attested?.blockId !== blockId) return false;
-  return allNullified(context.state, carriedFrom === null ? 0 : carriedFrom + 1, current.round);
+  return allNullified(context.state, carriedFrom, current.round);
 }
 
-/** True when every round of [from, until) has a nullification certificate, or a revival has passed over it. */
-function allNullified(state: State, from: Round, until: Round): boolean {
-  for (let round = from; round < until; round++)
-    if (!state.current.rounds.get(round)?.nullified && !isSkipped(state, round)) return false;
+/**
+ * True when every round between these two has a nullification certificate, or a revival has passed over it.
+ * @param after null for all earlier rounds that can have decided the height
+ */
+function allNullified(state: State, after: Round | null, until: Round): boolean {
+  const { height, rounds } = state.current;
+  const revival = revivalAt(state, height);
+  const keptRound = revival?.height === height ? revival.finalRound : null;
+  for (let round = after === null ? eraStart(keptRound ?? until) : after + 1; round < until; round++) {
+    // The skipped rounds can span many eras.
+    if (revival !== undefined && isSkipped(state, round)) round = revival.round - 1;
+    else if (!rounds.get(round)?.nullified) return false;
+  }
   return true;
 }
 

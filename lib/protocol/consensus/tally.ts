@@ -2,6 +2,7 @@
  * Counts votes and makes certificates of them. Of each seat, round and kind the first vote counts; a different second
  * one is evidence (P18).
  */
+
 import { assert } from "@/lib/base/assert";
 import { type Certificate, certificateFrom, votesIn } from "@/lib/protocol/chain/certificate";
 import { type Evidence, evidenceOf } from "@/lib/protocol/chain/evidence";
@@ -11,6 +12,7 @@ import { wantBlock } from "./blocks";
 import { deadlineMs } from "./clock";
 import { haltIfForked } from "./recovery/fork";
 import { failsDoubleSignCheck } from "./recovery/memory";
+import { isCertificateGivenUp } from "./recovery/revival";
 import { sendCertificate } from "./speed/collect";
 import { noteSkipped, unmarkSilent } from "./speed/silent";
 import { certificateIn, FUTURE_ROUNDS_MAX, type RoundState, type State, withSeat } from "./state";
@@ -98,10 +100,11 @@ export function recordPeerCertificate(context: StepContext, certificate: Certifi
   for (const vote of votesIn(certificate)) if (!failsDoubleSignCheck(context, vote)) tally(context, vote);
 }
 
-/** Returns false if one like it is held, or if it proves a fork. */
+/** Returns false if one like it is held, if it is of a lost branch, or if it proves a fork. */
 function recordCertificate(context: StepContext, certificate: Certificate): boolean {
   const { current } = context.state;
   assert(certificate.height === current.height, "a certificate is taken over at its own height");
+  if (isCertificateGivenUp(context.state, certificate)) return false; // P43
   if (certificate.type === "finality" && haltIfForked(context, certificate)) return false; // P24
   if (certificateIn(roundOf(context, certificate.round), certificate.type) !== null) return false;
   setCertificate(editRound(context, certificate.round), certificate);

@@ -50,6 +50,8 @@ export interface Sync extends Reach, Coverage {
   goal: Height;
   /** The number of validator set changes since the certificate of `goal` was verified. */
   goalAge: number;
+  /** P43: the newest era that a certificate or a revival has shown. Only its certificates prove a `goal`. */
+  era: number;
   /** How long a response may take before another peer is asked. */
   timeoutMs: number;
   /** The state of the request for the newest blocks; null unless the validator is far behind. */
@@ -101,9 +103,18 @@ export const createSync = (reach: Reach = { landmark: 0, wholeUntil: IN_ORDER })
   paces: new Map(),
   goal: reach.landmark,
   goalAge: 0,
+  era: 0,
   timeoutMs: TIMEOUT_MIN_MS,
   newest: null,
 });
+
+/** P43: a later era voids the heights that peers have proven so far, because a revival may have given those blocks up. */
+export function noteEra(sync: Sync, era: number, tipHeight: Height): void {
+  if (era <= sync.era) return;
+  sync.era = era;
+  sync.goal = Math.max(tipHeight, sync.landmark);
+  sync.heads.clear();
+}
 
 /** A peer has proven that this height is final. */
 export function noteHead(sync: Sync, peer: PeerId, height: Height): void {

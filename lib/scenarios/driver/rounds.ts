@@ -3,6 +3,7 @@
 import { present } from "@/lib/base/assert";
 import { toHex } from "@/lib/base/bytes";
 import { committerOf } from "@/lib/protocol/chain/delegation";
+import { roundInEra } from "@/lib/protocol/chain/era";
 import type { BlockDetail } from "@/lib/protocol/chain/proof";
 import { NULLIFY_REASONS, type NullifyReason } from "@/lib/protocol/chain/votes";
 import { vrfProofToHash } from "@/lib/protocol/crypto/ecvrf";
@@ -79,11 +80,11 @@ export async function finalRound(source: Source, height: number): Promise<Round>
 
 /** The stored block tells of a round that the validator has missed or forgotten. */
 function merged(view: View, height: number, stored: StoredRound): Round {
-  const { round } = stored;
+  const round = roundInEra(stored.round);
   const then = asOf(view, height);
   const seen = roundsIn(view).find((it) => it.height === height && it.round === round);
   // A block that was carried to a later round has the draw of the round in which it was first proposed.
-  const beta = round === stored.proposedRound ? vrfProofToHash(Uint8Array.from(stored.commitmentProof)) : null;
+  const beta = stored.round === stored.proposedRound ? vrfProofToHash(Uint8Array.from(stored.commitmentProof)) : null;
   return {
     height,
     round,

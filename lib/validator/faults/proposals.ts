@@ -2,6 +2,7 @@
  * Seats that alter the proposals of the honest validator they wrap. Most results are invalid and must be refused by all
  * honest seats (P7, P8, P15, P20). ordering.ts has the proposers whose blocks are valid.
  */
+import { eraStart, roundInEra } from "@/lib/protocol/chain/era";
 import { blockIdOf, type Header } from "@/lib/protocol/chain/header";
 import { type BlockId, idOf, type Round, type TxId } from "@/lib/protocol/chain/ids";
 import type { ProposalBundle } from "@/lib/protocol/chain/messages";
@@ -57,7 +58,9 @@ export const replayBlock = rewriting(
 export const claimCarried = rewriting(
   "claims that its fresh block was attested before",
   ({ header, txIds, proposal }) =>
-    proposal.round === 0 ? null : { header: { ...header, round: 0 }, txIds, carriedFrom: 0 },
+    roundInEra(proposal.round) === 0
+      ? null
+      : { header: { ...header, round: eraStart(proposal.round) }, txIds, carriedFrom: eraStart(proposal.round) },
 );
 
 /** A fresh block where an attested one must be carried, which P7 and P8 forbid. */

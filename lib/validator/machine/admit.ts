@@ -16,6 +16,8 @@ import { changeIdOf, type SeatChange } from "@/lib/protocol/chain/seatChange";
 import type { SignedGenesis } from "@/lib/protocol/chain/signedGenesis";
 import { SEATS_MAX } from "@/lib/protocol/chain/validatorSet";
 import { type SignedMessage, sameValue } from "@/lib/protocol/chain/votes";
+import { isOfLostBranch } from "@/lib/protocol/consensus/receive";
+import { isCertificateGivenUp, isGivenUp } from "@/lib/protocol/consensus/recovery/revival";
 import { FUTURE_ROUNDS_MAX, heldCertificate } from "@/lib/protocol/consensus/state";
 import { countedVote } from "@/lib/protocol/consensus/tally";
 import type { WireMessage } from "@/lib/protocol/wire/message";
@@ -37,6 +39,7 @@ import { isAccused } from "./evidence";
 export type Admission = "verify" | "deliver" | "compare" | Rejection;
 
 const LATE = ignore("stale", "got a message of a height or round that is over");
+const LOST = ignore("stale", "got a message of a branch that a revival has given up");
 const KNOWN = ignore("duplicate", "got a message that is known");
 const EARLY = ignore("future", "got a message that is too early to be judged");
 const UNWANTED = ignore("unwanted", "got blocks that were not asked for");
@@ -75,7 +78,7 @@ export function admit(node: NodeState, from: PeerId, message: WireMessage, nowMs
       if (peer.provenKey !== null) return KNOWN;
       return message.session === peer.session ? "verify" : NOT_SUBMITTER;
     case "status":
-      return "verify";
+      return isOfLostBranch(node.core, message) ? LOST : "verify";
     // Blocks and ranges of blocks can be large, so the validator accepts only those that it has requested.
     case "block":
       return node.blockWants.wants.has(blockIdOf(message.header)) ? "deliver" : UNWANTED;
@@ -146,6 +149,7 @@ function admitEvidence(node: NodeState, peer: Neighbour, message: WireMessage & 
 function admitSigned(node: NodeState, peer: Neighbour, message: ConsensusMessage, signed: SignedMessage): Admission {
   const { core } = node;
   const { height, round, seat } = signed;
+  if (isGivenUp(core, signed)) return LOST;
   // Verify a message that claims to be signed by this validator, even if it is for a future height. If the signature is
   // valid, this validator signed at a height that it has no record of reaching, so it must have lost stored data (P17).
   if (seat === core.seat && signed.type !== "commitment" && height > core.current.height) return "verify";
@@ -191,6 +195,7 @@ function isKnown({ core }: NodeState, message: ConsensusMessage): boolean {
 function admitCertificate(node: NodeState, peer: Neighbour, certificate: Certificate): Admission {
   const { core } = node;
   const { height, type } = certificate;
+  if (isCertificateGivenUp(core, certificate)) return LOST;
   if (isHeld(node, certificate)) return KNOWN;
   if (height === core.current.height) return "verify";
   if (type !== "finality")

@@ -4,13 +4,12 @@
  * (state/effect.ts).
  */
 
-import type { PeerId } from "@/lib/base/peer";
-import type { Height } from "@/lib/protocol/chain/ids";
+import { eraOf } from "@/lib/protocol/chain/era";
 import { vrfAlpha } from "@/lib/protocol/chain/seed";
 import type { Effect, Persist } from "@/lib/protocol/consensus/effect";
 import { step } from "@/lib/protocol/consensus/step";
 import { assembled } from "@/lib/protocol/gossip/assembly";
-import { noteHead } from "@/lib/protocol/sync/sync";
+import { noteEra, noteHead } from "@/lib/protocol/sync/sync";
 import { fetchBlock, gatherBlock } from "@/lib/validator/machine/blocks/blocks";
 import { pushProposed } from "@/lib/validator/machine/mempool/offers";
 import { onRoundBegan } from "@/lib/validator/machine/mempool/spreading";
@@ -60,7 +59,7 @@ export function translate(context: Context, effect: Effect): void {
     case "decide":
       return decideBlock(context, effect.blockId, effect.certificate);
     case "behind":
-      return onBehind(context, effect.peer, effect.height);
+      return onBehind(context, effect);
     case "serveDecision":
       out.push({ type: "serveCertificate", to: effect.peer, height: effect.height });
       return;
@@ -79,6 +78,9 @@ export function translate(context: Context, effect: Effect): void {
     case "roundBegan":
       return onRoundBegan(context);
     case "halt":
+      // P24: the peers are told first, because the write may fail.
+      for (const certificate of effect.certificates)
+        sendTo(context, livePeers(context), { type: "certificate", certificate });
       out.push(forkWrite(effect.certificates));
       return;
     case "standDown":
@@ -91,8 +93,10 @@ export function translate(context: Context, effect: Effect): void {
  * Records that a peer has proved, with a certificate, that its chain has reached `height`. Emits a `behind` trace event
  * if this is news to this node and the peer is at least two blocks ahead. A lag of one block is normal.
  */
-function onBehind(context: Context, peer: PeerId, height: Height): void {
+function onBehind(context: Context, { peer, height, round }: Extract<Effect, { type: "behind" }>): void {
   const { sync, core, isUnserved } = context.node;
+  noteEra(sync, eraOf(round), core.tip.height);
+  if (eraOf(round) < sync.era) return;
   const isNewSource = isUnserved && !sync.heads.has(peer);
   const known = Math.max(core.tip.height + 1, isNewSource ? 0 : sync.goal);
   noteHead(sync, peer, height);

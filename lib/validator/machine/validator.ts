@@ -27,7 +27,7 @@ import { handleHalted, untilFork } from "./halt";
 
 export function handle(node: NodeState, input: NodeInput, now: Instant): NodeEffect[] {
   const fork = forkIn(node.core);
-  if (fork !== undefined) return handleHalted(node, fork, input);
+  if (fork !== undefined) return handleHalted(fork, input);
   const out: NodeEffect[] = [];
   const queue: Input[] = [];
   const context: Context = { node, now, out, queue, features: FEATURES };

@@ -2,7 +2,9 @@
  * Decides what follows when a received message is not delivered: whether its sender is blamed, and whether the node should
  * sync (P23, P33). The runtime and the simulator both act on these verdicts.
  */
+
 import { UNKNOWN_SET } from "@/lib/protocol/chain/checks";
+import { roundInEra } from "@/lib/protocol/chain/era";
 import { isChanging } from "@/lib/protocol/chain/genesis";
 import type { Height } from "@/lib/protocol/chain/ids";
 import { ignore, type Rejection, reject } from "@/lib/protocol/chain/rejection";
@@ -85,7 +87,7 @@ function heightOf(message: WireMessage): Height | null {
  * proof is not misbehaviour.
  */
 export const isMadeAhead = (message: WireMessage): boolean =>
-  message.type === "commitment" && message.commitment.round === 0;
+  message.type === "commitment" && roundInEra(message.commitment.round) === 0;
 
 /**
  * P33: true if an honest peer can have sent this message by a former validator set, so that a failed check is no fault. An early

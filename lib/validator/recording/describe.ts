@@ -4,8 +4,9 @@ import { toHex } from "@/lib/base/bytes";
 import type { PeerId } from "@/lib/base/peer";
 import type { FinalityCertificate } from "@/lib/protocol/chain/certificate";
 import { committerOf } from "@/lib/protocol/chain/delegation";
+import { roundInEra } from "@/lib/protocol/chain/era";
 import type { ChainConfig } from "@/lib/protocol/chain/genesis";
-import type { BlockId, Height, TxId } from "@/lib/protocol/chain/ids";
+import type { BlockId, Height, Round, TxId } from "@/lib/protocol/chain/ids";
 import type { Params } from "@/lib/protocol/chain/params";
 import type { Validator, ValidatorSet } from "@/lib/protocol/chain/validatorSet";
 import { tipOf } from "@/lib/protocol/chain/validity";
@@ -25,11 +26,21 @@ import type { Store } from "@/lib/validator/storage/store";
 export function factOf(node: NodeState, note: Exclude<NodeNote, { type: "pooled" }>, wallMs: number): TraceFact {
   switch (note.type) {
     case "entered":
-      return Object.assign({}, note, { committer: committerOf(node.table, note.height, note.round) });
+      return Object.assign(inEra(note), { committer: committerOf(node.table, note.height, note.round) });
     case "drawn": {
       const beta = node.core.current.rounds.get(note.round)?.commitment?.beta;
-      return Object.assign({}, note, { beta: beta === undefined ? "" : toHex(beta) });
+      return Object.assign(inEra(note), { beta: beta === undefined ? "" : toHex(beta) });
     }
+    case "proposed":
+      return Object.assign(inEra(note), { carriedFrom: note.carriedFrom && roundInEra(note.carriedFrom) });
+    case "certified":
+      return { type: "certified", certificate: inEra(note.certificate) };
+    case "counted":
+    case "refused":
+    case "silent":
+    case "skipped":
+    case "accused":
+      return inEra(note);
     case "listening":
     case "amnesia":
       return {
@@ -63,6 +74,10 @@ export function factOf(node: NodeState, note: Exclude<NodeNote, { type: "pooled"
   }
 }
 
+/** A copy whose round is counted within its era (P43). Only the evidence of a halt keeps its rounds as they were signed. */
+const inEra = <T extends { readonly round: Round }>(fact: T): T =>
+  Object.assign({}, fact, { round: roundInEra(fact.round) });
+
 const standInsOf = ({ seating, bySeat }: NodeState): readonly StandInView[] =>
   [...bySeat.asks.values()].flatMap(({ change, approvals }) => {
     if (change.type === "remove") return [];
@@ -95,8 +110,8 @@ const summaryOf = (
   timestampMs: tip.timestampMs,
   finalAtMs,
   proposer: header.proposer,
-  proposedRound: header.round,
-  finalRound: certificate?.round ?? null,
+  proposedRound: roundInEra(header.round),
+  finalRound: certificate && roundInEra(certificate.round),
   txCount: header.txCount,
   logSize: tip.logSize,
   logRoot: tip.logRoot,
@@ -155,7 +170,7 @@ export function messageFact(
     kind: message.type,
     of,
     height: slot?.height ?? null,
-    round: slot?.round ?? null,
+    round: slot && roundInEra(slot.round),
     direction,
     peer,
     from: isIn ? other : node.core.seat,

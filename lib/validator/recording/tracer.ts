@@ -4,6 +4,7 @@
  */
 
 import { fullBucket, spend } from "@/lib/base/tokenBucket";
+import { roundInEra } from "@/lib/protocol/chain/era";
 import type { TxId } from "@/lib/protocol/chain/ids";
 import { heightAt, type LogPart } from "@/lib/protocol/chain/logPart";
 import { encodedTxBytes } from "@/lib/protocol/chain/transaction";
@@ -301,13 +302,21 @@ export function progress(node: NodeState, note: NodeNote, followed: ReadonlySet<
       return note.own ? factsOf(note.ids, followed, () => ({ type: "pooled", own: true })) : [];
     case "proposed": {
       const { height, round } = note;
-      return factsOf(idsOf(node, note.blockId), followed, () => ({ type: "proposed", height, round }));
+      return factsOf(idsOf(node, note.blockId), followed, () => ({
+        type: "proposed",
+        height,
+        round: roundInEra(round),
+      }));
     }
     case "certified": {
       const { certificate } = note;
       if (certificate.type !== "attest") return [];
       const { height, round } = certificate;
-      return factsOf(idsOf(node, certificate.blockId), followed, () => ({ type: "attested", height, round }));
+      return factsOf(idsOf(node, certificate.blockId), followed, () => ({
+        type: "attested",
+        height,
+        round: roundInEra(round),
+      }));
     }
     case "final": {
       const { height, logSize } = note.tip;

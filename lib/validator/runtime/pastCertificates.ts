@@ -1,6 +1,8 @@
 /** Finality certificates of past heights: compares a peer's with the stored one (P24), and serves the stored one (P13). */
+
 import type { FinalityCertificate } from "@/lib/protocol/chain/certificate";
 import type { Height } from "@/lib/protocol/chain/ids";
+import { isOverruled } from "@/lib/protocol/consensus/recovery/fork";
 import type { NodeInput, NodeNote } from "@/lib/validator/machine/state/effect";
 import { isByFormerOwners } from "@/lib/validator/machine/state/sets";
 import type { NodeState } from "@/lib/validator/machine/state/state";
@@ -28,6 +30,7 @@ export function* conflictWith(
   const { height, blockId } = theirs;
   const block = yield* readBlock(source, height);
   if (!block?.certificate || block.blockId === blockId) return null;
+  if (isOverruled(node.core, block.certificate, theirs)) return null;
   // The stored certificate becomes evidence against its signers, so it must be valid too.
   if (!(yield* hasValidCertificate(block, source.verifier, node))) return null;
   return isByFormerOwners(node, theirs)

@@ -242,7 +242,7 @@ describe("P24: a finality certificate that conflicts with an earlier final block
     expect(await ada.runner.submit(txOf("pay Ben 5"))).toMatchObject({ ok: false });
   });
 
-  test("is stored by the next run if the disk was full, and is not broadcast before", async () => {
+  test("is broadcast although the disk is full, and stored by the next run", async () => {
     const full = new StorageError("quota", "the disk is full");
     const { one, ada, certificate } = await shown((store) => ({
       ...store,
@@ -255,7 +255,7 @@ describe("P24: a finality certificate that conflicts with an earlier final block
     };
     await one.until(() => ada.stops.length > 0);
     expect([ada.stops, ada.tables.fork]).toEqual([[{ type: "storage", error: full }], undefined]);
-    expect(sent).not.toContainEqual({ type: "certificate", certificate });
+    expect(sent).toContainEqual({ type: "certificate", certificate });
     ada.options = { fork: forkIn(ada.runner.node.core) };
     one.restart(0);
     await one.until(() => ada.stops.length > 1);

@@ -2,6 +2,7 @@
 
 import type { Emit, HeadlessEvent } from "@/extras/headless/events";
 import { createSerialQueue } from "@/lib/base/serialQueue";
+import { roundInEra } from "@/lib/protocol/chain/era";
 import type { Height } from "@/lib/protocol/chain/ids";
 import type { BlockDetail } from "@/lib/protocol/chain/proof";
 import { SUMMARY_TX_IDS_MAX } from "@/lib/trace/trace";
@@ -89,7 +90,7 @@ const eventOf = ({ header, blockId, txIds, certificate }: BlockDetail): Headless
   event: "block",
   height: header.height,
   id: blockId,
-  round: certificate?.round ?? null,
+  round: certificate && roundInEra(certificate.round),
   proposer: header.proposer,
   txCount: header.txCount,
   logSize: header.logSize,

@@ -117,8 +117,7 @@ export const GLOSSARY: readonly Term[] = [
   {
     word: "Evidence",
     plain: "If a seat signs two conflicting messages, the two signatures together prove it.",
-    technical:
-      "Two signed values in one slot. No slashing: the seat is named. Honest seats produce none (P18), except after a revival with too few survivors (P43).",
+    technical: "Two signed values in one slot. No slashing: the seat is named. Honest seats produce none (P18).",
   },
 ];
 

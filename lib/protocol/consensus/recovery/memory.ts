@@ -10,7 +10,7 @@ import type { Status } from "@/lib/protocol/chain/status";
 import { type SlotMessage, sameValue, slotOf } from "@/lib/protocol/chain/votes";
 import type { State } from "@/lib/protocol/consensus/state";
 import { changeBySeat, editState, emit, note, type StepContext } from "@/lib/protocol/consensus/stepContext";
-import { revivalAt } from "./revival";
+import { isGivenUp, revivalAt } from "./revival";
 import { broadcastStatus } from "./status";
 
 /** How far the new vote floor is above the highest final height that the others report (P17). */
@@ -23,7 +23,7 @@ export function failsDoubleSignCheck(context: StepContext, vote: SlotMessage): b
   const { seat, voteFloor, current } = context.state;
   if (vote.seat !== seat || vote.height < voteFloor) return false;
   // P43: a revival has passed over the rounds whose votes this seat may have forgotten.
-  if (vote.round < (revivalAt(context.state, vote.height)?.round ?? 0)) return false;
+  if (vote.round < (revivalAt(context.state, vote.height)?.round ?? 0) || isGivenUp(context.state, vote)) return false;
   const remembered = vote.height === current.height ? ownIn(context, vote) : undefined;
   if (remembered === undefined) enterAmnesia(context);
   else if (!sameValue(remembered, vote)) standDown(context);

@@ -4,6 +4,7 @@
  */
 
 import type { PeerId } from "@/lib/base/peer";
+import { eraStart, roundInEra } from "@/lib/protocol/chain/era";
 import type { Round } from "@/lib/protocol/chain/ids";
 import { bitmapHas, type Status } from "@/lib/protocol/chain/status";
 import type { Vote } from "@/lib/protocol/chain/votes";
@@ -23,7 +24,8 @@ export function onStatus(context: StepContext, from: PeerId, status: Status): vo
   if (status.tipCertificate !== null && haltIfForked(context, status.tipCertificate)) return; // P24
   if (status.tipCertificate !== null && status.height - 1 === current.height)
     recordPeerCertificate(context, status.tipCertificate);
-  if (status.height > current.height) emit(context, { type: "behind", peer: from, height: status.height - 1 });
+  if (status.height > current.height)
+    emit(context, { type: "behind", peer: from, height: status.height - 1, round: status.tipCertificate?.round ?? 0 });
   if (status.height === current.height && status.attestation !== null)
     recordPeerCertificate(context, status.attestation);
   learnIdleFrom(context, status);
@@ -71,7 +73,10 @@ function mayRespond(context: StepContext, id: PeerId, peer: PeerState, kind: key
 }
 
 function respond(context: StepContext, to: PeerId, status: Status): void {
-  const { current } = context.state;
+  const { current, tipCertificate } = context.state;
+  // P43: the peer's tip may be a lost block. If so, the certificate of this chain at that height proves it.
+  if (status.tipCertificate !== null && status.tipCertificate.round < eraStart(tipCertificate?.round ?? 0))
+    emit(context, { type: "serveDecision", peer: to, height: status.height - 1 });
   if (status.height < current.height) return emit(context, { type: "serveDecision", peer: to, height: status.height });
   // The block is final, though its transactions are not here yet: the peer may have them (P12).
   if (current.decision !== null)
@@ -80,7 +85,7 @@ function respond(context: StepContext, to: PeerId, status: Status): void {
   if (attested !== null && attested.round > (status.attestation?.round ?? -1))
     emit(context, { type: "send", to, message: { type: "certificate", certificate: attested } });
   for (const [round, at] of current.rounds)
-    if (at.nullified !== null && !bitmapHas(status.nullified, round))
+    if (at.nullified !== null && !bitmapHas(status.nullified, roundInEra(round)))
       emit(context, { type: "send", to, message: { type: "certificate", certificate: at.nullified } });
   sendRound(context, to, status.round, status.seen);
   // These certificates lead the peer into our round, and its next Status may come too soon to be answered.
@@ -124,7 +129,7 @@ function sendVotes(context: StepContext, to: PeerId, { round, nullified, seen }:
     ),
   );
   const ofOtherRounds = current.own.flatMap((vote): Vote[] =>
-    vote.type !== "propose" && vote.round !== round && !bitmapHas(nullified, vote.round) ? [vote] : [],
+    vote.type !== "propose" && vote.round !== round && !bitmapHas(nullified, roundInEra(vote.round)) ? [vote] : [],
   );
   for (const vote of [...ofOtherRounds, ...lacking])
     emit(context, { type: "send", to, message: { type: "vote", vote } });

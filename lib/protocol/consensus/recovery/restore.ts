@@ -1,5 +1,7 @@
 /** P17: makes the first state from what the store holds, at the start of a chain and after every restart. */
+
 import { type Certificate, certificateKey, type FinalityCertificate } from "@/lib/protocol/chain/certificate";
+import { eraStart } from "@/lib/protocol/chain/era";
 import type { ChainConfig } from "@/lib/protocol/chain/genesis";
 import type { Height, Round, Seat } from "@/lib/protocol/chain/ids";
 import type { Revival } from "@/lib/protocol/chain/standing";
@@ -53,7 +55,10 @@ export function restore(durable: Durable, now: Instant, table: ChainConfig): Ste
     tip: durable.tip,
     tipCertificate: durable.tipCertificate,
     // The round limits which votes are tallied (P23), and the seat's own votes must all be.
-    current: { ...emptyHeight(height, 0), round: highestRound(own) },
+    current: {
+      ...emptyHeight(height, 0),
+      round: Math.max(eraStart(durable.tipCertificate?.round ?? 0), highestRound(own)),
+    },
     ahead: null,
     poolWaiting: durable.poolWaiting,
     // A start counts as activity (P14).
@@ -93,14 +98,14 @@ function recall(context: StepContext, message: SlotMessage): void {
   countVote(context, message);
 }
 
-/** The highest of: after the highest nullified round, the highest attested round, the highest filled slot's round. */
+/** The highest of: the era's first round, after the highest nullified round, the highest attested or voted round. */
 function roundToReenter({ current }: State): Round {
-  let round = 0;
+  let { round } = current;
   for (const [at, { nullified, attested }] of current.rounds) {
     if (nullified !== null) round = Math.max(round, at + 1);
     if (attested !== null) round = Math.max(round, at);
   }
-  return Math.max(round, highestRound(current.own));
+  return round;
 }
 
 const highestRound = (messages: readonly SlotMessage[]): Round =>

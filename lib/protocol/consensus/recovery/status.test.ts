@@ -271,14 +271,14 @@ describe("P13: across heights", () => {
     const seat = createTestSeat({ seat: 1 });
     const heard = seat.hear(2, status({ height: 2, tipId: made.blockId, tipCertificate: certificate }));
     expect(heard).toContainEqual(expect.objectContaining({ type: "checkBlock", blockId: made.blockId }));
-    expect(heard).toContainEqual({ type: "behind", peer: peerOf(2), height: 1 });
+    expect(heard).toContainEqual({ type: "behind", peer: peerOf(2), height: 1, round: 0 });
   });
 
   test("a validator that learns of a much greater height only starts to sync", () => {
     const seat = createTestSeat({ seat: 1 });
     const far = finalized(hashOf("far"), QUORUM, { height: 40, round: 0 });
     const heard = seat.hear(2, status({ height: 41, tipId: far.blockId, tipCertificate: far }));
-    expect(heard).toEqual([{ type: "behind", peer: peerOf(2), height: 40 }]);
-    expect(seat.hear(2, far)).toEqual([{ type: "behind", peer: peerOf(2), height: 40 }]);
+    expect(heard).toEqual([{ type: "behind", peer: peerOf(2), height: 40, round: 0 }]);
+    expect(seat.hear(2, far)).toEqual([{ type: "behind", peer: peerOf(2), height: 40, round: 0 }]);
   });
 });

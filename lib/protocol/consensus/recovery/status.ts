@@ -1,6 +1,7 @@
 /** P13: making and sending Status. The reaction to the Status of a peer is in respondToStatus.ts. */
 
 import type { PeerId } from "@/lib/base/peer";
+import { eraOf, roundInEra } from "@/lib/protocol/chain/era";
 import { roundsToBitmap, type SeenOfRound, type Status } from "@/lib/protocol/chain/status";
 import type { Vote } from "@/lib/protocol/chain/votes";
 import { changeMark, followsBySync } from "@/lib/protocol/consensus/speed/silent";
@@ -36,13 +37,14 @@ export const sendStatus = (context: StepContext, to: PeerId): void =>
 function statusOf(context: StepContext): Status {
   const { tip, tipCertificate, current, voteFloor, restFrom, mode, seat, hasSecondSigner } = context.state;
   const cannotVote = mode.type === "amnesiac" || (seat === null && hasSecondSigner === true);
+  const nullified = [...current.rounds].filter(([round, at]) => at.nullified && eraOf(round) === eraOf(current.round));
   return {
     height: current.height,
     tipId: tip.id,
     tipCertificate,
     round: current.round,
     attestation: latestAttested(context.state),
-    nullified: roundsToBitmap([...current.rounds].filter(([, at]) => at.nullified !== null).map(([round]) => round)),
+    nullified: roundsToBitmap(nullified.map(([round]) => roundInEra(round))),
     voteFloor: cannotVote ? Number.MAX_SAFE_INTEGER : voteFloor,
     restFrom,
     seen: seenOf(currentRound(context)),

@@ -5,6 +5,7 @@
  */
 
 import { committerOf } from "@/lib/protocol/chain/delegation";
+import { eraStart, roundInEra } from "@/lib/protocol/chain/era";
 import type { Seed } from "@/lib/protocol/chain/ids";
 import type { CheckedCommitment } from "@/lib/protocol/chain/messages";
 import type { FinalityVote } from "@/lib/protocol/chain/votes";
@@ -12,7 +13,7 @@ import { recordCommitment } from "@/lib/protocol/consensus/proposal";
 import { editState, emit, type StepContext } from "@/lib/protocol/consensus/stepContext";
 
 /** This seat has voted for a block to be final, and hardly another one will be. */
-export function commitEarlyForNextHeight(context: StepContext, { height, seat, blockId }: FinalityVote): void {
+export function commitEarlyForNextHeight(context: StepContext, { height, round, seat, blockId }: FinalityVote): void {
   const { table, state } = context;
   const header = state.current.blocks.get(blockId)?.header;
   // Other validators may decide the next height, with another committer (P28).
@@ -21,7 +22,7 @@ export function commitEarlyForNextHeight(context: StepContext, { height, seat, b
   const isProving = ahead?.height === height + 1 && ahead.commitment === null;
   if (isProving || ahead?.seed === header.seedAfter) return;
   editState(context).ahead = { height: height + 1, seed: header.seedAfter, commitment: null };
-  emit(context, { type: "prove", height: height + 1, round: 0, seed: header.seedAfter });
+  emit(context, { type: "prove", height: height + 1, round: eraStart(round), seed: header.seedAfter });
 }
 
 /** The height has begun that a commitment was made for. */
@@ -39,7 +40,8 @@ const holds = ({ state, table }: StepContext, seed: Seed, { height, seat }: Chec
 /** Returns false if the commitment that was proved is not to be sent, because another block became final meanwhile. */
 export function settleEarlyCommitment(context: StepContext, commitment: CheckedCommitment): boolean {
   const { ahead, current } = context.state;
-  if (ahead?.height !== commitment.height || ahead.commitment !== null || commitment.round !== 0) return true;
+  if (ahead?.height !== commitment.height || ahead.commitment !== null || roundInEra(commitment.round) !== 0)
+    return true;
   const isAhead = ahead.height > current.height;
   editState(context).ahead = isAhead ? { ...ahead, commitment } : null;
   return isAhead || holds(context, ahead.seed, commitment);

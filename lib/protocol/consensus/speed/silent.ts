@@ -5,6 +5,7 @@
  */
 
 import { committerOf, proposerOf } from "@/lib/protocol/chain/delegation";
+import { roundInEra } from "@/lib/protocol/chain/era";
 import type { ChainConfig } from "@/lib/protocol/chain/genesis";
 import type { Height, Round, Seat } from "@/lib/protocol/chain/ids";
 import { SKIPPED_ROUNDS_MAX } from "@/lib/protocol/chain/status";
@@ -23,7 +24,7 @@ export function awaitedLeader(table: ChainConfig, { current }: State): Seat | nu
 export function awaitedMark(table: ChainConfig, state: State): SilentMark | undefined {
   const { current } = state;
   const { silent } = state.bySeat;
-  if (silent.length === 0 || current.phase.resting || current.round >= SKIPPED_ROUNDS_MAX) return undefined;
+  if (silent.length === 0 || current.phase.resting || roundInEra(current.round) >= SKIPPED_ROUNDS_MAX) return undefined;
   const leader = awaitedLeader(table, state);
   return silent.find(({ seat }) => seat === leader);
 }
@@ -37,7 +38,7 @@ export function isSkippingSilentLeader(table: ChainConfig, state: State): boolea
   const mark = awaitedMark(table, state);
   // The leader of a new mark may only have voted last. The clearing phase gives its vote time to arrive.
   if (mark === undefined || (phase.clearing && mark.markedMs >= enteredAtMs)) return false;
-  return round > 0 || isForSpeed(table, state);
+  return roundInEra(round) > 0 || isForSpeed(table, state);
 }
 
 /** Call when a nullification certificate moves this validator out of its current round. */

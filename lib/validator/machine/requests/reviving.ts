@@ -1,7 +1,8 @@
 /** P43: finds that a table is stuck, and agrees with the other participants on the round in which it continues. */
 
 import { type Bytes, fromHex } from "@/lib/base/bytes";
-import { u64 } from "@/lib/protocol/chain/codec";
+import { u32, u64 } from "@/lib/protocol/chain/codec";
+import { ERAS_MAX, eraAt, eraOf, roundInEra } from "@/lib/protocol/chain/era";
 import { seatOf } from "@/lib/protocol/chain/genesis";
 import { type BlockId, type Height, idOf, type PublicKey, type Round, type Seat } from "@/lib/protocol/chain/ids";
 import { pack } from "@/lib/protocol/chain/packing";
@@ -17,6 +18,7 @@ import { ROUNDS_MAX } from "@/lib/protocol/chain/status";
 import { revivalAt } from "@/lib/protocol/consensus/recovery/revival";
 import { highestAttested } from "@/lib/protocol/consensus/state";
 import { assembled } from "@/lib/protocol/gossip/assembly";
+import { noteEra } from "@/lib/protocol/sync/sync";
 import { type Context, feed } from "@/lib/validator/machine/state/context";
 import { hasWindow, isBelowCheckpoint } from "@/lib/validator/machine/state/joinState";
 import { noteRequests } from "@/lib/validator/machine/state/requestState";
@@ -118,9 +120,12 @@ export function requestRevival({ node, now }: Context, without: readonly PublicK
  * stay reserved for each validator that may still be named as absent. Otherwise a liar could rule out a revival without it.
  */
 const ROUNDS_PER_REQUEST = 256;
+/** The same for eras, counted from the validator's own era or clock. */
+const ERAS_PER_REQUEST = 256;
 
 export function extendReach({ core, seating: { requests } }: NodeState): void {
-  requests.reach = Math.max(requests.reach, revivalAt(core, core.current.height)?.round ?? 0) + ROUNDS_PER_REQUEST;
+  requests.reach =
+    Math.max(requests.reach, roundInEra(revivalAt(core, core.current.height)?.round ?? 0)) + ROUNDS_PER_REQUEST;
 }
 
 function reportOf(node: NodeState, { nonce, without }: Pick<RevivalReport, "nonce" | "without">): RevivalReport {
@@ -162,18 +167,36 @@ export interface Plan {
   readonly survivors: number;
 }
 
-export function planOf({ table }: NodeState, standings: readonly RevivalStanding[]): Plan {
+export function planOf(node: NodeState, standings: readonly RevivalStanding[]): Plan {
+  const { table } = node;
   const reports = standings.map(({ report }) => report);
   const survivors = reports.filter(({ isLost }) => !isLost).length;
-  const votes = reports.flatMap(({ vote }) => (vote && (survivors > table.n - table.q || vote.hasBlock) ? [vote] : []));
+  const mayLose = survivors <= table.n - table.q;
+  const votes = reports.flatMap(({ vote }) => (vote && (!mayLose || vote.hasBlock) ? [vote] : []));
+  const newest = Math.max(...reports.map(({ round }) => eraOf(round)));
+  const era = mayLose && knowEras(node, reports) ? Math.max(newest + 1, eraByClocks(reports)) : newest;
+  const content = [...reports.map((report) => pack(reportPart, report)), ...(era > 0 ? [pack(u32, era)] : [])];
   const half = (parts: Bytes[]): string => idOf("rt/revival/v1", fromHex(table.networkId), ...parts).slice(0, HALF);
   return {
-    id: half(reports.map(({ nonce }) => pack(u64, nonce))) + half(reports.map((report) => pack(reportPart, report))),
-    round: Math.max(...reports.map(({ round }) => round)) + 2,
+    id: half(reports.map(({ nonce }) => pack(u64, nonce))) + half(content),
+    round: era * ROUNDS_MAX + Math.max(...reports.map(({ round }) => roundInEra(round))) + 2,
     vote: votes.sort((a, b) => b.round - a.round)[0] ?? null,
     survivors,
   };
 }
+
+/** An earlier revival may be lost with every store that knew its era, so the clocks choose the era too. A nonce is a time. */
+function eraByClocks(reports: readonly RevivalReport[]): number {
+  const times = reports.map(({ nonce }) => nonce).sort((a, b) => a - b);
+  return eraAt(times[(times.length - 1) >> 1] ?? 0);
+}
+
+/** False if a participant runs a release that can vote only in era 0. */
+const knowEras = ({ peers }: NodeState, reports: readonly RevivalReport[]): boolean =>
+  [...peers.values()].every(({ standing }) => {
+    const isParticipant = reports.some((report) => report === standing?.revival?.report);
+    return !isParticipant || !/^[012]\./.test(standing?.release ?? "");
+  });
 
 /** The hexadecimal digits of each half of a plan's ID. The first half names the requests, and the second the reports. */
 const HALF = 32;
@@ -195,14 +218,16 @@ export function pumpRevival(context: Context): WriteBatch | undefined {
   const plan = planOf(node, standings);
   // Only a plan of other requests can have been opened. If every new plan changed the reports, they could change for ever.
   if (hasOtherRequests(own, plan)) return refresh(node, own);
-  if (!isPossible(node, plan, standings.length) || standings.some((each) => hasOtherRequests(each, plan))) return;
+  if (!isPossible(node, plan, standings.length) || !isEraPossible(node, own.report, plan, standings)) return;
+  if (standings.some((each) => hasOtherRequests(each, plan))) return;
   const isOpen = standings.every(({ promised }) => promised === plan.id);
   if (own.promised === plan.id && !isOpen) return;
   const { vote, isLost: wasLost } = own.report;
   const { height } = node.core.current;
   const revival: Revival = { height, round: plan.round, finalRound: plan.vote?.round ?? null, isOpen, wasLost };
   feed(context, { type: "revival", revival, seat });
-  if (!isOpen) Object.assign(requests, { revival: { report: own.report, promised: plan.id }, isPromising: true });
+  if (isOpen) noteEra(node.sync, eraOf(plan.round), node.core.tip.height);
+  else Object.assign(requests, { revival: { report: own.report, promised: plan.id }, isPromising: true });
   noteRequests(node.seating);
   // A finality vote is stored without its block, and the plan may rely on this copy.
   const block = vote?.hasBlock && !node.durableBlocks.has(vote.blockId) ? assembled(node.assembly, vote.blockId) : null;
@@ -212,9 +237,18 @@ export function pumpRevival(context: Context): WriteBatch | undefined {
 
 /** A finality vote follows an attestation certificate, which its voter passes on. Without one, no block could follow the vote. */
 function isPossible({ core: { current }, seating, table }: NodeState, { round, vote }: Plan, seats: number): boolean {
-  const reach = Math.max(seating.requests.reach, current.round + ROUNDS_PER_REQUEST);
-  const isInReach = round < Math.min(reach, ROUNDS_MAX - ROUNDS_PER_REQUEST * (seats - table.q));
+  const reach = Math.max(seating.requests.reach, roundInEra(current.round) + ROUNDS_PER_REQUEST);
+  const isInReach = roundInEra(round) < Math.min(reach, ROUNDS_MAX - ROUNDS_PER_REQUEST * (seats - table.q));
   return isInReach && (vote === null || vote.round <= (highestAttested(current)?.round ?? -1));
+}
+
+/** With enough survivors, only an earlier revival leads to another era, so an honest participant must have reported that era. */
+function isEraPossible({ table }: NodeState, own: RevivalReport, plan: Plan, all: readonly RevivalStanding[]): boolean {
+  const era = eraOf(plan.round);
+  if (era <= eraOf(own.round)) return true;
+  if (plan.survivors > table.n - table.q)
+    return all.filter(({ report }) => eraOf(report.round) === era).length > table.f;
+  return era < Math.min(Math.max(eraOf(own.round), eraAt(own.nonce)) + ERAS_PER_REQUEST, ERAS_MAX);
 }
 
 export function retractRevival({ seating }: NodeState): undefined {

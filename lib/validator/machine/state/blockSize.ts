@@ -8,6 +8,7 @@
  */
 
 import { committerOf } from "@/lib/protocol/chain/delegation";
+import { roundInEra } from "@/lib/protocol/chain/era";
 import type { ChainConfig } from "@/lib/protocol/chain/genesis";
 import type { Header } from "@/lib/protocol/chain/header";
 import type { Round, Seat } from "@/lib/protocol/chain/ids";
@@ -82,7 +83,7 @@ export const txsInBlock = ({ params }: ChainConfig, sizeMax: number, round: Roun
 
 /** The same for the current round. A round that has failed for lack of a leader says nothing about the size (P44). */
 export const txsNow = ({ table, blockTxsMax, core: { current } }: Sizing): number =>
-  txsInBlock(table, blockTxsMax, current.round - current.leaderless);
+  txsInBlock(table, blockTxsMax, roundInEra(current.round) - current.leaderless);
 
 /**
  * The limit on the bytes of a block in the current round. The largest transaction always fits. Each sender has its own uplink, so
@@ -93,7 +94,7 @@ export function bytesNow(node: Sizing & { readonly pool: Pool }): number {
   const { maxBlockTxs, maxBlockBytes, maxTxBytes } = table.params;
   const txs = txsNow(node);
   if (txs >= maxBlockTxs) return maxBlockBytes;
-  const failed = core.current.round - core.current.leaderless;
+  const failed = roundInEra(core.current.round) - core.current.leaderless;
   // Unless slow blocks have cut the limit below its first value, a longer round is assumed to have time for more bytes.
   const first = firstSize(table);
   const assumed = node.blockTxsMax < first ? 0 : Math.floor((first * table.params.roundMs) / 1_000 / 2 ** failed);

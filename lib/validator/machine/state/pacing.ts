@@ -3,7 +3,9 @@
  * the validators are near each other, the rounds set the pace: each validator forwards one batch when a round begins, and the
  * proposer waits for these batches. Slower rounds thus produce fewer and larger messages.
  */
+
 import { spend, type TokenRate } from "@/lib/base/tokenBucket";
+import { roundInEra } from "@/lib/protocol/chain/era";
 import { isLarge } from "@/lib/protocol/chain/traffic";
 import { encodedTxBytes, type Transaction } from "@/lib/protocol/chain/transaction";
 import { ownBytes, pooledTx } from "@/lib/protocol/mempool/pool";
@@ -47,7 +49,7 @@ export const goesThroughProposer = (node: NodeState): boolean =>
 /** True if the outbox goes to the round's proposer instead of all validators (mempool/offers.ts). */
 export function mayOffer(node: NodeState): boolean {
   const { outbox, roundsHeld, pool, core } = node;
-  if (core.current.round > 0 || outbox.length > OFFERED_TXS_MAX || !goesThroughProposer(node)) return false;
+  if (roundInEra(core.current.round) > 0 || outbox.length > OFFERED_TXS_MAX || !goesThroughProposer(node)) return false;
   return outbox.every((id) => {
     const tx = pooledTx(pool, id);
     return tx === undefined || (isSmall(tx) && (roundsHeld.get(id) ?? 0) <= ROUNDS_HELD_MAX);

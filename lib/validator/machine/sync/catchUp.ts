@@ -20,6 +20,7 @@ import { namesSet } from "@/lib/protocol/chain/seatStep";
 import { encodedTxBytes, txIdsOf } from "@/lib/protocol/chain/transaction";
 import type { ValidatorSet } from "@/lib/protocol/chain/validatorSet";
 import { type Tip, tipOf, validateHeader } from "@/lib/protocol/chain/validity";
+import { isGivenUp } from "@/lib/protocol/consensus/recovery/revival";
 import type { Assembled } from "@/lib/protocol/gossip/assembly";
 import { isAncestryUnserved, validateAncestry } from "@/lib/protocol/sync/ancestry";
 import { blocksOf } from "@/lib/protocol/sync/gaps";
@@ -298,9 +299,14 @@ function finish(context: Context, applying: Applying): void {
   const certificates = blocksOf(applying.range).map(({ certificate }, i) =>
     certificate?.blockId === blocks[i]?.blockId ? certificate : null,
   );
+  const last = present(certificates.at(-1), "the certificate of a verified range");
+  // P43: the peer is on a lost branch. It is not blamed, because it needs its link to find that out.
+  if (isGivenUp(node.core, last)) {
+    ban(node.sync, peer);
+    return pumpSync(context);
+  }
   const { trial } = node.joining;
   if (trial !== null) trial.bytes += bodyBytes(blocks);
-  const last = present(certificates.at(-1), "the certificate of a verified range");
   writeFinal(context, { skipped, blocks, grown, synced: true, set }, last, certificates);
 }
 

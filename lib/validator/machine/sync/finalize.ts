@@ -8,6 +8,7 @@
 
 import { assert, present } from "@/lib/base/assert";
 import type { FinalityCertificate } from "@/lib/protocol/chain/certificate";
+import { eraOf } from "@/lib/protocol/chain/era";
 import { isPrunable } from "@/lib/protocol/chain/features";
 import type { ChainConfig } from "@/lib/protocol/chain/genesis";
 import type { BlockId, Height, TxId } from "@/lib/protocol/chain/ids";
@@ -20,7 +21,7 @@ import { forgetNeeded, got } from "@/lib/protocol/gossip/fetcher";
 import { resolve } from "@/lib/protocol/mempool/early";
 import { removeFromPool } from "@/lib/protocol/mempool/pool";
 import { ancestorAt } from "@/lib/protocol/sync/ancestry";
-import { ageGoal } from "@/lib/protocol/sync/sync";
+import { ageGoal, noteEra } from "@/lib/protocol/sync/sync";
 import type { WireMessage } from "@/lib/protocol/wire/message";
 import { settleSubmissions } from "@/lib/validator/machine/mempool/admission";
 import { releaseEarly, requestOrphans } from "@/lib/validator/machine/mempool/arrivals";
@@ -146,6 +147,7 @@ function settleFinal(context: Context, writing: Writing, tip: Tip, certificate: 
   const { skipped, steps, blocks, grown, synced, set } = writing;
   const before = node.table;
   node.log = grown.log;
+  noteEra(node.sync, eraOf(certificate.round), tip.height);
   node.lastFinal = present(blocks.at(-1), "the last block of a final write");
   if (skipped !== null || steps !== undefined) {
     settleAll(node, skipped?.ids ?? []);

@@ -4,11 +4,13 @@
  * log at that block, and catchUp.ts downloads the rest. anchorCheck.ts checks the responses, and
  * lib/protocol/sync/anchoring.ts chooses the peer.
  */
+
 import type { PeerId } from "@/lib/base/peer";
 import { isPrunable } from "@/lib/protocol/chain/features";
 import type { Height } from "@/lib/protocol/chain/ids";
 import { type Rejection, reject } from "@/lib/protocol/chain/rejection";
 import { setOfStep } from "@/lib/protocol/chain/seatStep";
+import { isGivenUp } from "@/lib/protocol/consensus/recovery/revival";
 import { ownSize } from "@/lib/protocol/mempool/pool";
 import { endTurn, hasPruned, nextTurn, noteProgress } from "@/lib/protocol/sync/anchoring";
 import { IN_ORDER } from "@/lib/protocol/sync/gaps";
@@ -189,6 +191,7 @@ function adopt(context: Context, attempt: Attempt, opened: OpenedAnchor, needsHe
   endAttempt(context, attempt, false);
   const { height, logSize, timestampMs } = block.header;
   const { tip } = node.core;
+  if (isGivenUp(node.core, certificate)) return ban(node.sync, attempt.peer); // P43
   if (needsEveryBlock(node) || height <= tip.height + 1 || logSize - block.txIds.length < tip.logSize) return;
   // The node's own clock may be wrong, so only a certified timestamp can make its history old enough to drop.
   const isEager = logSize >= (eagerFrom(node, timestampMs) ?? Number.POSITIVE_INFINITY);

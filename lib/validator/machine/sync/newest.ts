@@ -1,9 +1,11 @@
 /**
  * P22: verifies the chain's newest blocks while this node is far behind, so that the UI can show them during catch-up.
  */
+
 import type { PeerId } from "@/lib/base/peer";
 import { validateCertificate, votesIn } from "@/lib/protocol/chain/certificate";
 import { signatureChecks } from "@/lib/protocol/chain/checks";
+import { eraOf } from "@/lib/protocol/chain/era";
 import { blockIdOf } from "@/lib/protocol/chain/header";
 import { noteNewest } from "@/lib/protocol/sync/newest";
 import type { Range } from "@/lib/protocol/wire/message";
@@ -32,7 +34,7 @@ export function examineNewest({ node, out }: Context, peer: PeerId, { from, bloc
 export function onNewestVerified(context: Context, { headers, certificate }: NewestBlocks, valid: boolean): void {
   const { node } = context;
   node.newest = null;
-  if (!valid) return;
+  if (!valid || eraOf(certificate.round) < node.sync.era) return;
   noteNewest(node.sync, certificate.height);
   trace(context, { type: "newest", headers, certificate });
 }

@@ -2,8 +2,10 @@
  * P7, P8, P38: what sealed transactions add to proposing and attesting: how many envelopes a proposer takes, when it waits
  * for answers, when it proposes a change of the set, and when a validator withholds its attestation.
  */
+
 import { doubled } from "@/lib/base/doubled";
 import { ANSWER_HEIGHTS_MAX, isAnswer, isEnvelope } from "@/lib/protocol/chain/envelopeTags";
+import { roundInEra } from "@/lib/protocol/chain/era";
 import type { Height } from "@/lib/protocol/chain/ids";
 import { pendingChange } from "@/lib/protocol/chain/seatChange";
 import { answerIn } from "@/lib/protocol/envelope/answer";
@@ -52,7 +54,7 @@ export const isChangePending = ({ changes, table, pool }: NodeState, height: Hei
 export function awaitsAnswers({ node, now, out }: Context, build: Build, taken: readonly Pooled[]): boolean {
   const { table, answering, core } = node;
   const { params } = table;
-  if (build.round > 0 || (answering.owed.size === 0 && answering.signed.size === 0)) return false;
+  if (roundInEra(build.round) > 0 || (answering.owed.size === 0 && answering.signed.size === 0)) return false;
   const waitMs = params.clearingMs + Math.min(params.idleMs, WAIT_SHARE * params.roundMs);
   const leftMs = Math.ceil(core.current.enteredAtMs + waitMs - now.monotonicMs);
   // A pending change of the set is no reason to hurry: it must wait for this validator's answers anyway.
@@ -117,5 +119,9 @@ function mayAttest(node: NodeState, { header, txIds, body }: Assembled): boolean
   if (header.seatsAfter !== table.setHash) return hasAnswered(answering, txIds);
   if (header.height - Math.min(...answering.owed.keys()) > OVERDUE_HEIGHTS) return false;
   // Later rounds are exempt, because their honest proposers may not know the change.
-  return header.round > 0 || !isChangePending(node, header.height) || !body.some((tx) => isEnvelope(table.params, tx));
+  return (
+    roundInEra(header.round) > 0 ||
+    !isChangePending(node, header.height) ||
+    !body.some((tx) => isEnvelope(table.params, tx))
+  );
 }
