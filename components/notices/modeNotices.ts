@@ -1,6 +1,7 @@
 /** Notices for a validator that is not validating: halted, stopped, paused, listening or observing. */
 
 import type { Notice } from "@/lib/page/state/notices/notice";
+import { isOnLostBranch } from "@/lib/trace/selectors/lostBranch";
 import { asOf } from "@/lib/trace/selectors/pastSeats";
 import { formatList, seatName } from "@/lib/trace/selectors/rounds";
 import type { Mode } from "@/lib/trace/trace";
@@ -54,6 +55,7 @@ export function modeNotices(view: View): readonly (Notice | null)[] {
 
 function haltedNotice(view: View): Notice {
   const { height = 0, liars: seats = [] } = view.halt ?? {};
+  if (isOnLostBranch(view.halt)) return lostBranchNotice(view, height);
   const liars = seats.map((seat) => seatName(asOf(view, height), seat));
   const proof =
     liars.length === 0
@@ -67,6 +69,14 @@ function haltedNotice(view: View): Notice {
     action: "export",
   };
 }
+
+const lostBranchNotice = ({ seat }: View, height: number): Notice => ({
+  kind: "halted",
+  tone: "fail",
+  title: "The table was revived without this tab's newest blocks",
+  text: `Block ${height} and possibly earlier ones are no longer final, so this tab has halted. To follow the table again, close this tab, press Forget for the table on the start page, and open its link.${seat === null ? "" : " Forget deletes this validator's keys, so the other operators must then give you a seat again."} Check your latest transactions afterwards.`,
+  action: "export",
+});
 
 /** P34: former validators may have signed one of the two blocks, and a tab that was offline cannot tell which. */
 const FRESH_LINK =

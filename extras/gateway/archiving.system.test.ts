@@ -4,7 +4,11 @@ import { expect, onTestFinished, test } from "vitest";
 import { present } from "@/lib/base/assert";
 import { ok } from "@/lib/base/result";
 import { genesisBlockId } from "@/lib/protocol/chain/ids";
+import { ROUNDS_MAX } from "@/lib/protocol/chain/status";
+import { hashOf } from "@/lib/protocol/chain/testing/samples";
+import { finalized } from "@/lib/protocol/consensus/testing/testMessages";
 import type { TraceEvent } from "@/lib/trace/trace";
+import { haltedFact } from "@/lib/validator/recording/describe";
 import { createArchiving, onFinal, startArchiving } from "./archiving";
 import { createAttendance } from "./attendance";
 import { createCapacity } from "./ethereum/capacity";
@@ -87,6 +91,28 @@ test.each(["the gateway", "the observer"])(
     expect(restarted.served.table.failures().halted).toBe(true);
   },
 );
+
+test("P43: a gateway on a lost branch serves no block, says why, and remembers that after a restart", async () => {
+  const gateway = await startTestGateway();
+  onTestFinished(gateway.close);
+  await gateway.emit("/transactions?wait=final", { text: "pay ada 5" });
+  const { served } = await serveAgain(gateway);
+  const fork = [0, ROUNDS_MAX].map((round) => finalized(hashOf(`block ${round}`), [0], { round }));
+  const halted = haltedFact([present(fork[0], "the lost block"), present(fork[1], "the revived block")]);
+  gateway.network.hosts[0]?.tracer.record(halted);
+  await expect.poll(() => served.table.isLost()).toBe(true);
+  await served.close();
+  const restarted = await serveAgain(gateway);
+  await restarted.served.close();
+  expect(restarted.served.table.isLost()).toBe(true);
+  for (const path of ["/blocks/1", "/head"]) {
+    const response = await gateway.ask(`/tables/${gateway.table.room}${path}`);
+    expect([response.status, await response.text()]).toEqual([
+      503,
+      expect.stringContaining("revived from an older block"),
+    ]);
+  }
+});
 
 test("closing a table flushes its buffered blocks to the archive", async () => {
   const gateway = await startTestGateway();

@@ -2,12 +2,15 @@
  * Keeps one table's part of the archive open and filled (follower.ts). The blocks come from the table's observer, and in
  * a shared archive also from the other gateways, so that all gateways answer alike.
  */
+
 import { createListeners, type Listeners } from "@/lib/base/listeners";
 import { messageOf } from "@/lib/base/messageOf";
+import { eraOf } from "@/lib/protocol/chain/era";
 import type { Height } from "@/lib/protocol/chain/ids";
 import type { StoredBlock } from "@/lib/protocol/chain/proof";
 import type { SignedGenesis } from "@/lib/protocol/chain/signedGenesis";
 import { createVerifier } from "@/lib/protocol/crypto/verifier";
+import { LOST_BRANCH, lostBranchText } from "@/lib/trace/selectors/lostBranch";
 import { UNSTORED_MAX } from "@/lib/validator/machine/state/unstored";
 import { createMessageVerifier } from "@/lib/validator/runtime/messageVerifier";
 import { NodeError } from "@/lib/validator/session/node";
@@ -24,6 +27,8 @@ export interface ArchivingDeps {
   readonly isShared: boolean;
   /** Whether an earlier run has found the table halted. Nothing is added to its archive then. */
   readonly wasHalted: boolean;
+  /** Whether that run has halted because a revival has given up blocks of the archive. */
+  readonly wasLost?: boolean;
   /** Reports what the gateway gets over, or has to live with, as a code and a sentence. */
   readonly warn: (code: string, detail: string) => void;
 }
@@ -45,6 +50,8 @@ export interface Archiving {
   error: string | null;
   /** Two final blocks of one height are known (P24). */
   isHalted: boolean;
+  /** The table is halted because a revival has given up blocks of the archive (P43). */
+  isLost: boolean;
   isClosed: boolean;
 }
 
@@ -65,6 +72,7 @@ export const createArchiving = (deps: ArchivingDeps): Archiving => ({
   inherited: 0,
   error: null,
   isHalted: deps.wasHalted,
+  isLost: deps.wasLost === true,
   isClosed: false,
 });
 
@@ -96,6 +104,8 @@ export function onSession(archiving: Archiving): void {
 
 export function halt(archiving: Archiving, reason: string): void {
   archiving.isHalted = true;
+  archiving.isLost ||= reason.startsWith(LOST_BRANCH);
+  if (archiving.isLost) archiving.follower?.close();
   // After a restart nothing is added to the archive of a halted table, so a lost backlog would stay lost.
   void archiving.archive?.flush();
   archiving.halts.emit(reason);
@@ -116,7 +126,7 @@ export function onFinal(archiving: Archiving, { height, id }: { readonly height:
       if (head === undefined || head.blockId === id || archiving.isHalted) return;
       archiving.follower?.close();
       const reason = `got block ${id} at height ${height}, the archive has ${head.blockId}`;
-      halt(archiving, reason);
+      haltAtContradiction(archiving, archive, reason);
       deps.warn("halted", reason);
     },
     () => undefined,
@@ -159,12 +169,27 @@ function followerOf(archiving: Archiving, archive: TableArchive): Follower {
     },
     onError(error, willRetry) {
       if (willRetry) archiving.error = error.message;
-      else halt(archiving, error.message);
+      else haltAtContradiction(archiving, archive, error.message);
       warn(willRetry ? "archive" : "halted", error.message);
     },
     isActive: observer.isRunning,
     after,
   });
+}
+
+/** P43: if the observer's blocks are of a later era than the archive's tip, a revival explains why they do not fit. */
+function haltAtContradiction(archiving: Archiving, archive: TableArchive, reason: string): void {
+  const { observer, warn } = archiving.deps;
+  halt(archiving, reason);
+  const height = Math.max(archiving.announced, observer.view().tip.height);
+  Promise.all([archive.heads(archive.tip.height, 1), observer.ask({ type: "block", height })]).then(
+    ([[head], { block }]) => {
+      if (!head || !block || eraOf(head.header.round) >= eraOf(block.header.round)) return;
+      halt(archiving, lostBranchText(head.header.height));
+      warn("halted", lostBranchText(head.header.height));
+    },
+    () => undefined,
+  );
 }
 
 const certifierOf = ({ deps: { observer, warn } }: Archiving, archive: TableArchive): Certifier =>

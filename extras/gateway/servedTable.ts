@@ -6,6 +6,7 @@ import { ok, type Result } from "@/lib/base/result";
 import type { LinkIdentity } from "@/lib/protocol/chain/checkpoint";
 import type { PublicKey } from "@/lib/protocol/chain/ids";
 import type { SignedGenesis } from "@/lib/protocol/chain/signedGenesis";
+import { LOST_BRANCH } from "@/lib/trace/selectors/lostBranch";
 import type { Archive } from "./archive/archive";
 import { createArchivedBodies } from "./archivedBodies";
 import { ALONE_MAX_MS, type Attendance, type Attendee } from "./attendance";
@@ -104,6 +105,7 @@ export function serveTable(deps: ServedTableDeps, about: TableName): ServedTable
     archive,
     isShared,
     wasHalted: halted !== null,
+    wasLost: halted?.startsWith(LOST_BRANCH) === true,
     warn,
     hasSeat: () => observer.hasSeat() ?? turn.isSeatKnown,
     submitter: deps.submitter,

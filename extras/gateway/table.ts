@@ -9,6 +9,7 @@ import { hasUnboundedLog } from "@/lib/protocol/chain/features";
 import { networkIdOf } from "@/lib/protocol/chain/genesis";
 import type { Height, NetworkId, PublicKey, TxId } from "@/lib/protocol/chain/ids";
 import type { SignedGenesis } from "@/lib/protocol/chain/signedGenesis";
+import { isOnLostBranch, lostBranchText } from "@/lib/trace/selectors/lostBranch";
 import type { ArchivableBlock, TableArchive } from "./archive/archive";
 import { LISTED_MS, type PendingEntry, type PendingList } from "./archive/pending";
 import {
@@ -74,6 +75,8 @@ export interface GatewayTable {
    * the observer cannot find out whether they are final.
    */
   isCutOff(): boolean;
+  /** P43: true if a revival has given up blocks of the archive. The gateway cannot tell which, so it serves none. */
+  isLost(): boolean;
   /** P42: whether a validator has turned a gateway away since the archive's last block, so that the archive may lack the list of readers. */
   isRefused(): boolean;
   /** What is wrong with this table at present. */
@@ -143,6 +146,7 @@ export function createTable(deps: TableDeps): GatewayTable {
     archived: (height) => untilArchived(archiving, height),
     catchUp: () => catchUp(archiving),
     isCutOff: () => isCutOff,
+    isLost: () => archiving.isLost,
     isRefused: trackRefusals(() => table, deps),
     failures: () => failuresOf(archiving),
     submit(txs, untilMs, client) {
@@ -177,7 +181,7 @@ export function createTable(deps: TableDeps): GatewayTable {
     accepted?.close();
     warn("pruned", `the archive cannot grow, because all peers have pruned the blocks before height ${firstKept}`);
   });
-  observer.on("halted", ({ height }) => halt(archiving, `two final blocks at height ${height}`));
+  watchHalts(table, archiving, closing);
   archiving.halts.add(() => accepted?.close());
   observer.onGenesis(
     (signedGenesis) =>
@@ -206,6 +210,18 @@ function trackRefusals(tableOf: () => GatewayTable, { observer, archive: { refus
     const { networkId, archive } = tableOf();
     return networkId !== null && refusals.isAfter(networkId, archive?.tipTimeMs ?? 0);
   };
+}
+
+/** Halts the archive together with the observer. On a lost branch, open streams and sockets end too. */
+function watchHalts({ observer, evm }: GatewayTable, archiving: Archiving, closing: AbortController): void {
+  observer.on("halted", ({ height, ...pair }) =>
+    halt(archiving, isOnLostBranch(pair) ? lostBranchText(height) : `two final blocks at height ${height}`),
+  );
+  archiving.halts.add(() => {
+    if (!archiving.isLost) return;
+    closing.abort();
+    void evm.close();
+  });
 }
 
 /** @param onGone gets the transactions that are final, have expired or can no longer be sent */

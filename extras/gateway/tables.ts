@@ -3,6 +3,7 @@
 import type { DatabaseStatus } from "@/extras/postgres/client/health";
 import { err, ok, type Result } from "@/lib/base/result";
 import type { NetworkId } from "@/lib/protocol/chain/ids";
+import { LOST_BRANCH } from "@/lib/trace/selectors/lostBranch";
 import { type ApiRefusal, refuse } from "./problems";
 import { whyNotReady } from "./readiness";
 import { databaseRefusal } from "./responses";
@@ -46,12 +47,15 @@ export function tableNamed({ all }: Tables, name: string): Result<GatewayTable, 
         `this gateway serves no table ${name}: the table does not exist or is not open to programs`,
       ),
     );
+  if (table.isLost()) return err(refuse("halted", LOST));
   if (table.archive !== null) return ok(table);
   const { archive, observer } = table.failures();
   if (!archive && !observer) return ok(table);
   const detail = `the ${archive ? "archive" : "observer"} of ${name} cannot be opened; see the gateway's log for the reason`;
   return err(refuse("table-down", detail, { retryAfterMs: RETRY_AFTER_MS }));
 }
+
+const LOST = `${LOST_BRANCH}, so this gateway's newest blocks are no longer final. Ask another gateway. This one needs an empty data folder and archive, or a backup of the revived chain`;
 
 const RETRY_AFTER_MS = 2_000;
 

@@ -24,6 +24,7 @@ import {
   noteLateVote,
 } from "./reduceSeats";
 import { changeSeats, learnSets, withoutHealed } from "./reduceSet";
+import { isOnLostBranch } from "./selectors/lostBranch";
 import type { BlockSummary, EventOf, TableView, TraceEvent } from "./trace";
 import type { CheckedView } from "./view";
 import {
@@ -178,6 +179,8 @@ function apply(view: DraftView, event: Exclude<TraceEvent, { type: "began" | "tx
     case "halted": {
       const { height, blockIds, liars, certificates } = event;
       const halt = { height, blockIds, liars, ...(certificates && { certificates }) };
+      // P43: any of the newest blocks may be lost, and the own transactions in them.
+      if (isOnLostBranch(halt)) set(view, { blocks: [], transactions: [] });
       return set(view, { mode: { type: "halted" }, halt });
     }
     case "disputed":

@@ -5,6 +5,7 @@ import { REASON } from "@/lib/protocol/chain/votes";
 import { changesBetween } from "@/lib/trace/paramChanges";
 import { describeFault, HEALED_TEXTS } from "@/lib/trace/selectors/faultText";
 import { shortHash } from "@/lib/trace/selectors/hashes";
+import { isOnLostBranch, lostBranchText } from "@/lib/trace/selectors/lostBranch";
 import { calledIn } from "@/lib/trace/selectors/names";
 import type { TraceEvent, TxStatus } from "@/lib/trace/trace";
 import type { View } from "@/lib/trace/view";
@@ -189,7 +190,7 @@ function describeOther(event: Other, name: (seat: number | null) => string): str
     case "storage":
       return event.full ? "The disk is almost full" : "The disk has space again";
     case "halted":
-      return `Halted: two final blocks at height ${event.height}`;
+      return `Halted: ${isOnLostBranch(event) ? lostBranchText(event.height) : `two final blocks at height ${event.height}`}`;
     case "disputed":
       return `Ignored a conflicting block ${event.height} signed by former validators`;
     case "behind":

@@ -1,11 +1,15 @@
 import { expect, test } from "vitest";
 import { present } from "@/lib/base/assert";
 import { err } from "@/lib/base/result";
-import type { TxId } from "@/lib/protocol/chain/ids";
+import type { BlockId, TxId } from "@/lib/protocol/chain/ids";
 import { PRESETS, unboundedParams } from "@/lib/protocol/chain/params";
+import { ROUNDS_MAX } from "@/lib/protocol/chain/status";
+import { hashOf } from "@/lib/protocol/chain/testing/samples";
+import { finalized } from "@/lib/protocol/consensus/testing/testMessages";
 import { KEEP_WINDOW } from "@/lib/validator/machine/state/joinState";
 import { idIn, txOf } from "@/lib/validator/machine/testing/testChain";
 import type { Question } from "@/lib/validator/port/port";
+import { haltedFact } from "@/lib/validator/recording/describe";
 import { createAgedChain } from "@/lib/validator/runtime/testing/agedChain";
 import { createTestNetwork, finalHeight, type TestHost } from "@/lib/validator/runtime/testing/testNetwork";
 import { StorageError } from "@/lib/validator/storage/store";
@@ -27,6 +31,24 @@ test("a query for a damaged block fails with `storage-failed`, and the validator
   network.stop();
   expect(response).toEqual({ type: "error", code: "storage-failed", detail: expect.stringContaining("is damaged") });
   expect(host.stops).toEqual([]);
+});
+
+test("P43: a node on a lost branch presents no block or transaction as final", async () => {
+  const network = await createTestNetwork(1);
+  const [{ runner, tracer }] = network.hosts as [TestHost];
+  const txId = present((await runner.submit(txOf("pay ada 5"))).id, "the id");
+  await network.until(() => tracer.view.final === 1);
+  network.stop();
+  const [lost, revived] = [hashOf<BlockId>("lost"), hashOf<BlockId>("revived")];
+  tracer.record(haltedFact([finalized(lost, [0], { round: 0 }), finalized(revived, [0], { round: ROUNDS_MAX })]));
+  const questions: Question[] = [
+    { type: "block", height: 1 },
+    { type: "transaction", txId },
+    { type: "receipt", txId },
+  ];
+  for (const question of questions)
+    expect(await respondTo(question, { runner, tracer, injector: NO_FAULTS })).toMatchObject({ code: "lost-branch" });
+  expect([tracer.view.blocks, tracer.view.transactions]).toEqual([[], []]);
 });
 
 test("P19: a transaction is unknown while only its ID has arrived, in a proposal", async () => {

@@ -2,12 +2,14 @@
 
 import { unreachable } from "@/lib/base/assert";
 import { isEnvelope } from "@/lib/protocol/chain/envelopeTags";
+import { roundInEra } from "@/lib/protocol/chain/era";
 import { seatOf } from "@/lib/protocol/chain/genesis";
 import type { BlockId, Seat, TxId } from "@/lib/protocol/chain/ids";
 import { windowStart } from "@/lib/protocol/chain/params";
 import { isOwn, poolBytes, pooledTx, poolSize } from "@/lib/protocol/mempool/pool";
 import { wireOf } from "@/lib/protocol/wire/codec";
 import { RANGE_BLOCKS_MAX, RANGE_BYTES } from "@/lib/protocol/wire/limits";
+import { isOnLostBranch, lostBranchText } from "@/lib/trace/selectors/lostBranch";
 import type { TxStatus } from "@/lib/trace/trace";
 import type { FaultInjector } from "@/lib/validator/faults/faultInjector";
 import { withSigners } from "@/lib/validator/machine/evidence";
@@ -45,6 +47,9 @@ export async function respondTo(question: Question, responder: Responder | null)
   if (responder === null) return error("not-started", "this call is not available before the table has started");
   const { node } = responder.runner;
   const { kept } = node;
+  const { halt } = responder.tracer.view;
+  if (halt !== null && isOnLostBranch(halt) && ABOUT_BLOCKS.has(question.type))
+    return error("lost-branch", lostBranchText(halt.height));
   try {
     if (lowestHeightOf(question) < kept.height) return pruned(node);
     const response = await respondFrom(question, responder);
@@ -57,6 +62,18 @@ export async function respondTo(question: Question, responder: Responder | null)
     throw thrown;
   }
 }
+
+/** P43: a node on a lost branch does not know where that branch begins, so it presents none of its blocks as final. */
+const ABOUT_BLOCKS: ReadonlySet<Question["type"]> = new Set([
+  "transaction",
+  "block",
+  "blocks",
+  "keptStart",
+  "proof",
+  "receipt",
+  "consistency",
+  "seatSteps",
+]);
 
 const pruned = ({ kept: { height } }: NodeState): NodeResponse => ({
   type: "error",
@@ -202,9 +219,10 @@ async function statusOf(node: NodeState, store: Store, txId: TxId): Promise<TxSt
   const { height, rounds } = node.core.current;
   const inBlock = (blockId: BlockId) => node.assembly.blocks.get(blockId)?.position.has(txId) ?? false;
   for (const [round, { attested }] of rounds)
-    if (attested !== null && inBlock(attested.blockId)) return { type: "attested", height, round };
+    if (attested !== null && inBlock(attested.blockId)) return { type: "attested", height, round: roundInEra(round) };
   for (const [round, { proposal }] of rounds)
-    if (proposal !== null && inBlock(proposal.proposal.blockId)) return { type: "proposed", height, round };
+    if (proposal !== null && inBlock(proposal.proposal.blockId))
+      return { type: "proposed", height, round: roundInEra(round) };
   return { type: "pooled", own: isOwn(node.pool, txId) };
 }
 

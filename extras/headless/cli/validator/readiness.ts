@@ -10,6 +10,7 @@ import { countOf } from "@/lib/base/format";
 import type { PublicKey } from "@/lib/protocol/chain/ids";
 import { logLevel } from "@/lib/protocol/chain/logCapacity";
 import { BEFORE_ALL } from "@/lib/trace/reduce";
+import { isOnLostBranch, lostBranchText } from "@/lib/trace/selectors/lostBranch";
 import type { Mode, ObserverReason, StuckView, TableView } from "@/lib/trace/trace";
 import type { View } from "@/lib/trace/view";
 import type { Duties } from "@/lib/validator/port/port";
@@ -75,7 +76,8 @@ export const isDiskFull = (vitals: Vitals): boolean =>
 const isStoppedBy = ({ view: { mode } }: Vitals, code: string): boolean =>
   mode.type === "stopped" && mode.code === code;
 
-function whyEnded({ view: { mode } }: Vitals): Unready | null {
+function whyEnded({ view: { mode, halt } }: Vitals): Unready | null {
+  if (halt !== null && isOnLostBranch(halt)) return { reason: "fork", detail: lostBranchText(halt.height) };
   if (mode.type === "halted")
     return { reason: "fork", detail: "the validator has halted because it saw two final blocks at one height" };
   return mode.type === "stopped" ? { reason: "stopped", detail: `the validator has stopped: ${mode.detail}` } : null;
