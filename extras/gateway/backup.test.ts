@@ -1,7 +1,8 @@
 /** Which entries of a gateway's folder a backup has. commands/backup.system.test.ts restores one. */
 import { mkdirSync, readdirSync, statSync, writeFileSync } from "node:fs";
 import { dirname, join, sep } from "node:path";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
+import { createKeyFile } from "@/extras/headless/keys/keyFile";
 import { testFolder } from "@/lib/base/files/testing/folders";
 import { backUp } from "./backup";
 
@@ -39,4 +40,17 @@ test("a backup omits the folders of validators and of other gateways, and says w
 test("a backup refuses a folder that a validator shares with the gateway", async () => {
   const { result } = await backUpWith("archive.db", "7QK4MZ2X/sealed", "binding.json");
   expect(result).toMatchObject({ error: expect.stringContaining("must never be backed up") });
+});
+
+test("a backup omits key files, the passphrase file and files of variables, and names them", async () => {
+  const [data, copy] = [testFolder(), join(testFolder(), "copy")];
+  for (const name of [".env", "archive.db", "phrase", "service.env"]) writeFileSync(join(data, name), "");
+  await createKeyFile(join(data, "signer"), null);
+  vi.stubEnv("ROUNDTABLE_PASSPHRASE_FILE", join(data, "phrase"));
+  onTestFinished(() => void vi.unstubAllEnvs());
+  const omissions = [".env", "phrase", "service.env", "signer"].map((name) =>
+    expect.stringContaining(join(data, name)),
+  );
+  expect(await backUp(data, copy)).toMatchObject({ value: { omissions } });
+  expect(readdirSync(copy).filter((name) => name !== ".gitignore")).toEqual(["archive.db"]);
 });

@@ -14,6 +14,7 @@ import { FILE_MODE, makeFile, makeFolder } from "@/lib/base/files/privateFiles";
 import { renameWithRetry } from "@/lib/base/files/rename";
 import { err, ok, type Result } from "@/lib/base/result";
 import { makeDataFolder } from "@/lib/cli/dataFolder";
+import { KEY_FORMAT, readDocument } from "@/lib/cli/document";
 import { tablesIn } from "./tableFolder";
 
 export interface Backup {
@@ -24,8 +25,8 @@ export interface Backup {
 }
 
 /**
- * Copies whatever the folder has, except the entries of {@link NOT_COPIED} and the folders of other nodes. The copy gets its
- * name only when it is complete and on the disk.
+ * Copies whatever the folder has, except the entries of {@link NOT_COPIED}, secrets and the folders of other nodes. The copy
+ * gets its name only when it is complete and on the disk.
  * @param target a folder that does not exist yet
  */
 export async function backUp(folder: string, target: string): Promise<Result<Backup, string>> {
@@ -108,7 +109,13 @@ function contentsOf(root: string) {
       if (NOT_COPIED.some((pattern) => pattern.test(name))) continue;
       const path = join(root, folder, name);
       const stats = statSync(path, { throwIfNoEntry: false });
-      if (stats?.isFile()) files.push(join(folder, name));
+      if (stats?.isFile()) {
+        if (!isSecret(path, stats.size)) files.push(join(folder, name));
+        else
+          omissions.push(
+            `The copy lacks ${path}, because it holds secrets. Back it up separately, and keep it when you restore.`,
+          );
+      }
       if (!stats?.isDirectory()) continue;
       if (hasArchive(path)) omissions.push(`The copy lacks the gateway in ${path}. Back it up with --data ${path}.`);
       else if (isOfValidator(path))
@@ -118,6 +125,17 @@ function contentsOf(root: string) {
   }
   visit("", []);
   return { folders, files, omissions };
+}
+
+/** A key file has less than 1 KB. */
+const KEY_FILE_BYTES_MAX = 16 * 1024;
+
+/** Whether the file is a key file, a passphrase file or a file of variables, such as API_KEYS. */
+function isSecret(path: string, size: number): boolean {
+  const passphrases = process.env.ROUNDTABLE_PASSPHRASE_FILE;
+  if (passphrases && existsSync(passphrases) && realpathSync(passphrases) === realpathSync(path)) return true;
+  if (/^\.env(\.|$)|\.env$/.test(basename(path))) return true;
+  return size <= KEY_FILE_BYTES_MAX && !path.endsWith(".db") && readDocument(path, KEY_FORMAT).ok;
 }
 
 /** The archive comes last: the Ethereum chains follow it, and the observers drop the bodies that it has. */
