@@ -100,7 +100,7 @@ export function describeStuck(
 
 /** What an operator must know before a revival. */
 export interface RevivalOutlook {
-  /** The participants that have their stores, as far as this node knows. It cannot know about an absent participant. */
+  /** The participants that have told this node that they have their stores. */
   readonly survivors: readonly Seat[];
   /** With this many survivors, no final block is lost: n − q + 1. */
   readonly survivorsNeeded: number;
@@ -121,7 +121,9 @@ export function revivalOutlook(
 ): RevivalOutlook {
   const { lost = [], absent = [] } = agenda.stuck ?? agenda.weakened ?? {};
   const participants = table.validators.flatMap(({ signingKey }, seat) => (without.includes(signingKey) ? [] : [seat]));
-  const survivors = participants.filter((seat) => !lost.includes(seat) && !absent.includes(seat));
+  // A validator's standing names its release, and says whether its store is lost.
+  const hasReported = (seat: Seat): boolean => !absent.includes(seat) && (agenda.releases[seat] ?? null) !== null;
+  const survivors = participants.filter((seat) => hasReported(seat) && !lost.includes(seat));
   const survivorsNeeded = table.n - table.q + 1;
   const same = agenda.revivers.filter((it) => it.without.join() === without.toSorted().join());
   return {

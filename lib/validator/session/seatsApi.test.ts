@@ -117,7 +117,7 @@ test.each<[string, number[] | null, unknown, string]>([
   ["refuses until the view says which stores are lost", null, undefined, "refused"],
 ])("P43: seats.revive %s", async (_, lost, acceptLoss, outcome) => {
   const stuck = lost && { lost, apart: [], absent: [], isCertain: true };
-  const view = { ...viewWith([]), agenda: { ...viewWith([]).agenda, stuck } };
+  const view = { ...viewWith([]), agenda: { ...viewWith([]).agenda, stuck, releases: Array(4).fill("2.0.0") } };
   const outcomes: string[] = [];
   const seats = { ...NO_SEAT_COMMANDS, request: async ({ type }: { type: string }) => outcomes.push(type) };
   const { revive } = createSeats({ store: { getState: () => ({ view }) }, seats } as unknown as Session);

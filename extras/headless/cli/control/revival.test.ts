@@ -11,6 +11,10 @@ import { planRevival } from "./requests";
 const { view } = STUCK;
 const stuck = { lost: [0, 1, 2, 3], apart: [], absent: [], isCertain: true };
 const ALL_LOST: Vitals = { ...STUCK, view: { ...view, agenda: { ...view.agenda, stuck } } };
+const UNHEARD: Vitals = {
+  ...STUCK,
+  view: { ...view, agenda: { ...view.agenda, releases: view.agenda.releases.with(1, null) } },
+};
 
 function settling(vitals: Vitals, changes: Partial<Execution>): Vitals {
   const table = present(view.table, "the table");
@@ -37,6 +41,7 @@ test.each<[string, Vitals, string[]]>([
   ["every store is lost", ALL_LOST, []],
   ["every store is lost, but no state posted to Layer 1", settling(ALL_LOST, { newestOutput: NO_OUTPUT }), []],
   ["one of the two surviving stores is left out", STUCK, ["1"]],
+  ["a connected validator has not said yet whether its store survives", UNHEARD, []],
 ])("a revival needs --accept-loss if %s", (_, vitals, without) => {
   const message = expect.stringMatching(/undo any final transactions after block 1 .*--accept-loss$/);
   expect(() => planRevival(vitals, without)).toThrow(expect.objectContaining({ code: "too-few-stores", message }));

@@ -2,6 +2,7 @@
 import type { BridgeView } from "@/extras/bridge/format/view";
 import type { ExecutorStatus } from "@/extras/ethereum/executor/types";
 import type { Execution } from "@/extras/headless/ethereum/execution";
+import { VERSION } from "@/lib/base/version";
 import { block, entered, peerUp, viewOf } from "@/lib/trace/testing/samples";
 import type { TraceFact } from "@/lib/trace/trace";
 import { EMPTY_AGENDA, type View } from "@/lib/trace/view";
@@ -19,7 +20,14 @@ export function vitalsAfter(facts: readonly TraceFact[], changes: Partial<View> 
 /** Cleo and Dan have lost their stores. */
 export const STUCK: Vitals = {
   ...vitalsAfter([
-    { type: "agenda", agenda: { ...EMPTY_AGENDA, stuck: { lost: [2, 3], apart: [], absent: [], isCertain: true } } },
+    {
+      type: "agenda",
+      agenda: {
+        ...EMPTY_AGENDA,
+        releases: Array(4).fill(VERSION),
+        stuck: { lost: [2, 3], apart: [], absent: [], isCertain: true },
+      },
+    },
   ]),
   stuckMs: 6_000,
 };
