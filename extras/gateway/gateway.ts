@@ -123,7 +123,18 @@ async function openLocked(options: GatewayOptions, folder: string, unlock: () =>
     submitter: identity?.signingKey,
     isStandalone: directory === null,
     openSession: (session, handlers) =>
-      openObserverSession({ ...session, addresses, fetch, identity, awaitSpace, delay: failing?.delay }, handlers),
+      openObserverSession(
+        {
+          ...session,
+          addresses,
+          fetch,
+          identity,
+          awaitSpace,
+          delay: failing?.delay,
+          refusedMs: archive.refusals.lastMs,
+        },
+        handlers,
+      ),
     onTable: (table) => metrics.watch(table),
   });
   const limits = createLimits(settings, () => performance.now());

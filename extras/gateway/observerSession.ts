@@ -5,6 +5,8 @@ import { exportForks } from "@/extras/headless/forkFile";
 import { type HeadlessOptions, openHeadless } from "@/extras/headless/headless";
 import { ok, type Result } from "@/lib/base/result";
 import { hasSeatOf } from "@/lib/network/signaling/listedTable";
+import { networkIdOf } from "@/lib/protocol/chain/genesis";
+import type { NetworkId } from "@/lib/protocol/chain/ids";
 import type { SignedGenesis } from "@/lib/protocol/chain/signedGenesis";
 import type { TableLink } from "@/lib/validator/port/execution";
 import type { SessionApi } from "@/lib/validator/session/api";
@@ -57,11 +59,14 @@ export type SessionOptions = Pick<
   | "wrapStore"
   | "awaitSpace"
   | "delay"
->;
+> & {
+  /** P42: the Unix time of the last refusal that the archive has stored, because the observer's own store keeps none. */
+  readonly refusedMs?: (networkId: NetworkId) => number | undefined;
+};
 
 /** Resolves to a sentence where the session can't be opened. */
 export async function openObserverSession(
-  options: SessionOptions,
+  { refusedMs, ...options }: SessionOptions,
   { onEvent, onGenesis }: SessionHandlers,
 ): Promise<Result<ObserverSession, string>> {
   const warn = (code: string, detail: string): void => onEvent({ event: "warning", code, detail });
@@ -81,7 +86,10 @@ export async function openObserverSession(
   exportForks(session, options.folder, warn);
   report(session, emit);
   session.store.subscribe(({ record }, before) => {
-    if (isOpen && record !== null && before.record === null) onGenesis(record);
+    if (!isOpen || record === null || before.record !== null) return;
+    const atMs = refusedMs?.(networkIdOf(record.genesis));
+    if (atMs !== undefined) session.node().post({ type: "turnedAway", atMs });
+    onGenesis(record);
   });
   return ok({
     status: api.status,
@@ -91,10 +99,7 @@ export async function openObserverSession(
     ask: async (question) => session.node().ask(question),
     start: () => void session.start().catch((error) => emit({ event: "failed", code: "crash", detail: String(error) })),
     isDurable: () => session.store.getState().self?.durable !== false,
-    isTurnedAway() {
-      const { unlisted, view } = session.store.getState();
-      return unlisted !== null && view.peers.every(({ seat }) => seat === null);
-    },
+    isTurnedAway: () => session.store.getState().unlisted !== null,
     onRefusal: (run) =>
       session.store.subscribe(({ refusalCount }, before) => (refusalCount > before.refusalCount ? run() : undefined)),
     hasSeat() {

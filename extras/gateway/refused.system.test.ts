@@ -1,7 +1,9 @@
 /** P42: a table gets a list of readers while its gateway is off. Real validators, gateways and databases. */
+import { join } from "node:path";
 import { expect, onTestFinished, test, vi } from "vitest";
-import type { Headless } from "@/extras/headless/headless";
+import { type Headless, openHeadless } from "@/extras/headless/headless";
 import { POSTGRES_FOLDER, startPostgres } from "@/extras/postgres/testing/postgres";
+import { assert } from "@/lib/base/assert";
 import { UNBOUNDED_LOG_VERSION } from "@/lib/protocol/chain/genesis";
 import { type SiteGateway, startSite } from "./testing/testSite";
 
@@ -28,7 +30,7 @@ async function amendUnseen(databaseUrl?: string) {
 }
 
 test(
-  "a gateway that is turned away closes the table, also after a restart, until it gets a newer block",
+  "a gateway that is turned away closes the table to clients and peers, also after a restart, until it gets a newer block",
   LONG,
   async () => {
     const { site, code, validator, statusAt } = await amendUnseen();
@@ -41,8 +43,18 @@ test(
       expect(await restarted.ask(`/tables/${code}${rest}`), rest).toMatchObject({ http: 401 });
     expect(await restarted.ask(`/tables/${code}/transactions`, { text: "for members" })).toMatchObject({ http: 401 });
 
+    const folder = join(site.home, "stranger");
+    const about = { roomCode: code, networkId: null, origin: site.origin, folder, name: "stranger", watch: true };
+    const stranger = await openHeadless(about);
+    assert(stranger.ok, "the folder opens");
+    onTestFinished(stranger.value.close);
+    await stranger.value.session.start();
+    await vi.waitUntil(() => stranger.value.api.view().peers.length > 0, PATIENCE);
+
     const returned = await site.validator(code);
     await vi.waitUntil(() => returned.api.view().mode.type === "validating", PATIENCE);
+    await vi.waitUntil(() => stranger.value.session.store.getState().unlisted !== null, PATIENCE);
+    expect(stranger.value.api.view().tip.height, "the blocks that the gateway has given to a peer").toBe(0);
     await amend(returned, "any");
     await expect.poll(() => statusAt(restarted), PATIENCE).toBe(200);
   },

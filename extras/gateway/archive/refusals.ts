@@ -14,6 +14,8 @@ export interface Refusals {
    * @param tipTimeMs the time of that block
    */
   isAfter(networkId: NetworkId, tipTimeMs: number): boolean;
+  /** The Unix time of the last refusal. */
+  lastMs(networkId: NetworkId): number | undefined;
   /** Notes a refusal, which counts at once. If the write fails, the next refusal repeats it. */
   note(networkId: NetworkId, tipTimeMs: number): Promise<void>;
   /** Reads the stored refusals. From then on, those of other gateways count within {@link POLL_MS}. */
@@ -50,6 +52,7 @@ export function createRefusals({ database, isPrivate, persist }: Storage): Refus
 
   return {
     isAfter,
+    lastMs: (networkId) => times.get(networkId),
     async note(networkId, tipTimeMs) {
       if (!isAfter(networkId, tipTimeMs)) {
         // This machine's clock may be behind the table's.

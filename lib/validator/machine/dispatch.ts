@@ -62,6 +62,7 @@ import { type Context, feed } from "@/lib/validator/machine/state/context";
 import type { NodeInput, NodeTimer } from "@/lib/validator/machine/state/effect";
 import { latenessAfter } from "@/lib/validator/machine/state/gatherTime";
 import { isBelowCheckpoint } from "@/lib/validator/machine/state/joinState";
+import { onTurnedAway } from "@/lib/validator/machine/state/readers";
 import { withUnstored } from "@/lib/validator/machine/state/unstored";
 import { onRangeLookedUp, onRangeVerified, syncLastBlock } from "@/lib/validator/machine/sync/catchUp";
 import { onFinal } from "@/lib/validator/machine/sync/finalize";
@@ -79,6 +80,8 @@ export function apply(context: Context, input: NodeInput): void {
       return onPeerDown(context, input.peer);
     case "near":
       return onNear(context, input.peer);
+    case "turnedAway":
+      return onTurnedAway(context.node, context.now.wallMs, input.atMs);
     case "message":
       return onMessage(context, input.from, input.message);
     case "timer":

@@ -65,6 +65,8 @@ export type ToNode =
   | { readonly type: "pause" | "resume" }
   /** Leaves idle mode for a while, because somebody wants to see rounds (P14). */
   | { readonly type: "rouse" }
+  /** P42: a known validator has turned this node away, at this Unix time or else just now. */
+  | { readonly type: "turnedAway"; readonly atMs?: number }
   /** A hidden page gets fewer and larger batches. */
   | { readonly type: "visible"; readonly visible: boolean }
   /** The page has rendered a batch and is ready for the next. */

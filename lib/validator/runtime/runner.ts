@@ -54,6 +54,8 @@ export interface Runner {
   /** Reports that the link to this peer has low latency (P35). */
   linkNear(peer: PeerId): void;
   linkDown(peer: PeerId): void;
+  /** P42: a known validator has turned this node away, at this Unix time or else just now. */
+  turnedAway(atMs?: number): void;
   packet(peer: PeerId, priority: Priority, bytes: Uint8Array): void;
   /** @param retryFrom for a retry of a submission that got no response: the log size before the first attempt (P19) */
   submit(tx: Submission, retryFrom?: number): Promise<SubmitResponse>;
@@ -109,6 +111,7 @@ export function createRunner(deps: RunnerDeps): Runner {
       dropInbox(runtime, peer);
       dispatch(runtime, { type: "peerDown", peer });
     },
+    turnedAway: (atMs) => dispatch(runtime, { type: "turnedAway", atMs }),
     packet: (peer, priority, bytes) => receive(runtime, peer, priority, bytes),
     submit: (tx, retryFrom) => submit(runtime, [tx], { retryFrom }).then(([only]) => present(only, "a response")),
     submitAll: (txs, terms = {}) => submit(runtime, txs, terms),

@@ -135,7 +135,7 @@ export async function openActiveSession(
   const stopFollowing = [
     claim.stop,
     followSeats(store, links),
-    followRefusals(store, links.mesh, opened.signingKey ?? proof?.key),
+    followRefusals(store, links.mesh, node, opened.signingKey ?? proof?.key),
   ];
   const sink = createBatchSink(store, platform.soon, () => node.post({ type: "drawn" }), onEvents);
   const active: ActiveSession = {
@@ -281,10 +281,15 @@ function createPresenceMaker(
   };
 }
 
-// P42: records that the validators turn this node away, until it receives a block again.
+// P42: records that the validators turn this node away, until one of them treats it as a reader.
 
 /** Returns how to stop. @param key the key that this node proves to its peers, if it has one */
-export function followRefusals(store: TabStore, mesh: Pick<Mesh, "on">, key: PublicKey | undefined): () => void {
+export function followRefusals(
+  store: TabStore,
+  mesh: Pick<Mesh, "on">,
+  node: Pick<NodeClient, "post">,
+  key: PublicKey | undefined,
+): () => void {
   /** A refusal that is not shown yet. The view comes from the worker, so it may still list a link that has ended. */
   let isPending = false;
   function showRefusal(): void {
@@ -296,8 +301,9 @@ export function followRefusals(store: TabStore, mesh: Pick<Mesh, "on">, key: Pub
   function onRefusal(sender: PublicKey): void {
     isPending = true;
     const { view, refusalCount } = store.getState();
-    if (view.table?.validators.some(({ signingKey }) => signingKey === sender))
-      store.setState({ refusalCount: refusalCount + 1 });
+    if (!view.table?.validators.some(({ signingKey }) => signingKey === sender)) return;
+    node.post({ type: "turnedAway" });
+    store.setState({ refusalCount: refusalCount + 1 });
   }
   const stops = [
     mesh.on((event) => {
@@ -305,11 +311,11 @@ export function followRefusals(store: TabStore, mesh: Pick<Mesh, "on">, key: Pub
       if (event.type === "linkUp" && event.seatKey !== null) isPending = false;
       if (isPending) showRefusal();
     }),
-    store.subscribe(({ unlisted, view }, before) => {
-      // A link alone proves nothing, because a validator that may be behind dials strangers too. A block alone may have
-      // arrived before the refusal.
-      const hasGrown = before.view.table !== null && view.tip.height > before.view.tip.height;
-      if (unlisted !== null && hasGrown && view.peers.length > 0) store.setState({ unlisted: null });
+    store.subscribe(({ unlisted, view: { peers, agenda } }) => {
+      // Only readers get a validator's standing, which names its release. A link proves nothing, because a validator that may
+      // be behind dials strangers too. Nor does a block, which another stranger may have sent.
+      const isReader = peers.some(({ seat }) => seat !== null && (agenda.releases[seat] ?? null) !== null);
+      if (unlisted !== null && isReader) store.setState({ unlisted: null });
       showRefusal();
     }),
   ];

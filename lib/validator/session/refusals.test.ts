@@ -20,11 +20,14 @@ function open() {
     handle = handler;
     return () => undefined;
   }
-  followRefusals(store, { on }, undefined);
+  const posted: string[] = [];
+  followRefusals(store, { on }, { post: ({ type }) => void posted.push(type) }, undefined);
   return {
     emit: (event: MeshEvent) => handle(event),
     show: (height: number, isLinked: boolean) =>
       store.setState({ view: { ...LINKED, tip: { ...LINKED.tip, height }, peers: isLinked ? LINKED.peers : [] } }),
+    hearStanding: () => store.setState({ view: { ...LINKED, agenda: { ...LINKED.agenda, releases: ["2.0.0"] } } }),
+    posted,
     count: () => store.getState().refusalCount,
     isUnlisted: () => store.getState().unlisted !== null,
   };
@@ -38,8 +41,8 @@ test("a tab reports denied read access only once it is connected to no validator
   expect(isUnlisted()).toBe(true);
 });
 
-test("a tab stops reporting denied read access only after it reconnects and receives a new block", () => {
-  const { emit, show, isUnlisted } = open();
+test("a tab stops reporting denied read access only when a validator treats it as a reader, and not after a link or a block", () => {
+  const { emit, show, hearStanding, isUnlisted } = open();
   show(0, false);
   emit(OF_STRANGER);
   show(1, false);
@@ -47,6 +50,8 @@ test("a tab stops reporting denied read access only after it reconnects and rece
   show(1, true);
   expect(isUnlisted()).toBe(true);
   show(2, true);
+  expect(isUnlisted()).toBe(true);
+  hearStanding();
   expect(isUnlisted()).toBe(false);
 });
 
@@ -59,7 +64,7 @@ test("a tab does not show a denial of read access if it has connected to a valid
 });
 
 test("only a validator's refusals are counted, so a stranger cannot close a gateway's table", () => {
-  const { emit, show, count } = open();
+  const { emit, show, count, posted } = open();
   show(0, false);
   emit(OF_STRANGER);
   expect(count()).toBe(0);
@@ -68,4 +73,5 @@ test("only a validator's refusals are counted, so a stranger cannot close a gate
     emit({ type: "turnedAway", key });
     expect(count()).toBe(want);
   }
+  expect(posted).toEqual(["turnedAway", "turnedAway"]);
 });

@@ -186,6 +186,8 @@ async function onMessage(host: Host, message: ToNode): Promise<void> {
       return setPaused(supervisor, message.type === "pause");
     case "rouse":
       return supervisor.running?.runner.exitIdle();
+    case "turnedAway":
+      return supervisor.running?.runner.turnedAway(message.atMs);
     case "visible":
       host.ticker.visible(message.visible);
       return batches.visible(message.visible);

@@ -177,6 +177,8 @@ export type NodeInput =
   | { readonly type: "peerDown"; readonly peer: PeerId }
   /** The measured round-trip time to this peer is short (P35). */
   | { readonly type: "near"; readonly peer: PeerId }
+  /** P42: a known validator has turned this node away, at this Unix time or else just now. */
+  | { readonly type: "turnedAway"; readonly atMs?: number | undefined }
   /**
    * A message from a peer. The runtime has already verified the signatures and proofs of consensus messages, seat
    * requests and approvals. Any other message is unchecked, and its handler must validate it.

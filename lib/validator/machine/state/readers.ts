@@ -7,8 +7,20 @@ import { vouchedKeys } from "./requestState";
 import { hasKey } from "./sets";
 import type { Neighbour, NodeState } from "./state";
 
+/** A validator ignores a refusal, because one faulty peer could otherwise cut its observers off. @param atMs by default now */
+export function onTurnedAway(node: NodeState, nowMs: number, atMs?: number): void {
+  if (node.core.seat !== null) return;
+  // This machine's clock may be behind the table's.
+  node.turnedAwayMs = Math.max(node.turnedAwayMs ?? 0, atMs ?? Math.max(nowMs, node.core.tip.timestampMs));
+}
+
+/** A node that is turned away may never get the block that adds the list, so until a newer block it assumes an empty one. */
+const readersOf = ({ table, core, turnedAwayMs = -1 }: NodeState): readonly PublicKey[] | undefined =>
+  table.params.readers ?? (turnedAwayMs >= core.tip.timestampMs ? [] : undefined);
+
 export function mayRead(node: NodeState, peer: Neighbour | undefined): boolean {
-  const { readers, submitters = [] } = node.table.params;
+  const { submitters = [] } = node.table.params;
+  const readers = readersOf(node);
   if (peer === undefined) return false;
   if (readers === undefined || peer.seat !== null) return true;
   const { key, provenKey } = peer;
@@ -36,7 +48,7 @@ const FOR_ANY_PEER: readonly WireMessage["type"][] = [
 
 /** The effects of one input, without what they would reveal to a peer that may not read. */
 export function withheld(node: NodeState, effects: NodeEffect[]): NodeEffect[] {
-  if (node.table.params.readers === undefined) return effects;
+  if (readersOf(node) === undefined) return effects;
   const isReader = (peer: PeerId): boolean => mayRead(node, node.peers.get(peer));
   return effects.flatMap((effect): NodeEffect[] => {
     if (effect.type === "send" && !FOR_ANY_PEER.includes(effect.message.type)) {

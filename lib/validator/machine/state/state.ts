@@ -120,6 +120,8 @@ export interface NodeState {
   /** The transactions to announce again when the `remind` timer fires; null if that timer is not running. */
   toRemind: readonly TxId[] | null;
   retryScheduled: boolean;
+  /** P42: the Unix time at which a validator last turned this node away. */
+  turnedAwayMs?: number;
   wantsChanged: boolean;
   /**
    * True if no peer can serve the blocks that this node needs, and that fact has already been reported in the trace
