@@ -39,7 +39,9 @@ describe("the line reader", () => {
       "a\u2028b\u2029c\u0085d\re\u000bf\n",
       ["a\u2028b\u2029c\u0085d\re\u000bf"],
     ],
-    ["strips a byte order mark only at the start of the input", "\uFEFFa\n\uFEFFb\n", ["a", "\uFEFFb"]],
+    ["strips the byte order mark of each joined file", "\uFEFFa\r\n\uFEFFb\r\n", ["a", "b"]],
+    ["returns no line for joined files that have only a mark", "\uFEFF\uFEFFa\n\uFEFF\uFEFFb\n\uFEFF", ["a", "b"]],
+    ["keeps U+FEFF inside a line", "a\uFEFFb\n", ["a\uFEFFb"]],
     ["returns no line for empty input", "", []],
   ])("%s", async (_what, text, lines) => {
     const bytes = encoder.encode(text);
@@ -50,8 +52,8 @@ describe("the line reader", () => {
   test.each([
     ["little-endian", true],
     ["big-endian", false],
-  ])("decodes %s UTF-16 with a byte order mark", async (_, isLittle) => {
-    const bytes = utf16("\uFEFFpay é 5\r\n∑\n", isLittle);
+  ])("decodes joined files in %s UTF-16 with byte order marks", async (_, isLittle) => {
+    const bytes = utf16("\uFEFFpay é 5\r\n\uFEFF∑\n", isLittle);
     expect(await read(bytes)).toEqual(["pay é 5", "∑"]);
     expect(await read(bytes, Array.from(bytes.keys()))).toEqual(["pay é 5", "∑"]);
   });

@@ -1,7 +1,7 @@
 /**
  * Splits a byte stream into lines. Only "\n" ends a line; U+2028 and similar characters are ordinary text. A carriage
- * return before the "\n", and a byte order mark before the first line, are removed. Input with a UTF-16 byte order mark
- * is converted to UTF-8.
+ * return before the "\n", and byte order marks at the start of a line, are removed: each of several joined files can
+ * have a mark. Input with a UTF-16 byte order mark is converted to UTF-8.
  */
 
 import { getBOMEncoding } from "@exodus/bytes/encoding-browser.js";
@@ -31,8 +31,9 @@ export async function* linesOf(chunks: AsyncIterable<Uint8Array>, bytesMax: numb
     length += part.length;
   };
   const line = (): Line => {
-    const bytes = concatBytes(...parts);
+    let bytes = concatBytes(...parts);
     const isEnded = length === held && bytes.at(-1) === CR;
+    for (; getBOMEncoding(bytes) === "utf-8"; length -= MARK_BYTES) bytes = bytes.subarray(MARK_BYTES);
     const whole = { bytes: isEnded ? bytes.subarray(0, -1) : bytes, length: isEnded ? length - 1 : length };
     [parts, held, length] = [[], 0, 0];
     return whole;
@@ -46,7 +47,8 @@ export async function* linesOf(chunks: AsyncIterable<Uint8Array>, bytesMax: numb
     }
     add(chunk.subarray(from));
   }
-  if (length > 0) yield line();
+  const last = line();
+  if (last.length > 0) yield last;
 }
 
 /** The length of UTF-8's byte order mark, which is the longest. */
@@ -66,7 +68,7 @@ async function* asUtf8(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8A
       if (begun.length < MARK_BYTES && !begun.includes(LF)) continue;
       const encoding = getBOMEncoding(begun);
       if (encoding?.startsWith("utf-16")) decoder = new TextDecoder(encoding, { fatal: true });
-      [chunk, begun] = [begun.subarray(encoding === "utf-8" ? MARK_BYTES : 0), null];
+      [chunk, begun] = [begun, null];
     }
     if (decoder !== null) chunk = encoder.encode(decoder.decode(chunk, { stream: true }));
     if (chunk.length > 0) isLineOpen = chunk.at(-1) !== LF;

@@ -22,3 +22,12 @@ test("input lines with invalid UTF-8, carriage returns or zeros are sent unchang
     "line 5 contains a zero byte, which is unusual in UTF-8 text: its bytes are sent unchanged",
   ]);
 });
+
+test("a line that runs into the next joined file gets a warning that names the byte order mark", async () => {
+  const told: string[] = [];
+  async function* input() {
+    yield Buffer.from("\uFEFFpay cai 2\r\npay ada 5\uFEFFpay ben 3\r\n");
+  }
+  await collected(withDoubts(linesOf(input(), 100), (doubt) => told.push(doubt)));
+  expect(told).toEqual([expect.stringMatching(/^line 2 contains a byte order mark/)]);
+});

@@ -6,6 +6,7 @@ import { isUtf8 } from "node:buffer";
 import type { Line } from "@/lib/cli/lines";
 
 const CR = 0x0d;
+const MARK = Buffer.from("\uFEFF");
 
 /** Yields the lines unchanged. @param say called for the first line with each kind of problem */
 export async function* withDoubts(lines: AsyncIterable<Line>, say: (doubt: string) => void): AsyncGenerator<Line> {
@@ -24,6 +25,8 @@ function doubtOf({ bytes, length }: Line): string | null {
   if (length > bytes.length) return null; // Too long: it will be refused, and may be cut mid-character.
   if (bytes.includes(CR)) return "contains carriage returns, which do not end a line: it is sent as one transaction";
   if (!isUtf8(bytes)) return "is not valid UTF-8: its bytes are sent unchanged";
+  if (Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).includes(MARK))
+    return "contains a byte order mark, as if a file without a final line break was joined to another: it is sent as one transaction";
   return bytes.includes(0)
     ? "contains a zero byte, which is unusual in UTF-8 text: its bytes are sent unchanged"
     : null;
