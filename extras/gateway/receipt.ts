@@ -12,12 +12,12 @@ import { planInclusion } from "@/lib/protocol/merkle/proof";
 import { prove } from "@/lib/validator/runtime/proofs";
 import type { TableArchive } from "./archive/archive";
 import { type ApiRefusal, refuse } from "./problems";
-import { provenHeads } from "./responses";
+import { notArchived, provenHeads } from "./responses";
 import type { ReceiptJson } from "./schemas";
 
 export async function receiptOf(archive: TableArchive, id: TxId): Promise<Result<Json<ReceiptJson>, ApiRefusal>> {
   const place = await archive.find(id);
-  if (place === null) return err(refuse("not-final", `${id} is not the ID of a final transaction`));
+  if (place === null) return err(refuse("not-final", notArchived(archive, id)));
   const proven = await provenHeads(archive, place.height);
   if (!proven.ok) return proven;
   const { header, descent, certificate } = proven.value;

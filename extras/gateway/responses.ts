@@ -166,7 +166,7 @@ export const rangeBefore = async (archive: TableArchive, { logSize, txCount }: H
 /** That a transaction is in the log of a height (P21). */
 export async function inclusion(archive: TableArchive, id: TxId, height: Height | undefined) {
   const place = await archive.find(id);
-  if (place === null) return err(refuse("unknown-transaction", `${id} is not the ID of a final transaction`));
+  if (place === null) return err(refuse("unknown-transaction", notArchived(archive, id)));
   const at = height ?? archive.tip.height;
   const found = await headAt(archive, at);
   if (!found.ok) return found;
@@ -215,3 +215,7 @@ export async function table({ config, signedGenesis, first, tip, ...archive }: T
     final: tip.logSize,
   });
 }
+
+/** The detail for a transaction that the archive lacks. Only a complete archive can tell that it is not final. */
+export const notArchived = ({ first }: TableArchive, id: TxId): string =>
+  `${id} is not the ID of a final transaction${first > 1 ? ` from height ${first} on; the archive lacks the older blocks` : ""}`;

@@ -237,7 +237,17 @@ export const receiptSchema = z
 
 export const transactionStateSchema = z
   .discriminatedUnion("type", [
-    z.object({ id: hash, type: z.literal("unknown") }).openapi("UnknownTransaction"),
+    z
+      .object({
+        id: hash,
+        type: z.literal("unknown"),
+        first: height
+          .optional()
+          .describe(
+            "Only if the archive lacks the oldest blocks: its first height. The transaction may be final below it.",
+          ),
+      })
+      .openapi("UnknownTransaction"),
     z.object({ id: hash, type: z.literal("pooled"), own: z.boolean() }).openapi("PooledTransaction"),
     z.object({ id: hash, type: z.enum(["proposed", "attested"]), height, round: count }).openapi("ProposedTransaction"),
     z

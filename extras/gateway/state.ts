@@ -44,6 +44,9 @@ async function observedState(table: GatewayTable, archive: TableArchive, id: TxI
       const isWhole = height > 0 && archive.first === 1 && archive.tip.height >= height;
       return (await finalState(table, archive, id)) ?? ok(isWhole ? { id, type: "unknown" } : { id, ...status });
     }
+    // The archive decides which blocks were searched. The observer prunes its own blocks much earlier.
+    if (status.type === "unknown")
+      return ok({ id, type: "unknown", ...(archive.first > 1 && { first: archive.first }) });
     return ok({ id, ...(status.type === "pooled" && table.isCutOff() ? EXPIRED : status) });
   } catch (error) {
     return err(refusalOf(error));

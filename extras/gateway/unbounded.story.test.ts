@@ -149,3 +149,17 @@ test("a block archive that starts mid-chain verifies its first block, and shows 
     expect(await table.find(present(last.txIds[2], "a third ID"))).toEqual({ height: 12, index: 2 ** 40 + 2 });
   }
 });
+
+test.each([
+  ["no `first` if the archive is complete", 1, undefined],
+  ["the archive's first height if it lacks older blocks", 2, 2],
+])("an unknown transaction has %s, whatever the observer has pruned", async (_, from, first) => {
+  const chain = await lateChain(0, 0);
+  for (const text of ["a", "b", "c"]) await chain.add([txOf(text)]);
+  const { ask, observed } = await serve(chain, from);
+  const pruned = { type: "unknown", first: 3 } as const;
+  observed.status = pruned;
+  const id = "ab".repeat(32);
+  expect(await ask(`/transactions/${id}`)).toEqual({ status: 200, id, type: "unknown", first });
+  expect((await ask(`/transactions/${id}/receipt`)).detail.includes("lacks the older blocks")).toBe(from > 1);
+});

@@ -220,9 +220,11 @@ export interface Client {
    * const { type } = await client.getTransaction({ id });
    * console.log(type);
    * @param id The ID of the transaction.
-   * @returns `{ id, type }`. `type` is `unknown` (submit the transaction again), `pooled` (in the mempool), `proposed`
+   * @returns `{ id, type }`. `type` is `unknown`, `pooled` (in the mempool), `proposed`
    * or `attested` (in a block that validators are voting on), `refused` (with `code` and `detail`), or `final` (with
-   * `height` and `index`). Only `final` is verified.
+   * `height` and `index`). Only `final` is verified. If the gateway lacks the oldest blocks, `unknown` comes with `first`,
+   * the first height that it has. The transaction may be final below that height, so submitting it again could order it
+   * twice. Without `first`, submit it again.
    */
   getTransaction(wanted: { readonly id: string } & CallOptions): Promise<TransactionState>;
   /**
@@ -334,7 +336,7 @@ export interface Client {
    * at 0. `text` is the proof as JSON, which can be verified offline.
    * @throws `timeout` if the transaction is not final within `timeoutMs`. A timeout does not cancel the transaction.
    * The error's `detail` says whether to wait again, or to submit again because the gateway does not know the
-   * transaction.
+   * transaction. If the error has `first`, the transaction may be final in a block that the gateway lacks.
    * @throws `log-full` if the table's log filled up before the transaction was ordered.
    * @throws `unreachable` if the gateway is still not responding when the time is over.
    * @throws `not-proven`, `wrong-network` or `diverged` if the receipt fails verification.

@@ -55,7 +55,7 @@ export class RoundtableError extends Error {
   readonly retryable: boolean;
   /** For `stale` and `diverged`, if the client has both: the previous verified head and the gateway's head. */
   readonly heads?: readonly [Checkpoint, Checkpoint];
-  /** For `pruned`: the first height in the gateway's archive. */
+  /** For `pruned`, and for a `timeout` if the transaction may be in a pruned block: the first height in the gateway's archive. */
   first?: number;
 
   constructor(

@@ -169,6 +169,7 @@ interface GivenState {
   readonly type: string;
   readonly code: string | null;
   readonly detail: string | null;
+  readonly first: number | null;
   readonly receipt: unknown;
 }
 export const stateForm = fields<GivenState>({
@@ -176,6 +177,7 @@ export const stateForm = fields<GivenState>({
   type: text(100),
   code: orNull(text(100)),
   detail: orNull(text(10_000)),
+  first: orNull(height),
   receipt: (value) => value,
 });
 

@@ -133,3 +133,14 @@ test.each(["genesis", "certificate"])(
     });
   },
 );
+
+test.each([
+  ["to submit it again if the archive is complete", undefined, /so submit it again$/],
+  ["to look it up if it may be in a pruned block", 7, /lacks the blocks before 7.*could order it twice/],
+])("a wait for an unknown transaction advises %s", async (_, first, advice) => {
+  gateway.change = (path, response) => (path.endsWith(id) ? { id, type: "unknown", first } : response);
+  const client = open();
+  expect(await client.getTransaction({ id })).toEqual({ id, type: "unknown", first });
+  const error = await client.waitForReceipt({ id, timeoutMs: 1 }).catch((thrown) => thrown);
+  expect([error.code, error.first, error.detail]).toEqual(["timeout", first, expect.stringMatching(advice)]);
+});

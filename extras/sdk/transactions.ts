@@ -49,13 +49,14 @@ export function createTransactions({
   /** Resolves to the receipt if the transaction is final, and otherwise to its state. */
   async function look(id: string, triedMs: number, signal?: AbortSignal, query?: () => Query): Promise<Found> {
     const response = read(stateForm, await transport.until(signal).get(`transactions/${id}`, query, triedMs));
-    const { type, code, detail } = response;
+    const { type, code, detail, first } = response;
     if (response.id !== id)
       throw notProven(`requested the state of transaction ${id}, but got the state of ${response.id}`);
     if (type === "final") return open(id, response.receipt, signal);
     if (type === "refused") return { type, id, code: String(code), detail: String(detail) };
+    if (type === "unknown") return { type, id, ...(first !== null && { first }) };
     // A newer server may know more ways to wait.
-    return { type: type === "unknown" || type === "proposed" || type === "attested" ? type : "pooled", id };
+    return { type: type === "proposed" || type === "attested" ? type : "pooled", id };
   }
 
   let canHold = true;
@@ -110,8 +111,16 @@ export function createTransactions({
   };
 }
 
-function timeout({ id, type }: TransactionState, waitedMs: number): RoundtableError {
-  const next =
-    type === "unknown" ? "the gateway does not know it, so submit it again" : "it is still pending, so wait again";
-  return new RoundtableError("timeout", `transaction ${id} is not final after ${waitedMs} ms; ${next}`, true);
+function timeout(state: TransactionState, waitedMs: number): RoundtableError {
+  const next = state.type === "unknown" ? adviceOnUnknown(state.first) : "it is still pending, so wait again";
+  const error = new RoundtableError("timeout", `got no receipt of ${state.id} in ${waitedMs} ms; ${next}`, true);
+  if (state.type === "unknown" && state.first !== undefined) error.first = state.first;
+  return error;
 }
+
+/** @param first the first height in the gateway's archive, if it lacks older blocks */
+export const adviceOnUnknown = (first: number | undefined): string =>
+  first === undefined
+    ? "the gateway does not know it, so submit it again"
+    : `the gateway does not know it, and lacks the blocks before ${first}, where it may be final. ` +
+      "Submitting it again could order it twice, so look it up at a gateway with a complete archive";

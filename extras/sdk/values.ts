@@ -161,7 +161,8 @@ export type Opening =
 
 /** The state of a transaction. The client verifies `final`. All other states are the gateway's unverified report. */
 export type TransactionState =
-  | { readonly type: "unknown" | "pooled" | "proposed" | "attested"; readonly id: string }
+  | { readonly type: "unknown"; readonly id: string; readonly first?: number }
+  | { readonly type: "pooled" | "proposed" | "attested"; readonly id: string }
   | { readonly type: "refused"; readonly id: string; readonly code: string; readonly detail: string }
   | { readonly type: "final"; readonly id: string; readonly height: number; readonly index: number };
 

@@ -1,5 +1,7 @@
 /** Waits until the lines of `submit` are final, or opened if they are sealed, and tells the user why that takes long. */
 import type { Client } from "@/extras/sdk/api";
+import { adviceOnUnknown } from "@/extras/sdk/transactions";
+import type { TransactionState } from "@/extras/sdk/values";
 import { type Finality, followFinality, type Place } from "./finality";
 import { createOpenedPlaces } from "./sealed";
 import type { LineResult } from "./submitAll";
@@ -32,7 +34,7 @@ export function createConfirm({ client, namespace, sealed, waitNotice, say }: Co
   let told = "";
 
   /** Speaks only when the reason changes, because at a slow table every block would repeat it. */
-  async function onSlow(line: number, id: string, state: string): Promise<void> {
+  async function onSlow(line: number, id: string, state?: TransactionState): Promise<void> {
     const why = await reasonOf(client, state);
     const goal = sealed ? "be opened" : "become final";
     if (why !== told) say(`Line ${line} was accepted as ${id}. Waiting for it to ${goal}. ${why}`);
@@ -45,7 +47,7 @@ export function createConfirm({ client, namespace, sealed, waitNotice, say }: Co
     },
     async of({ line, result }) {
       if (!("id" in result)) return { line, result };
-      const timer = sealed ? setInterval(onSlow, SLOW_MS, line, result.id, "pooled") : undefined;
+      const timer = sealed ? setInterval(onSlow, SLOW_MS, line, result.id) : undefined;
       const finding = finality?.placeOf(result, (state) => onSlow(line, result.id, state)) ?? openedPlaceOf(result);
       const found = await finding.finally(() => clearInterval(timer));
       waitNotice.goOn();
@@ -57,8 +59,11 @@ export function createConfirm({ client, namespace, sealed, waitNotice, say }: Co
   };
 }
 
-async function reasonOf(client: Client, state: string): Promise<string> {
-  if (state === "unknown") return "The gateway no longer knows this transaction. If that persists, submit it again.";
+async function reasonOf(client: Client, state?: TransactionState): Promise<string> {
+  if (state?.type === "unknown")
+    return state.first === undefined
+      ? "The gateway no longer knows this transaction. If that persists, run the command again with --resume."
+      : `It is not pending: ${adviceOnUnknown(state.first)}.`;
   const readiness = await client.getReadiness().catch(() => null);
   return readiness?.ready === false && readiness.deserted
     ? "No validator is online. Open the table's tabs or start its validators, or press Ctrl+C to stop waiting."

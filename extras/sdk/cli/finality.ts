@@ -4,7 +4,7 @@
  */
 import type { Client } from "@/extras/sdk/api";
 import { RoundtableError } from "@/extras/sdk/error";
-import type { Block, RoundtableFault, Submitted } from "@/extras/sdk/values";
+import type { Block, RoundtableFault, Submitted, TransactionState } from "@/extras/sdk/values";
 import { newestHeight } from "./options";
 
 export interface Place {
@@ -20,7 +20,7 @@ export interface Finality {
    * @param onSlow called with the transaction's state if it is still pending after a few seconds
    * @throws RoundtableError `timeout`, or the error that ended the stream
    */
-  placeOf(submitted: Submitted, onSlow: (state: string) => Promise<void>): Promise<Place | RoundtableFault>;
+  placeOf(submitted: Submitted, onSlow: (state: TransactionState) => Promise<void>): Promise<Place | RoundtableFault>;
   stop(): void;
 }
 
@@ -90,7 +90,7 @@ export async function followFinality(client: Client, onRetry: (error: Error) => 
             "timeout",
             `transaction ${id} is still ${state.type} after ${WAIT_MS / 60_000} minutes`,
           );
-        if (waits > 1) await onSlow(state.type);
+        if (waits > 1) await onSlow(state);
       }
     },
     stop,
