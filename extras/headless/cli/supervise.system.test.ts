@@ -79,6 +79,24 @@ describe("a supervised command", { timeout: 4 * PATIENCE.timeout }, () => {
     expect(await submit("a\na\na\n", "--from-line", "2")).toEqual([true, false]);
   });
 
+  test("validator: a known first line ends the input, and --resume submits only the missing lines", async () => {
+    const { code } = await server.room({ seats: 1, preset: "fast" });
+    async function submit(input: string, events: number, ...args: string[]) {
+      const validator = run("validator", code, ["--stdin", "--json", ...args]);
+      validator.child.stdin?.end(input);
+      const told = () => [
+        ...validator.of("accepted"),
+        ...validator.of("warning").filter(({ code }) => code === "input"),
+      ];
+      await vi.waitFor(() => expect(told()).toHaveLength(events), PATIENCE);
+      validator.child.kill("SIGTERM");
+      return [await validator.ended, ...validator.of("accepted").map(({ duplicate }) => duplicate)];
+    }
+    expect(await submit("a\nb\n", 2)).toEqual([0, false, false]);
+    expect(await submit("a\nb\nc\n", 2)).toEqual([1, true]);
+    expect(await submit("a\nb\nc\n", 3, "--resume")).toEqual([0, true, true, false]);
+  });
+
   test("validator: exits with 1 if interrupted while transactions from stdin still wait for the table to start", {
     tags: "long",
   }, async () => {
@@ -90,7 +108,10 @@ describe("a supervised command", { timeout: 4 * PATIENCE.timeout }, () => {
       PATIENCE,
     );
     validator.child.kill("SIGINT");
-    expect([await validator.ended, validator.err]).toEqual([1, [expect.stringContaining("with --from-line 1.")]]);
+    expect([await validator.ended, validator.err]).toEqual([
+      1,
+      [expect.stringContaining("with --resume --from-line 1.")],
+    ]);
   });
 
   test.each(["validator", "gateway"] as const)(

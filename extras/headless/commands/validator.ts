@@ -97,7 +97,7 @@ async function serve(options: CommandOptions, log: Log): Promise<number> {
  */
 function readLines(
   { submit }: Seat,
-  { salt, "from-line": fromLine }: CommandOptions,
+  { resume, salt, "from-line": fromLine }: CommandOptions,
   write: (event: HeadlessEvent) => void,
   logSize: () => number | undefined,
 ): () => string | null {
@@ -113,13 +113,13 @@ function readLines(
     responded++;
     write(response);
   };
-  submitLines(counted(), { submit, emit, logSize, pause: () => setTimeout(RETRY_MS) }).catch((error) => {
+  submitLines(counted(), { submit, resume, emit, logSize, pause: () => setTimeout(RETRY_MS) }).catch((error) => {
     inputError = messageOf(error);
     write({ event: "warning", code: "input", detail: inputError });
   });
   return () => {
     if (responded < read)
-      return `Stopped before the end of the input. To finish, pass the whole input again with --from-line ${responded + 1}.`;
-    return inputError === null ? null : `Reading the input failed after ${countOf(read, "line")}: ${inputError}`;
+      return `Stopped before the end of the input. To finish, pass the whole input again with --resume --from-line ${responded + 1}.`;
+    return inputError === null ? null : `Stopped reading the input after ${countOf(read, "line")}: ${inputError}`;
   };
 }

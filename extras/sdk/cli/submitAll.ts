@@ -8,8 +8,10 @@ import type { SaltedLine } from "@/lib/cli/salts";
 export interface LineResult {
   /** The line number, starting at 1. */
   readonly line: number;
-  readonly result: Submitted | RoundtableFault;
+  readonly result: Result;
 }
+
+type Result = Submitted | RoundtableFault;
 
 /** Longer than any transaction may be: P1 allows 256 KiB. */
 export const LINE_BYTES_MAX = 512 * 1024;
@@ -17,6 +19,7 @@ const AT_ONCE = 1_000;
 
 /**
  * Yields the results batch by batch. The next batch is sent only when the caller asks for it.
+ * @param checkFirst gets the result of the first line before any later line is sent, and throws to end the input
  * @throws RoundtableError if the gateway had no room for a line in time, after yielding the results before that line.
  * Later lines are not sent, because they would overtake it.
  */
@@ -24,17 +27,31 @@ export async function* submitAll(
   lines: AsyncIterable<SaltedLine>,
   namespace: number,
   { submitBatch }: Pick<Client, "submitBatch">,
+  checkFirst?: (result: Result) => void,
 ): AsyncGenerator<readonly LineResult[]> {
-  let before = 0;
-  for await (const batch of batchesOf(withoutEnd(lines))) {
+  async function send(batch: readonly SaltedLine[]): Promise<Result[]> {
     const errors = batch.map(errorOf);
     const fit = batch.filter((_, i) => errors[i] === undefined);
     const results =
       fit.length === 0 ? [] : await submitBatch(fit.map(({ bytes, salt }) => ({ payload: bytes, namespace, salt })));
     let at = 0;
+    return errors.map((error) => error ?? (results[at++] as Result));
+  }
+
+  async function sendChecked(batch: readonly SaltedLine[]): Promise<Result[]> {
+    const at = batch.findIndex(({ isFirst }) => isFirst);
+    if (at < 0 || checkFirst === undefined) return send(batch);
+    const head = await send(batch.slice(0, at + 1));
+    const first = head[at] as Result;
+    if (!("id" in first) && first.retryable) return head;
+    checkFirst(first);
+    return [...head, ...(await send(batch.slice(at + 1)))];
+  }
+
+  let before = 0;
+  for await (const batch of batchesOf(withoutEnd(lines))) {
     const responses: LineResult[] = [];
-    for (const error of errors) {
-      const result = error ?? (results[at++] as LineResult["result"]);
+    for (const result of await sendChecked(batch)) {
       if (!("id" in result) && result.retryable) {
         yield responses;
         throw new RoundtableError(result.code, result.detail, true);

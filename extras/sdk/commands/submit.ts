@@ -1,6 +1,6 @@
 /**
  * `npm run submit -- --room <code>`: submits each line of the standard input as a transaction, prints the id of each, and
- * waits until all are final. The same input gives the same transactions, so the command can be repeated after a failure.
+ * waits until all are final. The same input gives the same transactions, so `--resume` can finish it after a failure.
  * That does not hold with `--sealed`, because every envelope is a new transaction.
  */
 import { fstatSync } from "node:fs";
@@ -10,6 +10,7 @@ import { createConfirm, type Placed } from "@/extras/sdk/cli/confirm";
 import { withDoubts } from "@/extras/sdk/cli/doubts";
 import { clientOf, KEY_VARIABLE } from "@/extras/sdk/cli/options";
 import { createProgress } from "@/extras/sdk/cli/progress";
+import { resumed } from "@/extras/sdk/cli/resume";
 import { submitAllSealed } from "@/extras/sdk/cli/sealed";
 import { LINE_BYTES_MAX, submitAll } from "@/extras/sdk/cli/submitAll";
 import { createWaitNotice } from "@/extras/sdk/cli/waitNotice";
@@ -18,6 +19,7 @@ import { countOf } from "@/lib/base/format";
 import { messageOf } from "@/lib/base/messageOf";
 import type { Options } from "@/lib/cli/arguments";
 import { EXIT_UNREAD, EXIT_USAGE, exitSoon, interrupted, onUnread, print, runWith } from "@/lib/cli/command";
+import { checkFirstLine, FirstLineError } from "@/lib/cli/firstLine";
 import { linesOf } from "@/lib/cli/lines";
 import { withSalts } from "@/lib/cli/salts";
 import { TABLE_OPTIONS } from "@/lib/cli/tableOptions";
@@ -26,11 +28,8 @@ import { ANSWERS_NAMESPACE } from "@/lib/protocol/chain/envelopeTags";
 const OPTIONS = {
   ...TABLE_OPTIONS,
   namespace: { type: "integer", what: "namespace to submit the transactions to", min: 0, max: 2 ** 32 - 1, default: 0 },
-  salt: {
-    type: "text",
-    what: "submit the lines anew, even if the log has them; a rerun with the same text adds nothing",
-    default: "",
-  },
+  resume: { type: "flag", what: "finish an earlier run of this input: submit only the lines that the table lacks" },
+  salt: { type: "text", what: "a name for this input; with a new name, every line is submitted anew", default: "" },
   sealed: { type: "flag", what: "encrypt each transaction until its place is final, and wait for its opening" },
   wait: { type: "flag", what: "print each ID only when it is final, with its height and log index" },
   "no-wait": { type: "flag", what: "exit once the gateway has accepted the lines, although they can still be lost" },
@@ -48,16 +47,20 @@ const lines = { responded: 0, refused: 0, duplicate: 0, pending: 0 };
 let unread: number | null = null;
 let isEnded = false;
 let isSealed = false;
+let wasRetried = false;
 
 process.exitCode = await runWith("submit", OPTIONS, submit, KEY_VARIABLE);
 
 async function submit(options: Options<typeof OPTIONS>): Promise<number> {
-  const client = clientOf(options, process.env.ROUNDTABLE_KEY, waitNotice.wait);
+  const client = clientOf(options, process.env.ROUNDTABLE_KEY, (error) => {
+    wasRetried = true;
+    waitNotice.wait(error);
+  });
   if (!client.ok) return refuse(client.error);
   if (options.wait && options["no-wait"]) return refuse("got --wait and --no-wait, want at most one of them");
   isSealed = options.sealed;
-  if (isSealed && options.salt !== "")
-    return refuse("got --sealed and --salt, want at most one of them: every run submits its sealed lines anew");
+  if (isSealed && (options.salt !== "" || options.resume))
+    return refuse("got --sealed with --salt or --resume, want neither: every run submits its sealed lines anew");
   if (isSealed && options.namespace >= ANSWERS_NAMESPACE)
     return refuse(`--namespace ${options.namespace} is reserved: --sealed needs at most ${ANSWERS_NAMESPACE - 1}`);
   // Node reads a folder as an empty input.
@@ -68,18 +71,13 @@ async function submit(options: Options<typeof OPTIONS>): Promise<number> {
     unread ??= code;
   });
   const code = await Promise.race([
-    submitLines(client.value, options).catch((error: unknown) =>
-      isSealingOff(error)
-        ? refuse(`Nothing was submitted: ${error.message}`, 1)
-        : stopEarly(unread ?? 1, messageOf(error)),
-    ),
+    submitLines(client.value, options).catch(fail),
     interrupted().then((signalled) => stopEarly(signalled, "interrupted")),
   ]);
   isEnded = true;
   if (lines.duplicate > 0 && !isSealed)
     progress.say(
-      `${countOf(lines.duplicate, "line was", "lines were")} already in the log or pending, and not submitted again. ` +
-        "To submit the whole input anew, add --salt with a text that you have not used before.",
+      `${countOf(lines.duplicate, "line was", "lines were")} already in the log or pending, and not submitted again.`,
     );
   progress.end();
   return exitSoon(code);
@@ -90,8 +88,11 @@ function refuse(why: string, code = EXIT_USAGE): number {
   return code;
 }
 
-function isSealingOff(error: unknown): error is RoundtableError {
-  return error instanceof RoundtableError && error.code === "sealing-off";
+function fail(error: unknown): number {
+  if (error instanceof FirstLineError) return refuse(error.message, 1);
+  if (error instanceof RoundtableError && error.code === "sealing-off")
+    return refuse(`Nothing was submitted: ${error.message}`, 1);
+  return stopEarly(unread ?? 1, messageOf(error));
 }
 
 function stopEarly(code: number, why: string): number {
@@ -103,13 +104,13 @@ function stopEarly(code: number, why: string): number {
   progress.say(
     isSealed
       ? "A sealed line counts again each time it is submitted. Check with `follow` which lines are missing."
-      : "Run the command again with the whole input to finish. Accepted lines will not be duplicated.",
+      : "Run the command again with the whole input and --resume to finish.",
   );
   return code;
 }
 
 async function submitLines(client: Client, options: Options<typeof OPTIONS>): Promise<number> {
-  const { namespace, sealed, wait, json } = options;
+  const { namespace, sealed, wait, json, resume } = options;
   const input = watchInput();
   const confirm = options["no-wait"]
     ? null
@@ -131,7 +132,13 @@ async function submitLines(client: Client, options: Options<typeof OPTIONS>): Pr
 
   async function send(): Promise<void> {
     const read = withSalts(withDoubts(linesOf(input.chunks, LINE_BYTES_MAX), progress.say), options.salt);
-    for await (const responses of submitAll(read, namespace, { submitBatch })) {
+    const batches = submitAll(
+      resume ? resumed(read, namespace, client) : read,
+      namespace,
+      { submitBatch },
+      sealed ? undefined : (result) => checkFirstLine(result, { resume, wasRetried }),
+    );
+    for await (const responses of batches) {
       lines.responded += responses.length;
       lines.duplicate += responses.filter(({ result }) => "id" in result && result.duplicate).length;
       lines.pending += responses.filter(({ result }) => "id" in result).length;

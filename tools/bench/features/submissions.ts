@@ -34,7 +34,7 @@ export async function timeSubmissions({ transactions }: Input, { once, often }: 
       for (const last of all.slice(-1)) await client.waitForReceipt(last);
     });
     await once("command: submit", () => submit("lines", transactions));
-    await once("command: submit, the same lines again", () => submit("lines", transactions));
+    await once("command: submit, the same lines again", () => submit("lines", transactions, "--resume"));
     await once("command: submit --wait", () => submit("waited", transactions, "--wait"));
     const sealed = Math.ceil(SEALED_SHARE * transactions);
     await once("command: submit --sealed, a twentieth", () => submit("sealed", sealed, "--sealed"));

@@ -42,7 +42,15 @@ test("a validator exports the fork before it exits, and again after a restart, e
   await first.value.close();
 
   const told: HeadlessEvent[] = [];
-  const wanted = { ...options, isServerOptional: false, stdin: false, salt: "", "from-line": 1, json: true };
+  const wanted = {
+    ...options,
+    isServerOptional: false,
+    stdin: false,
+    resume: false,
+    salt: "",
+    "from-line": 1,
+    json: true,
+  };
   const path = join(folder, "fork.json");
   const exported = (): unknown => JSON.parse(readFileSync(path, "utf8"));
   const evidence = {

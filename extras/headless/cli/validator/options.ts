@@ -26,7 +26,8 @@ const OPTIONS = {
   ...KEEP_OPTIONS,
   ...L1_OPTIONS,
   stdin: { type: "flag", what: "submit each line of standard input as a transaction" },
-  salt: { type: "text", what: "with --stdin: submit the lines anew, even if the log has them", default: "" },
+  resume: { type: "flag", what: "with --stdin: finish an earlier run of this input" },
+  salt: { type: "text", what: "with --stdin: a name for the input; with a new name, every line is new", default: "" },
   "from-line": { type: "integer", what: "with --stdin: skip the lines before this one", min: 1, max: 1e15, default: 1 },
   json: { type: "flag", what: "print each event as one line of JSON" },
 } as const satisfies Record<string, OptionSpec>;
@@ -45,7 +46,7 @@ export type CommandOptions = HeadlessOptions & {
   readonly from?: string;
   readonly l1?: L1Endpoint;
 } & Pick<KnownTable, "alloc" | "authorization" | "isServerOptional"> &
-  Pick<Options<typeof OPTIONS>, "stdin" | "salt" | "from-line" | "json">;
+  Pick<Options<typeof OPTIONS>, "stdin" | "resume" | "salt" | "from-line" | "json">;
 
 export function readOptions(args: readonly string[]): Result<CommandOptions, string> {
   const parsed = parseOptions(OPTIONS, args);
@@ -72,8 +73,8 @@ export function readOptions(args: readonly string[]): Result<CommandOptions, str
     "l1-depth": _depth,
     ...flags
   } = parsed.value;
-  if (!flags.stdin && (flags.salt !== "" || flags["from-line"] > 1))
-    return err("got --salt or --from-line, want --stdin with it");
+  if (!flags.stdin && (flags.resume || flags.salt !== "" || flags["from-line"] > 1))
+    return err("got --resume, --salt or --from-line, want --stdin with it");
   if (watch && standIn) return err("got --watch and --stand-in, want at most one of them");
   if ((foundAgain || foundBy !== "") && (genesis === "" || key === ""))
     return err(`got --found-${foundAgain ? "again" : "by"}, want --genesis and --key with it`);

@@ -55,7 +55,16 @@ test("a restored validator votes again without a restart and without a server", 
   const peers = [ada, ben, dan].flatMap(({ address }) => parseAddress(address ?? "") ?? []);
   const own = { name: "cleo", identity: keys.cleo, folder: join(home, "empty"), addresses: { isTcpOnly: true, peers } };
   const told: HeadlessEvent[] = [];
-  const wanted = { ...common, ...own, isServerOptional: true, stdin: false, salt: "", "from-line": 1, json: true };
+  const wanted = {
+    ...common,
+    ...own,
+    isServerOptional: true,
+    stdin: false,
+    resume: false,
+    salt: "",
+    "from-line": 1,
+    json: true,
+  };
   const restored = runSeat(wanted, null, (event) => told.push(event));
   endings.set("cleo", () => {
     restored.stop();
@@ -90,7 +99,7 @@ test(
       const place = { origin: server.url, authorization, folder: join(home, folder) };
       let last: HeadlessEvent | undefined;
       const seat = runSeat(
-        { ...table, ...own, ...place, foundAgain, stdin: false, salt: "", "from-line": 1, json: true },
+        { ...table, ...own, ...place, foundAgain, stdin: false, resume: false, salt: "", "from-line": 1, json: true },
         null,
         (event) => {
           if (!["sealed", "warning", "failed"].includes(event.event)) return;

@@ -110,3 +110,23 @@ test("the retry of an unanswered submission carries the chain's transaction coun
   expect(attempts).toEqual([undefined, undefined, 1_000, 1_000]);
   expect(told).toMatchObject([{ event: "refused", code: "expired" }]);
 });
+
+test.each([
+  ["is already in the log", false, "known", ["known"], /already has the first line.*--resume.*--salt/],
+  ["is refused", true, "bad", ["bad"], /first line was refused/],
+  ["is already in the log, but the input is resumed", true, "known", ["known", "two"], /^done$/],
+  ["is new", false, "one", ["one", "two"], /^done$/],
+])("if the first line %s, its result decides whether later lines are sent", async (_, resume, first, want, ending) => {
+  const sent: string[] = [];
+  const ended = await submitLines(from([{ ...lineOf(first), isFirst: true }, lineOf("two")]), {
+    async submit(payload) {
+      sent.push(textOf(payload));
+      if (textOf(payload) === "bad") throw new NodeError("oversize", "got 3 bytes, want 2");
+      return { id: textOf(payload) as TxId, duplicate: textOf(payload) === "known" };
+    },
+    resume,
+    emit: () => undefined,
+    pause: () => expect.unreachable(),
+  }).then(() => "done", String);
+  expect([sent, ended]).toEqual([want, expect.stringMatching(ending)]);
+});

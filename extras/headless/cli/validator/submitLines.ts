@@ -4,7 +4,9 @@
  */
 
 import type { HeadlessEvent } from "@/extras/headless/events";
+import { present } from "@/lib/base/assert";
 import { messageOf } from "@/lib/base/messageOf";
+import { checkFirstLine } from "@/lib/cli/firstLine";
 import type { SaltedLine } from "@/lib/cli/salts";
 import type { TxId } from "@/lib/protocol/chain/ids";
 import { NodeError } from "@/lib/validator/session/node";
@@ -19,6 +21,8 @@ export interface LineDeps {
   readonly submit: (payload: Uint8Array, salt: Uint8Array, retryFrom?: number) => Promise<Accepted>;
   /** The last log size that the validator has reported; undefined before it has started. */
   readonly logSize?: () => number | undefined;
+  /** True if the input finishes an earlier run, so that the table may have its first line. */
+  readonly resume?: boolean;
   readonly emit: (response: HeadlessEvent) => void;
   /** Resolves after the retry delay. */
   readonly pause: () => Promise<unknown>;
@@ -43,12 +47,17 @@ const NO_RESPONSE: readonly string[] = ["not-started", "left"];
 interface Entry {
   readonly line: SaltedLine;
   retryFrom?: number | undefined;
-  response: HeadlessEvent | null;
+  response: LineEvent | null;
 }
 
-/** Resolves when every line is answered. @throws the error of the input, after the lines before it are answered */
+type LineEvent = Extract<HeadlessEvent, { readonly event: "accepted" | "refused" }>;
+
+/**
+ * Resolves when every line is answered.
+ * @throws FirstLineError, or the error of the input, after the lines before it are answered
+ */
 export async function submitLines(lines: AsyncIterable<SaltedLine>, deps: LineDeps): Promise<void> {
-  const { emit, pause } = deps;
+  const { emit, pause, resume = false } = deps;
   /** Lines whose result is not reported yet: those in flight, plus up to as many again that were read ahead. */
   const queue: Entry[] = [];
   const [hasRoom, hasNews] = [createSignal(), createSignal()];
@@ -56,9 +65,12 @@ export async function submitLines(lines: AsyncIterable<SaltedLine>, deps: LineDe
 
   async function read(): Promise<void> {
     for await (const line of lines) {
-      queue.push({ line, response: null });
+      const entry: Entry = { line, response: null };
+      queue.push(entry);
       hasNews.give();
-      while (queue.length >= 2 * AT_ONCE) await hasRoom.next();
+      while (queue.length >= (line.isFirst ? 1 : 2 * AT_ONCE)) await hasRoom.next();
+      if (line.isFirst)
+        checkFirstLine(present(entry.response, "a response"), { resume, wasRetried: entry.retryFrom !== undefined });
     }
   }
 
@@ -101,10 +113,10 @@ function batchOf(queue: readonly Entry[], count: number): readonly Entry[] {
 }
 
 /** Null if the line is to be submitted again. */
-async function respondTo(entry: Entry, { submit, logSize }: LineDeps): Promise<HeadlessEvent | null> {
+async function respondTo(entry: Entry, { submit, logSize }: LineDeps): Promise<LineEvent | null> {
   const { bytes, length, salt } = entry.line;
   const sizeBefore = logSize?.();
-  const refused = (code: string, detail: string): HeadlessEvent => ({
+  const refused = (code: string, detail: string): LineEvent => ({
     event: "refused",
     code,
     detail,
