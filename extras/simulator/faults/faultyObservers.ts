@@ -54,7 +54,7 @@ const ATTACKS: Readonly<Partial<Record<ObserverFault, (attack: Attack) => readon
     ...junk(attack, () => ({ version: 1, namespace: 2, salt: noise(attack.random, 8), payload: new Uint8Array(4) })),
     { type: "announce", ids: [unknownTx(attack.number)] },
   ],
-  "false predecessors": falsePredecessors,
+  "false predecessors": (attack) => [...falsePredecessors(attack), ...wantPending(attack)],
   "made-up seat requests": madeUpRequests,
   "false height claims": ({ target }) => [farClaim(target)],
   "false invitations": falseInvitation,
@@ -120,6 +120,12 @@ function forgedChange({ table }: NodeState, random: Random): Transaction | null 
 function falsePredecessors({ own, number }: Attack): readonly WireMessage[] {
   const txs = [...own.pool.lanes.values()].flatMap(({ queue }) => [...queue.values()].slice(-2)).map(({ tx }) => tx);
   return txs.length === 0 ? [] : [{ type: "transactions", txs, after: txs.map(() => unknownTx(number)) }];
+}
+
+/** S41: requests the target's newest pending transactions, as if the observer had learned their IDs. */
+function wantPending({ target }: Attack): readonly WireMessage[] {
+  const ids = [...target.pool.laneOf.keys()].slice(-2);
+  return ids.length === 0 ? [] : [{ type: "want", ids }];
 }
 
 /** Correctly signed requests of keys that no host has, and an unsigned request to remove a seat (P31). */

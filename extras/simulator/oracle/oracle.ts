@@ -25,6 +25,7 @@ import { judgeDisks, judgeFinal, judgeFound } from "./chain";
 import { judgeAnswered, judgeSecrecy } from "./envelopes";
 import { judgeAccusation, judgeBlame, judgeKnowledge, judgeNamed, judgeVigilance, noteHeard } from "./evidence";
 import { judgeLogs, judgeSkipped } from "./history";
+import { judgeLeak } from "./leaks";
 import { judgeDecision, judgeEntry, judgeNullified, noteChange } from "./liveness";
 import { judgeLog } from "./log";
 import { judgeKeptRequests, judgeStanding, noteRequest, noteRequestsStored } from "./motions";
@@ -139,6 +140,7 @@ export const observe = {
       case "send":
         judgeSent(world, host, effect.message);
         judgeAccess(world, host, effect.to, effect.message);
+        judgeLeak(world, host, effect.to, effect.message);
         if (effect.message.type === "standing") judgeStanding(world, host, effect.message);
         judgeSecrecy(world, host, effect.message);
         if (effect.message.type === "certificate") judgeCertificate(world, effect.message.certificate);

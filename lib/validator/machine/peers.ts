@@ -118,5 +118,6 @@ export function onHello(context: Context, from: PeerId): void {
   updateAbsenceWatch(context.node, context.now.monotonicMs);
   feed(context, { type: "peerUp", peer: from, seat: peer.seat });
   if (peer.isNear) feed(context, { type: "near", peer: from });
-  announceOwn(context, [from]);
+  // P19: an observer's hello may merely be faster than a validator's. If no validator follows, the reminder reaches the observer.
+  if (peer.seat !== null) announceOwn(context, [from]);
 }

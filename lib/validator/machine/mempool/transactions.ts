@@ -148,16 +148,20 @@ export function poolChanged(context: Context): void {
 /**
  * Sends a peer the requested transactions that this node has in memory, up to a size limit, except those that may be on
  * their way. The peer gets any remaining transactions from other peers or through sync.
+ *
+ * S41: an observer gets only the transactions of a block, unless it forwards for this node. An ID is no secret, because each
+ * response names a predecessor.
  */
 export function onWant(context: Context, from: PeerId, ids: readonly TxId[]): void {
   const { node } = context;
   const final = new Map(node.lastFinal?.txIds.map((id, i) => [id, node.lastFinal?.body[i]]));
   const bodies = new Map<TxId, Transaction>();
-  const sent = node.peers.get(from)?.sent;
+  const { sent, seat = null } = node.peers.get(from) ?? {};
+  const getsPending = seat !== null || towardsSeats(context).includes(from);
   const hasRoundFailed = node.core.current.round > node.core.current.leaderless;
   let bytes = 0;
   for (const id of new Set(ids)) {
-    const tx = pooledTx(node.pool, id) ?? bodyIn(node.assembly, id) ?? final.get(id);
+    const tx = (getsPending ? pooledTx(node.pool, id) : undefined) ?? bodyIn(node.assembly, id) ?? final.get(id);
     const isNews = (named: TxId | null | undefined) => ![named, undefined].includes(predecessorToSend(node.pool, id));
     if (tx === undefined) continue;
     // A needless copy of a large transaction would delay the next round, which would then need a copy too.

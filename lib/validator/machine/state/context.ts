@@ -87,11 +87,15 @@ export const neighbours = ({ node }: Context): PeerId[] => peersWhere(node, () =
 export const livePeers = ({ node }: Pick<Context, "node">): PeerId[] =>
   peersWhere(node, (seat) => !followsBySync(node.table, node.core, seat));
 
-/** The peers to send transactions to: the validators that get live traffic, or all peers if there is no such validator. */
+/**
+ * P19: the peers that may get pending transactions: the validators that get live traffic, or else the other validators. An observer
+ * could resubmit them in another order (S41), so it gets them only from another observer that has no link to a validator.
+ */
 export function towardsSeats(context: Context): PeerId[] {
   const { table, core } = context.node;
-  const seats = seatedPeers(context, (seat) => !followsBySync(table, core, seat));
-  return seats.length > 0 ? seats : neighbours(context);
+  const live = seatedPeers(context, (seat) => !followsBySync(table, core, seat));
+  const seats = live.length > 0 ? live : seatedPeers(context);
+  return seats.length > 0 || core.seat !== null ? seats : neighbours(context);
 }
 
 export const seatedPeers = ({ node }: Context, isWanted: (seat: Seat) => boolean = () => true): PeerId[] =>
