@@ -72,10 +72,9 @@ test("a table keeps finalizing while the server restarts, and all tabs reconnect
   await expectRole(ada, "validating");
   expect((await ada.status()).seat).toBe(seat);
   const elsewhere = await browser.newContext();
-  const guest = await network.tab(room, "?watch", elsewhere);
-  const linked = await network.tab(room, `?watch#${networkId}`, elsewhere);
-  for (const actor of [guest, linked]) await expectFinal(actor, id);
-  await expectSameTip(...actors, guest, linked);
+  const guest = await network.tab(room, `?watch#${networkId}`, elsewhere);
+  await expectFinal(guest, id);
+  await expectSameTip(...actors, guest);
 
   const misled = await network.tab(room, `?watch#${"5a".repeat(32)}`, elsewhere);
   expect(await expectTrouble(misled, "wrong-network")).toMatchObject({ action: "home" });
@@ -117,7 +116,7 @@ test("after all tabs close and the server forgets the table, a returning validat
   expect(network.mishaps).toEqual([]);
 });
 
-test("if two tables share a room code, the network ID in the URL selects the right table", async ({
+test("if two tables share a room code, the network ID in the URL selects the right table, and the code alone none", async ({
   server,
   context,
   browser,
@@ -132,6 +131,9 @@ test("if two tables share a room code, the network ID in the URL selects the rig
 
   await expect.poll(() => networksListed(server.origin, room)).toBe(2);
   const elsewhere = await browser.newContext();
+  const byCode = await network.tab(room, "?watch", elsewhere);
+  await expect(byCode.page.getByText("You need this table's full link")).toBeVisible();
+  expect(await byCode.status()).toMatchObject({ networkId: null, trouble: { code: "code-lost" } });
   const guest = await network.tab(room, `?watch#${networkId}`, elsewhere);
   await expectBlocks(guest, 2);
   await expectSameTip(...actors, guest);

@@ -154,11 +154,22 @@ describe("a gateway", () => {
     await squat(first.code, 0);
     await squat(second.code, OPEN_ATTEMPT_FIRST);
     await Promise.all([first.code, second.code, closed].map((code) => site.validator(code)));
-    await answers(gateway, `/tables/${first.code}`, { networkId: first.networkId });
-    await answers(gateway, `/tables/${second.networkId}`, { networkId: second.networkId });
-    await Promise.all([orders(gateway, first.code, "pay ada 5"), orders(gateway, second.networkId, "pay ada 5")]);
-    for (const name of [closed, closedId])
+    for (const { networkId } of [first, second]) await answers(gateway, `/tables/${networkId}`, { networkId });
+    await Promise.all([first, second].map(({ networkId }) => orders(gateway, networkId, "pay ada 5")));
+    for (const name of [first.code, second.code, closed, closedId])
       expect(await gateway.ask(`/tables/${name}`)).toMatchObject({ code: "unknown-table" });
+  });
+
+  test("that has served a table by its code keeps doing so after a stranger has taken the lost room", async () => {
+    const before = await site.gateway();
+    const { code, networkId, validator } = await runningTable(before);
+    await Promise.all([before.close(), validator.close()]);
+    site.loseRooms();
+    await squat(code, OPEN_ATTEMPT_FIRST);
+    const gateway = await site.gateway();
+    await site.validator(code);
+    await answers(gateway, `/tables/${code}`, { networkId });
+    await orders(gateway, code, "pay ada 5");
   });
 
   test("keeps serving an archived table of release 1.0 after the server loses the setting that enabled the table's API", async () => {
@@ -171,8 +182,9 @@ describe("a gateway", () => {
     await Promise.all([before.close(), validator.close()]);
     rmSync(join(site.home, "gateway", code), { recursive: true });
     site.loseRooms();
-    await site.validator(code);
-    await orders(await site.gateway(), code, "pay ada 5");
+    const { api } = await site.validator(code);
+    const networkId = await eventually(() => api.status().networkId ?? Promise.reject());
+    await orders(await site.gateway(), networkId, "pay ada 5");
   });
 
   test.runIf(POSTGRES_FOLDER !== undefined)(

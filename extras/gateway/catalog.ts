@@ -12,6 +12,7 @@ import type { LinkIdentity } from "@/lib/protocol/chain/checkpoint";
 import { networkIdOf } from "@/lib/protocol/chain/genesis";
 import type { NetworkId } from "@/lib/protocol/chain/ids";
 import type { SignedGenesis } from "@/lib/protocol/chain/signedGenesis";
+import { ownsCode } from "@/lib/server/rooms/ownCode";
 import { OBSERVERS_MAX } from "./attendance";
 import type { Directory } from "./directory";
 import { type ApiRefusal, refuse } from "./problems";
@@ -50,8 +51,8 @@ const LOBBIES_MAX = 256;
 const LOOKED_AT_ONCE = 16;
 /** A client may know the id of a network a moment before any gateway has archived its record. */
 const FOUNDING_GRACE = { tries: 8, pauseMs: 250 };
-/** Refusals of a room that the server does not have. */
-const GONE: readonly string[] = ["unknown-room", "room-closed"];
+/** Refusals of a lobby that the server no longer has. */
+const GONE: readonly string[] = ["unknown-room", "room-closed", "code-lost"];
 const UNLISTED = refuse(
   "not-ready",
   "the web server did not confirm that this table is open to programs; try again later",
@@ -198,14 +199,23 @@ async function update(state: State, room: string): Promise<readonly ListedTable[
 async function admitListed(state: State, room: string, listed: readonly ListedTable[]): Promise<void> {
   const isInDoubt = listed.length === 0 ? !state.served.has(room) : listed.some(({ access }) => access === "unknown");
   const archived = isInDoubt ? await state.archive.records({ room }) : [];
-  if (listed.length === 0) return archived[0] === undefined ? undefined : admit(state, archived[0], true);
+  if (listed.length === 0) {
+    const owner = await ownerAmong(archived);
+    return owner && admit(state, owner, true);
+  }
   const isOpen = ({ access, networkId }: ListedTable): boolean =>
     access === "open" || (access === "unknown" && archived.some(({ genesis }) => networkIdOf(genesis) === networkId));
-  for (const [at, { record, hasSeat }] of listed.filter(isOpen).entries()) {
+  for (const [at, { record, hasSeat, hasCode }] of listed.filter(isOpen).entries()) {
     const signedGenesis = recordIn(record);
-    if (signedGenesis === null) admitLobby(state, room);
-    else if (at === 0 || hasSeat) await admit(state, signedGenesis, at === 0);
+    if (signedGenesis === null && hasCode) admitLobby(state, room);
+    if (signedGenesis !== null && (at === 0 || hasSeat)) await admit(state, signedGenesis, hasCode);
   }
+}
+
+/** The genesis that owns its room code (P36). Any other genesis in the archive may be that of a stranger who took the code. */
+async function ownerAmong(records: readonly SignedGenesis[]): Promise<SignedGenesis | undefined> {
+  for (const record of records) if (await ownsCode(record.genesis)) return record;
+  return undefined;
 }
 
 function admitLobby(state: State, room: string): void {
@@ -215,14 +225,18 @@ function admitLobby(state: State, room: string): void {
   create(state, { name: room, roomCode: room, link: null }).wasLobby = true;
 }
 
-/** @param ownsCode whether the room's code names this network. A network that is served already keeps the code. */
-async function admit(state: State, signedGenesis: SignedGenesis, ownsCode: boolean): Promise<void> {
+/**
+ * Serves a network, by its room code too if that is proven to be its own (P25). A network that is served already keeps the code.
+ * @param hasCode whether the caller knows that the code is this network's
+ */
+async function admit(state: State, signedGenesis: SignedGenesis, hasCode: boolean): Promise<void> {
   const [roomCode, networkId] = [signedGenesis.genesis.roomCode, networkIdOf(signedGenesis.genesis)];
+  const getsCode = hasCode || (named(state, networkId) === undefined && (await ownsCode(signedGenesis.genesis)));
   if (state.deleted.has(networkId)) return;
   const known = named(state, networkId);
   if (known !== undefined) return known.table.opened();
   const holder = state.served.get(roomCode);
-  if (!ownsCode || holder?.table.networkId)
+  if (!getsCode || holder?.table.networkId)
     return create(state, { name: networkId, roomCode, link: null }).adopt(signedGenesis);
   // An observer with a store from an earlier run tells its network itself.
   if (holder === undefined || holder.wasLobby || !holder.table.observer.isInRoom())
@@ -278,7 +292,7 @@ async function reopen(state: State, name: string, link: LinkIdentity | null): Pr
 const isDeletedCode = async ({ archive, deleted }: State, code: string): Promise<boolean> =>
   deleted.size > 0 && (await archive.inventory.deleted().catch(() => [])).some(({ room }) => room === code);
 
-/** The record in the table's folder; for a folder of version 1.0, the one in the archive. */
+/** The record in the table's folder; otherwise the one in the archive that the name or the link identifies. */
 async function recall(state: State, name: string, networkId: NetworkId | null): Promise<SignedGenesis | undefined> {
   const isWanted = ({ genesis }: SignedGenesis) => networkId === null || networkIdOf(genesis) === networkId;
   const noted = tableFolder(state.folder, name, () => undefined).signedGenesis();
@@ -287,7 +301,7 @@ async function recall(state: State, name: string, networkId: NetworkId | null): 
   const archived = await state.archive
     .records(isNetworkId(name) ? { networkId: name } : { room: name })
     .catch(() => []);
-  return archived.find(isWanted);
+  return networkId === null && !isNetworkId(name) ? ownerAmong(archived) : archived.find(isWanted);
 }
 
 async function look(state: State): Promise<void> {

@@ -6,6 +6,7 @@ import { err } from "@/lib/base/result";
 import { createPerson, foundTable } from "@/lib/network/signaling/testing/fixtures";
 import type { NetworkId } from "@/lib/protocol/chain/ids";
 import { PRESETS } from "@/lib/protocol/chain/params";
+import { withOwnCode } from "@/lib/server/rooms/ownCode";
 import { openArchive } from "./archive/archive";
 import { createAttendance } from "./attendance";
 import { type CatalogDeps, createCatalog } from "./catalog";
@@ -61,6 +62,21 @@ test("a table whose archive opens slowly holds up no request for another table",
   expect(opened()).toEqual([QUICK]);
   release();
   expect([await resumed, opened().toSorted()]).toEqual([2, [SLOW, QUICK]]);
+});
+
+test("P25: a room code leads to an archived table only if its genesis owns the code, however new another one is", async () => {
+  const folder = testFolder();
+  const [ada, eve] = await Promise.all([createPerson("Ada"), createPerson("Eve")]);
+  const about = { params: PRESETS.live, genesisTimeMs: 1 };
+  const { roomCode } = await withOwnCode((await foundTable(QUICK, about, [ada])).record.genesis);
+  const owner = await foundTable(roomCode, about, [ada]);
+  const strangers = [roomCode, QUICK].map((code) => foundTable(code, { ...about, genesisTimeMs: 2 }, [eve]));
+  const archive = await openArchive(folder, undefined);
+  for (const { record } of [owner, ...(await Promise.all(strangers))]) await archive.open(record);
+  const catalog = createCatalog({ ...depsOf(folder), archive });
+  onTestFinished(() => catalog.close().then(archive.close));
+  for (const code of [roomCode, QUICK]) await catalog.reach(code, { archive: true, observer: false });
+  expect(catalog.all().map(({ room, networkId }) => [room, networkId])).toEqual([[roomCode, owner.networkId]]);
 });
 
 test("a standalone gateway refuses the code of a table that has been deleted and erased", async () => {

@@ -26,6 +26,7 @@ export const directoryAt =
         record: null,
         access: "closed",
         hasSeat: hasSeatOf(members, networkId),
+        hasCode: false,
       }));
     } catch {
       return null;

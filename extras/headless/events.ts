@@ -240,6 +240,7 @@ const BROKEN: readonly string[] = ["crash", "no-worker", "storage", "seat-lost"]
 export const REFUSED: readonly string[] = [
   "unknown-room",
   "room-closed",
+  "code-lost",
   "wrong-version",
   "malformed",
   "bad-key",

@@ -11,6 +11,7 @@ import { toJson } from "@/lib/network/signaling/messages";
 import type { Poll } from "@/lib/network/signaling/polls";
 import { type Refusal, refuse } from "@/lib/network/signaling/problem";
 import { snapshotOf } from "@/lib/network/signaling/state";
+import type { NetworkId } from "@/lib/protocol/chain/ids";
 import { type Buckets, createBuckets } from "@/lib/server/http/buckets";
 import type { GatewayLink } from "@/lib/server/http/gatewayLink";
 import type { Moments } from "@/lib/server/moments/moments";
@@ -89,6 +90,8 @@ export interface Hub extends HubDeps {
   stun: StunPlace | null;
   /** The gateway that serves tables to programs; null if there is none. */
   gateway: GatewayLink | null;
+  /** The network that a devnet has kept in its folder. The devnet stores no rooms, but knows that this network's code is its own. */
+  keptNetwork?: NetworkId | undefined;
   /** The relay (relay/relay.ts); null in a server without a front. */
   relay: { readonly counts: RelayCounts; review(room: RoomCode): void; stop(): void } | null;
 }

@@ -18,6 +18,7 @@ import {
 import { MOMENT_BYTES_MAX } from "@/lib/network/signaling/moment";
 import { offerSchema } from "@/lib/network/signaling/offer";
 import { pollOf } from "@/lib/network/signaling/polls";
+import { BY_CODE_HEADER } from "@/lib/network/signaling/presence";
 import { type Refusal, refuse } from "@/lib/network/signaling/problem";
 import { type Heard, isRemoteId, saySchema, sideField } from "@/lib/network/signaling/remote";
 import { HOST_SESSIONS_HEADER, HOSTED_HEADER } from "@/lib/network/signaling/starter";
@@ -159,6 +160,7 @@ const callerOf = (request: ApiRequest): Caller => ({
   from: addressOf(request),
   host: new URL(originOf(request)).host,
   isHidden: isHiddenByProxy(request),
+  isByCode: request.headers.get(BY_CODE_HEADER) !== null,
   reportsLinks: request.headers.get(REPORTS_LINKS_HEADER) !== null,
 });
 

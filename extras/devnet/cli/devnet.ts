@@ -108,6 +108,7 @@ async function run(devnet: Devnet): Promise<number> {
   const hub = theHub(null, folders, { port: listening.port, iceServers: ok(values.ICE_SERVERS ?? []) });
   const table = folder.kept === null ? await createTable(hub, options, l1.value, origin) : ok(folder.kept);
   if (!table.ok) return giveUp(table.error);
+  hub.keptNetwork = folder.kept?.networkId;
   const stun = stunPort === null || options.isTcpOnly ? null : await listenStun(stunPort, hostname, false);
   if (stun?.ok) hub.stun = stun.value;
   if (stun?.ok === false) devnet.log("warn", stun.error);

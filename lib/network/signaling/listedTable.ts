@@ -16,6 +16,8 @@ export interface ListedTable {
   readonly access: "open" | "closed" | "unknown";
   /** Whether a validator of the table is in the room. */
   readonly hasSeat: boolean;
+  /** Whether the server knows that the room code belongs to this table. Otherwise a stranger may have founded the table (P25). */
+  readonly hasCode: boolean;
 }
 
 /**

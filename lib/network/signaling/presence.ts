@@ -34,6 +34,8 @@ export const SIGNAL_VERSION = 1;
 export const GENESIS_HEADER = "x-roundtable-genesis";
 /** Header of a join: the client's release. The last release neither sends nor reads it. */
 export const RELEASE_HEADER = "x-roundtable-release";
+/** Header of a join: the client knows only the room code, and will follow the room's first network (P25). */
+export const BY_CODE_HEADER = "x-roundtable-by-code";
 
 /** `standin`: it has keys and no seat at a table that has begun, or got one later than the genesis (P31). */
 const ROLES = ["seat", "observer", "standin"] as const;

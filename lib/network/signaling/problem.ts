@@ -26,6 +26,7 @@ const PROBLEMS = {
   "room-sealing": [409, "The table is starting", true],
   "room-sealed": [409, "The table has already started", false],
   "wrong-network": [409, "This room belongs to another network", false],
+  "code-lost": [409, "The room code alone no longer identifies a table", false],
   "wrong-attempt": [409, "This draft is not the current one", false],
   "too-few-seats": [409, "Too few seats are taken", true],
   "key-taken": [409, "A key is already in use at this table", false],

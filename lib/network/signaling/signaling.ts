@@ -26,8 +26,9 @@ export interface SignalingClient {
    * Enters the room that the presence names. After a `retryable` problem, joining is repeated in the background until
    * it ends in a `joined` event or {@link SignalingClient.leave} is called; tabs of this browser see the session
    * meanwhile. Any other problem is final for this presence; `join` may be called again with a newer one.
+   * @param isByCode whether the caller lacks a network ID. The server then refuses a room that may be a stranger's.
    */
-  join(presence: Presence): Promise<Result<Joined, Problem>>;
+  join(presence: Presence, isByCode?: boolean): Promise<Result<Joined, Problem>>;
   /** Announces a changed presence: same session and room, greater `seq`. */
   refresh(presence: Presence): void;
   /** Leaves the room. Synchronous and safe in `pagehide`; `join` may follow. */
@@ -75,9 +76,9 @@ export function createSignalingClient(deps: VisitDeps): SignalingClient {
     visit = null;
   };
   return {
-    join(presence) {
+    join(presence, isByCode = false) {
       if (visit !== null && !visit.isOf(presence)) leave();
-      visit ??= createVisit(deps, presence, { record: signedGenesis, links }, listeners.emit);
+      visit ??= createVisit(deps, presence, { record: signedGenesis, links, isByCode }, listeners.emit);
       return visit.join(presence);
     },
     refresh: (presence) => visit?.refresh(presence),

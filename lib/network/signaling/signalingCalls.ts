@@ -20,13 +20,16 @@ import {
   signalSchema,
   toJson,
 } from "./messages";
-import { GENESIS_HEADER, RELEASE_HEADER } from "./presence";
+import { BY_CODE_HEADER, GENESIS_HEADER, RELEASE_HEADER } from "./presence";
 import { type Problem, problemOf, problemSchema, type Refusal, refuse } from "./problem";
 import { responseJson } from "./responseJson";
 
 export interface SignalingCalls {
-  /** @param reportsLinks whether the session will report its links */
-  join(room: RoomCode, body: Join, reportsLinks: boolean): Promise<Result<Joined, Problem>>;
+  /**
+   * @param reportsLinks whether the session will report its links
+   * @param isByCode whether the session has no link with a network ID
+   */
+  join(room: RoomCode, body: Join, reportsLinks: boolean, isByCode?: boolean): Promise<Result<Joined, Problem>>;
   signal(room: RoomCode, body: Signal): Promise<Result<SignalResponse, Problem>>;
   /** Sends a last request that completes even if the page is unloaded; its response is ignored. */
   sendLast(room: RoomCode, body: Signal): void;
@@ -66,11 +69,12 @@ export function createCalls(origin: string, fetch: typeof globalThis.fetch): Sig
   }
 
   return {
-    async join(room, body, reportsLinks) {
+    async join(room, body, reportsLinks, isByCode) {
       const headers = {
         [GENESIS_HEADER]: String(UNBOUNDED_LOG_VERSION),
         [RELEASE_HEADER]: VERSION,
         ...(reportsLinks && { [REPORTS_LINKS_HEADER]: "1" }),
+        ...(isByCode && { [BY_CODE_HEADER]: "1" }),
       };
       const response = await call(room, "join", toJson(joinSchema, body), headers);
       return response.ok ? understood(parse(joinedSchema, response.value)) : response;

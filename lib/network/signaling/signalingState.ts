@@ -37,6 +37,8 @@ export interface State {
   presence: Presence;
   /** The record of the session's network, sent with every join. */
   record: Join["record"];
+  /** Whether the session has no link with a network ID. */
+  readonly isByCode: boolean;
   /** The record last announced, encoded. */
   announced: string | null;
   stream: StreamId | null;

@@ -44,6 +44,8 @@ export interface VisitOptions {
   readonly record: Join["record"];
   /** Seats that it has links with; null if it sends no reports. */
   readonly links: readonly PublicKey[] | null;
+  /** Whether the session has no link with a network ID. */
+  readonly isByCode: boolean;
 }
 
 export function createVisit(deps: VisitDeps, presence: Presence, options: VisitOptions, emit: Emit): Visit {
@@ -81,7 +83,12 @@ export function createVisit(deps: VisitDeps, presence: Presence, options: VisitO
 
 type Emit = (event: SignalingEvent) => void;
 
-function createState(deps: VisitDeps, presence: Presence, { record, links }: VisitOptions, emit: Emit): State {
+function createState(
+  deps: VisitDeps,
+  presence: Presence,
+  { record, links, isByCode }: VisitOptions,
+  emit: Emit,
+): State {
   const { session, room } = presence;
   const calls = createCalls(deps.origin, deps.fetch);
   // No events after `leave`.
@@ -119,6 +126,7 @@ function createState(deps: VisitDeps, presence: Presence, { record, links }: Vis
     port: deps.openStream({ session, room }, (message) => receive(state, message)),
     presence,
     record,
+    isByCode,
     announced: null,
     stream: null,
     awaiting: [],
@@ -219,7 +227,7 @@ async function enter(state: State): Promise<Result<Joined, Problem>> {
   const response =
     stream === null
       ? err(NO_STREAM)
-      : await state.calls.join(presence.room, { stream, ...body }, state.reporter.links !== null);
+      : await state.calls.join(presence.room, { stream, ...body }, state.reporter.links !== null, state.isByCode);
   if (state.isOver) return err(GONE);
   show(state, { isReached: response.ok || response.error.code !== "unreachable" });
   if (!response.ok) {

@@ -23,7 +23,7 @@ import { bill, chargeSession, type Hub } from "@/lib/server/hub";
 import { stunUrls } from "@/lib/server/stun/stunUrls";
 import type { RoomEntry } from "./entry";
 import { keyOf, newEntry } from "./entry";
-import { listTables } from "./listing";
+import { listTables, remembersCode } from "./listing";
 import { ownsCode } from "./ownCode";
 import { unknownRoom } from "./rooms";
 
@@ -37,6 +37,8 @@ export interface Caller extends Asked {
   readonly isHidden: boolean;
   /** Whether the client will report its links (lib/network/signaling/links.ts). */
   readonly reportsLinks: boolean;
+  /** Whether the client has no link with a network ID. */
+  readonly isByCode: boolean;
 }
 
 /**
@@ -44,6 +46,7 @@ export interface Caller extends Asked {
  * and, if the server does not know the room, its signed genesis or its pinned genesis. Refuses with
  * - `malformed`, `clock-off`, `wrong-version`, `bad-key`, `bad-signature`: the presence is not valid here;
  * - `unknown-room`, `room-closed`: there is no such room and no record to restore it;
+ * - `code-lost`: the client knows only the code, and the room may be a stranger's;
  * - `bad-record`, `wrong-network`, `records-full`: the record is not accepted;
  * - `stale`, `replaced`, `foreign-session`: a newer presence of the session or seat is known, or another stream has
  *   joined with this one;
@@ -58,7 +61,27 @@ export async function join(hub: Hub, code: string, body: Join, caller: Caller): 
   const pinned = body.record === undefined ? body.pinned : undefined;
   const closed =
     pinned === undefined ? await openRoom(hub, code, body) : await pinRoom(hub, presence.value, pinned, caller.from);
-  return closed === undefined ? enter(hub, presence.value, body, caller) : err(closed);
+  const knowsOnlyCode = caller.isByCode && body.record === undefined && pinned === undefined;
+  const refused = closed ?? (knowsOnlyCode ? await validateCode(hub, code, caller.from) : undefined);
+  return refused === undefined ? enter(hub, presence.value, body, caller) : err(refused);
+}
+
+/** P25: the code alone leads only to the table that it was made for, or whose genesis owns it. */
+async function validateCode(hub: Hub, code: string, address: string): Promise<Refusal | undefined> {
+  const entry = await hub.rooms.find(code);
+  if (entry === undefined) return unknownRoom(code);
+  const { phase } = entry.room;
+  if (phase.type === "closed" || remembersCode(entry)) return undefined;
+  if (phase.type === "sealed") {
+    const [{ networkId, record }] = phase.records;
+    if (networkId === hub.keptNetwork) return undefined;
+    bill(hub, address, DERIVATION_COST);
+    if (await ownsCode(record.genesis)) return undefined;
+  }
+  return refuse(
+    "code-lost",
+    `this server does not remember which table has the code ${code}; use the table's link with its network ID`,
+  );
 }
 
 function validateEntry(hub: Hub, code: string, { presence }: Join): Refusal | undefined {

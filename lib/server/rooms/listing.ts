@@ -18,8 +18,9 @@ export function listTables(entry: RoomEntry | undefined): readonly ListedTable[]
   const { phase, drafted } = entry.room;
   const members = Array.from(entry.room.members.values(), ({ presence }) => presence);
   const asCreated = entry.api ? "open" : "closed";
+  const hasCode = remembersCode(entry);
   if (phase.type !== "sealed")
-    return [{ networkId: null, record: null, access: asCreated, hasSeat: hasSeatOf(members, null) }];
+    return [{ networkId: null, record: null, access: asCreated, hasSeat: hasSeatOf(members, null), hasCode }];
   const isRestored = !drafted.includes(phase.records[0].networkId);
   return phase.records.map(({ networkId, record }, at) => {
     const asRestored = isMarkedOpen(record) ? "open" : "unknown";
@@ -30,6 +31,16 @@ export function listTables(entry: RoomEntry | undefined): readonly ListedTable[]
       record: toJson(recordField, record),
       access: drafted.includes(networkId) ? asCreated : asListed,
       hasSeat: hasSeatOf(members, networkId),
+      hasCode: hasCode && at === 0,
     };
   });
+}
+
+/**
+ * Whether the room's lobby, or its first network, is the one that the code was made for. Any genesis can name a code that the server
+ * has lost, so only a room that was created here, or pinned by the code's owner, tells.
+ */
+export function remembersCode({ starter, room: { isOwned, phase, drafted } }: RoomEntry): boolean {
+  if (starter === null && !isOwned) return false;
+  return phase.type !== "sealed" || drafted.includes(phase.records[0].networkId);
 }

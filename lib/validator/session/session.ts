@@ -252,7 +252,7 @@ async function enterRoom(active: ActiveSession, platform: TabPlatform, on: JoinH
   const { store, signaling } = active;
   const presence = await active.presence();
   if (!on.isCurrent()) return;
-  const joined = await signaling.join(presence);
+  const joined = await signaling.join(presence, store.getState().networkId === null);
   if (!on.isCurrent()) return;
   if (!joined.ok) store.setState({ trouble: userErrorOfProblem(joined.error) });
   if (mustWatch(store.getState())) return on.turnedAway();

@@ -7,7 +7,12 @@ type Words = readonly [title: string, text: string, action: UserErrorAction];
 const WORDS: Readonly<Record<string, Words>> = {
   "unknown-room": [
     "There is no table with this code",
-    "A code expires a day after the last person leaves, and works again when a seated validator returns. Check the code, or start your own table.",
+    "A code expires a day after the last person leaves. The table's full link works again when a seated validator returns. Check the code, or start your own table.",
+    "home",
+  ],
+  "code-lost": [
+    "You need this table's full link",
+    "The server no longer remembers which table this code belongs to, so the code could lead to a stranger's table. Ask a member for the link.",
     "home",
   ],
   "half-character": [
@@ -202,7 +207,7 @@ export function isPassing({ trouble, room, view }: Pick<TabState, "trouble" | "r
 }
 
 const NO_SEAT_NOW: readonly string[] = ["room-full", "room-sealing", "room-sealed"];
-const GONE: readonly string[] = ["unknown-room", "room-closed", "wrong-network"];
+const GONE: readonly string[] = ["unknown-room", "room-closed", "code-lost", "wrong-network"];
 
 export const userErrorOfProblem = ({ code, detail }: Problem): UserError => userErrorOf(code, detail);
 

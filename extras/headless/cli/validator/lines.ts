@@ -117,6 +117,7 @@ const TO_WAIT = ". To wait for the founders of a new table, pass --room CODE#NET
  */
 const WORDS: Readonly<Record<string, string>> = {
   "unknown-room": "the server has no table with this code",
+  "code-lost": "the server no longer remembers which table has this code: give --room the table's link",
   "room-closed": "this table has closed: start another one",
   "members-full":
     "the server has no free place in this table's room; --peer connects to a validator without the server",
