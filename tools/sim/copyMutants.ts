@@ -1,4 +1,4 @@
-/** Planted bugs in the rules for which transactions a link carries (P19, S38, S41), for mutantList.ts. */
+/** Planted bugs in the rules for which transactions a link carries (P19, S38, S40), for mutantList.ts. */
 import { edit, type Mutant } from "./mutant";
 
 export const COPY_MUTANTS: readonly Mutant[] = [

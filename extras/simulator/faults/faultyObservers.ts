@@ -122,7 +122,7 @@ function falsePredecessors({ own, number }: Attack): readonly WireMessage[] {
   return txs.length === 0 ? [] : [{ type: "transactions", txs, after: txs.map(() => unknownTx(number)) }];
 }
 
-/** S41: requests the target's newest pending transactions, as if the observer had learned their IDs. */
+/** S40: requests the target's newest pending transactions, as if the observer had learned their IDs. */
 function wantPending({ target }: Attack): readonly WireMessage[] {
   const ids = [...target.pool.laneOf.keys()].slice(-2);
   return ids.length === 0 ? [] : [{ type: "want", ids }];

@@ -1,4 +1,4 @@
-/** S41: an observer learns of a transaction only from a block, unless it is the sender's only way to the validators (P19). */
+/** S40: an observer learns of a transaction only from a block, unless it is the sender's only way to the validators (P19). */
 import { indexOfPeer } from "@/extras/simulator/network/network";
 import type { Host, World } from "@/extras/simulator/world/world";
 import type { PeerId } from "@/lib/base/peer";
@@ -17,7 +17,7 @@ export function judgeLeak(world: World, { node, index }: Host, to: readonly Peer
   const listed = new Set([...node.assembly.blocks.values(), node.lastFinal].flatMap((block) => block?.txIds ?? []));
   const leaked = ids.find((id) => !listed.has(id));
   if (leaked !== undefined)
-    fail("S41", `host ${index} tells observer ${observer} of ${leaked}, which no block lists, in ${message.type}`);
+    fail("S40", `host ${index} tells observer ${observer} of ${leaked}, which no block lists, in ${message.type}`);
 }
 
 const needsObservers = ({ core, peers }: NodeState): boolean =>

@@ -1,4 +1,4 @@
-/** Tests which peers learn of a pending transaction (P19, S41). */
+/** Tests which peers learn of a pending transaction (P19, S40). */
 import { expect, test } from "vitest";
 import { txIdOf } from "@/lib/protocol/chain/transaction";
 import type { NodeEffect } from "@/lib/validator/machine/state/effect";

@@ -149,7 +149,7 @@ export function poolChanged(context: Context): void {
  * Sends a peer the requested transactions that this node has in memory, up to a size limit, except those that may be on
  * their way. The peer gets any remaining transactions from other peers or through sync.
  *
- * S41: an observer gets only the transactions of a block, unless it forwards for this node. An ID is no secret, because each
+ * S40: an observer gets only the transactions of a block, unless it forwards for this node. An ID is no secret, because each
  * response names a predecessor.
  */
 export function onWant(context: Context, from: PeerId, ids: readonly TxId[]): void {

@@ -89,7 +89,7 @@ export const livePeers = ({ node }: Pick<Context, "node">): PeerId[] =>
 
 /**
  * P19: the peers that may get pending transactions: the validators that get live traffic, or else the other validators. An observer
- * could resubmit them in another order (S41), so it gets them only from another observer that has no link to a validator.
+ * could resubmit them in another order (S40), so it gets them only from another observer that has no link to a validator.
  */
 export function towardsSeats(context: Context): PeerId[] {
   const { table, core } = context.node;
