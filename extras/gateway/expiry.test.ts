@@ -40,7 +40,8 @@ function setUp(stored?: string) {
     const deps: ExpiryDeps = {
       folder,
       archive: { inventory, records: async () => (facts.isReadable ? [record] : []) },
-      directory: async () => (facts.isListed ? [{ networkId, record: null, access: "open", hasSeat }] : null),
+      directory: async () =>
+        facts.isListed ? [{ networkId, record: null, access: "open", hasSeat, hasCode: true }] : null,
       tables: { all: () => served, isDeserted: () => !facts.isLinked, isStandalone },
       emit: () => undefined,
     };

@@ -115,7 +115,7 @@ async function run(devnet: Devnet): Promise<number> {
 
   const { code, seats, secret, evm: hasEvm = false } = table.value;
   const output = logOutputOf(options);
-  const directory = async (room: string) => listTables(await hub.rooms.find(room));
+  const directory = async (room: string) => listTables(await hub.rooms.find(room), hub.keptNetwork);
   const faults = keepFaults(
     options.faults,
     (order) => validators.ask(order),

@@ -10,10 +10,14 @@
 import { recordField } from "@/lib/network/signaling/fields";
 import { hasSeatOf, isMarkedOpen, type ListedTable } from "@/lib/network/signaling/listedTable";
 import { toJson } from "@/lib/network/signaling/messages";
+import type { NetworkId } from "@/lib/protocol/chain/ids";
 import type { RoomEntry } from "./entry";
 
-/** The tables under a room's code, in the room's order. Empty for a room that is unknown or closed. */
-export function listTables(entry: RoomEntry | undefined): readonly ListedTable[] {
+/**
+ * The tables under a room's code, in the room's order. Empty for a room that is unknown or closed.
+ * @param keptNetwork as in `Hub`
+ */
+export function listTables(entry: RoomEntry | undefined, keptNetwork?: NetworkId): readonly ListedTable[] {
   if (entry === undefined || entry.room.phase.type === "closed") return [];
   const { phase, drafted } = entry.room;
   const members = Array.from(entry.room.members.values(), ({ presence }) => presence);
@@ -31,7 +35,7 @@ export function listTables(entry: RoomEntry | undefined): readonly ListedTable[]
       record: toJson(recordField, record),
       access: drafted.includes(networkId) ? asCreated : asListed,
       hasSeat: hasSeatOf(members, networkId),
-      hasCode: hasCode && at === 0,
+      hasCode: (hasCode && at === 0) || networkId === keptNetwork,
     };
   });
 }

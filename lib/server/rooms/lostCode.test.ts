@@ -72,4 +72,5 @@ test("the code leads to the table that a devnet has kept", async () => {
   const server = startServer();
   server.hub.keptNetwork = await restore(server, CODE, ada);
   expect(await visit(server, CODE)).toBe("joined");
+  expect(listTables(server.hub.rooms.get(CODE), server.hub.keptNetwork)).toMatchObject([{ hasCode: true }]);
 });
