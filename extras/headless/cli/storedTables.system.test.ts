@@ -17,11 +17,11 @@ const WAIT = { timeout: 60_000, interval: 100 };
 const STORED_PAYEE = `0x${"66".repeat(20)}` as const;
 
 test("a table of genesis version 2, stored by release 1.0.0, finalizes a block and replaces a validator", async () => {
-  const { roomCode, validators } = STORED_TABLES.genesis2;
+  const { roomCode, networkId, validators } = STORED_TABLES.genesis2;
   const { origin, home, client } = await openGateway("genesis2");
   async function open(name: string, standIn = false): Promise<Headless> {
     const folder = join(home, name);
-    const opened = await openHeadless({ roomCode, networkId: null, origin, folder, name, watch: false, standIn });
+    const opened = await openHeadless({ roomCode, networkId, origin, folder, name, watch: false, standIn });
     assert(opened.ok, `the folder of ${name} opens`);
     onTestFinished(opened.value.close);
     await opened.value.session.start();
