@@ -6,6 +6,7 @@
 import { isTooOld, OLDEST_PEER } from "@/lib/base/version";
 import type { BlockId, Height, NetworkId, PublicKey, Round, Seat, TxId } from "@/lib/protocol/chain/ids";
 import { logWarningOf } from "@/lib/trace/logWarning";
+import { isOnLostBranch, lostBranchText } from "@/lib/trace/selectors/lostBranch";
 import type { AgendaView, Mode, TraceEvent } from "@/lib/trace/trace";
 import type { View } from "@/lib/trace/view";
 import type { Session } from "@/lib/validator/session/session";
@@ -208,7 +209,10 @@ function changes(state: TabState, before: TabState): HeadlessEvent[] {
   return told;
 }
 
-function haltDetail({ table, seatedFrom }: View, { height, liars }: NonNullable<View["halt"]>): string {
+function haltDetail({ table, seatedFrom }: View, halt: NonNullable<View["halt"]>): string {
+  const { height, liars } = halt;
+  if (isOnLostBranch(halt))
+    return `${lostBranchText(height)}. To follow the table again, start with an empty data folder (a validator keeps its key file), and check the latest transactions`;
   // The signers of an older height had other seats than the current validators.
   const signers = liars.map((seat) =>
     describeSeat(seat, height >= seatedFrom ? table?.validators[seat]?.name : undefined),

@@ -5,6 +5,7 @@
 
 import { present } from "@/lib/base/assert";
 import type { PeerId } from "@/lib/base/peer";
+import { roundInEra } from "@/lib/protocol/chain/era";
 import { forgetsOldIds } from "@/lib/protocol/chain/features";
 import type { TxId } from "@/lib/protocol/chain/ids";
 import { PARAM_RANGES } from "@/lib/protocol/chain/params";
@@ -158,7 +159,7 @@ export function onWant(context: Context, from: PeerId, ids: readonly TxId[]): vo
   const bodies = new Map<TxId, Transaction>();
   const { sent, seat = null } = node.peers.get(from) ?? {};
   const getsPending = seat !== null || towardsSeats(context).includes(from);
-  const hasRoundFailed = node.core.current.round > node.core.current.leaderless;
+  const hasRoundFailed = roundInEra(node.core.current.round) > node.core.current.leaderless;
   let bytes = 0;
   for (const id of new Set(ids)) {
     const tx = (getsPending ? pooledTx(node.pool, id) : undefined) ?? bodyIn(node.assembly, id) ?? final.get(id);
