@@ -23,6 +23,8 @@ const LAGGING = last === undefined ? [] : ["cleo", "dan"];
 const WINDOW = 2_048;
 const { roomCode, networkId, validators: FOUNDERS } = STORED_TABLES.firstRules;
 const STORED_PAYMENTS = 2;
+/** The stored table lists its submitters, so its clients need a key. */
+const API_KEY = "key-for-the-stored-table";
 const MULTICALL3 = "0xca11bde05977b3631167028862be2a173976ca11";
 
 type Running = Service & { readonly origin: string; readonly commands: Commands };
@@ -203,12 +205,13 @@ async function verifyReceipts(): Promise<void> {
 const read = (...path: readonly string[]): string => readFileSync(join(...path), "utf8");
 const at = (folder: string): Running => present(current.get(folder), `a process in ${folder}`);
 const ready = ({ until, origin }: Running) => until(`${origin}/ready`, () => responds(`${origin}/ready`));
-const rpc = (name: string) => overHttp(`http://127.0.0.1:${ports.get(name)}/api/v1/tables/${roomCode}/rpc`);
+const rpc = (name: string) =>
+  overHttp(`http://127.0.0.1:${ports.get(name)}/api/v1/tables/${roomCode}/rpc?key=${API_KEY}`);
 const linkPath = (): string => `/r/${roomCode}#${networkId}`;
 
 function clientOf(name: string) {
   const link = at(name).origin + linkPath();
-  return installed.createClient({ url: link, table: link, timeoutMs: 300_000 });
+  return installed.createClient({ url: link, table: link, key: API_KEY, timeoutMs: 300_000 });
 }
 
 async function must(line: string, commands: Commands = installed): Promise<string> {
@@ -225,7 +228,10 @@ async function byQuorum(line: string): Promise<void> {
 
 async function serve(folder: string, line: string, variable: string, commands: Commands): Promise<Running> {
   const port = ports.get(folder) ?? present((await freePorts(1))[0], "a port");
-  const service = commands.start(`${line} --data ${folder}`.split(/ +/), { [variable]: `${port}` });
+  const service = commands.start(`${line} --data ${folder}`.split(/ +/), {
+    [variable]: `${port}`,
+    API_KEYS: `app=${API_KEY}`,
+  });
   ports.set(folder, port);
   started.push([folder, service]);
   current.set(folder, { ...service, origin: `http://127.0.0.1:${port}`, commands });

@@ -13,6 +13,8 @@ import { startPeer, UNSUPERVISED } from "@/tools/harness/peers";
 import { openWorkspace } from "@/tools/harness/workspace";
 
 const WAIT = { timeout: 60_000, interval: 100 };
+/** The table of release 1.1.0 lists its submitters, so its clients need a key. */
+const API_KEY = "key-for-the-stored-tables";
 /** Has received two wei. */
 const STORED_PAYEE = `0x${"66".repeat(20)}` as const;
 
@@ -50,7 +52,7 @@ test("a table of genesis version 2, stored by release 1.0.0, finalizes a block a
 
 test("a table with an Ethereum chain of the first rules, stored by release 1.1.0, keeps its blocks and executes a payment", async () => {
   const { url, client, run, read } = await openGateway("firstRules", "--key", "gateway.key");
-  const transport = http(`${url}/rpc`);
+  const transport = http(`${url}/rpc?key=${API_KEY}`);
   const chain = createPublicClient({ transport, pollingInterval: WAIT.interval });
   const { number, hash } = JSON.parse(read("ethereumBlock.json"));
   await vi.waitFor(
@@ -82,10 +84,10 @@ async function openGateway(name: keyof typeof STORED_TABLES, ...args: readonly s
   const run = (command: "validator" | "gateway", folder: string, ...more: readonly string[]) =>
     startPeer(workspace, command, folder, ["--room", `${site.origin}/r/${roomCode}#${networkId}`, ...more], {
       cwd: workspace.folder,
-      env: UNSUPERVISED,
+      env: { ...UNSUPERVISED, API_KEYS: `app=${API_KEY}` },
     });
   const [, url = ""] = await run("gateway", "gateway", ...args).line(/The gateway is ready: (\S+)/);
-  const client = createClient({ url: new URL(url).origin, table: roomCode, networkId });
+  const client = createClient({ url: new URL(url).origin, table: roomCode, networkId, key: API_KEY });
   const read = (file: string): string => readFileSync(join(workspace.folder, file), "utf8");
   const stored = JSON.parse(read("receipt.json"));
   expect(JSON.parse((await client.getReceipt({ id: stored.txId })).text)).toEqual(stored);
