@@ -24,7 +24,20 @@ export function checkFirstLine(
   const cause = wasRetried ? " This run repeated a request, and may have submitted that line itself." : "";
   throw new FirstLineError(
     `The table already has the first line, so no later line was sent.${cause} ` +
-      "To finish the run that submitted it, add --resume. " +
-      "To submit every line anew, pass --salt with a text that you have not used before.",
+      "If no other input began with that line, add --resume to finish this one. " +
+      "Otherwise pass --salt with a text that you have not used before, which submits every line anew.",
   );
 }
+
+/**
+ * The result of a later line that the table has, although the first line was new and no request was repeated. The table has
+ * forgotten the first line of an earlier input, or another run began with it at the same moment.
+ */
+export const SHARED_LINE = {
+  code: "duplicate",
+  detail:
+    "the table has this line from an input with the same first line; to order it again, submit it with a new --salt",
+} as const;
+
+/** The advice for a run that ends before its first line is accepted. `--resume` could take another input for this one. */
+export const NOT_BEGUN = "Run the same command again.";

@@ -110,7 +110,7 @@ describe("a supervised command", { timeout: 4 * PATIENCE.timeout }, () => {
     validator.child.kill("SIGINT");
     expect([await validator.ended, validator.err]).toEqual([
       1,
-      [expect.stringContaining("with --resume --from-line 1.")],
+      [expect.stringContaining("Stopped before the first line was accepted. Run the same command again.")],
     ]);
   });
 

@@ -19,6 +19,7 @@ import { withDoubts } from "@/extras/sdk/cli/doubts";
 import { countOf } from "@/lib/base/format";
 import { messageOf } from "@/lib/base/messageOf";
 import { giveUp, onUnread, runCommand } from "@/lib/cli/command";
+import { NOT_BEGUN } from "@/lib/cli/firstLine";
 import { linesOf } from "@/lib/cli/lines";
 import { type Log, withLog } from "@/lib/cli/log";
 import { type SaltedLine, withSalts } from "@/lib/cli/salts";
@@ -102,12 +103,16 @@ function readLines(
   logSize: () => number | undefined,
 ): () => string | null {
   let [read, responded] = [0, fromLine - 1];
+  let firstLine = Number.POSITIVE_INFINITY;
   let inputError: string | null = null;
   async function* counted(): AsyncGenerator<SaltedLine> {
     const warn = (detail: string): void => write({ event: "warning", code: "input", detail });
     // Skipped lines are salted too, so that each later line has the same salt as in the interrupted run.
-    for await (const line of withSalts(withDoubts(linesOf(process.stdin, LINE_BYTES_MAX), warn), salt))
-      if (++read >= fromLine) yield line;
+    for await (const line of withSalts(withDoubts(linesOf(process.stdin, LINE_BYTES_MAX), warn), salt)) {
+      read++;
+      if (line.isFirst) firstLine = read;
+      if (read >= fromLine) yield line;
+    }
   }
   const emit = (response: HeadlessEvent): void => {
     responded++;
@@ -118,6 +123,7 @@ function readLines(
     write({ event: "warning", code: "input", detail: inputError });
   });
   return () => {
+    if (responded < read && responded < firstLine) return `Stopped before the first line was accepted. ${NOT_BEGUN}`;
     if (responded < read)
       return `Stopped before the end of the input. To finish, pass the whole input again with --resume --from-line ${responded + 1}.`;
     return inputError === null ? null : `Stopped reading the input after ${countOf(read, "line")}: ${inputError}`;

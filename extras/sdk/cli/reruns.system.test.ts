@@ -91,3 +91,20 @@ test.concurrent("if the response to the first line is lost, submit says that it 
   const err = context.expect.stringContaining("may have submitted that line itself");
   context.expect(await submit(["cai", "ada"])).toMatchObject({ code: 1, err });
 });
+
+test.concurrent("a run that fails before its first line is accepted does not advise --resume, which could skip lines of another input", async (context) => {
+  const { gateway, submit } = await table(context);
+  await submit(["header", "ada"]);
+  gateway.change = (_path, response) => (response.results ? problem(401, "unauthorized", false) : response);
+  const err = context.expect.stringMatching(/^Stopped after 0 lines: .*\nRun the same command again\.\n$/);
+  context.expect(await submit(["header", "ben", "ada"])).toMatchObject({ code: 1, err });
+});
+
+test.concurrent("if the table has forgotten an earlier input's first line, a line that both inputs have is refused", async (context) => {
+  const { gateway, submit, sent } = await table(context);
+  await submit(["header", "ada"]);
+  gateway.pool.shift();
+  const err = context.expect.stringMatching(/^line 3: duplicate: .*--salt\n$/);
+  context.expect(await submit(["header", "ben", "ada"])).toMatchObject({ code: 1, err });
+  context.expect(sent()).toEqual(["ada", "header", "ben"]);
+});

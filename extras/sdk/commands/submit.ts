@@ -12,14 +12,14 @@ import { clientOf, KEY_VARIABLE } from "@/extras/sdk/cli/options";
 import { createProgress } from "@/extras/sdk/cli/progress";
 import { resumed } from "@/extras/sdk/cli/resume";
 import { submitAllSealed } from "@/extras/sdk/cli/sealed";
-import { LINE_BYTES_MAX, submitAll } from "@/extras/sdk/cli/submitAll";
+import { LINE_BYTES_MAX, type LineResult, submitAll } from "@/extras/sdk/cli/submitAll";
 import { createWaitNotice } from "@/extras/sdk/cli/waitNotice";
 import { RoundtableError } from "@/extras/sdk/error";
 import { countOf } from "@/lib/base/format";
 import { messageOf } from "@/lib/base/messageOf";
 import type { Options } from "@/lib/cli/arguments";
 import { EXIT_UNREAD, EXIT_USAGE, exitSoon, interrupted, onUnread, print, runWith } from "@/lib/cli/command";
-import { checkFirstLine, FirstLineError } from "@/lib/cli/firstLine";
+import { checkFirstLine, FirstLineError, NOT_BEGUN, SHARED_LINE } from "@/lib/cli/firstLine";
 import { linesOf } from "@/lib/cli/lines";
 import { withSalts } from "@/lib/cli/salts";
 import { TABLE_OPTIONS } from "@/lib/cli/tableOptions";
@@ -48,6 +48,8 @@ let unread: number | null = null;
 let isEnded = false;
 let isSealed = false;
 let wasRetried = false;
+/** True once the first line has passed its check. */
+let isBegun = false;
 
 process.exitCode = await runWith("submit", OPTIONS, submit, KEY_VARIABLE);
 
@@ -101,11 +103,9 @@ function stopEarly(code: number, why: string): number {
     progress.say(
       `${countOf(lines.pending, "accepted line is", "accepted lines are")} not known to be ${isSealed ? "opened" : "final"}.`,
     );
-  progress.say(
-    isSealed
-      ? "A sealed line counts again each time it is submitted. Check with `follow` which lines are missing."
-      : "Run the command again with the whole input and --resume to finish.",
-  );
+  if (isSealed)
+    progress.say("A sealed line counts again each time it is submitted. Check with `follow` which lines are missing.");
+  else progress.say(isBegun ? "Run the command again with the whole input and --resume to finish." : NOT_BEGUN);
   return code;
 }
 
@@ -121,6 +121,8 @@ async function submitLines(client: Client, options: Options<typeof OPTIONS>): Pr
     // A closed output is a failure only if it leaves lines unsubmitted.
     if (unread !== null) throw new Error(`the output ${unread === EXIT_UNREAD ? "was closed" : "cannot be written"}`);
     await confirm?.start();
+    // A request that was repeated before this point has submitted nothing.
+    if (!isBegun) wasRetried = false;
     const results = sealed ? submitAllSealed(client, list) : client.submitBatch(list);
     const later = list.length > 1 ? " and the lines after it" : "";
     return waitNotice.during(`the gateway to accept line ${lines.responded + 1}${later}`, results);
@@ -130,15 +132,22 @@ async function submitLines(client: Client, options: Options<typeof OPTIONS>): Pr
   // With `--wait`, no result is printed before finality, so a failure would leave a whole backlog unreported.
   const backlog = createBacklog(wait ? 0 : BACKLOG_LINES_MAX);
 
+  function begin(first: LineResult["result"]): void {
+    checkFirstLine(first, { resume, wasRetried });
+    isBegun = true;
+  }
+  const isShared = ({ result }: LineResult) => "id" in result && result.duplicate && !(resume || sealed || wasRetried);
+
   async function send(): Promise<void> {
     const read = withSalts(withDoubts(linesOf(input.chunks, LINE_BYTES_MAX), progress.say), options.salt);
     const batches = submitAll(
       resume ? resumed(read, namespace, client) : read,
       namespace,
       { submitBatch },
-      sealed ? undefined : (result) => checkFirstLine(result, { resume, wasRetried }),
+      sealed ? undefined : begin,
     );
-    for await (const responses of batches) {
+    for await (const batch of batches) {
+      const responses = batch.map((each) => (isShared(each) ? { ...each, result: SHARED_LINE } : each));
       lines.responded += responses.length;
       lines.duplicate += responses.filter(({ result }) => "id" in result && result.duplicate).length;
       lines.pending += responses.filter(({ result }) => "id" in result).length;

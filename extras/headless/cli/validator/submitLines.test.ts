@@ -130,3 +130,17 @@ test.each([
   }).then(() => "done", String);
   expect([sent, ended]).toEqual([want, expect.stringMatching(ending)]);
 });
+
+test.each([
+  ["refused if the first line was new", false, { event: "refused", code: "duplicate" }],
+  ["accepted if the input is resumed", true, { event: "accepted", duplicate: true }],
+])("a later line that the table already has is %s", async (_, resume, want) => {
+  const told: HeadlessEvent[] = [];
+  await submitLines(from([{ ...lineOf("header"), isFirst: true }, lineOf("known")]), {
+    submit: async (payload) => ({ id: textOf(payload) as TxId, duplicate: textOf(payload) === "known" }),
+    resume,
+    emit: (event) => told.push(event),
+    pause: () => expect.unreachable(),
+  });
+  expect(told).toMatchObject([{ event: "accepted", duplicate: false }, want]);
+});

@@ -6,7 +6,7 @@
 import type { HeadlessEvent } from "@/extras/headless/events";
 import { present } from "@/lib/base/assert";
 import { messageOf } from "@/lib/base/messageOf";
-import { checkFirstLine } from "@/lib/cli/firstLine";
+import { checkFirstLine, SHARED_LINE } from "@/lib/cli/firstLine";
 import type { SaltedLine } from "@/lib/cli/salts";
 import type { TxId } from "@/lib/protocol/chain/ids";
 import { NodeError } from "@/lib/validator/session/node";
@@ -62,6 +62,8 @@ export async function submitLines(lines: AsyncIterable<SaltedLine>, deps: LineDe
   const queue: Entry[] = [];
   const [hasRoom, hasNews] = [createSignal(), createSignal()];
   let isRead = false;
+  /** True once the first line has shown that this input is new, so that the table should have no later line. */
+  let isNew = false;
 
   async function read(): Promise<void> {
     for await (const line of lines) {
@@ -69,13 +71,14 @@ export async function submitLines(lines: AsyncIterable<SaltedLine>, deps: LineDe
       queue.push(entry);
       hasNews.give();
       while (queue.length >= (line.isFirst ? 1 : 2 * AT_ONCE)) await hasRoom.next();
-      if (line.isFirst)
-        checkFirstLine(present(entry.response, "a response"), { resume, wasRetried: entry.retryFrom !== undefined });
+      if (!line.isFirst) continue;
+      checkFirstLine(present(entry.response, "a response"), { resume, wasRetried: entry.retryFrom !== undefined });
+      isNew = !resume;
     }
   }
 
   async function attempt(entry: Entry): Promise<void> {
-    entry.response = await respondTo(entry, deps);
+    entry.response = await respondTo(entry, isNew, deps);
     for (let response = queue[0]?.response; response; response = queue[0]?.response) {
       queue.shift();
       emit(response);
@@ -113,7 +116,7 @@ function batchOf(queue: readonly Entry[], count: number): readonly Entry[] {
 }
 
 /** Null if the line is to be submitted again. */
-async function respondTo(entry: Entry, { submit, logSize }: LineDeps): Promise<LineEvent | null> {
+async function respondTo(entry: Entry, isNew: boolean, { submit, logSize }: LineDeps): Promise<LineEvent | null> {
   const { bytes, length, salt } = entry.line;
   const sizeBefore = logSize?.();
   const refused = (code: string, detail: string): LineEvent => ({
@@ -127,6 +130,7 @@ async function respondTo(entry: Entry, { submit, logSize }: LineDeps): Promise<L
     return refused("oversize", `got a line of ${length} bytes, want at most ${LINE_BYTES_MAX}`);
   try {
     const { id, duplicate } = await submit(bytes, salt, entry.retryFrom);
+    if (duplicate && isNew && entry.retryFrom === undefined) return refused(SHARED_LINE.code, SHARED_LINE.detail);
     return { event: "accepted", id, duplicate };
   } catch (error) {
     const { code, detail } = refusalOf(error);
