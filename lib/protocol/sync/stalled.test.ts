@@ -163,11 +163,11 @@ describe("P33: a peer's claimed height", () => {
   test("stops being the sync target after too many validator set changes, until a peer proves a height again", () => {
     const sync = createSync();
     noteHead(sync, peer("former validators"), 1e9);
-    expect([ageGoal(sync, 2, 10), sync.goal]).toEqual([false, 1e9]);
+    expect([ageGoal(sync, 2, { height: 10, round: 0 }), sync.goal]).toEqual([false, 1e9]);
     noteHead(sync, peer("honest"), 100);
-    expect([ageGoal(sync, 2, 20), sync.goal]).toEqual([true, 20]);
+    expect([ageGoal(sync, 2, { height: 20, round: 0 }), sync.goal]).toEqual([true, 20]);
     noteHead(sync, peer("honest"), 100);
-    expect([ageGoal(sync, 2, 30), sync.goal]).toEqual([false, 100]);
+    expect([ageGoal(sync, 2, { height: 30, round: 0 }), sync.goal]).toEqual([false, 100]);
   });
 });
 

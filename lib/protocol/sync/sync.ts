@@ -6,7 +6,8 @@
  */
 import { doubled } from "@/lib/base/doubled";
 import type { PeerId } from "@/lib/base/peer";
-import type { Height } from "@/lib/protocol/chain/ids";
+import { eraOf } from "@/lib/protocol/chain/era";
+import type { Height, Round } from "@/lib/protocol/chain/ids";
 import { RANGE_BLOCKS_MAX, RANGE_BYTES } from "@/lib/protocol/wire/limits";
 import type { Outline, Range } from "@/lib/protocol/wire/message";
 import {
@@ -124,11 +125,18 @@ export function noteHead(sync: Sync, peer: PeerId, height: Height): void {
 
 /**
  * P34: the validator set has changed. After `changesMax` changes the certificate of the goal may be by former validators
- * and faulty ones alone, so the goal is dropped until a peer proves it again. True if that has lowered the goal.
+ * and faulty ones alone, so the goal and its era are dropped until a peer proves them again. True if that has lowered the goal.
+ * @param tip the certificate of the newest final block
  */
-export function ageGoal(sync: Sync, changesMax: number, tipHeight: Height, changes = 1): boolean {
+export function ageGoal(
+  sync: Sync,
+  changesMax: number,
+  tip: { readonly height: Height; readonly round: Round },
+  changes = 1,
+): boolean {
   sync.goalAge += changes;
-  const certain = Math.max(tipHeight, sync.landmark);
+  if (sync.goalAge >= changesMax) sync.era = eraOf(tip.round);
+  const certain = Math.max(tip.height, sync.landmark);
   if (sync.goalAge < changesMax || sync.goal <= certain) return false;
   sync.goal = certain;
   return true;
@@ -404,5 +412,9 @@ export function unserved({ goal, heads, requests, ranges, empty }: Sync, tipHeig
  */
 export const isCatchingUp = (sync: Sync, tipHeight: Height): boolean =>
   sync.goal > tipHeight + 1 && unserved(sync, tipHeight) === 0;
+
+/** True if blocks have arrived, or a peer is ahead that has not yet failed to deliver them. */
+export const hasSource = ({ heads, ranges, empty, overdue }: Sync): boolean =>
+  ranges.size > 0 || [...heads.keys()].some((peer) => !empty.has(peer) && !overdue.has(peer));
 
 export const isSyncing = (sync: Sync): boolean => sync.heads.size > 0 || sync.ranges.size > 0;

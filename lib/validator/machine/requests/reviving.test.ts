@@ -2,6 +2,7 @@
 
 import { expect, test } from "vitest";
 import { present } from "@/lib/base/assert";
+import { roundInEra } from "@/lib/protocol/chain/era";
 import type { BlockId, PublicKey } from "@/lib/protocol/chain/ids";
 import type { RevivalReport, Standing } from "@/lib/protocol/chain/standing";
 import { ROUNDS_MAX } from "@/lib/protocol/chain/status";
@@ -13,7 +14,7 @@ import { stuckOf, validateRevival, weakenedOf } from "./reviving";
 const OTHERS = [0, 2, 3];
 const BLANK: Standing = {
   type: "standing",
-  release: "2.0.0",
+  release: "3.0.0",
   lostUntil: 0,
   vouched: [],
   motions: [],
@@ -174,7 +175,7 @@ test.each<readonly [string, (survivor: TestNode) => void]>([
   revive(survivor, without);
   for (const seat of [2, 3]) report(survivor, seat, { nonce: 2, without });
   expect(ownOf(survivor).promised).not.toBeNull();
-  expect(survivor.tables.revival?.round).toBeLessThan(ROUNDS_MAX / 8);
+  expect(roundInEra(present(survivor.tables.revival, "a promise").round)).toBeLessThan(ROUNDS_MAX / 8);
 });
 
 test("a faulty validator that reports ever higher rounds cannot exhaust the round numbers: a revival that excludes it is still planned", () => {
@@ -189,7 +190,7 @@ test("a faulty validator that reports ever higher rounds cannot exhaust the roun
   revive(survivor, without);
   for (const seat of [2, 3]) report(survivor, seat, { nonce: 2, without });
   expect(ownOf(survivor).promised).not.toBeNull();
-  expect(survivor.tables.revival?.round).toBe(used + 2);
+  expect(survivor.tables.revival?.round).toBe(ROUNDS_MAX + used + 2);
 });
 
 test("a revival plan may jump ahead by at most 256 rounds for each operator request, even if peers report a higher round", () => {

@@ -18,7 +18,7 @@ import { ROUNDS_MAX } from "@/lib/protocol/chain/status";
 import { revivalAt } from "@/lib/protocol/consensus/recovery/revival";
 import { highestAttested } from "@/lib/protocol/consensus/state";
 import { assembled } from "@/lib/protocol/gossip/assembly";
-import { noteEra } from "@/lib/protocol/sync/sync";
+import { hasSource, noteEra } from "@/lib/protocol/sync/sync";
 import { type Context, feed } from "@/lib/validator/machine/state/context";
 import { hasWindow, isBelowCheckpoint } from "@/lib/validator/machine/state/joinState";
 import { noteRequests } from "@/lib/validator/machine/state/requestState";
@@ -52,8 +52,8 @@ export const weakenedOf = (node: NodeState): Stuck | null => lackOf(node, [], 0)
 
 /** Null if at most `tolerated` validators cannot vote, or if all of those are only absent. */
 function lackOf(node: NodeState, without: readonly PublicKey[], tolerated: number): Stuck | null {
-  const { table, core, sync, peers } = node;
-  if (sync.goal > core.tip.height || isBelowCheckpoint(node) || !hasWindow(node)) return null;
+  const { table, core, peers } = node;
+  if (expectsBlocks(node) || isBelowCheckpoint(node) || !hasWindow(node)) return null;
   const own = heldSeat(node);
   const linked = new Map<Seat, Partial<Pick<Standing, "lostUntil" | "bound">>>();
   for (const { seat, key, network, standing = {} } of peers.values())
@@ -84,6 +84,12 @@ function lackOf(node: NodeState, without: readonly PublicKey[], tolerated: numbe
   };
 }
 
+/** A certificate alone does not count. Every old receipt has one, and its blocks may be lost. */
+function expectsBlocks({ sync, core, applying, writing, joining }: NodeState): boolean {
+  if (sync.goal <= core.tip.height) return false;
+  return hasSource(sync) || applying !== null || writing !== null || joining.attempt !== null;
+}
+
 /** The plan's finality vote was false, or its voter has gone. Without that vote's certificate and block, no round can succeed. */
 function lacksKeptBlock({ core: { revival, current } }: NodeState): boolean {
   if (revival?.height !== current.height || revival.finalRound === null || current.round <= revival.round) return false;
@@ -94,13 +100,26 @@ function lacksKeptBlock({ core: { revival, current } }: NodeState): boolean {
 /** Why this validator refuses its operator's request for a revival after this block, or undefined. */
 export function validateRevival(node: NodeState, tipId: BlockId, without: readonly PublicKey[]): string | undefined {
   const { table, core, signingKey } = node;
-  if (stuckOf(node, without) === null)
-    return "got a table that is not stuck, want one that lost stores keep from a quorum";
+  const stuck = stuckOf(node, without);
+  if (stuck === null) return "got a table that is not stuck, want one that lost stores keep from a quorum";
   if (tipId !== core.tip.id) return `got block ${tipId}, want this validator's newest block, ${core.tip.id}`;
   if (without.some((key) => key === signingKey || seatOf(table, key) === null))
     return "got an absent key that is not another validator's, want a current validator";
   const spare = table.n - table.q;
-  return new Set(without).size > spare ? `got ${without.length} absent validators, want at most ${spare}` : undefined;
+  if (new Set(without).size > spare) return `got ${without.length} absent validators, want at most ${spare}`;
+  const survivors = table.validators.filter(
+    ({ signingKey: key }, seat) => !without.includes(key) && !stuck.lost.includes(seat),
+  );
+  return survivors.length > spare ? undefined : validateReleases(node, without);
+}
+
+/** Releases before 3.0.0 can vote only in era 0. A revival must not stay there for them, because a liar can claim any release. */
+function validateReleases({ table, peers }: NodeState, without: readonly PublicKey[]): string | undefined {
+  for (const { seat, standing } of peers.values()) {
+    if (seat === null || without.some((key) => seatOf(table, key) === seat)) continue;
+    if (standing && /^[012]\./.test(standing.release))
+      return `got release ${standing.release} in seat ${seat}, want 3.0.0 or later for a revival that may lose blocks: upgrade that validator, or name it as absent`;
+  }
 }
 
 export function requestRevival({ node, now }: Context, without: readonly PublicKey[]): void {
@@ -118,10 +137,9 @@ export function requestRevival({ node, now }: Context, without: readonly PublicK
 /**
  * A promised round is never taken back, and a height has a last round. So each request allows only this many more, and as many
  * stay reserved for each validator that may still be named as absent. Otherwise a liar could rule out a revival without it.
+ * A request allows as many eras, counted from the validator's own era or clock.
  */
 const ROUNDS_PER_REQUEST = 256;
-/** The same for eras, counted from the validator's own era or clock. */
-const ERAS_PER_REQUEST = 256;
 
 export function extendReach({ core, seating: { requests } }: NodeState): void {
   requests.reach =
@@ -174,7 +192,7 @@ export function planOf(node: NodeState, standings: readonly RevivalStanding[]): 
   const mayLose = survivors <= table.n - table.q;
   const votes = reports.flatMap(({ vote }) => (vote && (!mayLose || vote.hasBlock) ? [vote] : []));
   const newest = Math.max(...reports.map(({ round }) => eraOf(round)));
-  const era = mayLose && knowEras(node, reports) ? Math.max(newest + 1, eraByClocks(reports)) : newest;
+  const era = mayLose ? Math.max(newest + 1, eraByClocks(reports)) : newest;
   const content = [...reports.map((report) => pack(reportPart, report)), ...(era > 0 ? [pack(u32, era)] : [])];
   const half = (parts: Bytes[]): string => idOf("rt/revival/v1", fromHex(table.networkId), ...parts).slice(0, HALF);
   return {
@@ -190,13 +208,6 @@ function eraByClocks(reports: readonly RevivalReport[]): number {
   const times = reports.map(({ nonce }) => nonce).sort((a, b) => a - b);
   return eraAt(times[(times.length - 1) >> 1] ?? 0);
 }
-
-/** False if a participant runs a release that can vote only in era 0. */
-const knowEras = ({ peers }: NodeState, reports: readonly RevivalReport[]): boolean =>
-  [...peers.values()].every(({ standing }) => {
-    const isParticipant = reports.some((report) => report === standing?.revival?.report);
-    return !isParticipant || !/^[012]\./.test(standing?.release ?? "");
-  });
 
 /** The hexadecimal digits of each half of a plan's ID. The first half names the requests, and the second the reports. */
 const HALF = 32;
@@ -218,7 +229,7 @@ export function pumpRevival(context: Context): WriteBatch | undefined {
   const plan = planOf(node, standings);
   // Only a plan of other requests can have been opened. If every new plan changed the reports, they could change for ever.
   if (hasOtherRequests(own, plan)) return refresh(node, own);
-  if (!isPossible(node, plan, standings.length) || !isEraPossible(node, own.report, plan, standings)) return;
+  if (!isPossible(node, plan, standings.length) || !isEraPossible(context, own.report, plan, standings)) return;
   if (standings.some((each) => hasOtherRequests(each, plan))) return;
   const isOpen = standings.every(({ promised }) => promised === plan.id);
   if (own.promised === plan.id && !isOpen) return;
@@ -243,12 +254,19 @@ function isPossible({ core: { current }, seating, table }: NodeState, { round, v
 }
 
 /** With enough survivors, only an earlier revival leads to another era, so an honest participant must have reported that era. */
-function isEraPossible({ table }: NodeState, own: RevivalReport, plan: Plan, all: readonly RevivalStanding[]): boolean {
+function isEraPossible(
+  { node, now }: Context,
+  own: RevivalReport,
+  plan: Plan,
+  all: readonly RevivalStanding[],
+): boolean {
+  const { table, core, seating } = node;
   const era = eraOf(plan.round);
   if (era <= eraOf(own.round)) return true;
   if (plan.survivors > table.n - table.q)
     return all.filter(({ report }) => eraOf(report.round) === era).length > table.f;
-  return era < Math.min(Math.max(eraOf(own.round), eraAt(own.nonce)) + ERAS_PER_REQUEST, ERAS_MAX);
+  // A promised era does not count, or a liar could move the limit with every new report.
+  return era < Math.min(Math.max(eraOf(core.current.round), eraAt(now.wallMs)) + seating.requests.reach, ERAS_MAX);
 }
 
 export function retractRevival({ seating }: NodeState): undefined {

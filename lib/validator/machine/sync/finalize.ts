@@ -197,7 +197,7 @@ function settleSet(context: Context, before: ChainConfig, steps: Writing["steps"
   // P22: request the chain's newest blocks again. This node now knows a newer validator set, so it may be able to
   // verify a certificate that it could not verify before.
   node.sync.newest = null;
-  if (ageGoal(node.sync, before.q - before.f, last.height, steps?.length))
+  if (ageGoal(node.sync, before.q - before.f, last, steps?.length))
     trace(context, { type: "behind", by: node.sync.goal - last.height });
   for (const { onSetChanged } of features) onSetChanged?.(context, before);
   trace(context, { type: "seated", from: node.table.from });
