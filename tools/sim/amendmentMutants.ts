@@ -73,6 +73,10 @@ export const AMENDMENT_MUTANTS: readonly Mutant[] = [
       'if (effect.type === "serveRange" || isReader(effect.to)) return [effect];',
     ),
   ),
+  bug(
+    "readers: an observer that is turned away still serves its peers",
+    inMachine("state/readers", "turnedAwayMs >= core.tip.timestampMs ? [] : undefined", "undefined"),
+  ),
   bug("readers: any proven key may read", inMachine("state/readers", "listed === provenKey", "provenKey !== null")),
   bug(
     "revival: forgets a block that one survivor voted to finalize",

@@ -4,12 +4,14 @@
  */
 
 import { sessionOf } from "@/extras/simulator/hosts/submitters";
+import { turnsAway } from "@/extras/simulator/oracle/access";
 import { siteOf } from "@/extras/simulator/world/config";
 import { put } from "@/extras/simulator/world/heap";
 import { signerOf } from "@/extras/simulator/world/keys";
 import { integer } from "@/extras/simulator/world/random";
 import { streamOf } from "@/extras/simulator/world/streams";
 import type { Host, Link, SimEvent, World } from "@/extras/simulator/world/world";
+import { seatOf } from "@/lib/protocol/chain/genesis";
 import type { NodeInput } from "@/lib/validator/machine/state/effect";
 import { peerOf } from "./network";
 
@@ -63,7 +65,21 @@ function introduce(world: World, host: Host, other: Host, epoch: number): void {
   const { network } = world.config;
   const isNear = network.sites ? siteOf(network, host.index) === siteOf(network, other.index) : network.near;
   if (isNear) emit(world, host, { type: "near", peer: peerOf(other.index, epoch) });
+  if (isTurnedAway(world, host, other)) emit(world, host, { type: "turnedAway" });
 }
+
+/**
+ * P42: links report a known validator's refusal unless another validator has let the host in. The simulated link stays open,
+ * so that the oracle sees what the validator would send on it.
+ */
+function isTurnedAway(world: World, host: Host, other: Host): boolean {
+  if (world.config.amendments === undefined || other.liar || !knowsAsValidator(host, other)) return false;
+  const linked = world.hosts.filter((each) => host.links.has(each.index) && knowsAsValidator(host, each));
+  return linked.every((validator) => turnsAway(world, validator, host));
+}
+
+const knowsAsValidator = ({ node }: Host, { key }: Host): boolean =>
+  node !== null && key !== null && seatOf(node.table, signerOf(key).publicKey) !== null;
 
 /** The input carries the peer's key. Its seat is looked up when the receiver handles the input (events.ts). */
 const peerUp = (host: Host, epoch: number): NodeInput => ({

@@ -2,13 +2,14 @@
 
 import { provenKeyOf } from "@/extras/simulator/hosts/submitters";
 import { indexOfPeer } from "@/extras/simulator/network/network";
+import { instantOf } from "@/extras/simulator/world/clock";
 import { signerOf } from "@/extras/simulator/world/keys";
 import { type Host, mark, type World } from "@/extras/simulator/world/world";
 import type { PeerId } from "@/lib/base/peer";
 import type { Height } from "@/lib/protocol/chain/ids";
 import type { WireMessage } from "@/lib/protocol/wire/message";
 import { latestSet, setOf } from "./setBooks";
-import { fail, type SetBook } from "./state";
+import { fail, hostBook, type SetBook } from "./state";
 
 /** Whether the parameters of this set let the host read, without any vouch. */
 function isReader(world: World, { keys, params }: SetBook, host: Host): boolean {
@@ -22,9 +23,28 @@ export function follows(world: World, host: Host): boolean {
   return isReader(world, latestSet(world.oracle), host);
 }
 
+/** Whether the links of this validator would turn the other host away. */
+export const turnsAway = (world: World, validator: Host, other: Host): boolean =>
+  !isReader(world, setOf(world, validator), other) && !isVouched(world, other);
+
+export function noteTurnedAway(world: World, host: Host): void {
+  const core = host.node?.core;
+  if (core?.seat !== null) return;
+  const book = hostBook(world.oracle, host.index);
+  book.turnedAwayMs = Math.max(book.turnedAwayMs ?? 0, instantOf(world, host).wallMs, core.tip.timestampMs);
+}
+
+/** The host's set. An observer that has no block from after it was turned away must assume an empty list of readers. */
+export function accessOf(world: World, host: Host): SetBook {
+  const set = setOf(world, host);
+  const { turnedAwayMs = -1 } = hostBook(world.oracle, host.index);
+  if (set.params.readers !== undefined || turnedAwayMs < (host.node?.core.tip.timestampMs ?? 0)) return set;
+  return { ...set, params: { ...set.params, readers: [] } };
+}
+
 export function judgeAccess(world: World, host: Host, to: readonly PeerId[], message: WireMessage): void {
   if (world.config.amendments === undefined) return;
-  const set = setOf(world, host);
+  const set = accessOf(world, host);
   const height = heightIn(message);
   for (const peer of to) {
     const other = world.hosts[indexOfPeer(peer)] as Host;

@@ -8,8 +8,8 @@ import { type Host, mark, type World } from "@/extras/simulator/world/world";
 import type { PeerId } from "@/lib/base/peer";
 import type { Status } from "@/lib/protocol/chain/status";
 import type { NodeEffect, NodeInput } from "@/lib/validator/machine/state/effect";
+import { accessOf } from "./access";
 import { inEra } from "./ownCodec";
-import { setOf } from "./setBooks";
 import { fail, hostBook } from "./state";
 
 /** A host answers at most this many Status messages per second from one peer for its current height, and as many for lower heights. */
@@ -29,7 +29,7 @@ export function lookBefore(world: World, host: Host, input: NodeInput): Before |
   const peer = node.peers.get(from);
   if (peer === undefined) return null;
   // P42: access.ts checks what the other peers get.
-  const { readers, submitters = [] } = setOf(world, host).params;
+  const { readers, submitters = [] } = accessOf(world, host).params;
   const isListed = readers === undefined || [...readers, ...submitters].some((key) => key === peer.provenKey);
   const isExempt = peer.seat === null && !isListed;
   if (message.type === "hello")

@@ -34,7 +34,14 @@ export function judgeEntry(world: World, host: Host, note: Entered): void {
   if (step < 0) fail("L1", `a round of ${deadlineMs} ms, ${idleExtraMs} of them rest, is no doubling of ${roundMs}`);
   const sameHeight = book.height === height;
   const { admission, responded, silence } = book;
-  if (!sameHeight) world.oracle.hosts.set(host.index, { ...freshHostBook(), admission, responded, silence });
+  if (!sameHeight)
+    world.oracle.hosts.set(host.index, {
+      ...freshHostBook(),
+      admission,
+      responded,
+      silence,
+      turnedAwayMs: book.turnedAwayMs,
+    });
   const entry = hostBook(world.oracle, host.index);
   // A host restores its own proposals from disk without a trace note. So does a second tab, on its first start.
   if (cause === "restart" || cause === "start")

@@ -16,7 +16,7 @@ import { readBase } from "@/lib/trace/traceBase";
 import { readEvent } from "@/lib/trace/traceEvents";
 import type { NodeEffect, NodeInput, NodeNote } from "@/lib/validator/machine/state/effect";
 import { agendaViewOf } from "@/lib/validator/recording/agenda";
-import { judgeAccess } from "./access";
+import { judgeAccess, noteTurnedAway } from "./access";
 import { judgeAdmission, judgeAwake, noteAdmission } from "./admission";
 import { judgePruned, markAnswered, notePooled } from "./answers";
 import { type Before, judgeBehaviour, lookBefore, markForwarding } from "./behaviour";
@@ -87,6 +87,7 @@ export const observe = {
     if (!world.oracle.judging || host.liar || host.node === null) return null;
     if (input.type === "message") noteHeard(world, host, input.message);
     if (input.type === "envelopesAnswered") markAnswered(world, input.height);
+    if (input.type === "turnedAway") noteTurnedAway(world, host);
     noteVoice(world, host, input);
     noteStatus(world, host, input);
     noteTimer(world, host, input);

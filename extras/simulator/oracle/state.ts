@@ -241,6 +241,8 @@ export interface FinalBook {
 
 /** The oracle's record of one host since the host last started. */
 export interface HostBook {
+  /** S32: the Unix time at which a validator last turned this observer away (access.ts). */
+  turnedAwayMs?: number | undefined;
   /** S37: the host's messages to third parties, by their cause (amplification.ts). */
   readonly echoes: Map<string, TokenBucket>;
   readonly admission: AdmissionBook;
