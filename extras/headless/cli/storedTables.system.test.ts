@@ -9,6 +9,7 @@ import { startSite } from "@/extras/gateway/testing/testSite";
 import { type Headless, openHeadless } from "@/extras/headless/headless";
 import { createClient } from "@/extras/sdk/index";
 import { assert } from "@/lib/base/assert";
+import type { NetworkId } from "@/lib/protocol/chain/ids";
 import { startPeer, UNSUPERVISED } from "@/tools/harness/peers";
 import { openWorkspace } from "@/tools/harness/workspace";
 
@@ -19,7 +20,8 @@ const API_KEY = "key-for-the-stored-tables";
 const STORED_PAYEE = `0x${"66".repeat(20)}` as const;
 
 test("a table of genesis version 2, stored by release 1.0.0, finalizes a block and replaces a validator", async () => {
-  const { roomCode, networkId, validators } = STORED_TABLES.genesis2;
+  const { roomCode, validators } = STORED_TABLES.genesis2;
+  const networkId = STORED_TABLES.genesis2.networkId as NetworkId;
   const { origin, home, client } = await openGateway("genesis2");
   async function open(name: string, standIn = false): Promise<Headless> {
     const folder = join(home, name);
