@@ -3,6 +3,7 @@ import { present } from "@/lib/base/assert";
 import { memberOf } from "@/lib/network/signaling/testing/samples";
 import type { NoticeKind } from "@/lib/page/state/notices/notice";
 import type { BlockId, PublicKey, TxId } from "@/lib/protocol/chain/ids";
+import { ROUNDS_MAX } from "@/lib/protocol/chain/status";
 import { seatName } from "@/lib/trace/selectors/rounds";
 import { entered, heard, peerUp, viewOf } from "@/lib/trace/testing/samples";
 import type { Mode } from "@/lib/trace/trace";
@@ -239,6 +240,20 @@ describe("notices", () => {
     const [first] = noticesOf(stateOf({ view }));
     expect(first?.kind).toBe("halted");
     expect(first?.text).toContain("Ben and Dee");
+  });
+
+  test("on a lost branch, the halt notice accuses nobody, and says how to follow the table again", () => {
+    const blockIds = ["aa" as BlockId, "bb" as BlockId] as const;
+    const certificates = blockIds.map((blockId, era) => ({
+      blockId,
+      round: era * ROUNDS_MAX,
+      signers: [],
+      signatures: [],
+    }));
+    const [first] = noticesOf(
+      stateOf({ view: viewOf([{ type: "halted", height: 7, blockIds, liars: [], certificates }]) }),
+    );
+    expect(first).toMatchObject({ title: expect.stringContaining("revived"), text: expect.stringContaining("Forget") });
   });
 });
 

@@ -119,6 +119,8 @@ const BOUNDARIES = { every: 37, remainder: 20, seatsMax: 7 };
 export function configFor(kind: Part["kind"], seed: number, seats: number | null): SimConfig {
   if (kind === "twins") return twinsOf(seed);
   const config = drawnConfig(kind, seed, seats);
+  // The hosts of a lost branch count as liars, but must not lie.
+  if (kind === "revival") return config;
   const isCheap = config.seats <= BOUNDARIES.seatsMax && config.tier !== "real" && config.straggler === undefined;
   return isCheap && seed % BOUNDARIES.every === BOUNDARIES.remainder ? withBoundaries(config) : config;
 }

@@ -28,6 +28,9 @@ const REPLAYS = 3;
 /** How long a loss waits for a survivor's finality vote. */
 const VOTE_WAIT_MS = 3_000;
 
+/** The copy's clients would submit the same transactions as the original's, which the oracle would take for repeats. */
+const OF_CLIENTS: readonly SimEvent["type"][] = ["submit", "crowd", "burst", "windowFault"];
+
 type Happen = (world: World, event: SimEvent) => void;
 
 /** Loses the stores, once the time has come and an observer has every block, as a backup would. */
@@ -65,7 +68,7 @@ function growLostBranch(world: World, loss: LossConfig, lastsMs: number, happen:
     const height = event.type === "deliver" ? heightOf(event.message) : null;
     if (event.type === "deliver" && height !== null)
       said.set(height, (said.get(height) ?? new Set()).add(event.message));
-    happen(copy, event);
+    if (!OF_CLIENTS.includes(event.type)) happen(copy, event);
   }
   const random = streamOf(world, "lost branch");
   const from = world.oracle.chain.size + 1;

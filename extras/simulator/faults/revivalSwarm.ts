@@ -23,7 +23,7 @@ export function revivalsOf(seed: number, seats?: number): SimConfig {
     lateMs: 0,
     crashes: pick(random, [0, 0, 0.2]),
     again: 0,
-    branch: { lastsMs: pick(random, [1_500, 3_000, 6_000]), waitsForVote: chance(random, 0.3) },
+    branch: { lastsMs: pick(random, [2_000, 4_000, 8_000]), waitsForVote: chance(random, 0.3) },
   };
   return {
     ...plain,
