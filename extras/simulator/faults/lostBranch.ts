@@ -85,7 +85,8 @@ function growLostBranch(world: World, loss: LossConfig, lastsMs: number, happen:
   const returnsAt = new Map<number, Height>();
   for (const host of world.hosts.filter(({ role }) => role === "returner")) {
     const { disk } = host.key === null ? pick(random, copy.hosts.filter(isCorrect)) : (copy.hosts[host.key] as Host);
-    if (disk.blocks.length < from) continue;
+    // The revival may keep the first block. A validator with no other one would vote again, and the oracle has no record of it.
+    if (disk.blocks.length < (host.key === null ? from : from + 1)) continue;
     host.disk = copyTables(disk);
     // It returns at once, or when the table is shortly before, at or above its height.
     returnsAt.set(host.index, pick(random, [0, disk.blocks.length + integer(random, -2, 3)]));
