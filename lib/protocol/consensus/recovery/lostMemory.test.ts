@@ -133,7 +133,7 @@ describe("P17: a validator whose store has lost votes", () => {
     seat.hear(2, forgotten);
     seat.hear(2, nullified(QUORUM, { round: 0 }));
     expect(sentTo(seat.hear(3, status({ round: 1 })), 3)).toMatchObject([{ type: "certificate" }]);
-    expect(seat.hear(2, standsAt(7))).toContainEqual({ type: "behind", peer: peerOf(2), height: 7 });
+    expect(seat.hear(2, standsAt(7))).toContainEqual({ type: "behind", peer: peerOf(2), height: 7, round: 0 });
   });
 
   test.each([2, 3])("cannot recover at a table of %i, and becomes a non-voting node", (n) => {
