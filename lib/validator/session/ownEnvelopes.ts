@@ -18,6 +18,8 @@ export interface OwnEnvelope {
   readonly status: EnvelopeStatus;
   /** When the status last changed, in milliseconds since the Unix epoch. */
   readonly changedAt: number;
+  /** False for an envelope of an earlier page, which this page cannot seal again. */
+  readonly hasPayload: boolean;
   /** The envelope that replaces this one after a change of the validator set. */
   readonly successor?: TxId;
   /** Why this tab could not follow the envelope, or could not seal its payload again. */
@@ -75,7 +77,12 @@ function createOwnEnvelopes(session: SealingSession): OwnEnvelopes {
 
   function track(id: TxId, plain: Plain | null = null, events: SealingEvents = {}): Promise<Outcome> {
     const all = new Map(store.getState());
-    remember(all, id, { status: { type: "pending" }, changedAt: Date.now() }, TRACKED_TXS_MAX);
+    remember(
+      all,
+      id,
+      { status: { type: "pending" }, changedAt: Date.now(), hasPayload: plain !== null },
+      TRACKED_TXS_MAX,
+    );
     store.setState(all, true);
     const followed = follow(id, plain, events);
     remember(outcomes, id, followed, OUTCOMES_MAX);

@@ -6,6 +6,8 @@ import { createTestServer } from "@/extras/ethereum/rpc/testing/testServer";
 import { present } from "@/lib/base/assert";
 import { type Bytes, fromHex } from "@/lib/base/bytes";
 import type { Opening } from "@/lib/protocol/envelope/opener";
+import { sealFor } from "@/lib/validator/session/envelopes";
+import { ownEnvelopesOf } from "@/lib/validator/session/ownEnvelopes";
 import { createChain } from "@/lib/validator/session/testing/sealingSession";
 import { openKeyring } from "./keyring";
 import { createSealer } from "./sealer";
@@ -131,6 +133,35 @@ test("a sealed payment that a validator set change makes undecryptable is sealed
   server.order(opening?.state === "opened" ? [opening.payload] : []);
   expect(await server.call("eth_getTransactionByHash", await next)).toMatchObject({ nonce: "0x1" });
   await expect.poll(stages).toEqual(["pending", "executed"]);
+});
+
+test("after a reload and a validator set change, a sealed payment is shown as void, and the next payment gets its nonce", async () => {
+  const { session, networkId, state, idOf, add, addSeat } = createChain();
+  const { wallet, server, open } = await fundedWallet(
+    {},
+    {
+      ...createSealer(session, networkId, 7),
+      // The validator has the envelope, but the payload went with the earlier page.
+      async send(raw) {
+        const envelope = await sealFor(session, {
+          namespace: 7,
+          salt: new Uint8Array(0),
+          payload: fromHex(raw.slice(2)),
+        });
+        state.submitted.push(envelope);
+        void ownEnvelopesOf(session).adopt(idOf(envelope));
+        return idOf(envelope);
+      },
+    },
+  );
+  await wallet.send("Pay", PAYMENT, true);
+  const reloaded = await open();
+  addSeat();
+  add(state.submitted.splice(0));
+  for (const _ of state.blocks) server.order([]);
+  await expect.poll(reloaded.stages).toEqual(["void"]);
+  const next = await reloaded.wallet.send("Pay more", { ...PAYMENT, value: 2n });
+  expect(await server.call("eth_getTransactionByHash", next)).toMatchObject({ nonce: "0x0" });
 });
 
 test("a sealed payment is shown as “skipped” if the chain does not execute it, and as “lost” if the node no longer has it", async () => {

@@ -23,7 +23,7 @@ export function createSealer(session: SealingSession, networkId: string, namespa
       const opening = await openingOf(session, id as TxId);
       const followed = own.store.getState().get(id as TxId);
       const isReplaceable = opening.state === "void" && opening.reason === "former-set";
-      return isReplaceable && followed !== undefined && followed.error === undefined ? null : opening;
+      return isReplaceable && followed?.hasPayload && followed.error === undefined ? null : opening;
     },
   };
 }
