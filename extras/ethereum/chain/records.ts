@@ -115,6 +115,8 @@ export const POOL_ROW = record(
   listUpTo(LENGTH_MAX, struct<Pooled>({ hash, from: address, addedAtMs: u64, raw: bytes })),
 );
 
+export const REPLACEABLE = record("replaceable transactions", listUpTo(LENGTH_MAX, hash));
+
 export const HEADER = record(
   "header",
   struct<EvmHeader>({

@@ -16,6 +16,11 @@ export interface Entry extends SignedTransaction {
   readonly addedAtMs: number;
   /** The submission whose outcome the pool waits for. */
   flight: { readonly serial: number; readonly atMs: number; readonly tableHeight: number } | null;
+  /**
+   * The submissions that the table may still order: all that were neither skipped nor certainly refused. One that the pool
+   * has stopped waiting for, after a timeout or a restart, counts for good.
+   */
+  openSubmissions: number;
   /** The serial number of the submission that the derivation skipped last; 0 if there is none. */
   skippedSerial: number;
   /** The skips since the sender's nonce last changed, and that nonce. */
@@ -116,6 +121,7 @@ export function entryOf({ raw, hash, from }: SignedTransaction, fields: Fields, 
     cost: fields.gas * feeCap + fields.value,
     addedAtMs,
     flight: null,
+    openSubmissions: 0,
     skippedSerial: 0,
     skips: { count: 0, accountNonce: 0 },
     refusals: 0,
@@ -143,6 +149,11 @@ export function checkEntry(held: Held, entry: Entry, baseFee: bigint): void {
   }
   if (rival && !(outbids(entry.feeCap, rival.feeCap) && outbids(entry.tipCap, rival.tipCap)))
     throw refused("replacement transaction underpriced");
+  // The text avoids the word "underpriced", because a client would raise its fees again, in vain.
+  if (rival && rival.openSubmissions > 0)
+    throw refused(
+      `replacement too late: transaction ${rival.hash} with this nonce has been submitted to the table, and cannot be recalled; wait for its receipt`,
+    );
   if (rival && entry.raw.length <= rival.raw.length + REPLACEMENT_SLACK_BYTES) return;
   const fullness = held.fullness();
   if (fullness >= 1 || (fullness >= 0.5 && (entry.feeCap < baseFee || entry.nonce > held.nextNonce(from))))

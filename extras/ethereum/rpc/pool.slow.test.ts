@@ -6,6 +6,7 @@ import type { Bytes } from "@/lib/base/bytes";
 import { checkEntry, createHeld, entryOf } from "./held";
 import * as limits from "./limits";
 import { hexOf } from "./params";
+import type { Pool } from "./pool";
 import { openPoolRows } from "./poolRows";
 import { createTestServer } from "./testing/testServer";
 import { decodeFields } from "./transaction";
@@ -22,7 +23,13 @@ const payments = (count: number) => Promise.all(Array.from({ length: count }, (_
 const pass = (ms = 2) => vi.advanceTimersByTimeAsync(ms);
 
 async function setUp(params: Parameters<typeof createTestServer>[0] = {}) {
-  const server = await createTestServer(params);
+  let pool: Pool | undefined;
+  const server = await createTestServer(params, {
+    extend(extended) {
+      pool = extended.pool;
+      return { methods: {}, onDerived() {}, close() {} };
+    },
+  });
   /** Sends in one turn. Resolves to the hashes, or the messages of the errors. */
   async function sendAll(...raws: Bytes[]): Promise<string[]> {
     const responses = Promise.all(raws.map((raw) => server.send(raw).catch((error: Error) => error.message)));
@@ -34,7 +41,8 @@ async function setUp(params: Parameters<typeof createTestServer>[0] = {}) {
     await pass();
   }
   const nonce = async (tag = "latest") => Number(await server.call("eth_getTransactionCount", alice.address, tag));
-  return { ...server, sendAll, order, nonce, stored: () => openPoolRows(server.storage).found.length };
+  const stored = () => openPoolRows(server.storage).found.length;
+  return { ...server, sendAll, order, nonce, stored, pool: () => present(pool, "the pool") };
 }
 
 test("P19: the pool submits a separate batch for each client, and keeps all transactions of one sender in the same batch", async () => {
@@ -179,7 +187,7 @@ test("a transaction whose hash was returned to the client survives a crash, and 
 
 test("transactions that arrive together share a database row, and executing one of them leaves the others stored", async () => {
   const { sendAll, order, storage, restart } = await setUp();
-  const rows = () => storage.entries("pending", new Uint8Array(0), new Uint8Array(40).fill(255), 10).length;
+  const rows = () => storage.entries("pending", new Uint8Array(0), new Uint8Array(8).fill(255), 10).length;
   const [, gapped] = await sendAll(await pay(0), await pay(2));
   expect(rows()).toBe(1);
   await order();
@@ -280,6 +288,96 @@ test.each([
   const hash = expect.stringMatching(/^0x/);
   const answers = await sendAll(...(await Promise.all(offers)));
   expect(answers).toEqual([hash, isAccepted ? hash : "replacement transaction underpriced"]);
+});
+
+type Server = Awaited<ReturnType<typeof setUp>>;
+
+const HASH = expect.stringMatching(/^0x/);
+const tooLate = (original?: string) => expect.stringContaining(`replacement too late: transaction ${original}`);
+const cancellation = (nonce: number) => pay(nonce, { to: alice.address, value: 0n, maxFeePerGas: parseGwei("500") });
+
+/** Restarts the server while a devnet's fault holds everything back, so that only the storage tells of a submission. */
+async function restartHolding({ restart, pool }: Server): Promise<void> {
+  restart();
+  pool().holdBack(() => true);
+  await pass();
+}
+
+test("the pool refuses to cancel or speed up a transaction that it has submitted, and goes on showing that transaction", async () => {
+  const { sendAll, call, order } = await setUp();
+  const [original] = await sendAll(await pay(0));
+  const responses = await sendAll(await cancellation(0), await pay(0, { maxFeePerGas: parseGwei("500") }));
+  expect(responses).toEqual([tooLate(original), tooLate(original)]);
+  expect(await call("eth_getTransactionByHash", original)).toMatchObject({ blockHash: null });
+  await order();
+  expect(await call("eth_getTransactionReceipt", original)).toMatchObject({ status: "0x1" });
+});
+
+test.each<[string, (server: Server) => Promise<unknown>]>([
+  ["a restart", restartHolding],
+  [
+    "the pool has given the submission up as lost",
+    async ({ order }) => {
+      for (let i = 0; i < limits.LOST_TABLE_BLOCKS; i++) await order([]);
+      await pass(limits.LOST_MS + 1000);
+    },
+  ],
+  [
+    "a stall that outlasts the pool's lifetime",
+    async () => {
+      vi.setSystemTime(Date.now() + limits.POOL_LIFETIME_MS);
+      await pass(1000);
+    },
+  ],
+])("a transaction that was held and then submitted cannot be replaced after %s", async (_, happen) => {
+  const server = await setUp();
+  const [original] = await server.sendAll(await pay(1));
+  await server.sendAll(await pay(0));
+  server.pool().holdBack(() => true);
+  await happen(server);
+  expect(await server.sendAll(await cancellation(1))).toEqual([tooLate(original)]);
+});
+
+test.each([
+  ["can be replaced if the table has refused it", "pool-full: no room", true],
+  ["cannot be replaced if its submission has failed with an unknown outcome", "not-ready: no response", false],
+])("a transaction %s, also after a restart", async (_, refusal, isReplaceable) => {
+  const server = await setUp();
+  server.table.refusal = refusal;
+  const [first, second] = await server.sendAll(await pay(0), await pay(1));
+  expect(await server.sendAll(await cancellation(1))).toEqual([isReplaceable ? HASH : tooLate(second)]);
+  await restartHolding(server);
+  expect(await server.sendAll(await cancellation(0))).toEqual([isReplaceable ? HASH : tooLate(first)]);
+});
+
+test("after a restart, the pool replaces a transaction that it has never submitted, and one that was skipped for its fee", async () => {
+  const server = await setUp({ gasLimit: 1_000_000 });
+  const { sendAll, order, table, chain, restart, call } = server;
+  await sendAll(await pay(0, { maxFeePerGas: chain.nextBaseFee() }), await pay(2));
+  // A full block raises the base fee.
+  await order([await sign(bob, { nonce: 0, data: "0x5b5f56", gas: 1_000_000n })]);
+  await order();
+  restart();
+  await pass();
+  expect([table.submissions, table.mempool]).toEqual([[1], []]);
+  const hashes = await sendAll(await cancellation(0), await pay(1), await cancellation(2));
+  await order();
+  for (const hash of hashes) expect(await call("eth_getTransactionReceipt", hash)).toMatchObject({ status: "0x1" });
+});
+
+test("the pool submits no transaction until the disk has recorded the submission", async () => {
+  const { sendAll, order, storage, table } = await setUp();
+  await sendAll(await pay(1));
+  table.mempool.push(await pay(0));
+  const { write } = storage;
+  const failing = vi.spyOn(storage, "write").mockImplementation((changes) => {
+    if (changes[0]?.[0] === "pending") throw new Error("disk full");
+    write(changes);
+  });
+  await order();
+  expect(table.submissions).toEqual([]);
+  failing.mockRestore();
+  expect(await sendAll(await cancellation(1))).toEqual([HASH]);
 });
 
 test("when eth_sendRawTransactionSync times out, it fails with code 4 and the transaction hash", async () => {

@@ -192,6 +192,7 @@ function onDerived(pool: PoolState, { blocks, skipped }: Derived): void {
     const entry = held.get(transaction.hash);
     if (entry === undefined) continue;
     const error = noteSkip(entry, reason, held.account(entry.from).nonce, Date.now());
+    pool.rows.update(entry);
     if (error === null) touch(pool, entry.from);
     else drop(pool, entry, error);
   }
@@ -208,8 +209,10 @@ function sweep(pool: PoolState): void {
   pool.isGathering = false;
   for (const entry of pool.held.all()) {
     noteLoss(entry, tableHeight, nowMs);
+    // A submission outlasts any stall. Without its entry, the pool would accept a cancellation that cannot win.
+    if (entry.flight !== null) continue;
     if (nowMs - entry.addedAtMs >= POOL_LIFETIME_MS) drop(pool, entry, "the transaction expired in the pool");
-    else if (entry.flight === null) touch(pool, entry.from);
+    else touch(pool, entry.from);
   }
 }
 
@@ -226,7 +229,7 @@ function flush(pool: PoolState): void {
     const candidates = pool.isGathering
       ? []
       : senders.flatMap((sender) => dueEntries(held, sender, baseFee, nowMs, pool.isHeldBack));
-    pool.rows.write(pool.arrivals.length > 0);
+    writeBeforeSubmitting(pool, candidates);
     due = candidates;
   } catch (error) {
     // The storage has failed. The sweep touches the senders of the older transactions again.
@@ -245,6 +248,23 @@ function flush(pool: PoolState): void {
   for (const { entry, settle } of pool.arrivals.splice(0)) {
     settle();
     pool.events.accepted(entry);
+  }
+}
+
+/** Stores the submissions as open first, so that a restarted pool too refuses to replace their transactions. */
+function writeBeforeSubmitting({ rows, arrivals }: PoolState, entries: readonly Entry[]): void {
+  const count = (change: number): void => {
+    for (const entry of entries) {
+      entry.openSubmissions += change;
+      rows.update(entry);
+    }
+  };
+  count(1);
+  try {
+    rows.write(arrivals.length > 0 || entries.length > 0);
+  } catch (error) {
+    count(-1);
+    throw error;
   }
 }
 
@@ -279,6 +299,7 @@ async function submit(pool: PoolState, entries: readonly Entry[], client: string
     const reason = reasons[i] ?? null;
     if (reason === null || pool.held.get(entry.hash) !== entry || entry.flight?.serial !== firstSerial + i) continue;
     const error = noteRefusal(entry, reason, nowMs);
+    pool.rows.update(entry);
     if (error !== null) drop(pool, entry, error);
   }
 }

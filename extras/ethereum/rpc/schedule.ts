@@ -60,16 +60,20 @@ export function noteSkip(
   if (reason === "queue-full") entry.retryAtMs = nowMs + QUEUE_PAUSE_MS;
   entry.skippedSerial = entry.flight.serial;
   entry.flight = null;
+  entry.openSubmissions--;
   entry.skips = { accountNonce, count: entry.skips.accountNonce === accountNonce ? entry.skips.count + 1 : 1 };
   return entry.skips.count >= SKIPS_MAX ? SKIP_TEXTS[reason] : null;
 }
 
 /** A reason begins with its code. With these codes, the table would refuse every later submission too. */
 const PERMANENT_REFUSAL = /^(malformed|oversize|not-submitter|log-full|halted)\b/;
+/** With these codes, the node has not stored the submission. After any other failure, such as a timeout, it may have. */
+const CERTAIN_REFUSAL = /^(pool-full|storage-full|paused|not-started|rate-limited)\b/;
 
 /** @returns the reason to drop the transaction, or null if the pool retries after a pause */
 export function noteRefusal(entry: Entry, reason: string, nowMs: number): string | null {
   entry.flight = null;
+  if (CERTAIN_REFUSAL.test(reason)) entry.openSubmissions--;
   entry.retryAtMs = nowMs + doubled(RETRY_MS_MIN, RETRY_MS_MAX, entry.refusals);
   entry.refusals++;
   const isHopeless = PERMANENT_REFUSAL.test(reason) || entry.refusals >= REFUSALS_MAX;

@@ -1,11 +1,9 @@
 /** Replaces a chain's damaged or outdated file. The archive yields all of its content again, except the pool's rows. */
 import { existsSync, statSync } from "node:fs";
-import { NUMBER } from "@/extras/ethereum/chain/records";
 import type { Change } from "@/extras/ethereum/chain/types";
 import { Damage } from "@/extras/ethereum/engine/damage";
 import type { Engine } from "@/extras/ethereum/engine/types";
-import { salvage } from "@/extras/ethereum/host/sqlStorage";
-import { entriesInRow, poolRow } from "@/extras/ethereum/rpc/poolRows";
+import { rescuePool } from "@/extras/ethereum/host/rescuePool";
 import { removeFileSync, renameWithRetrySync } from "@/lib/base/files/rename";
 import { openChainFile } from "./chainFile";
 
@@ -21,22 +19,7 @@ export function setAside(file: string, engine: Engine): readonly Change[] {
     removeFileSync(aside + ending);
     if (existsSync(file + ending)) renameWithRetrySync(file + ending, aside + ending);
   }
-  const changes: Change[] = [];
-  attempt(() => {
-    const database = openChainFile(aside);
-    attempt(() => {
-      for (const row of salvage(database, "pending"))
-        attempt(() => {
-          const whole = entriesInRow(...row).filter(({ raw, hash, from }) => {
-            const signed = engine.recover(raw);
-            return signed?.hash === hash && signed.from === from;
-          });
-          changes.push(poolRow(NUMBER.encode(changes.length + 1), whole));
-        });
-    });
-    database.close();
-  });
-  return changes;
+  return rescuePool(() => openChainFile(aside), engine);
 }
 
 /**
@@ -51,11 +34,3 @@ export function checkLength(file: string): void {
 }
 
 const PAGE_BYTES = 4_096;
-
-function attempt(read: () => void): void {
-  try {
-    read();
-  } catch {
-    // This part of the file is lost. The host has already reported the damage.
-  }
-}

@@ -7,6 +7,7 @@ import { faucetRequest } from "@/extras/ethereum/chain/faucet";
 import { STATE_KEY } from "@/extras/ethereum/chain/records";
 import { ACCOUNTS, createTestChain, GENESIS_TIME_MS, sign } from "@/extras/ethereum/chain/testing/testChain";
 import { STORAGE_TABLES, type Storage } from "@/extras/ethereum/chain/types";
+import { rescuePool } from "@/extras/ethereum/host/rescuePool";
 import { openSqlStorage, type SqlDatabase } from "@/extras/ethereum/host/sqlStorage";
 import { openPoolRows } from "@/extras/ethereum/rpc/poolRows";
 import { openChainFile } from "@/extras/ethereum/thread/chainFile";
@@ -53,6 +54,25 @@ describe.each([
     const errors: string[] = [];
     return { database, errors, storage: openSqlStorage(database, (_, access) => errors.push(access)) };
   }
+
+  test.each([
+    [
+      "replaceable",
+      [
+        { nonce: 0, openSubmissions: 1 },
+        { nonce: 2, openSubmissions: 0 },
+      ],
+    ],
+    ["version2", [{ nonce: 1, openSubmissions: 1 }]],
+  ])(
+    "in the fixture %s, and in a pool rescued from it, only listed transactions count as replaceable",
+    async (name, pool) => {
+      const { database, storage } = open(fixture(name));
+      const next = await createTestChain();
+      next.storage.write(rescuePool(() => ({ ...database, close: ignore }), next.chain.engine));
+      for (const each of [storage, next.storage]) expect(openPoolRows(each).found).toMatchObject(pool);
+    },
+  );
 
   test.each([`${host}Version1`, "version2"])(
     "opens the fixture %s without losing data, and gives the same block hashes as release 1.1.0",

@@ -172,10 +172,11 @@ test("the wallet estimates a replacement before the transaction that it replaces
   await expect.poll(() => server.call("eth_getTransactionReceipt", deployment)).toMatchObject({ status: "0x1" });
   const { contractAddress: to } = await server.call("eth_getTransactionReceipt", deployment);
   server.table.automatic = false;
+  server.table.refusal = "pool-full";
   await wallet.send("Stuck", { to });
   await expect(wallet.send("Again", { to })).rejects.toThrow("reverted");
   const hash = await wallet.send("Speed-up", { to, nonce: 1n, maxPriorityFeePerGas: 10n ** 10n });
-  server.order(server.table.mempool.splice(0).slice(-1));
+  Object.assign(server.table, { refusal: null, automatic: true });
   await expect.poll(() => server.call("eth_getTransactionReceipt", hash)).toMatchObject({ status: "0x1" });
 });
 
