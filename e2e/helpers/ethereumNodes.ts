@@ -23,6 +23,8 @@ const PAYEE = `0x${"77".repeat(20)}` as const;
 export interface Payments {
   /** Sends the account's next payment. Resolves to its hash when the node has accepted it. */
   send(through: Rpc, account: 0 | 1 | 2): Promise<unknown>;
+  /** Sends the account's payment after the next, which the node must hold. The returned function sends the next one. */
+  sendEarly(through: Rpc, account: 0 | 1 | 2): Promise<() => Promise<unknown>>;
   /** Every payment has been executed exactly once on all of these nodes, and their newest blocks are equal. */
   expectExecuted(nodes: readonly Rpc[]): Promise<void>;
 }
@@ -31,14 +33,19 @@ export async function paymentsOn(actor: Actor, { evm } = EVM): Promise<Payments>
   const chainId = chainIdOf((await actor.status()).networkId ?? "", evm);
   const nonces: [number, number, number] = [0, 0, 0];
   let paid = 0n;
+  function signNext(account: 0 | 1 | 2) {
+    // Each payment has a bit of its own in the payee's balance.
+    const value = paid + 1n;
+    paid += value;
+    const fees = { gas: 21_000n, maxFeePerGas: 10n ** 10n, maxPriorityFeePerGas: 0n };
+    return ACCOUNTS[account].signer.signTransaction({ chainId, to: PAYEE, nonce: nonces[account]++, value, ...fees });
+  }
   return {
-    async send(through, account) {
-      // Each payment has a bit of its own in the payee's balance.
-      const value = paid + 1n;
-      paid += value;
-      const fees = { gas: 21_000n, maxFeePerGas: 10n ** 10n, maxPriorityFeePerGas: 0n };
-      const payment = { chainId, to: PAYEE, nonce: nonces[account]++, value, ...fees };
-      return through("eth_sendRawTransaction", [await ACCOUNTS[account].signer.signTransaction(payment)]);
+    send: async (through, account) => through("eth_sendRawTransaction", [await signNext(account)]),
+    async sendEarly(through, account) {
+      const [next, early] = [await signNext(account), await signNext(account)];
+      await through("eth_sendRawTransaction", [early]);
+      return () => through("eth_sendRawTransaction", [next]);
     },
     async expectExecuted(nodes) {
       for (const node of nodes)

@@ -126,8 +126,7 @@ test("a tab recovers from an EVM worker crash and a damaged EVM store, and the F
     await payments.expectExecuted([rpcOf(ada)]);
   }
   await pay();
-  for (const worker of page.workers())
-    await worker.evaluate(() => void (self.name === "ethereum" && Promise.reject(new Error("a test's crash"))));
+  await crashWorker(ada);
   await expect.poll(() => startsOf(ada)).toEqual([0, 1]);
   await pay();
 
@@ -152,8 +151,51 @@ test("a tab recovers from an EVM worker crash and a damaged EVM store, and the F
   await expect.poll(() => page.evaluate(storeNames)).toEqual([]);
 });
 
+for (const [how, hasRoom] of [
+  ["in its store, also across a reload", true],
+  ["in the page, if even that leaves no room", false],
+] as const)
+  withBrowsers(
+    `a tab that deletes its Ethereum chain from a full disk keeps the pool ${how}`,
+    async ({ network, startBrowser }) => {
+      const { context: small } = await startBrowser();
+      await small.addInitScript(recordStarts);
+      const tools = await small.newCDPSession(await small.newPage());
+      const allow = (quotaSize: number) =>
+        tools.send("Storage.overrideQuotaForOrigin", { origin: network.origin, quotaSize });
+      // Chromium notices a smaller quota only when the space that it last saw is used up.
+      await allow(hasRoom ? 24_000_000 : 8_000_000);
+      const [ada] = (await network.open(1, { params: EVM })) as [Actor];
+      const ben = await network.tab((await ada.status()).room, "?watch", small);
+      await expectGuest(ben);
+      const payments = await paymentsOn(ada);
+      // Each block enlarges the store's write-ahead log, whose deletion then makes room for the pool.
+      for (let count = 0; count < (hasRoom ? 40 : 1); count++) {
+        await payments.send(rpcOf(ada), 0);
+        await payments.expectExecuted([rpcOf(ben)]);
+      }
+      const fillGap = await payments.sendEarly(rpcOf(ben), 0);
+
+      if (!hasRoom) await allow(1);
+      const startsAfterFilling = async () => {
+        await ada.page.evaluate(() =>
+          Promise.all(
+            Array.from({ length: 20 }, () => window.roundtable?.submit(crypto.getRandomValues(new Uint8Array(50_000)))),
+          ),
+        );
+        return (await startsOf(ben)).length;
+      };
+      await expect.poll(startsAfterFilling, { timeout: JOIN_MS, intervals: [300] }).toBeGreaterThan(1);
+      await allow(2 ** 30);
+      if (hasRoom) await ben.reload();
+      await expectGuest(ben);
+      await fillGap();
+      await payments.expectExecuted([ada, ben].map(rpcOf));
+    },
+  );
+
 withBrowsers(
-  "over plain http a tab executes the chain in memory",
+  "over plain http a tab executes the chain in memory, and keeps its pool when the worker restarts",
   { tag: "@long" },
   async ({ startBrowser, baseURL }) => {
     const { context } = await startBrowser(undefined, SWITCHES);
@@ -167,6 +209,12 @@ withBrowsers(
     await ada.reload();
     await payments.expectExecuted([rpcOf(ada)]);
     expect(await startsOf(ada)).toEqual([0]);
+
+    const fillGap = await payments.sendEarly(rpcOf(ada), 0);
+    await crashWorker(ada);
+    await expect.poll(() => startsOf(ada)).toEqual([0, 0]);
+    await fillGap();
+    await payments.expectExecuted([rpcOf(ada)]);
   },
 );
 
@@ -194,6 +242,11 @@ function recordStarts(): void {
 }
 
 const startsOf = ({ page }: Actor): Promise<number[]> => page.evaluate(() => window.ethereumStarts ?? []);
+
+async function crashWorker({ page }: Actor): Promise<void> {
+  for (const worker of page.workers())
+    await worker.evaluate(() => void (self.name === "ethereum" && Promise.reject(new Error("a test's crash"))));
+}
 
 async function storeNames(): Promise<string[]> {
   const names: string[] = [];

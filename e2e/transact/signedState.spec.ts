@@ -58,7 +58,7 @@ test("extra validators that run inside a tab sign the Ethereum state, even while
   await expect(signers(ada).filter({ hasText: /signed$/ })).toHaveCount(4, PATIENT);
 });
 
-test("a late tab syncs from a state snapshot and loads history on demand; a tab short of storage shows an error", async ({
+test("a late tab syncs from a state snapshot and loads history without losing its pool; a tab short of storage shows an error", async ({
   network,
 }) => {
   const [ada] = (await network.open(1, { params: EVM })) as [Actor];
@@ -84,9 +84,13 @@ test("a late tab syncs from a state snapshot and loads history on demand; a tab 
   await card(ben, "Your account").getByRole("link").first().click();
   await expect(card(ben, "Explorer")).toContainText("Activity in blocks #3 to #4");
 
+  const fillGap = await payments.sendEarly(rpcOf(ben), 1);
   await ben.page.getByRole("button", { name: "Execute from block 1" }).click();
   await expect(card(ben, "Explorer")).toContainText("Activity in blocks #0 to #4", PATIENT);
   expect(await firstBlockOf(ben)).toEqual(await firstBlockOf(ada));
+  await ben.reload();
+  await fillGap();
+  await payments.expectExecuted([ada, ben].map(rpcOf));
 
   const page = await network.context.newPage();
   await page.addInitScript(() => {

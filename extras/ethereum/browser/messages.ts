@@ -1,28 +1,40 @@
 /** What a tab adds to the messages of extras/ethereum/host, and the names of its stores. The page imports only this file. */
-import type { EvmGenesis } from "@/extras/ethereum/chain/types";
+import type { Change, EvmGenesis } from "@/extras/ethereum/chain/types";
 import type { FromWorker, ToWorker } from "@/extras/ethereum/host/messages";
 
 /**
- * `stored` continues a stored chain. `fresh` deletes the store first. `memory` deletes the store and uses none. `beside`
- * uses none, and leaves the store as it is.
+ * What a worker does with the tab's store. No mode discards the pool.
+ * - `stored` continues the stored chain.
+ * - `fresh` deletes the stored chain, and executes it again into the store.
+ * - `pool` deletes the stored chain, executes it again in memory, and stores only the pool.
+ * - `memory` deletes the store, and uses none.
+ * - `beside` uses no store, and leaves it as it is.
  */
-export type StoreMode = "stored" | "fresh" | "memory" | "beside";
+export type StoreMode = "stored" | "fresh" | "pool" | "memory" | "beside";
+
+export const storesChain = (mode: StoreMode): boolean => mode === "stored" || mode === "fresh";
 
 export type ToEthereum =
   | ToWorker
-  /** The first message. The page sends no other before `started`. `slot` is the store that this tab had before. */
+  /** The response to `pool`. */
+  | { readonly type: "poolKept" }
+  /** The first message. Before `started`, only `poolKept` follows. `slot` is the store that this tab had before. */
   | {
       readonly type: "open";
       readonly genesis: EvmGenesis;
       readonly mode: StoreMode;
       readonly slot: number | null;
       readonly history: "recent" | "all";
+      /** For the mode `beside`: the pool that the page has kept for an earlier worker. */
+      readonly pool: readonly Change[];
     };
 
 export type FromEthereum =
   | FromWorker
-  /** The first message. `slot` is null if the chain is in memory. */
+  /** The first message. `slot` is null if the worker has taken no store. */
   | { readonly type: "opened"; readonly slot: number | null }
+  /** Changes of a pool that is in no store. The page keeps that pool for its next worker. */
+  | { readonly type: "pool"; readonly changes: readonly Change[] }
   /** The worker cannot continue. */
   | ({ readonly type: "failed" } & EthereumError);
 

@@ -2,7 +2,7 @@
  * SQLite in WebAssembly. Its module builds URLs at run time, which the bundler cannot follow, so the module and its
  * WebAssembly are served unchanged as static files.
  */
-import type { Database, Sqlite3Static } from "@sqlite.org/sqlite-wasm";
+import type { Database, PreparedStatement, SAHPoolUtil, Sqlite3Static } from "@sqlite.org/sqlite-wasm";
 import type { SqlDatabase } from "@/extras/ethereum/host/sqlStorage";
 
 const MODULE = new URL("../../../node_modules/@sqlite.org/sqlite-wasm/sqlite-wasm/jswasm/sqlite3.mjs", import.meta.url);
@@ -21,6 +21,19 @@ export async function loadSqlite(): Promise<Sqlite3Static> {
   return module.default();
 }
 
+/**
+ * Opens the files of a store. SQLite first tests the browser's file API by creating a file, which fails on a full disk,
+ * although the store could be read and shrunk. Every supported browser passes that test, so it gets a folder that writes nothing.
+ */
+export function openFiles(sqlite: Sqlite3Static, directory: string): Promise<SAHPoolUtil> {
+  const file = { createSyncAccessHandle: () => ({ close() {} }) };
+  Reflect.set(navigator.storage, "getDirectory", () => ({ getFileHandle: () => file, removeEntry() {} }));
+  // The database, its write-ahead log, and the rollback journal of its first transaction.
+  const opening = sqlite.installOpfsSAHPoolVfs({ directory, initialCapacity: 3 });
+  Reflect.deleteProperty(navigator.storage, "getDirectory");
+  return opening;
+}
+
 /** Each page is one call of the browser's file API, which is slow. Without shared memory, a write-ahead log needs the exclusive lock. */
 const SETTINGS = [
   "page_size = 16384",
@@ -31,12 +44,19 @@ const SETTINGS = [
   "temp_store = MEMORY",
 ];
 
-export function sqlDatabaseOf(database: Database): SqlDatabase {
+export function sqlDatabaseOf(database: Database): SqlDatabase & { close(): void } {
   for (const setting of SETTINGS) database.exec(`pragma ${setting}`);
+  const statements: PreparedStatement[] = [];
   return {
+    close() {
+      // SQLite keeps the files open as long as a statement exists.
+      for (const statement of statements) statement.finalize();
+      database.close();
+    },
     exec: (sql) => database.exec(sql),
     prepare(sql) {
       const statement = database.prepare(sql);
+      statements.push(statement);
       return (values) => {
         const rows: unknown[][] = [];
         try {

@@ -2,13 +2,9 @@
  * The stores of a browser: folders in the origin private file system (OPFS), numbered per table. Only one worker can have
  * a store open, so each tab takes a free slot and holds its Web Lock until the worker ends.
  */
-import type { Sqlite3Static } from "@sqlite.org/sqlite-wasm";
-import type { Storage } from "@/extras/ethereum/chain/types";
-import { type OnError, openSqlStorage } from "@/extras/ethereum/host/sqlStorage";
 import { sleep } from "@/lib/base/sleep";
 import { holdLock } from "@/lib/validator/worker/browserSeats";
 import { type StoreMode, storeName } from "./messages";
-import { sqlDatabaseOf } from "./sqlite";
 
 export interface Slot {
   readonly number: number;
@@ -38,24 +34,18 @@ export async function takeSlot(networkId: string, before: number | null, mode: S
     const release = await holdLock(locks, name, attempt === 0 ? HANDOVER_MS : 0);
     if (release === null) continue;
     untilMs ??= performance.now() + HANDOVER_MS;
-    if ((await prepare(root, name, mode, untilMs)) && mode !== "memory") return { number, name };
+    if (await isReleased(root, name, untilMs)) return { number, name };
     release();
   }
   return null;
 }
 
 /** Waits until the earlier worker has closed its files, which may happen after it has lost the lock. */
-async function prepare(
-  root: FileSystemDirectoryHandle,
-  name: string,
-  mode: StoreMode,
-  untilMs: number,
-): Promise<boolean> {
+async function isReleased(root: FileSystemDirectoryHandle, name: string, untilMs: number): Promise<boolean> {
   for (;;) {
     try {
       // SQLite deletes a store whose files it cannot open.
-      if (mode === "stored") await probe(await root.getDirectoryHandle(name));
-      else await root.removeEntry(name, { recursive: true });
+      await probe(await root.getDirectoryHandle(name));
       return true;
     } catch (error) {
       if (error instanceof DOMException && error.name === "NotFoundError") return true;
@@ -102,11 +92,4 @@ async function bytesIn(folder: FileSystemDirectoryHandle): Promise<number> {
     else if (entry instanceof FileSystemFileHandle) bytes += (await entry.getFile()).size;
   }
   return bytes;
-}
-
-/** @throws if the store is damaged or the disk is full */
-export async function openStore(sqlite: Sqlite3Static, { name }: Slot, onError: OnError): Promise<Storage> {
-  // The database, its write-ahead log, and the rollback journal of its first transaction.
-  const pool = await sqlite.installOpfsSAHPoolVfs({ directory: name, initialCapacity: 3 });
-  return openSqlStorage(sqlDatabaseOf(new pool.OpfsSAHPoolDb("/chain.db")), onError);
 }

@@ -3,7 +3,6 @@
  * exception the page terminates the worker and starts another (extras/ethereum/page/fullNode.ts).
  */
 
-import { createMemoryStorage } from "@/extras/ethereum/chain/memoryStorage";
 import { loadOpenings } from "@/extras/ethereum/chain/opening";
 import type { EvmGenesis, LoadedGenesis } from "@/extras/ethereum/chain/types";
 import { Damage } from "@/extras/ethereum/engine/damage";
@@ -11,9 +10,10 @@ import { loadEngine } from "@/extras/ethereum/engine/engine";
 import type { Engine } from "@/extras/ethereum/engine/types";
 import { type Served, serveChain } from "@/extras/ethereum/host/serve";
 import { messageOf } from "@/lib/base/messageOf";
-import type { EthereumError, FromEthereum, ToEthereum } from "./messages";
+import { type EthereumError, type FromEthereum, storesChain, type ToEthereum } from "./messages";
 import { loadSqlite } from "./sqlite";
-import { openStore, snapshotBytesMax, takeSlot } from "./stores";
+import { openInMemory, openStore, type StorageDeps } from "./storage";
+import { snapshotBytesMax, takeSlot } from "./stores";
 
 const say = (message: FromEthereum): void => self.postMessage(message);
 const fail = (cause: EthereumError["cause"], error: unknown): void =>
@@ -26,12 +26,13 @@ const fail = (cause: EthereumError["cause"], error: unknown): void =>
 /** What an exception means at this stage of the start. */
 let cause: EthereumError["cause"] = "load";
 let served: Served | undefined;
+let onPoolKept: (() => void) | undefined;
 
 /** Adds the rules of a bridge to the genesis of a chain with a Layer 1. */
 type LoadGenesis = (genesis: EvmGenesis, engine: Engine) => Promise<LoadedGenesis>;
 
 async function open(message: ToEthereum & { type: "open" }, loadGenesis: LoadGenesis): Promise<void> {
-  const { genesis, mode, slot: before, history } = message;
+  const { genesis, mode, slot: before, history, pool } = message;
   const [engine, newOpening, slot] = await Promise.all([
     loadEngine(),
     loadOpenings(),
@@ -39,14 +40,22 @@ async function open(message: ToEthereum & { type: "open" }, loadGenesis: LoadGen
   ]);
   const [sqlite, bytesMax, loaded] = await Promise.all([
     slot && loadSqlite(),
-    snapshotBytesMax(slot),
+    snapshotBytesMax(storesChain(mode) ? slot : null),
     loadGenesis(genesis, engine),
   ]);
   const policy = { history, snapshotBytesMax: bytesMax };
   say({ type: "opened", slot: slot?.number ?? null });
   cause = "store";
-  const storage =
-    slot && sqlite ? await openStore(sqlite, slot, (error) => fail("store", error)) : createMemoryStorage();
+  const deps: StorageDeps = {
+    engine,
+    onError: (error) => fail("store", error),
+    tellPage: (changes) => say({ type: "pool", changes }),
+    confirmation: () =>
+      new Promise((resolve) => {
+        onPoolKept = resolve;
+      }),
+  };
+  const storage = slot && sqlite ? await openStore(sqlite, slot.name, mode, deps) : openInMemory(pool, deps);
   cause = "crash";
   served = serveChain({
     engine,
@@ -65,6 +74,7 @@ export function runWorker(loadGenesis: LoadGenesis): void {
   self.onmessage = ({ data }: MessageEvent<ToEthereum>) => {
     try {
       if (data.type === "open") void open(data, loadGenesis);
+      else if (data.type === "poolKept") onPoolKept?.();
       else served?.take(data);
     } catch (error) {
       fail(cause, error);

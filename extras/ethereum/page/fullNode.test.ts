@@ -1,5 +1,6 @@
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import type { EthereumError, FromEthereum, ToEthereum } from "@/extras/ethereum/browser/messages";
+import type { Change } from "@/extras/ethereum/chain/types";
 import type { ExecutorStatus } from "@/extras/ethereum/executor/types";
 import { after, createTestValidator } from "@/lib/page/state/testing/testValidator";
 import { defaultEvm } from "@/lib/protocol/chain/evmParams";
@@ -206,22 +207,41 @@ test("the provider routes account methods to the signer, and notifies listeners 
   expect(listener.mock.calls).toEqual([[["0x0a"]], [{ type: "eth_subscription", data }]]);
 });
 
-test.each(["almost full", "full"])("the node stops using storage if the validator's disk is %s", async (disk) => {
-  const { say, show, session, appended, fail, opens, store } = open();
+test.each(["almost full", "full"])("the node stores only its pool if the validator's disk is %s", async (disk) => {
+  const { say, show, session, appended, fail, loadHistory, opens, store } = open();
   say({ type: "opened", slot: 3 });
   appended();
   if (disk === "full") showStorageWarning(session.store, { code: "disk-full", detail: "" });
   else show({ storageFull: true });
   await pass(0);
   expect(store.getState()).toMatchObject({ status: "starting", detail: expect.stringContaining("disk is full") });
-  say({ type: "opened", slot: null });
+  say({ type: "opened", slot: 3 });
   appended();
   show({ storageFull: false });
   showStorageWarning(session.store, null);
   await pass(60_000);
   expect(store.getState()).toMatchObject({ status: "live", durable: false });
+  await loadHistory();
+  for (const cause of ["crash", "store", "store"] as const) await fail(cause);
+  expect(opens().slice(1)).toMatchObject(["pool", "pool", "pool", "pool", "memory"].map((mode) => ({ mode, slot: 3 })));
+});
+
+test("the page hands a pool that is in no store to its next worker, and uses a store again once that pool is empty", async () => {
+  const { say, fail, loadHistory, opens } = open();
+  const row = (key: number, value: number | null): Change => [
+    "pending",
+    Uint8Array.of(key),
+    value === null ? null : Uint8Array.of(value),
+  ];
+  say({ type: "opened", slot: null });
+  say({ type: "pool", changes: [row(1, 1), row(2, 2)] });
+  say({ type: "pool", changes: [row(1, null), row(2, 3)] });
+  await loadHistory();
   await fail("crash");
-  expect(opens().slice(1)).toMatchObject([{ mode: "memory", slot: 3 }, { mode: "memory" }]);
+  say({ type: "pool", changes: [row(2, null)] });
+  await fail("crash");
+  const kept = { mode: "beside", pool: [row(2, 3)] };
+  expect(opens().slice(1)).toMatchObject([kept, kept, { mode: "stored", pool: [] }]);
 });
 
 test("when the disk fills up, the Ethereum node is not restarted if it already runs in memory or has been closed", async () => {

@@ -1,11 +1,12 @@
 /** Keeps a tab's Ethereum worker running, publishes its state, and holds requests back until the chain is up to date. */
 
 import { createStore, type StoreApi } from "zustand/vanilla";
-import type { EthereumError, StoreMode } from "@/extras/ethereum/browser/messages";
+import { type EthereumError, type StoreMode, storesChain } from "@/extras/ethereum/browser/messages";
 import { chainIdOf } from "@/extras/ethereum/chain/chainId";
-import type { EvmGenesis } from "@/extras/ethereum/chain/types";
+import type { Change, EvmGenesis } from "@/extras/ethereum/chain/types";
 import type { ExecutorStatus } from "@/extras/ethereum/executor/types";
 import { createRestartLoop, type RestartLoop } from "@/extras/ethereum/host/restartLoop";
+import { toHex } from "@/lib/base/bytes";
 import type { Timers } from "@/lib/page/state/browser/timers";
 import { shared } from "@/lib/page/state/display/sharing";
 import { hasStateCertificates } from "@/lib/protocol/chain/stateBinding";
@@ -48,6 +49,8 @@ interface Running {
   /** False while the chain is behind, because its nonces and balances are then out of date. */
   isServing: boolean;
   slot: number | null;
+  /** The rows of the pool, by their keys, while they are in no store. */
+  readonly pool: Map<string, Change>;
   readonly restarts: RestartLoop<Recovery, EthereumError>;
   hasSeenFullDisk: boolean;
   /** True once the store has made room for the validator. The chain then stays in memory until the page is reloaded. */
@@ -96,6 +99,7 @@ export function openFullNode(deps: FullNodeDeps): FullNode {
     deciding: 0,
     isServing: false,
     slot: slots.read(session.store.getState()),
+    pool: new Map(),
     restarts: createRestartLoop({ policy: RECOVERY, after: deps.after, restart: (plan) => restart(node, plan) }),
     hasSeenFullDisk: false,
     hasYieldedDisk: false,
@@ -157,14 +161,14 @@ function isDiskFull({ session }: FullNodeDeps): boolean {
   return view.storageFull || trouble?.code === "disk-full";
 }
 
-/** Deletes the store and rebuilds the chain in memory: the validator's votes cannot be derived, but the chain can. */
+/** Deletes the stored chain and rebuilds it in memory: the validator's votes cannot be derived, but the chain can. */
 function yieldDisk(node: Running): void {
   node.hasSeenFullDisk = true;
   void decideOnStore(node, (mayDelete) => {
     node.hasYieldedDisk = mayDelete;
     if (!mayDelete || !node.store.getState().durable) return;
     stop(node, { status: "starting", detail: "The disk is full, so the tab is moving its Ethereum chain to memory." });
-    start(node, "memory");
+    start(node, "pool");
   });
 }
 
@@ -173,11 +177,12 @@ const loadHistory = (node: Running): Promise<boolean> =>
     if (!mayDelete) return;
     node.history = "all";
     stop(node, { status: "starting", detail: "The tab is executing the chain from block 1." });
-    start(node, node.store.getState().durable ? "fresh" : "beside");
+    if (node.hasYieldedDisk) start(node, "pool");
+    else start(node, node.store.getState().durable ? "fresh" : "beside");
   });
 
 function restart(node: Running, { mode, isDamaged }: Recovery): void {
-  if (node.hasYieldedDisk) return start(node, "memory");
+  if (node.hasYieldedDisk) return start(node, mode === "memory" ? mode : "pool");
   if (mode === "stored" || isDamaged) return start(node, mode);
   void decideOnStore(node, (mayDelete) => {
     // Another decision may have started the worker meanwhile.
@@ -185,13 +190,16 @@ function restart(node: Running, { mode, isDamaged }: Recovery): void {
   });
 }
 
-function start(node: Running, mode: StoreMode): void {
+function start(node: Running, wanted: StoreMode): void {
   const { deps, front, slot, history, validators } = node;
   const { session, genesis } = deps;
+  const pool = [...node.pool.values()];
+  // A store has a pool of its own, so a pool that the page keeps stays in memory.
+  const mode = pool.length > 0 ? "beside" : wanted;
   node.fed = STARTING;
   node.run = startRun(
     deps.spawn(),
-    { type: "open", genesis, mode, slot, history },
+    { type: "open", genesis, mode, slot, history, pool },
     {
       session,
       genesis,
@@ -200,7 +208,12 @@ function start(node: Running, mode: StoreMode): void {
       onOpened(opened) {
         node.slot = opened ?? node.slot;
         if (opened !== null) node.slots.write(session.store.getState(), opened);
-        show(node, { durable: opened !== null });
+        show(node, { durable: opened !== null && storesChain(mode) });
+      },
+      onPool(changes) {
+        for (const change of changes)
+          if (change[2] === null) node.pool.delete(toHex(change[1]));
+          else node.pool.set(toHex(change[1]), change);
       },
       onHead(head) {
         if (head.hash !== node.store.getState().head?.hash) show(node, { head });

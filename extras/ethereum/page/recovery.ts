@@ -43,7 +43,13 @@ function recoveryAfter(last: Recovery, { cause }: EthereumError): Recovery | nul
 }
 
 /** What takes the place of a mode that would delete the only copy of a chain. */
-export const WITHOUT_DELETING = { stored: "stored", fresh: "stored", memory: "beside", beside: "beside" } as const;
+export const WITHOUT_DELETING = {
+  stored: "stored",
+  fresh: "stored",
+  pool: "stored",
+  memory: "beside",
+  beside: "beside",
+} as const;
 
 /**
  * True if the tab could execute its chain again. Asks the validator, because the view lags behind its pruning. The caller

@@ -1,5 +1,6 @@
 /** One run of a tab's Ethereum worker: starts the worker, and connects it to the validator. */
 import type { EthereumError, FromEthereum, ToEthereum } from "@/extras/ethereum/browser/messages";
+import type { Change } from "@/extras/ethereum/chain/types";
 import { type ClientDeps, createWorkerClient, type WorkerClient } from "@/extras/ethereum/host/client";
 import type { BlockSource } from "@/extras/ethereum/host/feed";
 import type { Submitted } from "@/extras/ethereum/host/messages";
@@ -23,6 +24,7 @@ export interface RunDeps
     Pick<NodeExtension, "openAgent"> {
   readonly validators: Pick<PageValidators, "supplier" | "onSupplier">;
   onOpened(slot: number | null): void;
+  onPool(changes: readonly Change[]): void;
   /** The caller must close the run. */
   onError(error: EthereumError): void;
 }
@@ -41,7 +43,10 @@ export function startRun(worker: EthereumWorker, open: ToEthereum & { type: "ope
   });
   worker.onmessage = ({ data }) => {
     if (data.type === "opened") deps.onOpened(data.slot);
-    else if (data.type === "failed") deps.onError(data);
+    else if (data.type === "pool") {
+      deps.onPool(data.changes);
+      worker.postMessage({ type: "poolKept" });
+    } else if (data.type === "failed") deps.onError(data);
     else void client.take(data);
   };
   worker.onerror = (event) => {
