@@ -219,7 +219,7 @@ test("the pool retries a submission that the table has refused after a delay, an
   await pass(1000);
   await order();
   expect(await nonce()).toBe(1);
-  table.refusal = "mempool-full";
+  table.refusal = "pool-full: no room";
   await sendAll(await pay(1));
   for (let i = 0; i < limits.REFUSALS_MAX + 2; i++) {
     vi.setSystemTime(Date.now() + limits.RETRY_MS_MAX);
@@ -320,6 +320,17 @@ test.each<[string, (server: Server) => Promise<unknown>]>([
     async ({ order }) => {
       for (let i = 0; i < limits.LOST_TABLE_BLOCKS; i++) await order([]);
       await pass(limits.LOST_MS + 1000);
+    },
+  ],
+  [
+    "a restart and any number of refusals",
+    async ({ restart, table }) => {
+      table.refusal = "pool-full: no room";
+      restart();
+      for (let i = 0; i < limits.REFUSALS_MAX + 2; i++) {
+        vi.setSystemTime(Date.now() + limits.RETRY_MS_MAX);
+        await pass(limits.RETRY_MS_MIN + 2);
+      }
     },
   ],
   [

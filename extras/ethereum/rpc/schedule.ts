@@ -76,7 +76,8 @@ export function noteRefusal(entry: Entry, reason: string, nowMs: number): string
   if (CERTAIN_REFUSAL.test(reason)) entry.openSubmissions--;
   entry.retryAtMs = nowMs + doubled(RETRY_MS_MIN, RETRY_MS_MAX, entry.refusals);
   entry.refusals++;
-  const isHopeless = PERMANENT_REFUSAL.test(reason) || entry.refusals >= REFUSALS_MAX;
+  // An open submission may still execute, and without the entry the pool would accept its cancellation.
+  const isHopeless = PERMANENT_REFUSAL.test(reason) || (entry.refusals >= REFUSALS_MAX && entry.openSubmissions === 0);
   return isHopeless ? `the table refused the transaction: ${reason}` : null;
 }
 
