@@ -98,4 +98,11 @@ describe("a journal", () => {
     journal.append([put("c")]);
     expect(readJournal(crashed(files), SECRET, 0).flatMap(({ changes }) => changes)).toEqual([put("a"), put("c")]);
   });
+
+  test("takes the error code that a private window of Chromium returns from a write for a full disk", () => {
+    const full: JournalFile = { ...createMemoryFile(), write: () => 2 ** 32 - 8 };
+    const journal = continueJournal([full, full], SECRET, EMPTY);
+    expect(() => journal.append([put("a")])).toThrow(/quota/);
+    expect(journal.last()).toBe(0);
+  });
 });

@@ -159,7 +159,8 @@ function store(file: JournalFile, bytes: Bytes, at: number): void {
     const isFull = cause instanceof DOMException && cause.name === "QuotaExceededError";
     throw new StorageError(isFull ? "quota" : "failed", `the journal cannot be written: ${String(cause)}`, { cause });
   }
-  if (written < bytes.length) throw new StorageError("quota", "the disk is full");
+  // In a private window, Chromium reports a full disk as an error code of almost 2³², in place of the count.
+  if (written !== bytes.length) throw new StorageError("quota", "the disk is full");
 }
 
 const tablePart: Part<TableName> = mapped(
