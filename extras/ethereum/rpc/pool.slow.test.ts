@@ -376,6 +376,18 @@ test("after a restart, the pool replaces a transaction that it has never submitt
   for (const hash of hashes) expect(await call("eth_getTransactionReceipt", hash)).toMatchObject({ status: "0x1" });
 });
 
+test("a skip in a block from before the pool's start does not let a cancellation replace a newer submission", async () => {
+  const { sendAll, order, table, restart } = await setUp();
+  const early = await pay(1);
+  const [original] = await sendAll(early);
+  restart();
+  await sendAll(await pay(0));
+  table.tip = 2;
+  await order([early]);
+  await order([]);
+  expect(await sendAll(await cancellation(1))).toEqual([tooLate(original)]);
+});
+
 test("the pool submits no transaction until the disk has recorded the submission", async () => {
   const { sendAll, order, storage, table } = await setUp();
   await sendAll(await pay(1));

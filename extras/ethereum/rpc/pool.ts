@@ -20,6 +20,8 @@ export interface PoolDeps {
   readonly chain: EvmChain;
   /** The storage table `pending` belongs to the pool. */
   readonly storage: Storage;
+  /** The height of the table's newest block, which the chain may not have reached. */
+  tableTip(): number;
   /** Submits to the EVM's namespace, in order. Resolves to null for each transaction that is durable, else to `<code>: <detail>`. */
   submit(txs: readonly { payload: Bytes; salt: Bytes }[], client: string): Promise<readonly (string | null)[]>;
   /** The host's name for the client whose request is being started. Clients take turns in the table's admission queue. */
@@ -72,6 +74,9 @@ interface PoolState {
   arrivals: Arrival[];
   readonly rows: PoolRows;
   serial: number;
+  /** The table's tip when the first blocks arrived. Blocks up to it can repeat skips that an earlier pool has counted. */
+  firstTip: number | undefined;
+  hasReachedFirstTip: boolean;
   isHeldBack: (transaction: SignedTransaction) => boolean;
   /** Set from a large submission until the next sweep. Under load, fewer and larger blocks take less CPU time. */
   isGathering: boolean;
@@ -91,6 +96,8 @@ export function openPool(deps: PoolDeps, events: PoolEvents): Pool {
     held,
     ...work,
     serial: 0,
+    firstTip: undefined,
+    hasReachedFirstTip: false,
     isHeldBack: () => false,
     isGathering: false,
     closed: false,
@@ -181,7 +188,10 @@ function touch(pool: PoolState, sender: Hex): void {
 }
 
 function onDerived(pool: PoolState, { blocks, skipped }: Derived): void {
-  const { held } = pool;
+  const { held, deps } = pool;
+  const maySkipsBeOld = !pool.hasReachedFirstTip;
+  pool.firstTip ??= deps.tableTip();
+  pool.hasReachedFirstTip = deps.chain.tableHeight() >= pool.firstTip;
   for (const { hash, from } of blocks.flatMap((block) => block.transactions)) {
     const entry = held.get(hash);
     if (entry) remove(pool, entry);
@@ -191,6 +201,7 @@ function onDerived(pool: PoolState, { blocks, skipped }: Derived): void {
   for (const { transaction, reason } of skipped) {
     const entry = held.get(transaction.hash);
     if (entry === undefined) continue;
+    if (entry.flight !== null && !maySkipsBeOld) entry.openSubmissions--;
     const error = noteSkip(entry, reason, held.account(entry.from).nonce, Date.now());
     pool.rows.update(entry);
     if (error === null) touch(pool, entry.from);

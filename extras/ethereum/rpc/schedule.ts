@@ -60,7 +60,6 @@ export function noteSkip(
   if (reason === "queue-full") entry.retryAtMs = nowMs + QUEUE_PAUSE_MS;
   entry.skippedSerial = entry.flight.serial;
   entry.flight = null;
-  entry.openSubmissions--;
   entry.skips = { accountNonce, count: entry.skips.accountNonce === accountNonce ? entry.skips.count + 1 : 1 };
   return entry.skips.count >= SKIPS_MAX ? SKIP_TEXTS[reason] : null;
 }
