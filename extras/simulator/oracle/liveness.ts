@@ -177,7 +177,11 @@ function neededMs(world: World, height: Height, round: Round): number {
   const earlyMs = Math.max(0, 2 * offsetMs - maxDriftMs);
   // Pending transactions or a carried block may have to be fetched, and the first f peers may not respond.
   const attested = [...heightBook(world.oracle, height).certified.keys()].some((key) => key.startsWith("attest/"));
-  const mayHaveJunk = world.config.probe !== undefined;
+  // The oracle does not count the transactions that a host has brought from a lost branch as waiting.
+  const hasReturned =
+    world.operators.lostBranch !== undefined &&
+    world.hosts.some((host) => isCorrect(host) && host.node?.pool.laneOf.size);
+  const mayHaveJunk = world.config.probe !== undefined || hasReturned;
   const fetches =
     world.oracle.waiting > 0 || mayHaveJunk || (inEra(round) > 0 && attested)
       ? faultyMax(sizeAt(world, height)) + 2

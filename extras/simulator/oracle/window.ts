@@ -71,7 +71,8 @@ export function noteSubmission(world: World, host: Host, { purpose }: Extract<No
   const { chain, log } = world.oracle;
   const ids = purpose.taken.map(({ id }) => id);
   const height = host.node?.core.tip.height ?? 0;
-  if (height <= chain.size) allowRepeats(world, ids);
+  // The chain will never have the tip of a host on a lost branch.
+  if (height <= chain.size || host.role === "returner") allowRepeats(world, ids);
   else log.submittedAhead.set(height, [...(log.submittedAhead.get(height) ?? []), ...ids]);
 }
 
