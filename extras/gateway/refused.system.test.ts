@@ -22,7 +22,9 @@ async function amendUnseen(databaseUrl?: string) {
   const first = await site.gateway("gateway", databaseUrl);
   const code = await site.room({ version: UNBOUNDED_LOG_VERSION });
   const validator = await site.validator(code);
-  const statusAt = async ({ ask }: SiteGateway) => (await ask(`/tables/${code}/blocks/1`)).http;
+  // At a server that does not know the room, only the network ID leads to the table.
+  const networkId = await vi.waitUntil(() => validator.api.status().networkId, PATIENCE);
+  const statusAt = async ({ ask }: SiteGateway) => (await ask(`/tables/${networkId}/blocks/1`)).http;
   await expect.poll(() => statusAt(first), PATIENCE).toBe(200);
   await first.close();
   await amend(validator, "listed");
