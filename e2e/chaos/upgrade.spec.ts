@@ -222,9 +222,10 @@ async function reload(table: Table, actor: Actor): Promise<void> {
 }
 
 async function expectGuestFromElsewhere({ actors, network }: Table): Promise<void> {
-  const { room } = await actors[0].status();
+  // The new server has its own data folder, so it has lost the room, and the code alone leads to no table.
+  const { room, networkId } = await actors[0].status();
   const elsewhere = await network.context.browser()?.newContext({ reducedMotion: "reduce" });
-  const guest = await network.tab(room, "", elsewhere);
+  const guest = await network.tab(room, `#${networkId}`, elsewhere);
   await expectGuest(guest);
   await expectSameTip(...actors, guest);
   await elsewhere?.close();
