@@ -22,8 +22,7 @@ export function createGatewayHostCheck(
     if (forwardedClient(headers, frontPass) !== undefined || (trustsProxy && !mayBeMetrics(url))) return undefined;
     // A connection that the web server has lent has the web server's port.
     if ((socket.localPort ?? port) !== port) return undefined;
-    const refusal = check(request);
-    return refusal && { ...refusal, detail: `${refusal.detail}. ${DECLARE_PROXY}` };
+    return check(request);
   };
 }
 

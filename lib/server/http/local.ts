@@ -26,12 +26,15 @@ export function isUsersOwn(origin: string): boolean {
 
 export const DECLARE_PROXY = "Behind a proxy, set TRUST_PROXY=1";
 
-/** How a container of Docker, Podman or minikube reaches its host. No web site has such a name, because `.internal` is not in the public DNS. */
-const CONTAINER_HOST = /^host\.\w+\.internal$/;
+/**
+ * How a container of Docker, Podman, Rancher Desktop, Lima or minikube reaches its host. No web site has such a name, because
+ * `.internal` is not in the public DNS.
+ */
+const CONTAINER_HOST = /^(host|gateway)\.[\w-]+\.internal$/;
 
 /**
  * Returns the check of a server that listens on loopback: it refuses every Host that a web site could own.
- * @param remedy the sentence for the log that names the setting which would allow the request
+ * @param remedy the sentence that names the setting which would allow the request
  * @param ownName what the operator has told the server to listen on, which can be a name for a loopback address
  */
 export function createHostCheck(
@@ -53,8 +56,8 @@ export function createHostCheck(
     if (name === ownName?.toLowerCase() || CONTAINER_HOST.test(name)) return undefined;
     if (isLoopback(name) || isIP(name.replace(/^\[|\]$/g, "")) !== 0) return undefined;
     const want = "want localhost or an IP address, because this port is only for its own machine";
-    const detail = `got the Host ${host.slice(0, 100)}, ${want}`;
-    logRefusedSite(`Refused a request: ${detail}. ${remedy}.`);
+    const detail = `got the Host ${host.slice(0, 100)}, ${want}. ${remedy}`;
+    logRefusedSite(`Refused a request: ${detail}.`);
     return refuse("foreign-origin", detail);
   };
 }
