@@ -19,6 +19,7 @@ import { type ApiRefusal, refuse } from "./problems";
 import { type ServedTable, type ServedTableDeps, serveTable, type TableName } from "./servedTable";
 import type { GatewayTable } from "./table";
 import { recordIn, tableFolder, tablesIn } from "./tableFolder";
+import { wrongLinkRefusal } from "./tableRefusals";
 import { isNamed, isNetworkId, type Need, type Tables } from "./tables";
 
 export interface Catalog extends Tables {
@@ -123,7 +124,10 @@ async function reach(state: State, name: string, need: Need): Promise<ApiRefusal
     if (!isAnswered) return UNLISTED;
   }
   const found = named(state, name);
-  if (found === undefined) return mayBecome(state, name) ? JOINING : undefined;
+  if (found === undefined) {
+    const joining = joiningAs(state, name);
+    return joining && (wrongLinkRefusal(joining.table) ?? JOINING);
+  }
   const { table, roomCode } = found;
   // If the directory gives no response, the table answers from what it has.
   if (needsDirectory(table)) {
@@ -137,12 +141,11 @@ async function reach(state: State, name: string, need: Need): Promise<ApiRefusal
   return undefined;
 }
 
-/** A table that the operator has named has no network ID until its observer has the genesis. */
-const mayBecome = (state: State, name: string): boolean =>
-  state.isStandalone &&
-  isNetworkId(name) &&
-  !state.deleted.has(name) &&
-  allOf(state).some(({ table, link }) => table.networkId === null && (link?.networkId ?? name) === name);
+/** The table that may get this network ID. A table that the operator has named has none until its observer has the genesis. */
+const joiningAs = (state: State, name: string): ServedTable | undefined =>
+  state.isStandalone && isNetworkId(name) && !state.deleted.has(name)
+    ? allOf(state).find(({ table, link }) => table.networkId === null && (link?.networkId ?? name) === name)
+    : undefined;
 
 /** Without a working observer, only the directory can tell whether the table has started and has validators. */
 const needsDirectory = ({ networkId, observer }: GatewayTable): boolean =>

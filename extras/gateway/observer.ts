@@ -25,6 +25,7 @@ export interface Observer extends Pick<SessionApi, "status" | "view" | "on"> {
   /** False if its disk can't keep what is submitted over a restart. */
   isDurable(): boolean;
   isTurnedAway(): boolean;
+  readonly isInWrongRoom: ObserverSession["isInWrongRoom"];
   readonly onRefusal: ObserverSession["onRefusal"];
   /** Why its last session failed, until a new one works; else null. */
   error(): string | null;
@@ -104,6 +105,7 @@ export function keepObserver(deps: ObserverDeps): KeptObserver {
     isRunning: () => state.isRunning,
     isDurable: () => state.session?.isDurable() ?? true,
     isTurnedAway: () => state.session?.isTurnedAway() ?? false,
+    isInWrongRoom: () => state.session?.isInWrongRoom() ?? false,
     onRefusal: (run) => subscribe(state, (session) => session.onRefusal(run)),
     error: () => state.error,
     hasSeat: () => state.session?.hasSeat() ?? null,

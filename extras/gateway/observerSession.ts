@@ -32,6 +32,8 @@ export interface ObserverSession extends Pick<SessionApi, "status" | "view" | "o
   isDurable(): boolean;
   /** P42: true while the validators refuse to link with this node. */
   isTurnedAway(): boolean;
+  /** P25: true while the room does not have the network that this node asks for. */
+  isInWrongRoom(): boolean;
   /** Calls `run` whenever a validator of the known set refuses to link. Returns how to stop. */
   onRefusal(run: () => void): () => void;
   /** Whether a validator is in the room or linked; null until the session has joined the room. */
@@ -100,6 +102,7 @@ export async function openObserverSession(
     start: () => void session.start().catch((error) => emit({ event: "failed", code: "crash", detail: String(error) })),
     isDurable: () => session.store.getState().self?.durable !== false,
     isTurnedAway: () => session.store.getState().unlisted !== null,
+    isInWrongRoom: () => session.store.getState().trouble?.code === "wrong-network",
     onRefusal: (run) =>
       session.store.subscribe(({ refusalCount }, before) => (refusalCount > before.refusalCount ? run() : undefined)),
     hasSeat() {

@@ -9,6 +9,7 @@ import { CATCH_UP_MS } from "./pace";
 import { type ApiRefusal, refuse } from "./problems";
 import { isKeyUnlisted } from "./submitterKey";
 import type { GatewayTable } from "./table";
+import { wrongLinkRefusal } from "./tableRefusals";
 
 export interface Unready {
   readonly reason: (typeof REASONS)[number];
@@ -69,7 +70,8 @@ export async function whyNotReady(table: GatewayTable): Promise<Unready | null> 
   if (archive === null) {
     const reason = table.failures().archive ? "archive" : table.failures().observer ? "observer" : "not-started";
     const why = reason === "not-started" ? "" : `, because its ${reason} has failed; the gateway's log says why`;
-    return { reason, detail: `table ${room} has not started${why}`, isArchived: false };
+    const detail = wrongLinkRefusal(table)?.detail ?? `table ${room} has not started${why}`;
+    return { reason, detail, isArchived: false };
   }
   const facts = { table, archive, view: observer.view() };
   for (const reason of Object.keys(CHECKS) as (keyof typeof CHECKS)[]) {

@@ -24,6 +24,15 @@ export function unobservedRefusal({ observer }: ObservedTable): ApiRefusal | und
 export const haltedRefusal = ({ room, failures }: ObservedTable): ApiRefusal | undefined =>
   failures().halted ? refuse("halted", `table ${room} has two final blocks at the same height`) : undefined;
 
+/** For a table without a genesis: why the gateway cannot get one, if its link is the cause. */
+export const wrongLinkRefusal = ({ room, observer }: ObservedTable): ApiRefusal | undefined =>
+  observer.isInWrongRoom()
+    ? refuse(
+        "table-down",
+        `room ${room} does not have the network ID that the gateway's link names; the operator must correct the link in --room`,
+      )
+    : undefined;
+
 /** Why the validator did not answer, in the codes of this interface. @throws what is no refusal of a validator */
 export function refusalOf(error: unknown): ApiRefusal {
   if (!(error instanceof Error && "code" in error)) throw error;

@@ -8,7 +8,7 @@ import { type ApiRefusal, refuse } from "./problems";
 import { whyNotReady } from "./readiness";
 import { databaseRefusal } from "./responses";
 import type { GatewayTable } from "./table";
-import { observerRefusal } from "./tableRefusals";
+import { observerRefusal, wrongLinkRefusal } from "./tableRefusals";
 
 export interface Tables {
   /** Whether the operator has chosen the tables. Behind a web server visitors create them. */
@@ -49,6 +49,8 @@ export function tableNamed({ all }: Tables, name: string): Result<GatewayTable, 
     );
   if (table.isLost()) return err(refuse("halted", LOST));
   if (table.archive !== null) return ok(table);
+  const wrongLink = wrongLinkRefusal(table);
+  if (wrongLink !== undefined) return err(wrongLink);
   const { archive, observer } = table.failures();
   if (!archive && !observer) return ok(table);
   const detail = `the ${archive ? "archive" : "observer"} of ${name} cannot be opened; see the gateway's log for the reason`;

@@ -160,6 +160,7 @@ function observerOf(chain: GrowingChain, observed: Observed, watchers: Watchers)
     error: () => null,
     isDurable: () => true,
     isTurnedAway: () => false,
+    isInWrongRoom: () => false,
     onRefusal: () => () => undefined,
     onGenesis: () => undefined,
     close: async () => undefined,

@@ -163,6 +163,7 @@ function observerOf({ signedGenesis }: TestNetwork, host: TestHost): Observer {
     error: () => null,
     isDurable: () => true,
     isTurnedAway: () => false,
+    isInWrongRoom: () => false,
     onRefusal: () => () => undefined,
     onGenesis: (run) => queueMicrotask(() => run(signedGenesis)),
     close: async () => undefined,
