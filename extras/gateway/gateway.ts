@@ -154,7 +154,7 @@ async function openLocked(options: GatewayOptions, folder: string, unlock: () =>
       return attendance.isFull() ? FULL : undefined;
     },
     async close(graceMs = 0) {
-      await Promise.all([stopUpkeep(), stopServing({ server, tables, emit }, graceMs)]);
+      await Promise.all([stopUpkeep(), stopServing({ server, memory: limits.memory, tables, emit }, graceMs)]);
       await l1?.close();
       const isUnused = directory !== null && (await holdsNothing(folder, archive));
       await closeArchives().finally(unlock);

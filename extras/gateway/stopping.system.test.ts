@@ -16,12 +16,14 @@ async function setUp() {
   return {
     network: gateway.network,
     table,
+    builds: deps.limits.memory.builds,
     told,
     url,
     submit: (text: string) =>
       fetch(`${url}/transactions?wait=final`, { method: "POST", body: JSON.stringify({ text }) }),
     accepted: () => new Promise((resolve) => table.submissions.add(resolve)),
-    stop: () => stopServing({ server, tables, emit: (_room, event) => told.push(event) }, 3_000),
+    stop: () =>
+      stopServing({ server, memory: deps.limits.memory, tables, emit: (_room, event) => told.push(event) }, 3_000),
   };
 }
 
@@ -61,4 +63,17 @@ test("a request that waits for a transaction is answered with the transaction's 
   await vi.waitUntil(() => add.mock.calls.length > 0, 10_000);
   await stop();
   expect(await (await held).json()).toEqual({ id, type: "unknown" });
+});
+
+test("requests that still wait for their turn are answered: a submission as pending, and a read with a 503", async () => {
+  const { builds, url, submit, stop } = await setUp();
+  builds.tryTake("another client", 1)?.resize(100);
+  const take = vi.spyOn(builds, "take");
+  const open = [submit("pay 1"), fetch(`${url}/head`)];
+  await vi.waitUntil(() => take.mock.calls.length === 2, 10_000);
+  await stop();
+  expect(await Promise.all(open.map(async (response) => (await response).json()))).toMatchObject([
+    { type: "pending" },
+    { code: "not-ready", detail: expect.stringContaining("stopping") },
+  ]);
 });

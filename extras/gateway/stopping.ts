@@ -5,12 +5,14 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { HeadlessEvent } from "@/extras/headless/events";
 import { waitUpTo } from "@/lib/server/http/openResponses";
+import { endWaits, type Memory } from "./server/memory";
 import type { GatewayServer } from "./server/server";
 import type { GatewayTable } from "./table";
 import type { Tables } from "./tables";
 
 export interface StopDeps {
   readonly server: GatewayServer;
+  readonly memory: Memory;
   readonly tables: Pick<Tables, "all" | "isDeserted"> & { close(): Promise<unknown> };
   readonly emit: (room: string, event: HeadlessEvent) => void;
 }
@@ -22,7 +24,7 @@ const NAMED_MAX = 100;
 const ASK_MS = 500;
 
 /** Closes the tables and the server. The archive must stay open until then. */
-export async function stopServing({ server, tables, emit }: StopDeps, graceMs: number): Promise<void> {
+export async function stopServing({ server, memory, tables, emit }: StopDeps, graceMs: number): Promise<void> {
   const untilMs = performance.now() + graceMs;
   server.refuseNew();
   await waitUpTo(graceMs, server.isIdle);
@@ -35,6 +37,8 @@ export async function stopServing({ server, tables, emit }: StopDeps, graceMs: n
       if (pending > 0) emit(table.room, { event: "warning", code: "pending", detail: remainder(table, pending) });
     }),
   );
+  // A long queue would outlast the server, which would then cut its requests.
+  endWaits(memory);
   // A closed table ends its streams, and the requests that wait for it respond with what is known.
   await Promise.all([tables.close(), server.finish()]);
 }

@@ -5,7 +5,9 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
 import type { HttpBindings } from "@hono/node-server";
 import type { Context } from "hono";
-import { type Budget, type BudgetSize, createBudget, FREE, type Lease } from "@/lib/server/http/budget";
+import { type ApiRefusal, refuse } from "@/extras/gateway/problems";
+import { err, ok, type Result } from "@/lib/base/result";
+import { type Budget, type BudgetSize, createBudget, FREE, type Lease, type Patience } from "@/lib/server/http/budget";
 import { type Repeating, repeatAfterReading } from "@/lib/server/http/timeouts";
 
 const KIB = 1024;
@@ -14,7 +16,7 @@ const MIB = KIB * KIB;
 export interface MemoryLimits {
   /** The size of each of the two budgets, for submissions and for responses. */
   readonly bytes: BudgetSize;
-  /** How long a request waits for memory. */
+  /** How long a request waits for memory, or in a queue of computations that does not move. */
   readonly waitMs: number;
   /** A client that reads nothing for this long is disconnected if other requests wait for its memory. */
   readonly stalledMs: number;
@@ -46,6 +48,27 @@ export const createMemory = (limits: MemoryLimits = MEMORY_LIMITS): Memory => ({
   builds: createBudget(BUILDS),
 });
 
+/** For a gateway that stops: the requests that wait for memory or for their turn are answered at once. */
+export function endWaits({ submissions, responses, builds }: Memory): void {
+  for (const budget of [submissions, responses, builds]) budget.close();
+}
+
+const LATER = { retryAfterMs: 1_000 };
+const FEWER = "send fewer requests in parallel";
+const STOPPING = refuse("not-ready", "the gateway is stopping", LATER);
+
+/** The refusal of a client that has just got no lease from this budget of bytes. */
+export const noMemory = (budget: Budget, client: string, what: string): ApiRefusal =>
+  budget.shortageOf(client) === "closed"
+    ? STOPPING
+    : refuse("busy", `the gateway has no memory for more ${what}; ${FEWER}`, LATER);
+
+const NO_TURN = {
+  closed: STOPPING,
+  crowded: refuse("busy", `too many responses are waiting to be computed; ${FEWER}`, LATER),
+  late: refuse("busy", "the gateway's archive is slow to answer earlier requests; try again later", LATER),
+} as const;
+
 /** A request, as far as memory is concerned. */
 export interface Reader {
   readonly client: string;
@@ -68,12 +91,12 @@ export interface Held {
 
 /**
  * Computes a response and takes room for it. Without room the result is dropped, and computed again once there is
- * room, so `build` must have no effects. Null if no room came in time, or the client disconnected.
+ * room, so `build` must have no effects.
  */
 export async function buildHeld<T extends Pick<Held, "bytes">>(
   reader: Reader,
   build: () => Promise<T>,
-): Promise<(T & Held) | null> {
+): Promise<Result<T & Held, ApiRefusal>> {
   const { client, memory, signal } = reader;
   const first = await inTurn(reader, async () => {
     const built = await build();
@@ -81,28 +104,37 @@ export async function buildHeld<T extends Pick<Held, "bytes">>(
     const lease = length <= SMALL_BYTES ? FREE : memory.responses.tryTake(client, length);
     return lease === null ? length : { ...built, lease };
   });
-  if (typeof first !== "number") return first;
-  const lease = await memory.responses.take(client, first, memory.waitMs, signal);
-  if (lease === null) return null;
-  let built: T | null = null;
+  if (!first.ok) return first;
+  if (typeof first.value !== "number") return ok(first.value);
+  const lease = await memory.responses.take(client, first.value, memory.waitMs, signal);
+  if (lease === null) return err(noMemory(memory.responses, client, "unread responses"));
+  let built: Result<T, ApiRefusal> | undefined;
   try {
     built = await inTurn(reader, build);
-    return built && { ...built, lease };
+    return built.ok ? ok({ ...built.value, lease }) : built;
   } finally {
-    if (built === null) lease.release();
-    else lease.resize(built.bytes.length);
+    if (built?.ok) lease.resize(built.value.bytes.length);
+    else lease.release();
   }
 }
 
-/** Runs one of the computations that may take much memory. Null if its turn did not come, or the client disconnected. */
-export async function inTurn<T>({ client, memory, signal }: Reader, build: () => Promise<T>): Promise<T | null> {
-  const turn = await memory.builds.take(client, 1, memory.waitMs, signal);
-  if (turn === null) return null;
+/**
+ * Runs one of the computations that may take much memory. One block can wake thousands of requests, and a refused one would
+ * only join the queue again, so by default a request waits for as long as the queue moves.
+ */
+export async function inTurn<T>(
+  { client, memory, signal }: Reader,
+  build: () => Promise<T>,
+  patience: Patience = { stillMs: memory.waitMs },
+): Promise<Result<T, ApiRefusal>> {
+  const turn = await memory.builds.take(client, 1, patience, signal);
+  if (turn === null) return err(NO_TURN[memory.builds.shortageOf(client)]);
   try {
     // SQLite answers synchronously. Without this, queued computations would run back to back, and no socket, timer or
     // observer of the process would be served until the last one had ended.
     await nextTurn();
-    return signal.aborted ? null : await build();
+    // A client that has disconnected reads no refusal.
+    return signal.aborted ? err(NO_TURN.late) : ok(await build());
   } finally {
     turn.release();
   }

@@ -1,14 +1,8 @@
 /** Sends ordinary responses that may be large within the memory of their client (memory.ts). */
 import type { Context } from "hono";
-import { type ApiRefusal, refuse } from "@/extras/gateway/problems";
 import { problem } from "./endpoint";
 import type { Limits } from "./limits";
 import { buildHeld, heldBody, SMALL_BYTES } from "./memory";
-
-export const noMemory = (what: string): ApiRefusal =>
-  refuse("busy", `the gateway has no memory for more ${what}; send fewer requests in parallel`, {
-    retryAfterMs: 1_000,
-  });
 
 /** Responds to a GET or HEAD. @param read has no effects, because it may run twice */
 export async function boundedRead(context: Context, limits: Limits, read: () => Promise<Response>): Promise<Response> {
@@ -19,10 +13,10 @@ export async function boundedRead(context: Context, limits: Limits, read: () => 
     const { status, headers } = response;
     return { status, headers, bytes: new Uint8Array(hasBody ? await response.arrayBuffer() : []) };
   });
-  if (held === null) return problem(noMemory("unread responses"));
-  const { bytes, lease, status, headers } = held;
+  if (!held.ok) return problem(held.error);
+  const { bytes, lease, status, headers } = held.value;
   if (bytes.length > SMALL_BYTES)
-    return new Response(heldBody(reader, reader.memory.responses, held), { status, headers });
+    return new Response(heldBody(reader, reader.memory.responses, held.value), { status, headers });
   lease.release();
   return new Response(bytes.length === 0 ? null : bytes, { status, headers });
 }

@@ -87,7 +87,10 @@ const blocksFrom =
     }
 
     const fromArchive = () =>
-      buildHeld(reader, () => provenEvents(archive, cursor.next, variant)).catch(unlessOfDatabase);
+      buildHeld(reader, () => provenEvents(archive, cursor.next, variant)).then(
+        (held) => (held.ok ? held.value : null),
+        unlessOfDatabase,
+      );
 
     return async () => {
       while (!reader.signal.aborted && !table.closed.aborted) {

@@ -93,7 +93,8 @@ export interface SubmitRoute {
   parse(body: Uint8Array, contentType: string | undefined, asked: Asked): Entries;
   /** What this many transactions cost against the rate limit, in addition to the request itself. */
   cost(count: number): number;
-  reply(results: Results, archive: TableArchive, reader: () => Reader): Reply | Promise<Reply>;
+  /** @param untilMs when the request's `waitMs` is over, by `performance.now()` */
+  reply(results: Results, archive: TableArchive, reader: () => Reader, untilMs: number): Reply | Promise<Reply>;
 }
 
 const ONE: SubmitRoute = {
@@ -116,16 +117,24 @@ const BATCH: SubmitRoute = {
 
 export const SUBMIT_PATHS = [ONE.path, BATCH.path];
 
-async function replyToOne([first]: Results, archive: TableArchive, reader: () => Reader): Promise<Reply> {
+async function replyToOne(
+  [first]: Results,
+  archive: TableArchive,
+  readerOf: () => Reader,
+  untilMs: number,
+): Promise<Reply> {
   const result = present(first, "the result of the transaction");
   if (!result.ok) return problemReply(result.error);
   const { id, duplicate, type } = result.value;
   if (type === undefined) return jsonReply(result.value, duplicate ? 200 : 202);
+  const pending = jsonReply({ id, duplicate, type: "pending" }, 202);
+  if (type !== "final") return pending;
+  const reader = readerOf();
+  // The client must learn in time that its transaction is accepted, however long the queue is.
+  const withinMs = Math.max(0, untilMs - performance.now()) + reader.memory.waitMs;
+  const built = await inTurn(reader, () => receiptOf(archive, id), withinMs).catch(() => null);
   // A transaction is called final only together with its proof. Without one it is still accepted.
-  const receipt = type === "final" ? await inTurn(reader(), () => receiptOf(archive, id)).catch(() => null) : null;
-  return receipt?.ok
-    ? jsonReply({ ...result.value, receipt: receipt.value })
-    : jsonReply({ id, duplicate, type: "pending" }, 202);
+  return built?.ok && built.value.ok ? jsonReply({ ...result.value, receipt: built.value.value }) : pending;
 }
 
 /** What the URL of a POST asks for. */

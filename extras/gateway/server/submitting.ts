@@ -88,7 +88,7 @@ export async function replyToSubmit(deps: AppDeps, exchange: Exchange, { route, 
   const submission = found.value.table.submit(txs, untilMs - RESPONSE_MS, exchange.client);
   const outcomes = merged(entries.value, await outcomesWithin(submission, txs, untilMs, exchange));
   const results = wait === "final" ? await withPlaces(found.value, outcomes, untilMs, response) : outcomes;
-  return route.reply(results, found.value.archive, () => readerOn(exchange));
+  return route.reply(results, found.value.archive, () => readerOn(exchange), untilMs);
 }
 
 /** The observer stops waiting for room this long before the time is over, so that the client learns what was accepted. */

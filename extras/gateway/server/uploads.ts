@@ -8,9 +8,8 @@ import { err, ok, type Result } from "@/lib/base/result";
 import { allowBody, BROKEN_OFF, jsonIn, readBody, tooLarge, validateEncoding } from "@/lib/server/http/body";
 import type { Lease } from "@/lib/server/http/budget";
 import { readerOn } from "./limits";
-import type { Memory } from "./memory";
+import { type Memory, noMemory } from "./memory";
 import { parse } from "./parameters";
-import { noMemory } from "./responses";
 
 /** One transaction of a request, or why it cannot be submitted. */
 export type Entry = Result<GivenTransaction, ApiRefusal>;
@@ -52,15 +51,13 @@ export async function receiveBody(exchange: Exchange, bytesMax: number): Promise
   const lease =
     memory.submissions.tryTake(client, REQUEST_BYTES + bytes) ??
     (await memory.submissions.take(client, REQUEST_BYTES + bytes, memory.waitMs, readerOn(exchange).signal));
-  if (lease === null) return err(NO_MEMORY);
+  if (lease === null) return err(noMemory(memory.submissions, client, "submissions"));
   exchange.lease = lease;
   allowBody(request, response);
   const body = (await readBody(request, bytes)) ?? err(BROKEN_OFF);
   if (body.ok) lease.resize(REQUEST_BYTES + body.value.length);
   return body;
 }
-
-const NO_MEMORY = noMemory("submissions");
 
 function bytesOf(entries: readonly Entry[]): number {
   let bytes = REQUEST_BYTES + ENTRY_BYTES * entries.length;

@@ -18,12 +18,22 @@ export interface Lease {
   release(): void;
 }
 
+/** How long a request waits: milliseconds in all, or until the budget has served no waiting request for `stillMs`. */
+export type Patience = number | { readonly stillMs: number };
+
+/** Why a request got no lease: the budget is closed, too many requests wait, or the request's patience ran out. */
+export type Shortage = "closed" | "crowded" | "late";
+
 export interface Budget {
   readonly used: number;
   /** Null if there is no room now. */
   tryTake(client: string, amount: number): Lease | null;
-  /** Waits for room. Null after `withinMs`, after `signal` aborts, or if too many requests wait. */
-  take(client: string, amount: number, withinMs: number, signal: AbortSignal): Promise<Lease | null>;
+  /** Waits for room. Null after `signal` aborts, or for a {@link Shortage}. */
+  take(client: string, amount: number, patience: Patience, signal: AbortSignal): Promise<Lease | null>;
+  /** Why `take` has just resolved to null for this client. */
+  shortageOf(client: string): Shortage;
+  /** Ends every wait, and lets no further request wait. Free room can still be taken. */
+  close(): void;
   /** Whether a request waits for room that this client holds. */
   isWanted(client: string): boolean;
 }
@@ -41,10 +51,13 @@ interface State extends BudgetSize {
   readonly queues: Map<string, Set<Waiter>>;
   used: number;
   waiting: number;
+  /** The number of waiting requests that have been served. */
+  served: number;
+  isClosed: boolean;
 }
 
 export function createBudget(size: BudgetSize): Budget {
-  const state: State = { ...size, held: new Map(), queues: new Map(), used: 0, waiting: 0 };
+  const state: State = { ...size, held: new Map(), queues: new Map(), used: 0, waiting: 0, served: 0, isClosed: false };
   const tryTake = (client: string, amount: number): Lease | null =>
     !state.queues.has(client) && fits(state, client, amount) ? lease(state, client, amount) : null;
   return {
@@ -52,8 +65,13 @@ export function createBudget(size: BudgetSize): Budget {
       return state.used;
     },
     tryTake,
-    take: async (client, amount, withinMs, signal) =>
-      signal.aborted ? null : (tryTake(client, amount) ?? wait(state, client, amount, withinMs, signal)),
+    take: async (client, amount, patience, signal) =>
+      signal.aborted ? null : (tryTake(client, amount) ?? wait(state, client, amount, patience, signal)),
+    shortageOf: (client) => (state.isClosed ? "closed" : isCrowded(state, client) ? "crowded" : "late"),
+    close() {
+      state.isClosed = true;
+      for (const queue of state.queues.values()) for (const { settle } of queue) settle(null);
+    },
     isWanted: (client) => state.queues.has(client) || (state.waiting > 0 && state.used > state.total / 2),
   };
 }
@@ -87,14 +105,19 @@ function admitWaiters(state: State): void {
       if (!fits(state, client, amount)) break;
       state.queues.delete(client);
       state.queues.set(client, queue);
+      state.served++;
       settle(lease(state, client, amount));
     }
 }
 
-function wait(state: State, client: string, amount: number, withinMs: number, signal: AbortSignal) {
-  const { queues, waitingPerClient } = state;
+const isCrowded = ({ queues, waiting, waitingPerClient }: State, client: string): boolean =>
+  (queues.get(client)?.size ?? 0) >= waitingPerClient || waiting >= 8 * waitingPerClient;
+
+function wait(state: State, client: string, amount: number, patience: Patience, signal: AbortSignal) {
+  if (state.isClosed || isCrowded(state, client)) return null;
+  const { queues } = state;
   const queue = queues.get(client) ?? new Set<Waiter>();
-  if (queue.size >= waitingPerClient || state.waiting >= 8 * waitingPerClient) return null;
+  let { served } = state;
   return new Promise<Lease | null>((resolve) => {
     const waiter: Waiter = {
       amount,
@@ -111,7 +134,13 @@ function wait(state: State, client: string, amount: number, withinMs: number, si
       waiter.settle(null);
       admitWaiters(state);
     }
-    const timer = setTimeout(giveUp, withinMs);
+    function giveUpIfStill(): void {
+      if (state.served === served) return giveUp();
+      ({ served } = state);
+      timer.refresh();
+    }
+    const timer =
+      typeof patience === "number" ? setTimeout(giveUp, patience) : setTimeout(giveUpIfStill, patience.stillMs);
     signal.addEventListener("abort", giveUp);
     queues.set(client, queue.add(waiter));
     state.waiting++;
