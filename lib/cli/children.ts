@@ -1,6 +1,7 @@
 /** Ends child processes when this process exits, so that no orphan keeps running and holds its port. */
 import type { ChildProcess } from "node:child_process";
 import { constants } from "node:os";
+import { STOP_SIGNALS } from "./stopSignals";
 
 /** @returns `child`, which must have just been spawned */
 export function endWithUs<T extends ChildProcess>(child: T, signal: NodeJS.Signals = "SIGTERM"): T {
@@ -13,16 +14,17 @@ export function endWithUs<T extends ChildProcess>(child: T, signal: NodeJS.Signa
 /** Calls `run` when this process exits. `run` must be synchronous. */
 export function whenWeEnd(run: () => void): void {
   process.once("exit", run);
-  exitAt(["SIGINT", "SIGTERM", "SIGHUP"]);
+  exitAtSignals();
 }
 
 /** Linux drops a signal for a container's process 1 unless it has a handler, which a command lacks while it starts or waits. */
 export function obeySignalsAsInit(): void {
-  if (process.pid === 1) exitAt(["SIGINT", "SIGTERM"]);
+  if (process.pid === 1) exitAtSignals();
 }
 
-function exitAt(signals: readonly NodeJS.Signals[]): void {
-  for (const signal of signals) if (!process.listeners(signal).includes(exitIfAlone)) process.on(signal, exitIfAlone);
+function exitAtSignals(): void {
+  for (const signal of STOP_SIGNALS)
+    if (!process.listeners(signal).includes(exitIfAlone)) process.on(signal, exitIfAlone);
 }
 
 /**

@@ -11,6 +11,7 @@ import { argumentWarnings, type OptionSpec, type Options, parseOptions, usage } 
 import { obeySignalsAsInit } from "./children";
 import type { CommandTitle, HelpRow } from "./help";
 import { followProxy } from "./proxy";
+import { STOP_SIGNALS } from "./stopSignals";
 
 export interface Command<T> {
   readonly usage: string;
@@ -49,8 +50,7 @@ async function runOnce<T>({ usage, read, run }: Command<T>, args: readonly strin
   }
   // A supervisor has already warned of the arguments of its child.
   if (process.send === undefined) for (const warning of argumentWarnings(args)) console.warn(`warning: ${warning}`);
-  const proxy = await followProxy();
-  if (!proxy.ok) return giveUp(proxy.error, EXIT_USAGE);
+  await followProxy();
   const wanted = read(args);
   if (wanted.ok) return run(wanted.value);
   console.error(`${withoutPassword(wanted.error)}\n\n${usage}`);
@@ -102,11 +102,10 @@ function failAtExit(code: number): void {
   if (code === 0) process.exitCode = 1;
 }
 
-/** Resolves at Ctrl+C or SIGTERM, to the exit code that a shell would report. */
+/** Resolves at Ctrl+C, SIGTERM or SIGHUP, to the exit code that a shell would report. */
 export const interrupted = (): Promise<number> =>
   new Promise((end) => {
-    for (const signal of ["SIGINT", "SIGTERM"] as const)
-      process.once(signal, () => end(128 + constants.signals[signal]));
+    for (const signal of STOP_SIGNALS) process.once(signal, () => end(128 + constants.signals[signal]));
   });
 
 /** Writes to standard output, respecting backpressure. Resolves to whether the text was written. */

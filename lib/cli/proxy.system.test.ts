@@ -1,8 +1,8 @@
 /** Commands behind an office's proxy, which alone knows the names that end in `.test`. Like Squid, it refuses CONNECT to port 80. */
 import { createServer, request } from "node:http";
-import { connect } from "node:net";
+import { connect, createServer as createTcpServer } from "node:net";
 import { pipeline } from "node:stream";
-import { afterAll, beforeEach, expect, test } from "vitest";
+import { afterAll, beforeEach, expect, onTestFinished, test } from "vitest";
 import { WebSocketServer } from "ws";
 import { listenLocally } from "@/lib/network/testing/loopback";
 import { runNode } from "./testing/runNode";
@@ -115,12 +115,39 @@ test("without HTTPS_PROXY, https uses HTTP_PROXY, but not the other way round", 
 });
 
 test.each(["http://ada:le mons#@proxy.test", "ftp://proxy.test", "http://proxy.test/office.pac"])(
-  "a command refuses the proxy %s, and does not repeat the value",
+  "the invalid proxy %s fails only the requests that would use it, and its value is not repeated",
   async (value) => {
-    const { code, err } = await run([], {
-      HTTPS_PROXY: value,
-    });
-    expect([code, err]).toEqual([64, expect.stringMatching(/^got an invalid HTTPS_PROXY, want a proxy's URL.*\n$/i)]);
-    expect(err).not.toMatch(/mons|proxy\.test/);
+    const origins = ["https://table.test", "http://table.test", `http://lan.test:${port}`, `http://localhost:${port}`];
+    const got = await outcomes({ HTTP_PROXY: value, NO_PROXY: "lan.test" }, ...origins);
+    const refused = failing(/got an invalid HTTP_PROXY, want a proxy's URL/i);
+    expect(got).toEqual([refused, refused, REACHED, REACHED]);
+    expect(JSON.stringify(got)).not.toContain("proxy.test");
   },
 );
+
+test("a * anywhere in NO_PROXY exempts every host", async () => {
+  expect(await outcomes({ HTTP_PROXY: address, NO_PROXY: "localhost, *" }, `http://lan.test:${port}`)).toEqual([
+    REACHED,
+  ]);
+  expect(asked).toEqual([]);
+});
+
+test("socks:// means SOCKS5, and the proxy gets the decoded password", async () => {
+  const logins = new Set<string>();
+  // RFC 1928 and RFC 1929: the method, the login, and the connection.
+  const socks = createTcpServer(async (near) => {
+    const answer = (...reply: number[]) =>
+      new Promise<Buffer>((resolve) =>
+        near.once("data", (asked) => near.write(Buffer.from(reply), () => resolve(asked))),
+      );
+    near.on("error", () => undefined);
+    await answer(5, 2);
+    logins.add(`${await answer(1, 0)}`);
+    await answer(5, 0, 0, 1, 0, 0, 0, 0, 0, 0);
+    pipeline(near, connect(port, "127.0.0.1"), near, () => {});
+  });
+  onTestFinished(() => void socks.close());
+  const variables = { HTTP_PROXY: `socks://${LOGIN}@127.0.0.1:${await listenLocally(socks)}/`, NODE_NO_WARNINGS: "1" };
+  expect(await outcomes(variables, "http://table.test")).toEqual([REACHED]);
+  expect([...logins]).toEqual(["\x01\x03ada\x07l@mons%"]);
+});

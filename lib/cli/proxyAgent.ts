@@ -2,15 +2,18 @@
  * Sends this thread's HTTP requests and WebSockets through a forward proxy, such as an office's. undici speaks to the proxy
  * and applies NO_PROXY. It is loaded only if a proxy is set. lib/cli/proxy.ts reads the variables.
  */
+import querystring from "node:querystring";
 import type { Dispatcher } from "undici";
 import { loginOf } from "@/lib/base/address";
 import { isLoopback } from "@/lib/base/loopback";
+import type { Result } from "@/lib/base/result";
 import type { RelaySocket } from "@/lib/network/links/ports";
 
 export interface NamedProxy {
   /** Errors name the variable, because the URL may hold a password. */
   readonly variable: string;
-  readonly url: URL;
+  /** The error is a sentence that says what the variable should hold. */
+  readonly url: Result<URL, string>;
 }
 
 export interface Proxies {
@@ -79,19 +82,16 @@ function agentOf(undici: Undici, { variable, url }: NamedProxy, noProxy: string,
   const exempt = new Set<string>();
   const connect = undici.buildConnector({});
   const agent = new undici.EnvHttpProxyAgent({
-    httpProxy: url.href,
-    httpsProxy: url.href,
+    ...(url.ok ? optionsOf(url.value, proxyTunnel) : failingOptions(undici, url.error)),
     noProxy,
-    proxyTunnel,
-    // undici would send no user without a password, and would throw at a percent sign that encodes nothing.
-    ...(url.username + url.password !== "" && { token: `Basic ${btoa(loginOf(url))}` }),
     // undici calls this only for direct connections.
     connect(target, done) {
       exempt.add(`${target.protocol}//${target.host}`);
       connect(target, done);
     },
   });
-  const isForwarded = (origin: string): boolean => !proxyTunnel && !exempt.has(origin);
+  const forwards = !proxyTunnel && url.ok && url.value.protocol !== "socks5:";
+  const isForwarded = (origin: string): boolean => forwards && !exempt.has(origin);
   return agent.compose(
     checking(
       // A response with JSON or Retry-After is the server's, and the caller knows what to do with it.
@@ -103,7 +103,7 @@ function agentOf(undici: Undici, { variable, url }: NamedProxy, noProxy: string,
           ? new Error(`status ${status}`)
           : null,
       (error, origin) => {
-        if (exempt.has(origin)) return error;
+        if (exempt.has(origin) || !url.ok) return error;
         // When every address of a host refuses the connection, the error has a code and no message.
         const { code = "EPROXY", message } = error as NodeJS.ErrnoException;
         return Object.assign(new Error(`through the proxy in ${variable}: ${message || code}`), { code });
@@ -111,6 +111,24 @@ function agentOf(undici: Undici, { variable, url }: NamedProxy, noProxy: string,
     ),
   );
 }
+
+const optionsOf = (url: URL, proxyTunnel: boolean) => ({
+  httpProxy: url.href,
+  httpsProxy: url.href,
+  proxyTunnel,
+  // undici would send no user without a password, and would throw at a percent sign that encodes nothing.
+  ...(url.username + url.password !== "" && { token: `Basic ${btoa(loginOf(url))}` }),
+  // To a SOCKS proxy, undici would send both still percent-encoded.
+  username: querystring.unescape(url.username),
+  password: querystring.unescape(url.password),
+});
+
+/** A proxy to which every connection fails with `reason`, before its name is looked up. undici still applies NO_PROXY. */
+const failingOptions = (undici: Undici, reason: string) => ({
+  ...optionsOf(new URL("http://proxy.invalid"), true),
+  clientFactory: (origin: URL) =>
+    new undici.Pool(origin, { connect: (_, done) => done(Object.assign(new Error(reason), { code: "EPROXY" }), null) }),
+});
 
 /** Fails a request if `errorOf` returns an error for its response, and passes every error through `reword`. */
 const checking =

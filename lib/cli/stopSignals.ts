@@ -1,7 +1,8 @@
-/** How a command that runs until it is stopped reacts to Ctrl+C and SIGTERM. */
+/** How a command that runs until it is stopped reacts to Ctrl+C, SIGTERM and SIGHUP. */
 import { OWNED_VARIABLE } from "@/lib/base/owned";
 
-const SIGNALS = ["SIGINT", "SIGTERM"] as const;
+/** A process gets SIGHUP when its terminal or SSH session closes. */
+export const STOP_SIGNALS: readonly NodeJS.Signals[] = ["SIGINT", "SIGTERM", "SIGHUP"];
 /** npm passes on a signal that the terminal has also sent to the whole process group, so one Ctrl+C can arrive twice. */
 const ECHO_MS = 1_000;
 
@@ -17,9 +18,9 @@ export function onStopSignal(stop: () => void): void {
   function take(): void {
     if (timer !== undefined) return;
     timer = setTimeout(() => {
-      for (const signal of SIGNALS) process.off(signal, take);
+      for (const signal of STOP_SIGNALS) process.off(signal, take);
     }, ECHO_MS).unref();
     stop();
   }
-  for (const signal of SIGNALS) process.on(signal, take);
+  for (const signal of STOP_SIGNALS) process.on(signal, take);
 }

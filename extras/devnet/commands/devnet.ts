@@ -28,7 +28,6 @@ async function lead(options: CommandOptions): Promise<number> {
 async function validate(json: string): Promise<number> {
   const { runValidators } = await import("@/extras/devnet/cli/validators");
   const given: Parameters<typeof runValidators>[0] = JSON.parse(json);
-  // The devnet's first process has checked the variables.
   await followProxy();
   exemptFromProxy(given.origin);
   return withLog("validator", runValidators)(given);

@@ -7,6 +7,7 @@ import { ok, type Result } from "@/lib/base/result";
 import { EXIT_USAGE } from "@/lib/cli/command";
 import { CRASHES_MAX, joinParent, keepChild, type ParentLink } from "@/lib/cli/keepChild";
 import { commandArgs, type RestartedCommand } from "@/lib/cli/restarts";
+import { STOP_SIGNALS } from "@/lib/cli/stopSignals";
 import { readVariables } from "@/lib/server/settings/read";
 import { SUPERVISE } from "@/lib/server/settings/variables";
 
@@ -67,7 +68,7 @@ export function supervise<Up, Down>({ command, env, onMessage, onCrash }: Superv
     onExit({ code, signal }) {
       if (code !== null && CHOSEN.includes(code)) end(code);
       // Everything that was acknowledged is durable, so a crash during shutdown loses nothing.
-      else if (isStopping || signal === "SIGINT" || signal === "SIGTERM") end(0);
+      else if (isStopping || STOP_SIGNALS.some((each) => each === signal)) end(0);
       else return true;
       return false;
     },
@@ -93,6 +94,6 @@ export function supervise<Up, Down>({ command, env, onMessage, onCrash }: Superv
 /** The child's side. The child dies immediately with its supervisor, so killing the supervisor kills the command. */
 export function joinSupervisor<Up, Down>(stop: () => void): ParentLink<Up, Down> {
   // A terminal signals the whole process group. A second signal ends the supervisor, and with it the child.
-  for (const signal of ["SIGINT", "SIGTERM"] as const) process.on(signal, stop);
+  for (const signal of STOP_SIGNALS) process.on(signal, stop);
   return joinParent(stop, () => process.kill(process.pid, "SIGKILL"));
 }

@@ -69,6 +69,17 @@ test
     expect(await ended).toMatchObject({ code: 130, err: expect.stringContaining("Stopped after 1 line: interrupted") });
   });
 
+test.skipIf(isWindows).concurrent("on SIGHUP, submit reports its pending lines, and exits with 129", async () => {
+  const { child, said, ended } = (await table()).start("submit", ["--no-wait"]);
+  child.stdin?.write(numbered(1));
+  await until(() => said.out !== "");
+  child.kill("SIGHUP");
+  expect(await ended).toMatchObject({
+    code: 129,
+    err: expect.stringContaining("1 accepted line is not known to be final"),
+  });
+});
+
 test.skipIf(isWindows).concurrent("submit refuses a folder as its input", async () => {
   const { ended } = (await table()).start("submit", [], { stdin: ROOT });
   expect(await ended).toMatchObject({

@@ -101,9 +101,9 @@ export function origins(list: string): Result<readonly string[] | "*", string> {
   return ok(parts.map((part) => (part === LOOPBACK_ORIGINS ? part : new URL(part).origin)));
 }
 
-/** As in curl, a value without a scheme is an HTTP proxy. The proxy always resolves the names, so socks5h is socks5. */
+/** As in curl, a value without a scheme is an HTTP proxy. The proxy always resolves the names, so socks5h is socks5, as is socks. */
 export function proxyUrl(text: string): Result<URL, string> {
-  const whole = text.includes("://") ? text.replace(/^socks5h:/i, "socks5:") : `http://${text}`;
+  const whole = text.includes("://") ? text.replace(/^socks(5h)?:/i, "socks5:") : `http://${text}`;
   const url = URL.canParse(whole) ? new URL(whole) : null;
   return url?.hostname && /^(https?|socks5):$/.test(url.protocol) && /^\/?$/.test(url.pathname + url.search + url.hash)
     ? ok(url)
