@@ -29,6 +29,39 @@ function slowTab() {
   return namedTab(page as unknown as Page, "Ada", "code", []);
 }
 
+/** A tab without a table that reports this error after a reload. @param joinsAt the call of `view()` that first has the table */
+function troubledTab(code: string, joinsAt: number) {
+  let looks = 0;
+  const roundtable = {
+    view: () => ({ table: ++looks < joinsAt ? null : {}, mode: { type: "observing" } }),
+    status: () => ({ role: looks < joinsAt ? "joining" : "observing", trouble: { code } }),
+  };
+  vi.stubGlobal("roundtable", roundtable);
+  vi.stubGlobal("window", { roundtable });
+  const page = {
+    evaluate: async (run: () => unknown) => run(),
+    addInitScript: vi.fn(),
+    emulateMedia: vi.fn(),
+    reload: async () => null,
+    isClosed: () => false,
+    on: () => page,
+    off: () => page,
+  };
+  return namedTab(page as unknown as Page, "Ada", "code", []);
+}
+
+test("the reload of a tab that is refused a seat resolves only when the tab has its table", async () => {
+  const tab = await troubledTab("room-sealed", 4);
+  await tab.reload();
+  expect((await tab.view()).table).not.toBeNull();
+});
+
+test("the reload of a tab that cannot get its table resolves, so that the test can read the error", async () => {
+  const tab = await troubledTab("unknown-room", Number.POSITIVE_INFINITY);
+  await tab.reload();
+  expect((await tab.status()).trouble?.code).toBe("unknown-room");
+});
+
 test.each([
   [4, {}, 256],
   [3, {}, undefined],

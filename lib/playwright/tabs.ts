@@ -11,6 +11,7 @@ import { isHealedBy, isOpen } from "@/lib/scenarios/driver/validator";
 import type { ActiveFault, Fault } from "@/lib/trace/fault";
 import type { View } from "@/lib/trace/view";
 import type { Status } from "@/lib/validator/session/status";
+import { isPassing } from "@/lib/validator/session/userError";
 import { inTime, POLL_MS } from "./inTime";
 import { load } from "./load";
 import { JOIN_MS, type Tab, tabOf, untilLoaded, untilTab } from "./tab";
@@ -122,10 +123,12 @@ export async function namedTab(page: Page, name: string, code: string, table: re
 
 /** P17: a validator that has restarted listens to some others before it votes. They may be paused, closed or cut off. */
 async function isBack(tab: Tab, table: readonly Tab[]): Promise<boolean> {
-  const { table: known, mode, seat: own } = await tab.view();
+  const view = await tab.view();
+  const { table: known, mode, seat: own } = view;
   const { role, trouble } = await tab.status();
-  // A test may have blocked the server or WebRTC, and the tab then hears nobody.
-  if (trouble !== null) return true;
+  // A test may have blocked the server or WebRTC, and the tab then hears nobody. A tab that was only refused a seat
+  // goes on to join as an observer.
+  if (trouble !== null) return !isPassing({ trouble, room: null, view });
   if (known === null || mode.type === "waiting" || role === "joining") return false;
   if (mode.type !== "listening") return true;
   const others = table.filter((other) => other !== tab && isOpen(other));
