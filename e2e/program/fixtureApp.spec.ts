@@ -1,7 +1,9 @@
 /** A test's own app, on another loopback port, and the servers that the fixture starts. */
 import { once } from "node:events";
+import { readFileSync } from "node:fs";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
+import type { TestInfo } from "@playwright/test";
 import { expect, test } from "@/lib/playwright/index";
 import { createTable } from "@/lib/playwright/tabs";
 
@@ -31,6 +33,43 @@ test("a page on another loopback port submits to a table of tabs at once, and to
   for (const url of [origin, net.url])
     expect((await fetch(`${url}/api/v1/health`, { headers: { origin: "https://app.example" } })).status).toBe(403);
 });
+
+test("a page that route.fulfill has served submits to a devnet, whatever its origin", async ({ roundtable, page }) => {
+  const sites = ["https://shop.example", "http://shop.example"];
+  const net = await roundtable.devnet({ seats: 1, env: { API_ORIGINS: ["loopback", ...sites].join() } });
+  for (const origin of ["http://localhost:5173", ...sites]) {
+    await page.route(`${origin}/**`, (route) => route.fulfill({ contentType: "text/html", body: "<p>Shop" }));
+    await page.goto(origin);
+    await expect(net.validators).toFinalize(await page.evaluate(pay, net.api));
+  }
+});
+
+test.describe
+  .serial("a failed test", () => {
+    let failed: TestInfo;
+
+    test.fail("has an app whose origin the devnet refuses", async ({ page, roundtable }, info) => {
+      failed = info;
+      await roundtable.open(1);
+      const net = await roundtable.devnet({ seats: 1 });
+      await page.route("https://shop.example/**", (route) =>
+        route.fulfill({ contentType: "text/html", body: "<h1>Tickets</h1>" }),
+      );
+      await page.goto("https://shop.example");
+      await page.evaluate(pay, net.api);
+    });
+
+    test("names the blocked request and the remedy", () => {
+      expect(failed.errors.at(-1)?.message).toMatch(
+        /blocked the app's.*add https:\/\/shop.example to its API_ORIGINS/s,
+      );
+    });
+
+    test("describes the app's page in error-context.md, although the tabs close first", () => {
+      const path = failed.attachments.find(({ name }) => name === "error-context")?.path ?? "";
+      expect(readFileSync(path, "utf8")).toContain('heading "Tickets"');
+    });
+  });
 
 test.describe
   .serial("a worker's own server", () => {

@@ -70,6 +70,9 @@ export async function withTabsContext(
   context.setDefaultNavigationTimeout(JOIN_MS);
   if (videos) context.on("page", videos.add);
   await use(context);
+  // Playwright's error-context.md describes a page of the first context that closes with pages. That must be the app's.
+  const isAppOpen = browser.contexts().some((other) => other !== context && other.pages().length > 0);
+  if (info.errors.length > 0 && isAppOpen) await Promise.all(context.pages().map((page) => page.close()));
   await context.close();
   await videos?.attach();
 }

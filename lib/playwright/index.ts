@@ -11,6 +11,7 @@ import {
 import type { DevnetOptions } from "@/extras/devnet/index";
 import { withTabsContext } from "./context";
 import { afterTest, type SharedDevnet, withSharedDevnet } from "./devnets";
+import { explainBlockedRequest, withLocalNetwork } from "./localNetwork";
 import { allowOwnDevnet, type DevnetNames, type RoundtableTest } from "./ownDevnet";
 import { type Roundtable, withRoundtable } from "./roundtable";
 import { type Server, withServer } from "./server";
@@ -68,6 +69,11 @@ const withoutDevnet = base.extend<
 >({
   // biome-ignore lint/correctness/noEmptyPattern: Playwright reads a fixture's dependencies from this pattern.
   _healDevnet: [({}, use, info) => use(undefined).then(() => afterTest(info)), { auto: true, timeout: TEARDOWN_MS }],
+  launchOptions: [
+    ({ launchOptions, browserName }, use) => use(withLocalNetwork(launchOptions, browserName)),
+    { scope: "worker", box: true },
+  ],
+  context: [({ context }, use, info) => explainBlockedRequest(context, info, use), { scope: "test", box: true }],
   roundtableServer: [undefined, { scope: "worker", option: true }],
   _tablesServer: [
     ({ roundtableServer }, use) => withServer(roundtableServer, use),
