@@ -124,3 +124,10 @@ for (const canParse of [true, false])
     await expect(page.getByRole("heading")).toHaveText("This browser is too old");
     await expect(page.getByText("iOS 16.4")).toBeInViewport();
   });
+
+test('a browser without registered CSS properties, like Firefox 127, shows the "too old" message', async ({ page }) => {
+  await page.addInitScript(() => Reflect.deleteProperty(CSS, "registerProperty"));
+  await page.goto("/", { waitUntil: "commit" });
+  await expect(page.getByRole("heading")).toHaveText("This browser is too old");
+  await expect(page.getByText("Firefox 128")).toBeInViewport();
+});

@@ -16,7 +16,7 @@ export async function openFour(page: Window, roomCode: string): Promise<Four | n
   const { location } = page;
   const visited = recentTables(localMemory()).find(({ code }) => code === roomCode);
   const keyStarts = seatsToOpen(keyStartsIn(location.search), visited);
-  // Firefox lists its databases only from version 126 on.
+  // Null in a browser without IndexedDB.
   const stored = page.indexedDB?.databases === undefined ? null : await databaseNames();
   if (keyStarts === null || !isOwnFour(roomCode, keyStarts, stored, starterOf(roomCode) !== null)) {
     location.replace(`/r/${roomCode}${location.hash}`);

@@ -3,11 +3,11 @@
  * Chromium never paints a page that was stopped in its head.
  */
 
-/** The three features came with Safari 16.4, Chrome 111 and Firefox 115, in that order. */
+/** The three features came with Safari 16.4, Chrome 111 and Firefox 128, in that order. Tailwind 4 needs these versions. */
 export const BROWSER_CHECK = stopUnless(
-  'self.DecompressionStream && CSS.supports("color", "color-mix(in srgb, red, red)") && [].toSorted',
+  'self.DecompressionStream && CSS.supports("color", "color-mix(in srgb, red, red)") && CSS.registerProperty',
   "This browser is too old",
-  "Roundtable needs Safari 16.4, Chrome 111, Firefox 115, or a later version. On an iPhone or iPad, every browser needs iOS 16.4 or later. Update, or open this link on another device.",
+  "Roundtable needs Safari 16.4, Chrome 111, Firefox 128, or a later version. On an iPhone or iPad, every browser needs iOS 16.4 or later. Update, or open this link on another device.",
 );
 
 /** A sandboxed frame has no origin, and only the server's own origin may load its scripts and workers. */

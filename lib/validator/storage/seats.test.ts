@@ -41,21 +41,6 @@ describe("a validator's IndexedDB store", () => {
     expect((await listSeats("0THER000")).map(({ signingKey }) => signingKey)).toEqual([name.slice(-64)]);
   });
 
-  test("is listed even in a browser without indexedDB.databases", async () => {
-    const databases = IDBFactory.prototype.databases;
-    Reflect.deleteProperty(IDBFactory.prototype, "databases");
-    try {
-      await createSeat(identity, publicKey);
-      expect(await listSeats(identity.roomCode)).toEqual([
-        { name, roomCode: identity.roomCode, signingKey: name.slice(-64) },
-      ]);
-      await deleteSeat(name);
-      expect(await listSeats(identity.roomCode)).toEqual([]);
-    } finally {
-      IDBFactory.prototype.databases = databases;
-    }
-  });
-
   test("cannot be created twice", async () => {
     const store = await createSeat(identity, publicKey);
     await store.write({ voteFloor: 3 });

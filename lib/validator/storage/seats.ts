@@ -4,7 +4,7 @@
  * it.
  */
 
-import { type DBSchema, deleteDB, type IDBPDatabase, openDB } from "idb";
+import { deleteDB, type IDBPDatabase } from "idb";
 import { assert } from "@/lib/base/assert";
 import { type Bytes, toHex } from "@/lib/base/bytes";
 import { STORE_PREFIX, storeNameOf } from "@/lib/base/storeNames";
@@ -19,7 +19,6 @@ import { connect, openConnected, type SeatOptions, type Upgrade } from "./seatDa
 import { type Identity, StorageError } from "./store";
 
 const NAME = new RegExp(`^${STORE_PREFIX}([^/]+)/([0-9a-f]{64})$`);
-const REGISTRY = `${STORE_PREFIX}seats`;
 
 export interface SeatName {
   /** Of the database. */
@@ -44,8 +43,6 @@ export async function createSeat(
   options: SeatOptions = {},
 ): Promise<DurableStore> {
   const name = seatName(identity.roomCode, publicKey);
-  // Registered first: a name without a database is harmless, a database without a name would never be found.
-  if (!canListDatabases()) await register(REGISTRY, name);
   let created = false;
   let refusal: unknown;
   const connecting = connect(name, options, (database, upgrade) => {
@@ -75,9 +72,7 @@ export async function openSeat(name: string, options: SeatOptions = {}): Promise
 
 /** The seats of a room in this browser, or of all rooms. */
 export async function listSeats(roomCode?: string): Promise<readonly SeatName[]> {
-  const names = canListDatabases()
-    ? (await indexedDB.databases()).map(({ name = "" }) => name)
-    : await registered(REGISTRY);
+  const names = (await indexedDB.databases()).map(({ name = "" }) => name);
   return names
     .flatMap((name) => readSeatName(name) ?? [])
     .filter((seat) => roomCode === undefined || seat.roomCode === roomCode);
@@ -123,7 +118,6 @@ export async function deleteSeat(name: string): Promise<void> {
     };
     deleteDB(name, { blocked }).then(resolve, (cause) => reject(new StorageError("failed", String(cause), { cause })));
   }).finally(() => clearTimeout(timeout));
-  if (!canListDatabases()) await unregister(REGISTRY, name);
 }
 
 /** A write takes milliseconds, on a busy disk a few hundred; a tab that needs longer than this is stuck. */
@@ -150,38 +144,5 @@ function fill(
     // `put` throws if a value cannot be cloned (https://w3c.github.io/IndexedDB/#clone).
     onRefused(cause);
     upgrade.abort();
-  }
-}
-
-interface RegistrySchema extends DBSchema {
-  names: { key: string; value: true };
-}
-
-/**
- * A database with the names of all others, for browsers without `indexedDB.databases()` (Firefox before 126).
- * https://developer.mozilla.org/docs/Web/API/IDBFactory/databases
- */
-const canListDatabases = (): boolean => typeof indexedDB.databases === "function";
-
-const registered = (registry: string): Promise<readonly string[]> =>
-  within(registry, (database) => database.getAllKeys("names"));
-
-const register = (registry: string, name: string): Promise<unknown> =>
-  within(registry, (database) => database.put("names", true, name));
-
-const unregister = (registry: string, name: string): Promise<unknown> =>
-  within(registry, (database) => database.delete("names", name));
-
-async function within<T>(
-  registry: string,
-  operation: (database: IDBPDatabase<RegistrySchema>) => Promise<T>,
-): Promise<T> {
-  const database = await openDB<RegistrySchema>(registry, 1, {
-    upgrade: (created) => void created.createObjectStore("names"),
-  });
-  try {
-    return await operation(database);
-  } finally {
-    database.close();
   }
 }
