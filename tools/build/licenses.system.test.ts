@@ -14,6 +14,8 @@ test("the web app's license list covers its bundled libraries and Rust crates, b
   expect(text).toContain("===== The Rust standard library");
   expect(text).toContain(readFileSync(join(ROOT, "node_modules/uplot/LICENSE"), "utf8").trim());
   expect(text).toMatch(/^===== @sqlite\.org\/sqlite-wasm \d.*Apache-2\.0.*Emscripten.*disclaims copyright/ms);
+  expect(text).toContain(readFileSync(join(ROOT, "node_modules/next/dist/compiled/buffer/LICENSE"), "utf8").trim());
+  expect(text).toMatch(/^----- core-js -----\n\nLicense: MIT\nCopyright .* Denis Pushkarev$/m);
 });
 
 test("a bundle's license list covers only the bundled libraries, including a library whose license is in its README", () => {
@@ -25,4 +27,12 @@ test("a bundle's license list covers only the bundled libraries, including a lib
 test("the license list of a pre-bundled package includes the packages bundled inside it", () => {
   const names = namesIn(licensesOf(["node_modules/tar/dist/esm/index.min.js"]));
   expect(names).toEqual(expect.arrayContaining(["tar", "minipass", "minizlib", "yallist"]));
+});
+
+test("a package's entry has the notices of the subfolders that are bundled, and of the code that it has compiled in", () => {
+  const notice = readFileSync(join(ROOT, "node_modules/undici/lib/web/fetch/LICENSE"), "utf8").trim();
+  expect(licensesOf(["node_modules/undici/lib/web/fetch/body.js"])).toContain(notice);
+  const parser = licensesOf(["node_modules/undici/lib/llhttp/llhttp-wasm.js"]);
+  expect(parser).toMatch(/^----- llhttp -----\n\nLicense: MIT\nCopyright .* Fedor Indutny$/m);
+  expect(parser).not.toContain(notice);
 });

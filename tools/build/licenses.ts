@@ -1,6 +1,6 @@
 /** The LICENSES.txt of both packages: the licenses of the npm packages and crates that the bundler has built into them. */
-import { existsSync, readdirSync, readFileSync } from "node:fs";
-import { dirname, join, resolve } from "node:path";
+import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
+import { dirname, join, relative, resolve, sep } from "node:path";
 import { build, type Metafile } from "esbuild";
 import multicall3 from "@/extras/ethereum/chain/multicall3.json" with { type: "json" };
 import { ROOT } from "@/lib/cli/tools";
@@ -27,8 +27,23 @@ const SODIUM_LIBRARY = `===== libsodium =====
 
 License: ISC, whose terms other entries of this file state
 Copyright (c) Frank Denis`;
+/** The MIT-licensed code that a package has copied or compiled in without a license file, by the package's name. */
+const EMBEDDED: Readonly<Record<string, Readonly<Record<string, string>>>> = {
+  next: {
+    "core-js": "2014-2024 Denis Pushkarev",
+    "object-assign": "Sindre Sorhus",
+    "whatwg-fetch": "2014-2016 GitHub, Inc.",
+  },
+  undici: {
+    "formdata-polyfill": "Jimmy Wärting",
+    llhttp: "2018 Fedor Indutny",
+    ws: "2011 Einar Otto Stangvik, 2013 Arnout Kazemier and contributors, 2016 Luigi Pinca and contributors",
+  },
+};
+/** The names of license files. Below a package's root, code can have such a name too. */
+const NOTICE = /^(licen[cs]e|copying|notice)(?!.*\.([cm]?[jt]sx?|json|map)$)|\.(license|legal)\.txt$/i;
 
-/** @param files the bundled files, relative to the repository's root */
+/** @param files the bundled files, relative to the repository's root. A folder stands for all that it contains. */
 export function licensesOf(files: readonly string[]): string {
   const folders = files.flatMap((file) => /^.*node_modules\/(@[^/]+\/)?[^/]+/.exec(file)?.[0] ?? []);
   const all = new Set(folders.map((folder) => resolve(ROOT, folder)));
@@ -44,7 +59,9 @@ export function licensesOf(files: readonly string[]): string {
   if (all.has(installed("sodium-native"))) crates.push(SODIUM_LIBRARY);
   const terms = readText(join(ROOT, "LICENSE")).replace(/^.*?(?=Permission)/s, "");
   const mit = `===== The MIT license, for the entries above that only name it =====\n\n${terms}`;
-  return `${[...new Set([...all].toSorted().map(entryOf)), ...crates, mit].join("\n\n")}\n`;
+  const used = new Set(files.filter((file) => file.includes("node_modules/")).flatMap(foldersOf));
+  const entries = [...all].toSorted().map((folder) => [entryOf(folder), ...innerNotices(folder, used)].join("\n\n"));
+  return `${[...new Set(entries), ...crates, mit].join("\n\n")}\n`;
 }
 
 /** The files of which a bundle has code. */
@@ -94,17 +111,48 @@ function withDependencies(folder: string): readonly string[] {
 /** @throws if the package has neither a license text nor the MIT license */
 function entryOf(folder: string): string {
   const { name, version, license, author } = manifestOf(folder);
-  const read = (pattern: RegExp): readonly string[] =>
-    readdirSync(folder, { withFileTypes: true })
-      .filter((entry) => entry.isFile() && pattern.test(entry.name))
-      .map((entry) => readText(join(folder, entry.name)));
+  const read = (pattern: RegExp): readonly string[] => filesIn(folder, pattern).map(readText);
   const text =
-    read(/^(licen[cs]e|copying|notice)/i).join("\n\n") ||
+    read(NOTICE).join("\n\n") ||
     (name === SQLITE ? sqliteNotice() : /^#+ *licen[cs]e\b.*Permission.*/ims.exec(read(/^readme/i).join())?.[0]);
   if (!text && license !== "MIT") throw new Error(`The bundled package ${name} has no license text.`);
   const facts = [`License: ${license}`, ...(author ? [`Author: ${author.name ?? author}`] : [])].join("\n");
   return `===== ${name} ${version} =====\n\n${[facts, text].filter(Boolean).join("\n\n")}`;
 }
+
+/** The subfolders of its package that contain a bundled file, or that a bundled package contains. */
+function foldersOf(file: string): readonly string[] {
+  const path = resolve(ROOT, file);
+  if (statSync(path, { throwIfNoEntry: false })?.isDirectory())
+    return readdirSync(path, { recursive: true, withFileTypes: true })
+      .filter((entry) => entry.isDirectory())
+      .map((entry) => join(entry.parentPath, entry.name));
+  const folders: string[] = [];
+  for (let folder = dirname(path); folder.includes("node_modules"); folder = dirname(folder)) folders.push(folder);
+  return folders;
+}
+
+/** The notices of others' code within a package. Files with the same text share one notice. */
+function innerNotices(folder: string, used: ReadonlySet<string>): readonly string[] {
+  const nameOf = (path: string): string => relative(folder, path).replaceAll(sep, "/");
+  const inner = [...used].filter((it) => it.startsWith(folder + sep) && !nameOf(it).includes("node_modules"));
+  const names = new Map<string, readonly string[]>();
+  for (const path of inner.toSorted().flatMap((it) => filesIn(it, NOTICE))) {
+    const text = readText(path);
+    names.set(text, [...(names.get(text) ?? []), nameOf(path)]);
+  }
+  for (const known of ["", ...filesIn(folder, NOTICE).map(readText)]) names.delete(known);
+  const embedded = Object.entries(EMBEDDED[manifestOf(folder).name] ?? {});
+  return [
+    ...Array.from(names, ([text, paths]) => `----- ${paths.join(", ")} -----\n\n${text}`),
+    ...embedded.map(([name, holders]) => `----- ${name} -----\n\nLicense: MIT\nCopyright (c) ${holders}`),
+  ];
+}
+
+const filesIn = (folder: string, pattern: RegExp): readonly string[] =>
+  readdirSync(folder, { withFileTypes: true })
+    .filter((entry) => entry.isFile() && pattern.test(entry.name))
+    .map((entry) => join(folder, entry.name));
 
 /** The npm package has no license file. The notice for the two files that the page serves stands at the top of the module. */
 function sqliteNotice(): string | undefined {
