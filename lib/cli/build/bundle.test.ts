@@ -36,6 +36,7 @@ const INDIFFERENT: readonly (readonly [string, () => void])[] = [
     () => utimesSync(join(root, "lib/base/bytes.ts"), 2_000_000_000, 2_000_000_000),
   ],
   ["a new test file", () => write("lib/base/bytes.test.ts", "")],
+  ["the cache of a type check", () => write("lib/tsconfig.core.tsbuildinfo", "{}")],
   ["a file outside the sources", () => write("README.md", "")],
 ];
 

@@ -58,12 +58,12 @@ export const isBundleFresh = (): boolean => IS_PACKAGE || builtFingerprint() ===
 /** The fingerprint of the sources of a checkout's build; null without a finished build. */
 export const builtFingerprint = (): string | null => (existsSync(STAMP) ? readFileSync(STAMP, "utf8") : null);
 
-/** SHA-256 of the file names and contents, in hexadecimal. Test files are skipped because they are not bundled. */
+/** SHA-256 of the file names and contents, in hexadecimal. Tests and the type check's caches are skipped because they are not bundled. */
 export function sourcesFingerprint(root: string): string {
   const hash = createHash("sha256");
   for (const path of SOURCES.flatMap((source) => filesUnder(join(root, source)))) {
     const name = relative(root, path).split(sep).join("/");
-    if (/\.test\.tsx?$/.test(name)) continue;
+    if (/\.(test\.tsx?|tsbuildinfo)$/.test(name)) continue;
     const content = readFileSync(path);
     hash.update(`${name}\0${content.length}\0`).update(content);
   }
