@@ -23,7 +23,7 @@ test("a gateway with a wrong network ID names that cause to its readiness check 
     settings: settings.value,
     directory: null,
     emit: () => undefined,
-    report: console.error,
+    report: (error) => expect.unreachable(String(error)),
   });
   onTestFinished(() => gateway.close());
   const networkId = "ab".repeat(32) as NetworkId;
