@@ -42,8 +42,17 @@ export interface RequestHead {
   readonly socket?: { readonly remoteAddress?: string | undefined };
 }
 
+/** A request that came over a table's socket (readSockets.ts). */
+export interface SocketRequest {
+  readonly head: RequestHead;
+  disconnect(): void;
+}
+
+const socketRequestOf = (context: Context): SocketRequest | undefined => context.env?.socketRequest;
+
 export const headOf = (context: Context): RequestHead =>
-  connectionOf(context)?.incoming ?? { method: context.req.method, headers: context.req.header() };
+  connectionOf(context)?.incoming ??
+  socketRequestOf(context)?.head ?? { method: context.req.method, headers: context.req.header() };
 
 /** The reader of a response that is written without the router. */
 export function readerOn(own: Pick<Reader, "client" | "memory"> & { readonly response: ServerResponse }): Reader {
@@ -94,7 +103,7 @@ export function createLimits(
         client: clientOf({ address: addressOf(request), key }),
         signal: context.req.raw.signal,
         memory,
-        disconnect: () => void response?.destroy(),
+        disconnect: socketRequestOf(context)?.disconnect ?? (() => void response?.destroy()),
       };
     },
     callerOf(request) {

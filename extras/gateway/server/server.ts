@@ -7,7 +7,7 @@ import { L1_PATH, RPC_PATH, replyToL1, replyToRpc } from "@/extras/gateway/ether
 import { createRpcSockets, STOPPING_REFUSAL } from "@/extras/gateway/ethereum/rpcSockets";
 import { refuse } from "@/extras/gateway/problems";
 import { deferContinue } from "@/lib/server/http/body";
-import { isL1Url, isRpcUrl, rpcTableIn } from "@/lib/server/http/gatewayLink";
+import { isL1Url, isRpcUrl, rpcTableIn, socketTableIn } from "@/lib/server/http/gatewayLink";
 import { trackResponses, waitUpTo } from "@/lib/server/http/openResponses";
 import { afterEarlierResponses } from "@/lib/server/http/pipelined";
 import { refuseSocket } from "@/lib/server/http/rawSocket";
@@ -20,6 +20,7 @@ import { createApp } from "./app";
 import { type Borrower, createBorrower } from "./borrower";
 import { BASE_PATH, problemReply } from "./endpoint";
 import { createGatewayHostCheck } from "./hostCheck";
+import { createReadSockets } from "./readSockets";
 import { targetOf } from "./submitRoutes";
 import { type DirectRoute, replyToSubmit, serveDirectly } from "./submitting";
 
@@ -50,7 +51,8 @@ const isOwn = (url: string): boolean => !/^\/api\/(events|remotes)\b/.test(url);
 
 /** @throws where it cannot listen */
 export async function listen(deps: AppDeps): Promise<GatewayServer> {
-  const route = getRequestListener(createApp(deps).fetch, {
+  const app = createApp(deps);
+  const route = getRequestListener(app.fetch, {
     // `Request` and `Response` of the process stay Node's own: the observers use them.
     overrideGlobalObjects: false,
     // It closes a connection that its response has declared open; `discardUnread` does the job instead.
@@ -79,11 +81,14 @@ export async function listen(deps: AppDeps): Promise<GatewayServer> {
   const { borrow, passesBack, passesHandshakeBack } = createBorrower(server);
   const responses = trackResponses(server);
   const sockets = createRpcSockets(deps);
+  const readSockets = createReadSockets(deps, app);
+  const areSocketsIdle = () => sockets.isIdle() && readSockets.isIdle();
   const foreignHost = createGatewayHostCheck(server, deps.settings);
   server.on("upgrade", (request, socket, head) => {
     if (passesHandshakeBack(request, socket, head)) return;
     const badHost = foreignHost(request);
-    if (badHost === undefined) return void sockets.upgrade(request, socket, head);
+    const taker = socketTableIn(request.url ?? "") === undefined ? sockets : readSockets;
+    if (badHost === undefined) return void taker.upgrade(request, socket, head);
     socket.on("error", () => socket.destroy());
     refuseSocket(socket, problemReply(refuse("foreign-origin", badHost.detail)));
   });
@@ -97,6 +102,7 @@ export async function listen(deps: AppDeps): Promise<GatewayServer> {
     server.close();
     server.closeAllConnections();
     sockets.close();
+    readSockets.close();
   }
   return {
     port,
@@ -106,12 +112,13 @@ export async function listen(deps: AppDeps): Promise<GatewayServer> {
       isStopping = true;
       responses.endKeepAlive();
       sockets.refuseNew();
+      readSockets.refuseNew();
       // A devnet's hanging requests would never be answered.
       if (deps.failing?.outages.current() === "hang") deps.failing.outages.set("refuse");
     },
-    isIdle: () => sockets.isIdle() && responses.areSent((url) => isOwn(url) && !url.includes("/stream/")),
+    isIdle: () => areSocketsIdle() && responses.areSent((url) => isOwn(url) && !url.includes("/stream/")),
     async finish() {
-      await waitUpTo(FINISH_MS, () => sockets.isIdle() && responses.areSent(isOwn));
+      await waitUpTo(FINISH_MS, () => areSocketsIdle() && responses.areSent(isOwn));
       await sockets.sayGoodbye();
       close();
     },

@@ -290,7 +290,7 @@ function onHead(response: ServerResponse, run: () => void): void {
   }) as typeof response.writeHead;
 }
 
-/** The only upgrades are WebSockets: to the relay, to a table's JSON-RPC endpoint, and for hot reloading. */
+/** The only upgrades are WebSockets: to the relay, to the gateway, and for hot reloading. */
 async function upgrade(front: Front, handshake: Handshake): Promise<void> {
   const { request, socket } = handshake;
   const { gateway } = front.hub;

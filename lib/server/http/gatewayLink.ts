@@ -88,6 +88,10 @@ export const RPC_COST = 1 / 20;
 /** Whether a WebSocket to this URL reaches a JSON-RPC endpoint. */
 export const isRpcSocketUrl = (url: string): boolean => rpcTableIn(url) !== null || ALIASED.test(url) || BARE.test(url);
 
+/** For the URL of a table's socket, the table's path with a slash at its end; undefined for any other URL. */
+export const socketTableIn = (url: string): string | undefined =>
+  /^(\/api\/v1\/tables\/[\w-]+\/)socket$/.exec(url)?.[1];
+
 /** Roughly the time that it takes to restart a gateway that has exited. */
 const BACK_MS = 2_000;
 export const GATEWAY_DOWN = refuse("gateway-down", "the gateway is not running; try again later", {

@@ -1,7 +1,7 @@
 /** The settings of Node's HTTP server that the web server and the gateway share. */
 import { IncomingMessage, type ServerOptions } from "node:http";
 import { relayRoomIn } from "@/lib/network/signaling/relayPacket";
-import { isRpcSocketUrl } from "./gatewayLink";
+import { isRpcSocketUrl, socketTableIn } from "./gatewayLink";
 import { noteArrival } from "./timeouts";
 
 /**
@@ -15,7 +15,7 @@ class UpgradingOnlySockets extends IncomingMessage {
   set upgrade(_offered: boolean) {}
 
   protected isSocketUrl(url: string): boolean {
-    return isRpcSocketUrl(url) || relayRoomIn(url) !== null;
+    return isRpcSocketUrl(url) || socketTableIn(url) !== undefined || relayRoomIn(url) !== null;
   }
 
   /** The parser pushes null after the request's last byte, also if nothing reads the body. */
