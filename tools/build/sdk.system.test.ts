@@ -283,3 +283,19 @@ test("the types of roundtable/sdk/viem compile without skipLibCheck", async () =
   );
   expect(findings).toBeNull();
 });
+
+test("require gets the module that import gets, and a loader without ES modules gets a working copy", async () => {
+  const program = `const sdk = require("roundtable/sdk");
+    const { getChain } = require("roundtable/sdk/viem");
+    Promise.all([import("roundtable/sdk"), getChain("nowhere").catch((error) => error), sdk.createClient(process.argv[1]).submitSealed("a")])
+      .then(([imported, error, { id }]) => {
+        console.log(imported.RoundtableError === sdk.RoundtableError, error instanceof sdk.RoundtableError, id.length);
+        process.exit();
+      });`;
+  const printed = async (...flags: readonly string[]) =>
+    (await run(process.execPath, [...flags, "-e", program, await newSealingTable()], { cwd: home })).stdout;
+  expect([await printed(), await printed("--no-experimental-require-module")]).toEqual([
+    "true true 64\n",
+    "false true 64\n",
+  ]);
+});

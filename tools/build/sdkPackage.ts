@@ -4,13 +4,14 @@
  * the WebAssembly for envelopes. The first module imports it with the first envelope, and uses JavaScript if it is missing.
  * The verifying transport imports a fourth file with its first read, and a fifth, which has the EVM, with its first call.
  * Only a chain with a Layer 1 loads the last two files. The package roundtable exports the same files as `roundtable/sdk`.
+ * Each file has a copy in CommonJS, for loaders that cannot `require` an ES module, such as Jest's.
  */
 
-import { copyFileSync, mkdtempSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { gzipSync } from "node:zlib";
-import { build, type Plugin } from "esbuild";
+import { build, type Plugin, transform } from "esbuild";
 import { removeTreeSync } from "@/lib/base/files/rename";
 import { VERSION } from "@/lib/base/version";
 import { tarballOf } from "@/lib/cli/build/offers";
@@ -47,8 +48,11 @@ export async function buildSdk(folder: string): Promise<Buffer> {
   writeFileSync(join(folder, "LICENSES.txt"), licensesOf(bundled.flat()));
   for (const [name, text] of declarations(["extras/sdk/index.ts", "extras/sdk/ethereum/viem.ts"], TYPE_IMPORTS))
     writeFileSync(join(folder, `${name}.d.ts`), text);
-  // Node can `require` an ES module, but TypeScript's node16 mode does not let a CommonJS file use that module's types.
-  copyFileSync(join(folder, "index.d.ts"), join(folder, "index.d.cts"));
+  // TypeScript's node16 mode does not let a CommonJS file use the types of an ES module.
+  for (const name of ["index", "viem"]) {
+    const types = readFileSync(join(folder, `${name}.d.ts`), "utf8");
+    writeFileSync(join(folder, `${name}.d.cts`), types.replaceAll('"./index.js"', '"./index.cjs"'));
+  }
   writeFileSync(join(folder, "package.json"), `${JSON.stringify(manifest(), null, 2)}\n`);
   writeFileSync(join(folder, "README.md"), manual());
   writeFileSync(join(folder, "LICENSE"), readFileSync(resolve(ROOT, "LICENSE")));
@@ -93,8 +97,25 @@ async function buildModule(folder: string, file: string, entry: string): Promise
     legalComments: "eof",
     logLevel: "warning",
   });
+  await copyAsCommonJs(join(folder, file));
   return bundledIn(metafile);
 }
+
+async function copyAsCommonJs(path: string): Promise<void> {
+  const source = readFileSync(path, "utf8").replace(/("\.\/\w+)\.mjs"/g, '$1.cjs"');
+  const options = { format: "cjs", minify: true, lineLimit: 800, legalComments: "eof" } as const;
+  const { code } = await transform(source, { ...options, supported: { "dynamic-import": false } });
+  writeFileSync(path.replace(/mjs$/, "cjs"), code);
+}
+
+/** Where `require` can load an ES module, it gets the one that `import` gets, so that a program has one error class. */
+const exportOf = (name: string) => ({
+  types: { require: `./${name}.d.cts`, default: `./${name}.d.ts` },
+  "module-sync": `./${name}.mjs`,
+  module: `./${name}.mjs`,
+  require: `./${name}.cjs`,
+  default: `./${name}.mjs`,
+});
 
 function manifest(): object {
   const { description, license } = JSON.parse(readFileSync(resolve(ROOT, "package.json"), "utf8")) as Readonly<
@@ -107,15 +128,12 @@ function manifest(): object {
     license,
     type: "module",
     engines: { node: ">=20" },
-    exports: {
-      ".": { types: { require: "./index.d.cts", default: "./index.d.ts" }, default: "./index.mjs" },
-      "./viem": { types: "./viem.d.ts", default: "./viem.mjs" },
-    },
+    exports: { ".": exportOf("index"), "./viem": exportOf("viem") },
     peerDependencies: { viem: "^2.58.0" },
     peerDependenciesMeta: { viem: { optional: true } },
     types: "./index.d.ts",
     sideEffects: false,
-    files: [...Object.keys(MODULES), "index.d.ts", "index.d.cts", "viem.d.ts", "LICENSES.txt"],
+    files: ["*.mjs", "*.cjs", "*.d.ts", "*.d.cts", "LICENSES.txt"],
   };
 }
 
