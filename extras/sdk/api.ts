@@ -322,8 +322,8 @@ export interface Client {
   ): Promise<readonly (Submitted | RoundtableFault)[]>;
   /**
    * Waits until a transaction is final, then verifies its receipt. The gateway holds the request until then. If it
-   * cannot, the client polls, at first after 100 ms and later once a second. A held request keeps a connection, so at most
-   * 128 calls of a program are held at a time, or one in a browser, and the others poll. On failure, the promise rejects with a `RoundtableError` whose `code` is listed below.
+   * cannot, the client polls, at first after 100 ms and later once a second. At most
+   * 128 calls of a program are held at a time, and the others poll. On failure, the promise rejects with a `RoundtableError` whose `code` is listed below.
    *
    * @example
    * const receipt = await client.waitForReceipt({ id, timeoutMs: 30_000 });

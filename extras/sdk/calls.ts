@@ -18,9 +18,11 @@ export function createCalls(): Calls {
   let running = 0;
   /** Whether an aborted call may have left shared work behind. */
   let isAbandoned = false;
-  let ending: ReturnType<typeof setTimeout> | undefined;
+  let started = 0;
 
-  function end(): void {
+  /** @param before how many calls had started when the last one ended. A timer is not cleared by another caller (turns.ts). */
+  function end(before: number): void {
+    if (started !== before) return;
     isAbandoned = false;
     shared.abort();
   }
@@ -28,7 +30,7 @@ export function createCalls(): Calls {
   return {
     async run(options, task) {
       const signal = signalOf(options);
-      clearTimeout(ending);
+      started++;
       if (shared.signal.aborted) shared = new AbortController();
       running++;
       try {
@@ -36,7 +38,7 @@ export function createCalls(): Calls {
       } finally {
         isAbandoned ||= signal?.aborted === true;
         // In a task of its own, the shared work has failed completely before a new call can join it.
-        if (--running === 0 && isAbandoned) ending = setTimeout(end, 0);
+        if (--running === 0 && isAbandoned) setTimeout(end, 0, started);
       }
     },
     shared: () => shared.signal,

@@ -9,7 +9,7 @@ import { KEPT_MS } from "./currentSet";
 import { RoundtableError } from "./error";
 import { createOutbox } from "./outbox";
 import { malformed } from "./refusals";
-import { once, pause, whileStale } from "./retry";
+import { pause, whileStale } from "./retry";
 import { openBlocks } from "./sealed/opening";
 import { createSender, type Sender } from "./sealed/sender";
 import { createWaitForOpening } from "./sealed/waitForOpening";
@@ -17,6 +17,7 @@ import { watchOpened } from "./sealed/watchOpened";
 import { submissionOf, submitMany, submitOne, transactionOf } from "./submit";
 import { type OpenTable, tableView } from "./table";
 import { createTransactions } from "./transactions";
+import { createShared, once } from "./turns";
 import type { Table } from "./values";
 import { watch } from "./watch";
 
@@ -41,15 +42,12 @@ export function createClient(options: ClientOptions): Client {
     );
   }
   let amendedAtMs = 0;
-  let amending: Promise<unknown> | null = null;
+  const amending = createShared<unknown>();
   async function getTable(): Promise<Table> {
     const opened = await open();
     // A program may call this for every block. The clock may have been set back.
     if (Math.abs(Date.now() - amendedAtMs) > KEPT_MS) {
-      amending ??= opened.lineage.amended().finally(() => {
-        amending = null;
-      });
-      await amending;
+      await amending(opened.lineage.amended);
       amendedAtMs = Date.now();
     }
     return tableView(opened);

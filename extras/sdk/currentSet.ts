@@ -7,6 +7,7 @@ import type { ChainConfig } from "@/lib/protocol/chain/genesis";
 import { stale } from "./refusals";
 import { hasCode, whileStale } from "./retry";
 import type { OpenTable } from "./table";
+import { createShared } from "./turns";
 
 export interface CurrentSetDeps extends OpenTable {
   readonly timeoutMs: number;
@@ -23,25 +24,17 @@ export const defaultAgeMs = ({ roundMs }: ChainConfig["params"]): number => 120_
 
 /** The returned function takes the hash of a set that is known to have been replaced, if there is one. */
 export function createCurrentSet(deps: CurrentSetDeps): (former?: ChainConfig["setHash"]) => Promise<ChainConfig> {
-  let kept: Promise<ChainConfig> | null = null;
+  const share = createShared<ChainConfig>();
   let known: { readonly set: ChainConfig; readonly atMs: number } | null = null;
   async function refresh(): Promise<ChainConfig> {
-    try {
-      const set = await whileStale(deps.timeoutMs, () => readSet(deps), deps.onRetry, deps.transport.pause);
-      known = { set, atMs: Date.now() };
-      return set;
-    } catch (error) {
-      kept = null;
-      throw error;
-    }
+    const set = await whileStale(deps.timeoutMs, () => readSet(deps), deps.onRetry, deps.transport.pause);
+    known = { set, atMs: Date.now() };
+    return set;
   }
   return (former) => {
     // The clock may have been set back.
-    if (known !== null && (Math.abs(Date.now() - known.atMs) > KEPT_MS || known.set.setHash === former))
-      [kept, known] = [null, null];
-    // Concurrent callers wait for the same promise, so they go on in the order of their calls.
-    kept ??= refresh();
-    return kept;
+    if (known !== null && (Math.abs(Date.now() - known.atMs) > KEPT_MS || known.set.setHash === former)) known = null;
+    return known === null ? share(refresh) : Promise.resolve(known.set);
   };
 }
 

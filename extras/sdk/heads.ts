@@ -3,7 +3,6 @@
  * neither take back what was final nor show two programs two chains unnoticed.
  */
 import { fromHex } from "@/lib/base/bytes";
-import { createSerialQueue } from "@/lib/base/serialQueue";
 import type { FinalityCertificate } from "@/lib/protocol/chain/certificate";
 import type { ChainConfig } from "@/lib/protocol/chain/genesis";
 import { blockIdOf, type Header } from "@/lib/protocol/chain/header";
@@ -17,6 +16,7 @@ import { notProven, stale } from "./refusals";
 import { consistencyForm, headForm, read } from "./responses";
 import { hasCode } from "./retry";
 import type { Transport } from "./transport";
+import { createTurns } from "./turns";
 import type { Checkpoint, Head } from "./values";
 
 export interface Growth {
@@ -55,7 +55,7 @@ export interface HeadsDeps {
 export function createHeads({ transport, prover, lineage, table, linked, known, store }: HeadsDeps): Heads {
   let last = known;
   // Two calls at once must not compare with the same head and keep the older one.
-  const queue = createSerialQueue();
+  const queue = createTurns();
 
   async function advance(own: Transport): Promise<Growth> {
     const older = last;

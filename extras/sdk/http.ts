@@ -8,6 +8,7 @@ import { retryAfterOf } from "@/lib/base/retryAfter";
 import { RoundtableError } from "./error";
 import { notProven } from "./refusals";
 import { withWait } from "./retry";
+import type { Carrier } from "./socket";
 
 export interface HttpRequest {
   readonly address: string;
@@ -16,6 +17,8 @@ export interface HttpRequest {
   /** JSON, which makes the request a POST. */
   readonly body?: string | undefined;
   readonly signal: AbortSignal;
+  /** Takes the place of `fetch`. */
+  readonly carrier?: Carrier | undefined;
 }
 
 /** Resolves to a response with a status of success. @throws RoundtableError */
@@ -30,17 +33,27 @@ export async function exchange(request: HttpRequest): Promise<Response> {
   throw await errorOf(second, request.address);
 }
 
-async function reach({ address, credentials, accept, body, signal }: HttpRequest): Promise<Response> {
+async function reach({ address, credentials, accept, body, signal, carrier }: HttpRequest): Promise<Response> {
   const headers = { ...credentials, accept, ...(body === undefined ? {} : { "content-type": "application/json" }) };
   const method = body === undefined ? "GET" : "POST";
   // `fetch` keeps `Authorization` from other origins, but would hand them this header. Such a redirect is an error.
   const redirect = "x-api-key" in credentials ? "manual" : "follow";
   try {
+    if (carrier !== undefined) return await carrier(address, signal);
     // `no-store` bypasses the browser's cache, and asks shared caches for a fresh response.
     return await fetch(address, { method, headers, body: body ?? null, signal, redirect, cache: "no-store" });
   } catch (error) {
-    throw unreachable(address, error);
+    throw signal.aborted || isNetworkFailure(error) ? unreachable(address, error) : error;
   }
+}
+
+/**
+ * The standard's failure is a TypeError, which under Jest is of another realm. Bun and node-fetch add `errno`, and Cloudflare
+ * `retryable`. A framework may throw other exceptions from `fetch` and expect them back, as Next.js does to find dynamic pages.
+ */
+function isNetworkFailure(error: unknown): boolean {
+  const { name, errno, retryable } = Object(error);
+  return name === "TypeError" || errno !== undefined || retryable === true;
 }
 
 /**

@@ -3,7 +3,6 @@
  * of the newest validator set that this client has seen at work, and the block is not below the one that the table's link
  * names. Any other block must be an ancestor of a trusted block, which is shown by the chain of parent ids.
  */
-import { createSerialQueue } from "@/lib/base/serialQueue";
 import type { FinalityCertificate } from "@/lib/protocol/chain/certificate";
 import type { Header } from "@/lib/protocol/chain/header";
 import type { BlockId } from "@/lib/protocol/chain/ids";
@@ -12,6 +11,7 @@ import { type BlockIds, headersAt, walkDown } from "./ancestors";
 import { RoundtableError } from "./error";
 import type { Prover } from "./prover";
 import type { Transport } from "./transport";
+import { createTurns } from "./turns";
 import type { Checkpoint } from "./values";
 
 export type TrustedBlock = Pick<Checkpoint, "height" | "blockId" | "seats">;
@@ -38,7 +38,7 @@ export function createLineage(transport: Transport, prover: Prover): Lineage {
   const marks: BlockIds = new Map();
   /** The ids of the page that was walked last, since most readers ask for the next height next. */
   let page: BlockIds = new Map();
-  const queue = createSerialQueue();
+  const queue = createTurns();
 
   async function trust(block: TrustedBlock): Promise<void> {
     const set = await prover.setAfter(block);

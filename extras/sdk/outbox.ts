@@ -1,6 +1,7 @@
 /**
  * Hands transactions to the gateway in the order of the calls, one request at a time. A transaction that must be sent
  * again stays at the front, so that no later one overtakes it. Sending twice is harmless: equal transactions count once.
+ * The first call in the queue makes the requests until it has its outcomes, and then the next call does (turns.ts).
  */
 
 import { toHex } from "@/lib/base/bytes";
@@ -9,7 +10,7 @@ import type { ChainConfig } from "@/lib/protocol/chain/genesis";
 import type { Transaction } from "@/lib/protocol/chain/transaction";
 import { txIdOf } from "@/lib/protocol/chain/transaction";
 import { lastSet } from "@/lib/protocol/lightClient/sets";
-import { aborted, onAbort, throwIfAborted } from "./abort";
+import { onAbort, untilAborted } from "./abort";
 import { RoundtableError } from "./error";
 import type { Lineage } from "./lineage";
 import { notProven } from "./refusals";
@@ -17,6 +18,7 @@ import type { BatchResult } from "./responses";
 import { batchForm, read, submittedForm } from "./responses";
 import { hasCode, pause, waitAfter, withWait } from "./retry";
 import type { Transport } from "./transport";
+import { createLine, type Place } from "./turns";
 import type { RoundtableFault, Submitted } from "./values";
 
 export type Outcome = Submitted | RoundtableFault;
@@ -45,7 +47,7 @@ interface Call {
   readonly signal: AbortSignal | undefined;
   startedMs: number;
   readonly outcomes: Outcome[];
-  /** Transactions without an outcome. */
+  /** Transactions without an outcome; 0 after a failure too. */
   open: number;
   done(outcomes: readonly Outcome[]): void;
   fail(error: unknown): void;
@@ -63,6 +65,12 @@ interface State extends OutboxDeps {
   refused: number;
   /** Learned from status 413, and kept. */
   charsMax: number;
+  /** The attempts in a row of which the gateway took nothing. */
+  failed: number;
+  /** Learned from lost requests, and kept until the queue is empty. */
+  lostCharsMax: number;
+  /** No request is made before this time. */
+  resumeAtMs: number;
   /** When a transaction last got its outcome from the gateway. */
   progressMs: number;
   /** Ends the current request or pause, when every call in the queue has been aborted. */
@@ -80,77 +88,91 @@ export function createOutbox(deps: OutboxDeps): Outbox {
     queue: [],
     refused: 0,
     charsMax: BATCH_CHARS_MAX,
+    failed: 0,
+    lostCharsMax: BATCH_CHARS_MAX,
+    resumeAtMs: 0,
     progressMs: 0,
     attempt: new AbortController(),
   };
-  let isSending = false;
-  async function run(): Promise<void> {
-    // Calls that are made together share a request.
-    await Promise.resolve();
-    // The caller's `onRetry` may throw, and no call may then be left waiting.
-    while (state.queue.length > 0) await drain(state).catch((error: unknown) => giveUp(state, () => true, error));
-    isSending = false;
-  }
+  const enter = createLine();
   return {
-    send(txs, isSingle, signal) {
-      let unlisten: (() => void) | undefined;
-      return new Promise<readonly Outcome[]>((done, fail) => {
-        throwIfAborted(signal);
-        if (txs.length === 0) return done([]);
-        unlisten = onAbort(signal, () => {
-          fail(aborted(signal as AbortSignal));
-          if (!state.attempt.signal.aborted && state.queue.every(isAborted)) state.attempt.abort();
-        });
-        const call = { isSingle, signal, startedMs: Date.now(), outcomes: [], open: txs.length, done, fail };
-        // Sealing the payloads of concurrent calls can take seconds. The calls must still run out of time together, or a
-        // later one would overtake those that have failed.
-        queueMicrotask(() => {
-          call.startedMs = Date.now();
-        });
-        for (const [at, tx] of txs.entries()) state.queue.push({ call, at, tx });
-        if (isSending) return;
-        isSending = true;
-        void run();
-      }).finally(() => unlisten?.());
-    },
+    send: (txs, isSingle, signal) =>
+      untilAborted(signal, async () => (txs.length === 0 ? [] : send(state, enter(), txs, isSingle, signal))),
   };
 }
 
-async function drain(state: State): Promise<void> {
-  let [failed, lostCharsMax] = [0, BATCH_CHARS_MAX];
-  for (dropAborted(state); state.queue[0] !== undefined; dropAborted(state)) {
-    const { call } = state.queue[0];
-    const { signal } = state.attempt;
-    const first = nextBatch(state);
-    const txs = first.slice(0, fitting(first, Math.min(state.charsMax, lostCharsMax)));
-    const untilMs = Math.max(deadlineOf(state, call), Date.now() + Math.min(state.timeoutMs, ATTEMPT_MS_MIN));
-    const { progressMs } = state;
-    const error = await postBatch(
-      { table: state.table, transport: state.transport.until(signal) },
-      txs,
-      call.isSingle && txs.length === 1,
-      untilMs,
-    ).then(
-      (results) => settleBatch(state, results),
-      (thrown: unknown) => thrown,
-    );
-    // The pauses grow only while the gateway takes nothing.
-    if (error === null || state.progressMs > progressMs) failed = 0;
-    if (error === null || signal.aborted) continue;
-    if (!hasCode(error, "body-too-large")) {
-      // Some proxies close the connection on a large body, or time out on it, instead of answering 413.
-      if (hasCode(error, "unreachable")) lostCharsMax = Math.max(LOST_CHARS_MIN, charsOf(txs) / 2);
-      await waitOrGiveUp(state, txs.length, error, failed++);
-    } else if (txs.length > 1) state.charsMax = charsOf(txs) / 2;
-    else settleBatch(state, [{ code: error.code, detail: error.detail, retryable: false, retryAfterMs: null }]);
+async function send(
+  state: State,
+  place: Place,
+  txs: readonly Transaction[],
+  isSingle: boolean,
+  signal: AbortSignal | undefined,
+): Promise<readonly Outcome[]> {
+  const call: Call = { isSingle, signal, startedMs: Date.now(), outcomes: [], open: txs.length, done() {}, fail() {} };
+  const ended = new Promise<readonly Outcome[]>((done, fail) => Object.assign(call, { done, fail }));
+  const unlisten = onAbort(signal, () => {
+    call.done([]);
+    if (!state.attempt.signal.aborted && state.queue.every(isAborted)) state.attempt.abort();
+  });
+  if (state.queue.every(isAborted)) [state.failed, state.lostCharsMax] = [0, BATCH_CHARS_MAX];
+  for (const [at, tx] of txs.entries()) state.queue.push({ call, at, tx });
+  // Sealing the payloads of concurrent calls can take seconds. The calls must still run out of time together, or a
+  // later one would overtake those that have failed.
+  queueMicrotask(() => {
+    call.startedMs = Date.now();
+  });
+  try {
+    // Calls that are made together share a request, because even the first one waits here.
+    await Promise.race([place.turn, ended]);
+    while (place.hasTurn() && call.open > 0 && !signal?.aborted)
+      // The caller's `onRetry` may throw, and no call may then be left waiting.
+      await attempt(state, place).catch((error: unknown) => giveUp(state, () => true, error));
+    return await ended;
+  } finally {
+    unlisten();
+    place.leave();
   }
+}
+
+/** One request with the first transactions of the queue, and the pause after it, if it has failed. */
+async function attempt(state: State, place: Place): Promise<void> {
+  // Each attempt has its own, because in a Cloudflare Worker a controller belongs to the request that created it.
+  state.attempt = new AbortController();
+  dropAborted(state);
+  const { call } = state.queue[0] as Entry;
+  const { signal } = state.attempt;
+  const waitMs = state.resumeAtMs - Date.now();
+  state.resumeAtMs = 0;
+  if (waitMs > 0) return pause(waitMs, signal);
+  const first = nextBatch(state);
+  const txs = first.slice(0, fitting(first, Math.min(state.charsMax, state.lostCharsMax)));
+  const untilMs = Math.max(deadlineOf(state, call), Date.now() + Math.min(state.timeoutMs, ATTEMPT_MS_MIN));
+  const { progressMs } = state;
+  const error = await postBatch(
+    { table: state.table, transport: state.transport.until(signal) },
+    txs,
+    call.isSingle && txs.length === 1,
+    untilMs,
+  ).then(
+    // A call that was taken for gone must not match its results with a queue that has moved on.
+    (results) => (place.hasTurn() ? settleBatch(state, results) : null),
+    (thrown: unknown) => thrown,
+  );
+  // The pauses grow only while the gateway takes nothing.
+  if (error === null || state.progressMs > progressMs) state.failed = 0;
+  if (error === null || signal.aborted || !place.hasTurn()) return;
+  if (!hasCode(error, "body-too-large")) {
+    // Some proxies close the connection on a large body, or time out on it, instead of answering 413.
+    if (hasCode(error, "unreachable")) state.lostCharsMax = Math.max(LOST_CHARS_MIN, charsOf(txs) / 2);
+    await waitOrGiveUp(state, txs.length, error, state.failed++);
+  } else if (txs.length > 1) state.charsMax = charsOf(txs) / 2;
+  else settleBatch(state, [{ code: error.code, detail: error.detail, retryable: false, retryAfterMs: null }]);
 }
 
 const isAborted = ({ call }: Entry): boolean => call.signal?.aborted === true;
 
 /** Only between two requests, because results are matched with the queue by position. */
 function dropAborted(state: State): void {
-  if (state.attempt.signal.aborted) state.attempt = new AbortController();
   if (!state.queue.some(isAborted)) return;
   state.refused -= state.queue.slice(0, state.refused).filter(isAborted).length;
   state.queue = state.queue.filter((entry) => !isAborted(entry));
@@ -208,7 +230,7 @@ async function waitOrGiveUp(state: State, sent: number, error: unknown, failed: 
   const endMs = Math.max(untilMs, Date.now() + (hasTime ? 0 : waitMs)) + ATTEMPT_MS_MIN;
   giveUp(state, (call) => deadlineOf(state, call) <= endMs, error);
   // The calls that have time for the wait go on after it.
-  if (!hasTime && state.queue.length > 0) await pause(waitMs, state.attempt.signal);
+  if (!hasTime && state.queue.length > 0) state.resumeAtMs = Date.now() + waitMs;
 }
 
 /** Ends whole calls: their later transactions must not be sent without the earlier ones. */
@@ -216,7 +238,10 @@ function giveUp(state: State, isEnded: (call: Call) => boolean, error: unknown):
   const ended = new Set([...new Set(state.queue.map(({ call }) => call))].filter(isEnded));
   for (const entry of state.queue.filter(({ call }) => ended.has(call))) {
     if (error instanceof NoRoom) settle(entry, { code: error.code, detail: error.detail, retryable: true });
-    else entry.call.fail(error);
+    else {
+      entry.call.open = 0;
+      entry.call.fail(error);
+    }
   }
   state.queue = state.queue.filter(({ call }) => !ended.has(call));
   state.refused = 0;

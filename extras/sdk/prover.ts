@@ -3,7 +3,6 @@
  * asks the server for each change, which the set before it has signed. A quorum of former validators can sign too;
  * lineage.ts refuses what only they have signed.
  */
-import { createSerialQueue } from "@/lib/base/serialQueue";
 import type { FinalityCertificate } from "@/lib/protocol/chain/certificate";
 import { isAmendable } from "@/lib/protocol/chain/features";
 import type { ChainConfig } from "@/lib/protocol/chain/genesis";
@@ -22,6 +21,7 @@ import {
 import { notProven, stale } from "./refusals";
 import { read, seatsForm } from "./responses";
 import type { Transport } from "./transport";
+import { createTurns } from "./turns";
 import type { Checkpoint } from "./values";
 
 export interface Prover {
@@ -52,7 +52,7 @@ export interface ProverDeps {
 
 export function createProver({ transport, verifier, table }: ProverDeps): Prover {
   let sets = firstSet(table);
-  const queue = createSerialQueue();
+  const queue = createTurns();
 
   /** Follows every change so far. Resolves to the first height that the gateway says it lacks. */
   async function follow(): Promise<number | null> {

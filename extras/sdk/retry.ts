@@ -80,15 +80,3 @@ export async function pauseOrAbort(ms: number, signal: AbortSignal | undefined):
   await pause(ms, signal);
   throwIfAborted(signal);
 }
-
-/** Does it once for all callers; after a failure the next caller begins anew. */
-export function once<T>(make: () => Promise<T>): () => Promise<T> {
-  let made: Promise<T> | null = null;
-  return () => {
-    made ??= make().catch((error: unknown) => {
-      made = null;
-      throw error;
-    });
-    return made;
-  };
-}

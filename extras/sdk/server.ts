@@ -9,6 +9,9 @@ export interface Server {
   readonly url: string;
   /** Request headers with the reverse proxy's password and the gateway's key. */
   readonly credentials: Readonly<Record<string, string>>;
+  /** For a browser's WebSocket, which can set no headers: the URL has the proxy's password. */
+  readonly socketUrl: string;
+  readonly key: string | undefined;
 }
 
 /**
@@ -21,11 +24,18 @@ export function serverOf(url: string, key?: string): Server {
   if (address === null || !/^https?:$/.test(address.protocol))
     throw malformed(`got url ${withoutPassword(String(url)).slice(0, 80)}, want http://… or https://…`);
   const prefix = address.pathname.replace(/\/r\/(?!(.*\/)?r\/).*|\/+$/i, "");
-  return { url: `${address.origin}${prefix}`, credentials: credentialsOf(address, key) };
+  const { protocol, username, password, host } = address;
+  const login = username === "" && password === "" ? "" : `${username}:${password}@`;
+  const trimmed = key === undefined ? undefined : String(key).trim();
+  return {
+    url: `${address.origin}${prefix}`,
+    credentials: credentialsOf(address, trimmed),
+    socketUrl: `${protocol.replace("http", "ws")}//${login}${host}${prefix}`,
+    key: trimmed,
+  };
 }
 
-function credentialsOf({ username, password }: URL, given: string | undefined): Server["credentials"] {
-  const key = given === undefined ? undefined : String(given).trim();
+function credentialsOf({ username, password }: URL, key: string | undefined): Server["credentials"] {
   // `fetch` would refuse such a key with a message that repeats it.
   if (key !== undefined && /[^\x20-\x7e\xa0-\xff]/.test(key))
     throw malformed("got a key with a line break or another character that HTTP headers cannot carry");

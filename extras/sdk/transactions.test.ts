@@ -99,16 +99,6 @@ test("an abort ends the held request", async () => {
   await ended;
 });
 
-test("in a browser, the clients together have one request held at a time", async () => {
-  vi.stubGlobal("origin", "http://127.0.0.1:1");
-  vi.resetModules();
-  const inBrowser = (await import("./client")).createClient;
-  hold = async () => undefined;
-  await Promise.all([open(inBrowser).waitForReceipt({ id }), open(inBrowser).waitForReceipt({ id })]);
-  await open(inBrowser).waitForReceipt({ id });
-  expect(queries).toEqual([HELD, "", HELD]);
-});
-
 test("a program with many waits has 128 requests held, and polls for the others", async () => {
   hold = async () => undefined;
   const client = open();

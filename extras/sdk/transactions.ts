@@ -10,7 +10,7 @@ import { openReceipt, type ReceiptDeps } from "./receipt";
 import { notProven } from "./refusals";
 import { read, stateForm } from "./responses";
 import { hasCode, pauseOrAbort } from "./retry";
-import type { Query } from "./transport";
+import type { Query, Transport } from "./transport";
 import type { Receipt, TransactionState } from "./values";
 
 export interface TransactionsDeps {
@@ -28,11 +28,12 @@ const POLL_MS = [100, 1_000] as const;
 /** How long the gateway is asked to hold a request: well below the 30 s after which many proxies give up. */
 const HOLD_MS = 10_000;
 /**
- * How many more requests the clients of this program may have held. Each keeps a connection, and must leave some for other
- * requests: a proxy may have only a few hundred for all visitors, and a browser opens six HTTP/1.1 connections to a host for all
- * of its tabs. Only pages and workers have a global `origin`.
+ * How many more requests the clients of this program may have held. Outside browsers each keeps a connection, and a proxy may
+ * have only a few hundred for all visitors.
  */
-let holdsLeft = "origin" in globalThis ? 1 : 128;
+let holdsLeft = 128;
+/** How long a browser waits for the table's socket before it polls. */
+const SOCKET_MS = 250;
 
 type Found = Receipt | TransactionState;
 
@@ -47,8 +48,14 @@ export function createTransactions({
     reading(signal, (table) => openReceipt(receipt, id, table, verifier));
 
   /** Resolves to the receipt if the transaction is final, and otherwise to its state. */
-  async function look(id: string, triedMs: number, signal?: AbortSignal, query?: () => Query): Promise<Found> {
-    const response = read(stateForm, await transport.until(signal).get(`transactions/${id}`, query, triedMs));
+  async function look(
+    over: Transport,
+    id: string,
+    triedMs: number,
+    signal?: AbortSignal,
+    query?: () => Query,
+  ): Promise<Found> {
+    const response = read(stateForm, await over.until(signal).get(`transactions/${id}`, query, triedMs));
     const { type, code, detail, first } = response;
     if (response.id !== id)
       throw notProven(`requested the state of transaction ${id}, but got the state of ${response.id}`);
@@ -65,7 +72,9 @@ export function createTransactions({
   async function lookHeld(id: string, untilMs: number, signal?: AbortSignal): Promise<Found | null> {
     holdsLeft--;
     try {
-      return await look(id, untilMs - Date.now(), signal, () => {
+      const lasting = await transport.lasting(SOCKET_MS);
+      if (lasting === null) return null;
+      return await look(lasting, id, untilMs - Date.now(), signal, () => {
         const waitMs = Math.floor(Math.min(HOLD_MS, untilMs - Date.now() - POLL_MS[1]));
         return waitMs > 0 ? { wait: "final", waitMs } : {};
       });
@@ -82,7 +91,7 @@ export function createTransactions({
   return {
     getTransaction: (given) =>
       calls.run(given, async (signal) => {
-        const found = await look(idOf(given.id), timeoutMs, signal);
+        const found = await look(transport, idOf(given.id), timeoutMs, signal);
         return "type" in found ? found : { type: "final", id: found.txId, height: found.height, index: found.index };
       }),
     getReceipt: (given) =>
@@ -100,7 +109,7 @@ export function createTransactions({
           const held =
             canHold && holdsLeft > 0 && untilMs - fromMs > POLL_MS[1] && (await lookHeld(id, untilMs, signal));
           // The last look has time for its response too, or a slow table would be reported as an unreachable server.
-          const found = held || (await look(id, Math.max(POLL_MS[1], untilMs - Date.now()), signal));
+          const found = held || (await look(transport, id, Math.max(POLL_MS[1], untilMs - Date.now()), signal));
           if (!("type" in found)) return found;
           if (found.type === "refused") throw new RoundtableError(found.code, found.detail);
           if (Date.now() + waitMs >= untilMs) throw timeout(found, waitedMs);

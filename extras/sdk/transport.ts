@@ -3,9 +3,19 @@ import { boundedJson, JSON_LIMITS } from "@/lib/base/json";
 import { readEvents } from "@/lib/base/sse";
 import { onAbort, throwIfAborted } from "./abort";
 import { RoundtableError } from "./error";
-import { chunksOf, exchange, foreign, jsonOf, problems, RESPONSE_BYTES_MAX, unreachable } from "./http";
-import { hasCode, pauseOrAbort, persist } from "./retry";
+import {
+  chunksOf,
+  exchange,
+  foreign,
+  type HttpRequest,
+  jsonOf,
+  problems,
+  RESPONSE_BYTES_MAX,
+  unreachable,
+} from "./http";
+import { hasCode, pause as pauseUntil, pauseOrAbort, persist } from "./retry";
 import type { Server } from "./server";
+import { type Carrier, isBrowser, socketAt } from "./socket";
 import type { Readiness } from "./values";
 
 export interface Transport {
@@ -19,6 +29,11 @@ export interface Transport {
   post(path: string, body: object, untilMs: number): Promise<unknown>;
   /** The data of each event of one connection, until it ends. @param onBytes called for pings too */
   events(path: string, query: Query, signal: AbortSignal, onBytes?: () => void): AsyncGenerator<unknown>;
+  /**
+   * The transport for streams and held requests, which in a browser is the table's socket. Null if that has not opened in time,
+   * and the caller must then poll.
+   */
+  lasting(withinMs: number): Promise<Transport | null>;
   readiness(): Promise<Readiness>;
   /** Waits between two requests. */
   pause(ms: number): Promise<void>;
@@ -39,6 +54,7 @@ export interface TransportOptions {
   readonly onRetry: ((error: Error) => void) | undefined;
   /** Returns the signal that ends a request or a pause that starts now. */
   readonly signal?: () => AbortSignal | undefined;
+  readonly carrier?: Carrier;
 }
 
 /** A response that takes longer counts as lost. A batch over a slow line takes half a minute. */
@@ -47,20 +63,21 @@ const RESPONSE_MS = 60_000;
 const SILENT_MS = 35_000;
 
 export function createTransport(options: TransportOptions): Transport {
-  const { server, table, timeoutMs, onRetry, signal: current } = options;
+  const { server, table, timeoutMs, onRetry, signal: current, carrier } = options;
   const { url, credentials } = server;
+  const tablePath = `/api/v1/tables/${encodeURIComponent(table)}`;
   const addressOf = (path: string, query: Query | (() => Query)): string => {
     const entries = Object.entries(typeof query === "function" ? query() : query);
     const given = entries.flatMap(([name, value]) => (value === undefined ? [] : [[name, `${value}`]]));
     const search = new URLSearchParams(given).toString();
-    return `${url}/api/v1/tables/${encodeURIComponent(table)}${path && `/${path}`}${search && `?${search}`}`;
+    return `${url}${tablePath}${path && `/${path}`}${search && `?${search}`}`;
   };
 
   async function send(address: string, untilMs: number, body?: string, stopped = current?.()): Promise<unknown> {
     throwIfAborted(stopped);
     const connection = openConnection(address, stopped);
     connection.expectWithin(Math.min(RESPONSE_MS, Math.max(1, untilMs - Date.now())));
-    const request = { address, credentials, accept: "application/json", body, signal: connection.signal };
+    const request = { address, credentials, accept: "application/json", body, signal: connection.signal, carrier };
     try {
       const read = exchange(request).then((response) => jsonOf(response, address));
       const reply = await Promise.race([read, connection.lost]);
@@ -86,12 +103,29 @@ export function createTransport(options: TransportOptions): Transport {
       },
     );
 
+  async function lasting(withinMs: number): Promise<Transport | null> {
+    if (!isBrowser()) return transport;
+    const socket = socketAt(`${server.socketUrl}${tablePath}/socket`);
+    const over = new AbortController();
+    const isOpen = await Promise.race([socket.connect(), pauseUntil(withinMs, over.signal)]);
+    over.abort();
+    if (!isOpen) return null;
+    const key = server.key === undefined ? {} : { key: server.key };
+    const pathOf = (address: string) => address.slice(`${url}${tablePath}/`.length);
+    return createTransport({
+      ...options,
+      carrier: (address, signal) => socket.read({ path: pathOf(address), ...key }, signal),
+    });
+  }
+
   const pause = (ms: number) => pauseOrAbort(ms, current?.());
   const transport: Transport = {
     get: (path, query = {}, triedMs = timeoutMs) =>
       persist(triedMs, (untilMs) => send(addressOf(path, query), untilMs), onRetry, pause),
     post: (path, body, untilMs) => send(addressOf(path, {}), untilMs, JSON.stringify(body)),
-    events: (path, query, signal, onBytes) => events(addressOf(path, query), credentials, signal, onBytes),
+    events: (path, query, signal, onBytes) =>
+      events({ address: addressOf(path, query), credentials, carrier }, signal, onBytes),
+    lasting,
     readiness: () => persist(timeoutMs, askReady, onRetry, pause),
     pause,
     until: (signal) => createTransport({ ...options, signal: () => signal }),
@@ -104,15 +138,16 @@ export function createTransport(options: TransportOptions): Transport {
 }
 
 async function* events(
-  address: string,
-  credentials: Server["credentials"],
+  target: Pick<HttpRequest, "address" | "credentials" | "carrier">,
   stopped: AbortSignal,
   onBytes?: () => void,
 ): AsyncGenerator<unknown> {
+  const { address } = target;
+  let response: Response | undefined;
   const connection = openConnection(address, stopped);
   // Only the time in which the reader waits for bytes counts as silence.
-  async function* heard(response: Response): AsyncGenerator<Uint8Array> {
-    for await (const chunk of chunksOf(response, address)) {
+  async function* heard(opened: Response): AsyncGenerator<Uint8Array> {
+    for await (const chunk of chunksOf(opened, address)) {
       connection.expectWithin(null);
       onBytes?.();
       yield chunk;
@@ -121,13 +156,13 @@ async function* events(
   }
   try {
     connection.expectWithin(SILENT_MS);
-    const request = { address, credentials, accept: "text/event-stream", signal: connection.signal };
-    const response = await Promise.race([exchange(request), connection.lost]);
+    const request = { ...target, accept: "text/event-stream", signal: connection.signal };
+    response = await Promise.race([exchange(request), connection.lost]);
     if (/html/i.test(response.headers.get("content-type") ?? "")) throw foreign("events", response, address);
     for await (const { data } of readEvents(heard(response), new TextDecoder(), { charsMax: RESPONSE_BYTES_MAX }))
       yield boundedJson(data, JSON_LIMITS.document);
   } catch (error) {
-    if (!(error instanceof RoundtableError)) throw unreachable(address, error);
+    if (!(error instanceof RoundtableError)) throw response === undefined ? error : unreachable(address, error);
     // A proxy may bar streams alone. If it bars ordinary requests too, the next of those ends the watch.
     const isBarred = error.code === "unauthorized" || error.code === "unknown-endpoint";
     throw isBarred ? new RoundtableError("unreachable", error.detail, true) : error;

@@ -23,6 +23,8 @@ export interface Watch extends Pick<WatchOptions, "onBlock"> {
 /** If a tunnel holds the stream back, the watch polls every second, and tries the stream again after five minutes. */
 const POLL_MS = 1_000;
 const POLLS_MAX = 300;
+/** A browser that cannot open the table's socket polls too. The gateway may only be restarting, so it tries again sooner. */
+const NO_SOCKET = { afterMs: 1_000, pollsMax: 10 };
 /** After a shorter page, the watch is near the newest block or the blocks are large, and it returns to the stream. */
 const PAGE_MIN = 16;
 
@@ -81,12 +83,14 @@ function createReader(options: Watch, onHealthy: () => void) {
   }
 
   async function follow(deps: BlocksDeps): Promise<"behind" | "ended"> {
+    const lasting = await deps.transport.lasting(NO_SOCKET.afterMs);
+    if (lasting === null) return keepPolling(deps, NO_SOCKET.pollsMax);
     const readEvent = createEventReader(deps, namespace);
     const probe = probeStream(deps, next, signal);
     const query = { from: next, bodies: 1, namespace };
     let readyAtMs = performance.now();
     try {
-      for await (const event of deps.transport.events("stream/blocks", query, probe.signal, probe.stop)) {
+      for await (const event of lasting.events("stream/blocks", query, probe.signal, probe.stop)) {
         const arrivedAtMs = performance.now();
         const proven = await readEvent(event);
         await deliver(proven, onBlock);
@@ -101,7 +105,11 @@ function createReader(options: Watch, onHealthy: () => void) {
     } finally {
       probe.close();
     }
-    for (let polls = 0; probe.isHeldBack() && polls < POLLS_MAX && !signal.aborted; polls++) {
+    return keepPolling(deps, probe.isHeldBack() ? POLLS_MAX : 0);
+  }
+
+  async function keepPolling(deps: BlocksDeps, pollsMax: number): Promise<"ended"> {
+    for (let polls = 0; polls < pollsMax && !signal.aborted; polls++) {
       await poll(deps);
       onHealthy();
       await pause(POLL_MS, signal);

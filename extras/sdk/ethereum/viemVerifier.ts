@@ -14,7 +14,8 @@ import {
 import type { ClientOptions } from "@/extras/sdk/api";
 import { createCalls } from "@/extras/sdk/calls";
 import { notProven, unverifiable } from "@/extras/sdk/refusals";
-import { hasCode, once } from "@/extras/sdk/retry";
+import { hasCode } from "@/extras/sdk/retry";
+import { once } from "@/extras/sdk/turns";
 import { FILTER_NOT_FOUND, OWN_FILTER } from "./verifying/filterIds";
 import type { Reader } from "./verifying/reader";
 import { endpointOf } from "./viemEndpoint";

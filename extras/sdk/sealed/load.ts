@@ -1,4 +1,6 @@
 /** Loads the code for envelopes and its WebAssembly when the first envelope is sealed or opened. */
+import { once } from "@/extras/sdk/turns";
+
 async function load() {
   const [{ seal, sealedPayloadMax }, { createOpener }, { loadPrimitives }] = await Promise.all([
     import("@/lib/protocol/envelope/envelope"),
@@ -8,12 +10,4 @@ async function load() {
   return { seal, sealedPayloadMax, createOpener, primitives: await loadPrimitives() };
 }
 
-let loaded: ReturnType<typeof load> | null = null;
-
-export function loadEnvelopes(): ReturnType<typeof load> {
-  loaded ??= load().catch((error: unknown) => {
-    loaded = null;
-    throw error;
-  });
-  return loaded;
-}
+export const loadEnvelopes = once(load);

@@ -14,6 +14,7 @@ import { LIST_MAX } from "@/extras/sdk/responses";
 import { hasCode, pause, waitAfter } from "@/extras/sdk/retry";
 import { type SubmitDeps, submitOne } from "@/extras/sdk/submit";
 import type { Transport } from "@/extras/sdk/transport";
+import { createLine, createShared, createTurns, type Line } from "@/extras/sdk/turns";
 import type { Submitted } from "@/extras/sdk/values";
 import { remember } from "@/lib/base/recent";
 import { CHAIN_ENDED } from "@/lib/protocol/chain/bridgeEnded";
@@ -53,6 +54,8 @@ interface State {
   readonly currentSet: ReturnType<typeof createCurrentSet>;
   /** Envelopes in the outbox. */
   readonly sending: Set<Sealed>;
+  /** Has a place for each of them. */
+  readonly sendingLine: Line;
   /** Submitted envelopes that the sender has not seen in a final block, by ID. */
   readonly pending: Map<string, Sealed>;
   /** Envelopes that the gateway may have accepted although the call failed, by the ID of the plain transaction. */
@@ -60,8 +63,8 @@ interface State {
   /** Void envelopes whose replacement the gateway has not accepted yet, by ID. */
   readonly voided: Map<string, Sealed>;
   readonly successors: Map<string, string>;
-  preparing: Promise<ChainConfig> | null;
-  checking: Promise<void> | null;
+  readonly preparing: ReturnType<typeof createShared<ChainConfig>>;
+  readonly checking: ReturnType<typeof createShared<void>>;
   polling: AbortController | null;
 }
 
@@ -74,12 +77,13 @@ export function createSender(deps: SenderDeps): Sender {
     deps,
     currentSet: createCurrentSet(deps),
     sending: new Set(),
+    sendingLine: createLine(),
     pending: new Map(),
     unsure: new Map(),
     voided: new Map(),
     successors: new Map(),
-    preparing: null,
-    checking: null,
+    preparing: createShared(),
+    checking: createShared(),
     polling: null,
   };
   return {
@@ -91,7 +95,7 @@ export function createSender(deps: SenderDeps): Sender {
     async successorOf(id) {
       const isUnsettled = (): boolean => state.pending.has(id) || state.voided.has(id);
       // A check that is already running may have read its blocks before the envelope was final, and may not retry.
-      if (isUnsettled()) await state.checking?.catch(() => undefined);
+      if (isUnsettled()) await check(state, deps.transport).catch(() => undefined);
       if (isUnsettled())
         await check(state, deps.transport).catch((error: unknown) => {
           // The error may be that of another envelope's replacement.
@@ -156,6 +160,7 @@ async function submit(
   if (others.length > 0) unsure.set(key, others);
   else unsure.delete(key);
   let sealed = earlier ?? sealAnew();
+  const place = state.sendingLine();
   try {
     // Former validators must not get shares. Unless the envelope was final before the change, it can never open.
     if (sealed.setHash !== set.setHash) {
@@ -175,6 +180,7 @@ async function submit(
     throw error;
   } finally {
     sending.delete(sealed);
+    place.leave();
   }
 }
 
@@ -193,13 +199,16 @@ function setForNewPayloads(state: State): Promise<ChainConfig> {
       );
     for (; ; await state.deps.transport.pause(POLL_MS)) {
       const set = await state.currentSet();
-      if ([...state.sending, ...followed(state)].every(({ setHash }) => setHash === set.setHash)) return set;
+      const isFormer = ({ setHash }: Sealed): boolean => setHash !== set.setHash;
+      const unsent = [...state.sending].filter(isFormer);
+      if (unsent.length === 0 && !followed(state).some(isFormer)) return set;
+      // The calls that sealed them may be gone, and with them the polling.
+      await createTurns(state.sendingLine)(async () => undefined);
+      for (const sealed of unsent) state.sending.delete(sealed);
+      await check(state, state.deps.transport).catch(() => undefined);
     }
   }
-  state.preparing ??= run().finally(() => {
-    state.preparing = null;
-  });
-  return state.preparing;
+  return state.preparing(run);
 }
 
 /** The accepted envelopes for which the sender still polls. */
@@ -258,10 +267,7 @@ function check(state: State, transport: Transport): Promise<void> {
     const replaced = [...state.voided.values()].map((former) => replace(state, former));
     for (const result of await Promise.allSettled(replaced)) if (result.status === "rejected") throw result.reason;
   }
-  state.checking ??= run().finally(() => {
-    state.checking = null;
-  });
-  return state.checking;
+  return state.checking(run);
 }
 
 async function replace(state: State, former: Sealed): Promise<void> {

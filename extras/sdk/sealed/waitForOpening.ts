@@ -6,6 +6,7 @@ import type { BlocksDeps } from "@/extras/sdk/blocks";
 import { RoundtableError } from "@/extras/sdk/error";
 import { malformed, notProven } from "@/extras/sdk/refusals";
 import { hasCode, pause } from "@/extras/sdk/retry";
+import { createLine, type Line } from "@/extras/sdk/turns";
 import type { Block, Opening, Receipt } from "@/extras/sdk/values";
 import { present } from "@/lib/base/assert";
 import { blockIdOf, type Header } from "@/lib/protocol/chain/header";
@@ -123,6 +124,12 @@ interface SharedReads<K, V> {
   clear(): void;
 }
 
+interface Running<T> {
+  readonly result: Promise<T>;
+  /** Its first place is that of the caller that reads. */
+  readonly line: Line;
+}
+
 /** A longer delay overflows a timer, which then fires at once. */
 const TIMER_MS_MAX = 2 ** 31 - 1;
 
@@ -130,7 +137,7 @@ const TIMER_MS_MAX = 2 ** 31 - 1;
 export function createSharedReads<K, V>(bytesOf: (value: V) => number, bytesMax: number): SharedReads<K, V> {
   const kept = new Map<K, V>();
   /** Has at most one entry for each call that is under way. */
-  const running = new Map<K, Promise<ReadonlyMap<K, V>>>();
+  const running = new Map<K, Running<ReadonlyMap<K, V>>>();
   let bytes = 0;
 
   function keep(found: ReadonlyMap<K, V>): void {
@@ -152,13 +159,15 @@ export function createSharedReads<K, V>(bytesOf: (value: V) => number, bytesMax:
       const other = running.get(key);
       const joined = other && (await resultUntil(other, untilMs, signal));
       if (joined) return joined.get(key);
-      const own = read();
+      const own = { result: read(), line: createLine() };
+      const place = own.line();
       running.set(key, own);
       try {
-        const found = await own;
+        const found = await own.result;
         keep(found);
         return found.get(key);
       } finally {
+        place.leave();
         if (running.get(key) === own) running.delete(key);
       }
     },
@@ -169,12 +178,14 @@ export function createSharedReads<K, V>(bytesOf: (value: V) => number, bytesMax:
   };
 }
 
-/** Null if the read fails or is late. */
-function resultUntil<T>(read: Promise<T>, untilMs: number, signal?: AbortSignal): Promise<T | null> {
+/** Null if the read fails or is late, or if its caller is gone. */
+function resultUntil<T>({ result, line }: Running<T>, untilMs: number, signal?: AbortSignal): Promise<T | null> {
   const over = new AbortController();
   const unlisten = onAbort(signal, () => over.abort());
   const late = pause(Math.min(Math.max(0, untilMs - Date.now()), TIMER_MS_MAX), over.signal).then(() => null);
-  return Promise.race([read.catch(() => null), late]).finally(() => {
+  const { turn, leave } = line();
+  return Promise.race([result.catch(() => null), late, turn.then(() => null)]).finally(() => {
+    leave();
     unlisten();
     over.abort();
   });

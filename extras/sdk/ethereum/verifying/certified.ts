@@ -2,6 +2,7 @@
  * The newest certified state that a client has verified (E17). A certificate needs a quorum of the current validator set,
  * because former validators still have their keys (P34). Under one set, the client never returns to an older state.
  */
+import { createShared } from "@/extras/sdk/turns";
 import {
   type Certificate,
   certificateCodec,
@@ -103,7 +104,7 @@ export function followCertificates(deps: CertifiedDeps) {
   const currentSet = createCurrentSet({ ...deps, headAgeMaxMs: deps.headAgeMaxMs ?? deps.stateAgeMaxMs });
   const checkVote = createVoteCheck(table.networkId);
   let known: { readonly state: SignedState; readonly block: ProvenBlock; readonly set: ChainConfig } | null = null;
-  let running: Promise<RoundtableError | null> | null = null;
+  const share = createShared<RoundtableError | null>();
 
   function shortfallOf(certificate: Certificate, { validators, q }: ChainConfig): RoundtableError | null {
     const digest = stateDigest(table.networkId, certificate.state);
@@ -131,11 +132,6 @@ export function followCertificates(deps: CertifiedDeps) {
   return {
     known: () => known,
     /** Resolves to an error if the gateway's certificate lacks votes, as it briefly does around a change of the set. */
-    refresh(): Promise<RoundtableError | null> {
-      running ??= refresh().finally(() => {
-        running = null;
-      });
-      return running;
-    },
+    refresh: () => share(refresh),
   };
 }

@@ -21,7 +21,7 @@ import { createCurrentSet } from "@/extras/sdk/currentSet";
 import { RoundtableError } from "@/extras/sdk/error";
 import { noEthereum, unverifiable } from "@/extras/sdk/refusals";
 import { remember } from "@/lib/base/recent";
-import { createSerialQueue } from "@/lib/base/serialQueue";
+import { createTurns, type Turns } from "@/extras/sdk/turns";
 import { createCertified } from "./certified";
 import { FILTER_NOT_FOUND, OWN_FILTER } from "./filterIds";
 import { createAsk, createAskEach } from "./gateway";
@@ -94,7 +94,7 @@ interface Filter {
   next: number;
   readonly last: number;
   /** Two polls at once must not return the same block. */
-  readonly queue: ReturnType<typeof createSerialQueue>;
+  readonly queue: Turns;
 }
 
 /** A filter that is further behind catches up over several polls. */
@@ -110,7 +110,7 @@ function createFilters(history: History): Record<FilterMethod, (params: Params) 
   async function install(logs: Filter["logs"], first = 0, last = Number.POSITIVE_INFINITY): Promise<Hex> {
     const id: Hex = `${OWN_FILTER}${hexOf(randomBytes(12)).slice(2)}`;
     const next = Math.max(first, (await history.latest()).number + 1);
-    remember(filters, id, { logs, next, last, queue: createSerialQueue() }, FILTERS_MAX);
+    remember(filters, id, { logs, next, last, queue: createTurns() }, FILTERS_MAX);
     return id;
   }
 
