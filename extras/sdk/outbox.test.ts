@@ -1,4 +1,5 @@
 /** The gateway gets transactions in the order of the calls, whatever has to be sent again. */
+import { setImmediate as nextTurn } from "node:timers/promises";
 import { afterAll, beforeEach, expect, onTestFinished, test, vi } from "vitest";
 import { ENVELOPE_TAG } from "@/lib/protocol/chain/envelopeTags";
 import { firstSet } from "@/lib/protocol/lightClient/sets";
@@ -69,6 +70,22 @@ test("a new submission does not overtake an earlier one that is being retried", 
   await client.submit("first");
   await second;
   expect(pooled()).toEqual(["first", "second"]);
+});
+
+test("an accepted submission does not wait with a later one of its request, for which the gateway had no room", async () => {
+  const client = open(600_000);
+  const sent = vi.fn(async (body: string, pass: (body: string) => Promise<Response>) => {
+    const { results } = await (await withRoom(1, body, pass)).json();
+    return Response.json({ results: [results[0], { ...FULL, retryAfterMs: 300_000 }] });
+  });
+  front = sent;
+  const stop = new AbortController();
+  const [first, second] = ["first", "second"].map((text) => client.submit(text, 0, undefined, stop));
+  await first;
+  await nextTurn();
+  stop.abort();
+  await expect(second).rejects.toMatchObject({ code: "aborted" });
+  expect([pooled(), sent.mock.calls.length]).toEqual([["first"], 1]);
 });
 
 test("if a batch times out on a full mempool, the later transactions fail too, and do not overtake it", async () => {

@@ -126,7 +126,7 @@ async function send(
     await Promise.race([place.turn, ended]);
     while (place.hasTurn() && call.open > 0 && !signal?.aborted)
       // The caller's `onRetry` may throw, and no call may then be left waiting.
-      await attempt(state, place).catch((error: unknown) => giveUp(state, () => true, error));
+      await attempt(state, place, call).catch((error: unknown) => giveUp(state, () => true, error));
     return await ended;
   } finally {
     unlisten();
@@ -135,7 +135,7 @@ async function send(
 }
 
 /** One request with the first transactions of the queue, and the pause after it, if it has failed. */
-async function attempt(state: State, place: Place): Promise<void> {
+async function attempt(state: State, place: Place, own: Call): Promise<void> {
   // Each attempt has its own, because in a Cloudflare Worker a controller belongs to the request that created it.
   state.attempt = new AbortController();
   dropAborted(state);
@@ -164,7 +164,7 @@ async function attempt(state: State, place: Place): Promise<void> {
   if (!hasCode(error, "body-too-large")) {
     // Some proxies close the connection on a large body, or time out on it, instead of answering 413.
     if (hasCode(error, "unreachable")) state.lostCharsMax = Math.max(LOST_CHARS_MIN, charsOf(txs) / 2);
-    await waitOrGiveUp(state, txs.length, error, state.failed++);
+    await waitOrGiveUp(state, own, txs.length, error, state.failed++);
   } else if (txs.length > 1) state.charsMax = charsOf(txs) / 2;
   else settleBatch(state, [{ code: error.code, detail: error.detail, retryable: false, retryAfterMs: null }]);
 }
@@ -215,8 +215,11 @@ function settleBatch(state: State, results: readonly BatchResult[]): RoundtableE
   return why;
 }
 
-/** @param sent how many transactions the failed attempt had */
-async function waitOrGiveUp(state: State, sent: number, error: unknown, failed: number): Promise<void> {
+/**
+ * @param own the call that has made the failed attempt
+ * @param sent how many transactions that attempt had
+ */
+async function waitOrGiveUp(state: State, own: Call, sent: number, error: unknown, failed: number): Promise<void> {
   const waitMs = waitAfter(error, failed);
   const calls = state.queue.slice(0, sent).map(({ call }) => call);
   if (waitMs === null) return giveUp(state, (call) => calls.includes(call), error);
@@ -224,6 +227,11 @@ async function waitOrGiveUp(state: State, sent: number, error: unknown, failed: 
   const hasTime = Date.now() + waitMs < untilMs;
   if (hasTime) {
     state.onRetry?.(error as RoundtableError);
+    // A call that has its outcomes returns now, and leaves the pause to the next call.
+    if (own.open === 0) {
+      state.resumeAtMs = Date.now() + waitMs;
+      return;
+    }
     await pause(waitMs, state.attempt.signal);
     if (Date.now() < untilMs) return;
   }
