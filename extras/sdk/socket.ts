@@ -18,6 +18,8 @@ export interface TableSocket {
   read(request: Omit<SocketRead, "id">, signal: AbortSignal): Promise<Response>;
 }
 
+/** The gateway sends a ping every 15 s. A stream or a socket that has missed two is stalled. */
+export const SILENT_MS = 35_000;
 const HANDSHAKE_MS = 5_000;
 /** A browser logs each failed handshake, and delays later ones. */
 const REFUSED_MS = 3_000;
@@ -41,6 +43,8 @@ interface Reading {
 interface Connection {
   readonly socket: WebSocket;
   readonly readings: Map<number, Reading>;
+  /** Closes the socket unless a piece arrives in time. After a change of network, a browser may not notice the loss for minutes. */
+  expectPiece(): void;
 }
 
 function createSocket(url: string): TableSocket {
@@ -75,10 +79,17 @@ function open(url: string, onClose: () => void): Promise<Connection> {
   return new Promise((resolve, reject) => {
     const socket = new WebSocket(url);
     const readings = new Map<number, Reading>();
-    const timer = setTimeout(close, HANDSHAKE_MS);
+    let timer: ReturnType<typeof setTimeout> | undefined = setTimeout(close, HANDSHAKE_MS);
     let onEnd: () => void = reject;
-    function close(): void {
+    function expectPiece(): void {
+      timer ??= setTimeout(close, SILENT_MS);
+    }
+    function stopTimer(): void {
       clearTimeout(timer);
+      timer = undefined;
+    }
+    function close(): void {
+      stopTimer();
       removeEventListener("pagehide", close);
       [socket.onclose, socket.onmessage] = [null, null];
       socket.close();
@@ -90,14 +101,16 @@ function open(url: string, onClose: () => void): Promise<Connection> {
     socket.binaryType = "arraybuffer";
     socket.onclose = close;
     socket.onopen = () => {
-      clearTimeout(timer);
+      stopTimer();
       onEnd = onClose;
-      resolve({ socket, readings });
+      resolve({ socket, readings, expectPiece });
     };
     socket.onmessage = ({ data }: MessageEvent<ArrayBuffer>) => {
       try {
         const piece = decodePiece(data);
         readings.get(piece.id)?.take(piece);
+        stopTimer();
+        if (readings.size > 0) expectPiece();
       } catch {
         close();
       }
@@ -105,7 +118,11 @@ function open(url: string, onClose: () => void): Promise<Connection> {
   });
 }
 
-function read({ socket, readings }: Connection, request: SocketRead, signal: AbortSignal): Promise<Response> {
+function read(
+  { socket, readings, expectPiece }: Connection,
+  request: SocketRead,
+  signal: AbortSignal,
+): Promise<Response> {
   const { id } = request;
   return new Promise((resolve, reject) => {
     let writer: ReadableStreamDefaultController<Uint8Array>;
@@ -141,5 +158,6 @@ function read({ socket, readings }: Connection, request: SocketRead, signal: Abo
     const unlisten = onAbort(signal, () => fail(signal.reason));
     readings.set(id, { take, fail });
     socket.send(JSON.stringify(request));
+    expectPiece();
   });
 }

@@ -13,9 +13,9 @@ import {
   RESPONSE_BYTES_MAX,
   unreachable,
 } from "./http";
-import { hasCode, pause as pauseUntil, pauseOrAbort, persist } from "./retry";
+import { hasCode, pauseOrAbort, pause as pauseUntil, persist } from "./retry";
 import type { Server } from "./server";
-import { type Carrier, isBrowser, socketAt } from "./socket";
+import { type Carrier, isBrowser, SILENT_MS, socketAt } from "./socket";
 import type { Readiness } from "./values";
 
 export interface Transport {
@@ -59,8 +59,6 @@ export interface TransportOptions {
 
 /** A response that takes longer counts as lost. A batch over a slow line takes half a minute. */
 const RESPONSE_MS = 60_000;
-/** The gateway sends a ping every 15 s. A stream that has missed two is stalled. */
-const SILENT_MS = 35_000;
 
 export function createTransport(options: TransportOptions): Transport {
   const { server, table, timeoutMs, onRetry, signal: current, carrier } = options;
