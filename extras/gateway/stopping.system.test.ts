@@ -1,6 +1,9 @@
 /** A gateway that stops answers what it has taken, and names the transactions that are not final. */
+import { once } from "node:events";
 import { expect, onTestFinished, test, vi } from "vitest";
+import { WebSocket } from "ws";
 import type { HeadlessEvent } from "@/extras/headless/events";
+import { decodePiece, END } from "@/lib/base/socketReads";
 import { listen } from "./server/server";
 import { stopServing } from "./stopping";
 import { startTestGateway } from "./testing/testGateway";
@@ -63,6 +66,24 @@ test("a request that waits for a transaction is answered with the transaction's 
   await vi.waitUntil(() => add.mock.calls.length > 0, 10_000);
   await stop();
   expect(await (await held).json()).toEqual({ id, type: "unknown" });
+});
+
+test("on a table's socket, a held request is answered, a stream ends, and the socket closes with 1012", async () => {
+  const { table, url, stop } = await setUp();
+  const add = vi.spyOn(table.waiters, "add");
+  const socket = new WebSocket(`${url.replace("http", "ws")}/socket`);
+  socket.binaryType = "arraybuffer";
+  const statuses: number[][] = [[], []];
+  socket.on("message", (data) => {
+    const { id, status } = decodePiece(data as ArrayBuffer);
+    statuses[id]?.push(status);
+  });
+  await once(socket, "open");
+  for (const [id, path] of ["stream/blocks", `transactions/${"0".repeat(64)}?wait=final`].entries())
+    socket.send(JSON.stringify({ id, path }));
+  await vi.waitUntil(() => add.mock.calls.length > 0, 10_000);
+  const [[code]] = await Promise.all([once(socket, "close"), stop()]);
+  expect([code, ...statuses.map((each) => each.slice(-2))]).toEqual([1012, [200, END], [200, END]]);
 });
 
 test("requests that still wait for their turn are answered: a submission as pending, and a read with a 503", async () => {

@@ -77,11 +77,14 @@ export function createRpcSockets(deps: AppDeps) {
       traffic.isStopping = true;
     },
     isIdle: () => traffic.openRequests === 0,
-    sayGoodbye(): Promise<void> {
-      for (const client of server.clients) client.close(RESTARTING);
-      return waitUpTo(GOODBYE_MS, () => server.clients.size === 0);
-    },
+    sayGoodbye: () => sayGoodbye(server),
   };
+}
+
+/** Tells the clients of a gateway that stops to connect again later. */
+export function sayGoodbye({ clients }: WebSocketServer): Promise<void> {
+  for (const client of clients) client.close(RESTARTING);
+  return waitUpTo(GOODBYE_MS, () => clients.size === 0);
 }
 
 function serve(

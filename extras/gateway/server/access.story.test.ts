@@ -8,6 +8,7 @@ import { testGenesis } from "@/extras/ethereum/chain/testing/testChain";
 import { type Served, serveOverSockets, WAYS } from "@/extras/gateway/testing/sockets";
 import { startTestGateway, type TestGateway } from "@/extras/gateway/testing/testGateway";
 import { assert } from "@/lib/base/assert";
+import { decodePiece, END } from "@/lib/base/socketReads";
 import { PRESETS, unboundedParams } from "@/lib/protocol/chain/params";
 import { readAmendment } from "@/lib/validator/session/amendments";
 import { createApp } from "./app";
@@ -124,6 +125,36 @@ test("a list of readers ends the streams and sockets of clients without a key, a
 
   await amend("readers", "any");
   expect(await statusOf(port, pathOf("/blocks/1"))).toBe(200);
+});
+
+test("on a table's socket, a list of readers ends and refuses each request without a key, beside one that has a key", async () => {
+  await amend("readers", "any");
+  const { "web server": port } = await serve(KEYS);
+  const socket = new WebSocket(`ws://127.0.0.1:${port}${pathOf("/socket")}`);
+  onTestFinished(() => socket.terminate());
+  socket.binaryType = "arraybuffer";
+  const [heard, statuses] = [["", "", "", ""], [[], [], [], []] as number[][]];
+  socket.on("message", (data) => {
+    const { id, status, bytes } = decodePiece(data as ArrayBuffer);
+    heard[id] += Buffer.from(bytes).toString();
+    statuses[id]?.push(status);
+  });
+  const ask = (id: number, path: string, key?: string) => socket.send(JSON.stringify({ id, path, key }));
+  await once(socket, "open");
+  ask(0, "stream/blocks", KEY);
+  ask(1, "stream/blocks");
+  await vi.waitFor(() => expect(statuses[1]?.[0]).toBe(200), 30_000);
+
+  await amend("readers", "listed");
+  const sent = await open(port, pathOf("/transactions?wait=final"), WITH_KEY, '{"text":"for members only"}');
+  const { id } = JSON.parse(await text(sent));
+  ask(2, "stream/blocks?from=1");
+  ask(3, `transactions/${id}`);
+  await vi.waitFor(() => {
+    expect(heard[0]).toContain(id);
+    expect(statuses.slice(1).map((each) => each.slice(-2))).toEqual([200, 401, 401].map((status) => [status, END]));
+  }, 30_000);
+  expect(heard.slice(1).join()).not.toContain(id);
 });
 
 describe.each(WAYS)("at the %s's port, a table with readers", (way) => {

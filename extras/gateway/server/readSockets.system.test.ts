@@ -113,3 +113,11 @@ test.each(["{", '{"id":1,"path":"../other/head"}', '{"id":-1}'])("the message %s
   socket.send(text);
   expect((await once(socket, "close"))[0]).toBe(1008);
 });
+
+test("a socket with more than 512 open requests is closed", async () => {
+  const socket = connect({ "x-forwarded-for": "192.0.2.1" });
+  await once(socket, "open");
+  const path = `transactions/${"ab".repeat(32)}?wait=final`;
+  for (let id = 0; id <= 512; id++) socket.send(JSON.stringify({ id, path }));
+  expect((await once(socket, "close"))[0]).toBe(1008);
+});

@@ -7,7 +7,7 @@ import type { Duplex } from "node:stream";
 import { type OpenAPIHono, z } from "@hono/zod-openapi";
 import { type WebSocket, WebSocketServer } from "ws";
 import { outageRefusal } from "@/extras/gateway/devnet/outages";
-import { STOPPING_REFUSAL } from "@/extras/gateway/ethereum/rpcSockets";
+import { STOPPING_REFUSAL, sayGoodbye } from "@/extras/gateway/ethereum/rpcSockets";
 import { END, encodePiece } from "@/lib/base/socketReads";
 import { KEY_HEADER } from "@/lib/server/http/credential";
 import { socketTableIn } from "@/lib/server/http/gatewayLink";
@@ -27,6 +27,8 @@ const readSchema = z.strictObject({
 });
 
 const MESSAGE_BYTES_MAX = 4_096;
+/** A refusal is open until its client has read it. The SDK has at most 128 held requests, beside its streams. */
+const REQUESTS_MAX = 512;
 /** A socket without requests is closed after this time. */
 const IDLE_MS = 30_000;
 /** A client over its rate limit is not read for this long, because a refusal also takes CPU time. */
@@ -40,13 +42,13 @@ const NO_BYTES = new Uint8Array();
 interface Service {
   readonly deps: AppDeps;
   readonly app: OpenAPIHono;
-  /** The open requests of all sockets, without streams. */
-  held: number;
+  /** The open requests of all sockets. */
+  readonly open: Record<"held" | "streams", number>;
   isStopping: boolean;
 }
 
 export function createReadSockets(deps: AppDeps, app: OpenAPIHono) {
-  const service: Service = { deps, app, held: 0, isStopping: false };
+  const service: Service = { deps, app, open: { held: 0, streams: 0 }, isStopping: false };
   const server = new WebSocketServer({ noServer: true, maxPayload: MESSAGE_BYTES_MAX });
   function dropAll(): void {
     for (const client of server.clients) client.terminate();
@@ -64,7 +66,9 @@ export function createReadSockets(deps: AppDeps, app: OpenAPIHono) {
     refuseNew(): void {
       service.isStopping = true;
     },
-    isIdle: () => service.held === 0,
+    isIdle: () => service.open.held === 0,
+    hasStreams: () => service.open.streams > 0,
+    sayGoodbye: () => sayGoodbye(server),
     close(): void {
       unlisten?.();
       server.close();
@@ -107,15 +111,17 @@ function serve(service: Service, client: WebSocket, handshake: IncomingMessage):
   }
 
   client.on("message", (data) => {
+    if (client.readyState !== client.OPEN) return;
     const read = readIn(String(data));
     if (read === undefined || (read.path !== undefined && open.has(read.id)))
       return client.close(NOT_ALLOWED, "want a request with a new id, or a cancellation");
     const { id, path, key } = read;
     if (path === undefined) return open.get(id)?.abort();
+    if (open.size === REQUESTS_MAX) return client.close(NOT_ALLOWED, `want at most ${REQUESTS_MAX} open requests`);
     const ended = new AbortController();
-    const held = isStream(path) ? 0 : 1;
+    const kind = isStream(path) ? "streams" : "held";
     open.set(id, ended);
-    service.held += held;
+    service.open[kind]++;
     void respond(id, path, key, ended.signal)
       .catch((error: Error) => {
         deps.report(error);
@@ -123,7 +129,7 @@ function serve(service: Service, client: WebSocket, handshake: IncomingMessage):
       })
       .finally(() => {
         open.delete(id);
-        service.held -= held;
+        service.open[kind]--;
         if (client.readyState === client.OPEN) idle.refresh();
       });
   });

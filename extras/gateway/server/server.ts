@@ -118,8 +118,8 @@ export async function listen(deps: AppDeps): Promise<GatewayServer> {
     },
     isIdle: () => areSocketsIdle() && responses.areSent((url) => isOwn(url) && !url.includes("/stream/")),
     async finish() {
-      await waitUpTo(FINISH_MS, () => areSocketsIdle() && responses.areSent(isOwn));
-      await sockets.sayGoodbye();
+      await waitUpTo(FINISH_MS, () => areSocketsIdle() && !readSockets.hasStreams() && responses.areSent(isOwn));
+      await Promise.all([sockets.sayGoodbye(), readSockets.sayGoodbye()]);
       close();
     },
     close,
