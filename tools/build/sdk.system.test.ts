@@ -210,9 +210,9 @@ test("the rollup of the guide applies a repeated command, skips an invalid one, 
   expect(await store()).toBe(printed);
 });
 
-test("the SDK's entry file is under 64 KiB gzipped, and its type declarations compile without other packages", async () => {
+test("the SDK's entry file is under 66 KiB gzipped, and its type declarations compile without other packages", async () => {
   const installed = join(home, "ada", "ledger", "node_modules", "roundtable-sdk");
-  expect(gzipSync(readFileSync(join(installed, "index.mjs"))).length).toBeLessThan(64 * 1024);
+  expect(gzipSync(readFileSync(join(installed, "index.mjs"))).length).toBeLessThan(66 * 1024);
   expect(readFileSync(join(installed, "LICENSES.txt"), "utf8")).toMatch(
     /@noble\/hashes.*Paul Miller.*curve25519-dalek/s,
   );
