@@ -96,7 +96,7 @@ test("if a batch times out on a full mempool, the later transactions fail too, a
   expect(pooled()).toEqual([]);
 });
 
-test.each<readonly [string, () => Response]>([
+test.each<readonly [string, () => Response | Promise<Response>]>([
   ["answers 413", () => new Response("<html>Too large</html>", { status: 413 })],
   ["times out", () => new Response("<html>Timeout</html>", { status: 408 })],
   ["closes the connection", () => Promise.reject(new TypeError("write EPIPE"))],
