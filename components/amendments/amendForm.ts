@@ -4,9 +4,9 @@ import { err, ok, type Result } from "@/lib/base/result";
 import { PARAM_TEXTS } from "@/lib/page/state/joining/tableForm";
 import { AMENDABLE, type Amendable, type Amendment, type KeyList } from "@/lib/protocol/chain/amendment";
 import { type Params, PRESETS, type Preset, SEALED_SEATS_MIN } from "@/lib/protocol/chain/params";
+import { changesOf, readAmendment } from "@/lib/trace/amendments";
 import { amendableValues, choicesOf, type ParamChange } from "@/lib/trace/paramChanges";
 import type { TableView } from "@/lib/trace/trace";
-import { changesOf, readAmendment } from "@/lib/validator/session/amendments";
 
 export interface AmendForm {
   /** As they were typed. */

@@ -14,10 +14,10 @@ import {
   withdraw,
 } from "@/lib/page/state/actions/requests";
 import { useLiveView, useTab, useTabState } from "@/lib/page/state/useTab";
+import { removalEffect } from "@/lib/trace/selectors/requestText";
+import { canChange } from "@/lib/trace/selectors/seatChoices";
 import { LINK_TEXTS, seatSummaries } from "@/lib/trace/selectors/seatSummary";
 import type { TableView } from "@/lib/trace/trace";
-import { removalEffect } from "@/lib/validator/session/requestText";
-import { canChange } from "@/lib/validator/session/seatsApi";
 import { AmendDialog } from "./amendDialog";
 import { paramRows } from "./amendForm";
 import type { MotionCard } from "./motions";

@@ -4,14 +4,14 @@ import { isAmendable } from "@/lib/protocol/chain/features";
 import type { Seat } from "@/lib/protocol/chain/ids";
 import { SEALED_SEATS_MIN, validateSeatCount } from "@/lib/protocol/chain/params";
 import type { Motion } from "@/lib/protocol/chain/standing";
+import { changesOf } from "@/lib/trace/amendments";
 import type { ParamChange } from "@/lib/trace/paramChanges";
+import { amendmentWarnings } from "@/lib/trace/selectors/amendmentWarnings";
 import { lineOf } from "@/lib/trace/selectors/payload";
+import { describeRequest, endingLines, removalEffect } from "@/lib/trace/selectors/requestText";
 import { formatList, seatName } from "@/lib/trace/selectors/rounds";
 import type { TableView } from "@/lib/trace/trace";
 import type { View } from "@/lib/trace/view";
-import { changesOf } from "@/lib/validator/session/amendments";
-import { amendmentWarnings } from "@/lib/validator/session/amendmentWarnings";
-import { describeRequest, endingLines, removalEffect } from "@/lib/validator/session/requestText";
 
 export interface MotionCard {
   readonly id: string;

@@ -6,6 +6,7 @@
 import { countOf } from "@/lib/base/format";
 import { messageOf } from "@/lib/base/messageOf";
 import { err, ok, type Result } from "@/lib/base/result";
+import { NodeError } from "@/lib/client/nodeError";
 import type { Tab } from "@/lib/page/state/tab";
 import { networkIdOf } from "@/lib/protocol/chain/genesis";
 import { blockIdOf } from "@/lib/protocol/chain/header";
@@ -28,7 +29,6 @@ import {
 import { receiptToText } from "@/lib/protocol/lightClient/receipt";
 import { afterStep, decidingSet, firstSet, type KnownSets, lastSet } from "@/lib/protocol/lightClient/sets";
 import { type CheckStep, type Finding, fails, holds, runChecks } from "@/lib/protocol/lightClient/steps";
-import { NodeError } from "@/lib/validator/session/node";
 import { receiptOf } from "@/lib/validator/session/receipts";
 
 /** Re-exported for components, which only pass these values to a check. */

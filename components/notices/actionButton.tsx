@@ -5,6 +5,7 @@ import { useShell } from "@/components/navigation/shellState";
 import { StartOverButton } from "@/components/seats/startOver";
 import { Button } from "@/components/ui/button";
 import { CopyButton } from "@/components/ui/copyButton";
+import { rememberedSeat } from "@/lib/client/seatMemory";
 import { resumeAll, setOwnPaused } from "@/lib/page/state/actions/pauses";
 import { reopen } from "@/lib/page/state/actions/reopen";
 import { sessionMemory } from "@/lib/page/state/browser/storages";
@@ -12,7 +13,6 @@ import { leaveFor } from "@/lib/page/state/four/quarter";
 import { askForSeat } from "@/lib/page/state/joining/secondScan";
 import type { NoticeAction } from "@/lib/page/state/notices/notice";
 import { useTab, useTabState } from "@/lib/page/state/useTab";
-import { rememberedSeat } from "@/lib/validator/session/seatMemory";
 import { tabsToReopen } from "./reopenNotice";
 
 interface ActionButtonProps {

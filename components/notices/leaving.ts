@@ -8,9 +8,9 @@ import { countOf } from "@/lib/base/format";
 import type { PublicKey } from "@/lib/protocol/chain/ids";
 import { logLevel } from "@/lib/protocol/chain/logCapacity";
 import { hasOnlyOldNews } from "@/lib/trace/phase";
+import { canShrink, handOverEffect, successorsOf, withKey } from "@/lib/trace/selectors/seatChoices";
 import { linkOf, onlineOf, takesPart } from "@/lib/trace/selectors/seatSummary";
 import type { View } from "@/lib/trace/view";
-import { canShrink, handOverEffect, successorsOf, withKey } from "@/lib/validator/session/seatChoices";
 import type { TabState } from "@/lib/validator/session/state";
 
 /** Null if closing the page loses nothing. */

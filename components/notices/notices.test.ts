@@ -5,10 +5,10 @@ import type { NoticeKind } from "@/lib/page/state/notices/notice";
 import type { BlockId, PublicKey, TxId } from "@/lib/protocol/chain/ids";
 import { ROUNDS_MAX } from "@/lib/protocol/chain/status";
 import { seatName } from "@/lib/trace/selectors/rounds";
+import { userErrorOf } from "@/lib/trace/selectors/userError";
 import { entered, heard, peerUp, viewOf } from "@/lib/trace/testing/samples";
 import type { Mode } from "@/lib/trace/trace";
 import { initialState, type Self, type TabState } from "@/lib/validator/session/state";
-import { userErrorOf } from "@/lib/validator/session/userError";
 import { noticesOf } from "./notices";
 
 const ROOM = { seatsMax: 4 } as NonNullable<TabState["room"]>;

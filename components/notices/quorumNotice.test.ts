@@ -4,11 +4,11 @@ import { memberOf } from "@/lib/network/signaling/testing/samples";
 import { watchLosses } from "@/lib/page/state/notices/lossWatch";
 import { STARTED_MS } from "@/lib/protocol/chain/testing/samples";
 import { phaseOf } from "@/lib/trace/phase";
+import { userErrorOf } from "@/lib/trace/selectors/userError";
 import { counted, entered, peerUp, viewOf } from "@/lib/trace/testing/samples";
 import type { View } from "@/lib/trace/view";
 import { initialState, type TabState } from "@/lib/validator/session/state";
 import { createTabStore } from "@/lib/validator/session/store";
-import { userErrorOf } from "@/lib/validator/session/userError";
 import { describeLeave } from "./leaving";
 import { noticesOf } from "./notices";
 

@@ -6,9 +6,9 @@ import { isAtStandstill } from "@/lib/trace/phase";
 import { atStart, nameParts } from "@/lib/trace/selectors/names";
 import { formatList, seatName } from "@/lib/trace/selectors/rounds";
 import { isHere, isShort, type SeatLink } from "@/lib/trace/selectors/seatSummary";
+import { describeRelayError } from "@/lib/trace/selectors/userError";
 import type { View } from "@/lib/trace/view";
 import type { TabState } from "@/lib/validator/session/state";
-import { describeRelayError } from "@/lib/validator/session/userError";
 import { reopenNotice } from "./reopenNotice";
 
 /** For the parameters, see `noticesOf`. */

@@ -6,6 +6,7 @@
 import { createStore, type StoreApi } from "zustand/vanilla";
 import { fromText } from "@/lib/base/plainText";
 import { err } from "@/lib/base/result";
+import { NodeError } from "@/lib/client/nodeError";
 import { createPoolMeter } from "@/lib/page/selectors/poolMeter";
 import { createDisplayedView } from "@/lib/page/state/display/displayedView";
 import type { PageExtension } from "@/lib/page/state/extension";
@@ -22,14 +23,13 @@ import { type Transaction, txIdOf } from "@/lib/protocol/chain/transaction";
 import { createHistory, SEGMENT_EVENTS_MAX } from "@/lib/trace/history";
 import { nextTask } from "@/lib/trace/nextTask";
 import type { Proof } from "@/lib/trace/proof";
+import { userErrorOf } from "@/lib/trace/selectors/userError";
 import type { TraceFile } from "@/lib/trace/traceFile";
 import { createTraceLog } from "@/lib/trace/traceLog";
-import { NodeError } from "@/lib/validator/session/node";
 import { NO_SEAT_COMMANDS } from "@/lib/validator/session/seatCommands";
 import type { Session } from "@/lib/validator/session/session";
 import { initialState } from "@/lib/validator/session/state";
 import { createTabStore } from "@/lib/validator/session/store";
-import { userErrorOf } from "@/lib/validator/session/userError";
 
 export const createProof = (): StoreApi<Proof> => createStore<Proof>(() => ({ type: "checking" }));
 

@@ -38,8 +38,8 @@ import { useDisplayed, useLab, useLiveView, usePlayer, useTab, useTabState, useV
 import type { ActiveFault } from "@/lib/trace/fault";
 import { describeFault } from "@/lib/trace/selectors/faultText";
 import { seatName } from "@/lib/trace/selectors/rounds";
+import { keptOut } from "@/lib/trace/selectors/userError";
 import type { Mode } from "@/lib/trace/trace";
-import { keptOut } from "@/lib/validator/session/userError";
 import { AwakeBar } from "./awakeBar";
 import { Leaving } from "./leaving";
 import { LookBars } from "./looks";

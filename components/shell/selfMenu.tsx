@@ -9,8 +9,8 @@ import { Button } from "@/components/ui/button";
 import { cn } from "@/components/ui/cn";
 import { Popover } from "@/components/ui/popover";
 import { useLiveView, useTab, useTabState } from "@/lib/page/state/useTab";
+import { keptOut } from "@/lib/trace/selectors/userError";
 import type { Mode } from "@/lib/trace/trace";
-import { keptOut } from "@/lib/validator/session/userError";
 
 const MODES: Readonly<Record<Mode["type"], string>> = {
   waiting: "Waiting in the lobby",

@@ -6,9 +6,9 @@ import { readSwaps, submitSwap } from "@/e2e/helpers/market";
 import { seated } from "@/e2e/helpers/stage";
 import ENGINE from "@/extras/ethereum/engine/wasm/module.json" with { type: "json" };
 import { ethereumSandwich } from "@/extras/sandbox/ethereum/ethereumSandwich";
+import { tradesOf } from "@/lib/scenarios/market";
 import { sandwich } from "@/lib/scenarios/sandwich";
-import { tradesOf } from "@/lib/validator/market/market";
-import { sandwichAt } from "@/lib/validator/market/sandwich";
+import { sandwichAt } from "@/lib/validator/faults/sandwich";
 
 const SWAPS = 50;
 /** Swaps are sent at this interval, without regard to the draw. */

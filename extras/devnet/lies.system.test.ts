@@ -1,9 +1,9 @@
 /** One shared devnet, in which one validator after another lies. */
 import { afterAll, afterEach, expect, test } from "vitest";
 import { present } from "@/lib/base/assert";
+import { MARKET_NAMESPACE, swapText } from "@/lib/scenarios/market";
 import { LIES, type Lie } from "@/lib/trace/fault";
 import type { View } from "@/lib/trace/view";
-import { MARKET_NAMESPACE, swapText } from "@/lib/validator/market/market";
 import { callRpc, requestJson } from "./control";
 import { startDevnet, type Validator } from "./index";
 

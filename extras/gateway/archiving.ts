@@ -5,6 +5,7 @@
 
 import { createListeners, type Listeners } from "@/lib/base/listeners";
 import { messageOf } from "@/lib/base/messageOf";
+import { NodeError } from "@/lib/client/nodeError";
 import { eraOf } from "@/lib/protocol/chain/era";
 import type { Height } from "@/lib/protocol/chain/ids";
 import type { StoredBlock } from "@/lib/protocol/chain/proof";
@@ -13,7 +14,6 @@ import { createVerifier } from "@/lib/protocol/crypto/verifier";
 import { LOST_BRANCH, lostBranchText } from "@/lib/trace/selectors/lostBranch";
 import { UNSTORED_MAX } from "@/lib/validator/machine/state/unstored";
 import { createMessageVerifier } from "@/lib/validator/runtime/messageVerifier";
-import { NodeError } from "@/lib/validator/session/node";
 import type { ArchivableBlock, Archive, TableArchive } from "./archive/archive";
 import { BODIES_KEPT } from "./archivedBodies";
 import { type Certifier, createCertifier } from "./certifier";

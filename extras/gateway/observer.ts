@@ -8,10 +8,11 @@ import type { HeadlessEvent } from "@/extras/headless/events";
 import { doubled } from "@/lib/base/doubled";
 import { err, ok, type Result } from "@/lib/base/result";
 import { createSerialQueue, type SerialQueue } from "@/lib/base/serialQueue";
+import { NodeError } from "@/lib/client/nodeError";
 import type { SignedGenesis } from "@/lib/protocol/chain/signedGenesis";
 import { BEFORE_ALL } from "@/lib/trace/reduce";
 import type { SessionApi } from "@/lib/validator/session/api";
-import { type NodeClient, NodeError } from "@/lib/validator/session/node";
+import type { NodeClient } from "@/lib/validator/session/node";
 import type { ObserverSession, SessionHandlers } from "./observerSession";
 
 export interface Observer extends Pick<SessionApi, "status" | "view" | "on"> {

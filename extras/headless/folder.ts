@@ -9,7 +9,7 @@ import { toHex } from "@/lib/base/bytes";
 import { writeDurablySync } from "@/lib/base/files/durable";
 import { FILE_MODE, makePrivate } from "@/lib/base/files/privateFiles";
 import { makeDataFolder } from "@/lib/cli/dataFolder";
-import type { TabMemory } from "@/lib/validator/session/platform";
+import type { TabMemory } from "@/lib/client/seatMemory";
 import { StorageError } from "@/lib/validator/storage/store";
 import type { Seats } from "@/lib/validator/worker/seats";
 import { acquireLock } from "./fileLock";

@@ -18,13 +18,13 @@ import type { EvmParams } from "@/lib/protocol/chain/evmParams";
 import { genesisBlockId, type Seat, type TxId } from "@/lib/protocol/chain/ids";
 import { PRESETS, unboundedParams, withSealing } from "@/lib/protocol/chain/params";
 import { type Transaction, txIdOf } from "@/lib/protocol/chain/transaction";
+import { paymentDelayMs, paymentOf } from "@/lib/scenarios/samplePayments";
 import type { Fault } from "@/lib/trace/fault";
 import { emptyView, reduce } from "@/lib/trace/reduce";
 import type { TraceEvent } from "@/lib/trace/trace";
 import type { View } from "@/lib/trace/view";
 import { addFault, createTampering, isPaused, removeFaults } from "@/lib/validator/faults/tamper";
 import type { PoolLog } from "@/lib/validator/port/pool";
-import { paymentDelayMs, paymentOf } from "@/lib/validator/port/samplePayments";
 import {
   type BuyCommand,
   type Command,

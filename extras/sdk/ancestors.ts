@@ -1,7 +1,8 @@
 /** The ids of a trusted block's ancestors: each header names its parent, so no signature is needed. */
+
+import { RoundtableError } from "@/lib/client/error";
+import { notProven, stale } from "@/lib/client/refusals";
 import { blockIdOf } from "@/lib/protocol/chain/header";
-import { RoundtableError } from "./error";
-import { notProven, stale } from "./refusals";
 import { headersForm, LIST_MAX, read } from "./responses";
 import type { Transport } from "./transport";
 

@@ -2,7 +2,7 @@
  * The public types of the SDK's client and its options. This file imports only from its own folder, so the package's type
  * declarations are self-contained. `npm run docs` copies the docstrings into docs/reference/sdk.md.
  */
-import type { RoundtableError } from "./error";
+import type { CallOptions, Payload, Submission, WatchOptions } from "@/lib/client/options";
 import type {
   Block,
   Checkpoint,
@@ -14,7 +14,7 @@ import type {
   Submitted,
   Table,
   TransactionState,
-} from "./values";
+} from "@/lib/client/values";
 
 /** The options of `createClient`. After a link, leave out `url` and `table`. */
 export interface ClientOptions {
@@ -71,50 +71,12 @@ export interface CheckpointStore {
   save(point: Checkpoint): void | Promise<void>;
 }
 
-/** The content of a transaction. A string is encoded as UTF-8. */
-export type Payload = string | Uint8Array;
-
-/** One transaction for `submitBatch`. */
-export interface Submission {
-  /** The content, at least 1 byte. A string is encoded as UTF-8. */
-  readonly payload: Payload;
-  /** An integer from 0 to 2^32 - 3. Default: 0. */
-  readonly namespace?: number;
-  /** Up to 16 bytes. Use different salts to submit the same payload more than once. Default: empty. */
-  readonly salt?: Uint8Array;
-}
-
-/** The options that every asynchronous method of a client takes. */
-export interface CallOptions {
-  /** When it aborts, the call throws `aborted`. See [Aborting a call](#aborting-a-call). */
-  readonly signal?: AbortSignal | undefined;
-}
-
 /** A range of consecutive heights. */
 export interface RangeOptions {
   /** The first height. Default: 1. */
   readonly from?: number;
   /** The maximum number of blocks to return, from 1 to 256. Default: 20. */
   readonly count?: number;
-}
-
-/** The options of `watchBlocks` and `watchNamespace`. */
-export interface WatchOptions {
-  /** The first height. Default: 1. */
-  readonly from?: number;
-  /**
-   * Called once for each block, in height order. If it returns a promise, the watch waits for that promise before it
-   * delivers the next block. An exception ends the watch, with the code `watch-failed` unless it is
-   * a `RoundtableError` that is not retryable.
-   */
-  readonly onBlock: (block: Block) => void | Promise<void>;
-  /**
-   * Called with every error of the watch. If `error.retryable` is true, the watch goes on. Otherwise the watch has ended,
-   * and the error becomes an unhandled promise rejection, unless `onError` [stops the watch](#when-a-watch-ends).
-   */
-  readonly onError?: (error: RoundtableError) => unknown;
-  /** Aborting it stops the watch, as the returned function does. `onError` is not called. */
-  readonly signal?: AbortSignal | undefined;
 }
 
 /**

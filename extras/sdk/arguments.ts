@@ -1,16 +1,16 @@
 /** Validates the arguments of the SDK's calls. Every function throws a RoundtableError with the code `malformed`. */
-import { withoutPassword } from "@/lib/base/address";
-import { hexIn, identityIn, serverIn, tableLinkIn, WHERE_THE_ID_IS } from "@/lib/base/pasted";
+
+import { identityIn, serverIn, tableLinkIn, WHERE_THE_ID_IS } from "@/lib/base/pasted";
+import { ID_DIGITS, shown, wholeNumber } from "@/lib/client/arguments";
+import { malformed } from "@/lib/client/refusals";
+import type { Checkpoint } from "@/lib/client/values";
 import { type LinkIdentity, readIdentity } from "@/lib/protocol/chain/checkpoint";
 import { fields, id, integer, Misformed, orNull } from "@/lib/protocol/lightClient/forms";
-import type { CallOptions, ClientOptions, LinkOptions, RangeOptions, WatchOptions } from "./api";
+import type { ClientOptions, LinkOptions, RangeOptions } from "./api";
 import type { Range } from "./blocks";
-import { malformed } from "./refusals";
-import type { Checkpoint } from "./values";
 
 const COUNT = 20;
 const COUNT_MAX = 256;
-const ID_DIGITS = 64;
 export const QUOTE_THE_LINK = "In a .env file, put the link in quotes, because # starts a comment.";
 
 export interface WantedTable {
@@ -81,8 +81,6 @@ export function identityOf(given: string): LinkIdentity {
   throw malformed(`got networkId ${shown(given)}, ${want}. ${QUOTE_THE_LINK}`);
 }
 
-const shown = (given: unknown): string => withoutPassword(String(given)).slice(0, 80);
-
 const count = integer(0, Number.MAX_SAFE_INTEGER);
 const checkpointForm = fields<Omit<Checkpoint, "proof">>({
   networkId: id(),
@@ -103,47 +101,7 @@ export function checkpointOf(loaded: Checkpoint | null | undefined): Checkpoint 
   }
 }
 
-/** Milliseconds; `Infinity` means no limit. */
-export function durationOf(given: number, name = "timeoutMs"): number {
-  if (typeof given === "number" && !Number.isNaN(given)) return given;
-  throw malformed(`got ${name} ${shown(given)} of type ${typeof given}, want a number of milliseconds`);
-}
-
-/** An id in any of the spellings in which people copy one. */
-export function idOf(given: string): string {
-  const digits = typeof given === "string" ? hexIn(given) : null;
-  if (digits?.length !== ID_DIGITS) throw malformed(`got id ${shown(given)}, want ${ID_DIGITS} hexadecimal digits`);
-  return digits;
-}
-
-export const heightOf = (given: number): number => wholeNumber("height", given, 1);
-
-export const namespaceOf = (given: number): number => wholeNumber("namespace", given, 0, 2 ** 32 - 1);
-
 export const rangeOf = ({ from = 1, count = COUNT }: RangeOptions = {}): Range => ({
   from: wholeNumber("from", from, 1),
   count: wholeNumber("count", count, 1, COUNT_MAX),
 });
-
-export function watchOf<T extends WatchOptions>(options: T): T & { readonly from: number } {
-  if (typeof options.onBlock !== "function")
-    throw malformed(`got onBlock of type ${typeof options.onBlock}, want a function`);
-  if (options.onError != null && typeof options.onError !== "function")
-    throw malformed(`got onError of type ${typeof options.onError}, want a function`);
-  signalOf(options);
-  return { ...options, from: wholeNumber("from", options.from ?? 1, 1) };
-}
-
-/** The signal among a call's options. */
-export function signalOf(options: CallOptions | undefined): AbortSignal | undefined {
-  if (options instanceof AbortSignal) throw malformed("got an AbortSignal as the options, want { signal }");
-  const signal = options?.signal ?? undefined;
-  if (signal === undefined || typeof signal.aborted === "boolean") return signal;
-  throw malformed(`got signal ${shown(signal)}, want an AbortSignal`);
-}
-
-function wholeNumber(name: string, given: number, min: number, max = Number.MAX_SAFE_INTEGER): number {
-  if (Number.isSafeInteger(given) && given >= min && given <= max) return given;
-  const written = typeof given === "string" ? JSON.stringify(given) : String(given);
-  throw malformed(`got ${name} ${written.slice(0, 40)}, want an integer from ${min} to ${max}`);
-}

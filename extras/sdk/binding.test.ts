@@ -1,6 +1,7 @@
 /** A response that is valid by itself counts only for the request that it answers. */
 import { afterAll, beforeEach, expect, test, vi } from "vitest";
 import { present } from "@/lib/base/assert";
+import type { Checkpoint } from "@/lib/client/values";
 import { hashOf } from "@/lib/protocol/chain/testing/samples";
 import { growingChain } from "@/lib/protocol/lightClient/testing/growingChain";
 import { txOf } from "@/lib/protocol/lightClient/testing/realChain";
@@ -9,7 +10,6 @@ import { createClient } from "./client";
 import { codeOf, firstError } from "./testing/calls";
 import { createTestGateway, type TestGateway } from "./testing/gateway";
 import type { TestResponse } from "./testing/responses";
-import type { Checkpoint } from "./values";
 
 const chain = await growingChain();
 for (const height of [1, 2, 3, 4, 5]) await chain.add([txOf(`a${height}`, 7), txOf(`b${height}`, 1)]);

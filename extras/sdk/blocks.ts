@@ -2,6 +2,8 @@
 import { present } from "@/lib/base/assert";
 import type { Bytes } from "@/lib/base/bytes";
 import { toHex } from "@/lib/base/bytes";
+import { notProven, stale } from "@/lib/client/refusals";
+import type { Block, Checkpoint, Head } from "@/lib/client/values";
 import type { FinalityCertificate } from "@/lib/protocol/chain/certificate";
 import type { ChainConfig } from "@/lib/protocol/chain/genesis";
 import type { Header } from "@/lib/protocol/chain/header";
@@ -12,7 +14,6 @@ import { leafHashOf } from "@/lib/protocol/merkle/hasher";
 import { append, type CompactRange, isRange, rootOf } from "@/lib/protocol/merkle/range";
 import { pointOf } from "./heads";
 import type { Lineage } from "./lineage";
-import { notProven, stale } from "./refusals";
 import {
   blockForm,
   blocksForm,
@@ -26,7 +27,6 @@ import {
   streamedNamespaceBlockForm,
 } from "./responses";
 import type { Transport } from "./transport";
-import type { Block, Checkpoint, Head } from "./values";
 
 export interface Range {
   readonly from: number;

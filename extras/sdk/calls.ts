@@ -2,9 +2,9 @@
  * The calls of one client that are under way. A call's own requests end with its signal. Some work is shared, such as
  * verifying the genesis or a change of the validators. No call may end that work for the others, so it ends with the last call.
  */
-import { untilAborted } from "./abort";
-import type { CallOptions } from "./api";
-import { signalOf } from "./arguments";
+import { untilAborted } from "@/lib/client/abort";
+import { signalOf } from "@/lib/client/arguments";
+import type { CallOptions } from "@/lib/client/options";
 
 export interface Calls {
   /** Runs a call. @throws RoundtableError `aborted` as soon as the call's signal aborts */

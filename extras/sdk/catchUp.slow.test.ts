@@ -1,14 +1,15 @@
 /** A watch that is far behind reads pages, and delivers what a stream would. */
 import { expect, onTestFinished, test, vi } from "vitest";
+import type { WatchOptions } from "@/lib/client/options";
+import type { Block, Checkpoint } from "@/lib/client/values";
 import { ANSWERS_NAMESPACE, ENVELOPE_TAG } from "@/lib/protocol/chain/envelopeTags";
 import { txOf } from "@/lib/protocol/lightClient/testing/realChain";
-import type { Client, WatchOptions } from "./api";
+import type { Client } from "./api";
 import { createClient } from "./client";
 import { codeOf, firstError, textsOf } from "./testing/calls";
 import { createTestGateway } from "./testing/gateway";
 import { problem } from "./testing/responses";
 import { addAnswered, envelopeOf, sealingChain } from "./testing/sealingChain";
-import type { Block, Checkpoint } from "./values";
 
 const TIP = 320;
 const chain = await sealingChain();

@@ -2,10 +2,11 @@
  * When a watch leaves its stream for pages, and when it goes back. A stream costs a certificate and a saved checkpoint for
  * each block, and a page costs one of each for all its blocks. The choice affects only the cost: both are verified.
  */
+
+import type { Block } from "@/lib/client/values";
 import { headersAt } from "./ancestors";
 import { hasCode, pause, waitAfter } from "./retry";
 import type { Transport } from "./transport";
-import type { Block } from "./values";
 
 /** A backlog of this many blocks is worth a new connection. A watch also asks at most once in this many blocks. */
 const BACKLOG_MIN = 64;

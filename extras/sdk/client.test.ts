@@ -1,18 +1,18 @@
 /** What the client believes and what it refuses, on real blocks; with a real gateway it is tried in e2e. */
 import { afterAll, beforeEach, describe, expect, test, vi } from "vitest";
 import { present } from "@/lib/base/assert";
+import type { RoundtableError } from "@/lib/client/error";
+import type { Block, Checkpoint } from "@/lib/client/values";
 import { hashOf } from "@/lib/protocol/chain/testing/samples";
 import { toJson } from "@/lib/protocol/lightClient/json";
 import { growingChain } from "@/lib/protocol/lightClient/testing/growingChain";
 import { txOf } from "@/lib/protocol/lightClient/testing/realChain";
 import type { Client, ClientOptions } from "./api";
 import { createClient } from "./client";
-import type { RoundtableError } from "./error";
 import { verifyReceipt } from "./receipt";
 import { codeOf, firstError, textsOf } from "./testing/calls";
 import { createTestGateway, type TestGateway } from "./testing/gateway";
 import { problem, type TestResponse } from "./testing/responses";
-import type { Block, Checkpoint } from "./values";
 
 const BODIES = [["a", "b"], [], ["c", "d", "e"], ["f"], ["g", "h"]].map((texts, i) =>
   texts.map((text, at) => txOf(`${text}${i}`, at % 2 === 0 ? 7 : 1)),

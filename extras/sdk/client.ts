@@ -1,24 +1,24 @@
 /** A client of one table over its server's HTTP interface. It puts the parts of this folder together. */
 
-import { onAbort } from "./abort";
-import type { CallOptions, Client, ClientOptions, Payload, WatchOptions } from "./api";
-import { durationOf, heightOf, idOf, namespaceOf, QUOTE_THE_LINK, rangeOf, tableOf, watchOf } from "./arguments";
+import { durationOf, heightOf, idOf, namespaceOf, singleOf, transactionOf, watchOf } from "@/lib/client/arguments";
+import type { CallOptions, WatchOptions } from "@/lib/client/options";
+import { supervise, withoutRetry } from "@/lib/client/supervise";
+import type { Table } from "@/lib/client/values";
+import type { Client, ClientOptions } from "./api";
+import { QUOTE_THE_LINK, rangeOf, tableOf } from "./arguments";
 import { readBlock, readBlocks, readHeaders, readNamespace } from "./blocks";
 import { type Connection, connect, TIMEOUT_MS } from "./connection";
 import { KEPT_MS } from "./currentSet";
-import { RoundtableError } from "./error";
 import { createOutbox } from "./outbox";
-import { malformed } from "./refusals";
-import { pause, whileStale } from "./retry";
+import { whileStale } from "./retry";
 import { openBlocks } from "./sealed/opening";
 import { createSender, type Sender } from "./sealed/sender";
 import { createWaitForOpening } from "./sealed/waitForOpening";
 import { watchOpened } from "./sealed/watchOpened";
-import { submissionOf, submitMany, submitOne, transactionOf } from "./submit";
+import { submissionOf, submitMany, submitOne } from "./submit";
 import { type OpenTable, tableView } from "./table";
 import { createTransactions } from "./transactions";
 import { createShared, once } from "./turns";
-import type { Table } from "./values";
 import { watch } from "./watch";
 
 /** @throws RoundtableError `malformed` if an option is not what it should be */
@@ -126,58 +126,4 @@ function warnOfUnknownNetwork(options: ClientOptions): void {
     `roundtable-sdk: got no network ID for table ${table}, so the server chooses the validators whose signatures count. ` +
       `Pass the table's whole link, or set allowUnknownNetwork: true. ${QUOTE_THE_LINK}`,
   );
-}
-
-function singleOf(payload: Payload, namespace: number, salt: Uint8Array = new Uint8Array(0)) {
-  const tx = transactionOf({ payload, namespace, salt });
-  if (tx.payload.length === 0) throw malformed("got an empty payload, want at least 1 byte");
-  return tx;
-}
-
-// Starts and stops a watch, and makes sure that the program notices when an error has ended it.
-
-/**
- * @param run resolves after the signal has aborted, and rejects with the error that ends the watch
- * @returns a function that stops the watch
- */
-function supervise(
-  { onError, signal: given }: Pick<WatchOptions, "onError" | "signal">,
-  run: (signal: AbortSignal) => Promise<void>,
-): () => void {
-  const stopped = new AbortController();
-  const { signal } = stopped;
-  const stop = (): void => stopped.abort();
-  const unlisten = onAbort(given, stop);
-  signal.addEventListener("abort", unlisten);
-
-  async function report(thrown: unknown): Promise<void> {
-    if (signal.aborted) return;
-    const error = endingError(thrown);
-    await onError?.(error);
-    // An `onError` that rejects a promise leaves it to the awaiting code to stop the watch.
-    await pause(0, signal);
-    // Nobody handles this rejection, on purpose: a program that only logs must not go on with stale state.
-    if (!signal.aborted) throw error;
-  }
-
-  if (!signal.aborted) void run(signal).catch(report).finally(unlisten);
-  return stop;
-}
-
-/** The program may have applied a part of the block before the exception, so the watch must not deliver that block again. */
-const withoutRetry =
-  (onBlock: WatchOptions["onBlock"]): WatchOptions["onBlock"] =>
-  async (block) => {
-    try {
-      await onBlock(block);
-    } catch (error) {
-      throw endingError(error);
-    }
-  };
-
-/** `retryable` tells a program that the watch goes on, so this error never has it. */
-function endingError(error: unknown): RoundtableError {
-  if (error instanceof RoundtableError && !error.retryable) return error;
-  const detail = `an exception ended the watch: ${error instanceof Error ? error.message : String(error)}`;
-  return Object.assign(new RoundtableError("watch-failed", detail), { cause: error });
 }

@@ -1,10 +1,11 @@
 /** What a client and a verifying transport share: their checked options, their requests, and the opening of the table. */
 import { isLoopback } from "@/lib/base/loopback";
 import { WHERE_THE_ID_IS } from "@/lib/base/pasted";
+import { durationOf } from "@/lib/client/arguments";
+import { malformed } from "@/lib/client/refusals";
 import type { ClientOptions } from "./api";
-import { durationOf, QUOTE_THE_LINK, tableOf } from "./arguments";
+import { QUOTE_THE_LINK, tableOf } from "./arguments";
 import { createCalls } from "./calls";
-import { malformed } from "./refusals";
 import { whileStale } from "./retry";
 import { serverOf } from "./server";
 import { openTable } from "./table";

@@ -3,8 +3,9 @@
  * names (P30). A gateway cannot invent a set. It can hide a change by showing an old head, so that the client relies on
  * former validators, and therefore the head must be recent by the client's clock.
  */
+
+import { stale } from "@/lib/client/refusals";
 import type { ChainConfig } from "@/lib/protocol/chain/genesis";
-import { stale } from "./refusals";
 import { hasCode, whileStale } from "./retry";
 import type { OpenTable } from "./table";
 import { createShared } from "./turns";

@@ -3,21 +3,21 @@
  * neither take back what was final nor show two programs two chains unnoticed.
  */
 import { fromHex } from "@/lib/base/bytes";
+import { RoundtableError } from "@/lib/client/error";
+import { notProven, stale } from "@/lib/client/refusals";
+import type { Checkpoint, Head } from "@/lib/client/values";
 import type { FinalityCertificate } from "@/lib/protocol/chain/certificate";
 import type { ChainConfig } from "@/lib/protocol/chain/genesis";
 import { blockIdOf, type Header } from "@/lib/protocol/chain/header";
 import { toJson } from "@/lib/protocol/lightClient/json";
 import { verifyConsistency } from "@/lib/protocol/merkle/verify";
 import type { CheckpointStore } from "./api";
-import { RoundtableError } from "./error";
 import type { Lineage } from "./lineage";
 import type { Prover } from "./prover";
-import { notProven, stale } from "./refusals";
 import { consistencyForm, headForm, read } from "./responses";
 import { hasCode } from "./retry";
 import type { Transport } from "./transport";
 import { createTurns } from "./turns";
-import type { Checkpoint, Head } from "./values";
 
 export interface Growth {
   /** Null if there was none. */

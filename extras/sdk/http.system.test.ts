@@ -5,15 +5,15 @@ import type { AddressInfo } from "node:net";
 import { text } from "node:stream/consumers";
 import { gzipSync } from "node:zlib";
 import { afterEach, expect, onTestFinished, test, vi } from "vitest";
+import type { RoundtableError } from "@/lib/client/error";
+import type { Block } from "@/lib/client/values";
 import { growingChain } from "@/lib/protocol/lightClient/testing/growingChain";
 import { txOf } from "@/lib/protocol/lightClient/testing/realChain";
 import type { ClientOptions } from "./api";
 import { createClient } from "./client";
-import type { RoundtableError } from "./error";
 import { exchange, jsonOf } from "./http";
 import { waitAfter } from "./retry";
 import { createTestGateway } from "./testing/gateway";
-import type { Block } from "./values";
 
 const chain = await growingChain();
 for (const payload of ["a", "b", "c"]) await chain.add([txOf(payload)]);

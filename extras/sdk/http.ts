@@ -5,8 +5,8 @@
 import { BodyOverLimit, boundedText } from "@/lib/base/boundedBody";
 import { boundedJson, JSON_LIMITS, JsonOverLimit } from "@/lib/base/json";
 import { retryAfterOf } from "@/lib/base/retryAfter";
-import { RoundtableError } from "./error";
-import { notProven } from "./refusals";
+import { RoundtableError } from "@/lib/client/error";
+import { notProven } from "@/lib/client/refusals";
 import { withWait } from "./retry";
 import type { Carrier } from "./socket";
 

@@ -1,14 +1,16 @@
 /** `roundtable-sdk`: submits transactions to a Roundtable table, and reads and verifies its blocks. */
+
+import type { Receipt } from "@/lib/client/values";
 import type { Client, ClientOptions, LinkOptions } from "./api";
 import { optionsOf } from "./arguments";
 import * as client from "./client";
 import * as receipt from "./receipt";
-import type { Receipt } from "./values";
 
-export type * from "./api";
 // biome-ignore lint/performance/noBarrelFile: Programs outside import the package by one name.
-export { RoundtableError } from "./error";
-export type * from "./values";
+export { RoundtableError } from "@/lib/client/error";
+export type * from "@/lib/client/options";
+export type * from "@/lib/client/values";
+export type * from "./api";
 
 /**
  * Creates a client for one table. The client sends no request until you call one of its methods.

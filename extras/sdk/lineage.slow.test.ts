@@ -1,6 +1,7 @@
 /** P34: what only former validators have signed is refused in every call, and the real past stays readable. */
 import { afterAll, beforeEach, describe, expect, test, vi } from "vitest";
 import { present } from "@/lib/base/assert";
+import type { Checkpoint } from "@/lib/client/values";
 import { blockIdOf } from "@/lib/protocol/chain/header";
 import { toJson } from "@/lib/protocol/lightClient/json";
 import { receiptToText } from "@/lib/protocol/lightClient/receipt";
@@ -13,7 +14,6 @@ import { verifyReceipt } from "./receipt";
 import { codeOf, textsOf } from "./testing/calls";
 import { forgedPast } from "./testing/forgedPast";
 import { createTestGateway } from "./testing/gateway";
-import type { Checkpoint } from "./values";
 
 const { chain, forged, identity } = await forgedPast();
 const { networkId } = chain.table;

@@ -3,16 +3,17 @@
  * of the newest validator set that this client has seen at work, and the block is not below the one that the table's link
  * names. Any other block must be an ancestor of a trusted block, which is shown by the chain of parent ids.
  */
+
+import { RoundtableError } from "@/lib/client/error";
+import type { Checkpoint } from "@/lib/client/values";
 import type { FinalityCertificate } from "@/lib/protocol/chain/certificate";
 import type { Header } from "@/lib/protocol/chain/header";
 import type { BlockId } from "@/lib/protocol/chain/ids";
 import { seatedFrom } from "@/lib/protocol/lightClient/sets";
 import { type BlockIds, headersAt, walkDown } from "./ancestors";
-import { RoundtableError } from "./error";
 import type { Prover } from "./prover";
 import type { Transport } from "./transport";
 import { createTurns } from "./turns";
-import type { Checkpoint } from "./values";
 
 export type TrustedBlock = Pick<Checkpoint, "height" | "blockId" | "seats">;
 

@@ -5,21 +5,21 @@
  */
 
 import { toHex } from "@/lib/base/bytes";
+import { onAbort, untilAborted } from "@/lib/client/abort";
+import { RoundtableError } from "@/lib/client/error";
+import { notProven } from "@/lib/client/refusals";
+import type { RoundtableFault, Submitted } from "@/lib/client/values";
 import { isEnvelope } from "@/lib/protocol/chain/envelopeTags";
 import type { ChainConfig } from "@/lib/protocol/chain/genesis";
 import type { Transaction } from "@/lib/protocol/chain/transaction";
 import { txIdOf } from "@/lib/protocol/chain/transaction";
 import { lastSet } from "@/lib/protocol/lightClient/sets";
-import { onAbort, untilAborted } from "./abort";
-import { RoundtableError } from "./error";
 import type { Lineage } from "./lineage";
-import { notProven } from "./refusals";
 import type { BatchResult } from "./responses";
 import { batchForm, read, submittedForm } from "./responses";
 import { hasCode, pause, waitAfter, withWait } from "./retry";
 import type { Transport } from "./transport";
 import { createLine, type Place } from "./turns";
-import type { RoundtableFault, Submitted } from "./values";
 
 export type Outcome = Submitted | RoundtableFault;
 

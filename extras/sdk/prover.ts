@@ -3,6 +3,9 @@
  * asks the server for each change, which the set before it has signed. A quorum of former validators can sign too;
  * lineage.ts refuses what only they have signed.
  */
+
+import { notProven, stale } from "@/lib/client/refusals";
+import type { Checkpoint } from "@/lib/client/values";
 import type { FinalityCertificate } from "@/lib/protocol/chain/certificate";
 import { isAmendable } from "@/lib/protocol/chain/features";
 import type { ChainConfig } from "@/lib/protocol/chain/genesis";
@@ -18,11 +21,9 @@ import {
   type KnownSets,
   lastSet,
 } from "@/lib/protocol/lightClient/sets";
-import { notProven, stale } from "./refusals";
 import { read, seatsForm } from "./responses";
 import type { Transport } from "./transport";
 import { createTurns } from "./turns";
-import type { Checkpoint } from "./values";
 
 export interface Prover {
   /**

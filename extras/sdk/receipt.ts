@@ -1,4 +1,8 @@
 /** Receipts, verified: from a table's gateway or from a file. */
+
+import { RoundtableError } from "@/lib/client/error";
+import { malformed, notProven } from "@/lib/client/refusals";
+import type { Receipt } from "@/lib/client/values";
 import type { Header } from "@/lib/protocol/chain/header";
 import type { Receipt as Proof } from "@/lib/protocol/chain/proof";
 import type { Verifier } from "@/lib/protocol/crypto/verifier";
@@ -12,10 +16,7 @@ import {
 import { type KnownGenesis, receiptFromJson, receiptToText } from "@/lib/protocol/lightClient/receipt";
 import { identityOf } from "./arguments";
 import type { BlocksDeps } from "./blocks";
-import { RoundtableError } from "./error";
-import { malformed, notProven } from "./refusals";
 import type { Sender } from "./sealed/sender";
-import type { Receipt } from "./values";
 import { createCachingVerifier } from "./verifier";
 
 /** Shared by all calls of `verifyReceipt`. */

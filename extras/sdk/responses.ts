@@ -1,6 +1,7 @@
 /** The responses of the gateway as values: their form is checked here, what they claim in blocks.ts. Unknown fields pass. */
 
 import type { Bytes } from "@/lib/base/bytes";
+import { notProven } from "@/lib/client/refusals";
 import type { FinalityCertificate } from "@/lib/protocol/chain/certificate";
 import type { Header } from "@/lib/protocol/chain/header";
 import type { TxId } from "@/lib/protocol/chain/ids";
@@ -23,7 +24,6 @@ import {
   word,
 } from "@/lib/protocol/lightClient/forms";
 import { signedGenesisForm, stepsForm } from "@/lib/protocol/lightClient/receipt";
-import { notProven } from "./refusals";
 
 /** @throws RoundtableError `not-proven` if the response has another form */
 export function read<T>(form: Form<T>, response: unknown): T {

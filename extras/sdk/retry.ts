@@ -1,7 +1,7 @@
 /** When a failed request is sent again. */
 import { doubled } from "@/lib/base/doubled";
-import { onAbort, throwIfAborted } from "./abort";
-import { RoundtableError } from "./error";
+import { onAbort, throwIfAborted } from "@/lib/client/abort";
+import { RoundtableError } from "@/lib/client/error";
 
 type Wait = (ms: number) => Promise<void>;
 

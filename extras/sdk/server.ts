@@ -2,7 +2,7 @@
 
 import { isUrl, loginOf, withoutPassword } from "@/lib/base/address";
 import { addressIn } from "@/lib/base/pasted";
-import { malformed } from "./refusals";
+import { malformed } from "@/lib/client/refusals";
 
 export interface Server {
   /** With its path prefix, without credentials and without a slash at the end. */

@@ -3,7 +3,7 @@
  * all of its tabs and for the pages that it keeps for Back. Streams would use them up, but WebSockets do not count.
  */
 import { decodePiece, END, type Piece, type SocketRead } from "@/lib/base/socketReads";
-import { onAbort } from "./abort";
+import { onAbort } from "@/lib/client/abort";
 
 /** Pages and their workers have a `location`. Servers have none, and no limit of connections. */
 export const isBrowser = (): boolean => globalThis.location?.origin !== undefined;

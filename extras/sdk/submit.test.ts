@@ -1,6 +1,7 @@
 import { runInNewContext } from "node:vm";
 import { expect, test } from "vitest";
-import { submissionOf, transactionOf } from "./submit";
+import { transactionOf } from "@/lib/client/arguments";
+import { submissionOf } from "./submit";
 
 test("bytes of another realm, such as TextEncoder's under jsdom, are a payload and a salt", () => {
   const foreign: Uint8Array = runInNewContext("Uint8Array.of(1, 2)");

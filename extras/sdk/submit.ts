@@ -1,34 +1,16 @@
 /** Turns what callers submit into transactions, and refuses those that the table cannot take. outbox.ts sends the rest. */
 import { isBytes } from "@/lib/base/bytes";
-import { HALF_CHARACTER, hasHalfCharacter } from "@/lib/base/text";
+import { RoundtableError } from "@/lib/client/error";
+import type { Payload, Submission } from "@/lib/client/options";
+import type { Submitted } from "@/lib/client/values";
 import { isAmendable } from "@/lib/protocol/chain/features";
 import { PARAM_RANGES } from "@/lib/protocol/chain/params";
 import type { Rejection } from "@/lib/protocol/chain/rejection";
 import { validateSubmission } from "@/lib/protocol/chain/reserved";
-import { TRANSACTION_VERSION, type Transaction } from "@/lib/protocol/chain/transaction";
+import type { Transaction } from "@/lib/protocol/chain/transaction";
 import { lastSet } from "@/lib/protocol/lightClient/sets";
-import type { Payload, Submission } from "./api";
-import { namespaceOf } from "./arguments";
-import { RoundtableError } from "./error";
 import type { Lineage } from "./lineage";
 import type { Outbox, Outcome } from "./outbox";
-import { malformed } from "./refusals";
-import type { Submitted } from "./values";
-
-const SALT_BYTES_MAX = 16;
-const encoder = new TextEncoder();
-
-/** @throws RoundtableError `malformed` */
-export function transactionOf({ payload, namespace = 0, salt = new Uint8Array(0) }: Submission): Transaction {
-  if (typeof payload !== "string" && !isBytes(payload))
-    throw malformed(`got a payload of type ${typeof payload}, want a string or a Uint8Array`);
-  if (typeof payload === "string" && hasHalfCharacter(payload)) throw malformed(HALF_CHARACTER);
-  namespaceOf(namespace);
-  if (!isBytes(salt) || salt.length > SALT_BYTES_MAX)
-    throw malformed(`got an invalid salt, want a Uint8Array of at most ${SALT_BYTES_MAX} bytes`);
-  const bytes = typeof payload === "string" ? encoder.encode(payload) : new Uint8Array(payload);
-  return { version: TRANSACTION_VERSION, namespace, salt: new Uint8Array(salt), payload: bytes };
-}
 
 export const submissionOf = (given: Payload | Submission): Submission =>
   typeof given === "string" || isBytes(given) ? { payload: given } : given;

@@ -1,11 +1,12 @@
 /** A program notices that its watch has ended, whatever its `onError` does. */
 import { getEventListeners } from "node:events";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
+import { RoundtableError } from "@/lib/client/error";
+import type { WatchOptions } from "@/lib/client/options";
 import { growingChain } from "@/lib/protocol/lightClient/testing/growingChain";
 import { txOf } from "@/lib/protocol/lightClient/testing/realChain";
-import type { Client, ClientOptions, WatchOptions } from "./api";
+import type { Client, ClientOptions } from "./api";
 import { createClient } from "./client";
-import { RoundtableError } from "./error";
 import { pause } from "./retry";
 import { createTestGateway } from "./testing/gateway";
 

@@ -1,5 +1,8 @@
 /** Opens a table: its signed genesis is verified before anything else is believed. */
 import { chainIdOf } from "@/extras/ethereum/chain/chainId";
+import { RoundtableError } from "@/lib/client/error";
+import { notProven, stale } from "@/lib/client/refusals";
+import type { Checkpoint, Table } from "@/lib/client/values";
 import type { ChainConfig } from "@/lib/protocol/chain/genesis";
 import { blockIdOf } from "@/lib/protocol/chain/header";
 import type { Verifier } from "@/lib/protocol/crypto/verifier";
@@ -9,14 +12,11 @@ import { lastSet } from "@/lib/protocol/lightClient/sets";
 import type { CheckpointStore } from "./api";
 import { checkpointOf, type WantedTable } from "./arguments";
 import type { BlocksDeps } from "./blocks";
-import { RoundtableError } from "./error";
 import { createHeads, type Heads, pointOf } from "./heads";
 import { createLineage, type Lineage, type TrustedBlock } from "./lineage";
 import { createProver, type Prover } from "./prover";
-import { notProven, stale } from "./refusals";
 import { headersForm, read, seatsForm, tableForm } from "./responses";
 import type { Transport } from "./transport";
-import type { Checkpoint, Table } from "./values";
 
 export interface OpenTable extends BlocksDeps {
   readonly heads: Heads;

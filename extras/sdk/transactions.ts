@@ -1,17 +1,17 @@
 /** How far transactions have come, and the receipts of those that are final. */
 import { doubled } from "@/lib/base/doubled";
+import { durationOf, idOf } from "@/lib/client/arguments";
+import { RoundtableError } from "@/lib/client/error";
+import { notProven } from "@/lib/client/refusals";
+import type { Receipt, TransactionState } from "@/lib/client/values";
 import type { Verifier } from "@/lib/protocol/crypto/verifier";
 import type { Client } from "./api";
-import { durationOf, idOf } from "./arguments";
 import type { BlocksDeps } from "./blocks";
 import type { Calls } from "./calls";
-import { RoundtableError } from "./error";
 import { openReceipt, type ReceiptDeps } from "./receipt";
-import { notProven } from "./refusals";
 import { read, stateForm } from "./responses";
 import { hasCode, pauseOrAbort } from "./retry";
 import type { Query, Transport } from "./transport";
-import type { Receipt, TransactionState } from "./values";
 
 export interface TransactionsDeps {
   readonly calls: Calls;

@@ -1,5 +1,5 @@
 import { afterEach, expect, test, vi } from "vitest";
-import { RoundtableError } from "./error";
+import { RoundtableError } from "@/lib/client/error";
 import { persist } from "./retry";
 import { serverOf } from "./server";
 import { createTransport } from "./transport";

@@ -1,8 +1,9 @@
 /** Requests to the routes of one table, each with a time limit. Nothing here trusts or checks a response. */
 import { boundedJson, JSON_LIMITS } from "@/lib/base/json";
 import { readEvents } from "@/lib/base/sse";
-import { onAbort, throwIfAborted } from "./abort";
-import { RoundtableError } from "./error";
+import { onAbort, throwIfAborted } from "@/lib/client/abort";
+import { RoundtableError } from "@/lib/client/error";
+import type { Readiness } from "@/lib/client/values";
 import {
   chunksOf,
   exchange,
@@ -16,7 +17,6 @@ import {
 import { hasCode, pauseOrAbort, pause as pauseUntil, persist } from "./retry";
 import type { Server } from "./server";
 import { type Carrier, isBrowser, SILENT_MS, socketAt } from "./socket";
-import type { Readiness } from "./values";
 
 export interface Transport {
   /**

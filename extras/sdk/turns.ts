@@ -3,7 +3,7 @@
  * as Cloudflare's, drops the timers and requests of a caller that has responded or was cancelled, and tells nobody. So each
  * call has a timer of its own, which shows that the call is alive, and with which it checks the call whose turn it is.
  */
-import { RoundtableError } from "./error";
+import { RoundtableError } from "@/lib/client/error";
 
 const BEAT_MS = 250;
 /** All timers run in one event loop, so a busy or throttled thread delays them alike. */

@@ -1,11 +1,11 @@
 /** Follows the final blocks: every height once and in order, over broken connections and restarts of the server. */
 
-import type { WatchOptions } from "./api";
+import { RoundtableError } from "@/lib/client/error";
+import type { WatchOptions } from "@/lib/client/options";
+import { notProven } from "@/lib/client/refusals";
 import { type BlocksDeps, createEventReader, type ProvenBlock, readHeaders, readPage } from "./blocks";
 import { createBacklog } from "./catchUp";
-import { RoundtableError } from "./error";
 import { diverged } from "./heads";
-import { notProven } from "./refusals";
 import { LIST_MAX } from "./responses";
 import { pause, waitAfter } from "./retry";
 

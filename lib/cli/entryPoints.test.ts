@@ -6,11 +6,12 @@
 import { describe, expect, test } from "vitest";
 import { hashParam, heightParam, tableParam } from "@/extras/gateway/server/parameters";
 import { readOptions } from "@/extras/headless/cli/validator/options";
-import { idOf, tableOf } from "@/extras/sdk/arguments";
+import { tableOf } from "@/extras/sdk/arguments";
 import { serverOf } from "@/extras/sdk/server";
 import { suiteFolder } from "@/lib/base/files/testing/folders";
 import { identityIn, momentIdIn, momentKeyIn } from "@/lib/base/pasted";
 import type { Result } from "@/lib/base/result";
+import { idOf } from "@/lib/client/arguments";
 import { nameField, parse } from "@/lib/network/signaling/fields";
 import { heightIn, idIn } from "@/lib/page/selectors/finds";
 import { parseChainPage } from "@/lib/page/state/chain/chainPage";

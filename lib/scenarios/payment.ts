@@ -1,7 +1,7 @@
 /** The payment that waits while an edge case makes a round fail. */
 
 import { currentRound } from "@/lib/trace/phase";
-import { paymentOf } from "@/lib/validator/port/samplePayments";
+import { paymentOf } from "./samplePayments";
 import type { Act, Scene } from "./scenario";
 
 /**

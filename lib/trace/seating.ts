@@ -1,7 +1,9 @@
 /** P28: a seat's number means something only within one validator set. These functions follow a validator across sets. */
+
 import type { Seat } from "@/lib/protocol/chain/ids";
 import { faultyMax, quorum } from "@/lib/protocol/chain/quorum";
 import type { TableView, TraceEvent } from "./trace";
+import type { View } from "./view";
 
 type Seating = Pick<TableView, "validators"> | null;
 
@@ -24,3 +26,7 @@ export function tableAfter(table: TableView | null, event: TraceEvent): TableVie
   const n = validators.length;
   return { ...table, params: params ?? table.params, n, f: faultyMax(n), q: quorum(n), validators };
 }
+
+/** P28: a paused validator misses changes of the set, so the seat in its `own` view may be another validator's by now. */
+export const seatSeenBy = (host: View, own: View): Seat | null =>
+  own.seat === null || own.seatedFrom === host.seatedFrom ? own.seat : movedSeat(own.table, own.seat, host.table);

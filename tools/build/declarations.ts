@@ -1,4 +1,4 @@
-/** The types of a package as one file for each entry: what TypeScript declares for the entry and the files beside it that it names. */
+/** The types of a package as one file for each entry: what TypeScript declares for the entry and the files that it names, beside it or in lib/client. */
 import { execFileSync } from "node:child_process";
 import { mkdtempSync, readFileSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -7,7 +7,7 @@ import { removeTreeSync } from "@/lib/base/files/rename";
 import { ROOT, toolEntry } from "@/lib/cli/tools";
 
 /** `import … from "./x"` and `export … from "./x"`, over as many lines as they take. */
-const FROM_BESIDE = /^(?:import|export)\b[^;]*?\bfrom "(\.\/\w+)";\n/gm;
+const FROM_BESIDE = /^(?:import|export)\b[^;]*?\bfrom "((?:\.|@\/lib\/client)\/\w+)";\n/gm;
 
 /** The imports that stay imports, each with the name that it has in the package. */
 type Kept = Readonly<Record<string, string>>;
@@ -74,11 +74,11 @@ function joined(path: string, read: ReadDeclarations, kept: Kept, seen = new Set
   if (seen.has(path)) return "";
   seen.add(path);
   const text = read(path).replace(/(?<=\bfrom ")[^"]+(?=")/g, (name) => kept[name] ?? name);
-  const others = Array.from(text.matchAll(/\bfrom "(?!\.\/\w+")([^"]+)"/g), ([, name = ""]) => name);
+  const others = Array.from(text.matchAll(/\bfrom "(?!(?:\.|@\/lib\/client)\/\w+")([^"]+)"/g), ([, name = ""]) => name);
   const foreign = others.find((name) => !Object.values(kept).includes(name));
   if (foreign !== undefined) throw new Error(`got a type of ${foreign} in ${path}, want those of the package alone`);
   const needed = Array.from(text.matchAll(FROM_BESIDE), ([, file = ""]) =>
-    joined(posix.join(path, "..", file), read, kept, seen),
+    joined(file.startsWith("@") ? file.slice(2) : posix.join(path, "..", file), read, kept, seen),
   );
   return `${needed.join("")}${text.replace(FROM_BESIDE, "")}`;
 }

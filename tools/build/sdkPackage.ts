@@ -65,7 +65,7 @@ const TYPE_IMPORTS = { viem: "viem", "@/extras/sdk/index": "./index.js" };
 const importsOf = (own: string): Plugin => ({
   name: "imports",
   setup({ onResolve }) {
-    const sources = [...Object.entries(MODULES), ["index.mjs", "extras/sdk/error"] as const];
+    const sources = [...Object.entries(MODULES), ["index.mjs", "lib/client/error"] as const];
     onResolve({ filter: /^viem(\/op-stack)?$/ }, () => ({ external: true }));
     onResolve({ filter: /^[@.]\// }, ({ path, resolveDir, kind }) => {
       const source = resolve(path.startsWith("@") ? ROOT : resolveDir, path.slice(2));

@@ -4,8 +4,8 @@
  */
 import { setTimeout as pause } from "node:timers/promises";
 import type { Client } from "@/extras/sdk/api";
-import type { RoundtableFault, Submitted } from "@/extras/sdk/values";
 import { messageOf } from "@/lib/base/messageOf";
+import type { RoundtableFault, Submitted } from "@/lib/client/values";
 
 export interface Traffic {
   readonly accepted: number;

@@ -9,7 +9,7 @@ import { hasFailed, nextToSilence, silenceOf, silenceStage } from "@/extras/sand
 import { advance, createSandbox, perform, type Sandbox } from "@/extras/sandbox/table";
 import { copyOf } from "@/extras/sandbox/timeline";
 import { present } from "@/lib/base/assert";
-import { paymentOf } from "@/lib/validator/port/samplePayments";
+import { paymentOf } from "@/lib/scenarios/samplePayments";
 
 const STORY_MS = 30_000 * LIVING_SPEED;
 /** More than one height, so that the silence begins in every phase and hits every seat. */

@@ -6,7 +6,7 @@ import { EDGE_CASES } from "@/lib/page/state/actions/edgeCases";
 import { explainRound } from "@/lib/page/state/history/explainRound";
 import { explainTogether } from "@/lib/page/state/history/explainTogether";
 import { PRESETS } from "@/lib/protocol/chain/params";
-import { paymentOf } from "@/lib/validator/port/samplePayments";
+import { paymentOf } from "@/lib/scenarios/samplePayments";
 import type { Settings } from "@/lib/validator/port/sandbox";
 import { createFourTable, type FourTable, SEATS, unsentIn } from "./fourTable";
 

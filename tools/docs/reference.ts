@@ -29,7 +29,7 @@ const FOLDER = "docs/reference";
 const BLOCK = /^(<!-- generated: ([\w-]+) ?(.*?) -->)\n[\s\S]*?^<!-- end -->/gm;
 const TYPED_FILES = [
   "extras/sdk/index.ts",
-  "extras/sdk/error.ts",
+  "lib/client/error.ts",
   "lib/validator/session/api.ts",
   "lib/validator/session/faults.ts",
   "lib/validator/session/seatsApi.ts",

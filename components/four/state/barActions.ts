@@ -2,7 +2,7 @@
 import type { StoreApi } from "zustand/vanilla";
 import type { Guest } from "@/lib/page/state/four/quarter";
 import { EDGE_BUTTONS } from "@/lib/page/state/lab/edgeButtons";
-import { SPLIT_PAYMENT_OFFSET } from "@/lib/validator/port/samplePayments";
+import { SPLIT_PAYMENT_OFFSET } from "@/lib/scenarios/samplePayments";
 import type { FourState } from "./fourState";
 import type { Samples } from "./samples";
 import { halvesOf, isSplit } from "./split";

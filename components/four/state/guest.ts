@@ -16,8 +16,8 @@ import { returnToLive } from "@/lib/page/state/liveActions";
 import type { Tab } from "@/lib/page/state/tab";
 import { draftRefusal, freshSalt } from "@/lib/page/state/transactions/draft";
 import type { Payments } from "@/lib/page/state/transactions/payments";
+import { paymentOf } from "@/lib/scenarios/samplePayments";
 import type { View } from "@/lib/trace/view";
-import { paymentOf } from "@/lib/validator/port/samplePayments";
 import type { RoundtableApi } from "@/lib/validator/session/api";
 import { listenForKeys } from "./keys";
 

@@ -1,7 +1,7 @@
 /** Whether the quarters submit sample payments. A reload keeps the state. */
 import { createStore, type StoreApi } from "zustand/vanilla";
+import type { TabMemory } from "@/lib/client/seatMemory";
 import type { Timers } from "@/lib/page/state/browser/timers";
-import type { TabMemory } from "@/lib/validator/session/platform";
 
 export interface Samples {
   readonly store: StoreApi<boolean>;

@@ -5,15 +5,15 @@
 
 import { type Order, type Outcome, outcomeSchema, RESTART_MS } from "@/extras/devnet/protocol";
 import { createSerialQueue } from "@/lib/base/serialQueue";
+import { NodeError } from "@/lib/client/nodeError";
 import { parse } from "@/lib/network/signaling/fields";
 import { CONTROL_PATH } from "@/lib/network/signaling/messages";
 import { problemSchema } from "@/lib/network/signaling/problem";
 import { faultChanges } from "@/lib/page/state/lab/faultChanges";
 import type { ActiveFault } from "@/lib/trace/fault";
+import { userErrorOf } from "@/lib/trace/selectors/userError";
 import type { View } from "@/lib/trace/view";
-import { NodeError } from "@/lib/validator/session/node";
 import type { Session } from "@/lib/validator/session/session";
-import { userErrorOf } from "@/lib/validator/session/userError";
 
 export interface Devnet {
   /** The seats of the devnet's validators; none if the devnet has not responded for longer than a restart takes. */

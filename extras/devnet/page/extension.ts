@@ -3,6 +3,7 @@
 import { present } from "@/lib/base/assert";
 import { toHex } from "@/lib/base/bytes";
 import { controlIn, identityIn } from "@/lib/base/pasted";
+import type { TabMemory } from "@/lib/client/seatMemory";
 import { replaceAddress } from "@/lib/page/state/browser/address";
 import { sessionMemory } from "@/lib/page/state/browser/storages";
 import { pageTimers } from "@/lib/page/state/browser/timers";
@@ -13,7 +14,6 @@ import { partition } from "@/lib/scenarios/partition";
 import { type ActiveFault, FAULT_MS_MAX } from "@/lib/trace/fault";
 import { checkActiveFault, checkFault, parsePayload, parseSeat } from "@/lib/validator/session/arguments";
 import type { Faults } from "@/lib/validator/session/faults";
-import type { TabMemory } from "@/lib/validator/session/platform";
 import type { Devnet } from "./devnet";
 import { openDevnet } from "./devnet";
 

@@ -1,10 +1,10 @@
 /** Loads the Ethereum node when the genesis turns out to have `evm`. Pages of other tables load only this file of the node. */
 import { createStore, type StoreApi } from "zustand/vanilla";
 import type { EvmGenesis } from "@/extras/ethereum/chain/types";
+import { NodeError } from "@/lib/client/nodeError";
 import { pageTimers } from "@/lib/page/state/browser/timers";
 import type { OpeningTab } from "@/lib/page/state/extension";
 import type { EthereumProvider } from "@/lib/validator/port/ethereum";
-import { NodeError } from "@/lib/validator/session/node";
 import type { EthereumNode, NodeHost } from "./node";
 
 export interface LazyNode {

@@ -5,7 +5,7 @@
 
 import type { EthereumError, StoreMode } from "@/extras/ethereum/browser/messages";
 import type { RestartPlan, RestartPolicy } from "@/extras/ethereum/host/restartLoop";
-import { NodeError } from "@/lib/validator/session/node";
+import { NodeError } from "@/lib/client/nodeError";
 import type { Session } from "@/lib/validator/session/session";
 
 /** The steps for consecutive faults of the store: execute again into an empty store, and then in memory. */

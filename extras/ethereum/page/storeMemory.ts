@@ -1,5 +1,5 @@
 /** Remembers which of the browser's stores has a tab's Ethereum chain. */
-import type { TabMemory } from "@/lib/validator/session/platform";
+import type { TabMemory } from "@/lib/client/seatMemory";
 import type { TabState } from "@/lib/validator/session/state";
 import { seatStorePrefix } from "./storedKeys";
 

@@ -2,9 +2,9 @@
 import type { EvmGenesis } from "@/extras/ethereum/chain/types";
 import type { BlockSource, Supply } from "@/extras/ethereum/host/feed";
 import { sessionBlocks } from "@/extras/ethereum/host/sessionBlocks";
+import { NodeError } from "@/lib/client/nodeError";
 import type { Presence } from "@/lib/network/signaling/presence";
 import { hasStateCertificates } from "@/lib/protocol/chain/stateBinding";
-import { NodeError } from "@/lib/validator/session/node";
 import type { Session } from "@/lib/validator/session/session";
 import { paramsIn, type TabState } from "@/lib/validator/session/state";
 import type { EthereumState } from "./node";

@@ -17,7 +17,7 @@ import { freePorts } from "@/lib/network/testing/freePorts";
 import { defaultEvm } from "@/lib/protocol/chain/evmParams";
 import { networkIdOf, UNBOUNDED_LOG_VERSION } from "@/lib/protocol/chain/genesis";
 import { PRESETS, unboundedParams } from "@/lib/protocol/chain/params";
-import type { AmendmentInput } from "@/lib/validator/session/amendments";
+import type { AmendmentInput } from "@/lib/trace/amendments";
 import { startPeer, UNSUPERVISED } from "@/tools/harness/peers";
 import { openWorkspace } from "@/tools/harness/workspace";
 

@@ -10,7 +10,7 @@ import { startTestGateway, type TestGateway } from "@/extras/gateway/testing/tes
 import { assert } from "@/lib/base/assert";
 import { decodePiece, END } from "@/lib/base/socketReads";
 import { PRESETS, unboundedParams } from "@/lib/protocol/chain/params";
-import { readAmendment } from "@/lib/validator/session/amendments";
+import { readAmendment } from "@/lib/trace/amendments";
 import { createApp } from "./app";
 
 const KEY = "made-up-for-this-test";

@@ -18,11 +18,11 @@ import { createTable, type GatewayTable } from "@/extras/gateway/table";
 import { QUICK } from "@/extras/postgres/testing/postgres";
 import { removeTreeSync } from "@/lib/base/files/rename";
 import { err } from "@/lib/base/result";
+import { NodeError } from "@/lib/client/nodeError";
 import type { TxId } from "@/lib/protocol/chain/ids";
 import { AWAY_MS, DEDUP_WINDOW, type Params, UNBOUNDED_LOG_SIZE } from "@/lib/protocol/chain/params";
 import type { TraceEvent } from "@/lib/trace/trace";
 import { createTestNetwork, type TestHost, type TestNetwork } from "@/lib/validator/runtime/testing/testNetwork";
-import { NodeError } from "@/lib/validator/session/node";
 import { respondTo } from "@/lib/validator/worker/responses";
 import { NO_LINK } from "./noLink";
 

@@ -8,7 +8,7 @@ import { attemptParse } from "@/lib/cli/arguments";
 import { runCommand } from "@/lib/cli/command";
 import { helpText } from "@/lib/cli/help";
 import { AMENDABLE, AMENDED_KEYS_MAX } from "@/lib/protocol/chain/amendment";
-import { readAmendment, readAssignments } from "@/lib/validator/session/amendments";
+import { readAmendment, readAssignments } from "@/lib/trace/amendments";
 
 const USAGE = helpText(
   "amend",

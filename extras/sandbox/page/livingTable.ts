@@ -12,8 +12,8 @@ import {
   silenceOf,
   silenceStage,
 } from "@/extras/sandbox/page/selectors/silence";
+import { paymentOf } from "@/lib/scenarios/samplePayments";
 import type { Fault } from "@/lib/trace/fault";
-import { paymentOf } from "@/lib/validator/port/samplePayments";
 import { SETTINGS, type Settings } from "@/lib/validator/port/sandbox";
 import { openSandboxTab, type SandboxTab } from "./sandboxTab";
 

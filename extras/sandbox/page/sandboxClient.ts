@@ -4,6 +4,7 @@
  */
 import { createStore, type StoreApi } from "zustand/vanilla";
 import { createCalls } from "@/lib/base/calls";
+import { NodeError } from "@/lib/client/nodeError";
 import type { Seat, TxId } from "@/lib/protocol/chain/ids";
 import type { BlockDetail } from "@/lib/protocol/chain/proof";
 import type { NodeResponse, Question } from "@/lib/validator/port/port";
@@ -19,7 +20,6 @@ import type {
   Submitted,
   ToSandbox,
 } from "@/lib/validator/port/sandbox";
-import { NodeError } from "@/lib/validator/session/node";
 
 export interface SandboxState {
   /** Null until the worker has opened the table. */

@@ -5,6 +5,7 @@
 
 import { toHex } from "@/lib/base/bytes";
 import { createListeners } from "@/lib/base/listeners";
+import { NodeError } from "@/lib/client/nodeError";
 import { sayMistake } from "@/lib/network/signaling/isolate";
 import { isCatchingUp } from "@/lib/trace/phase";
 import { passTime } from "@/lib/trace/reduceCatchUp";
@@ -12,7 +13,7 @@ import type { TraceEvent } from "@/lib/trace/trace";
 import type { EnvelopeReader } from "@/lib/validator/port/envelopes";
 import type { NodeResponse, Question } from "@/lib/validator/port/port";
 import { isSealable } from "@/lib/validator/port/sandbox";
-import { type NodeClient, NodeError } from "@/lib/validator/session/node";
+import type { NodeClient } from "@/lib/validator/session/node";
 import { NO_SEAT_COMMANDS } from "@/lib/validator/session/seatCommands";
 import type { Session } from "@/lib/validator/session/session";
 import { initialState, type Self } from "@/lib/validator/session/state";

@@ -1,7 +1,7 @@
 /** The lines that `follow` prints for a block: one for each transaction in log order, or one for the whole block. */
 
-import type { Block, Transaction, VoidEntry } from "@/extras/sdk/values";
 import { toHex } from "@/lib/base/bytes";
+import type { Block, Transaction, VoidEntry } from "@/lib/client/values";
 import { ANSWER_TAG, ANSWERS_NAMESPACE, hasTag } from "@/lib/protocol/chain/envelopeTags";
 import { payloadLine, payloadText } from "@/lib/trace/selectors/payload";
 

@@ -1,7 +1,7 @@
 /** P34 for `verify`: checks that a proof belongs to the chain that contains the checkpoint in a table's link. */
 
 import { createClient } from "@/extras/sdk/client";
-import { RoundtableError } from "@/extras/sdk/error";
+import { RoundtableError } from "@/lib/client/error";
 import { type Checkpoint, identityText } from "@/lib/protocol/chain/checkpoint";
 import { networkIdOf } from "@/lib/protocol/chain/genesis";
 import { blockIdOf } from "@/lib/protocol/chain/header";

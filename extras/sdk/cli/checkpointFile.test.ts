@@ -1,8 +1,8 @@
 import { readdirSync, readFileSync, utimesSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { beforeEach, expect, test } from "vitest";
-import type { Checkpoint } from "@/extras/sdk/values";
 import { testFolder } from "@/lib/base/files/testing/folders";
+import type { Checkpoint } from "@/lib/client/values";
 import { CheckpointFileError, openCheckpointFile } from "./checkpointFile";
 
 const TEXT = readFileSync(new URL("./testing/checkpoint.json", import.meta.url), "utf8");

@@ -3,9 +3,7 @@ import { existsSync, lstatSync, readdirSync, realpathSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import type { CheckpointStore } from "@/extras/sdk/api";
 import { checkpointOf } from "@/extras/sdk/arguments";
-import { RoundtableError } from "@/extras/sdk/error";
 import { read } from "@/extras/sdk/responses";
-import type { Checkpoint } from "@/extras/sdk/values";
 import { describeFileError } from "@/lib/base/fileError";
 import { createFlushed } from "@/lib/base/files/durable";
 import { FILE_MODE } from "@/lib/base/files/privateFiles";
@@ -13,6 +11,8 @@ import { removeFileSync } from "@/lib/base/files/rename";
 import { err, ok, type Result } from "@/lib/base/result";
 import { documentText, readJsonFile, replaceDocument } from "@/lib/cli/document";
 import { createWhole } from "@/lib/cli/wholeFile";
+import { RoundtableError } from "@/lib/client/error";
+import type { Checkpoint } from "@/lib/client/values";
 import { blockIdOf } from "@/lib/protocol/chain/header";
 import { headerForm } from "@/lib/protocol/lightClient/chainForms";
 

@@ -1,7 +1,7 @@
 /** Waits until the lines of `submit` are final, or opened if they are sealed, and tells the user why that takes long. */
 import type { Client } from "@/extras/sdk/api";
 import { adviceOnUnknown } from "@/extras/sdk/transactions";
-import type { TransactionState } from "@/extras/sdk/values";
+import type { TransactionState } from "@/lib/client/values";
 import { type Finality, followFinality, type Place } from "./finality";
 import { createOpenedPlaces } from "./sealed";
 import type { LineResult } from "./submitAll";

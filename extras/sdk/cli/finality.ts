@@ -3,8 +3,8 @@
  * transactions. A single transaction is queried only if it may have been final before the stream started, or is slow.
  */
 import type { Client } from "@/extras/sdk/api";
-import { RoundtableError } from "@/extras/sdk/error";
-import type { Block, RoundtableFault, Submitted, TransactionState } from "@/extras/sdk/values";
+import { RoundtableError } from "@/lib/client/error";
+import type { Block, RoundtableFault, Submitted, TransactionState } from "@/lib/client/values";
 import { newestHeight } from "./options";
 
 export interface Place {

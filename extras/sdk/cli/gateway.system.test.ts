@@ -4,7 +4,7 @@ import { startTestGateway, type TestGateway } from "@/extras/gateway/testing/tes
 import type { Client } from "@/extras/sdk/api";
 import { createClient } from "@/extras/sdk/client";
 import { verifyReceipt } from "@/extras/sdk/receipt";
-import type { Block } from "@/extras/sdk/values";
+import type { Block } from "@/lib/client/values";
 
 let gateway: TestGateway;
 let client: Client;

@@ -2,13 +2,13 @@
 
 import type { Client, ClientOptions } from "@/extras/sdk/api";
 import { createClient } from "@/extras/sdk/client";
-import { RoundtableError } from "@/extras/sdk/error";
 import { withoutPassword } from "@/lib/base/address";
 import { addressIn, serverIn } from "@/lib/base/pasted";
 import { err, ok, type Result } from "@/lib/base/result";
 import { attemptParse, type Options } from "@/lib/cli/arguments";
 import type { HelpRow } from "@/lib/cli/help";
 import { ALLOW_UNKNOWN, NO_NETWORK_ID, readClientTable, type TABLE_OPTIONS } from "@/lib/cli/tableOptions";
+import { RoundtableError } from "@/lib/client/error";
 import { identityText } from "@/lib/protocol/chain/checkpoint";
 
 /** How long a command keeps retrying while the server is down. */

@@ -3,11 +3,11 @@
  * line, a forgotten `--salt` or a pruned archive would make every line new.
  */
 import type { Client } from "@/extras/sdk/api";
-import { transactionOf } from "@/extras/sdk/submit";
 import { adviceOnUnknown } from "@/extras/sdk/transactions";
-import type { TransactionState } from "@/extras/sdk/values";
 import { FirstLineError } from "@/lib/cli/firstLine";
 import { formerSalt, type SaltedLine } from "@/lib/cli/salts";
+import { transactionOf } from "@/lib/client/arguments";
+import type { TransactionState } from "@/lib/client/values";
 import type { NetworkId } from "@/lib/protocol/chain/ids";
 import { PARAM_RANGES } from "@/lib/protocol/chain/params";
 import { txIdOf } from "@/lib/protocol/chain/transaction";

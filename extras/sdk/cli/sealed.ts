@@ -1,8 +1,8 @@
 /** What `submit --sealed` does differently: it seals each line, and waits for the opening. */
 import type { Client } from "@/extras/sdk/api";
-import { RoundtableError } from "@/extras/sdk/error";
 import { submissionOf } from "@/extras/sdk/submit";
-import type { RoundtableFault, Submitted } from "@/extras/sdk/values";
+import { RoundtableError } from "@/lib/client/error";
+import type { RoundtableFault, Submitted } from "@/lib/client/values";
 import { type Place, WAIT_MS } from "./finality";
 
 /**

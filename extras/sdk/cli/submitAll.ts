@@ -1,9 +1,9 @@
 /** Submits lines as transactions, in batches if they arrive quickly, and yields the results in input order. */
 
 import type { Client } from "@/extras/sdk/api";
-import { RoundtableError } from "@/extras/sdk/error";
-import type { RoundtableFault, Submitted } from "@/extras/sdk/values";
 import type { SaltedLine } from "@/lib/cli/salts";
+import { RoundtableError } from "@/lib/client/error";
+import type { RoundtableFault, Submitted } from "@/lib/client/values";
 
 export interface LineResult {
   /** The line number, starting at 1. */

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
-import { RoundtableError } from "@/extras/sdk/error";
+import { RoundtableError } from "@/lib/client/error";
 import { createWaitNotice } from "./waitNotice";
 
 beforeEach(() => void vi.useFakeTimers());

@@ -1,5 +1,5 @@
 /** Tells the user what a command is waiting for, so that it does not seem to hang, and when the server is back. */
-import { RoundtableError } from "@/extras/sdk/error";
+import { RoundtableError } from "@/lib/client/error";
 
 export interface WaitNotice {
   /** Call when a request or stream has failed and is being retried, or the gateway has no room yet. */

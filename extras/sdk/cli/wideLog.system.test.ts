@@ -1,14 +1,14 @@
 /** A log that starts just below 2^32 entries and crosses it, through the archive, the HTTP server, the SDK and commands. */
 import { afterAll, expect, test } from "vitest";
 import { startLateGateway } from "@/extras/gateway/testing/lateGateway";
-import type { WatchOptions } from "@/extras/sdk/api";
 import { createClient } from "@/extras/sdk/client";
 import { verifyReceipt } from "@/extras/sdk/receipt";
-import type { Block, Checkpoint } from "@/extras/sdk/values";
 import { present } from "@/lib/base/assert";
 import { fromHex } from "@/lib/base/bytes";
 import { runNode } from "@/lib/cli/testing/runNode";
 import { scriptArgs } from "@/lib/cli/tools";
+import type { WatchOptions } from "@/lib/client/options";
+import type { Block, Checkpoint } from "@/lib/client/values";
 import { createVerifier } from "@/lib/protocol/crypto/verifier";
 import { verifyBlock } from "@/lib/protocol/lightClient/block";
 import { bundleFromText, bundleToText } from "@/lib/protocol/lightClient/bundle";

@@ -9,13 +9,13 @@ import { createProgress } from "@/extras/sdk/cli/progress";
 import { beyondHead, explainSilence, SILENCE_MS } from "@/extras/sdk/cli/silence";
 import { createWaitNotice } from "@/extras/sdk/cli/waitNotice";
 import { createClient } from "@/extras/sdk/client";
-import { RoundtableError } from "@/extras/sdk/error";
 import { persist } from "@/extras/sdk/retry";
-import type { Block } from "@/extras/sdk/values";
 import { messageOf } from "@/lib/base/messageOf";
 import { attemptParse, type Options } from "@/lib/cli/arguments";
 import { EXIT_UNREAD, EXIT_USAGE, exitSoon, interrupted, onUnread, print, runWith } from "@/lib/cli/command";
 import { TABLE_OPTIONS } from "@/lib/cli/tableOptions";
+import { RoundtableError } from "@/lib/client/error";
+import type { Block } from "@/lib/client/values";
 import { ANSWERS_NAMESPACE } from "@/lib/protocol/chain/envelopeTags";
 
 /** sysexits.h EX_DATAERR and EX_NOINPUT. */

@@ -14,7 +14,6 @@ import { resumed } from "@/extras/sdk/cli/resume";
 import { submitAllSealed } from "@/extras/sdk/cli/sealed";
 import { LINE_BYTES_MAX, type LineResult, submitAll } from "@/extras/sdk/cli/submitAll";
 import { createWaitNotice } from "@/extras/sdk/cli/waitNotice";
-import { RoundtableError } from "@/extras/sdk/error";
 import { countOf } from "@/lib/base/format";
 import { messageOf } from "@/lib/base/messageOf";
 import type { Options } from "@/lib/cli/arguments";
@@ -23,6 +22,7 @@ import { checkFirstLine, FirstLineError, NOT_BEGUN, SHARED_LINE } from "@/lib/cl
 import { linesOf } from "@/lib/cli/lines";
 import { withSalts } from "@/lib/cli/salts";
 import { TABLE_OPTIONS } from "@/lib/cli/tableOptions";
+import { RoundtableError } from "@/lib/client/error";
 import { ANSWERS_NAMESPACE } from "@/lib/protocol/chain/envelopeTags";
 
 const OPTIONS = {

@@ -7,10 +7,11 @@ import {
   MethodNotSupportedRpcError,
   type Transport,
 } from "viem";
-import { durationOf, optionsOf } from "@/extras/sdk/arguments";
-import { RoundtableError } from "@/extras/sdk/error";
+import { optionsOf } from "@/extras/sdk/arguments";
 import { type CallOptions, type ClientOptions, createClient, type LinkOptions } from "@/extras/sdk/index";
-import { malformed, stale } from "@/extras/sdk/refusals";
+import { durationOf } from "@/lib/client/arguments";
+import { RoundtableError } from "@/lib/client/error";
+import { malformed, stale } from "@/lib/client/refusals";
 import { settlementOf } from "./viemBridge";
 import { endpointOf, evmOf } from "./viemEndpoint";
 import { createSender } from "./viemSender";

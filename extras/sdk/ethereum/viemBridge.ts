@@ -1,8 +1,9 @@
 /** What viem's `op-stack` actions need in the definition of a chain that settles on a Layer 1. */
 import { defineTransactionRequest, getAddress } from "viem";
 import { type L2Request, whyUnpayable } from "@/extras/bridge/format/unpayable";
-import type { CallOptions, ClientOptions } from "@/extras/sdk/api";
-import { malformed } from "@/extras/sdk/refusals";
+import type { ClientOptions } from "@/extras/sdk/api";
+import type { CallOptions } from "@/lib/client/options";
+import { malformed } from "@/lib/client/refusals";
 
 /** The definition names no portal until the validators have seen it on the L1. @throws RoundtableError as `provePortal` */
 export async function settlementOf(options: ClientOptions & CallOptions, sourceId: number) {

@@ -2,9 +2,9 @@
 import { http, type Transport } from "viem";
 import type { ClientOptions } from "@/extras/sdk/api";
 import { tableOf } from "@/extras/sdk/arguments";
-import { noEthereum } from "@/extras/sdk/refusals";
 import { serverOf } from "@/extras/sdk/server";
-import type { Table } from "@/extras/sdk/values";
+import { noEthereum } from "@/lib/client/refusals";
+import type { Table } from "@/lib/client/values";
 
 /** @throws RoundtableError `malformed` */
 export function endpointOf(options: ClientOptions, networkId?: string): { url: string; transport: Transport } {

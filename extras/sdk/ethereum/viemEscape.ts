@@ -2,7 +2,7 @@
 import { type Account, type Address, type Chain, type Client, type Hash, walletActions } from "viem";
 import type { Call } from "@/extras/bridge/l1/call";
 import type { Request } from "@/extras/bridge/user/sender";
-import { malformed } from "@/extras/sdk/refusals";
+import { malformed } from "@/lib/client/refusals";
 
 export interface PortalParameters {
   /** The account that sends the transaction on the L1. Default: the client's account. */

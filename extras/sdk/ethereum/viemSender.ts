@@ -16,11 +16,11 @@ import {
   recoverTransactionAddress,
   type TransactionSerialized,
 } from "viem";
-import { untilAborted } from "@/extras/sdk/abort";
 import type { Client } from "@/extras/sdk/api";
-import { RoundtableError } from "@/extras/sdk/error";
 import { hasCode, pauseOrAbort } from "@/extras/sdk/retry";
 import { doubled } from "@/lib/base/doubled";
+import { untilAborted } from "@/lib/client/abort";
+import { RoundtableError } from "@/lib/client/error";
 import { CHAIN_ENDED } from "@/lib/protocol/chain/bridgeEnded";
 import { evmOf } from "./viemEndpoint";
 

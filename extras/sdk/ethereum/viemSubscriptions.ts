@@ -1,7 +1,8 @@
 /** viem's `subscribe` for a verifying transport. A socket could omit a notification, so logs and heads come from verified filters. */
-import type { CallOptions } from "@/extras/sdk/api";
-import { stale } from "@/extras/sdk/refusals";
+
 import { pause } from "@/extras/sdk/retry";
+import type { CallOptions } from "@/lib/client/options";
+import { stale } from "@/lib/client/refusals";
 
 export interface Subscribing {
   readonly params: readonly unknown[];

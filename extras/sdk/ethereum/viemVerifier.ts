@@ -13,9 +13,9 @@ import {
 } from "viem";
 import type { ClientOptions } from "@/extras/sdk/api";
 import { createCalls } from "@/extras/sdk/calls";
-import { notProven, unverifiable } from "@/extras/sdk/refusals";
 import { hasCode } from "@/extras/sdk/retry";
 import { once } from "@/extras/sdk/turns";
+import { notProven, unverifiable } from "@/lib/client/refusals";
 import { FILTER_NOT_FOUND, OWN_FILTER } from "./verifying/filterIds";
 import type { Reader } from "./verifying/reader";
 import { endpointOf } from "./viemEndpoint";

@@ -1,10 +1,10 @@
 /** Opens the envelopes of verified blocks with the validators' answers, which it reads with completeness proofs (P39). */
 
 import { type BlocksDeps, readNamespace } from "@/extras/sdk/blocks";
-import { RoundtableError } from "@/extras/sdk/error";
 import type { Transport } from "@/extras/sdk/transport";
-import type { Block, Transaction, VoidEntry } from "@/extras/sdk/values";
 import { doubled } from "@/lib/base/doubled";
+import { RoundtableError } from "@/lib/client/error";
+import type { Block, Transaction, VoidEntry } from "@/lib/client/values";
 import { ANSWERS_NAMESPACE, isEnvelope } from "@/lib/protocol/chain/envelopeTags";
 import type { OpenerBlock, Opening } from "@/lib/protocol/envelope/opener";
 import { setAt } from "@/lib/protocol/lightClient/sets";

@@ -10,8 +10,8 @@ import { codeOf, textsOf } from "@/extras/sdk/testing/calls";
 import { createTestGateway } from "@/extras/sdk/testing/gateway";
 import { problem } from "@/extras/sdk/testing/responses";
 import { addAnswered, sealingChain } from "@/extras/sdk/testing/sealingChain";
-import type { Submitted } from "@/extras/sdk/values";
 import { present } from "@/lib/base/assert";
+import type { Submitted } from "@/lib/client/values";
 import { txIdOf } from "@/lib/protocol/chain/transaction";
 import { txOf } from "@/lib/protocol/lightClient/testing/realChain";
 

@@ -4,19 +4,19 @@
  * wait meanwhile, so that they do not overtake the replacements.
  */
 
-import { throwIfAborted } from "@/extras/sdk/abort";
 import { readNamespace } from "@/extras/sdk/blocks";
 import type { Calls } from "@/extras/sdk/calls";
 import { type CurrentSetDeps, createCurrentSet } from "@/extras/sdk/currentSet";
-import { RoundtableError } from "@/extras/sdk/error";
-import { malformed } from "@/extras/sdk/refusals";
 import { LIST_MAX } from "@/extras/sdk/responses";
 import { hasCode, pause, waitAfter } from "@/extras/sdk/retry";
 import { type SubmitDeps, submitOne } from "@/extras/sdk/submit";
 import type { Transport } from "@/extras/sdk/transport";
 import { createLine, createShared, createTurns, type Line } from "@/extras/sdk/turns";
-import type { Submitted } from "@/extras/sdk/values";
 import { remember } from "@/lib/base/recent";
+import { throwIfAborted } from "@/lib/client/abort";
+import { RoundtableError } from "@/lib/client/error";
+import { malformed } from "@/lib/client/refusals";
+import type { Submitted } from "@/lib/client/values";
 import { CHAIN_ENDED } from "@/lib/protocol/chain/bridgeEnded";
 import { ANSWERS_NAMESPACE } from "@/lib/protocol/chain/envelopeTags";
 import type { ChainConfig } from "@/lib/protocol/chain/genesis";

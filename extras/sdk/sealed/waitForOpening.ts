@@ -1,14 +1,14 @@
 /** Waits until an envelope is opened or void, and builds the receipt that proves the opened payload. */
 
-import { onAbort } from "@/extras/sdk/abort";
 import type { Client } from "@/extras/sdk/api";
 import type { BlocksDeps } from "@/extras/sdk/blocks";
-import { RoundtableError } from "@/extras/sdk/error";
-import { malformed, notProven } from "@/extras/sdk/refusals";
 import { hasCode, pause } from "@/extras/sdk/retry";
 import { createLine, type Line } from "@/extras/sdk/turns";
-import type { Block, Opening, Receipt } from "@/extras/sdk/values";
 import { present } from "@/lib/base/assert";
+import { onAbort } from "@/lib/client/abort";
+import { RoundtableError } from "@/lib/client/error";
+import { malformed, notProven } from "@/lib/client/refusals";
+import type { Block, Opening, Receipt } from "@/lib/client/values";
 import { blockIdOf, type Header } from "@/lib/protocol/chain/header";
 import type { Receipt as Proof } from "@/lib/protocol/chain/proof";
 import { checkOpening, openedReceiptToText } from "@/lib/protocol/lightClient/openedReceipt";

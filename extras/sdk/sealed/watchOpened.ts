@@ -4,12 +4,12 @@
  * While the watch reads pages, it reads the answers in pages too.
  */
 
-import { onAbort } from "@/extras/sdk/abort";
 import { type BlocksDeps, readNamespace } from "@/extras/sdk/blocks";
 import { pageOrNone } from "@/extras/sdk/catchUp";
 import { LIST_MAX } from "@/extras/sdk/responses";
-import type { Block } from "@/extras/sdk/values";
 import { type Watch, watch } from "@/extras/sdk/watch";
+import { onAbort } from "@/lib/client/abort";
+import type { Block } from "@/lib/client/values";
 import { ANSWERS_NAMESPACE } from "@/lib/protocol/chain/envelopeTags";
 import { ANSWERS_PAGE, type AnswersAt, openBlock } from "./opening";
 

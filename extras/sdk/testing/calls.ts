@@ -1,7 +1,7 @@
 /** Test support: what came of a call, in short. */
 
-import type { RoundtableError } from "@/extras/sdk/error";
-import type { Block } from "@/extras/sdk/values";
+import type { RoundtableError } from "@/lib/client/error";
+import type { Block } from "@/lib/client/values";
 
 export const textsOf = ({ body }: Block): readonly string[] =>
   body.map(({ payload }) => new TextDecoder().decode(payload));

@@ -15,15 +15,8 @@ import { exponential, integer, pick, randomStream } from "@/extras/simulator/wor
 import type { World } from "@/extras/simulator/world/world";
 import { present } from "@/lib/base/assert";
 import { PRESETS, withSealing } from "@/lib/protocol/chain/params";
-import {
-  FIRST_RESERVES,
-  MARKET_NAMESPACE,
-  proceedsOf,
-  swapIn,
-  swapPayload,
-  tradesOf,
-} from "@/lib/validator/market/market";
-import { sandwichAt } from "@/lib/validator/market/sandwich";
+import { FIRST_RESERVES, MARKET_NAMESPACE, proceedsOf, swapIn, swapPayload, tradesOf } from "@/lib/scenarios/market";
+import { sandwichAt } from "@/lib/validator/faults/sandwich";
 
 export interface SwapCase {
   readonly isSealed: boolean;

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { ENVELOPE_TAG } from "@/lib/protocol/chain/envelopeTags";
 import type { Transaction } from "@/lib/protocol/chain/transaction";
-import { paymentOf, SPLIT_PAYMENT_OFFSET } from "@/lib/validator/port/samplePayments";
+import { paymentOf, SPLIT_PAYMENT_OFFSET } from "@/lib/scenarios/samplePayments";
 import { blockTexts, textsInOrder, withFirst } from "./blockTexts";
 
 const txOf = (payload: string | Uint8Array) =>

@@ -1,7 +1,7 @@
 /** Chooses the transactions that a block shows in the row. The choice depends only on the block, so all validators agree on it. */
 
 import type { Transaction } from "@/lib/protocol/chain/transaction";
-import { paymentOf, SPLIT_PAYMENT_OFFSET } from "@/lib/validator/port/samplePayments";
+import { paymentOf, SPLIT_PAYMENT_OFFSET } from "@/lib/scenarios/samplePayments";
 import { type LineParams, type TxLine, txLine } from "./blockRow";
 
 export interface BlockText extends TxLine {

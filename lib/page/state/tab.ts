@@ -21,12 +21,12 @@ import type { BlockDetail } from "@/lib/protocol/chain/proof";
 import type { Transaction } from "@/lib/protocol/chain/transaction";
 import type { History } from "@/lib/trace/history";
 import type { Proof } from "@/lib/trace/proof";
+import type { UserError } from "@/lib/trace/selectors/userError";
 import type { TraceFile } from "@/lib/trace/traceFile";
 import type { TraceLog } from "@/lib/trace/traceLog";
 import type { Checked } from "@/lib/validator/port/sandbox";
 import type { Faults } from "@/lib/validator/session/faults";
 import type { Session } from "@/lib/validator/session/session";
-import type { UserError } from "@/lib/validator/session/state";
 import type { PageExtension, PageParts } from "./extension";
 
 /** An opened recording. */

@@ -8,15 +8,15 @@ import { TRANSACTION_VERSION, type Transaction, txIdOf, validateTransaction } fr
 import { deadlineMs } from "@/lib/protocol/consensus/clock";
 import { type Assembled, assembled } from "@/lib/protocol/gossip/assembly";
 import { addToPool, createPool, isOwn } from "@/lib/protocol/mempool/pool";
+import { MARKET_NAMESPACE, type Swap, swapIn, swapPayload } from "@/lib/scenarios/market";
 import { buildBlock } from "@/lib/validator/machine/blocks/blocks";
 import { drive } from "@/lib/validator/machine/drive";
 import { createAnswering } from "@/lib/validator/machine/state/answeringState";
 import type { Context } from "@/lib/validator/machine/state/context";
 import type { NodeEffect } from "@/lib/validator/machine/state/effect";
 import type { Build } from "@/lib/validator/machine/state/state";
-import { MARKET_NAMESPACE, type Swap, swapIn, swapPayload } from "@/lib/validator/market/market";
-import { sandwichAround } from "@/lib/validator/market/sandwich";
 import type { Behaviour, Liar } from "./behaviour";
+import { sandwichAround } from "./sandwich";
 
 /** The share of the deadline that a late proposer uses. The rest must suffice to fetch and attest the block. */
 const LATE_SHARE = 0.8;

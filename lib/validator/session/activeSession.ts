@@ -4,6 +4,7 @@
  */
 
 import { type Bytes, toHex } from "@/lib/base/bytes";
+import { NodeError } from "@/lib/client/nodeError";
 import type { Mesh } from "@/lib/network/links/mesh";
 import { createSignalChecks, type SignalChecks } from "@/lib/network/signaling/checks";
 import type { SessionId } from "@/lib/network/signaling/fields";
@@ -19,15 +20,15 @@ import { publicKeyOf } from "@/lib/protocol/crypto/ed25519";
 import type { SigningKey } from "@/lib/protocol/crypto/signer";
 import { generateSigningKey, signWith } from "@/lib/protocol/crypto/signer";
 import { createVerifier } from "@/lib/protocol/crypto/verifier";
+import { userErrorOf } from "@/lib/trace/selectors/userError";
 import type { Mode, TraceEvent } from "@/lib/trace/trace";
 import type { FromNode, Keep, StoreRequest } from "@/lib/validator/port/port";
 import { createLinks, type TabLinks } from "./links";
-import { createNodeClient, type NodeClient, NodeError, type Report, type WorkerLike } from "./node";
+import { createNodeClient, type NodeClient, type Report, type WorkerLike } from "./node";
 import type { TabPlatform } from "./platform";
 import type { Self } from "./state";
 import { showStorageWarning } from "./storageWarning";
 import { type BatchSink, createBatchSink, type TabStore } from "./store";
-import { userErrorOf } from "./userError";
 
 export interface SessionOptions {
   readonly platform: TabPlatform;

@@ -8,6 +8,7 @@ import { hexId } from "@/lib/protocol/chain/testing/samples";
 import { createVerifier } from "@/lib/protocol/crypto/verifier";
 import { bundleFromText, verifyBundle } from "@/lib/protocol/lightClient/bundle";
 import { realChain } from "@/lib/protocol/lightClient/testing/realChain";
+import { userErrorOf } from "@/lib/trace/selectors/userError";
 import { counted, entered, viewOf } from "@/lib/trace/testing/samples";
 import type { FromNode, NodeResponse, ToNode } from "@/lib/validator/port/port";
 import { NO_SEAT_COMMANDS } from "@/lib/validator/session/seatCommands";
@@ -16,7 +17,6 @@ import { createNodeClient, type WorkerLike } from "./node";
 import type { Session } from "./session";
 import { initialState, type Self, type TabState } from "./state";
 import { createTabStore } from "./store";
-import { userErrorOf } from "./userError";
 
 /** A session that has joined, and whose validator answers this to every question. */
 function joined(response: NodeResponse, view = viewOf([])): Session {

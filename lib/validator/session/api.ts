@@ -5,6 +5,7 @@
  * `npm run docs` copies the docstrings into docs/reference/window-roundtable.md.
  */
 
+import { NodeError } from "@/lib/client/nodeError";
 import { CHAIN_ENDED } from "@/lib/protocol/chain/bridgeEnded";
 import type { Height, TxId } from "@/lib/protocol/chain/ids";
 import type { BlockDetail } from "@/lib/protocol/chain/proof";
@@ -23,7 +24,6 @@ import {
   parseTxId,
 } from "./arguments";
 import { createFaults, type Faults } from "./faults";
-import { NodeError } from "./node";
 import { type Outcome, ownEnvelopesOf } from "./ownEnvelopes";
 import { createOwnSeats } from "./ownSeats";
 import { receiptOf } from "./receipts";

@@ -5,6 +5,7 @@
  */
 
 import { remember } from "@/lib/base/recent";
+import { NodeError } from "@/lib/client/nodeError";
 import { ANSWERS_NAMESPACE, isEnvelope } from "@/lib/protocol/chain/envelopeTags";
 import { type ChainConfig, configOf, withSet } from "@/lib/protocol/chain/genesis";
 import type { Height, TxId } from "@/lib/protocol/chain/ids";
@@ -17,7 +18,6 @@ import { createOpener } from "@/lib/protocol/envelope/opener";
 import type { Primitives } from "@/lib/protocol/envelope/primitives";
 import { nextTask } from "@/lib/trace/nextTask";
 import type { EnvelopeReader, EnvelopeStatus } from "@/lib/validator/port/envelopes";
-import { NodeError } from "./node";
 import type { Session } from "./session";
 import type { TabState } from "./state";
 

@@ -3,12 +3,12 @@
  * (envelopeReader.ts) is loaded at the first use, so that a page's first scripts do not contain it.
  */
 
+import { NodeError } from "@/lib/client/nodeError";
 import type { Height, TxId } from "@/lib/protocol/chain/ids";
 import type { Transaction } from "@/lib/protocol/chain/transaction";
 import type { Plain } from "@/lib/protocol/envelope/envelope";
 import type { Opening } from "@/lib/protocol/envelope/opener";
 import type { EnvelopeReader, EnvelopeStatus } from "@/lib/validator/port/envelopes";
-import { NodeError } from "./node";
 import type { Session } from "./session";
 
 export type SealingSession = Pick<Session, "store" | "node" | "onEvent" | "envelopes">;

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
+import { seatSeenBy } from "@/lib/trace/seating";
 import { tableOf, viewOf } from "@/lib/trace/testing/samples";
-import { seatSeenBy } from "./ownSeats";
 
 test("a paused validator that has missed a removal has the seat of its key, or none", () => {
   const host = viewOf([{ type: "seated", from: 2, seat: null, validators: tableOf().validators.slice(1), peers: [] }]);

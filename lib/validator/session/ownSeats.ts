@@ -1,8 +1,9 @@
 /** The validators that a page controls: its own, its practice validators, and for the page's buttons those of other tabs. */
+
+import { NodeError } from "@/lib/client/nodeError";
 import type { Seat } from "@/lib/protocol/chain/ids";
-import { movedSeat } from "@/lib/trace/seating";
-import type { View } from "@/lib/trace/view";
-import { type NodeClient, NodeError } from "./node";
+import { seatSeenBy } from "@/lib/trace/seating";
+import type { NodeClient } from "./node";
 import type { SeatCommands } from "./seatCommands";
 import type { Self, TabState } from "./state";
 
@@ -48,7 +49,3 @@ export function createOwnSeats<Own extends Controlled>(host: Own, others: () => 
     },
   };
 }
-
-/** P28: a paused validator misses changes of the set, so the seat in its `own` view may be another validator's by now. */
-export const seatSeenBy = (host: View, own: View): Seat | null =>
-  own.seat === null || own.seatedFrom === host.seatedFrom ? own.seat : movedSeat(own.table, own.seat, host.table);

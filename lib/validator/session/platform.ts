@@ -2,7 +2,9 @@
  * What a session needs of its platform, which is a browser's page (browserPlatform) or a Node process
  * (extras/headless). Globals are used in implementations of this interface only.
  */
+
 import type { Bytes } from "@/lib/base/bytes";
+import type { TabMemory } from "@/lib/client/seatMemory";
 import type { WebRtc } from "@/lib/network/links/link";
 import type { OpenTcp, RelaySocket } from "@/lib/network/links/ports";
 import type { Port } from "@/lib/network/meshPort";
@@ -47,8 +49,6 @@ export interface TabPlatform {
   /** Tells whether the page is visible: at once, and at every change. */
   onVisible(emit: (visible: boolean) => void): void;
 }
-
-export type TabMemory = Pick<Storage, "getItem" | "setItem" | "removeItem">;
 
 export const browserPlatform = (
   page: Window & typeof globalThis,

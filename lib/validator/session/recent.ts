@@ -1,12 +1,13 @@
 /** Lists the transactions that wait at a validator, and its newest final ones. */
 import { toHex } from "@/lib/base/bytes";
+import { NodeError } from "@/lib/client/nodeError";
 import { isAnswer, isEnvelope } from "@/lib/protocol/chain/envelopeTags";
 import type { Height, TxId } from "@/lib/protocol/chain/ids";
 import type { Transaction } from "@/lib/protocol/chain/transaction";
 import type { ListedTransaction, RecentTransactions } from "@/lib/trace/recent";
 import type { View } from "@/lib/trace/view";
 import { envelopeStatusOf, type SealingSession } from "./envelopes";
-import { type NodeClient, NodeError } from "./node";
+import type { NodeClient } from "./node";
 
 type Node = Pick<NodeClient, "ask">;
 

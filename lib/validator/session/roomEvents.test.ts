@@ -4,10 +4,10 @@ import type { RoomView, SignalingEvent } from "@/lib/network/signaling/signaling
 import { memberOf } from "@/lib/network/signaling/testing/samples";
 import type { PublicKey } from "@/lib/protocol/chain/ids";
 import { PRESETS } from "@/lib/protocol/chain/params";
+import { userErrorOf } from "@/lib/trace/selectors/userError";
 import { onSignaling, type RoomSide, showStartRefusal } from "./roomEvents";
 import { initialState } from "./state";
 import { createTabStore } from "./store";
-import { userErrorOf } from "./userError";
 
 const members = [0, 1, 2].map(memberOf);
 const keys = members.map(({ seatKey }) => seatKey as PublicKey);

@@ -4,11 +4,11 @@ import type { MeshEvent } from "@/lib/network/links/ports";
 import type { ProvenRecord } from "@/lib/network/signaling/checks";
 import type { Presence } from "@/lib/network/signaling/presence";
 import type { Joined, RoomView, SignalingEvent } from "@/lib/network/signaling/signalingEvents";
+import type { UserError } from "@/lib/trace/selectors/userError";
+import { describeRelayError, userErrorOf, userErrorOfProblem } from "@/lib/trace/selectors/userError";
 import type { ActiveSession } from "./activeSession";
-import type { UserError } from "./state";
 import { storageWarningIn } from "./storageWarning";
 import type { TabStore } from "./store";
-import { describeRelayError, userErrorOf, userErrorOfProblem } from "./userError";
 
 /** The part of a session that events of the room read and change. */
 export interface RoomSide extends Pick<ActiveSession, "store" | "networkId" | "hasRefused" | "isFounded" | "refresh"> {

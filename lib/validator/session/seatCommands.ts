@@ -3,10 +3,11 @@
  * durable, and rejects with a NodeError that gives the cause.
  */
 
+import { NodeError } from "@/lib/client/nodeError";
 import type { PublicKey } from "@/lib/protocol/chain/ids";
 import type { VouchScope } from "@/lib/protocol/chain/seatChange";
 import type { AgendaView, RequestView } from "@/lib/trace/trace";
-import { type NodeClient, NodeError } from "./node";
+import type { NodeClient } from "./node";
 
 export interface SeatCommands {
   /** Waits for a seat, with new keys if this tab has none that wait already. */

@@ -5,18 +5,18 @@
 
 import { numberIn } from "@/lib/base/pasted";
 import { ok } from "@/lib/base/result";
+import { NodeError } from "@/lib/client/nodeError";
 import { readSigningKey } from "@/lib/protocol/chain/identityLine";
 import type { Height, PublicKey, Seat } from "@/lib/protocol/chain/ids";
 import { type VouchScope, vouchersNeeded } from "@/lib/protocol/chain/seatChange";
 import { type Motion, motionIdOf } from "@/lib/protocol/chain/standing";
+import { type AmendmentInput, changesOf, readAmendment } from "@/lib/trace/amendments";
+import { amendmentWarnings } from "@/lib/trace/selectors/amendmentWarnings";
+import { endingLines, lossOf, replacedIn, revivalOutlook } from "@/lib/trace/selectors/requestText";
+import { canChange, canShrink, handOverEffect, soleSuccessor, vouchEffect } from "@/lib/trace/selectors/seatChoices";
 import type { AwayView, RequestView, StandInView, TableView, ValidatorView } from "@/lib/trace/trace";
 import type { View } from "@/lib/trace/view";
-import { type AmendmentInput, changesOf, readAmendment } from "./amendments";
-import { amendmentWarnings } from "./amendmentWarnings";
 import { parseKey, parseSeat, WrongArgument } from "./arguments";
-import { NodeError } from "./node";
-import { endingLines, lossOf, replacedIn, revivalOutlook } from "./requestText";
-import { canShrink, handOverEffect, soleSuccessor, vouchEffect } from "./seatChoices";
 import type { SeatCommands } from "./seatCommands";
 import type { Session } from "./session";
 
@@ -127,9 +127,6 @@ export interface SeatList {
   /** The number of validators that must vouch for a newcomer before it can receive a seat. */
   readonly vouchersNeeded: number;
 }
-
-/** Whether the validators of a table can change. */
-export const canChange = (table: TableView | null): boolean => table?.params.awayMs !== undefined;
 
 export function createSeats({ store, seats }: Session): Seats {
   const view = () => store.getState().view;

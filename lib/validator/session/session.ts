@@ -6,6 +6,8 @@
 import { toHex } from "@/lib/base/bytes";
 import { createListeners } from "@/lib/base/listeners";
 import type { Result } from "@/lib/base/result";
+import { NodeError } from "@/lib/client/nodeError";
+import { rememberedSeat, rememberSeat } from "@/lib/client/seatMemory";
 import type { PageMessages } from "@/lib/network/links/pageMessages";
 import type { SharedViews } from "@/lib/network/links/sharedViews";
 import type { SignatureHex } from "@/lib/network/signaling/fields";
@@ -15,24 +17,23 @@ import type { Problem, ProblemCode } from "@/lib/network/signaling/problem";
 import type { SignalingEvent } from "@/lib/network/signaling/signalingEvents";
 import type { NetworkId, PublicKey } from "@/lib/protocol/chain/ids";
 import { afterLeaving } from "@/lib/trace/phase";
+import type { UserError } from "@/lib/trace/selectors/userError";
+import { userErrorOf, userErrorOfProblem } from "@/lib/trace/selectors/userError";
 import type { TraceEvent } from "@/lib/trace/trace";
 import type { EnvelopeReader } from "@/lib/validator/port/envelopes";
 import type { TableLink } from "@/lib/validator/port/execution";
 import type { StoreRequest } from "@/lib/validator/port/port";
 import { type ActiveSession, openActiveSession, type SessionOptions } from "./activeSession";
 import type { TabLinks } from "./links";
-import type { Report } from "./node";
-import { type NodeClient, NodeError } from "./node";
+import type { NodeClient, Report } from "./node";
 import type { TabPlatform } from "./platform";
 import { onMesh, onSignaling, showStartRefusal } from "./roomEvents";
 import { createSeatCommands, type SeatCommands } from "./seatCommands";
-import { rememberedSeat, rememberSeat } from "./seatMemory";
 import type { TabState } from "./state";
-import { initialState, STEPS, type Step, type UserError } from "./state";
+import { initialState, STEPS, type Step } from "./state";
 import { showStorageWarning, storageWarningIn } from "./storageWarning";
 import { createTabStore, type TabStore } from "./store";
 import { createTableLink, type TableLinkEnd } from "./tableLink";
-import { userErrorOf, userErrorOfProblem } from "./userError";
 import { createWatchers, type Watchers } from "./watchers";
 
 export interface Session {

@@ -11,6 +11,7 @@ import type { BlockId, NetworkId, PublicKey, Seat } from "@/lib/protocol/chain/i
 import type { Params } from "@/lib/protocol/chain/params";
 import type { SignedGenesis } from "@/lib/protocol/chain/signedGenesis";
 import { emptyView } from "@/lib/trace/reduce";
+import type { UserError } from "@/lib/trace/selectors/userError";
 import type { ObserverReason } from "@/lib/trace/trace";
 import type { View } from "@/lib/trace/view";
 
@@ -103,20 +104,6 @@ export interface JoinStep {
   /** Milliseconds since the tab began to join; null while it is not done. */
   readonly doneAtMs: number | null;
 }
-
-/** A failure as the page shows it: cause, what still works, one thing to do. */
-export interface UserError {
-  readonly code: string;
-  /** The technical reason, of the form "got X, want Y". */
-  readonly detail: string;
-  /** What happened, as one short sentence. */
-  readonly title: string;
-  /** Why, and what still works. */
-  readonly text: string;
-  readonly action: UserErrorAction;
-}
-
-export type UserErrorAction = "retry" | "reload" | "watch" | "home" | "sandbox" | "none";
 
 export const initialState = (roomCode: string, name: string, networkId: NetworkId | null): TabState => ({
   roomCode,

@@ -1,9 +1,10 @@
 /** `roundtable.status()`: a summary of a tab's state. `npm run docs` copies the docstrings into docs/reference/window-roundtable.md. */
 import type { BlockId, Height, NetworkId, Seat } from "@/lib/protocol/chain/ids";
 import { currentRound, type Phase, phaseOf } from "@/lib/trace/phase";
+import type { UserError } from "@/lib/trace/selectors/userError";
+import { isPassing } from "@/lib/trace/selectors/userError";
 import type { Mode, ObserverReason } from "@/lib/trace/trace";
-import type { TabState, UserError } from "./state";
-import { isPassing } from "./userError";
+import type { TabState } from "./state";
 
 /** The result of `status()`. */
 export interface Status {

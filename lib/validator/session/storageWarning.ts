@@ -1,8 +1,9 @@
 /** Shows the worker's warnings about its storage. Joining a room and starting a table do not clear them. */
+
+import type { UserError } from "@/lib/trace/selectors/userError";
+import { userErrorOf } from "@/lib/trace/selectors/userError";
 import type { StorageWarning } from "@/lib/validator/port/port";
-import type { UserError } from "./state";
 import type { TabStore } from "./store";
-import { userErrorOf } from "./userError";
 
 const WAITS: readonly string[] = ["store-busy", "disk-full"] satisfies StorageWarning["code"][];
 

@@ -2,9 +2,9 @@ import { describe, expect, test } from "vitest";
 import { type ProblemCode, problemOf, refuse } from "@/lib/network/signaling/problem";
 import type { ProblemSubject, SignalingEvent } from "@/lib/network/signaling/signalingEvents";
 import type { PublicKey } from "@/lib/protocol/chain/ids";
+import { userErrorOf } from "@/lib/trace/selectors/userError";
 import { isTurnedAway, mustWatch } from "./session";
 import { initialState, type TabState } from "./state";
-import { userErrorOf } from "./userError";
 
 const KEY = "ab".repeat(32) as PublicKey;
 const waiting = initialState("ABCD2345", "ada", null);

@@ -11,11 +11,11 @@ import { type Snapshot, type VerifiedHead, verifyHead } from "@/extras/ethereum/
 import type { Connection } from "@/extras/sdk/connection";
 import { createCurrentSet } from "@/extras/sdk/currentSet";
 import { type Ask, createAsk, dataForm, quantityForm } from "@/extras/sdk/ethereum/verifying/gateway";
-import { notProven, stale } from "@/extras/sdk/refusals";
 import { headersForm, read, seatsForm, tableForm } from "@/extras/sdk/responses";
 import { whileStale } from "@/extras/sdk/retry";
 import type { OpenTable } from "@/extras/sdk/table";
 import { createWhole } from "@/lib/cli/wholeFile";
+import { notProven, stale } from "@/lib/client/refusals";
 import type { SeatStep } from "@/lib/protocol/chain/proof";
 import { hasStateCertificates } from "@/lib/protocol/chain/stateBinding";
 import { fields, list, orNull } from "@/lib/protocol/lightClient/forms";

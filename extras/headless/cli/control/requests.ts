@@ -1,15 +1,15 @@
 /** The validator's side of `amend`, `seats remove`, `seats withdraw` and `revive`: what each request would do (P41, P43). */
 import { isStuckWithout, stuckIn, type Vitals } from "@/extras/headless/cli/validator/readiness";
 import { conflictIn } from "@/extras/headless/ethereum/bridgeHealth";
+import { NodeError } from "@/lib/client/nodeError";
 import type { PublicKey } from "@/lib/protocol/chain/ids";
 import { type Motion, motionIdOf } from "@/lib/protocol/chain/standing";
+import { type AmendmentInput, changesOf, describeChange, readAmendment } from "@/lib/trace/amendments";
 import type { ParamChange } from "@/lib/trace/paramChanges";
+import { amendmentWarnings } from "@/lib/trace/selectors/amendmentWarnings";
+import { endingLines, lossOf, removalEffect, replacedIn, revivalOutlook } from "@/lib/trace/selectors/requestText";
 import type { RequestView, TableView } from "@/lib/trace/trace";
 import type { View } from "@/lib/trace/view";
-import { type AmendmentInput, changesOf, describeChange, readAmendment } from "@/lib/validator/session/amendments";
-import { amendmentWarnings } from "@/lib/validator/session/amendmentWarnings";
-import { NodeError } from "@/lib/validator/session/node";
-import { endingLines, lossOf, removalEffect, replacedIn, revivalOutlook } from "@/lib/validator/session/requestText";
 import { tableOf, validatorKey } from "@/lib/validator/session/seatsApi";
 
 export interface Plan {

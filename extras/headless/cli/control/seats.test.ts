@@ -1,11 +1,11 @@
 import { expect, test } from "vitest";
 import { DUTIES, vitalsAfter } from "@/extras/headless/cli/validator/testing";
+import { NodeError } from "@/lib/client/nodeError";
 import type { BlockId, PublicKey } from "@/lib/protocol/chain/ids";
 import { PRESETS, unboundedParams } from "@/lib/protocol/chain/params";
 import { hexId } from "@/lib/protocol/chain/testing/samples";
 import { tableOf } from "@/lib/trace/testing/samples";
 import type { SessionApi } from "@/lib/validator/session/api";
-import { NodeError } from "@/lib/validator/session/node";
 import { NO_SEAT_COMMANDS } from "@/lib/validator/session/seatCommands";
 import { createSeats } from "@/lib/validator/session/seatsApi";
 import type { Session } from "@/lib/validator/session/session";

@@ -11,14 +11,14 @@ import {
 } from "@/extras/headless/cli/validator/readiness";
 import type { Headless } from "@/extras/headless/headless";
 import { messageOf } from "@/lib/base/messageOf";
+import { NodeError } from "@/lib/client/nodeError";
 import { keyField, parse, seatField } from "@/lib/network/signaling/fields";
 import { identityOf, inviteUrl } from "@/lib/page/state/joining/invite";
 import type { Height, PublicKey, Seat } from "@/lib/protocol/chain/ids";
 import type { Motion } from "@/lib/protocol/chain/standing";
 import { amendableValues } from "@/lib/trace/paramChanges";
+import { describeRequest, motionLines, revivalOutlook } from "@/lib/trace/selectors/requestText";
 import type { RequestView, StuckView } from "@/lib/trace/trace";
-import { NodeError } from "@/lib/validator/session/node";
-import { describeRequest, motionLines, revivalOutlook } from "@/lib/validator/session/requestText";
 import { planHandOver, planVouch, type SeatList, seatListOf, tableOf } from "@/lib/validator/session/seatsApi";
 import { paramsIn } from "@/lib/validator/session/state";
 import { type NamedMotion, planAmendment, planRemoval, planRevival, requestNamed } from "./requests";

@@ -5,7 +5,7 @@ import type { HeadlessEvent } from "@/extras/headless/events";
 import type { Member } from "@/extras/headless/failedRounds";
 import { unreachable } from "@/lib/base/assert";
 import { countOf, formatMib } from "@/lib/base/format";
-import { describeChange } from "@/lib/validator/session/amendments";
+import { describeChange } from "@/lib/trace/amendments";
 
 export function lineOf(event: HeadlessEvent): string {
   switch (event.event) {

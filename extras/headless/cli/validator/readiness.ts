@@ -11,10 +11,10 @@ import type { PublicKey } from "@/lib/protocol/chain/ids";
 import { logLevel } from "@/lib/protocol/chain/logCapacity";
 import { BEFORE_ALL } from "@/lib/trace/reduce";
 import { isOnLostBranch, lostBranchText } from "@/lib/trace/selectors/lostBranch";
+import { describeStuck } from "@/lib/trace/selectors/requestText";
 import type { Mode, ObserverReason, StuckView, TableView } from "@/lib/trace/trace";
 import type { View } from "@/lib/trace/view";
 import type { Duties } from "@/lib/validator/port/port";
-import { describeStuck } from "@/lib/validator/session/requestText";
 
 /** The facts about a running validator (vitals.ts collects them). */
 export interface Vitals {

@@ -3,9 +3,9 @@ import { setImmediate } from "node:timers/promises";
 import { expect, test } from "vitest";
 import type { HeadlessEvent } from "@/extras/headless/events";
 import type { SaltedLine as Line } from "@/lib/cli/salts";
+import { NodeError } from "@/lib/client/nodeError";
 import type { TxId } from "@/lib/protocol/chain/ids";
 import { LANE_LIMITS } from "@/lib/protocol/mempool/pool";
-import { NodeError } from "@/lib/validator/session/node";
 import { LINE_BYTES_MAX, submitLines } from "./submitLines";
 
 const salt = new Uint8Array(0);

@@ -8,8 +8,8 @@ import { present } from "@/lib/base/assert";
 import { messageOf } from "@/lib/base/messageOf";
 import { checkFirstLine, SHARED_LINE } from "@/lib/cli/firstLine";
 import type { SaltedLine } from "@/lib/cli/salts";
+import { NodeError } from "@/lib/client/nodeError";
 import type { TxId } from "@/lib/protocol/chain/ids";
-import { NodeError } from "@/lib/validator/session/node";
 
 export interface Accepted {
   readonly id: TxId;

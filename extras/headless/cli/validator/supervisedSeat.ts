@@ -8,7 +8,7 @@ import { EARLIER_RUNS, joinSupervisor, supervise } from "@/extras/headless/cli/s
 import type { Emit, HeadlessEvent } from "@/extras/headless/events";
 import type { KeyPair } from "@/extras/headless/keys/keyFile";
 import { createCalls } from "@/lib/base/calls";
-import { NodeError } from "@/lib/validator/session/node";
+import { NodeError } from "@/lib/client/nodeError";
 import { createContinuity } from "./continuity";
 import type { Restart, Seat } from "./seat";
 import { type Accepted, notStarted, refusalOf } from "./submitLines";

@@ -7,8 +7,8 @@ import type { EvmBlock, EvmBody, EvmTransaction } from "@/extras/ethereum/chain/
 import { isDeposit } from "@/extras/ethereum/engine/deposit";
 import type { SignedTransaction } from "@/extras/ethereum/engine/types";
 import { bytesOf, quantity } from "@/extras/ethereum/rpc/params";
-import { notProven, unverifiable } from "@/extras/sdk/refusals";
 import { present } from "@/lib/base/assert";
+import { notProven, unverifiable } from "@/lib/client/refusals";
 import { list, orNull } from "@/lib/protocol/lightClient/forms";
 import { type Ask, dataForm } from "./gateway";
 import { expectValue, integerOf, type ProvenBlock } from "./proofs";

@@ -2,7 +2,7 @@
  * The newest certified state that a client has verified (E17). A certificate needs a quorum of the current validator set,
  * because former validators still have their keys (P34). Under one set, the client never returns to an older state.
  */
-import { createShared } from "@/extras/sdk/turns";
+
 import {
   type Certificate,
   certificateCodec,
@@ -13,8 +13,9 @@ import {
 import { createVoteCheck, votesOfSeats } from "@/extras/ethereum/certificates/signatures";
 import { bytesOf, quantity } from "@/extras/ethereum/rpc/params";
 import { type CurrentSetDeps, createCurrentSet, defaultAgeMs } from "@/extras/sdk/currentSet";
-import type { RoundtableError } from "@/extras/sdk/error";
-import { notProven, stale } from "@/extras/sdk/refusals";
+import { createShared } from "@/extras/sdk/turns";
+import type { RoundtableError } from "@/lib/client/error";
+import { notProven, stale } from "@/lib/client/refusals";
 import type { ChainConfig } from "@/lib/protocol/chain/genesis";
 import { fields, orNull } from "@/lib/protocol/lightClient/forms";
 import { type Ask, dataForm, quantityForm } from "./gateway";

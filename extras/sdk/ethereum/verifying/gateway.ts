@@ -2,10 +2,10 @@
 import type { Hex } from "ox/Hex";
 import { CODES } from "@/extras/ethereum/rpc/errors";
 import type { Connection } from "@/extras/sdk/connection";
-import { RoundtableError } from "@/extras/sdk/error";
-import { stale, unverifiable } from "@/extras/sdk/refusals";
 import { read } from "@/extras/sdk/responses";
 import { persist } from "@/extras/sdk/retry";
+import { RoundtableError } from "@/lib/client/error";
+import { stale, unverifiable } from "@/lib/client/refusals";
 import { type Form, list, refuseForm } from "@/lib/protocol/lightClient/forms";
 
 /** Retries while that may help, and checks only the form of the result. @throws RoundtableError */

@@ -2,9 +2,9 @@
 import type { Hex } from "ox/Hex";
 import type { EvmBlock } from "@/extras/ethereum/chain/types";
 import { isLatest, isRecord, parseHash, parseQuantity, quantity } from "@/extras/ethereum/rpc/params";
-import { unverifiable } from "@/extras/sdk/refusals";
 import { present } from "@/lib/base/assert";
 import { remember } from "@/lib/base/recent";
+import { unverifiable } from "@/lib/client/refusals";
 import { fields, orNull } from "@/lib/protocol/lightClient/forms";
 import { proveBlock } from "./bodies";
 import type { Certified } from "./certified";

@@ -23,10 +23,10 @@ import {
   quantity,
 } from "@/extras/ethereum/rpc/params";
 import { headersAt } from "@/extras/sdk/ancestors";
-import { notProven } from "@/extras/sdk/refusals";
 import { read } from "@/extras/sdk/responses";
 import { hasCode } from "@/extras/sdk/retry";
 import type { Transport } from "@/extras/sdk/transport";
+import { notProven } from "@/lib/client/refusals";
 import { blockIdOf } from "@/lib/protocol/chain/header";
 import { fields, orNull } from "@/lib/protocol/lightClient/forms";
 import { loadChecks } from "./bodies";

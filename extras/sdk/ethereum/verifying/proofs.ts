@@ -6,8 +6,8 @@ import { EMPTY_ROOT } from "@/extras/ethereum/chain/header";
 import type { EvmHeader } from "@/extras/ethereum/chain/types";
 import type { Account } from "@/extras/ethereum/engine/types";
 import { quantity } from "@/extras/ethereum/rpc/params";
-import { notProven, unverifiable } from "@/extras/sdk/refusals";
 import { present } from "@/lib/base/assert";
+import { notProven, unverifiable } from "@/lib/client/refusals";
 import { fields, list } from "@/lib/protocol/lightClient/forms";
 import { type Ask, dataForm, quantityForm } from "./gateway";
 

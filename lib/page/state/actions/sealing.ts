@@ -5,10 +5,10 @@ import { type Accepted, submitted } from "@/lib/page/state/transactions/submissi
 import { isAmendable } from "@/lib/protocol/chain/features";
 import { type Params, SEALED_SEATS_MIN } from "@/lib/protocol/chain/params";
 import type { Plain } from "@/lib/protocol/envelope/envelope";
+import type { UserError } from "@/lib/trace/selectors/userError";
 import type { View } from "@/lib/trace/view";
 import { openingOf } from "@/lib/validator/session/envelopes";
 import { ownEnvelopesOf } from "@/lib/validator/session/ownEnvelopes";
-import type { UserError } from "@/lib/validator/session/state";
 
 export { openingOf };
 

@@ -2,7 +2,7 @@
  * Accessors for browser storage. Each returns null if the storage is missing or forbidden (reading the property then
  * throws).
  */
-import type { TabMemory } from "@/lib/validator/session/platform";
+import type { TabMemory } from "@/lib/client/seatMemory";
 
 export const localMemory = (): Storage | null => reach(() => window.localStorage);
 

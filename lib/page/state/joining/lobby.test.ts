@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { memberOf } from "@/lib/network/signaling/testing/samples";
+import { userErrorOf } from "@/lib/trace/selectors/userError";
 import { initialState, type Self, type TabState } from "@/lib/validator/session/state";
-import { userErrorOf } from "@/lib/validator/session/userError";
 import { describePractice, distinctName, lobbyOf, withoutHost } from "./lobby";
 
 const members = [0, 1, 2].map(memberOf);

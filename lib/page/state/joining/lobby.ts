@@ -6,8 +6,8 @@ import { longestSeated } from "@/lib/network/signaling/starter";
 import { quorum } from "@/lib/protocol/chain/quorum";
 import { freeName, isGivenName, nameParts, sharesWord } from "@/lib/trace/selectors/names";
 import { formatList } from "@/lib/trace/selectors/rounds";
+import { describeRelayError } from "@/lib/trace/selectors/userError";
 import type { TabState } from "@/lib/validator/session/state";
-import { describeRelayError } from "@/lib/validator/session/userError";
 import type { HostPresence } from "./hostPresence";
 
 export interface LobbySeat {

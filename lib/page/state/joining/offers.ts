@@ -1,11 +1,12 @@
 /** Reads the offers of a new table from the server, and keeps the one that a validator of this table has signed. */
+
+import { withRetries } from "@/lib/browser/withRetries";
 import { createSignalChecks } from "@/lib/network/signaling/checks";
 import { parse } from "@/lib/network/signaling/fields";
 import { type Offer, offersSchema } from "@/lib/network/signaling/offer";
 import { seatName } from "@/lib/trace/selectors/rounds";
 import type { View } from "@/lib/trace/view";
 import type { TabStore } from "@/lib/validator/session/store";
-import { withRetries } from "./withRetries";
 
 export type Browser = Pick<typeof globalThis, "fetch" | "crypto">;
 

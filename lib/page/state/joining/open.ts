@@ -2,6 +2,7 @@
 
 import { identityIn } from "@/lib/base/pasted";
 import { storeNameOf } from "@/lib/base/storeNames";
+import { rememberedSeat, rememberSeat } from "@/lib/client/seatMemory";
 import { readPreferences } from "@/lib/page/state/browser/preferences";
 import { databaseNames, localMemory, sessionMemory } from "@/lib/page/state/browser/storages";
 import { quarterHost } from "@/lib/page/state/four/quarter";
@@ -9,7 +10,6 @@ import { readIdentity } from "@/lib/protocol/chain/checkpoint";
 import type { PublicKey } from "@/lib/protocol/chain/ids";
 import type { SessionOptions } from "@/lib/validator/session/activeSession";
 import { browserPlatform, type TabPlatform } from "@/lib/validator/session/platform";
-import { rememberedSeat, rememberSeat } from "@/lib/validator/session/seatMemory";
 import { createSession, type Session } from "@/lib/validator/session/session";
 import { distinctName } from "./lobby";
 import { createNamesHere, type NamesHere, rememberedName } from "./nameHere";

@@ -1,7 +1,8 @@
 /** Performs a scenario's acts on the market, through the session of a live validator or of a sandbox. */
+
+import { MARKET_NAMESPACE, swapPayload } from "@/lib/scenarios/market";
 import type { MarketAct, Sent } from "@/lib/scenarios/scenario";
 import { type ReadBlock, type Reading, readingOf } from "@/lib/scenarios/swaps";
-import { MARKET_NAMESPACE, swapPayload } from "@/lib/validator/market/market";
 import { parseTxId } from "@/lib/validator/session/arguments";
 import { openingOf, type SealingSession, sealFor } from "@/lib/validator/session/envelopes";
 

@@ -4,13 +4,15 @@
  */
 import { createStore, type StoreApi } from "zustand/vanilla";
 import { createCalls } from "@/lib/base/calls";
+import { NodeError } from "@/lib/client/nodeError";
 import { isEqual } from "@/lib/page/state/display/sharing";
 import { faultChanges } from "@/lib/page/state/lab/faultChanges";
 import type { ActiveFault } from "@/lib/trace/fault";
 import { BEFORE_ALL, reduce } from "@/lib/trace/reduce";
+import { seatSeenBy } from "@/lib/trace/seating";
 import type { View } from "@/lib/trace/view";
-import { type NodeClient, NodeError } from "@/lib/validator/session/node";
-import { type Controlled, createOwnSeats, type OwnSeats, seatSeenBy } from "@/lib/validator/session/ownSeats";
+import type { NodeClient } from "@/lib/validator/session/node";
+import { type Controlled, createOwnSeats, type OwnSeats } from "@/lib/validator/session/ownSeats";
 import { createSeatCommands } from "@/lib/validator/session/seatCommands";
 import type { Session } from "@/lib/validator/session/session";
 import type { Announced, Announcement, Channel, Message } from "./messages";

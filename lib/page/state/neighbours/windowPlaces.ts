@@ -1,5 +1,5 @@
 /** Remembers where the windows of validators stood on the screen, so that Reopen brings each back to its place. */
-import type { TabMemory } from "@/lib/validator/session/platform";
+import type { TabMemory } from "@/lib/client/seatMemory";
 
 export type Placed = Pick<
   Window,

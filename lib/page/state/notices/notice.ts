@@ -1,5 +1,5 @@
 /** The parts of a notice: its kind, severity, text, and what the user can do. */
-import type { UserError } from "@/lib/validator/session/state";
+import type { UserError } from "@/lib/trace/selectors/userError";
 
 export type NoticeTone = "fail" | "warn" | "fault" | "plain";
 

@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
+import { NodeError } from "@/lib/client/nodeError";
 import { tabAt } from "@/lib/page/state/testing/testTab";
 import { STARTED_MS } from "@/lib/protocol/chain/testing/samples";
 import { viewOf } from "@/lib/trace/testing/samples";
-import { NodeError } from "@/lib/validator/session/node";
 import { initialState } from "@/lib/validator/session/state";
 import { createTabStore } from "@/lib/validator/session/store";
 import { createLiveStage } from "./controls";

@@ -1,4 +1,5 @@
 import { createStore } from "zustand/vanilla";
+import { rememberedSeat } from "@/lib/client/seatMemory";
 import { replaceAddress } from "@/lib/page/state/browser/address";
 import { databaseNames, databases, localMemory, sessionMemory } from "@/lib/page/state/browser/storages";
 import { pageTimers } from "@/lib/page/state/browser/timers";
@@ -37,7 +38,6 @@ import { createSubmissions } from "@/lib/page/state/transactions/submissions";
 import { identityText, readIdentity } from "@/lib/protocol/chain/checkpoint";
 import { friendlyName, ownName } from "@/lib/trace/selectors/names";
 import { createApi } from "@/lib/validator/session/api";
-import { rememberedSeat } from "@/lib/validator/session/seatMemory";
 import type { Session } from "@/lib/validator/session/session";
 import type { TabState } from "@/lib/validator/session/state";
 import type { TabStore } from "@/lib/validator/session/store";

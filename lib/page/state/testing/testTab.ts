@@ -1,6 +1,7 @@
 /** Test support: a page's state at one moment, for components that are rendered without a browser. */
 
 import { createStore } from "zustand/vanilla";
+import { NodeError } from "@/lib/client/nodeError";
 import { createPoolMeter } from "@/lib/page/selectors/poolMeter";
 import { createDisplayedView } from "@/lib/page/state/display/displayedView";
 import { createPlayer } from "@/lib/page/state/history/player";
@@ -16,7 +17,6 @@ import { lingerMs } from "@/lib/trace/selectors/shownRound";
 import type { TraceEvent } from "@/lib/trace/trace";
 import { createTraceLog } from "@/lib/trace/traceLog";
 import type { View } from "@/lib/trace/view";
-import { NodeError } from "@/lib/validator/session/node";
 import { NO_SEAT_COMMANDS } from "@/lib/validator/session/seatCommands";
 import type { Session } from "@/lib/validator/session/session";
 import { initialState } from "@/lib/validator/session/state";

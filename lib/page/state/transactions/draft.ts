@@ -4,8 +4,9 @@ import { messageOf } from "@/lib/base/messageOf";
 import { err, ok, type Result } from "@/lib/base/result";
 import type { NetworkId } from "@/lib/protocol/chain/ids";
 import { encodedTxBytes, TRANSACTION_VERSION, type Transaction, txIdOf } from "@/lib/protocol/chain/transaction";
+import type { UserError } from "@/lib/trace/selectors/userError";
 import type { Session } from "@/lib/validator/session/session";
-import type { TabState, UserError } from "@/lib/validator/session/state";
+import type { TabState } from "@/lib/validator/session/state";
 import { type Accepted, type Submissions, submitted } from "./submissions";
 
 export const FORMATS = ["text", "json", "hex"] as const;

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { NodeError } from "@/lib/validator/session/node";
+import { NodeError } from "@/lib/client/nodeError";
 import { BURST, createLoad, LOAD_MS } from "./load";
 
 function bench(submit: () => Promise<void> = async () => undefined) {

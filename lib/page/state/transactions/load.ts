@@ -3,7 +3,7 @@
  * up, and stops automatically.
  */
 import { createStore, type StoreApi } from "zustand/vanilla";
-import { NodeError } from "@/lib/validator/session/node";
+import { NodeError } from "@/lib/client/nodeError";
 
 /** Range of the rate, in transactions per second. */
 export const RATE_MIN = 0.1;

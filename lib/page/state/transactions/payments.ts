@@ -3,8 +3,8 @@
 import { createListeners } from "@/lib/base/listeners";
 import { sayMistake } from "@/lib/network/signaling/isolate";
 import type { DisplayClock } from "@/lib/page/state/display/displayedView";
+import { paymentDelayMs, paymentOf } from "@/lib/scenarios/samplePayments";
 import { currentRound } from "@/lib/trace/phase";
-import { paymentDelayMs, paymentOf } from "@/lib/validator/port/samplePayments";
 import type { TabStore } from "@/lib/validator/session/store";
 
 export interface Payments {

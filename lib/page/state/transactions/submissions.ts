@@ -5,13 +5,13 @@
 import { createStore, type StoreApi } from "zustand/vanilla";
 import { err, ok, type Result } from "@/lib/base/result";
 import { HALF_CHARACTER, hasHalfCharacter } from "@/lib/base/text";
+import { NodeError } from "@/lib/client/nodeError";
 import type { Seat, TxId } from "@/lib/protocol/chain/ids";
 import { lineOf } from "@/lib/trace/selectors/payload";
+import type { UserError } from "@/lib/trace/selectors/userError";
+import { userErrorOf } from "@/lib/trace/selectors/userError";
 import type { TraceEvent, TxStatus } from "@/lib/trace/trace";
 import { TRACKED_TXS_MAX, type View } from "@/lib/trace/view";
-import { NodeError } from "@/lib/validator/session/node";
-import type { UserError } from "@/lib/validator/session/state";
-import { userErrorOf } from "@/lib/validator/session/userError";
 
 export const TX_STEPS = ["stored", "sent", "proposed", "attested", "final"] as const;
 export type TxStep = (typeof TX_STEPS)[number];

@@ -1,6 +1,26 @@
 /** The page's texts for each failure: what happened, what still works, and one thing to do about it. */
-import type { Problem } from "@/lib/network/signaling/problem";
-import type { TabState, UserError, UserErrorAction } from "./state";
+import type { View } from "@/lib/trace/view";
+
+/** A failure as the page shows it: cause, what still works, one thing to do. */
+export interface UserError {
+  readonly code: string;
+  /** The technical reason, of the form "got X, want Y". */
+  readonly detail: string;
+  /** What happened, as one short sentence. */
+  readonly title: string;
+  /** Why, and what still works. */
+  readonly text: string;
+  readonly action: UserErrorAction;
+}
+
+export type UserErrorAction = "retry" | "reload" | "watch" | "home" | "sandbox" | "none";
+
+/** How far a tab has come. `room` is null until the server has told it. */
+interface Joining {
+  readonly trouble: UserError | null;
+  readonly room: object | null;
+  readonly view: View;
+}
 
 type Words = readonly [title: string, text: string, action: UserErrorAction];
 
@@ -194,14 +214,14 @@ export function userErrorOf(code: string, detail: string): UserError {
  * The error to show instead of the lobby: this tab never joined, its room has closed, or the link names another
  * network. Null if the lobby can be shown.
  */
-export function keptOut({ trouble, room, view }: Pick<TabState, "trouble" | "room" | "view">): UserError | null {
+export function keptOut({ trouble, room, view }: Joining): UserError | null {
   if (isPassing({ trouble, room, view })) return null;
   const isGone = trouble !== null && GONE.includes(trouble.code);
   return view.table === null && (room === null || isGone) ? trouble : null;
 }
 
 /** Whether the tab gets past this refusal by itself: it joins again, as an observer if no seat is left. */
-export function isPassing({ trouble, room, view }: Pick<TabState, "trouble" | "room" | "view">): boolean {
+export function isPassing({ trouble, room, view }: Joining): boolean {
   if (trouble === null || view.table !== null) return false;
   return NO_SEAT_NOW.includes(trouble.code) || (room === null && trouble.code === "rate-limited");
 }
@@ -209,7 +229,8 @@ export function isPassing({ trouble, room, view }: Pick<TabState, "trouble" | "r
 const NO_SEAT_NOW: readonly string[] = ["room-full", "room-sealing", "room-sealed"];
 const GONE: readonly string[] = ["unknown-room", "room-closed", "code-lost", "wrong-network"];
 
-export const userErrorOfProblem = ({ code, detail }: Problem): UserError => userErrorOf(code, detail);
+export const userErrorOfProblem = ({ code, detail }: Pick<UserError, "code" | "detail">): UserError =>
+  userErrorOf(code, detail);
 
 /** @param fault why the server's relay cannot be used, as `TabState.relayUse` has it */
 export const describeRelayError = (error: string): string =>

@@ -4,9 +4,9 @@ import type { PublicKey, Seat } from "@/lib/protocol/chain/ids";
 import { faultyMax } from "@/lib/protocol/chain/quorum";
 import type { Motion } from "@/lib/protocol/chain/standing";
 import { type Decision, replaces } from "@/lib/protocol/chain/subjects";
+import { changesOf, describeChange } from "@/lib/trace/amendments";
 import type { RequestView, StuckView, TableView } from "@/lib/trace/trace";
 import type { View } from "@/lib/trace/view";
-import { changesOf, describeChange } from "./amendments";
 import { describeScope, describeSize, withKey } from "./seatChoices";
 
 export const namesOf = ({ validators }: Pick<TableView, "validators">, seats: readonly Seat[]): string =>

@@ -4,7 +4,8 @@
  */
 import { isHex } from "@/lib/base/bytes";
 import type { PublicKey } from "@/lib/protocol/chain/ids";
-import type { TabMemory } from "./platform";
+
+export type TabMemory = Pick<Storage, "getItem" | "setItem" | "removeItem">;
 
 const keyOf = (roomCode: string) => `roundtable/seat/${roomCode}`;
 

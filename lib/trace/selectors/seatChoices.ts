@@ -73,3 +73,6 @@ export function handOverEffect(table: TableView, seat: Seat, successor: Validato
 
 export const describeSize = (n: number): string =>
   `the table has ${countOf(n, "seat")}, needs ${quorum(n)} for a quorum, and tolerates ${countOf(faultyMax(n), "faulty validator")}`;
+
+/** Whether the validators of a table can change. */
+export const canChange = (table: TableView | null): boolean => table?.params.awayMs !== undefined;

@@ -2,10 +2,11 @@
 import { getEventListeners } from "node:events";
 import { setImmediate } from "node:timers/promises";
 import { afterEach, describe, expect, test, vi } from "vitest";
+import { RoundtableError } from "@/lib/client/error";
+import type { CallOptions } from "@/lib/client/options";
 import { txOf } from "@/lib/protocol/lightClient/testing/realChain";
-import type { CallOptions, Client } from "./api";
+import type { Client } from "./api";
 import { createClient } from "./client";
-import { RoundtableError } from "./error";
 import { getChain, sealedTransport, verifyingTransport } from "./ethereum/viem";
 import { codeOf } from "./testing/calls";
 import { createTestGateway } from "./testing/gateway";

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { problemOf, refuse } from "@/lib/network/signaling/problem";
 import { viewOf } from "@/lib/trace/testing/samples";
-import { initialState, type TabState } from "./state";
+import { initialState, type TabState } from "@/lib/validator/session/state";
 import { keptOut, userErrorOf, userErrorOfProblem } from "./userError";
 
 const ROOM = { seatsMax: 4 } as NonNullable<TabState["room"]>;

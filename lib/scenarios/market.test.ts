@@ -1,7 +1,7 @@
 /** The market's arithmetic, its text format, and the recognition of a sandwich. */
 import { expect, test } from "vitest";
+import { sandwichAround, sandwichAt } from "@/lib/validator/faults/sandwich";
 import { MARKET_NAMESPACE, type Swap, swapIn, swapPayload, tradesOf } from "./market";
-import { sandwichAround, sandwichAt } from "./sandwich";
 
 const BUY: Swap = { market: "m", trader: "ada", direction: "buy", amount: 1_000 };
 const read = (text: string, namespace = MARKET_NAMESPACE) => swapIn({ namespace, payload: Buffer.from(text) });

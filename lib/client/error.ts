@@ -1,4 +1,4 @@
-/** The SDK's error class and its error codes. */
+/** The error class of the SDK and of `roundtable/browser`, and the SDK's error codes. */
 import type { Checkpoint } from "./values";
 
 /** The error codes that the SDK itself produces, each with its value of `retryable`. */
@@ -44,6 +44,12 @@ export class RoundtableError extends Error {
   static {
     // Node prints the class of an error that nobody catches; the package is minified.
     Object.defineProperty(RoundtableError, "name", { value: "RoundtableError" });
+  }
+
+  /** The SDK and `roundtable/browser` each bring a copy of this class, and `instanceof` holds for both. */
+  static override [Symbol.hasInstance](value: unknown): boolean {
+    const isOwn = Object.prototype.isPrototypeOf.call(this.prototype, Object(value));
+    return isOwn || (this === RoundtableError && value instanceof Error && value.name === "RoundtableError");
   }
 
   override readonly name = "RoundtableError";

@@ -13,8 +13,8 @@ import {
   validateAmendmentForm,
 } from "@/lib/protocol/chain/amendment";
 import { readSigningKey } from "@/lib/protocol/chain/identityLine";
-import { changesBetween, choicesOf, type ParamChange } from "@/lib/trace/paramChanges";
-import type { TableView } from "@/lib/trace/trace";
+import { changesBetween, choicesOf, type ParamChange } from "./paramChanges";
+import type { TableView } from "./trace";
 
 /** The argument of `seats.amend`. A key is a public identity or a signing key. */
 export interface AmendmentInput {
