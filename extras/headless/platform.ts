@@ -2,12 +2,12 @@
 import { performance } from "node:perf_hooks";
 import type { WebRtc } from "@/lib/network/links/link";
 import type { OpenTcp } from "@/lib/network/links/ports";
+import { createFetchStream } from "@/lib/network/signaling/eventStream";
 import type { TabPlatform } from "@/lib/validator/session/platform";
 import type { SeatFolder } from "./folder";
 import { openLocalChannel } from "./localChannel";
 import { createServerFetch } from "./serverFetch";
 import { sodiumCipher } from "./sodium";
-import { createFetchStream } from "./stream";
 import { spawnHere } from "./thread";
 
 export interface NodePlatform extends TabPlatform {

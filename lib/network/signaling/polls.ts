@@ -4,7 +4,7 @@
  * the events after the last ID.
  *
  * The server or the client may only have been slow. After the first poll that ends with a ping, when a delay matters least,
- * the client therefore tries the stream once more. public/stream.js repeats the constants.
+ * the client therefore tries the stream once more.
  */
 
 /**

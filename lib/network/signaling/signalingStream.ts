@@ -1,5 +1,5 @@
 /**
- * Connects a session to this browser's event stream, which runs in public/stream.js: in a SharedWorker for all tabs or,
+ * Connects a session to this browser's event stream, which runs in streamWorker.ts: in a SharedWorker for all tabs or,
  * where there is none, in a worker of this tab. Browsers do not throttle a worker's timers when the tab is hidden. A
  * worker can die, say with the process of another tab. The tab notices that by the Web Lock that the worker held or,
  * without Web Locks, by its silence, and connects to a new one. The platform is a parameter; `browserStreams` makes it
@@ -194,17 +194,18 @@ function holdLock(locks: Locks, name: string, onHeld: (lock: string | null) => v
   return () => release();
 }
 
-/** The real platform of a page. */
-export function browserStreams(page: Window & typeof globalThis): StreamPlatform {
+/** The real platform of a page. @param origin of the server; empty for the page's own */
+export function browserStreams(page: Window & typeof globalThis, url = STREAM.url, origin = ""): StreamPlatform {
+  const name = `${STREAM.name} ${origin}`.trimEnd();
   let worker: Worker | undefined;
   return {
     shared(onFailure) {
-      const shared = new page.SharedWorker(STREAM.url, { name: STREAM.name });
+      const shared = new page.SharedWorker(url, { name });
       shared.onerror = onFailure;
       return shared.port;
     },
     own() {
-      worker ??= new page.Worker(STREAM.url, { name: STREAM.name });
+      worker ??= new page.Worker(url, { name });
       const { port1, port2 } = new page.MessageChannel();
       worker.postMessage(null, [port2]);
       return port1;

@@ -1,9 +1,4 @@
-/**
- * public/stream.js as it is served, run in a realm of its own with a browser's parts replaced by ours. Its types:
- * signalingWorkerTypes.system.test.ts; its keep-alives: signalingWorkerAlive.test.ts.
- */
-import { readFileSync } from "node:fs";
-import { createContext, runInContext } from "node:vm";
+/** The worker that a browser's tabs share, with a browser's parts replaced by ours. Its keep-alives: signalingWorkerAlive.test.ts. */
 import { beforeEach, describe, expect, test } from "vitest";
 import { presenceOf } from "@/lib/network/signaling/testing/roomFixtures";
 import type { DialMessage } from "./dialMessage";
@@ -12,11 +7,9 @@ import { GREETED_POLLS_APART_MS, HELD_BACK_MS, POLLS_APART_MS } from "./polls";
 import type { ToStream } from "./signalingPort";
 import { createRealm, type Realm, type RealmTab } from "./testing/signalingRealm";
 
-const SOURCE = readFileSync(new URL("../../../public/stream.js", import.meta.url), "utf8");
-
 let realm: Realm;
 beforeEach(() => {
-  realm = createRealm((context) => runInContext(SOURCE, createContext(context)));
+  realm = createRealm();
 });
 
 const events = ({ heard }: RealmTab) => heard.flatMap((message) => (message.type === "event" ? [message] : []));
@@ -51,36 +44,29 @@ describe("the worker's single server connection", () => {
     expect(realm.source().closed).toBe(true);
   });
 
-  test("also works in a dedicated worker", () => {
-    const tab = realm.tab("message");
-    tab.say({ type: "enter", session: "ada" as SessionId, room: "ROOM0001", lock: null });
-    expect(tab.heard).toHaveLength(1);
-    expect(realm.sources).toHaveLength(1);
-  });
-
-  test("routes each event to the tabs of its room, or to its recipient", () => {
+  test("routes each event to the tabs of its room, or to its recipient", async () => {
     const [ada, ben, cai] = [realm.enter("ada"), realm.enter("ben"), realm.enter("cai", "ROOM0002")];
-    realm.receive({ type: "hello", sessions: [] });
-    realm.receive({ type: "presence", room: "ROOM0001" });
-    realm.receive({ type: "snapshot", snapshot: { code: "ROOM0002" } });
-    realm.receive({ type: "envelope", room: "ROOM0001", envelope: { to: "ben" } });
+    await realm.receive({ type: "hello", sessions: [] });
+    await realm.receive({ type: "presence", room: "ROOM0001" });
+    await realm.receive({ type: "snapshot", snapshot: { code: "ROOM0002" } });
+    await realm.receive({ type: "envelope", room: "ROOM0001", envelope: { to: "ben" } });
     expect(types(ada)).toEqual(["server hello", "server presence"]);
     expect(types(ben)).toEqual(["server hello", "server presence", "server envelope"]);
     expect(types(cai)).toEqual(["server hello", "server snapshot"]);
   });
 
-  test("repeats the server's initial hello event for a tab that connects later", () => {
+  test("repeats the server's initial hello event for a tab that connects later", async () => {
     realm.enter("ada");
-    realm.receive({ type: "hello", sessions: ["ada"] });
+    await realm.receive({ type: "hello", sessions: ["ada"] });
     expect(types(realm.enter("ben"))).toEqual(["server hello"]);
   });
 
   test("is reopened after three missed pings", async () => {
     const ada = realm.enter("ada");
-    realm.receive({ type: "hello", sessions: [] });
+    await realm.receive({ type: "hello", sessions: [] });
     for (let s = 0; s < 60; s += 15) {
       await realm.pass(15_000);
-      realm.source().ping();
+      await realm.source().ping();
     }
     expect(realm.sources).toHaveLength(1);
     await realm.pass(44_000);
@@ -92,24 +78,24 @@ describe("the worker's single server connection", () => {
 
   test("gets a fresh timeout after the machine has slept", async () => {
     realm.enter("ada");
-    realm.receive({ type: "hello", sessions: [] });
+    await realm.receive({ type: "hello", sessions: [] });
     realm.sleep(600_000);
     await realm.pass(30_000);
-    realm.source().ping();
+    await realm.source().ping();
     await realm.pass(30_000);
     expect(realm.sources).toHaveLength(1);
   });
 
   test("is reopened with backoff after an error, and resumes from the last event", async () => {
     const ada = realm.enter("ada");
-    realm.receive({ type: "hello", sessions: [] }, "00000001:4");
-    realm.source().onerror();
+    await realm.receive({ type: "hello", sessions: [] }, "00000001:4");
+    await realm.source().end();
     expect(ada.heard.at(-1)).toEqual({ type: "offline" });
     expect(types(realm.enter("eve"))).toEqual([]);
     expect(realm.source().url).toContain("&after=00000001%3A4");
     const gaps: number[] = [];
     for (let failed = 0; failed < 8; failed++) {
-      realm.source().onerror();
+      await realm.source().end();
       const made = realm.sources.length;
       let waited = 0;
       while (realm.sources.length === made && waited < 30_000) {
@@ -121,8 +107,8 @@ describe("the worker's single server connection", () => {
     expect(gaps.at(0)).toBeLessThanOrEqual(1_000);
     expect(gaps.at(-1)).toBeGreaterThanOrEqual(7_500);
     expect(gaps.at(-1)).toBeLessThanOrEqual(15_000);
-    realm.receive({ type: "hello", sessions: [] }, "00000001:5");
-    realm.source().onerror();
+    await realm.receive({ type: "hello", sessions: [] }, "00000001:5");
+    await realm.source().end();
     const made = realm.sources.length;
     await realm.pass(500);
     expect(realm.sources).toHaveLength(made + 1);
@@ -187,7 +173,7 @@ describe("a tab without a Web Lock", () => {
     ada.say({ type: "alive" });
     expect(ada.heard.at(-1)).toEqual({ type: "unknown" });
     expect(types(ben).at(-1)).toBe("local presence");
-    realm.receive({ type: "presence", room: "ROOM0001" });
+    await realm.receive({ type: "presence", room: "ROOM0001" });
     expect(types(ada).at(-1)).toBe("server presence");
     await realm.pass(15_000);
     expect(realm.posts.at(-1)?.body).toMatchObject({ rooms: [{ sessions: ["ben", "ada"] }] });
@@ -277,8 +263,8 @@ describe("an event stream that a proxy buffers", () => {
     const ada = realm.enter("ada");
     await realm.pass(HELD_BACK_MS);
     expect([query(), realm.sources[0]?.closed]).toEqual(["&poll=first", true]);
-    realm.receive(HELLO, "b1");
-    realm.source().onerror();
+    await realm.receive(HELLO, "b1");
+    await realm.source().end();
     await realm.pass(POLLS_APART_MS);
     return ada;
   }
@@ -286,8 +272,8 @@ describe("an event stream that a proxy buffers", () => {
   test("is replaced by polls, each from the last event on, and the tabs stay online", async () => {
     const ada = await polling();
     expect(query()).toBe("&after=b1&poll=next");
-    realm.receive({ type: "left", room: "ROOM0001" }, "b2");
-    realm.source().onerror();
+    await realm.receive({ type: "left", room: "ROOM0001" }, "b2");
+    await realm.source().end();
     const ben = realm.enter("ben");
     await realm.pass(POLLS_APART_MS - 1);
     expect(realm.sources).toHaveLength(3);
@@ -304,22 +290,22 @@ describe("an event stream that a proxy buffers", () => {
     const ada = await polling();
     const endQuietly = async () => {
       await realm.pass(15_000);
-      realm.source().ping();
-      realm.source().onerror();
+      await realm.source().ping();
+      await realm.source().end();
       await realm.pass(0);
       return query();
     };
     expect(await endQuietly()).toBe("&after=b1");
     await realm.pass(HELD_BACK_MS);
-    realm.receive(HELLO, "b1");
-    realm.source().onerror();
+    await realm.receive(HELLO, "b1");
+    await realm.source().end();
     expect([await endQuietly(), isOffline(ada)]).toEqual(["&after=b1&poll=next", false]);
   });
 
   test("is polled after a delay if the last poll reached a different server", async () => {
     await polling();
-    realm.receive(HELLO, "c1");
-    realm.source().onerror();
+    await realm.receive(HELLO, "c1");
+    await realm.source().end();
     await realm.pass(GREETED_POLLS_APART_MS - 1);
     expect(query()).toBe("&after=b1&poll=next");
     await realm.pass(1);
@@ -328,15 +314,15 @@ describe("an event stream that a proxy buffers", () => {
 
   test("is tried again after a poll has failed", async () => {
     const ada = await polling();
-    realm.source().onerror();
+    await realm.source().end();
     await realm.pass(500);
     expect([query(), isOffline(ada)]).toEqual(["&after=b1", true]);
   });
 
   test("is not polled after the last tab has left", async () => {
     const ada = await polling();
-    realm.receive(HELLO, "c1");
-    realm.source().onerror();
+    await realm.receive(HELLO, "c1");
+    await realm.source().end();
     ada.say({ type: "leave" });
     await realm.pass(60_000);
     expect(realm.sources).toHaveLength(3);

@@ -1,14 +1,10 @@
-/** How public/stream.js says that the tabs of its browser are there, run as in signalingWorker.test.ts. */
-import { readFileSync } from "node:fs";
-import { createContext, runInContext } from "node:vm";
+/** How the shared worker says that the tabs of its browser are there, run as in signalingWorker.test.ts. */
 import { beforeEach, expect, test } from "vitest";
 import { createRealm, type Realm } from "./testing/signalingRealm";
 
-const SOURCE = readFileSync(new URL("../../../public/stream.js", import.meta.url), "utf8");
-
 let realm: Realm;
 beforeEach(() => {
-  realm = createRealm((context) => runInContext(SOURCE, createContext(context)));
+  realm = createRealm();
 });
 
 const enterThree = () => [realm.enter("ada"), realm.enter("ben"), realm.enter("cai", "ROOM0002")];
@@ -44,7 +40,7 @@ test.each([
 
 test("if a keep-alive request fails, the worker reopens its connection", async () => {
   const ada = realm.enter("ada");
-  realm.receive({ type: "hello", sessions: ["ada"] });
+  await realm.receive({ type: "hello", sessions: ["ada"] });
   realm.server.respond = () => Promise.reject(new TypeError("Failed to fetch"));
   await realm.pass(15_000);
   expect(realm.sources[0]?.closed).toBe(true);
@@ -61,9 +57,10 @@ test.each([
   ["renews any stream after a change of network", true, 0, 2],
 ])("the worker %s, and its tabs stay online", async (_, isCertain, silentMs, connections) => {
   const tabs = enterThree();
-  realm.receive({ type: "hello", sessions: [] }, "7");
+  await realm.receive({ type: "hello", sessions: [] }, "7");
   await realm.pass(silentMs);
   for (const tab of tabs) tab.say({ type: "renew", isCertain });
+  await realm.pass(0);
   expect(realm.sources.map(({ url }) => url.split("&")[1])).toEqual([undefined, "after=7"].slice(0, connections));
   expect(realm.sources.filter(({ closed }) => !closed)).toEqual([realm.source()]);
   expect(tabs.flatMap(({ heard }) => heard)).not.toContainEqual({ type: "offline" });
@@ -73,5 +70,6 @@ test("a worker that polls renews its connection with a poll", async () => {
   const ada = realm.enter("ada");
   await realm.pass(3_000);
   ada.say({ type: "renew", isCertain: true });
+  await realm.pass(0);
   expect(realm.sources.map(({ url }) => url.split("&")[1])).toEqual([undefined, "poll=first", "poll=first"]);
 });

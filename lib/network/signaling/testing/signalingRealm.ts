@@ -1,16 +1,18 @@
-/** A simulated worker environment for tests of public/stream.js: clock, EventSource, locks and server. */
+/** A simulated worker environment for tests of streamWorker.ts: clock, locks and server. */
+
 import { present } from "@/lib/base/assert";
 import type { SessionId } from "@/lib/network/signaling/fields";
 import type { FromStream, StreamSign, ToStream } from "@/lib/network/signaling/signalingPort";
+import { serveTabs } from "@/lib/network/signaling/streamWorker";
 
-/** An EventSource that was made. */
+/** A request for the event stream. */
 export interface RealmSource {
   readonly url: string;
   closed: boolean;
-  onmessage(message: { data: string; lastEventId: string }): void;
-  onerror(): void;
-  /** The server pings. */
-  ping(): void;
+  write(text: string): Promise<void>;
+  /** The server ends the response. */
+  end(): Promise<void>;
+  ping(): Promise<void>;
 }
 
 export interface RealmTab {
@@ -31,44 +33,40 @@ export interface Realm {
   readonly server: { respond: (url: string) => Promise<Response> };
   /** The latest connection. */
   source(): RealmSource;
-  receive(event: object, lastEventId?: string): void;
-  /** A tab connects: through a SharedWorker, or (`message`) to a worker of its own. */
-  tab(kind?: "connect" | "message"): RealmTab;
+  receive(event: object, lastEventId?: string): Promise<void>;
+  tab(): RealmTab;
   enter(session: string, room?: string, lock?: string | null): RealmTab;
   pass(ms: number): Promise<void>;
   /** The machine sleeps: nothing runs, and the clock goes on. */
   sleep(ms: number): void;
 }
 
-/** @param run runs the worker's source with these globals. */
-export function createRealm(run: (globals: Record<string, unknown>) => void): Realm {
+export function createRealm(): Realm {
   const clock = createClock();
   const sources: RealmSource[] = [];
   const posts: RealmPost[] = [];
   const locks = new Map<string, () => void>();
-  const listeners = new Map<string, (event: unknown) => void>();
   const server: Realm["server"] = { respond: async () => Response.json({ refused: [], unknown: [] }) };
-  run({
-    self: { addEventListener: (kind: string, listener: (event: unknown) => void) => listeners.set(kind, listener) },
-    EventSource: eventSourceInto(sources),
-    fetch: async (url: string, init: { body: string }) => {
-      posts.push({ url, body: JSON.parse(init.body) });
-      return server.respond(url);
+  const accept = serveTabs({
+    origin: "",
+    async fetch(url, init = {}) {
+      if (init.method !== "POST") return respondWithEvents(sources, String(url), init.signal);
+      posts.push({ url: String(url), body: JSON.parse(String(init.body)) });
+      return server.respond(String(url));
     },
-    navigator: { locks: { request: async (name: string, granted: () => void) => void locks.set(name, granted) } },
-    ...clock.globals,
-    crypto,
-    AbortSignal,
-    encodeURIComponent,
+    locks: { request: async (name, granted) => void locks.set(name, granted) },
+    after: clock.after,
+    dateMs: clock.dateMs,
+    random: () => 0.5,
   });
-  const tab = (kind: "connect" | "message" = "connect"): RealmTab => {
+  const tab = (): RealmTab => {
     const heard: RealmTab["heard"] = [];
     const port = {
       postMessage: (m: FromStream | StreamSign) => heard.push(m),
-      onmessage: (_event: { data: ToStream }) => {},
+      onmessage: (_event: MessageEvent<ToStream>) => {},
     };
-    listeners.get(kind)?.({ ports: [port] });
-    return { heard, say: (message) => port.onmessage({ data: message }) };
+    accept(port);
+    return { heard, say: (message) => port.onmessage({ data: message } as MessageEvent<ToStream>) };
   };
   const source = () => present(sources.at(-1), "a connection");
   return {
@@ -80,7 +78,7 @@ export function createRealm(run: (globals: Record<string, unknown>) => void): Re
     tab,
     pass: clock.pass,
     sleep: clock.sleep,
-    receive: (event, lastEventId = "") => source().onmessage({ data: JSON.stringify(event), lastEventId }),
+    receive: (event, lastEventId = "") => source().write(`id: ${lastEventId}\ndata: ${JSON.stringify(event)}\n\n`),
     enter(session, room = "ROOM0001", lock = `lock/${session}`) {
       const entered = tab();
       entered.say({ type: "enter", session: session as SessionId, room, lock });
@@ -89,62 +87,62 @@ export function createRealm(run: (globals: Record<string, unknown>) => void): Re
   };
 }
 
-function eventSourceInto(sources: RealmSource[]) {
-  return class implements RealmSource {
-    readonly url: string;
-    closed = false;
-    onmessage = () => {};
-    onerror = () => {};
-    ping = () => {};
-    constructor(url: string) {
-      this.url = url;
-      sources.push(this);
-    }
-    addEventListener(_ping: string, listener: () => void): void {
-      this.ping = listener;
-    }
-    close(): void {
-      this.closed = true;
-    }
+/** A request, its response, and the response's body. */
+async function settle(): Promise<void> {
+  for (let turn = 0; turn < 3; turn++) await new Promise((done) => setImmediate(done));
+}
+
+function respondWithEvents(sources: RealmSource[], url: string, signal: AbortSignal | null | undefined): Response {
+  const start = (body: ReadableStreamDefaultController<Uint8Array>): void => {
+    const source: RealmSource = {
+      url,
+      closed: false,
+      write: (text) => (source.closed ? settle() : Promise.resolve(body.enqueue(Buffer.from(text))).then(settle)),
+      ping: () => source.write("event: ping\ndata:\n\n"),
+      end() {
+        if (!source.closed) body.close();
+        source.closed = true;
+        return settle();
+      },
+    };
+    signal?.addEventListener("abort", () => {
+      source.closed = true;
+      body.error(signal.reason);
+    });
+    sources.push(source);
   };
+  return new Response(new ReadableStream({ start }));
 }
 
 interface Timer {
   atMs: number;
-  readonly everyMs: number | null;
   readonly callback: () => void;
 }
 
 function createClock() {
   const timers = new Set<Timer>();
   let nowMs = 0;
-  const add = (callback: () => void, delayMs: number, everyMs: number | null): Timer => {
-    const timer = { atMs: nowMs + delayMs, everyMs, callback };
-    timers.add(timer);
-    return timer;
-  };
   return {
-    globals: {
-      setTimeout: (callback: () => void, ms: number) => add(callback, ms, null),
-      setInterval: (callback: () => void, ms: number) => add(callback, ms, ms),
-      clearTimeout: (timer: Timer) => timers.delete(timer),
-      Date: { now: () => nowMs },
+    after(delayMs: number, callback: () => void) {
+      const timer = { atMs: nowMs + delayMs, callback };
+      timers.add(timer);
+      return () => void timers.delete(timer);
     },
+    dateMs: () => nowMs,
     sleep(ms: number) {
       nowMs += ms;
       for (const timer of timers) timer.atMs += ms;
     },
     async pass(ms: number) {
       const untilMs = nowMs + ms;
+      await settle();
       for (;;) {
         const [next] = [...timers].filter(({ atMs }) => atMs <= untilMs).toSorted((a, b) => a.atMs - b.atMs);
         if (next === undefined) break;
         nowMs = next.atMs;
-        if (next.everyMs === null) timers.delete(next);
-        else next.atMs += next.everyMs;
+        timers.delete(next);
         next.callback();
-        // A request, its response, and the response's body.
-        for (let turn = 0; turn < 3; turn++) await new Promise((done) => setImmediate(done));
+        await settle();
       }
       nowMs = untilMs;
     },

@@ -1,12 +1,12 @@
-/** The stream of a process against a real HTTP server: what public/stream.js does for tabs, done here. */
+/** The client of the event stream against a real HTTP server. */
 import { once } from "node:events";
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
+import { createFetchStream } from "@/lib/network/signaling/eventStream";
 import { HELD_BACK_MS } from "@/lib/network/signaling/polls";
 import type { FromStream } from "@/lib/network/signaling/signalingPort";
 import type { StreamPort } from "@/lib/network/signaling/signalingStream";
-import { createFetchStream } from "./stream";
 
 const SESSION = "5".repeat(64) as Parameters<ReturnType<typeof createFetchStream>>[0]["session"];
 const KEEP_ALIVE_MS = 15_000;
@@ -54,6 +54,9 @@ function open(): void {
   port = openStream({ session: SESSION, room: "ABCD2345" }, (message) => told.push(message));
 }
 
+const queryOf = (request: IncomingMessage | undefined, name: string) =>
+  new URLSearchParams(request?.url?.split("?")[1]).get(name);
+
 const streamed = (response: ServerResponse, text: string): void => {
   response.writeHead(200, { "content-type": "text/event-stream" });
   response.write(text);
@@ -69,14 +72,14 @@ test("the event stream client reports its stream ID first, and then the server's
   expect(requests[0]?.url).toBe(`/api/events?stream=${told[0]?.type === "stream" ? told[0].stream : ""}`);
 });
 
-test("the event stream client reconnects after a disconnect, and sends Last-Event-ID", async () => {
+test("the event stream client reconnects after a disconnect, and names its last event", async () => {
   answer = (_request, response) => {
     streamed(response, `id: b:${requests.length}\ndata: 1\n\n`);
     response.end();
   };
   open();
   await expect.poll(() => requests.length).toBeGreaterThan(2);
-  expect(requests.slice(0, 3).map(({ headers }) => headers["last-event-id"])).toEqual([undefined, "b:1", "b:2"]);
+  expect(requests.slice(0, 3).map((request) => queryOf(request, "after"))).toEqual([null, "b:1", "b:2"]);
   expect(told.slice(1, 5).map(({ type }) => type)).toEqual(["event", "offline", "event", "offline"]);
 });
 
@@ -112,12 +115,9 @@ test.each<[string, (response: ServerResponse) => void, FromStream["type"][]]>([
     ["stream", "unknown"],
   ],
   [
-    "an unknown session if the room has closed",
-    (response) => {
-      const problem = { type: "", title: "", status: 404, code: "unknown-room", detail: "", retryable: false };
-      response.writeHead(404).end(JSON.stringify(problem));
-    },
-    ["stream", "unknown"],
+    "that it is offline if a proxy answers instead",
+    (response) => void response.writeHead(502).end("<html>"),
+    ["stream", "offline"],
   ],
 ])("after a keep-alive request, the event stream client reports %s", async (_what, reply, types) => {
   let bodies = 0;
@@ -131,10 +131,8 @@ test.each<[string, (response: ServerResponse) => void, FromStream["type"][]]>([
   open();
   await expect.poll(() => requests).toHaveLength(1);
   pauses.get(KEEP_ALIVE_MS)?.();
-  pauses.delete(KEEP_ALIVE_MS);
-  // The next one is due when this one is answered.
-  await expect.poll(() => pauses.has(KEEP_ALIVE_MS)).toBe(true);
-  expect([bodies, requests[1]?.url]).toEqual([1, "/api/rooms/ABCD2345/signal"]);
+  await expect.poll(() => [bodies, told.length]).toEqual([1, types.length]);
+  expect([bodies, requests[1]?.url]).toEqual([1, "/api/alive"]);
   expect(told.map(({ type }) => type)).toEqual(types);
 });
 
@@ -158,11 +156,11 @@ test("the client falls back to polling while the event stream is silent, and str
   pauses.get(HELD_BACK_MS)?.();
   await expect.poll(() => told).toHaveLength(4);
   expect(told.slice(1)).toMatchObject([{ event: { type: "hello" } }, { event: 2 }, { event: 3 }]);
-  expect(requests.slice(1).map(({ url, headers }) => [url?.split("&")[1], headers["last-event-id"]])).toEqual([
-    ["poll=first", undefined],
-    ["poll=next", "b:1"],
-    ["poll=next", "b:2"],
-    [undefined, "b:2"],
+  expect(requests.slice(1).map((request) => [queryOf(request, "poll"), queryOf(request, "after")])).toEqual([
+    ["first", null],
+    ["next", "b:1"],
+    ["next", "b:2"],
+    [null, "b:2"],
   ]);
 });
 
@@ -174,10 +172,10 @@ test("a renewed stream resumes after its last event, and the session stays onlin
   port.post({ type: "renew", isCertain: false });
   expect(abort, "a stream that was just heard is kept").not.toHaveBeenCalled();
   abort.mockRestore();
-  const laterMs = performance.now() + 3_000;
-  const clock = vi.spyOn(performance, "now").mockReturnValue(laterMs);
+  const laterMs = Date.now() + 3_000;
+  const clock = vi.spyOn(Date, "now").mockReturnValue(laterMs);
   port.post({ type: "renew", isCertain: false });
   clock.mockRestore();
   await expect.poll(() => told.map(({ type }) => type)).toEqual(["stream", "event", "event"]);
-  expect(requests.map(({ headers }) => headers["last-event-id"])).toEqual([undefined, "b:1"]);
+  expect(requests.map((request) => queryOf(request, "after"))).toEqual([null, "b:1"]);
 });
