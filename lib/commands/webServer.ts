@@ -124,6 +124,7 @@ async function serveUntilStopped(
   const pages = await open(listening);
   // The same hub as in Next's routes, which find it in this process's globals.
   const hub = theHub(database, FOLDERS, { port: values.PORT, iceServers: ok(values.ICE_SERVERS ?? []) });
+  hub.origins = values.API_ORIGINS;
   const stun = stunPort === null ? null : await listenStun(stunPort, hostname, trustsProxy);
   if (stun?.ok) hub.stun = stun.value;
   const gateway = keepGateway(origin, folder.path, settings.gateway, async (room) =>

@@ -2,6 +2,7 @@
  * The state of the signaling server (rooms, event streams and rate limits), and the delivery of a room's events to its
  * members' streams. The endpoints are in rooms/create.ts, rooms/join.ts and rooms/signal.ts.
  */
+
 import { ok, type Result } from "@/lib/base/result";
 import type { SignalChecks } from "@/lib/network/signaling/checks";
 import { type ServerEvent, serverEventSchema } from "@/lib/network/signaling/events";
@@ -14,6 +15,7 @@ import { snapshotOf } from "@/lib/network/signaling/state";
 import type { NetworkId } from "@/lib/protocol/chain/ids";
 import { type Buckets, createBuckets } from "@/lib/server/http/buckets";
 import type { GatewayLink } from "@/lib/server/http/gatewayLink";
+import type { Origins } from "@/lib/server/http/origins";
 import type { Moments } from "@/lib/server/moments/moments";
 import type { RelayCounts } from "@/lib/server/relay/metrics";
 import type { RoomEntry, StreamKey } from "@/lib/server/rooms/entry";
@@ -88,6 +90,8 @@ export interface Hub extends HubDeps {
   readonly longPolls: Set<() => void>;
   /** The STUN server of this process, for its pages; null where there is none. */
   stun: StunPlace | null;
+  /** The other sites whose pages may run validators. */
+  origins: Origins;
   /** The gateway that serves tables to programs; null if there is none. */
   gateway: GatewayLink | null;
   /** The network that a devnet has kept in its folder. The devnet stores no rooms, but knows that this network's code is its own. */
@@ -120,6 +124,7 @@ export function createHub(deps: HubDeps): Hub {
     remotes: deps.remotes ?? createRemotes(),
     longPolls: new Set(),
     stun: null,
+    origins: [],
     gateway: null,
     relay: null,
   };

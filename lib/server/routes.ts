@@ -206,14 +206,14 @@ async function aliveHandler(hub: Hub, request: ApiRequest): Reply {
  */
 async function eventsHandler(hub: Hub, request: ApiRequest): Reply {
   const poll = pollOf(request.url);
-  const error = admit(hub, request, eventsCost(poll)) ?? refuseOtherSites(request);
+  const error = admit(hub, request, eventsCost(poll)) ?? refuseOtherSites(request, hub.origins);
   if (error !== undefined) return err(error);
   const query = new URL(request.url).searchParams;
   const id = parse(streamField, query.get("stream"));
   if (!id.ok) return id;
   // A HEAD request must not replace the reader of the stream.
   if (request.method === "HEAD") return ok(eventResponse(new ReadableStream({ start: (events) => events.close() })));
-  // public/stream.js reconnects with a new EventSource, which can't set headers.
+  // A page of another site would need a CORS preflight for the header.
   const after = request.headers.get("last-event-id") ?? query.get("after");
   const events = await listen(hub, id.value, addressOf(request), after, poll);
   return events.ok ? ok(eventResponse(events.value)) : events;
@@ -302,7 +302,7 @@ const NO_REMOTE = refuse("malformed", "got an invalid pairing ID, want 32 hexade
 const NO_MOMENTS = refuse("not-stored", "this server does not store moments");
 
 async function bodyOf(hub: Hub, request: ApiRequest, cost: number): Promise<Result<unknown, Refusal>> {
-  const error = admit(hub, request, cost) ?? refuseOtherSites(request);
+  const error = admit(hub, request, cost) ?? refuseOtherSites(request, hub.origins);
   return error === undefined ? readJson(request) : err(error);
 }
 

@@ -106,6 +106,7 @@ async function run(devnet: Devnet): Promise<number> {
   // No room files are needed: the validators restore their room from its signed genesis (P25).
   const folders = { lobbies: null, moments: join(folder.path, "moments") };
   const hub = theHub(null, folders, { port: listening.port, iceServers: ok(values.ICE_SERVERS ?? []) });
+  hub.origins = devnet.settings.origins;
   const table = folder.kept === null ? await createTable(hub, options, l1.value, origin) : ok(folder.kept);
   if (!table.ok) return giveUp(table.error);
   hub.keptNetwork = folder.kept?.networkId;

@@ -4,16 +4,13 @@
  */
 
 import { type ApiRefusal, refuse } from "@/extras/gateway/problems";
-import type { Settings } from "@/extras/gateway/settings";
-import { LOOPBACK_ORIGINS } from "@/lib/base/loopback";
 import { KEY_HEADER } from "@/lib/server/http/credential";
 import { validateOriginIn } from "@/lib/server/http/exchange";
 import { isRpcUrl } from "@/lib/server/http/gatewayLink";
 import { isUsersOwn } from "@/lib/server/http/local";
+import { isListed, type Origins } from "@/lib/server/http/origins";
 import { DATA_POLICY, SECURITY_HEADERS } from "@/lib/server/http/policy";
 import type { RequestHead } from "./limits";
-
-type Origins = Settings["origins"];
 
 const COMMON_HEADERS = {
   ...SECURITY_HEADERS,
@@ -54,8 +51,4 @@ export const mayCauseFaults = (origins: Origins, { headers: { origin }, url }: R
   origin === undefined || isAllowed(origins, origin, url);
 
 const isAllowed = (origins: Origins, origin: string, url = ""): boolean =>
-  origins === "*" ||
-  origins.some((listed) => (listed === LOOPBACK_ORIGINS ? LOCAL_PAGE.test(origin) : listed === origin)) ||
-  (isRpcUrl(url) && isUsersOwn(origin));
-
-const LOCAL_PAGE = /^https?:\/\/(localhost|127\.0\.0\.1|\[::1\])(:\d+)?$/;
+  isListed(origins, origin) || (isRpcUrl(url) && isUsersOwn(origin));

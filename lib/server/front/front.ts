@@ -42,6 +42,7 @@ import { createRelay, type Relay, type RelaySettings } from "@/lib/server/relay/
 import { respondToAlive } from "@/lib/server/rooms/alive";
 import { ROUTES } from "@/lib/server/routes";
 import { isForApi } from "./api";
+import { allowOtherSites, respondToPreflight } from "./cors";
 import type { ServeFile } from "./files";
 import { handOn } from "./forward";
 import { forwardSocket, type Handshake, refuseHandshake } from "./forwardSocket";
@@ -160,6 +161,7 @@ async function receive(front: Front, handle: Handle, request: IncomingMessage, r
   if (front.hsts && headers["x-forwarded-proto"] === "https")
     response.setHeader("strict-transport-security", front.hsts);
   const isForPrograms = isForGateway(url);
+  const isPreflight = allowOtherSites(request, response) && request.method === "OPTIONS";
   // The gateway checks bodies itself, and adds CORS headers to its refusals.
   const error = validateHost(request) ?? (isForPrograms || !hasBody(request) ? undefined : validateEncoding(headers));
   // A request with a valid API key is rate-limited by the gateway, which allows more per key than per address.
@@ -170,6 +172,7 @@ async function receive(front: Front, handle: Handle, request: IncomingMessage, r
   const paid = error === undefined ? front.gate({ url, address, contentLength }) : err(error);
   if (!paid.ok) return turnAway(front, request, response, paid.error);
   if (isForPrograms) return toGateway(front.hub, address, request, response);
+  if (isPreflight) return respondToPreflight(response);
   // The fault is a proxy's, so it does not count against the address, which would then get no pages.
   if (relayRoomIn(url) !== null) return respondWithRefusal(request, response, front.relay.noUpgrade());
   if (front.serveFile?.(request, response)) return;

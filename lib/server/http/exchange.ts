@@ -11,6 +11,7 @@ import { BODY_BYTES_MAX } from "@/lib/network/signaling/messages";
 import { problemOf, type Refusal, refuse } from "@/lib/network/signaling/problem";
 import { BROKEN_OFF, jsonIn, tooLarge } from "./body";
 import { forwardedClient } from "./gatewayLink";
+import { isListed, type Origins } from "./origins";
 import { logRefusedSite } from "./refusedSites";
 
 /**
@@ -66,21 +67,26 @@ export const requestWith = (headers: IncomingHttpHeaders): Pick<ApiRequest, "url
   headers: { get: (name) => headers[name]?.toString() ?? null },
 });
 
-/** {@link validateOrigin} for the endpoints that only the server's own pages may call. Logs the refusal of another site's page. */
-export function refuseOtherSites(request: Pick<ApiRequest, "url" | "headers">): Refusal | undefined {
+/**
+ * {@link validateOrigin} for the signaling API. Logs the refusal of another site's page.
+ * @param origins the sites that may call the endpoint too; absent if only the server's own pages may
+ */
+export function refuseOtherSites(request: Pick<ApiRequest, "url" | "headers">, origins?: Origins): Refusal | undefined {
   const error = validateOrigin(request);
   const origin = request.headers.get("origin");
-  if (error !== undefined && origin !== null)
-    logRefusedSite(
-      `Refused a request from ${origin.slice(0, 100)} to an endpoint for this server's own pages. ${PROXY_WORDS}. ` +
-        "Other sites can call only /api/v1, if API_ORIGINS lists them.",
-    );
-  return error;
+  if (error === undefined || origin === null) return error;
+  if (origins !== undefined && isListed(origins, origin)) return undefined;
+  const remedy =
+    origins === undefined
+      ? "Only this server's own pages may call it"
+      : `To allow that site, add ${origin.slice(0, 100)} to API_ORIGINS`;
+  logRefusedSite(`Refused a request from ${origin.slice(0, 100)} to the signaling API. ${remedy}. ${PROXY_WORDS}.`);
+  return { ...error, detail: `${error.detail}. ${remedy}` };
 }
 
 /**
  * Whether the origin names the public host, or the Host header, to which a tunnel may have rewritten both. A page of another
- * site can set neither header: X-Forwarded-Host needs a CORS preflight, which no route grants.
+ * site can set neither header: X-Forwarded-Host needs a CORS preflight, and none grants it.
  */
 function isOriginOf(request: Pick<ApiRequest, "url" | "headers">, origin: string): boolean {
   // The strings are usually identical for this server's pages, and parsing URLs is slower.

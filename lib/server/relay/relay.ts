@@ -2,6 +2,7 @@
  * The relay: one WebSocket for each session that has no direct path to a peer. This file admits sockets and ends them, and
  * exchange.ts forwards their packets. Packets stay in this process, also where several servers share their rooms.
  */
+
 import type { IncomingHttpHeaders, IncomingMessage } from "node:http";
 import type { Duplex } from "node:stream";
 import { type ServerOptions, WebSocket, WebSocketServer } from "ws";
@@ -13,6 +14,7 @@ import { PACKET_BYTES_MAX, PACKET_HEADER_BYTES, ROUTE, relayRoomIn } from "@/lib
 import { type Handshake, refuseHandshake } from "@/lib/server/front/forwardSocket";
 import { createBuckets } from "@/lib/server/http/buckets";
 import { validateOriginIn } from "@/lib/server/http/exchange";
+import { isListed } from "@/lib/server/http/origins";
 import type { Hub } from "@/lib/server/hub";
 import { keyOf, owns, type StreamKey } from "@/lib/server/rooms/entry";
 import { unknownRoom, unreached } from "@/lib/server/rooms/rooms";
@@ -133,7 +135,7 @@ export function createRelay(hub: Hub, settings: RelaySettings) {
     async upgrade({ request, socket: wire, head }: Handshake, address: string): Promise<void> {
       const ticket = await ticketOf(hub, request).catch(unreached);
       if (!ticket.ok) return turnAway(wire, ticket.error);
-      const foreign = validateHandshakeOrigin(request);
+      const foreign = isListed(hub.origins, request.headers.origin) ? undefined : validateHandshakeOrigin(request);
       if (foreign !== undefined) {
         advice.foreignOrigin();
         return turnAway(wire, foreign);

@@ -45,7 +45,7 @@ export async function respondToAlive(
   { request, body }: { readonly request: IncomingMessage; readonly body: Uint8Array },
   response: ServerResponse,
 ): Promise<void> {
-  const foreign = refuseOtherSites(requestWith(request.headers));
+  const foreign = refuseOtherSites(requestWith(request.headers), hub.origins);
   const said = foreign === undefined ? jsonIn(body) : err(foreign);
   const reply = said.ok ? await hearAlive(hub, address, said.value).catch(unreached) : said;
   if (!reply.ok) return respondWithRefusal(request, response, reply.error);

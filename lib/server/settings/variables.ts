@@ -141,7 +141,7 @@ export const GATEWAY = {
     schema: kind(oneOf(["all", "keys"]), "all"),
   },
   API_ORIGINS: {
-    what: "origins allowed by CORS, comma-separated, such as https://app.example.org or loopback (any local port), or *",
+    what: "sites whose pages may run validators and call the API, comma-separated, such as https://app.example.org or loopback (any local port), or *",
     schema: kind(origins, []),
   },
   ...SHARED,
