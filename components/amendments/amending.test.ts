@@ -5,6 +5,7 @@ import { present } from "@/lib/base/assert";
 import { amendedBy } from "@/lib/page/selectors/amendmentText";
 import { eventLine } from "@/lib/page/selectors/eventText";
 import { emptyForm, PRESET_TEXTS, paramsOf } from "@/lib/page/state/joining/tableForm";
+import { initialPageState } from "@/lib/page/state/testing/pageState";
 import type { Header } from "@/lib/protocol/chain/header";
 import type { PublicKey, Seed, SetHash } from "@/lib/protocol/chain/ids";
 import { PRESETS, unboundedParams } from "@/lib/protocol/chain/params";
@@ -15,7 +16,6 @@ import { hexId } from "@/lib/protocol/chain/testing/samples";
 import { entered, peerUp, viewOf } from "@/lib/trace/testing/samples";
 import type { AgendaView, TraceEvent, TraceFact } from "@/lib/trace/trace";
 import { EMPTY_AGENDA, type View } from "@/lib/trace/view";
-import { initialState } from "@/lib/validator/session/state";
 import { draftOf, EMPTY_FORM, hasPace, paramRows, withPace } from "./amendForm";
 import { motionCards, removalRefusal } from "./motions";
 
@@ -112,7 +112,7 @@ test.each([
   ["a non-voting tab does not report a stuck table until that is certain", null, false, undefined],
 ])("P43: if too many validators may have lost their data, %s", (_, seat, isCertain, action) => {
   const view = viewWith({ seat, stuck: { lost: isCertain ? [1, 2] : [1], apart: [], absent: [3], isCertain } });
-  const notices = noticesOf({ ...initialState("7QK4MZ2X", "Ada", null), online: true, view });
+  const notices = noticesOf({ ...initialPageState("7QK4MZ2X", "Ada", null), online: true, view });
   expect(notices.find(({ kind }) => kind === "stuck")?.action).toBe(action);
 });
 
@@ -123,7 +123,7 @@ test.each([
   const known = viewWith({ seat: 0, weakened: { lost: [1], apart: [], absent: [], isCertain: false } });
   const peers = [1, 2, 3].map((seat) => ({ seat, heardAt }) as View["peers"][number]);
   const view = { ...known, peers, rounds: [{ enteredAt: 0, deadlineMs: 1_000 } as View["rounds"][number]] };
-  expect(stuckNotice({ ...initialState("7QK4MZ2X", "Ada", null), view })?.action).toBe(action);
+  expect(stuckNotice({ ...initialPageState("7QK4MZ2X", "Ada", null), view })?.action).toBe(action);
 });
 
 test("the default table finds its own pace, can choose every other, and is not advised to turn sealing off", () => {

@@ -14,9 +14,9 @@ import {
   withdraw,
 } from "@/lib/page/state/actions/requests";
 import { useLiveView, useTab, useTabState } from "@/lib/page/state/useTab";
-import { removalEffect } from "@/lib/trace/selectors/requestText";
-import { canChange } from "@/lib/trace/selectors/seatChoices";
 import { LINK_TEXTS, seatSummaries } from "@/lib/trace/selectors/seatSummary";
+import { removalEffect } from "@/lib/trace/texts/requestText";
+import { canChange } from "@/lib/trace/texts/seatChoices";
 import type { TableView } from "@/lib/trace/trace";
 import { AmendDialog } from "./amendDialog";
 import { paramRows } from "./amendForm";

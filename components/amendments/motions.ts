@@ -6,10 +6,10 @@ import { SEALED_SEATS_MIN, validateSeatCount } from "@/lib/protocol/chain/params
 import type { Motion } from "@/lib/protocol/chain/standing";
 import { changesOf } from "@/lib/trace/amendments";
 import type { ParamChange } from "@/lib/trace/paramChanges";
-import { amendmentWarnings } from "@/lib/trace/selectors/amendmentWarnings";
 import { lineOf } from "@/lib/trace/selectors/payload";
-import { describeRequest, endingLines, removalEffect } from "@/lib/trace/selectors/requestText";
 import { formatList, seatName } from "@/lib/trace/selectors/rounds";
+import { amendmentWarnings } from "@/lib/trace/texts/amendmentWarnings";
+import { describeRequest, endingLines, removalEffect } from "@/lib/trace/texts/requestText";
 import type { TableView } from "@/lib/trace/trace";
 import type { View } from "@/lib/trace/view";
 

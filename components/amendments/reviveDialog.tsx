@@ -5,8 +5,8 @@ import { Dialog } from "@/components/ui/dialog";
 import { countOf } from "@/lib/base/format";
 import { practiceBesides, requestAt, useAsking } from "@/lib/page/state/actions/requests";
 import { useLiveView, useTab } from "@/lib/page/state/useTab";
-import { revivalOutlook } from "@/lib/trace/selectors/requestText";
 import { seatName } from "@/lib/trace/selectors/rounds";
+import { revivalOutlook } from "@/lib/trace/texts/requestText";
 import { Choice, Confirm, Notes, Refusal, toggled } from "./parts";
 
 export function ReviveDialog({ onClose }: { readonly onClose: () => void }) {

@@ -26,6 +26,7 @@ import { useTab, useView } from "@/lib/page/state/useTab";
 import { roundInEra } from "@/lib/protocol/chain/era";
 import { asOf } from "@/lib/trace/selectors/pastSeats";
 import { seatName } from "@/lib/trace/selectors/rounds";
+import { inspect } from "@/lib/validator/session/inspection";
 import { BlockLink } from "./blockLink";
 import { createReader, type Reader } from "./chainReader";
 import { SignaturePips } from "./signaturePips";
@@ -192,7 +193,7 @@ function useBlockLines(scroller: RefObject<HTMLElement | null>, rowPx: number, t
   const wanted = unread !== null && first <= unread.index && unread.index < until ? unread.height : null;
   const [read] = useState(() =>
     createReader({
-      blocks: async (from, most) => (await session.node().ask({ type: "blocks", from, count: most })).blocks,
+      blocks: (from, most) => inspect(session).blocks(from, most),
     }),
   );
   useEffect(() => {

@@ -1,11 +1,11 @@
 import { expect, test } from "vitest";
+import type { PageSession } from "@/lib/page/state/pageSession";
 import { tabAt } from "@/lib/page/state/testing/testTab";
 import type { Receipt } from "@/lib/protocol/chain/proof";
 import { growingChain } from "@/lib/protocol/lightClient/testing/growingChain";
 import { txOf } from "@/lib/protocol/lightClient/testing/realChain";
 import { receiptOf } from "@/lib/protocol/lightClient/testing/receipts";
 import { BEFORE_ALL } from "@/lib/trace/reduce";
-import type { Session } from "@/lib/validator/session/session";
 import { checkProof } from "./checking";
 
 const chain = await growingChain();
@@ -16,7 +16,7 @@ for (const text of ["a", "b", "c"]) await forged.add([txOf(text)]);
 await foreign.add([txOf("a")]);
 
 /** A tab whose validator has the real chain. */
-function sessionOf(): Session {
+function sessionOf(): PageSession {
   const { session } = tabAt({ view: { ...BEFORE_ALL, seatedFrom: 3 } });
   const state = { ...session.store.getState(), record: chain.signedGenesis };
   const ask = async ({ height }: { readonly height: number }) => ({ block: chain.blocks[height - 1] ?? null });

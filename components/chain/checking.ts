@@ -29,7 +29,7 @@ import {
 import { receiptToText } from "@/lib/protocol/lightClient/receipt";
 import { afterStep, decidingSet, firstSet, type KnownSets, lastSet } from "@/lib/protocol/lightClient/sets";
 import { type CheckStep, type Finding, fails, holds, runChecks } from "@/lib/protocol/lightClient/steps";
-import { receiptOf } from "@/lib/validator/session/receipts";
+import { inspect, sealedAt } from "@/lib/validator/session/inspection";
 
 /** Re-exported for components, which only pass these values to a check. */
 export type { InclusionBundle, ProofFile, Receipt };
@@ -69,7 +69,7 @@ async function opened({ session }: Tab, record: SignedGenesis, emit: Emit): Prom
   if (!table.ok) return null;
   let sets = firstSet(table.value);
   if (session.store.getState().view.past.length === 0) return sets;
-  const { steps } = await session.node().ask({ type: "seatSteps", from: 1 });
+  const steps = await inspect(session).seatSteps(1);
   for (const step of steps) {
     const next = await afterStep(sets, step, verifier());
     if (next.ok) sets = next.value;
@@ -109,7 +109,7 @@ export async function checkProof(
 async function compareWithOwn(session: Tab["session"], header: InclusionBundle["header"]): Promise<Finding> {
   const { height } = header;
   try {
-    const { block } = await session.node().ask({ type: "block", height });
+    const block = await inspect(session).block(height);
     if (block === null)
       return fails(`got block ${height}, which this tab does not have yet: check the proof again later`);
     const blockId = blockIdOf(header);
@@ -129,7 +129,7 @@ export const writeReceipt = (receipt: Receipt): string =>
 /** Requests the receipt of a final transaction from this tab's validator. */
 export async function askReceipt({ session }: Tab, txId: string): Promise<Result<Receipt, string>> {
   try {
-    const receipt = await receiptOf(session, txId as Receipt["txId"]);
+    const receipt = await sealedAt(session).receipt(txId as Receipt["txId"]);
     return receipt === null
       ? err("This transaction is not final in this tab, or its block's bodies were pruned.")
       : ok(receipt);
@@ -143,9 +143,9 @@ export async function askReceipt({ session }: Tab, txId: string): Promise<Result
 /** Requests a newer block, with the proof that its log extends this block's. */
 export async function askGrowth({ session }: Tab, older: BlockDetail, second: number): Promise<Result<Growth, string>> {
   try {
-    const node = session.node();
-    const { block: newer } = await node.ask({ type: "block", height: second });
-    const { proof } = await node.ask({ type: "consistency", first: older.header.height, second });
+    const validator = inspect(session);
+    const newer = await validator.block(second);
+    const proof = await validator.consistency(older.header.height, second);
     return newer === null ? err(`Your validator does not have block ${second}.`) : ok({ older, newer, proof });
   } catch (error) {
     return err(messageOf(error));

@@ -1,5 +1,4 @@
 "use client";
-/** The page of one transaction: its payload, its way into the chain, its place in the order, and its proof. */
 import { ArrowLeft, Download } from "lucide-react";
 import { useState } from "react";
 import { type TxStage, txStages } from "@/components/chain/selectors/txStages";
@@ -20,13 +19,14 @@ import { countOf } from "@/lib/base/format";
 import type { Result } from "@/lib/base/result";
 import { describePrunedHistory } from "@/lib/page/selectors/pruned";
 import { describeStatus, isUncertain } from "@/lib/page/selectors/txText";
-import { openingOf } from "@/lib/page/state/actions/sealing";
 import type { ChainPage } from "@/lib/page/state/chain/chainPage";
 import type { Submission } from "@/lib/page/state/transactions/submissions";
 import { useAsync } from "@/lib/page/state/useAsync";
 import { useDisplayed, useLiveView, useTab, useTraceLog, useView } from "@/lib/page/state/useTab";
 import type { BlockDetail } from "@/lib/protocol/chain/proof";
 import { shortHash } from "@/lib/trace/selectors/hashes";
+/** The page of one transaction: its payload, its way into the chain, its place in the order, and its proof. */
+import { sealedAt } from "@/lib/validator/session/inspection";
 import { askReceipt, openedPayloadOf, provesEnvelope, type Receipt, writeReceipt } from "./checking";
 import { PlaceLink } from "./placeLink";
 import { ProofSteps } from "./proofCheck";
@@ -192,7 +192,7 @@ function useProof(txId: string): Result<Receipt, string> | null {
       show(first);
       if (!first.ok || !provesEnvelope(first.value) || openedPayloadOf(first.value) !== null) return;
       const { height, txId: id } = first.value;
-      const { state } = await openingOf(tab.session, id, undefined, { height, signal });
+      const { state } = await sealedAt(tab.session).opening(id, { height, signal });
       if (state === "opened") show(await askReceipt(tab, txId));
     },
     [tab, txId],

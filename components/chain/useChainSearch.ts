@@ -1,5 +1,4 @@
 "use client";
-/** Searches the chain for the page's search field, and returns results as they are found. */
 import { useState } from "react";
 import { sleep } from "@/lib/base/sleep";
 import { sealingAt, sealingLabel } from "@/lib/page/selectors/envelopeText";
@@ -13,6 +12,8 @@ import type { Params } from "@/lib/protocol/chain/params";
 import type { StoredBlock } from "@/lib/protocol/chain/proof";
 import { payloadLine } from "@/lib/trace/selectors/payload";
 import type { TxStatus } from "@/lib/trace/trace";
+/** Searches the chain for the page's search field, and returns results as they are found. */
+import { inspect } from "@/lib/validator/session/inspection";
 import type { Session } from "@/lib/validator/session/session";
 import { createReader, type Reader } from "./chainReader";
 import { type ChainTexts, createChainTexts, type SearchedBlock, searchedBlock } from "./chainTexts";
@@ -96,14 +97,14 @@ export function useChainSearch(text: string, begun = WHOLE): Omit<Reply, "text">
 }
 
 function sourceOf(session: Session): ChainSource {
-  const node = session.node();
+  const validator = inspect(session);
   const { self, view } = session.store.getState();
   return {
     tip: view.tip.height,
     firstKept: view.firstKept,
     sealingAt: (height) => sealingAt(view, height),
-    blocks: async (from, count) => (await node.ask({ type: "blocks", from, count })).blocks,
-    status: async (txId) => (await node.ask({ type: "transaction", txId })).status,
+    blocks: validator.blocks,
+    status: validator.status,
     texts: textsOf(self ?? session),
   };
 }

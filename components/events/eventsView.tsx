@@ -1,5 +1,4 @@
 "use client";
-/** The Events view: every event of the trace on a line, with a query field, and details on a click. */
 import { Download, FolderOpen, History } from "lucide-react";
 import { parseAsString, useQueryState } from "nuqs";
 import { useCallback, useEffect, useId, useMemo, useRef, useState } from "react";
@@ -18,6 +17,8 @@ import { useAsync } from "@/lib/page/state/useAsync";
 import { useActiveSession, useTab, useTraceLog, useView } from "@/lib/page/state/useTab";
 import { nameParts } from "@/lib/trace/selectors/names";
 import type { TraceEvent } from "@/lib/trace/trace";
+/** The Events view: every event of the trace on a line, with a query field, and details on a click. */
+import { inspect } from "@/lib/validator/session/inspection";
 import { EventLog } from "./eventLog";
 import { EVENT_COLUMNS } from "./eventRow";
 import { exportTrace } from "./exportTrace";
@@ -221,7 +222,7 @@ function usePlaced(terms: readonly Term[]): readonly Term[] {
     const place = async (term: Term): Promise<Term> => {
       const txId = term.key === "text" ? hashIn(term.text) : null;
       if (term.key !== "text" || txId === null) return term;
-      const { status } = await session.node().ask({ type: "transaction", txId: txId as Selected["id"] });
+      const status = await inspect(session).status(txId as Selected["id"]);
       return status.type === "final" ? { ...term, height: status.height } : term;
     };
     // Recordings and tabs that have left have no worker to ask.

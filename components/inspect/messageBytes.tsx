@@ -1,10 +1,11 @@
 "use client";
-/** The bytes of a received message. */
 import { CopyButton } from "@/components/ui/copyButton";
 import { toHex } from "@/lib/base/bytes";
 import { countOf } from "@/lib/base/format";
 import { useAsync } from "@/lib/page/state/useAsync";
 import { useTab } from "@/lib/page/state/useTab";
+/** The bytes of a received message. */
+import { inspect } from "@/lib/validator/session/inspection";
 import { Section } from "./rows";
 
 /** Bytes that are displayed; copying takes all of them. */
@@ -42,7 +43,7 @@ function hexRows(bytes: Uint8Array): string {
 function useBytes(seq: number): Uint8Array | null {
   const { session } = useTab();
   const response = useAsync(() => {
-    const ask = async () => ({ seq, bytes: (await session.node().ask({ type: "bytes", seq })).bytes });
+    const ask = async () => ({ seq, bytes: await inspect(session).messageBytes(seq) });
     // Recordings and tabs that have left have no worker to ask.
     return ask().catch(() => undefined);
   }, [session, seq]);

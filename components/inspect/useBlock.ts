@@ -1,5 +1,4 @@
 "use client";
-/** Loads final blocks for components. */
 import { useMemo, useState } from "react";
 import { type BlockRow, rowOfDetail, rowOfSummary } from "@/components/inspect/selectors/blockFacts";
 import { messageOf } from "@/lib/base/messageOf";
@@ -7,16 +6,15 @@ import { sleep } from "@/lib/base/sleep";
 import { useAsync } from "@/lib/page/state/useAsync";
 import { useTab, useTabState, useView } from "@/lib/page/state/useTab";
 import type { BlockDetail } from "@/lib/protocol/chain/proof";
+/** Loads final blocks for components. */
+import { inspect } from "@/lib/validator/session/inspection";
 import { type BlockBook, createBlockBook } from "./blockBook";
 
 export function useBlockBook(): BlockBook {
   const { session, isSandbox } = useTab();
   const run = useTabState(({ self }) => (isSandbox ? self : null));
   // biome-ignore lint/correctness/useExhaustiveDependencies: After a rewind, or at another seat, a sandbox may have other blocks.
-  return useMemo(
-    () => createBlockBook(async (height) => (await session.node().ask({ type: "block", height })).block),
-    [session, run],
-  );
+  return useMemo(() => createBlockBook((height) => inspect(session).block(height)), [session, run]);
 }
 
 export type Asked<T> =

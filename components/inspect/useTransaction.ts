@@ -1,5 +1,4 @@
 "use client";
-/** What this tab knows of a transaction: its status, its block, and its own notes if it was submitted here. */
 import { finalIn } from "@/lib/page/selectors/txText";
 import { wasTrueAt } from "@/lib/page/state/transactions/ownTransactions";
 import type { Submission } from "@/lib/page/state/transactions/submissions";
@@ -7,6 +6,8 @@ import { useAsync } from "@/lib/page/state/useAsync";
 import { useDisplayed, useOwnTransactions, useTab, useView } from "@/lib/page/state/useTab";
 import type { BlockDetail } from "@/lib/protocol/chain/proof";
 import type { TxStatus } from "@/lib/trace/trace";
+/** What this tab knows of a transaction: its status, its block, and its own notes if it was submitted here. */
+import { inspect } from "@/lib/validator/session/inspection";
 import type { ContentProps } from "./content";
 
 export interface KnownTransaction {
@@ -37,7 +38,7 @@ function useBlockAt(height: number | null): BlockDetail | null {
   const { session } = useTab();
   const response = useAsync(async () => {
     if (height === null) return;
-    const ask = async () => (await session.node().ask({ type: "block", height })).block;
+    const ask = () => inspect(session).block(height);
     // Recordings and tabs that have left have no worker to ask.
     return ask().catch(() => undefined);
   }, [session, height]);
@@ -50,7 +51,7 @@ function useStatus(id: Submission["id"]): TxStatus | null {
   const tip = useView(({ tip: { height } }) => height);
   const response = useAsync(async () => {
     if (tip < 0) return;
-    const ask = async () => ({ id, status: (await session.node().ask({ type: "transaction", txId: id })).status });
+    const ask = async () => ({ id, status: await inspect(session).status(id) });
     // A tab that has left has no worker to ask; the last response stays.
     return ask().catch(() => undefined);
   }, [session, id, tip]);

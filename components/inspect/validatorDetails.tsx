@@ -1,4 +1,5 @@
 "use client";
+
 /** The details of a validator: its key, this tab's link to it, and its record. */
 
 import { Download, Eye, Footprints } from "lucide-react";
@@ -21,6 +22,7 @@ import { type SlotMessage, signedBytes, slotOf } from "@/lib/protocol/chain/vote
 import { currentRound } from "@/lib/trace/phase";
 import { seatSummaries, THROUGH_SERVER_TEXT } from "@/lib/trace/selectors/seatSummary";
 import type { SeatView } from "@/lib/trace/view";
+import { inspect } from "@/lib/validator/session/inspection";
 import type { Session } from "@/lib/validator/session/session";
 import { FaultMenu } from "./faultMenu";
 import { Missing } from "./missing";
@@ -215,7 +217,7 @@ interface Signed {
  * @throws NodeError if there is no table
  */
 export async function evidenceSheets(session: Session, seat: number): Promise<readonly EvidenceSheet[]> {
-  const { evidence } = await session.node().ask({ type: "evidence" });
+  const evidence = await inspect(session).evidence();
   const { networkId, validators } = session.store.getState().view.table ?? {};
   const signingKey = validators?.[seat]?.signingKey ?? "";
   return evidence

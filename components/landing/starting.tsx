@@ -8,7 +8,7 @@ import type { PageExtension } from "@/lib/page/state/extension";
 import { fourPath, QUARTERS } from "@/lib/page/state/joining/fourAddress";
 import { rememberStarter } from "@/lib/page/state/joining/starter";
 import { emptyForm, errorsOf, firstErrorOf, type TableForm } from "@/lib/page/state/joining/tableForm";
-import type { UserError } from "@/lib/trace/selectors/userError";
+import type { UserError } from "@/lib/trace/texts/userError";
 
 /** Apart from the page's first scripts, because it includes the parser of the response. */
 const loadCreateTable = () => import("@/lib/page/state/joining/createTable");

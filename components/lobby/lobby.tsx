@@ -21,11 +21,11 @@ import { identityOf, inviteUrl } from "@/lib/page/state/joining/invite";
 import { type Lobby as LobbyState, lobbyOf, withoutHost } from "@/lib/page/state/joining/lobby";
 import { starterOf } from "@/lib/page/state/joining/starter";
 import { actionFor } from "@/lib/page/state/notices/notice";
+import type { PageState } from "@/lib/page/state/pageSession";
 import { useAsync } from "@/lib/page/state/useAsync";
 import { useLiveView, useTab, useTabState } from "@/lib/page/state/useTab";
-import type { UserError } from "@/lib/trace/selectors/userError";
-import { keptOut } from "@/lib/trace/selectors/userError";
-import type { TabState } from "@/lib/validator/session/state";
+import type { UserError } from "@/lib/trace/texts/userError";
+import { keptOut } from "@/lib/trace/texts/userError";
 import { Admission } from "./admission";
 import { InvitationTo } from "./invitation";
 import { JoinSteps } from "./joinSteps";
@@ -139,13 +139,13 @@ function InviteButton() {
   );
 }
 
-function lobbyPartOf(state: TabState) {
+function lobbyPartOf(state: PageState) {
   const { room, members, lobbySeats, acknowledged, self, freed, linkage, relayUse, online, trouble } = state;
   return { room, members, lobbySeats, acknowledged, self, freed, linkage, relayUse, online, trouble };
 }
 
 /** Whether an observer may still take a free seat. */
-const maySit = ({ self }: Pick<TabState, "self">, { seats, takenCount, isFounding }: LobbyState): boolean =>
+const maySit = ({ self }: Pick<PageState, "self">, { seats, takenCount, isFounding }: LobbyState): boolean =>
   (self?.why === "asked" || self?.why === "no-seat") && !isFounding && takenCount < seats.length;
 
 function Watching({

@@ -1,5 +1,4 @@
 "use client";
-/** Through which validator of this page its table is seen: the own one, or a practice validator. */
 import { createContext, type ReactNode, useContext, useEffect, useMemo, useState } from "react";
 import { pageTimers } from "@/lib/page/state/browser/timers";
 import { pageVisibility } from "@/lib/page/state/browser/visibility";
@@ -7,11 +6,13 @@ import { createDisplayedView } from "@/lib/page/state/display/displayedView";
 import { paymentReader } from "@/lib/page/state/history/paymentReader";
 import { createTimeTravel } from "@/lib/page/state/history/timeTravel";
 import { holdFailures } from "@/lib/page/state/lab/holdFailures";
+import type { PageSession } from "@/lib/page/state/pageSession";
 import type { Tab } from "@/lib/page/state/tab";
 import { sendText } from "@/lib/page/state/transactions/draft";
 import { createSubmissions } from "@/lib/page/state/transactions/submissions";
 import { TabProvider } from "@/lib/page/state/useTab";
-import type { Session } from "@/lib/validator/session/session";
+/** Through which validator of this page its table is seen: the own one, or a practice validator. */
+import { inspect } from "@/lib/validator/session/inspection";
 
 export interface Perspective {
   /** The page's own table, whoever is looked through. */
@@ -67,11 +68,11 @@ export function Perspectives({ own, children }: PerspectivesProps) {
 // changes: the page's own validator keeps running.
 
 /** The practice validator of this page on that seat. */
-const practiceOn = ({ practice }: Tab, seat: number): Session | undefined =>
+const practiceOn = ({ practice }: Tab, seat: number): PageSession | undefined =>
   practice.sessions().find(({ store }) => store.getState().view.seat === seat);
 
 /** @param own the page's own tab, which must stay open */
-function throughSeat(own: Tab, session: Session, page: Document): Tab {
+function throughSeat(own: Tab, session: PageSession, page: Document): Tab {
   const clock = { dateMs: Date.now, after: pageTimers.after };
   const visibility = pageVisibility(page);
   const displayed = createDisplayedView(session.store, clock, visibility);
@@ -79,7 +80,7 @@ function throughSeat(own: Tab, session: Session, page: Document): Tab {
   const timeTravel = createTimeTravel(session, displayed, clock, null, paymentReader(session, submissions), visibility);
   const stops = [session.onEvents(submissions.take), holdFailures(own.lab, timeTravel.roundStepper)];
   // Practice validators report rarely unless their view is displayed.
-  const report = (visible: boolean) => session.node().post({ type: "visible", visible });
+  const report = inspect(session).setVisible;
   report(true);
   return {
     ...own,

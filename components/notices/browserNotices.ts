@@ -1,19 +1,19 @@
 /** Notices about the browser and its device: a wrong clock, unprotected keys, discarded tabs. */
 import { countOf } from "@/lib/base/format";
 import type { Notice } from "@/lib/page/state/notices/notice";
-import type { TabState } from "@/lib/validator/session/state";
+import type { PageState } from "@/lib/page/state/pageSession";
 
 /** Smaller offsets are not reported; P15 allows far more. */
 const TOLD_MS = 1_500;
 
-export const browserNotices = (state: TabState): readonly (Notice | null)[] => [
+export const browserNotices = (state: PageState): readonly (Notice | null)[] => [
   clockNotice(state),
   httpNotice(state),
   keyNotice(state),
   discardNotice(state),
 ];
 
-function clockNotice({ clockOffMs }: TabState): Notice | null {
+function clockNotice({ clockOffMs }: PageState): Notice | null {
   if (clockOffMs === null || Math.abs(clockOffMs) < TOLD_MS) return null;
   return {
     kind: "clock-off",
@@ -36,7 +36,7 @@ function describeTime(ms: number): string {
   return unitMs === 0 ? `${(ms / 1_000).toFixed(1)} s` : countOf(Math.round(ms / unitMs), unit);
 }
 
-const httpNotice = ({ self }: TabState): Notice | null =>
+const httpNotice = ({ self }: PageState): Notice | null =>
   self?.overPlainHttp === true
     ? {
         kind: "plain-http",
@@ -48,7 +48,7 @@ const httpNotice = ({ self }: TabState): Notice | null =>
     : null;
 
 /** Over plain http keys are unprotected too; the notice about plain http covers that. */
-const keyNotice = ({ self }: TabState): Notice | null =>
+const keyNotice = ({ self }: PageState): Notice | null =>
   self?.isKeyReadable === true && !self.overPlainHttp
     ? {
         kind: "readable-key",
@@ -59,7 +59,7 @@ const keyNotice = ({ self }: TabState): Notice | null =>
       }
     : null;
 
-const discardNotice = ({ wasDiscarded, view }: TabState): Notice | null =>
+const discardNotice = ({ wasDiscarded, view }: PageState): Notice | null =>
   wasDiscarded
     ? {
         kind: "discarded",

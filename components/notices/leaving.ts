@@ -5,16 +5,16 @@
 
 import { removalRefusal } from "@/components/amendments/motions";
 import { countOf } from "@/lib/base/format";
+import type { PageState } from "@/lib/page/state/pageSession";
 import type { PublicKey } from "@/lib/protocol/chain/ids";
 import { logLevel } from "@/lib/protocol/chain/logCapacity";
 import { hasOnlyOldNews } from "@/lib/trace/phase";
-import { canShrink, handOverEffect, successorsOf, withKey } from "@/lib/trace/selectors/seatChoices";
 import { linkOf, onlineOf, takesPart } from "@/lib/trace/selectors/seatSummary";
+import { canShrink, handOverEffect, successorsOf, withKey } from "@/lib/trace/texts/seatChoices";
 import type { View } from "@/lib/trace/view";
-import type { TabState } from "@/lib/validator/session/state";
 
 /** Null if closing the page loses nothing. */
-export const lossOf = ({ view, left }: Pick<TabState, "view" | "left">): string | null =>
+export const lossOf = ({ view, left }: Pick<PageState, "view" | "left">): string | null =>
   left ? null : pendingLoss(view);
 
 /**
@@ -27,7 +27,7 @@ export function pendingLoss({ table, pool, final }: View): string | null {
   return `${countOf(pool.own, "transaction that this tab accepted is", "transactions that this tab accepted are")} not final yet. Only this browser has stored ${them}, so ${they} can be lost unless you return to the table in this browser.`;
 }
 
-export function describeLeave(state: Pick<TabState, "view" | "members" | "online">): string {
+export function describeLeave(state: Pick<PageState, "view" | "members" | "online">): string {
   const { view } = state;
   if (view.table === null) return "This tab leaves the lobby and closes its links. The table can start without it.";
   if (view.seat === null)
@@ -44,7 +44,7 @@ export function describeLeave(state: Pick<TabState, "view" | "members" | "online
 }
 
 /** P31: true from the request to give up the seat until it takes effect, expires or is withdrawn. */
-export const isHandingOver = ({ view: { seat, agenda }, left }: Pick<TabState, "view" | "left">): boolean =>
+export const isHandingOver = ({ view: { seat, agenda }, left }: Pick<PageState, "view" | "left">): boolean =>
   !left &&
   seat !== null &&
   agenda.requests.some(

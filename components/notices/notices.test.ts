@@ -2,16 +2,18 @@ import { describe, expect, test } from "vitest";
 import { present } from "@/lib/base/assert";
 import { memberOf } from "@/lib/network/signaling/testing/samples";
 import type { NoticeKind } from "@/lib/page/state/notices/notice";
+import type { PageState } from "@/lib/page/state/pageSession";
+import { initialPageState } from "@/lib/page/state/testing/pageState";
 import type { BlockId, PublicKey, TxId } from "@/lib/protocol/chain/ids";
 import { ROUNDS_MAX } from "@/lib/protocol/chain/status";
 import { seatName } from "@/lib/trace/selectors/rounds";
-import { userErrorOf } from "@/lib/trace/selectors/userError";
 import { entered, heard, peerUp, viewOf } from "@/lib/trace/testing/samples";
+import { userErrorOf } from "@/lib/trace/texts/userError";
 import type { Mode } from "@/lib/trace/trace";
-import { initialState, type Self, type TabState } from "@/lib/validator/session/state";
+import type { Self } from "@/lib/validator/session/state";
 import { noticesOf } from "./notices";
 
-const ROOM = { seatsMax: 4 } as NonNullable<TabState["room"]>;
+const ROOM = { seatsMax: 4 } as NonNullable<PageState["room"]>;
 const SELF: Self = {
   session: "",
   signingKey: null,
@@ -21,13 +23,13 @@ const SELF: Self = {
   overPlainHttp: false,
 };
 const everybody = [peerUp(1), peerUp(2), peerUp(3), entered()];
-const stateOf = (changes: Partial<TabState>): TabState => ({
-  ...initialState("7QK4MZ2X", "Ada", null),
+const stateOf = (changes: Partial<PageState>): PageState => ({
+  ...initialPageState("7QK4MZ2X", "Ada", null),
   online: true,
   view: viewOf(everybody),
   ...changes,
 });
-const kinds = (changes: Partial<TabState>): readonly NoticeKind[] =>
+const kinds = (changes: Partial<PageState>): readonly NoticeKind[] =>
   noticesOf(stateOf(changes)).map(({ kind }) => kind);
 const inMode = (mode: Mode, n = 4) => ({ view: viewOf([...everybody, { type: "mode", mode }], { n }) });
 
@@ -53,7 +55,7 @@ describe("notices", () => {
     expect(noticesOf(stateOf({ view: { ...view, transactions } }))[0]?.text).toContain("cannot send");
   });
 
-  test.each<[string, Partial<TabState>, readonly NoticeKind[]]>([
+  test.each<[string, Partial<PageState>, readonly NoticeKind[]]>([
     [
       "a tab that has left says so, and hides earlier errors",
       { left: true, trouble: userErrorOf("crash", ""), online: false },
@@ -213,7 +215,7 @@ describe("notices", () => {
   });
 
   test("the lobby reports an unreachable server, because the table cannot start without the server", () => {
-    const lobby = { view: initialState("7QK4MZ2X", "Ada", null).view, room: ROOM };
+    const lobby = { view: initialPageState("7QK4MZ2X", "Ada", null).view, room: ROOM };
     expect(kinds({ ...lobby, online: true })).toEqual([]);
     expect(kinds({ ...lobby, online: false })).toEqual(["lobby-lost"]);
     expect(kinds({ ...lobby, online: false, trouble: userErrorOf("no-route", "got x") })).toEqual(["lobby-lost"]);
@@ -258,7 +260,7 @@ describe("notices", () => {
 });
 
 describe("a notice claims only what holds now", () => {
-  const lobby = { view: initialState("7QK4MZ2X", "Ada", null).view, room: ROOM };
+  const lobby = { view: initialPageState("7QK4MZ2X", "Ada", null).view, room: ROOM };
 
   test("an injected partition is not blamed on the other validators, and the first button heals it", () => {
     const cut = {

@@ -8,16 +8,16 @@ import { linksOf, quorumOf } from "@/lib/page/selectors/quorum";
 import { isListedReader } from "@/lib/page/selectors/readers";
 import { missingSeatNotice } from "@/lib/page/state/notices/missingSeat";
 import { actionFor, type Notice } from "@/lib/page/state/notices/notice";
+import type { PageState } from "@/lib/page/state/pageSession";
 import { type LogWarning, logWarningOf } from "@/lib/trace/logWarning";
 import { hasOnlyOldNews, isAtStandstill } from "@/lib/trace/phase";
-import { describeStuck, describeWithout, revivalOutlook } from "@/lib/trace/selectors/requestText";
 import { formatList, seatName } from "@/lib/trace/selectors/rounds";
 import type { SeatLink } from "@/lib/trace/selectors/seatSummary";
 import { isLinking } from "@/lib/trace/selectors/seatSummary";
-import { isPassing } from "@/lib/trace/selectors/userError";
+import { describeStuck, describeWithout, revivalOutlook } from "@/lib/trace/texts/requestText";
+import { isPassing } from "@/lib/trace/texts/userError";
 import type { StuckView } from "@/lib/trace/trace";
 import type { View } from "@/lib/trace/view";
-import type { TabState } from "@/lib/validator/session/state";
 import { browserNotices } from "./browserNotices";
 import { lateNotice } from "./lateNotice";
 import { pendingLoss } from "./leaving";
@@ -29,7 +29,7 @@ import { tabsToReopen } from "./reopenNotice";
  * @param inSandbox true in a sandbox, where there are no other people to invite back
  * @param paused the seats that this page can resume
  */
-export const noticesOf = (state: TabState, inSandbox = false, paused: readonly number[] = []): readonly Notice[] =>
+export const noticesOf = (state: PageState, inSandbox = false, paused: readonly number[] = []): readonly Notice[] =>
   [
     leftNotice(state),
     // They explain why a validator waits, and the notices of its mode would not.
@@ -60,7 +60,7 @@ function withOwnFaults({ faults }: View, notice: Notice | null): Notice | null {
   return { kind, tone: "fault", title, text: "An injected fault drops messages between validators.", action: "heal" };
 }
 
-function modes(state: TabState): readonly Notice[] {
+function modes(state: PageState): readonly Notice[] {
   const { view, self } = state;
   // P42: a tab has a key only as a newcomer, although a reader may want no seat.
   const isReader =
@@ -75,7 +75,7 @@ function modes(state: TabState): readonly Notice[] {
 /** The notice that a tab is only watching ranks below problems of the table. */
 const isIdle = ({ kind, tone }: Notice): boolean => kind === "observing" && tone === "plain";
 
-const leftNotice = ({ left, view }: TabState): Notice | null =>
+const leftNotice = ({ left, view }: PageState): Notice | null =>
   left
     ? {
         kind: "left",
@@ -87,7 +87,7 @@ const leftNotice = ({ left, view }: TabState): Notice | null =>
     : null;
 
 /** The tab's error, unless it is outdated or another notice covers it. */
-function errorNotice(state: TabState): Notice | null {
+function errorNotice(state: PageState): Notice | null {
   const { trouble, view, left, lobbySeats } = state;
   if (trouble === null || left || isPassing(state)) return null;
   if (trouble.code === "no-route" && !lacksRoute(state)) return null;
@@ -98,7 +98,7 @@ function errorNotice(state: TabState): Notice | null {
 }
 
 /** Whether a failed attempt to connect still describes this tab. A lobby lists the connections that it lacks now. */
-function lacksRoute(state: TabState): boolean {
+function lacksRoute(state: PageState): boolean {
   const { view, online } = state;
   if (view.table === null || view.peers.length > 0 || online === false || tabsToReopen(state).length > 0) return false;
   // The other tabs may not have noticed yet that the server is back.
@@ -116,7 +116,7 @@ const LOG_TITLES: Readonly<Record<LogWarning["code"], string>> = {
   "log-stranded": "The log filled up before your transactions were final",
 };
 
-function logNotice({ view, left }: TabState): Notice | null {
+function logNotice({ view, left }: PageState): Notice | null {
   const warning = left ? null : logWarningOf(view);
   if (warning === null) return null;
   const { code, detail } = warning;
@@ -130,7 +130,7 @@ function logNotice({ view, left }: TabState): Notice | null {
 }
 
 /** Before the table starts only the server knows the table. */
-const lobbyNotice = ({ view, left, online, room, trouble }: TabState): Notice | null =>
+const lobbyNotice = ({ view, left, online, room, trouble }: PageState): Notice | null =>
   view.table === null && !left && online === false && room !== null && (trouble?.code ?? "no-route") === "no-route"
     ? {
         kind: "lobby-lost",
@@ -142,7 +142,7 @@ const lobbyNotice = ({ view, left, online, room, trouble }: TabState): Notice | 
     : null;
 
 /** Neither the server nor any peer can be reached. */
-function offlineNotice(state: TabState): Notice | null {
+function offlineNotice(state: PageState): Notice | null {
   return isCutOff(state)
     ? {
         kind: "offline",
@@ -154,7 +154,7 @@ function offlineNotice(state: TabState): Notice | null {
     : null;
 }
 
-const isCutOff = ({ view: { table, mode, peers }, left, online }: TabState): boolean =>
+const isCutOff = ({ view: { table, mode, peers }, left, online }: PageState): boolean =>
   !left && online === false && peers.length === 0 && (table?.n ?? 0) > 1 && mode.type !== "stopped";
 
 /** P22: a certificate proves that the blocks exist, even if no peer serves them. */
@@ -169,7 +169,7 @@ const unservedNotice = (view: View): Notice | null =>
       }
     : null;
 
-function smallNotices(state: TabState): readonly (Notice | null)[] {
+function smallNotices(state: PageState): readonly (Notice | null)[] {
   const { view, left, online, self } = state;
   if (left) return [];
   return [
@@ -207,11 +207,11 @@ function smallNotices(state: TabState): readonly (Notice | null)[] {
   ];
 }
 
-const runsWithoutServer = (state: TabState): boolean =>
+const runsWithoutServer = (state: PageState): boolean =>
   !isAtStandstill(state.view) && state.relayUse.sessions.length === 0 && quorumOf(state) !== "missing";
 
 /** The lobby has enough to say. */
-const relayNotice = ({ relayUse: { sessions }, view }: TabState): Notice | null =>
+const relayNotice = ({ relayUse: { sessions }, view }: PageState): Notice | null =>
   sessions.length === 0 || view.table === null
     ? null
     : {
@@ -223,7 +223,7 @@ const relayNotice = ({ relayUse: { sessions }, view }: TabState): Notice | null 
       };
 
 /** Notices for a tab that the table's readers do not include (P42), and for a table that is stuck (P43). */
-function unlistedNotice({ unlisted, left, view }: TabState): Notice | null {
+function unlistedNotice({ unlisted, left, view }: PageState): Notice | null {
   if (unlisted === null || left) return null;
   const about = { kind: "unlisted", tone: "warn", title: "Only listed readers can follow this table" } as const;
   // P32: the key of a former validator is erased, so listing it would not last.
@@ -247,7 +247,7 @@ function hiddenStuck({ agenda, rounds, peers }: View): StuckView | undefined {
   return isOverdue || agenda.revivers.length > 0 ? agenda.weakened : undefined;
 }
 
-export function stuckNotice({ view, left }: TabState): Notice | null {
+export function stuckNotice({ view, left }: PageState): Notice | null {
   const { table, agenda, tip } = view;
   const stuck = agenda.stuck ?? hiddenStuck(view);
   // Absent validators may only lack their links so far, and an observer links with few of them.

@@ -2,19 +2,20 @@
 import { expect, test } from "vitest";
 import { memberOf } from "@/lib/network/signaling/testing/samples";
 import { watchLosses } from "@/lib/page/state/notices/lossWatch";
+import type { PageState } from "@/lib/page/state/pageSession";
+import { initialPageState } from "@/lib/page/state/testing/pageState";
 import { STARTED_MS } from "@/lib/protocol/chain/testing/samples";
 import { phaseOf } from "@/lib/trace/phase";
-import { userErrorOf } from "@/lib/trace/selectors/userError";
 import { counted, entered, peerUp, viewOf } from "@/lib/trace/testing/samples";
+import { userErrorOf } from "@/lib/trace/texts/userError";
 import type { View } from "@/lib/trace/view";
-import { initialState, type TabState } from "@/lib/validator/session/state";
 import { createTabStore } from "@/lib/validator/session/store";
 import { describeLeave } from "./leaving";
 import { noticesOf } from "./notices";
 
 const members = [1, 2, 3].map((seat) => ({ ...memberOf(seat), issuedAtMs: 0 }));
-const stateOf = (view: View, more: Partial<TabState> = {}): TabState => ({
-  ...initialState("7QK4MZ2X", "Ada", null),
+const stateOf = (view: View, more: Partial<PageState> = {}): PageState => ({
+  ...initialPageState("7QK4MZ2X", "Ada", null),
   ...{ online: true, members, view, ...more },
 });
 const pass = (ms: number) => ({ type: "pass", ms }) as const;
@@ -83,7 +84,7 @@ test("if the server refuses to relay for a tab that has lost its links, the noti
 });
 
 test("a tab whose links go through the server is not told that the table runs without the server", () => {
-  const titleWith = (...sessions: TabState["relayUse"]["sessions"]) =>
+  const titleWith = (...sessions: PageState["relayUse"]["sessions"]) =>
     noticesOf(stateOf(viewOf(linked), { online: false, relayUse: { sessions, error: null } }))[0]?.title;
   expect(titleWith()).toBe("The server is unreachable, but the table keeps running");
   expect(titleWith(memberOf(1).session)).toBe("The server is unreachable");
@@ -94,7 +95,7 @@ test("a late tab is not offered a seat while the table has no quorum", () => {
     seat: null,
   });
   const changing = { ...view, table: view.table && { ...view.table, params: { ...view.table.params, awayMs: 0 } } };
-  const actions = (present: TabState["members"]) =>
+  const actions = (present: PageState["members"]) =>
     noticesOf(stateOf(changing, { members: present })).map(({ action }) => action);
   expect([actions(members), actions(members.slice(0, 1))]).toEqual([["standIn"], ["share"]]);
 });

@@ -2,17 +2,17 @@
 
 import { describeVoting, linksOf, quorumOf, votingOf } from "@/lib/page/selectors/quorum";
 import type { Notice } from "@/lib/page/state/notices/notice";
+import type { PageState } from "@/lib/page/state/pageSession";
 import { isAtStandstill } from "@/lib/trace/phase";
 import { atStart, nameParts } from "@/lib/trace/selectors/names";
 import { formatList, seatName } from "@/lib/trace/selectors/rounds";
 import { isHere, isShort, type SeatLink } from "@/lib/trace/selectors/seatSummary";
-import { describeRelayError } from "@/lib/trace/selectors/userError";
+import { describeRelayError } from "@/lib/trace/texts/userError";
 import type { View } from "@/lib/trace/view";
-import type { TabState } from "@/lib/validator/session/state";
 import { reopenNotice } from "./reopenNotice";
 
 /** For the parameters, see `noticesOf`. */
-export function quorumNotice(state: TabState, inSandbox: boolean, paused: readonly number[]): Notice | null {
+export function quorumNotice(state: PageState, inSandbox: boolean, paused: readonly number[]): Notice | null {
   const { view, left, hasFreshLoss } = state;
   const { table } = view;
   const known = { ...state, controlled: paused.map((seat) => ({ seat, isPaused: true })) };
@@ -70,7 +70,7 @@ export function quorumNotice(state: TabState, inSandbox: boolean, paused: readon
   };
 }
 
-function describeUnlinked({ relayUse: { error }, hasFreshLoss }: TabState): string {
+function describeUnlinked({ relayUse: { error }, hasFreshLoss }: PageState): string {
   if (error === null) return hasFreshLoss ? LOSS_TEXT : LISTED_TEXT;
   return `${describeRelayError(error)}${hasFreshLoss ? " Or their tabs may be closed." : ""}`;
 }

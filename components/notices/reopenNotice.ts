@@ -2,12 +2,12 @@
 
 import { linksOf, quorumOf } from "@/lib/page/selectors/quorum";
 import type { Notice } from "@/lib/page/state/notices/notice";
+import type { PageState } from "@/lib/page/state/pageSession";
 import { atStart } from "@/lib/trace/selectors/names";
 import { formatList, seatName } from "@/lib/trace/selectors/rounds";
 import { isHere } from "@/lib/trace/selectors/seatSummary";
-import type { TabState } from "@/lib/validator/session/state";
 
-export function reopenNotice(state: TabState): Notice | null {
+export function reopenNotice(state: PageState): Notice | null {
   const { view, closed } = state;
   const tabs = tabsToReopen(state).length;
   if (tabs === 0) return null;
@@ -24,7 +24,7 @@ export function reopenNotice(state: TabState): Notice | null {
 }
 
 /** The queries of the fewest tabs that restore the quorum. Empty if no tab is needed, or if all of them are too few. */
-export function tabsToReopen(state: TabState): readonly string[] {
+export function tabsToReopen(state: PageState): readonly string[] {
   const { view, closed, online, returning } = state;
   // A new tab loads its page from the server.
   if (closed.length === 0 || view.table === null || online !== true || returning > 0) return [];

@@ -14,6 +14,7 @@ import { createPlayer, startOf } from "@/lib/page/state/history/player";
 import { createRoundStepper } from "@/lib/page/state/history/roundStepper";
 import { createLab } from "@/lib/page/state/lab/lab";
 import { NO_PRACTICE } from "@/lib/page/state/lab/practice";
+import { PAGE_FIELDS } from "@/lib/page/state/pageSession";
 import type { Replay, Tab } from "@/lib/page/state/tab";
 import { createLoad } from "@/lib/page/state/transactions/load";
 import { readWaiting } from "@/lib/page/state/transactions/readWaiting";
@@ -23,13 +24,11 @@ import { type Transaction, txIdOf } from "@/lib/protocol/chain/transaction";
 import { createHistory, SEGMENT_EVENTS_MAX } from "@/lib/trace/history";
 import { nextTask } from "@/lib/trace/nextTask";
 import type { Proof } from "@/lib/trace/proof";
-import { userErrorOf } from "@/lib/trace/selectors/userError";
+import { BEFORE_ALL } from "@/lib/trace/reduce";
+import { userErrorOf } from "@/lib/trace/texts/userError";
 import type { TraceFile } from "@/lib/trace/traceFile";
 import { createTraceLog } from "@/lib/trace/traceLog";
-import { NO_SEAT_COMMANDS } from "@/lib/validator/session/seatCommands";
-import type { Session } from "@/lib/validator/session/session";
-import { initialState } from "@/lib/validator/session/state";
-import { createTabStore } from "@/lib/validator/session/store";
+import { endedSession } from "@/lib/validator/session/inspection";
 
 export const createProof = (): StoreApi<Proof> => createStore<Proof>(() => ({ type: "checking" }));
 
@@ -40,7 +39,7 @@ export async function openReplay(
   proof: StoreApi<Proof>,
   extensions: readonly PageExtension[] = [],
 ): Promise<Tab> {
-  const { base, events } = file.perspectives[perspective] ?? { base: initialState("", "", null).view, events: [] };
+  const { base, events } = file.perspectives[perspective] ?? { base: BEFORE_ALL, events: [] };
   const history = createHistory(null);
   const after = (delayMs: number, run: () => void) => {
     const timer = page.setTimeout(run, delayMs);
@@ -57,7 +56,7 @@ export async function openReplay(
   const view = history.stateAt(history.range().last) ?? base;
   const roomCode = file.of.type === "tab" ? file.of.roomCode : `seed ${file.of.seed}`;
   const networkId = file.of.type === "tab" ? (file.of.networkId as NetworkId | null) : null;
-  const session = recordedSession(createTabStore({ ...initialState(roomCode, "", networkId), view, left: true }));
+  const session = endedSession({ ...PAGE_FIELDS, roomCode, networkId, view }, ABSENT);
   const transactions = view.table && recordedTransactions(view.table.networkId, file.recording);
   const clock = { dateMs: Date.now, after };
   const displayed = createDisplayedView(session.store, clock);
@@ -99,28 +98,7 @@ export async function openReplay(
 const NO_CAST = "This is a recording: it has no validators that could run a scenario.";
 const ABSENT = "this is a recording, so there is no running validator";
 
-const absent = (): never => {
-  throw new NodeError("left", ABSENT);
-};
-
 const gone = (): Promise<never> => Promise.reject(new NodeError("left", ABSENT));
-
-/** A session that has ended: it has state to display, but no worker. */
-const recordedSession = (store: Session["store"]): Session => ({
-  store,
-  node: absent,
-  onEvents: () => () => undefined,
-  onEvent: () => () => undefined,
-  start: () => Promise.resolve(),
-  pause: () => undefined,
-  resume: () => undefined,
-  exitIdle: () => undefined,
-  seats: NO_SEAT_COMMANDS,
-  begin: () => Promise.resolve(),
-  rename: () => Promise.resolve(),
-  leave: () => undefined,
-  rejoin: () => Promise.resolve(),
-});
 
 const NO_FAULTS: Tab["faults"] = {
   list: () => [],

@@ -2,24 +2,23 @@
 import { messageOf } from "@/lib/base/messageOf";
 import { ROOM_SEATS_MAX } from "@/lib/network/signaling/fields";
 import { isMarkedOpen } from "@/lib/network/signaling/listedTable";
-import { createRoom } from "@/lib/page/state/joining/createTable";
+import { createHostedRoom } from "@/lib/page/state/joining/createTable";
 import { type Browser, exchangeOffers } from "@/lib/page/state/joining/offers";
 import { rememberStarter } from "@/lib/page/state/joining/starter";
+import type { PageSession, PageState } from "@/lib/page/state/pageSession";
 import type { EvmParams } from "@/lib/protocol/chain/evmParams";
 import { EVM_DRIFT_MS_MAX } from "@/lib/protocol/chain/harm";
 import { CHANGE_BYTES_MIN, DEDUP_WINDOW, type Params, validateParams } from "@/lib/protocol/chain/params";
 import type { TableView } from "@/lib/trace/trace";
-import type { Session } from "@/lib/validator/session/session";
-import type { TabState } from "@/lib/validator/session/state";
 
 /**
  * Resolves to the room code to go to. That is another validator's if it has started over at the same time.
  * @throws Error with a sentence for the user
  */
-export async function startOver(browser: Browser, session: Session): Promise<string> {
+export async function startOver(browser: Browser, session: PageSession): Promise<string> {
   const state = session.store.getState();
   if (state.view.table === null) throw new Error("The table has not started yet.");
-  const created = await createRoom((...asked) => browser.fetch(...asked), requestLike(state.view.table, state));
+  const created = await createHostedRoom((...asked) => browser.fetch(...asked), requestLike(state.view.table, state));
   if (!created.ok) throw new Error(`${created.error.title}: ${created.error.detail}`);
   const { code, starter } = created.value;
   rememberStarter(code, starter);
@@ -32,7 +31,7 @@ export async function startOver(browser: Browser, session: Session): Promise<str
 /** The body of `POST /api/rooms`. The new table also has seats for the newcomers that are waiting. */
 export function requestLike(
   { name, roomCode, params, n }: TableView,
-  { members, room, record }: Pick<TabState, "members" | "room" | "record">,
+  { members, room, record }: Pick<PageState, "members" | "room" | "record">,
 ): Readonly<Record<string, unknown>> {
   const wanted = Math.min(
     ROOM_SEATS_MAX,

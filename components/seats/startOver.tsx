@@ -11,8 +11,8 @@ import { loadedAhead } from "@/components/ui/later";
 import { errorToast } from "@/components/ui/toaster";
 import { sessionMemory } from "@/lib/page/state/browser/storages";
 import { rememberName } from "@/lib/page/state/joining/nameHere";
+import type { PageState } from "@/lib/page/state/pageSession";
 import { useTab } from "@/lib/page/state/useTab";
-import type { TabState } from "@/lib/validator/session/state";
 
 const loadStartOver = loadedAhead(() => import("./newTable"));
 
@@ -64,7 +64,7 @@ export const StartOverDialog = ({ onClose }: { readonly onClose: () => void }) =
 );
 
 interface OfferBarProps {
-  readonly offer: NonNullable<TabState["offer"]>;
+  readonly offer: NonNullable<PageState["offer"]>;
   readonly onDismiss: () => void;
 }
 

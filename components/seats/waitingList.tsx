@@ -8,8 +8,8 @@ import { useMayChange } from "@/lib/page/state/actions/requests";
 import { useLiveView, useParts, useTab, useTabState } from "@/lib/page/state/useTab";
 import { nameParts } from "@/lib/trace/selectors/names";
 import { seatName } from "@/lib/trace/selectors/rounds";
-import { canChange, describeScope } from "@/lib/trace/selectors/seatChoices";
 import { isHere, linkOf } from "@/lib/trace/selectors/seatSummary";
+import { canChange, describeScope } from "@/lib/trace/texts/seatChoices";
 import type { View } from "@/lib/trace/view";
 import { ChoiceButton } from "./choiceButton";
 

@@ -38,7 +38,7 @@ import { useDisplayed, useLab, useLiveView, usePlayer, useTab, useTabState, useV
 import type { ActiveFault } from "@/lib/trace/fault";
 import { describeFault } from "@/lib/trace/selectors/faultText";
 import { seatName } from "@/lib/trace/selectors/rounds";
-import { keptOut } from "@/lib/trace/selectors/userError";
+import { keptOut } from "@/lib/trace/texts/userError";
 import type { Mode } from "@/lib/trace/trace";
 import { AwakeBar } from "./awakeBar";
 import { Leaving } from "./leaving";

@@ -7,11 +7,10 @@ import { watchNews } from "@/components/notices/news";
 import { holdTitle } from "@/lib/page/state/browser/heldTitle";
 import { usePreferences } from "@/lib/page/state/browser/preferences";
 import { pageTimers, type Timers } from "@/lib/page/state/browser/timers";
+import type { PageState, PageStore } from "@/lib/page/state/pageSession";
 import { useTab } from "@/lib/page/state/useTab";
 import { isCatchingUp } from "@/lib/trace/phase";
 import { seatName } from "@/lib/trace/selectors/rounds";
-import type { TabState } from "@/lib/validator/session/state";
-import type { TabStore } from "@/lib/validator/session/store";
 
 export function Notifier() {
   const tab = useTab();
@@ -50,7 +49,7 @@ const CHANGE_INTERVAL_MS = 1_000;
 const FAST_INTERVAL_MS = 5_000;
 
 /** Returns a function that stops, and restores the page's own title. */
-function keepTitle(page: Document, store: TabStore): () => void {
+function keepTitle(page: Document, store: PageStore): () => void {
   const title = holdTitle(page);
   const stop = watchTitle(store, { nowMs: () => performance.now(), after: pageTimers.after }, title.write);
   return () => {
@@ -61,7 +60,7 @@ function keepTitle(page: Document, store: TabStore): () => void {
 
 /** Calls `write` with the title now, and then with each new title, at most once a second. */
 export function watchTitle(
-  store: TabStore,
+  store: PageStore,
   clock: Timers & { nowMs(): number },
   write: (title: string) => void,
 ): () => void {
@@ -99,7 +98,7 @@ export function watchTitle(
 const SHOWN_CHARS = 20;
 
 /** The title of a table's tab, such as "⏸ Fair Badger #93 · Friday demo". */
-export function tabTitle({ view, left, name, room, roomCode }: TabState, height: number = view.tip.height): string {
+export function tabTitle({ view, left, name, room, roomCode }: PageState, height: number = view.tip.height): string {
   const { table, seat, mode } = view;
   const isOver = left || mode.type === "halted" || mode.type === "stopped";
   const mark = isOver ? "⏹ " : mode.type === "paused" ? "⏸ " : "";

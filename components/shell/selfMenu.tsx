@@ -9,7 +9,7 @@ import { Button } from "@/components/ui/button";
 import { cn } from "@/components/ui/cn";
 import { Popover } from "@/components/ui/popover";
 import { useLiveView, useTab, useTabState } from "@/lib/page/state/useTab";
-import { keptOut } from "@/lib/trace/selectors/userError";
+import { keptOut } from "@/lib/trace/texts/userError";
 import type { Mode } from "@/lib/trace/trace";
 
 const MODES: Readonly<Record<Mode["type"], string>> = {

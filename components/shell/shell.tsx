@@ -28,7 +28,7 @@ import { useIsBeside } from "@/lib/page/state/four/useQuarter";
 import { useRoundStepper } from "@/lib/page/state/hooks/useRoundStepper";
 import type { Tab } from "@/lib/page/state/tab";
 import { useDisplayed, useOwnTransactions, usePlayer, useTab, useTabState, useView } from "@/lib/page/state/useTab";
-import { keptOut } from "@/lib/trace/selectors/userError";
+import { keptOut } from "@/lib/trace/texts/userError";
 import { loadProofWriters } from "@/lib/validator/session/api";
 import { Bars } from "./bars";
 import { BottomTabs } from "./bottomTabs";

@@ -1,14 +1,15 @@
 import { expect, test } from "vitest";
+import type { PageState } from "@/lib/page/state/pageSession";
+import { initialPageState } from "@/lib/page/state/testing/pageState";
 import { PRESETS } from "@/lib/protocol/chain/params";
 import { entered, viewOf } from "@/lib/trace/testing/samples";
 import type { View } from "@/lib/trace/view";
-import { initialState, type TabState } from "@/lib/validator/session/state";
 import { createTabStore } from "@/lib/validator/session/store";
 import { tabTitle, watchTitle } from "./notifier";
 
-const LOBBY = initialState("7QK4MZ2X", "Fair Badger", null);
+const LOBBY = initialPageState("7QK4MZ2X", "Fair Badger", null);
 
-function at(height: number, changes: Partial<View> = {}, name = "Ada", params = PRESETS.live): TabState {
+function at(height: number, changes: Partial<View> = {}, name = "Ada", params = PRESETS.live): PageState {
   const view = viewOf([entered()]);
   const validators = view.table?.validators.map((it, seat) => (seat === 0 ? { ...it, name } : it)) ?? [];
   const table = view.table && { ...view.table, name: "Demo", validators, params };

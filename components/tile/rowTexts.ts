@@ -9,6 +9,7 @@ import type { Replay } from "@/lib/page/state/tab";
 import type { Transaction } from "@/lib/protocol/chain/transaction";
 import type { BlockSummary } from "@/lib/trace/trace";
 import type { View } from "@/lib/trace/view";
+import { inspect } from "@/lib/validator/session/inspection";
 import type { Session } from "@/lib/validator/session/session";
 
 export type Wanted = Pick<BlockSummary, "height" | "id" | "txCount" | "txIds">;
@@ -30,7 +31,7 @@ const bySession = new WeakMap<Session["store"], RowTexts>();
 export function rowTextsOf(session: Session, replay?: Replay): RowTexts {
   async function ask({ height, id, txIds }: Wanted) {
     if (replay !== undefined) return Promise.all(txIds.map((it) => replay.transactionOf(it)));
-    const [block] = (await session.node().ask({ type: "blocks", from: height, count: 1 })).blocks;
+    const [block] = await inspect(session).blocks(height, 1);
     return block?.blockId === id ? block.body : undefined;
   }
   const lines = bySession.get(session.store) ?? createRowTexts(ask, () => session.store.getState().view);

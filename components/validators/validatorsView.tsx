@@ -1,5 +1,4 @@
 "use client";
-/** The Validators view: the health of the table, its validators, their proposal delays and turns, the links, and amendments. */
 import { useMemo, useState } from "react";
 import { AmendmentsPanel } from "@/components/amendments/amendmentsPanel";
 import { DataGrid } from "@/components/dataGrid/dataGrid";
@@ -29,6 +28,8 @@ import { useAsync } from "@/lib/page/state/useAsync";
 import { useLiveView, useTab, useTabState } from "@/lib/page/state/useTab";
 import { type SeatDelay, seatDelays } from "@/lib/trace/lateness";
 import { DELAY_SAMPLES_MAX, type View } from "@/lib/trace/view";
+/** The Validators view: the health of the table, its validators, their proposal delays and turns, the links, and amendments. */
+import { inspect } from "@/lib/validator/session/inspection";
 import { LinkMatrix } from "./linkMatrix";
 import { ROSTER_COLUMNS, ROSTER_NOTES } from "./rosterColumns";
 
@@ -275,7 +276,7 @@ function Waits() {
   useAsync(
     async ({ signal }) => {
       if (isSandbox) return;
-      const ask = async () => (await session.node().ask({ type: "duties" })).waits;
+      const ask = () => inspect(session).waits();
       while (!signal.aborted) {
         // A recording, or a validator that is restarting, has no answer.
         const found = await ask().catch(() => []);

@@ -6,8 +6,8 @@ import { readSwaps, submitSwap } from "@/e2e/helpers/market";
 import { seated } from "@/e2e/helpers/stage";
 import ENGINE from "@/extras/ethereum/engine/wasm/module.json" with { type: "json" };
 import { ethereumSandwich } from "@/extras/sandbox/ethereum/ethereumSandwich";
-import { tradesOf } from "@/lib/scenarios/market";
 import { sandwich } from "@/lib/scenarios/sandwich";
+import { tradesOf } from "@/lib/trace/market";
 import { sandwichAt } from "@/lib/validator/faults/sandwich";
 
 const SWAPS = 50;

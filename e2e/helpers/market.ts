@@ -1,7 +1,7 @@
-/** The market (lib/scenarios/market.ts) on real tabs, through `window.roundtable`. */
+/** The market (lib/trace/market.ts) on real tabs, through `window.roundtable`. */
 
-import { MARKET_NAMESPACE, type Swap, swapText } from "@/lib/scenarios/market";
 import { type ReadBlock, type Reading, readingOf } from "@/lib/scenarios/swaps";
+import { MARKET_NAMESPACE, type Swap, swapText } from "@/lib/trace/market";
 import type { RoundtableApi } from "@/lib/validator/session/api";
 import type { Actor } from "./actors";
 

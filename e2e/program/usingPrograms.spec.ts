@@ -78,7 +78,7 @@ test("the code examples in docs/reference/window-roundtable.md work as documente
   await expectRole(bob, "validating");
   id = await run("submitSealed", "id", bob);
   expect(await run("opening", "opening.state", bob)).toBe("opened");
-  await expect.poll(() => printed).toContain("bid 42");
+  await expect.poll(() => printed).toContain("buy 5 at 101");
   expect(await run("ethereum", "number", bob)).toBe("0x0");
 
   expect(left, "programs that this test does not run").toEqual([]);

@@ -1,8 +1,8 @@
 /** One shared devnet, in which one validator after another lies. */
 import { afterAll, afterEach, expect, test } from "vitest";
 import { present } from "@/lib/base/assert";
-import { MARKET_NAMESPACE, swapText } from "@/lib/scenarios/market";
 import { LIES, type Lie } from "@/lib/trace/fault";
+import { MARKET_NAMESPACE, swapText } from "@/lib/trace/market";
 import type { View } from "@/lib/trace/view";
 import { callRpc, requestJson } from "./control";
 import { startDevnet, type Validator } from "./index";

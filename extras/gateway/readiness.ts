@@ -1,6 +1,6 @@
 /** Whether a gateway does every job for a table, at the table's newest block. `/ready` and the metrics use this one list. */
 import { logLevel } from "@/lib/protocol/chain/logCapacity";
-import { describeStuck } from "@/lib/trace/selectors/requestText";
+import { describeStuck } from "@/lib/trace/texts/requestText";
 import type { View } from "@/lib/trace/view";
 import type { TableArchive } from "./archive/archive";
 import { lacksSpace } from "./disk";

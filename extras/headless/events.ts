@@ -7,7 +7,7 @@ import { isTooOld, OLDEST_PEER } from "@/lib/base/version";
 import type { BlockId, Height, NetworkId, PublicKey, Round, Seat, TxId } from "@/lib/protocol/chain/ids";
 import { logWarningOf } from "@/lib/trace/logWarning";
 import { isOnLostBranch, lostBranchText } from "@/lib/trace/selectors/lostBranch";
-import type { UserError } from "@/lib/trace/selectors/userError";
+import type { UserError } from "@/lib/trace/texts/userError";
 import type { AgendaView, Mode, TraceEvent } from "@/lib/trace/trace";
 import type { View } from "@/lib/trace/view";
 import type { Session } from "@/lib/validator/session/session";

@@ -2,11 +2,13 @@
  * Runs the validator's host, the same as in a tab's worker, in the process itself. It is behind a port as there, so the
  * two sides share messages only. A thread would gain nothing, as there is no page to keep responsive.
  */
+
 import { createSharedChecks, UNSHARED } from "@/lib/protocol/chain/sharedChecks";
 import type { WasmCurve } from "@/lib/protocol/crypto/wasm/bindings";
 import { loadWasmCurve } from "@/lib/protocol/crypto/wasm/wasmCurve";
 import type { WorkerLike } from "@/lib/validator/session/node";
 import type { Platform } from "@/lib/validator/worker/host";
+import { INSTRUMENTS } from "@/lib/validator/worker/instruments";
 import type { Seats } from "@/lib/validator/worker/seats";
 import { serveHost } from "@/lib/validator/worker/serve";
 import { createNodeVerifier, withNodeSigning } from "./ed25519";
@@ -31,6 +33,7 @@ export function spawnHere(seats: Seats, { isDevnet = false, delay, earlierFaults
     curve: { current: () => curve },
     sharedChecks,
     withSigning: withNodeSigning,
+    instruments: INSTRUMENTS,
     isHeadless: true,
     isDevnet,
     delay,

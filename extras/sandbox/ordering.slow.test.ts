@@ -2,9 +2,9 @@
 import { describe, expect, test } from "vitest";
 import { finalsIn } from "@/extras/simulator/hosts/finals";
 import { present } from "@/lib/base/assert";
-import { MARKET_NAMESPACE, swapText, tradesOf } from "@/lib/scenarios/market";
 import { readingOf } from "@/lib/scenarios/swaps";
 import type { Fault } from "@/lib/trace/fault";
+import { MARKET_NAMESPACE, swapText, tradesOf } from "@/lib/trace/market";
 import { sandwichAt } from "@/lib/validator/faults/sandwich";
 import { SETTINGS } from "@/lib/validator/port/sandbox";
 import { advance, createSandbox, perform } from "./table";

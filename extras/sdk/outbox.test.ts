@@ -99,7 +99,12 @@ test("if a batch times out on a full mempool, the later transactions fail too, a
 test.each<readonly [string, () => Response | Promise<Response>]>([
   ["answers 413", () => new Response("<html>Too large</html>", { status: 413 })],
   ["times out", () => new Response("<html>Timeout</html>", { status: 408 })],
-  ["closes the connection", () => Promise.reject(new TypeError("write EPIPE"))],
+  [
+    "closes the connection",
+    (): Response => {
+      throw new TypeError("write EPIPE");
+    },
+  ],
 ])("the client shrinks its batches until they pass a proxy that %s on large requests", async (_what, refusal) => {
   front = (body) => (body.length > 64 * 1024 ? refusal() : null);
   const texts = numbered(100, 1_000);

@@ -16,7 +16,7 @@ export function throwIfAborted(signal: AbortSignal | undefined): void {
   if (signal?.aborted) throw aborted(signal);
 }
 
-export const aborted = ({ reason }: AbortSignal): RoundtableError =>
+const aborted = ({ reason }: AbortSignal): RoundtableError =>
   Object.assign(new RoundtableError("aborted", "the call's signal has aborted"), { cause: reason });
 
 /** Node 20 warns of a leak at a signal's eleventh listener, and a program may give one signal to thousands of calls. */
@@ -38,4 +38,20 @@ export function onAbort(signal: AbortSignal | undefined, listener: () => void): 
     listeners.delete(listener);
     if (listeners.size === 0) signal.removeEventListener("abort", dispatch);
   };
+}
+
+/** Runs a task with a signal that aborts when either of these does. Safari 16 has no such function. */
+export async function withEither<T>(
+  first: AbortSignal,
+  second: AbortSignal | undefined,
+  task: (signal: AbortSignal) => Promise<T>,
+): Promise<T> {
+  if (second === undefined) return task(first);
+  const either = new AbortController();
+  const stops = [first, second].map((signal) => onAbort(signal, () => either.abort(signal.reason)));
+  try {
+    return await task(either.signal);
+  } finally {
+    for (const stop of stops) stop();
+  }
 }

@@ -48,8 +48,11 @@ export class RoundtableError extends Error {
 
   /** The SDK and `roundtable/browser` each bring a copy of this class, and `instanceof` holds for both. */
   static override [Symbol.hasInstance](value: unknown): boolean {
-    const isOwn = Object.prototype.isPrototypeOf.call(this.prototype, Object(value));
-    return isOwn || (this === RoundtableError && value instanceof Error && value.name === "RoundtableError");
+    // biome-ignore lint/complexity/noThisInStatic: subclasses inherit this method.
+    const { prototype } = this;
+    const isCopy =
+      prototype === RoundtableError.prototype && value instanceof Error && value.name === "RoundtableError";
+    return isCopy || Object.prototype.isPrototypeOf.call(prototype, Object(value));
   }
 
   override readonly name = "RoundtableError";

@@ -9,7 +9,7 @@ import { createSerialQueue } from "@/lib/base/serialQueue";
 import { type Params, PRESETS, type Preset, withSealing } from "@/lib/protocol/chain/params";
 import { isHealedBy, isOpen } from "@/lib/scenarios/driver/validator";
 import type { ActiveFault, Fault } from "@/lib/trace/fault";
-import { isPassing } from "@/lib/trace/selectors/userError";
+import { isPassing } from "@/lib/trace/texts/userError";
 import type { View } from "@/lib/trace/view";
 import type { Status } from "@/lib/validator/session/status";
 import { inTime, POLL_MS } from "./inTime";

@@ -1,8 +1,8 @@
 /** A dishonest proposer sandwiches a readable swap, and cannot do so to the same swap in an envelope (P37 to P39). */
 
+import { FIRST_RESERVE, FIRST_RESERVES, proceedsOf, type Trade, tradesOf } from "@/lib/trace/market";
 import { type Sandwich, sandwichAt } from "@/lib/validator/faults/sandwich";
 import { isTimeToSwap, liar, turnDishonest, visitor } from "./frontRunner";
-import { FIRST_RESERVE, FIRST_RESERVES, proceedsOf, type Trade, tradesOf } from "./market";
 import type { Act, Exhibit, Scenario, Scene } from "./scenario";
 import { agree, always, finalAt, isSafe, name } from "./sight";
 import type { LoggedSwap } from "./swaps";

@@ -6,11 +6,11 @@
 
 import { countOf } from "@/lib/base/format";
 import type { Fault } from "@/lib/trace/fault";
+import type { Swap } from "@/lib/trace/market";
 import type { TableView } from "@/lib/trace/trace";
 import type { View } from "@/lib/trace/view";
 import type { PoolLog } from "@/lib/validator/port/pool";
 import type { BuyCommand, SplitCommand } from "@/lib/validator/port/sandbox";
-import type { Swap } from "./market";
 import type { Reading } from "./swaps";
 
 export interface Scenario {

@@ -1,5 +1,5 @@
 /** Reads the market's swaps from final blocks. Every stage uses this file, so all of them judge a swap alike. */
-import { type Swap, swapIn } from "./market";
+import { type Swap, swapIn } from "@/lib/trace/market";
 
 export interface LoggedSwap {
   readonly id: string;

@@ -1,6 +1,6 @@
 /**
  * Assembles `dist`, the content of the package: the built page, the `roundtable` command, the modules for tests, the
- * static sandbox, the SDK, the deployment templates, and the file list from which an installed package can
+ * static sandbox, the SDK, the library for browsers, the deployment templates, and the file list from which an installed package can
  * repack itself (offers.ts). A server offers these packages for download.
  */
 
@@ -14,6 +14,7 @@ import { releasedManual } from "@/lib/cli/build/releasedManual";
 import { copyTree } from "@/lib/cli/copyTree";
 import { ROOT } from "@/lib/cli/tools";
 import { type ManualFiles, PUBLIC_PATHS } from "@/lib/server/published/files";
+import { buildBrowser } from "./browserPackage";
 import { bundleCommand } from "./command";
 import { licensesOf, pageFiles } from "./licenses";
 import { stripManifest } from "./manifest";
@@ -57,6 +58,7 @@ export async function assemblePackage(folder: string): Promise<void> {
   writeFileSync(join(dist, "package.json"), `${JSON.stringify({ type: "module" })}\n`);
   const [tarball, ...bundled] = await Promise.all([
     buildSdk(join(folder, SDK_FOLDER)),
+    buildBrowser(join(dist, "browser")),
     bundleCommand(dist),
     pageFiles(),
     copyNext(dist),

@@ -7,6 +7,7 @@ import { blocksIn } from "./markdown";
 const RUNNERS = [
   "tools/build/sdk.system.test.ts",
   "e2e/program/usingPrograms.spec.ts",
+  "e2e/program/libraryExamples.spec.ts",
   "e2e/package/ownTests.ts",
   "e2e/package/ownDevnets.ts",
   "extras/devnet/cli/evm.story.test.ts",

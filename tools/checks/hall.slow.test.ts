@@ -4,7 +4,6 @@
  * here because only this layer may import both sides.
  */
 import { expect, test } from "vitest";
-import { createFetchStream } from "@/extras/headless/stream";
 import { toHex } from "@/lib/base/bytes";
 import { createDispatch } from "@/lib/network/links/dispatch";
 import { createMesh } from "@/lib/network/links/mesh";
@@ -12,6 +11,7 @@ import type { LinkFactory } from "@/lib/network/links/ports";
 import { createMemoryNetwork } from "@/lib/network/links/testing/memoryLinks";
 import { createVirtualTime, type VirtualTime } from "@/lib/network/links/testing/virtualTime";
 import { TICK_MS } from "@/lib/network/meshPort";
+import { createFetchStream } from "@/lib/network/signaling/eventStream";
 import type { SessionId, StreamId } from "@/lib/network/signaling/fields";
 import { readIceServers } from "@/lib/network/signaling/ice";
 import { GENESIS_HEADER, type Presence } from "@/lib/network/signaling/presence";

@@ -48,6 +48,10 @@ const PLANTS: readonly (readonly [string, string, string | undefined])[] = [
   ["lib/validator/port/e6.ts", "async function f() {}\nf();", "noFloatingPromises"],
   ["lib/validator/port/e7.test.ts", 'import { test } from "vitest";\ntest.only("x", () => {});', "noFocusedTests"],
   ["lib/validator/port/e8.test.ts", 'import { test } from "vitest";\ntest.skip("x", () => {});', "noSkippedTests"],
+  ["components/g1.ts", importing("@/lib/validator/session/node"), "plugin"],
+  ["lib/page/g2.ts", "export const x = (session: { node(): void }) => session.node();", "plugin"],
+  ["components/g3.ts", importing("@/lib/validator/session/inspection"), undefined],
+  ["components/g4.ts", 'import type { X } from "@/lib/validator/port/x";\nexport type Y = X;', undefined],
   ["lib/cli/f1.test.ts", importing("node:child_process"), "plugin"],
   ["lib/cli/f2.slow.test.ts", importing("node:net"), "plugin"],
   ["lib/cli/f3.system.test.ts", importing("node:net"), undefined],
@@ -57,7 +61,13 @@ const tree = suiteFolder();
 let refused: ReadonlyMap<string, readonly string[]>;
 
 beforeAll(() => {
-  for (const name of ["biome.json", "tools/testing/inProcess.grit", "package.json", "tsconfig.json"])
+  for (const name of [
+    "biome.json",
+    "tools/testing/inProcess.grit",
+    "tools/testing/boundary.grit",
+    "package.json",
+    "tsconfig.json",
+  ])
     copyTree(resolve(ROOT, name), join(tree, name));
   for (const [path, text] of PLANTS) {
     mkdirSync(dirname(join(tree, path)), { recursive: true });

@@ -15,6 +15,7 @@ const FORMATS = [
   ["Genesis with a bounded log", "lib/protocol/chain/genesis.ts CHANGING_SET_VERSION", "Still supported."],
   ["Genesis with a fixed validator set", "lib/protocol/chain/genesis.ts FIXED_SET_VERSION", "Still supported."],
   ["Transaction", "lib/protocol/chain/transaction.ts TRANSACTION_VERSION", "The transaction is rejected."],
+  ["Move of `replicate`", "lib/protocol/chain/move.ts MOVE_FORMAT", "Every tab drops the transaction."],
   ["Message between validators", "lib/protocol/wire/codec.ts WIRE_VERSION", "The message is rejected."],
   ["Link frame", "lib/network/links/frames.ts LINK_VERSION", "The two peers do not connect."],
   [

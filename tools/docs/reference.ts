@@ -30,6 +30,7 @@ const BLOCK = /^(<!-- generated: ([\w-]+) ?(.*?) -->)\n[\s\S]*?^<!-- end -->/gm;
 const TYPED_FILES = [
   "extras/sdk/index.ts",
   "lib/client/error.ts",
+  "lib/browser/index.ts",
   "lib/validator/session/api.ts",
   "lib/validator/session/faults.ts",
   "lib/validator/session/seatsApi.ts",
@@ -93,10 +94,10 @@ async function kindsOf(): Promise<Readonly<Record<string, (...args: readonly str
     metrics: (of = "") => metricTable(metrics[of] ?? gateway.metrics),
     formats: formatTable,
     "rpc-limits": rpcLimitTable,
-    "sdk-errors": () =>
+    codes: (of) =>
       table(
         ["Code", "Retryable", "Meaning"],
-        named("OwnCodes").members.map(({ name, source, description }) => [
+        named(of).members.map(({ name, source, description }) => [
           code(name),
           source.endsWith("true") ? "yes" : "no",
           description,

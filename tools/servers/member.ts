@@ -3,8 +3,8 @@
  * received, so that the two can be compared.
  */
 
-import { createFetchStream } from "@/extras/headless/stream";
 import { createSignalChecks } from "@/lib/network/signaling/checks";
+import { createFetchStream } from "@/lib/network/signaling/eventStream";
 import type { RoomCode, SessionId } from "@/lib/network/signaling/fields";
 import type { Signal, SignalResponse } from "@/lib/network/signaling/messages";
 import { createSignalingClient } from "@/lib/network/signaling/signaling";

@@ -24,7 +24,9 @@ const config: KnipConfig = {
     "tools/{bench/surfaceFlood,bench/long/store.page,bench/relay/flood.program,bench/seats/residents,harness/apiServer.program,servers/program,sim/worker}.ts",
     "tools/testing/{inProcess,ownGlobals,seed,vitestRemarks}.ts",
     "tools/testing/knip.config.ts",
+    "lib/network/signaling/streamWorkerEntry.ts",
     "public/stream.js",
+    "lib/browser/{index,bundle/*}.ts",
   ],
   playwright: { config: ["playwright.config.ts", "e2e/chaos/playwright.config.ts"] },
   // The tests that run these programs are skipped where the program is missing.

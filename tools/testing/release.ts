@@ -44,10 +44,11 @@ export const RELEASE_FILES = {
   pages: [
     ...specs("watch", "accessible bar blockRow events find loading looks notices preferences views"),
     ...specs("join", "checkpoint invitation lobby obstacles returning signaling"),
+    ...specs("program", "libraryExamples"),
     ...specs("present", "fourLayout presenter"),
     ...specs("break", "incident misbehave moment"),
   ],
-  firefox: specs("join", "firefox"),
+  firefox: [...specs("join", "firefox"), ...specs("program", "libraryElsewhere")],
   webkit: specs("join", "webkit"),
   promises: inFolder("tools/testing", "promises"),
 } as const satisfies Record<string, readonly string[]>;

@@ -19,6 +19,7 @@ import type { Payments } from "@/lib/page/state/transactions/payments";
 import { paymentOf } from "@/lib/scenarios/samplePayments";
 import type { View } from "@/lib/trace/view";
 import type { RoundtableApi } from "@/lib/validator/session/api";
+import { inspect } from "@/lib/validator/session/inspection";
 import { listenForKeys } from "./keys";
 
 /** Returns the tab with a switch for sample payments that is the host's. */
@@ -138,7 +139,7 @@ const isCutOff = ({ seat, faults }: View, halves: Halves): boolean =>
 
 async function pay({ session }: Tab, count: number): Promise<void> {
   const payload = new TextEncoder().encode(paymentOf(count));
-  await session.node().ask({ type: "submit", payload, namespace: 0, salt: freshSalt() });
+  await inspect(session).submit({ payload, namespace: 0, salt: freshSalt() });
 }
 
 function rowOf({ session }: Tab): readonly KeptBlock[] {

@@ -8,9 +8,7 @@ import { forgetTable } from "@/lib/page/state/joining/recentTables";
 import { seatQuery } from "@/lib/page/state/joining/seatAddress";
 import { forgetStarter } from "@/lib/page/state/joining/starter";
 import { forgetPlaces } from "@/lib/page/state/neighbours/windowPlaces";
-import { removeWhenFree } from "@/lib/validator/storage/journal/browserFiles";
-import { deleteSeat } from "@/lib/validator/storage/seats";
-import { browserSeats } from "@/lib/validator/worker/browserSeats";
+import { storedSeats } from "@/lib/validator/session/storedSeats";
 import { deleteEvents } from "./events";
 import { type StoredTable, storedTables } from "./inventory";
 
@@ -26,8 +24,6 @@ export async function questionAbout(id: string, extras: readonly StoredItems[]):
   return table === undefined ? null : { losses: lossesOf(table, localMemory(), extras), obstacle: null };
 }
 
-/** The workers of a page that has just closed can live for two more seconds. */
-const CLOSING_MS = 3_000;
 const RUNNING = "Nothing was deleted, because this table is open in another tab or window. Close that first.";
 const CHANGED = "Nothing was deleted, because this list has just changed. Check it again.";
 
@@ -46,8 +42,7 @@ async function forgetHolding(
   if (table === undefined) return null;
   const losses = lossesOf(table, localMemory(), extras);
   const wanted = locksOf(table).filter((name) => !held.includes(name));
-  const { hold } = browserSeats(navigator.locks, undefined);
-  const releases = await Promise.all(wanted.map((name) => hold(name, CLOSING_MS)));
+  const releases = await Promise.all(wanted.map(storedSeats.hold));
   try {
     if (releases.includes(null)) return { losses, obstacle: RUNNING };
     if (wanted.length > 0) return await forgetHolding([...held, ...wanted], id, responded, extras);
@@ -79,10 +74,8 @@ async function erase({ code, ownsCode, seats, journals, chains, items }: StoredT
     local,
     seats.map(({ signingKey }) => seatQuery(signingKey)),
   );
-  for (const { folder, entry } of chains) await removeWhenFree(folder, entry.name);
-  // P17: a key must not outlive the votes in its journal.
-  for (const { name } of seats) await deleteSeat(name);
-  for (const { folder, entry } of journals) await removeWhenFree(folder, entry.name);
+  await storedSeats.erase([], chains);
+  await storedSeats.erase(seats, journals);
   if (code === null || !ownsCode) return;
   // After the seats, because a transaction needs free space.
   await deleteEvents(code);

@@ -8,9 +8,11 @@ import { itemsWith, localMemory } from "@/lib/page/state/browser/storages";
 import type { StoredItems } from "@/lib/page/state/extension";
 import { type RecentTable, recentTables } from "@/lib/page/state/joining/recentTables";
 import { PRACTICE_PREFIX } from "@/lib/page/state/lab/practiceMemory";
-import { listSeats, type SeatName } from "@/lib/validator/storage/seats";
-import { type SeatSurvey, surveySeat } from "@/lib/validator/storage/survey";
-import { contentsOf, listFiles, type StoredFile } from "./files";
+import type { StoredFile } from "@/lib/validator/session/storedSeats";
+import { storedSeats } from "@/lib/validator/session/storedSeats";
+import type { SeatName } from "@/lib/validator/storage/seats";
+import type { SeatSurvey } from "@/lib/validator/storage/survey";
+import { listFiles } from "./files";
 
 export interface StoredTable extends Omit<RecentTable, "code"> {
   /** Never passes to another table with the same room code, because an open question refers to it. */
@@ -77,13 +79,9 @@ async function surveySeats(
   journals: readonly (StoredFile & { readonly seat: SeatName })[],
 ): Promise<readonly (SeatName & SeatSurvey)[]> {
   const late = sleep(SURVEY_MS).then(() => null);
-  const journalOf =
-    ({ name }: SeatName) =>
-    () =>
-      Promise.all(journals.filter(({ seat }) => seat.name === name).map(contentsOf));
-  const surveys = (await listSeats().catch(() => [])).map(async (seat) => ({
+  const surveys = (await storedSeats.list().catch(() => [])).map(async (seat) => ({
     ...seat,
-    ...((await Promise.race([surveySeat(seat, journalOf(seat)).catch(() => null), late])) ?? UNREAD),
+    ...((await Promise.race([storedSeats.survey(seat, journals).catch(() => null), late])) ?? UNREAD),
   }));
   return (await Promise.all(surveys)).toSorted((a, b) => b.createdAtMs - a.createdAtMs);
 }

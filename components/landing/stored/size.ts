@@ -3,7 +3,7 @@
 import { formatBytes } from "@/lib/base/format";
 import { createSerialQueue } from "@/lib/base/serialQueue";
 import { localMemory } from "@/lib/page/state/browser/storages";
-import { measureSeat } from "@/lib/validator/storage/survey";
+import { storedSeats } from "@/lib/validator/session/storedSeats";
 import { bytesOfEvents } from "./events";
 import { bytesOfFile } from "./files";
 import type { StoredTable } from "./inventory";
@@ -19,7 +19,7 @@ export const sizeOf = (
   inTurn(async () => {
     if (signal.aborted) return "";
     const parts = await Promise.allSettled([
-      ...seats.map(({ name }) => measureSeat(name, signal)),
+      ...seats.map(({ name }) => storedSeats.measure(name, signal)),
       ...[...journals, ...chains].map(bytesOfFile),
       ...items.map((item) => localMemory()?.getItem(item)?.length ?? 0),
       code !== null && ownsCode ? bytesOfEvents(code) : 0,

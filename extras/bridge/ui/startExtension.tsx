@@ -6,7 +6,7 @@ import { PRACTICE_L1 } from "@/extras/bridge/format/view";
 import type { PageExtension, SettlementFieldProps } from "@/lib/page/state/extension";
 import type { Settlement } from "@/lib/page/state/joining/tableForm";
 import { PORTAL_VERSION } from "@/lib/protocol/chain/evmParams";
-import type { UserError } from "@/lib/trace/selectors/userError";
+import type { UserError } from "@/lib/trace/texts/userError";
 
 export const bridgeStartExtension: PageExtension = { SettlementField: SettleSwitch };
 

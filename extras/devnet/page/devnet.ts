@@ -11,8 +11,9 @@ import { CONTROL_PATH } from "@/lib/network/signaling/messages";
 import { problemSchema } from "@/lib/network/signaling/problem";
 import { faultChanges } from "@/lib/page/state/lab/faultChanges";
 import type { ActiveFault } from "@/lib/trace/fault";
-import { userErrorOf } from "@/lib/trace/selectors/userError";
+import { userErrorOf } from "@/lib/trace/texts/userError";
 import type { View } from "@/lib/trace/view";
+import { inspect } from "@/lib/validator/session/inspection";
 import type { Session } from "@/lib/validator/session/session";
 
 export interface Devnet {
@@ -83,7 +84,7 @@ export function openDevnet(platform: DevnetPlatform, host: Pick<Session, "store"
     const isFollowing = view.table !== null && !left;
     if (isFollowing)
       for (const fact of faultChanges(recorded, faults, asked.type.startsWith("heal"), dateMs()))
-        host.node().post({ type: "witness", fact });
+        inspect(host).witness(fact);
     recorded = isFollowing ? faults : [];
   }
 

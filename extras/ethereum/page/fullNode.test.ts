@@ -67,7 +67,8 @@ function open() {
     status: (part: Partial<ExecutorStatus>) => say({ type: "status", status: { ...STATUS, ...part } }),
     addPractice() {
       const added = linkedValidator();
-      validator.session.store.setState({ practice: sessions.push(added.session) - 1 });
+      sessions.push(added.session);
+      validator.session.store.setState({});
       return added;
     },
     opens: () => told.filter((it) => it.type === "open"),

@@ -10,13 +10,14 @@ import type { PageMessages, Received } from "@/lib/network/links/pageMessages";
 import { ROOM_SESSIONS_MAX, type SessionId } from "@/lib/network/signaling/fields";
 import type { Timers } from "@/lib/page/state/browser/timers";
 import { shared } from "@/lib/page/state/display/sharing";
+import type { PageSession } from "@/lib/page/state/pageSession";
 import type { Session } from "@/lib/validator/session/session";
 import type { TabState } from "@/lib/validator/session/state";
 import type { EthereumPeer, EthereumState } from "./node";
 import type { WorkerRun } from "./workerRun";
 
 export interface RootsDeps extends Pick<WorkerRun, "headsAt"> {
-  readonly session: Pick<Session, "store" | "roots">;
+  readonly session: Pick<Session, "store"> & Pick<PageSession, "roots">;
   readonly store: StoreApi<EthereumState>;
   readonly after: Timers["after"];
 }

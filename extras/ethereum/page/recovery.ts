@@ -6,6 +6,7 @@
 import type { EthereumError, StoreMode } from "@/extras/ethereum/browser/messages";
 import type { RestartPlan, RestartPolicy } from "@/extras/ethereum/host/restartLoop";
 import { NodeError } from "@/lib/client/nodeError";
+import { inspect } from "@/lib/validator/session/inspection";
 import type { Session } from "@/lib/validator/session/session";
 
 /** The steps for consecutive faults of the store: execute again into an empty store, and then in memory. */
@@ -59,7 +60,7 @@ export async function hasAllBlocks(session: Pick<Session, "store" | "node">): Pr
   // The peers may prune skipped blocks before the validator has backfilled them.
   if (session.store.getState().view.missing > 0) return false;
   try {
-    await session.node().ask({ type: "blocks", from: 1, count: 1 });
+    await inspect(session).blocks(1, 1);
     return true;
   } catch (error) {
     if (error instanceof NodeError && error.code === "pruned") return false;

@@ -1,4 +1,5 @@
 /** One run of a tab's Ethereum worker: starts the worker, and connects it to the validator. */
+
 import type { EthereumError, FromEthereum, ToEthereum } from "@/extras/ethereum/browser/messages";
 import type { Change } from "@/extras/ethereum/chain/types";
 import { type ClientDeps, createWorkerClient, type WorkerClient } from "@/extras/ethereum/host/client";
@@ -7,6 +8,7 @@ import type { Submitted } from "@/extras/ethereum/host/messages";
 import { NodeError } from "@/lib/client/nodeError";
 import type { TxId } from "@/lib/protocol/chain/ids";
 import { loadProofWriters } from "@/lib/validator/session/api";
+import { inspect } from "@/lib/validator/session/inspection";
 import type { NodeExtension } from "./node";
 import type { PageValidators } from "./pageValidators";
 import { type SourceDeps, validatorSource } from "./validatorSource";
@@ -88,7 +90,7 @@ function supplierSource(deps: RunDeps, wake: () => void): BlockSource {
 
 async function submit(session: RunDeps["session"], txs: readonly Submitted[], withinMs: number) {
   try {
-    const { results } = await session.node().ask({ type: "submitAll", txs, withinMs });
+    const results = await inspect(session).submitAll(txs, withinMs);
     return results.map((result) => (result.ok ? null : `${result.rejection.code}: ${result.rejection.detail}`));
   } catch (error) {
     return txs.map(() => (error instanceof NodeError ? `${error.code}: ${error.message}` : String(error)));
@@ -105,9 +107,9 @@ function refusal(session: RunDeps["session"]): string | undefined {
 /** Null if the validator cannot make a receipt at present. */
 async function receipt(session: RunDeps["session"], tableId: string): Promise<unknown> {
   try {
-    const found = await session.node().ask({ type: "receipt", txId: tableId as TxId });
+    const found = await inspect(session).receipt(tableId as TxId);
     const [, { receiptToText }] = await loadProofWriters();
-    return found.receipt && JSON.parse(receiptToText(found.receipt));
+    return found && JSON.parse(receiptToText(found));
   } catch {
     return null;
   }

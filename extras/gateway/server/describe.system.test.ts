@@ -5,7 +5,7 @@
 import { z } from "@hono/zod-openapi";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { startTestGateway, type TestGateway } from "@/extras/gateway/testing/testGateway";
-import { readEvents } from "@/extras/headless/stream";
+import { readEvents } from "@/lib/network/signaling/eventStream";
 
 type Content = Readonly<Record<string, { readonly schema: object }>>;
 interface Operation {

@@ -2,7 +2,7 @@
 import { describe, expect, onTestFinished, test } from "vitest";
 import { batchResponseSchema, problemSchema, streamedBlockSchema, submittedSchema } from "@/extras/gateway/schemas";
 import { startTestGateway, type TestGateway } from "@/extras/gateway/testing/testGateway";
-import { readEvents } from "@/extras/headless/stream";
+import { readEvents } from "@/lib/network/signaling/eventStream";
 import { shareUntilFailure } from "@/lib/network/testing/sharedServer";
 import { ADDRESS_RATE } from "./limits";
 

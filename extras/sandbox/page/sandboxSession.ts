@@ -7,6 +7,7 @@ import { toHex } from "@/lib/base/bytes";
 import { createListeners } from "@/lib/base/listeners";
 import { NodeError } from "@/lib/client/nodeError";
 import { sayMistake } from "@/lib/network/signaling/isolate";
+import { PAGE_FIELDS, type PageSession, type PageState } from "@/lib/page/state/pageSession";
 import { isCatchingUp } from "@/lib/trace/phase";
 import { passTime } from "@/lib/trace/reduceCatchUp";
 import type { TraceEvent } from "@/lib/trace/trace";
@@ -15,7 +16,6 @@ import type { NodeResponse, Question } from "@/lib/validator/port/port";
 import { isSealable } from "@/lib/validator/port/sandbox";
 import type { NodeClient } from "@/lib/validator/session/node";
 import { NO_SEAT_COMMANDS } from "@/lib/validator/session/seatCommands";
-import type { Session } from "@/lib/validator/session/session";
 import { initialState, type Self } from "@/lib/validator/session/state";
 import { createBatchSink, createTabStore } from "@/lib/validator/session/store";
 import type { Sandbox } from "./sandboxClient";
@@ -30,8 +30,13 @@ const SELF: Self = {
   overPlainHttp: false,
 };
 
-export function createSandboxSession(sandbox: Sandbox): Session {
-  const store = createTabStore({ ...initialState("SANDBOX", "Sandbox", null), online: true, self: SELF });
+export function createSandboxSession(sandbox: Sandbox): PageSession {
+  const store = createTabStore<PageState>({
+    ...PAGE_FIELDS,
+    ...initialState("SANDBOX", "Sandbox", null),
+    online: true,
+    self: SELF,
+  });
   const drawn = createListeners<readonly TraceEvent[]>(sayMistake);
   // Batches already arrive in the frame in which they are drawn.
   const sink = createBatchSink(
@@ -72,7 +77,7 @@ export function createSandboxSession(sandbox: Sandbox): Session {
         void sandbox.perform({ type: "vouch", seat: seat(), given: typeof scope === "number" ? scope : null }),
       handOver: async () => void sandbox.perform({ type: "handOver", seat: seat() }),
     },
-    begin: () => Promise.resolve(),
+    begin: async () => undefined,
     rename: () => Promise.resolve(),
     leave: pause,
     rejoin: () => Promise.resolve(resume()),

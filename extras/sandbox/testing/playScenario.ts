@@ -18,10 +18,10 @@ import { finalsIn } from "@/extras/simulator/hosts/finals";
 import { present } from "@/lib/base/assert";
 import type { TxId } from "@/lib/protocol/chain/ids";
 import { PRESETS } from "@/lib/protocol/chain/params";
-import { MARKET_NAMESPACE, swapText } from "@/lib/scenarios/market";
 import { abort, advance as advancePlay, beginPlay, type Play, type Sight, withResult } from "@/lib/scenarios/play";
 import { type Act, type MarketAct, type Scenario, unmet } from "@/lib/scenarios/scenario";
 import { readingOf } from "@/lib/scenarios/swaps";
+import { MARKET_NAMESPACE, swapText } from "@/lib/trace/market";
 import {
   type BuyCommand,
   type Command,

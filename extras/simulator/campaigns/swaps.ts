@@ -15,7 +15,7 @@ import { exponential, integer, pick, randomStream } from "@/extras/simulator/wor
 import type { World } from "@/extras/simulator/world/world";
 import { present } from "@/lib/base/assert";
 import { PRESETS, withSealing } from "@/lib/protocol/chain/params";
-import { FIRST_RESERVES, MARKET_NAMESPACE, proceedsOf, swapIn, swapPayload, tradesOf } from "@/lib/scenarios/market";
+import { FIRST_RESERVES, MARKET_NAMESPACE, proceedsOf, swapIn, swapPayload, tradesOf } from "@/lib/trace/market";
 import { sandwichAt } from "@/lib/validator/faults/sandwich";
 
 export interface SwapCase {

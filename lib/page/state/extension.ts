@@ -2,6 +2,7 @@
  * How an extra adds to the web UI. The UI names no extra: each page in `app` passes in a list of extensions.
  * An extension's file is loaded with its page, so it must load its larger parts with `import()`.
  */
+
 import type { ComponentType, ReactNode } from "react";
 import type { ExtraViewId, ViewPaths } from "@/lib/page/state/chain/tableAddress";
 import type { Settlement } from "@/lib/page/state/joining/tableForm";
@@ -10,6 +11,7 @@ import type { Scenario } from "@/lib/scenarios/scenario";
 import type { RoundtableApi } from "@/lib/validator/session/api";
 import type { Faults } from "@/lib/validator/session/faults";
 import type { Session } from "@/lib/validator/session/session";
+import type { PageSession } from "./pageSession";
 
 export interface PageExtension {
   /** Starts the extension in a live tab, before the tab joins its table. */
@@ -28,7 +30,7 @@ export interface PageExtension {
 
 export interface OpeningTab {
   readonly page: Window & typeof globalThis;
-  readonly session: Session;
+  readonly session: PageSession;
   /** The sessions of the page's practice validators. */
   practice(): readonly Session[];
   /** Replaces what this extension adds to the table's page. At first it adds nothing. */

@@ -21,13 +21,13 @@ import type { BlockDetail } from "@/lib/protocol/chain/proof";
 import type { Transaction } from "@/lib/protocol/chain/transaction";
 import type { History } from "@/lib/trace/history";
 import type { Proof } from "@/lib/trace/proof";
-import type { UserError } from "@/lib/trace/selectors/userError";
+import type { UserError } from "@/lib/trace/texts/userError";
 import type { TraceFile } from "@/lib/trace/traceFile";
 import type { TraceLog } from "@/lib/trace/traceLog";
 import type { Checked } from "@/lib/validator/port/sandbox";
 import type { Faults } from "@/lib/validator/session/faults";
-import type { Session } from "@/lib/validator/session/session";
 import type { PageExtension, PageParts } from "./extension";
+import type { PageSession } from "./pageSession";
 
 /** An opened recording. */
 export interface Replay {
@@ -42,7 +42,7 @@ export interface Replay {
 
 export interface Tab {
   readonly roomCode: string;
-  readonly session: Session;
+  readonly session: PageSession;
   readonly displayed: DisplayedView;
   readonly log: TraceLog;
   readonly history: History;

@@ -32,9 +32,9 @@ import { nextChangeMs } from "@/lib/trace/selectors/rounds";
 import { type SeatSummary, seatSummaries } from "@/lib/trace/selectors/seatSummary";
 import type { TraceEvent } from "@/lib/trace/trace";
 import type { View } from "@/lib/trace/view";
-import type { TabState } from "@/lib/validator/session/state";
 import type { PageParts } from "./extension";
 import { withLiveActions } from "./liveActions";
+import type { PageState } from "./pageSession";
 import type { Replay, Tab } from "./tab";
 
 const Context = createContext<Tab | null>(null);
@@ -46,7 +46,7 @@ export function TabProvider({ value, children }: { readonly value: Tab; readonly
 export const useTab = (): Tab => present(useContext(Context), "a component of a table inside its page");
 
 /** The tab's state besides the view. A selector may return a new object of unchanged parts. */
-export const useTabState = <T>(selector: (state: TabState) => T): T =>
+export const useTabState = <T>(selector: (state: PageState) => T): T =>
   useStore(useTab().session.store, useShared(selector));
 
 /** The displayed view, live or held, at most ten times a second. */

@@ -8,7 +8,7 @@ import { TRANSACTION_VERSION, type Transaction, txIdOf, validateTransaction } fr
 import { deadlineMs } from "@/lib/protocol/consensus/clock";
 import { type Assembled, assembled } from "@/lib/protocol/gossip/assembly";
 import { addToPool, createPool, isOwn } from "@/lib/protocol/mempool/pool";
-import { MARKET_NAMESPACE, type Swap, swapIn, swapPayload } from "@/lib/scenarios/market";
+import { MARKET_NAMESPACE, type Swap, swapIn, swapPayload } from "@/lib/trace/market";
 import { buildBlock } from "@/lib/validator/machine/blocks/blocks";
 import { drive } from "@/lib/validator/machine/drive";
 import { createAnswering } from "@/lib/validator/machine/state/answeringState";

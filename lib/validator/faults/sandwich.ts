@@ -1,5 +1,5 @@
 /** A sandwich: one trader swaps just before a victim, in the same direction, and swaps back just after the victim. */
-import { proceedsOf, type Swap, type Trade } from "@/lib/scenarios/market";
+import { proceedsOf, type Swap, type Trade } from "@/lib/trace/market";
 
 export interface Sandwich {
   readonly front: Trade;

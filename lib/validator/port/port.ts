@@ -9,6 +9,7 @@ import type { Checkpoint } from "@/lib/protocol/chain/checkpoint";
 import type { Accusation } from "@/lib/protocol/chain/evidence";
 import type { Genesis } from "@/lib/protocol/chain/genesis";
 import type { Height, NetworkId, PublicKey, Seat, TxId } from "@/lib/protocol/chain/ids";
+import type { SignedMove, UnsignedMove } from "@/lib/protocol/chain/move";
 import type { PinnedGenesis } from "@/lib/protocol/chain/pinned";
 import type {
   BlockDetail,
@@ -58,7 +59,7 @@ export type ToNode =
       readonly name?: string;
       readonly mesh: Port;
     }
-  /** Signs a presence with the seat's key. No other bytes of the page are signed. */
+  /** Signs a presence with the seat's key. Besides moves, no other bytes of the page are signed. */
   | { readonly type: "signPresence"; readonly id: number; readonly bytes: Bytes }
   | { readonly type: "draft"; readonly genesis: Genesis; readonly attempt: number }
   | { readonly type: "genesis"; readonly record: SignedGenesis }
@@ -96,6 +97,8 @@ export type StoreRequest =
   | { readonly type: "return"; readonly signingKey: PublicKey }
   /** The seat whose signing key starts with these hex digits, if this browser has it and no tab uses it. */
   | { readonly type: "prefer"; readonly keyStart: string; readonly otherwise: StoreRequest }
+  /** As `request`, but while one tab of this browser has asked so, the others watch and wait. */
+  | { readonly type: "only"; readonly request: StoreRequest }
   /** A free seat of this browser, else a new one if the lobby is open, else none (observer). */
   | { readonly type: "join"; readonly lobbyOpen: boolean }
   /** A new seat, even if this browser has a free one ("open another validator here"). */
@@ -196,6 +199,8 @@ export type Question =
   | ({ readonly type: "submit" } & Submission & Pick<SubmitTerms, "retryFrom">)
   /** Submits in order, and answers when every transaction is accepted or refused. */
   | ({ readonly type: "submitAll"; readonly txs: readonly Submission[] } & SubmitTerms)
+  /** Signs a move for this table with the seat's key. */
+  | { readonly type: "signMove"; readonly move: UnsignedMove }
   /** Refuses with `pool-full` the transactions of that request which wait for room in the mempool. */
   | { readonly type: "withdraw"; readonly request: string }
   | { readonly type: "transaction"; readonly txId: TxId }
@@ -256,6 +261,7 @@ export interface Duties {
 export type NodeResponse =
   | { readonly type: "submit"; readonly txId: TxId; readonly duplicate: boolean }
   | { readonly type: "submitAll"; readonly results: readonly SubmitResponse[] }
+  | { readonly type: "signMove"; readonly move: SignedMove }
   | { readonly type: "withdraw" }
   | { readonly type: "transaction"; readonly status: TxStatus & { readonly first?: Height } }
   /** `height`: that of its block, or the current height while it waits. */

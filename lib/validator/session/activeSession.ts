@@ -20,10 +20,10 @@ import { publicKeyOf } from "@/lib/protocol/crypto/ed25519";
 import type { SigningKey } from "@/lib/protocol/crypto/signer";
 import { generateSigningKey, signWith } from "@/lib/protocol/crypto/signer";
 import { createVerifier } from "@/lib/protocol/crypto/verifier";
-import { userErrorOf } from "@/lib/trace/selectors/userError";
+import { userErrorOf } from "@/lib/trace/texts/userError";
 import type { Mode, TraceEvent } from "@/lib/trace/trace";
 import type { FromNode, Keep, StoreRequest } from "@/lib/validator/port/port";
-import { createLinks, type TabLinks } from "./links";
+import { createLinks, type LinksDeps, type TabLinks } from "./links";
 import { createNodeClient, type NodeClient, type Report, type WorkerLike } from "./node";
 import type { TabPlatform } from "./platform";
 import type { Self } from "./state";
@@ -42,6 +42,8 @@ export interface SessionOptions {
   readonly watch: boolean;
   /** Take a new seat even if this browser has one already. */
   readonly another: boolean;
+  /** Watch while another tab of this browser has the seat, and take it over afterwards. */
+  readonly isOnePerBrowser?: boolean;
   /** The first digits of a signing key. If its seat is stored and free, it overrides `watch` and `another`. */
   readonly keyStart?: string | undefined;
   readonly practice: boolean;
@@ -58,6 +60,8 @@ export interface SessionOptions {
   readonly isFounded?: boolean;
   /** Join as a newcomer (P31), not as a founder. */
   readonly standIn?: boolean;
+  /** Called with the links of each joining, for messages between pages. Returns what closes them. */
+  readonly onLinks?: LinksDeps["onLinks"];
 }
 
 export interface ActiveSession {
@@ -129,6 +133,7 @@ export async function openActiveSession(
     signaling,
     networkId: () => store.getState().networkId,
     port: port2,
+    onLinks: options.onLinks,
     linksWithAll: options.linksWithAll ?? false,
     platform,
   });

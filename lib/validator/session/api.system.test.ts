@@ -8,8 +8,8 @@ import { hexId } from "@/lib/protocol/chain/testing/samples";
 import { createVerifier } from "@/lib/protocol/crypto/verifier";
 import { bundleFromText, verifyBundle } from "@/lib/protocol/lightClient/bundle";
 import { realChain } from "@/lib/protocol/lightClient/testing/realChain";
-import { userErrorOf } from "@/lib/trace/selectors/userError";
 import { counted, entered, viewOf } from "@/lib/trace/testing/samples";
+import { userErrorOf } from "@/lib/trace/texts/userError";
 import type { FromNode, NodeResponse, ToNode } from "@/lib/validator/port/port";
 import { NO_SEAT_COMMANDS } from "@/lib/validator/session/seatCommands";
 import { createApi } from "./api";
@@ -43,7 +43,7 @@ function joined(response: NodeResponse, view = viewOf([])): Session {
     resume: nothing,
     exitIdle: nothing,
     seats: NO_SEAT_COMMANDS,
-    begin: done,
+    begin: async () => undefined,
     rename: done,
     leave: nothing,
     rejoin: done,

@@ -79,7 +79,7 @@ export interface RoundtableApi {
    * that the page is still open.
    *
    * @example
-   * const { id } = await roundtable.submitSealed("bid 42", 7);
+   * const { id } = await roundtable.submitSealed("buy 5 at 101", 7);
    * @param payload A `Uint8Array` or a string, at least 1 byte. A string is encoded as UTF-8.
    * @param namespace An integer from 0 to 2^32 - 3. It is not hidden. Default: 0.
    * @returns The `id` of the envelope, which is an ordinary transaction ID.

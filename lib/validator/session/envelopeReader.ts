@@ -7,11 +7,10 @@
 import { remember } from "@/lib/base/recent";
 import { NodeError } from "@/lib/client/nodeError";
 import { ANSWERS_NAMESPACE, isEnvelope } from "@/lib/protocol/chain/envelopeTags";
-import { type ChainConfig, configOf, withSet } from "@/lib/protocol/chain/genesis";
+import type { ChainConfig } from "@/lib/protocol/chain/genesis";
 import type { Height, TxId } from "@/lib/protocol/chain/ids";
 import { timeOfAttempt } from "@/lib/protocol/chain/pinned";
 import type { StoredBlock } from "@/lib/protocol/chain/proof";
-import { setOfStep } from "@/lib/protocol/chain/seatStep";
 import type { Transaction } from "@/lib/protocol/chain/transaction";
 import { type Plain, seal, sealedPayloadMax } from "@/lib/protocol/envelope/envelope";
 import { createOpener } from "@/lib/protocol/envelope/opener";
@@ -19,6 +18,7 @@ import type { Primitives } from "@/lib/protocol/envelope/primitives";
 import { nextTask } from "@/lib/trace/nextTask";
 import type { EnvelopeReader, EnvelopeStatus } from "@/lib/validator/port/envelopes";
 import type { Session } from "./session";
+import { createSets } from "./sets";
 import type { TabState } from "./state";
 
 type Source = Pick<Session, "store" | "node">;
@@ -156,20 +156,6 @@ async function heightOf(session: Source, txId: TxId): Promise<Height | null> {
   if (status.type === "unknown" && status.first !== undefined)
     throw new NodeError("pruned", `this validator has only the blocks from height ${status.first} on`, status.first);
   return status.type === "final" ? status.height : null;
-}
-
-/** Returns a function that lists the validator sets so far, oldest first. The validator has verified each change (P30). */
-function createSets(session: Source): () => Promise<readonly [ChainConfig, ...ChainConfig[]]> {
-  let known: [ChainConfig, ...ChainConfig[]] | null = null;
-  return async () => {
-    const { steps } = await session.node().ask({ type: "seatSteps", from: known?.at(-1)?.from ?? 1 });
-    const { record } = session.store.getState();
-    if (record === null) throw new NodeError("not-started", "this call is not available before the table has begun");
-    known ??= [configOf(record.genesis)];
-    for (const step of steps)
-      if (known.every(({ from }) => from <= step.header.height)) known.push(withSet(known[0], setOfStep(step)));
-    return known;
-  };
 }
 
 /** Returns a function that reads a final block, or null if the block is not final yet or not backfilled yet. */

@@ -87,7 +87,7 @@ function nullIfTransient(error: unknown): null {
 const RETRY_MS = 1_000;
 
 /** Waits until a request may get another response. */
-function nextNews({ onEvent }: SealingSession, signal: AbortSignal | undefined) {
+export function nextNews({ onEvent }: SealingSession, signal: AbortSignal | undefined) {
   let wake = (): void => {};
   const arrived = new Promise<void>((resolve) => {
     wake = resolve;

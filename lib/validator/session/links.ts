@@ -8,9 +8,8 @@ import { createDataPath } from "@/lib/network/links/dataPath";
 import { createDispatch, type Dispatch } from "@/lib/network/links/dispatch";
 import { createLinkFactory } from "@/lib/network/links/link";
 import { createMesh, type Mesh } from "@/lib/network/links/mesh";
-import { createPageMessages, type PageMessages } from "@/lib/network/links/pageMessages";
+import type { PageMessagesDeps } from "@/lib/network/links/pageMessages";
 import type { Greeter } from "@/lib/network/links/ports";
-import { createSharedViews, type SharedViews } from "@/lib/network/links/sharedViews";
 import { connectWorker, handOver } from "@/lib/network/links/workerPort";
 import { batchPort, type MeshBatchPort, type Port } from "@/lib/network/meshPort";
 import type { SignalChecks } from "@/lib/network/signaling/checks";
@@ -40,13 +39,11 @@ export interface LinksDeps {
   /** An observer that links with every validator. */
   readonly linksWithAll: boolean;
   readonly platform: TabPlatform;
+  readonly onLinks?: ((links: PageMessagesDeps) => () => void) | undefined;
 }
 
 export interface TabLinks extends Pick<Dispatch, "onRival"> {
   readonly mesh: Mesh;
-  readonly sharedViews: SharedViews;
-  readonly looks: PageMessages;
-  readonly roots: PageMessages;
   /** This session's own presence, whenever it changes. */
   announce(presence: Presence): void;
   close(): void;
@@ -103,17 +100,11 @@ export function createLinks(deps: LinksDeps): TabLinks {
   });
   dispatch.attach(mesh);
   const stopWatching = watchNetwork(mesh, deps);
-  const page = { session, room, sessionKey, verifier, mesh };
-  const sharedViews = createSharedViews({ ...page, nowMs: platform.nowMs });
-  const looks = createPageMessages("look", page);
-  const roots = createPageMessages("root", page);
+  const closeOthers = deps.onLinks?.({ session, room, sessionKey, verifier, mesh });
   if (seatKey !== null) reportLinks(mesh, signaling);
   const stop = connectWorker(mesh, toWorker, (run) => void Promise.resolve().then(run));
   return {
     mesh,
-    sharedViews,
-    looks,
-    roots,
     onRival: dispatch.onRival,
     announce(presence) {
       own = presence;
@@ -123,9 +114,7 @@ export function createLinks(deps: LinksDeps): TabLinks {
     },
     close() {
       stopWatching?.();
-      sharedViews.close();
-      looks.close();
-      roots.close();
+      closeOthers?.();
       dispatch.close();
       mesh.close();
       stop();

@@ -50,15 +50,19 @@ export interface TabPlatform {
   onVisible(emit: (visible: boolean) => void): void;
 }
 
+export interface BrowserSetup extends Pick<TabPlatform, "origin" | "spawn" | "memory"> {
+  /** Of the event stream's worker. Default: the server's own. */
+  readonly streamUrl?: string;
+}
+
 export const browserPlatform = (
   page: Window & typeof globalThis,
-  spawn: () => Worker,
-  memory: TabMemory | null,
+  { origin, spawn, memory, streamUrl }: BrowserSetup,
 ): TabPlatform => ({
-  origin: "",
+  origin,
   fetch: page.fetch.bind(page),
-  openStream: createOpenStream(browserStreams(page)),
-  openSocket: (path) => new page.WebSocket(page.location.origin.replace(/^http/, "ws") + path),
+  openStream: createOpenStream(browserStreams(page, streamUrl, origin)),
+  openSocket: (path) => new page.WebSocket((origin || page.location.origin).replace(/^http/, "ws") + path),
   serverLacksRelay: page.document.documentElement.dataset.relay === "none",
   rtc: page.RTCPeerConnection === undefined ? null : page,
   subtle: page.crypto?.subtle,

@@ -4,7 +4,7 @@ import type { RoomView, SignalingEvent } from "@/lib/network/signaling/signaling
 import { memberOf } from "@/lib/network/signaling/testing/samples";
 import type { PublicKey } from "@/lib/protocol/chain/ids";
 import { PRESETS } from "@/lib/protocol/chain/params";
-import { userErrorOf } from "@/lib/trace/selectors/userError";
+import { userErrorOf } from "@/lib/trace/texts/userError";
 import { onSignaling, type RoomSide, showStartRefusal } from "./roomEvents";
 import { initialState } from "./state";
 import { createTabStore } from "./store";

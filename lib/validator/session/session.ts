@@ -3,13 +3,12 @@
  * store. Blocks and votes are handled in the worker alone.
  */
 
+import type { StoreApi } from "zustand/vanilla";
 import { toHex } from "@/lib/base/bytes";
 import { createListeners } from "@/lib/base/listeners";
 import type { Result } from "@/lib/base/result";
 import { NodeError } from "@/lib/client/nodeError";
 import { rememberedSeat, rememberSeat } from "@/lib/client/seatMemory";
-import type { PageMessages } from "@/lib/network/links/pageMessages";
-import type { SharedViews } from "@/lib/network/links/sharedViews";
 import type { SignatureHex } from "@/lib/network/signaling/fields";
 import { sayMistake } from "@/lib/network/signaling/isolate";
 import type { Offer } from "@/lib/network/signaling/offer";
@@ -17,14 +16,13 @@ import type { Problem, ProblemCode } from "@/lib/network/signaling/problem";
 import type { SignalingEvent } from "@/lib/network/signaling/signalingEvents";
 import type { NetworkId, PublicKey } from "@/lib/protocol/chain/ids";
 import { afterLeaving } from "@/lib/trace/phase";
-import type { UserError } from "@/lib/trace/selectors/userError";
-import { userErrorOf, userErrorOfProblem } from "@/lib/trace/selectors/userError";
+import type { UserError } from "@/lib/trace/texts/userError";
+import { userErrorOf, userErrorOfProblem } from "@/lib/trace/texts/userError";
 import type { TraceEvent } from "@/lib/trace/trace";
 import type { EnvelopeReader } from "@/lib/validator/port/envelopes";
 import type { TableLink } from "@/lib/validator/port/execution";
 import type { StoreRequest } from "@/lib/validator/port/port";
 import { type ActiveSession, openActiveSession, type SessionOptions } from "./activeSession";
-import type { TabLinks } from "./links";
 import type { NodeClient, Report } from "./node";
 import type { TabPlatform } from "./platform";
 import { onMesh, onSignaling, showStartRefusal } from "./roomEvents";
@@ -40,12 +38,6 @@ export interface Session {
   readonly store: TabStore;
   /** @throws NodeError `not-started` until the tab has joined, `left` after it has left */
   node(): NodeClient;
-  /** What people at this table display; null until the tab has joined and after it has left. Absent without others. */
-  readonly sharedViews?: () => SharedViews | null;
-  /** Asks other pages to show what has arrived there, and answers them (lib/page/state/history/looks.ts). As `sights`. */
-  readonly looks?: () => PageMessages | null;
-  /** Exchanges the heads of Ethereum chains with other pages (extras/ethereum/page/peerRoots.ts). As `sights`. */
-  readonly roots?: () => PageMessages | null;
   /** Replaces the real cryptography of sealed transactions. Only a sandbox has it, because its keys are symbolic. */
   readonly envelopes?: EnvelopeReader;
   /** See `tableLinkOf`. */
@@ -62,8 +54,9 @@ export interface Session {
   /**
    * Starts the table with the seats taken so far.
    * @param starter the secret of whoever created the room, if this tab has it
+   * @returns the server's refusal, if there is one
    */
-  begin(starter: string | null): Promise<void>;
+  begin(starter: string | null): Promise<Problem | undefined>;
   /** Admits a joiner to a table by invitation. Resolves to undefined before the tab has joined. Absent without a server. */
   readonly admit?: (starter: string, seatKey: PublicKey) => Promise<Result<void, Problem> | undefined>;
   /** Signs the offer of the table with that room code. As `admit`. */
@@ -77,9 +70,16 @@ export interface Session {
   rejoin(): Promise<void>;
 }
 
-export function createSession(options: SessionOptions): Session {
+export type SessionWith<Fields> = Omit<Session, "store"> & { readonly store: StoreApi<TabState & Fields> };
+
+/** @param fields further state that the caller keeps in the store. Joining again leaves it as it is. */
+export function createSession<Fields extends object>(
+  options: SessionOptions,
+  fields = {} as Fields,
+): SessionWith<Fields> {
   const { platform, roomCode, name, networkId, checkpoint = null } = options;
-  const store = trackSteps(createTabStore({ ...initialState(roomCode, name, networkId), checkpoint }), platform.nowMs);
+  const whole = createTabStore({ ...fields, ...initialState(roomCode, name, networkId), checkpoint });
+  const store = trackSteps(whole, platform.nowMs);
   const drawn = createListeners<readonly TraceEvent[]>(sayMistake);
   const watchers = createWatchers((types) => active?.node.post({ type: "watch", types }));
   const executor = createTableLink(() => active?.node);
@@ -120,9 +120,8 @@ export function createSession(options: SessionOptions): Session {
   platform.onPageHide(() => active?.signaling.leave());
 
   return {
-    store,
+    store: whole,
     node: () => active?.node ?? absent(store.getState().left),
-    ...betweenPages(() => active?.links),
     tableLink: executor.link,
     onEvents: drawn.add,
     onEvent: watchers.on,
@@ -146,16 +145,18 @@ export function createSession(options: SessionOptions): Session {
     },
     async rejoin() {
       if (active !== null) return;
-      const { networkId: known, name: called, practice, returning } = store.getState();
-      store.setState({ ...initialState(roomCode, called, known), practice, returning });
+      const { networkId: known, name: called } = store.getState();
+      store.setState(initialState(roomCode, called, known));
       await open(storeRequestOf(options));
     },
   };
 }
 
-async function begin(active: ActiveSession | null, starter: string | null): Promise<void> {
+async function begin(active: ActiveSession | null, starter: string | null): Promise<Problem | undefined> {
   const begun = await active?.signaling.start(starter);
-  if (active !== null && begun?.ok === false) showStartRefusal(active.store, userErrorOfProblem(begun.error));
+  if (active === null || begun?.ok !== false) return undefined;
+  showStartRefusal(active.store, userErrorOfProblem(begun.error));
+  return begun.error;
 }
 
 /** Without effect before the tab has joined and after it has left. */
@@ -163,12 +164,6 @@ const commandsTo = (node: () => NodeClient | undefined): Pick<Session, "pause" |
   pause: () => node()?.post({ type: "pause" }),
   resume: () => node()?.post({ type: "resume" }),
   exitIdle: () => node()?.post({ type: "rouse" }),
-});
-
-const betweenPages = (links: () => TabLinks | undefined): Pick<Session, "sharedViews" | "looks" | "roots"> => ({
-  sharedViews: () => links()?.sharedViews ?? null,
-  looks: () => links()?.looks ?? null,
-  roots: () => links()?.roots ?? null,
 });
 
 /** Tells the worker whether the page is visible, at every change; the returned function tells a new worker. */
@@ -193,6 +188,7 @@ function absent(hasLeft: boolean): never {
 function storeRequestOf(options: SessionOptions): StoreRequest {
   const { keyStart } = options;
   const otherwise = usualStoreRequestOf(options);
+  if (options.isOnePerBrowser && !options.watch) return { type: "only", request: otherwise };
   return keyStart === undefined || otherwise.type === "return" ? otherwise : { type: "prefer", keyStart, otherwise };
 }
 

@@ -1,5 +1,5 @@
 /**
- * The state of one tab: its room as signaling reports it, its validator as the worker reports it, and its own settings.
+ * The state of one tab: its room as signaling reports it, and its validator as the worker reports it.
  */
 
 import type { RelayUse } from "@/lib/network/links/ports";
@@ -11,7 +11,7 @@ import type { BlockId, NetworkId, PublicKey, Seat } from "@/lib/protocol/chain/i
 import type { Params } from "@/lib/protocol/chain/params";
 import type { SignedGenesis } from "@/lib/protocol/chain/signedGenesis";
 import { emptyView } from "@/lib/trace/reduce";
-import type { UserError } from "@/lib/trace/selectors/userError";
+import type { UserError } from "@/lib/trace/texts/userError";
 import type { ObserverReason } from "@/lib/trace/trace";
 import type { View } from "@/lib/trace/view";
 
@@ -34,11 +34,6 @@ export interface TabState {
   readonly freed: Freed | null;
   /** Milliseconds by which this clock was ahead of the server's at the last joining, at least; null before. */
   readonly clockOffMs: number | null;
-  /** True if this page was loaded because the browser had discarded its tab. */
-  readonly wasDiscarded: boolean;
-  /** The start of the signing key that the address named, if this browser does not have that key. */
-  readonly missingKeyStart?: string;
-  readonly closed: readonly ClosedSeat[];
   readonly networkId: NetworkId | null;
   /** The checkpoint in the link that opened the session (P34). */
   readonly checkpoint: Checkpoint | null;
@@ -56,24 +51,6 @@ export interface TabState {
   readonly refusalCount: number;
   readonly view: View;
   readonly left: boolean;
-  /** Practice validators that run in this page. */
-  readonly practice: number;
-  /** Those of them that have returned with the page, and have not joined the room yet. */
-  readonly returning: number;
-  /** True while the server may still list a validator whose tab has closed without a goodbye. */
-  readonly hasFreshLoss: boolean;
-  /** True for a while after the server responds again, because the other tabs have yet to notice that. */
-  readonly isServerJustBack: boolean;
-  /** A validator's offer of a new table, with the validator's name and the table's room code. */
-  readonly offer: { readonly by: string; readonly code: string; readonly issuedAtMs: number } | null;
-}
-
-/** A validator whose keys are in this browser, and whose tab is closed. */
-export interface ClosedSeat {
-  readonly seat: number;
-  readonly signingKey: PublicKey;
-  /** The query of the address that reopens its tab. Practice validators share the query of their page. */
-  readonly query: string;
 }
 
 export interface Freed {
@@ -117,8 +94,6 @@ export const initialState = (roomCode: string, name: string, networkId: NetworkI
   linkage: null,
   freed: null,
   clockOffMs: null,
-  wasDiscarded: false,
-  closed: [],
   networkId,
   checkpoint: null,
   record: null,
@@ -129,11 +104,6 @@ export const initialState = (roomCode: string, name: string, networkId: NetworkI
   refusalCount: 0,
   view: emptyView(null, null, { height: 0, id: "" as BlockId }),
   left: false,
-  practice: 0,
-  returning: 0,
-  hasFreshLoss: false,
-  isServerJustBack: false,
-  offer: null,
 });
 
 /** The table's present parameters (P40), as far as the tab knows them. */

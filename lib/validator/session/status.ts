@@ -1,8 +1,8 @@
 /** `roundtable.status()`: a summary of a tab's state. `npm run docs` copies the docstrings into docs/reference/window-roundtable.md. */
 import type { BlockId, Height, NetworkId, Seat } from "@/lib/protocol/chain/ids";
 import { currentRound, type Phase, phaseOf } from "@/lib/trace/phase";
-import type { UserError } from "@/lib/trace/selectors/userError";
-import { isPassing } from "@/lib/trace/selectors/userError";
+import type { UserError } from "@/lib/trace/texts/userError";
+import { isPassing } from "@/lib/trace/texts/userError";
 import type { Mode, ObserverReason } from "@/lib/trace/trace";
 import type { TabState } from "./state";
 
@@ -78,7 +78,7 @@ export function statusOf(state: TabState): Status {
 }
 
 /** An observer counts as joining until it follows the chain and can answer requests. A lobby has no chain to follow. */
-function isJoining({ self, room, record, trouble, view }: TabState): boolean {
+export function isJoining({ self, room, record, trouble, view }: TabState): boolean {
   if (self === null) return true;
   const hasBegun = room === null || room.networks.length > 0;
   // A tab that was refused, for instance a seat, keeps that error while it joins again.

@@ -1,7 +1,7 @@
 /** Shows the worker's warnings about its storage. Joining a room and starting a table do not clear them. */
 
-import type { UserError } from "@/lib/trace/selectors/userError";
-import { userErrorOf } from "@/lib/trace/selectors/userError";
+import type { UserError } from "@/lib/trace/texts/userError";
+import { userErrorOf } from "@/lib/trace/texts/userError";
 import type { StorageWarning } from "@/lib/validator/port/port";
 import type { TabStore } from "./store";
 

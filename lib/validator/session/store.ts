@@ -10,7 +10,7 @@ import type { TabState } from "./state";
 
 export type TabStore = StoreApi<TabState>;
 
-export const createTabStore = (initial: TabState): TabStore => createStore<TabState>(() => initial);
+export const createTabStore = <State extends TabState>(initial: State): StoreApi<State> => createStore(() => initial);
 
 export interface BatchSink {
   take(batch: Extract<FromNode, { type: "batch" }>): void;

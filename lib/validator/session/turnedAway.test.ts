@@ -2,7 +2,7 @@ import { describe, expect, test } from "vitest";
 import { type ProblemCode, problemOf, refuse } from "@/lib/network/signaling/problem";
 import type { ProblemSubject, SignalingEvent } from "@/lib/network/signaling/signalingEvents";
 import type { PublicKey } from "@/lib/protocol/chain/ids";
-import { userErrorOf } from "@/lib/trace/selectors/userError";
+import { userErrorOf } from "@/lib/trace/texts/userError";
 import { isTurnedAway, mustWatch } from "./session";
 import { initialState, type TabState } from "./state";
 

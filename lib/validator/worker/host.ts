@@ -25,6 +25,7 @@ import { type Batches, createBatches } from "./batches";
 import { waitBeforeSigningMs } from "./founding";
 import { type Defer, gather } from "./gather";
 import { type IdentityPlatform, type Opened, openIdentity, publicKeysOf } from "./identity";
+import type { Instruments } from "./instruments";
 import type { LateCurve } from "./lateCurve";
 import { createLinks, type Links, type OpenMesh } from "./links";
 import { createLobby, type Introducer, type Lobby } from "./lobby";
@@ -37,6 +38,7 @@ export interface Platform extends Omit<IdentityPlatform, "warn" | "pause"> {
   readonly post: (message: FromNode) => void;
   readonly defer: Defer;
   readonly openMesh: (port: Port) => OpenMesh;
+  readonly instruments?: Instruments | undefined;
   /** Default: WebCrypto. */
   readonly verifier?: Verifier;
   /** Default: noble. */
@@ -111,7 +113,8 @@ export async function createHost(
       // An archive reads every block from this store, and may be any number of blocks behind.
       keep: open.inOrder ? undefined : open.keep,
       submitter: open.submitter,
-      isRecorded: !platform.isHeadless,
+      createInjector: platform.instruments?.createFaultInjector,
+      createRecorder: platform.isHeadless ? undefined : platform.instruments?.createRecorder,
       mayLie: platform.isDevnet ?? false,
       delay: platform.delay,
       earlierFaults: platform.earlierFaults,
@@ -221,7 +224,8 @@ async function reply(host: Host, { id, question }: Asked): Promise<void> {
   const { supervisor, tracer, respond } = host;
   const { running, injector } = supervisor;
   try {
-    respond({ id, response: await respondTo(question, running && { runner: running.runner, tracer, injector }) });
+    const own = { tracer, injector, keys: host.opened.keys, writeRecording: host.platform.instruments?.writeRecording };
+    respond({ id, response: await respondTo(question, running && { ...own, runner: running.runner }) });
   } catch (error) {
     // A store that a restart has closed fails like one that is lost. The next run responds, if the restart succeeds.
     if (!running?.isStoreClosed || !(error instanceof StorageError)) throw error;

@@ -96,6 +96,8 @@ async function openChosen(storeRequest: StoreRequest, opening: Opening): Promise
       if (release === null) return watchMeanwhile(name, opening);
       return openOwn(storeRequest.signingKey, release, opening);
     }
+    case "only":
+      return openOnly(storeRequest.request, opening);
     case "prefer":
       return (await openPreferred(storeRequest.keyStart, opening)) ?? openChosen(storeRequest.otherwise, opening);
     case "join":
@@ -112,6 +114,23 @@ async function openChosen(storeRequest: StoreRequest, opening: Opening): Promise
     case "watch":
       return watch(storeRequest.why, opening);
   }
+}
+
+async function openOnly(request: StoreRequest, opening: Opening): Promise<Opened> {
+  const lock = `roundtable/only/${opening.roomCode}`;
+  const release = await opening.seats.hold(lock, LOCK_WAIT_MS);
+  if (release === null) return watchMeanwhile(lock, opening);
+  const opened = await openChosen(request, opening).catch((error) => {
+    release();
+    throw error;
+  });
+  return {
+    ...opened,
+    release() {
+      opened.release();
+      release();
+    },
+  };
 }
 
 async function openOwn(signingKey: PublicKey, release: () => void, opening: Opening): Promise<Opened> {

@@ -5,7 +5,6 @@
 import { hashWith } from "@/lib/protocol/crypto/hash";
 import { compileCurve, type WasmCurve } from "@/lib/protocol/crypto/wasm/bindings";
 
-const MODULE = new URL("../../protocol/crypto/wasm/module.json", import.meta.url);
 /** Joining takes less time. A tab that still has no block is in a lobby, and its server may be gone later. */
 const AT_LATEST_MS = 5_000;
 /** One request a minute is no load on a server that is recovering. */
@@ -17,13 +16,18 @@ export interface LateCurve {
   load?(): void;
 }
 
-export function createLateCurve(origin: string): LateCurve {
+/** @throws if the download fails */
+export async function fetchCurve(url: string): Promise<WasmCurve | undefined> {
+  const response = await fetch(url);
+  return compileCurve(((await response.json()) as { readonly base64: string }).base64);
+}
+
+export function createLateCurve(url: string): LateCurve {
   let curve: WasmCurve | undefined;
   let hasStarted = false;
   async function download(): Promise<void> {
     try {
-      const response = await fetch(new URL(MODULE.href, origin));
-      curve = await compileCurve(((await response.json()) as { readonly base64: string }).base64);
+      curve = await fetchCurve(url);
       if (curve !== undefined) hashWith(curve.sha256);
     } catch {
       setTimeout(download, RETRY_MS);

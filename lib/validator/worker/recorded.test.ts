@@ -1,4 +1,5 @@
 /** A whole worker alone at its table: deciding its exported recording again gives the same, whatever happened to it. */
+
 import { afterEach, assert, expect, test } from "vitest";
 import { toHex } from "@/lib/base/bytes";
 import { CHANGING_SET_VERSION, type Genesis } from "@/lib/protocol/chain/genesis";
@@ -10,6 +11,7 @@ import { realClock } from "@/lib/validator/runtime/testing/testNetwork";
 import { createMemoryStore } from "@/lib/validator/storage/memory";
 import { emptyTables, type MemoryTables } from "@/lib/validator/storage/tables";
 import { createHost } from "./host";
+import { INSTRUMENTS } from "./instruments";
 import type { Seats } from "./seats";
 
 const ROOM = "R00MC0DE";
@@ -97,6 +99,7 @@ async function openSeat(seats = seatsInMemory()): Promise<Seated> {
     },
     {
       seats,
+      instruments: INSTRUMENTS,
       subtle: undefined,
       nowMs: Date.now,
       clock: realClock,

@@ -5,6 +5,7 @@ import { isEnvelope } from "@/lib/protocol/chain/envelopeTags";
 import { roundInEra } from "@/lib/protocol/chain/era";
 import { seatOf } from "@/lib/protocol/chain/genesis";
 import type { BlockId, Seat, TxId } from "@/lib/protocol/chain/ids";
+import { moveBytes, type UnsignedMove } from "@/lib/protocol/chain/move";
 import { windowStart } from "@/lib/protocol/chain/params";
 import { isOwn, poolBytes, pooledTx, poolSize } from "@/lib/protocol/mempool/pool";
 import { wireOf } from "@/lib/protocol/wire/codec";
@@ -23,7 +24,6 @@ import { withUnstored } from "@/lib/validator/machine/state/unstored";
 import { whyNotPruning } from "@/lib/validator/machine/sync/prune";
 import type { Duties } from "@/lib/validator/port/port";
 import { EVENTS_PER_RESPONSE_MAX, type NodeResponse, type Question } from "@/lib/validator/port/port";
-import { writeRecording } from "@/lib/validator/recording/replay";
 import type { Tracer } from "@/lib/validator/recording/tracer";
 import { contentOf } from "@/lib/validator/runtime/content";
 import { keptStart } from "@/lib/validator/runtime/keptStart";
@@ -32,12 +32,16 @@ import { receiptOf } from "@/lib/validator/runtime/receipt";
 import type { Runner } from "@/lib/validator/runtime/runner";
 import { isUnreadable } from "@/lib/validator/storage/readable";
 import type { Store } from "@/lib/validator/storage/store";
+import type { Opened } from "./identity";
+import type { Instruments } from "./instruments";
 import { takeRequest } from "./requests";
 
 export interface Responder {
   readonly runner: Runner;
   readonly tracer: Pick<Tracer, "events" | "base" | "view">;
-  readonly injector: Pick<FaultInjector, "inject" | "heal">;
+  readonly injector: Pick<FaultInjector, "inject" | "heal"> | undefined;
+  readonly writeRecording?: Instruments["writeRecording"] | undefined;
+  readonly keys?: Opened["keys"];
 }
 
 const error = (code: string, detail: string): NodeResponse => ({ type: "error", code, detail });
@@ -107,6 +111,8 @@ async function respondFrom(question: Question, responder: Responder): Promise<No
     }
     case "submitAll":
       return { type: "submitAll", results: await runner.submitAll(question.txs, question) };
+    case "signMove":
+      return signMove(responder, question.move);
     case "withdraw":
       runner.withdraw(question.request);
       return { type: "withdraw" };
@@ -156,7 +162,7 @@ async function respondFrom(question: Question, responder: Responder): Promise<No
       };
     case "recording": {
       const recording = runner.recorder?.recording() ?? null;
-      const lines = recording === null ? [] : [...writeRecording(recording)];
+      const lines = recording === null ? [] : [...(responder.writeRecording?.(recording) ?? [])];
       return { type: "recording", lines, until: tracer.view.seq };
     }
     case "bytes": {
@@ -170,21 +176,34 @@ async function respondFrom(question: Question, responder: Responder): Promise<No
     case "request":
     case "retract":
       return takeRequest(runner, question);
-    case "inject": {
-      runner.exitIdle(); // So that the fault has an effect at once.
-      const injected = injector.inject(question.fault, question.forMs);
-      return injected.ok
-        ? { type: "inject", active: injected.value }
-        : error(injected.error.code, injected.error.detail);
-    }
+    case "inject":
+      return inject(responder, question);
     case "heal": {
-      const healed = injector.heal(question.fault);
+      const healed = injector?.heal(question.fault) ?? 0;
       runner.wake(); // So that the healed seat takes part at once.
       return { type: "heal", healed };
     }
     default:
       return unreachable(question);
   }
+}
+
+function inject(
+  { runner, injector }: Responder,
+  { fault, forMs }: Extract<Question, { type: "inject" }>,
+): NodeResponse {
+  if (injector === undefined) return error("not-practice", "got a fault for an app's validator, which has none");
+  runner.exitIdle(); // So that the fault has an effect at once.
+  const injected = injector.inject(fault, forMs);
+  return injected.ok ? { type: "inject", active: injected.value } : error(injected.error.code, injected.error.detail);
+}
+
+/** The worker builds the signed bytes itself, so that the page cannot have a vote signed. */
+async function signMove({ runner: { node }, keys }: Responder, move: UnsignedMove): Promise<NodeResponse> {
+  if (!keys || node.signingKey === null || seatOf(node.table, node.signingKey) === null)
+    return error("no-seat", "this tab has no seat, so it cannot send a move");
+  const signature = await keys.signing.sign(moveBytes(node.table.networkId, move));
+  return { type: "signMove", move: { ...move, author: node.signingKey, signature } };
 }
 
 /** An unknown transaction may be in a pruned block. This is no error, because clients poll for those that have not arrived yet. */

@@ -14,7 +14,6 @@ import { KEEP_EVERYTHING, KEEP_WINDOW, type Retention } from "@/lib/validator/ma
 import { hasRecoverableSeat } from "@/lib/validator/machine/state/sets";
 import type { NodeState } from "@/lib/validator/machine/state/state";
 import type { Keep, ToExecutor } from "@/lib/validator/port/port";
-import { createRecorder } from "@/lib/validator/recording/recorder";
 import type { Tracer } from "@/lib/validator/recording/tracer";
 import type { Watch } from "@/lib/validator/recording/watch";
 import { createExecutorPort } from "@/lib/validator/runtime/executorPort";
@@ -28,6 +27,7 @@ import type { BootImage, Store } from "@/lib/validator/storage/store";
 import { StorageError } from "@/lib/validator/storage/store";
 import { watchDisk } from "./disk";
 import type { Opened } from "./identity";
+import type { Instruments } from "./instruments";
 
 export interface StartDeps {
   readonly table: ChainConfig;
@@ -48,10 +48,9 @@ export interface StartDeps {
   readonly link: Link;
   readonly toExecutor: (report: ToExecutor) => void;
   readonly tracer: Tracer;
-  /** Whether inputs are recorded for a replay. Default: true. */
-  readonly isRecorded?: boolean;
+  readonly createRecorder: Instruments["createRecorder"] | undefined;
   readonly onStop: (stop: Stop) => void;
-  readonly injector: FaultInjector;
+  readonly injector: FaultInjector | undefined;
   /** Its key may sign twice. */
   readonly practice: boolean;
   readonly isOfKeyFile: boolean;
@@ -108,7 +107,7 @@ export async function startValidator(deps: StartDeps): Promise<Runner> {
   const { node, effects } = bootNode({ ...about, checkpoint, inOrder, retention, restarted }, clock.now());
   assert(node.core.seat !== null || keys === null || isChanging(table), "who has a seat's keys has the seat");
   tracer.follow(node);
-  const interference = injector.of(targetOf(node, deps.practice ? keys : null));
+  const interference = injector?.of(targetOf(node, deps.practice ? keys : null));
   const stopped = (stop: Stop): void => {
     stopWatching();
     onStop(stop);
@@ -122,10 +121,10 @@ export async function startValidator(deps: StartDeps): Promise<Runner> {
     clock,
     link,
     watch: watchSeat(deps, node),
-    ...(deps.isRecorded !== false && { recorder: createRecorder(tracer.seq, tracer.isRacing) }),
+    ...(deps.createRecorder && { recorder: deps.createRecorder(tracer.seq, tracer.isRacing) }),
     ...(table.params.evm && { executor: createExecutorPort(node, clock, deps.toExecutor) }),
     onStop: stopped,
-    interference,
+    ...(interference && { interference }),
   });
   let { wasFull } = deps;
   const onDisk = (full: boolean, isShort: boolean): void => {

@@ -13,7 +13,7 @@ import type { SignedGenesis } from "@/lib/protocol/chain/signedGenesis";
 import type { SubmitterProof } from "@/lib/protocol/chain/submitter";
 import type { ActiveFault, Delay } from "@/lib/trace/fault";
 import type { Mode, TraceFact } from "@/lib/trace/trace";
-import { createFaultInjector, type FaultInjector } from "@/lib/validator/faults/faultInjector";
+import type { FaultInjector } from "@/lib/validator/faults/faultInjector";
 import { foundingSet, presentTable } from "@/lib/validator/machine/boot";
 import type { ExecutionProgress } from "@/lib/validator/port/execution";
 import type { FromNode, Keep } from "@/lib/validator/port/port";
@@ -25,6 +25,7 @@ import type { Clock } from "@/lib/validator/runtime/timers";
 import type { Stop } from "@/lib/validator/runtime/validatorRuntime";
 import { StorageError } from "@/lib/validator/storage/store";
 import { hadSeat, type Opened, publicKeysOf } from "./identity";
+import type { Instruments } from "./instruments";
 import type { Links } from "./links";
 import { startValidator } from "./start";
 
@@ -37,8 +38,8 @@ export interface SupervisorDeps {
   readonly inOrder: boolean;
   readonly keep?: Keep | undefined;
   readonly submitter?: SubmitterProof | undefined;
-  /** Whether inputs are recorded for a replay. Default: true. */
-  readonly isRecorded?: boolean;
+  readonly createInjector: Instruments["createFaultInjector"] | undefined;
+  readonly createRecorder: Instruments["createRecorder"] | undefined;
   /** The validator accepts lies although its key is no practice key. */
   readonly mayLie?: boolean;
   readonly delay?: Delay | undefined;
@@ -61,7 +62,7 @@ interface Run {
 
 export interface Supervisor {
   readonly deps: SupervisorDeps;
-  readonly injector: FaultInjector;
+  readonly injector: FaultInjector | undefined;
   /** The table is known and the validator runs, or has run. */
   running: Run | null;
   /** Starts happen one at a time: two runtimes at once would be two signers of one seat. */
@@ -87,7 +88,7 @@ const POLLS_MAX = 10;
 export function createSupervisor(deps: SupervisorDeps): Supervisor {
   const supervisor: Supervisor = {
     deps,
-    injector: createFaultInjector({
+    injector: deps.createInjector?.({
       clock: deps.clock,
       unit: Math.random,
       delay: deps.delay,
@@ -126,7 +127,7 @@ export const restart = (supervisor: Supervisor): Promise<void> => supervisor.inT
 export async function close(supervisor: Supervisor): Promise<void> {
   supervisor.isClosed = true;
   supervisor.stopWaiting?.();
-  supervisor.injector.close();
+  supervisor.injector?.close();
   supervisor.running?.runner.stop();
   await supervisor.inTurn(async () => undefined);
   supervisor.running?.runner.stop();
@@ -216,7 +217,7 @@ async function run(
     checkpoint: supervisor.deps.checkpoint,
     inOrder: supervisor.deps.inOrder,
     alwaysSkips: supervisor.deps.alwaysSkips ?? false,
-    isRecorded: supervisor.deps.isRecorded ?? true,
+    createRecorder: supervisor.deps.createRecorder,
     keep: supervisor.deps.keep,
     submitter: supervisor.deps.submitter ?? null,
     onReplaced: () => void opened.retire?.(),

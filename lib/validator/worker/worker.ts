@@ -1,23 +1,7 @@
-/** The entry of the validator's Web Worker: passes the browser's APIs to serve.ts. */
-import type { FromNode, ToNode } from "@/lib/validator/port/port";
-import { browserSeats } from "./browserSeats";
-import { createDefer } from "./gather";
-import { createLateCurve } from "./lateCurve";
-import { serveHost } from "./serve";
+/** The entry of the dashboard's Web Worker. */
+import { serveInBrowser } from "./inBrowser";
+import { INSTRUMENTS } from "./instruments";
 
-declare const self: DedicatedWorkerGlobalScope;
+const CURVE = new URL("../../protocol/crypto/wasm/module.json", import.meta.url);
 
-// Undefined on plain http: @noble/curves is used instead, with the same validity rule.
-const subtle: SubtleCrypto | undefined = globalThis.crypto?.subtle;
-
-const seats = browserSeats(navigator.locks, subtle);
-const served = serveHost({
-  defer: createDefer(new MessageChannel()),
-  seats,
-  subtle,
-  curve: createLateCurve(self.location.origin),
-  post: (message: FromNode) => self.postMessage(message),
-});
-
-self.onmessage = ({ data }: MessageEvent<ToNode>) => served.receive(data);
-self.addEventListener("unhandledrejection", ({ reason }) => served.fail(reason));
+serveInBrowser(new URL(CURVE.href, self.location.origin).href, INSTRUMENTS);

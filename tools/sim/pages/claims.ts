@@ -11,13 +11,13 @@ import { keyAt, seatAt, sizeAt } from "@/extras/simulator/oracle/setBooks";
 import type { World } from "@/extras/simulator/world/world";
 import { votingOf } from "@/lib/page/selectors/quorum";
 import { type Column, gridColumns } from "@/lib/page/selectors/roundsGrid";
+import type { PageState } from "@/lib/page/state/pageSession";
 import { failureOf } from "@/lib/trace/selectors/failure";
 import { asOf } from "@/lib/trace/selectors/pastSeats";
 import { seatSummaries } from "@/lib/trace/selectors/seatSummary";
 import { shownRound } from "@/lib/trace/selectors/shownRound";
 import type { TraceEvent } from "@/lib/trace/trace";
 import type { View } from "@/lib/trace/view";
-import type { TabState } from "@/lib/validator/session/state";
 import type { Heard } from "./heard";
 import { falsePresent, type Witness } from "./present";
 import { type Claims, hasCast, hasVotedAt, isFaulty, keyOf, leadersOf, shownKey, type VoteKind } from "./truth";
@@ -33,7 +33,7 @@ export interface Excerpt {
 
 export function* falseClaims(
   world: World,
-  state: TabState,
+  state: PageState,
   page: Witness & { readonly recent: readonly Excerpt[] },
 ): Claims {
   const { view } = state;
@@ -146,7 +146,7 @@ function* standing(world: World, view: View, row: GridRow, heard: Heard): Claims
       return yield [4, "a validator voted after it is said to have stopped", `key ${key}: ${since}, not ${height}`];
 }
 
-function* ring(world: World, state: TabState, columns: readonly Column[], lingers: boolean): Claims {
+function* ring(world: World, state: PageState, columns: readonly Column[], lingers: boolean): Claims {
   const { view } = state;
   const shown = shownRound(view, lingers);
   if (shown === undefined) return;
@@ -174,7 +174,7 @@ function* ring(world: World, state: TabState, columns: readonly Column[], linger
   }
 }
 
-function* voters(state: TabState, rows: readonly GridRow[]): Claims {
+function* voters(state: PageState, rows: readonly GridRow[]): Claims {
   const { seats, need } = votingOf(state);
   const following = rows.filter(({ isFollowing }) => isFollowing).length;
   if (following !== seats.length) yield [5, "the bar and the grid count different voters", `${seats}; ${following}`];

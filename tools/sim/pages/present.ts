@@ -15,6 +15,7 @@ import { describeLack, rowTop } from "@/lib/page/selectors/blockRow";
 import { failureStory } from "@/lib/page/selectors/failureStory";
 import { describeVoting, quorumOf, votingOf, votingShare } from "@/lib/page/selectors/quorum";
 import { gridColumns } from "@/lib/page/selectors/roundsGrid";
+import type { PageState } from "@/lib/page/state/pageSession";
 import { isAtStandstill, isCatchingUp, phaseOf } from "@/lib/trace/phase";
 import { describeCaughtUp, isOnItsWay, newestBlocks } from "@/lib/trace/selectors/catchUp";
 import { announcement, explain, headline, plain } from "@/lib/trace/selectors/explain";
@@ -22,7 +23,6 @@ import { seatName } from "@/lib/trace/selectors/rounds";
 import { describeSeat, seatSummaries } from "@/lib/trace/selectors/seatSummary";
 import { shownRound } from "@/lib/trace/selectors/shownRound";
 import type { View } from "@/lib/trace/view";
-import type { TabState } from "@/lib/validator/session/state";
 import type { Heard } from "./heard";
 import { isBehind, isOutOfTouch, isStuck, LAG_MIN, type Lag } from "./lag";
 import { type Claims, isFaulty, shownKey } from "./truth";
@@ -35,7 +35,7 @@ export interface Witness {
   readonly checked: View;
 }
 
-export function* falsePresent(world: World, state: TabState, page: Witness): Claims {
+export function* falsePresent(world: World, state: PageState, page: Witness): Claims {
   const { view } = state;
   const { host, lag } = page;
   const behind = !isAtStandstill(view) && isBehind(world, host, lag, view);
@@ -58,7 +58,7 @@ export function* falsePresent(world: World, state: TabState, page: Witness): Cla
 }
 
 /** The parts of the page that describe a round as the current one. */
-function narration(state: TabState, before: View): readonly string[] {
+function narration(state: PageState, before: View): readonly string[] {
   const { view } = state;
   const rounds = [shownRound(view, false), shownRound(view, true)];
   const parts = {
@@ -79,7 +79,7 @@ function narration(state: TabState, before: View): readonly string[] {
 const ABSENT = /offline|not voting|no link|since/;
 
 /** What a page with only old news must leave unsaid. It knows since when its own node is paused. */
-function verdicts(state: TabState, { isPaused }: Lag): readonly string[] {
+function verdicts(state: PageState, { isPaused }: Lag): readonly string[] {
   const { view } = state;
   const voting = votingOf(state);
   const health = healthOf(view, voting, rosterOf(view, state, null), new Set());
@@ -127,7 +127,7 @@ function* newest({ oracle }: World, view: View): Claims {
 const HEARD_WITHIN_MS = 60_000;
 
 /** Rule 9. */
-function* news(world: World, state: TabState, { heard, host }: Witness): Claims {
+function* news(world: World, state: PageState, { heard, host }: Witness): Claims {
   const { view } = state;
   const titles = seatNews(view, state, view.at).map(({ title }) => title);
   for (const seat of view.seats.keys()) {

@@ -9,6 +9,8 @@ import { instantOf } from "@/extras/simulator/world/clock";
 import { signerOf } from "@/extras/simulator/world/keys";
 import { count, type Host, isCorrect, type World } from "@/extras/simulator/world/world";
 import { memberOf } from "@/lib/network/signaling/testing/samples";
+import type { PageState } from "@/lib/page/state/pageSession";
+import { initialPageState } from "@/lib/page/state/testing/pageState";
 import { REASON } from "@/lib/protocol/chain/votes";
 import { presentUnknown } from "@/lib/trace/phase";
 import { BEFORE_ALL, reduce, reduceAll } from "@/lib/trace/reduce";
@@ -17,7 +19,6 @@ import { seatName } from "@/lib/trace/selectors/rounds";
 import { isHere, seatSummaries } from "@/lib/trace/selectors/seatSummary";
 import type { TraceEvent } from "@/lib/trace/trace";
 import type { View } from "@/lib/trace/view";
-import { initialState, type TabState } from "@/lib/validator/session/state";
 import { type Excerpt, falseClaims, falseLogs } from "./claims";
 import { asFrozen } from "./freeze";
 import { hear, nothingHeard } from "./heard";
@@ -112,11 +113,11 @@ function note({ nowMs }: World, { found }: Watch, { host }: Page, [rule, what, d
   if (!found.has(what)) found.set(what, [rule, what, `${detail}; host ${host.index} at ${nowMs} ms`]);
 }
 
-const TAB = { ...initialState("7QK4MZ2X", "Ada", null), online: true };
+const TAB = { ...initialPageState("7QK4MZ2X", "Ada", null), online: true };
 const MEMBER = { ...memberOf(0), issuedAtMs: 0 };
 
 /** Brings the page up to date. Its server lists the nodes that run. */
-export function stateOf(world: World, page: Page): TabState {
+export function stateOf(world: World, page: Page): PageState {
   const events = page.unread.splice(0).map((event) => withSlander(world, event));
   const drawn = events.filter(({ type }) => type !== "message");
   page.recent = [...page.recent.slice(-1), { table: page.view.table, events: drawn }];

@@ -8,6 +8,7 @@ import { rosterOf } from "@/components/validators/selectors/roster";
 import type { World } from "@/extras/simulator/world/world";
 import { failureStory } from "@/lib/page/selectors/failureStory";
 import type { Column } from "@/lib/page/selectors/roundsGrid";
+import type { PageState } from "@/lib/page/state/pageSession";
 import { phaseOf } from "@/lib/trace/phase";
 import { drawSentences, shownDraw } from "@/lib/trace/selectors/drawText";
 import { explain, explainOutcome, headline, type Part } from "@/lib/trace/selectors/explain";
@@ -15,7 +16,6 @@ import { asOf } from "@/lib/trace/selectors/pastSeats";
 import { describeMissingVote, seatName } from "@/lib/trace/selectors/rounds";
 import type { ShownRound } from "@/lib/trace/selectors/shownRound";
 import type { View } from "@/lib/trace/view";
-import type { TabState } from "@/lib/validator/session/state";
 import { type Claims, hasCast, hasVotedAt, isFaulty, leadersOf, shownKey } from "./truth";
 
 /** The sentences, the badge, the cards and the captions of the round on the ring. */
@@ -52,7 +52,7 @@ export function* describeFalse(world: World, now: View, shown: ShownRound): Clai
 }
 
 /** The list of validators, and what the page says of earlier rounds. */
-export function* falseRecords(world: World, state: TabState, column: Column | undefined): Claims {
+export function* falseRecords(world: World, state: PageState, column: Column | undefined): Claims {
   const { view } = state;
   for (const { seat, head } of rosterOf(view, state, null)) {
     const key = shownKey(view, seat);

@@ -1,8 +1,8 @@
 /** A validator's responses as the lines that `seats`, `amend` and `revive` print. */
 import { countOf } from "@/lib/base/format";
 import type { Seat } from "@/lib/protocol/chain/ids";
-import { namesOf, shortId } from "@/lib/trace/selectors/requestText";
-import { describeScope } from "@/lib/trace/selectors/seatChoices";
+import { namesOf, shortId } from "@/lib/trace/texts/requestText";
+import { describeScope } from "@/lib/trace/texts/seatChoices";
 import { heldUpLines } from "./heldUp";
 import type { SeatsState } from "./seats";
 

@@ -17,7 +17,7 @@ import { identityOf, inviteUrl } from "@/lib/page/state/joining/invite";
 import type { Height, PublicKey, Seat } from "@/lib/protocol/chain/ids";
 import type { Motion } from "@/lib/protocol/chain/standing";
 import { amendableValues } from "@/lib/trace/paramChanges";
-import { describeRequest, motionLines, revivalOutlook } from "@/lib/trace/selectors/requestText";
+import { describeRequest, motionLines, revivalOutlook } from "@/lib/trace/texts/requestText";
 import type { RequestView, StuckView } from "@/lib/trace/trace";
 import { planHandOver, planVouch, type SeatList, seatListOf, tableOf } from "@/lib/validator/session/seatsApi";
 import { paramsIn } from "@/lib/validator/session/state";

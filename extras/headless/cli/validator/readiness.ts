@@ -11,7 +11,7 @@ import type { PublicKey } from "@/lib/protocol/chain/ids";
 import { logLevel } from "@/lib/protocol/chain/logCapacity";
 import { BEFORE_ALL } from "@/lib/trace/reduce";
 import { isOnLostBranch, lostBranchText } from "@/lib/trace/selectors/lostBranch";
-import { describeStuck } from "@/lib/trace/selectors/requestText";
+import { describeStuck } from "@/lib/trace/texts/requestText";
 import type { Mode, ObserverReason, StuckView, TableView } from "@/lib/trace/trace";
 import type { View } from "@/lib/trace/view";
 import type { Duties } from "@/lib/validator/port/port";

@@ -1,12 +1,12 @@
 /** The whitepaper's three edge cases, which the Live view plays as scenarios of the lab. */
 
 import { quorumOf } from "@/lib/page/selectors/quorum";
+import type { PageState } from "@/lib/page/state/pageSession";
 import type { Tab } from "@/lib/page/state/tab";
 import { committerSilent } from "@/lib/scenarios/committerSilent";
 import type { Play } from "@/lib/scenarios/play";
 import { proposerSilent } from "@/lib/scenarios/proposerSilent";
 import { shortOfQuorum } from "@/lib/scenarios/shortOfQuorum";
-import type { TabState } from "@/lib/validator/session/state";
 import { resumeAll } from "./pauses";
 
 export const EDGE_CASES = [
@@ -19,7 +19,7 @@ export const isEdgeCase = (play: Play | null): play is Play =>
   EDGE_CASES.some(({ scenario }) => scenario === play?.scenario);
 
 /** Why no edge case can be played now, as a sentence; null if the table is ready. */
-export function edgeObstacle(state: TabState, isSandbox = false): string | null {
+export function edgeObstacle(state: PageState, isSandbox = false): string | null {
   const { view, left } = state;
   if (left) return "This tab has left the table.";
   if (view.table?.f === 0)

@@ -8,18 +8,16 @@ import { returnToLive } from "@/lib/page/state/liveActions";
 import type { RunSeat } from "@/lib/page/state/neighbours/neighbours";
 import type { Tab } from "@/lib/page/state/tab";
 import { useDisplayed, useLiveView, useTab } from "@/lib/page/state/useTab";
+import { inspect } from "@/lib/validator/session/inspection";
 
 export async function setPaused(tab: Tab, seat: number, isPaused: boolean): Promise<void> {
   const { faults, browser, session } = tab;
-  const node = browser
-    ?.seated()
-    .find((it) => it.seat === seat)
-    ?.session.node();
+  const own = browser?.seated().find((it) => it.seat === seat)?.session;
   returnToLive(tab);
   // P14: in idle mode, the first failed round would take a minute.
   if (isPaused && browser !== undefined) session.exitIdle();
-  node?.post({ type: isPaused ? "pause" : "resume" });
-  if (isPaused && node === undefined) await faults.inject({ type: "pause" }, seat);
+  if (own !== undefined) inspect(own).setPaused(isPaused);
+  else if (isPaused) await faults.inject({ type: "pause" }, seat);
   const injected = faults.list().filter((it) => it.seat === seat && it.fault.type === "pause");
   if (!isPaused) await Promise.all(injected.map((fault) => faults.heal(fault)));
 }

@@ -1,16 +1,14 @@
 /** Sealed transactions in the page: whether this tab can seal, and the calls that send and open an envelope. */
+
 import type { Result } from "@/lib/base/result";
 import type { Tab } from "@/lib/page/state/tab";
 import { type Accepted, submitted } from "@/lib/page/state/transactions/submissions";
 import { isAmendable } from "@/lib/protocol/chain/features";
 import { type Params, SEALED_SEATS_MIN } from "@/lib/protocol/chain/params";
 import type { Plain } from "@/lib/protocol/envelope/envelope";
-import type { UserError } from "@/lib/trace/selectors/userError";
+import type { UserError } from "@/lib/trace/texts/userError";
 import type { View } from "@/lib/trace/view";
-import { openingOf } from "@/lib/validator/session/envelopes";
-import { ownEnvelopesOf } from "@/lib/validator/session/ownEnvelopes";
-
-export { openingOf };
+import { sealedAt } from "@/lib/validator/session/inspection";
 
 /** Why this table takes no sealed transactions, or null if it takes them. */
 export function sealRefusal({ table }: View): string | null {
@@ -39,7 +37,9 @@ export function sendSealed(
   // An envelope needs no salt: each has its own random secret, so equal payloads are different transactions.
   const plain = { namespace, payload, salt: new Uint8Array(0) };
   return submitted(submissions, text, nowMs, () =>
-    ownEnvelopesOf(session).submit(plain, { onResealed: (id) => submissions.add(id, text, nowMs(), nowMs()) }),
+    sealedAt(session)
+      .own()
+      .submit(plain, { onResealed: (id) => submissions.add(id, text, nowMs(), nowMs()) }),
   );
 }
 

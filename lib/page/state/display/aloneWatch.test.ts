@@ -1,20 +1,21 @@
 import { expect, test } from "vitest";
 import { noticesOf } from "@/components/notices/notices";
 import { memberOf } from "@/lib/network/signaling/testing/samples";
+import type { PageState } from "@/lib/page/state/pageSession";
+import { initialPageState } from "@/lib/page/state/testing/pageState";
 import { keyOf, STARTED_MS } from "@/lib/protocol/chain/testing/samples";
 import { presentUnknown } from "@/lib/trace/phase";
 import { entered, peerUp, viewOf } from "@/lib/trace/testing/samples";
 import type { TraceFact } from "@/lib/trace/trace";
-import { initialState, type TabState } from "@/lib/validator/session/state";
 import { createTabStore } from "@/lib/validator/session/store";
 import { watchAlone } from "./aloneWatch";
 import { createDisplayedView } from "./displayedView";
 
 /** A page that has rejoined its table, with a manual clock. */
-function page(steps: Parameters<typeof viewOf>[0], members: TabState["members"] = []) {
+function page(steps: Parameters<typeof viewOf>[0], members: PageState["members"] = []) {
   const begun = viewOf(steps);
   const store = createTabStore({
-    ...initialState("7QK4MZ2X", "Ada", null),
+    ...initialPageState("7QK4MZ2X", "Ada", null),
     online: true,
     members,
     view: { ...begun, beganAt: STARTED_MS },

@@ -2,11 +2,11 @@
  * Advances the view's time while the validator has no peers, or catches up at a silent table. A view carries the time of its
  * last event. Without events, the page would go on saying "Catching up", or show the other validators as connecting forever.
  */
+
+import type { PageState, PageStore } from "@/lib/page/state/pageSession";
 import { isCatchingUp } from "@/lib/trace/phase";
 import { LINKING_MS, passTime } from "@/lib/trace/reduceCatchUp";
 import type { View } from "@/lib/trace/view";
-import type { TabState } from "@/lib/validator/session/state";
-import type { TabStore } from "@/lib/validator/session/store";
 import type { DisplayClock } from "./displayedView";
 
 const POLL_MS = 5_000;
@@ -16,7 +16,7 @@ const SOON_MS = 500;
 const SETTLED_MS = 20_000;
 
 /** Returns a function that stops watching. */
-export function watchAlone(store: TabStore, { dateMs, after }: DisplayClock): () => void {
+export function watchAlone(store: PageStore, { dateMs, after }: DisplayClock): () => void {
   let cancel = after(POLL_MS, poll);
   let seenSeq: number | null = null;
   function poll(): void {
@@ -44,7 +44,7 @@ const isSettling = ({ table, seat, beganAt, at }: View): boolean =>
   (table?.n ?? 0) > 1 && seat !== null && beganAt !== null && at - beganAt < SETTLED_MS;
 
 /** If the server lists no other validator, the tab need not wait for links as long as a slow device would. */
-function withoutHope(view: View, { members }: TabState): View {
+function withoutHope(view: View, { members }: PageState): View {
   const { catchUp, table, seat, at, beganAt } = view;
   const isListed = table?.validators.some(
     ({ signingKey }, it) => it !== seat && members.some(({ seatKey }) => seatKey === signingKey),

@@ -1,17 +1,17 @@
 import { describe, expect, test } from "vitest";
 import { UPDATE_INTERVAL_MS, untilUpdateMs } from "@/lib/page/selectors/renderInterval";
+import { initialPageState } from "@/lib/page/state/testing/pageState";
 import { STARTED_MS } from "@/lib/protocol/chain/testing/samples";
 import { blockAt } from "@/lib/trace/testing/fixtures";
 import { entered, peerUp, viewOf } from "@/lib/trace/testing/samples";
 import type { View } from "@/lib/trace/view";
-import { initialState } from "@/lib/validator/session/state";
 import { createTabStore } from "@/lib/validator/session/store";
 import { createDisplayedView } from "./displayedView";
 
 /** A tab that receives reports from its worker, with a manual clock. */
 function stage(gather?: (nowMs: number) => number) {
   const visibility = visibilityOfTest();
-  const tab = createTabStore(initialState("7QK4MZ2X", "Ada", null));
+  const tab = createTabStore(initialPageState("7QK4MZ2X", "Ada", null));
   const timers: { at: number; run: () => void }[] = [];
   let now = 1_000;
   const clock = {

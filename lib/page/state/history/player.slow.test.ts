@@ -1,13 +1,13 @@
 import { IDBFactory, IDBKeyRange, IDBObjectStore } from "fake-indexeddb";
 import { beforeAll, describe, expect, test, vi } from "vitest";
 import { createDisplayedView } from "@/lib/page/state/display/displayedView";
+import { initialPageState } from "@/lib/page/state/testing/pageState";
 import { createArchive } from "@/lib/trace/archive";
 import { createHistory, SEGMENT_EVENTS_MAX, SEGMENTS_IN_MEMORY_MAX } from "@/lib/trace/history";
 import { BEFORE_ALL } from "@/lib/trace/reduce";
 import { counted, drawn, entered, peerUp, tableOf } from "@/lib/trace/testing/samples";
 import { manyEvents, numbered } from "@/lib/trace/testing/testFacts";
 import type { TraceEvent, TraceFact } from "@/lib/trace/trace";
-import { initialState } from "@/lib/validator/session/state";
 import { createTabStore } from "@/lib/validator/session/store";
 import { createPlayer } from "./player";
 
@@ -29,7 +29,7 @@ function stage(hasLive = true, events: readonly TraceEvent[] = numbered(STORY)) 
   history.take(events);
   const last = history.range().last;
   const view = history.stateAt(last);
-  const tab = createTabStore({ ...initialState("7QK4MZ2X", "Ada", null), ...(view && { view }) });
+  const tab = createTabStore({ ...initialPageState("7QK4MZ2X", "Ada", null), ...(view && { view }) });
   let nowMs = 50_000;
   let due: (() => void)[] = [];
   const clock = {

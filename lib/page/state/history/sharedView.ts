@@ -3,7 +3,7 @@ import type { Presence } from "@/lib/network/signaling/presence";
 import type { ViewPaths } from "@/lib/page/state/chain/tableAddress";
 import { addressFor, isPlace } from "@/lib/page/state/chain/tableAddress";
 import { formatSelection, parseSelection } from "@/lib/page/state/display/selection";
-import type { TabState } from "@/lib/validator/session/state";
+import type { PageState } from "@/lib/page/state/pageSession";
 
 /** The query parameters that mean the same in every tab. */
 const SHARED = ["v", "page", "sel"] as const;
@@ -43,5 +43,5 @@ export const isSame = (a: Person, b: Person): boolean =>
   a.seatKey === null ? b.seatKey === null && a.name === b.name : a.seatKey === b.seatKey;
 
 /** The other participants. Practice validators are excluded because they have no page to follow. */
-export const peopleOf = ({ members, self }: Pick<TabState, "members" | "self">): readonly Presence[] =>
+export const peopleOf = ({ members, self }: Pick<PageState, "members" | "self">): readonly Presence[] =>
   members.filter(({ session, practice }) => !practice && session !== self?.session);

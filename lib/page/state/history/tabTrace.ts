@@ -1,5 +1,7 @@
 /** Writes a tab's trace file, for its Export button and for `roundtable.exportTrace()`. */
+
 import { type Recorded, writeTrace } from "@/lib/trace/traceExport";
+import { inspect } from "@/lib/validator/session/inspection";
 import { startOf } from "./player";
 import { type Displaying, formatPosition, positionOf } from "./position";
 import { headerOf, type TraceSource } from "./traceHeader";
@@ -24,7 +26,7 @@ function opensAt(tab: Traced): string | undefined {
 async function recorded({ session, replay }: Traced): Promise<Recorded> {
   if (replay !== undefined) return { lines: replay.file.recording, until: Number.POSITIVE_INFINITY };
   try {
-    return await session.node().ask({ type: "recording" });
+    return await inspect(session).recording();
   } catch {
     return { lines: [], until: 0 };
   }

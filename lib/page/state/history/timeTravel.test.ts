@@ -5,6 +5,7 @@ import { sleep } from "@/lib/base/sleep";
 import { NodeError } from "@/lib/client/nodeError";
 import { eventLine } from "@/lib/page/selectors/eventText";
 import { createDisplayedView } from "@/lib/page/state/display/displayedView";
+import { initialPageState } from "@/lib/page/state/testing/pageState";
 import { BEFORE_ALL, reduce } from "@/lib/trace/reduce";
 import { block, counted, entered } from "@/lib/trace/testing/samples";
 import { numbered, TEST_TABLE } from "@/lib/trace/testing/testFacts";
@@ -12,12 +13,12 @@ import type { TraceEvent, TraceFact } from "@/lib/trace/trace";
 import type { View } from "@/lib/trace/view";
 import { type FromSandbox, type SandboxStatus, SETTINGS, type ToSandbox } from "@/lib/validator/port/sandbox";
 import type { Session } from "@/lib/validator/session/session";
-import { initialState, type Self } from "@/lib/validator/session/state";
+import type { Self } from "@/lib/validator/session/state";
 import { createTabStore } from "@/lib/validator/session/store";
 import { createTimeTravel } from "./timeTravel";
 
 test("before the validator's worker starts, fetching missed events fails silently, and is retried on the next state update", async () => {
-  const store = createTabStore(initialState("7QK4MZ2X", "Ada", null));
+  const store = createTabStore(initialPageState("7QK4MZ2X", "Ada", null));
   const clock = { dateMs: () => 0, after: () => () => undefined };
   let asked = 0;
   const session: Pick<Session, "store" | "node" | "onEvents"> = {
@@ -65,7 +66,7 @@ const SELF: Self = {
 };
 
 test("after a tab rejoins, the event list shows only events since the rejoin, and each row refers to the right event", () => {
-  const store = createTabStore(initialState("7QK4MZ2X", "Ada", null));
+  const store = createTabStore(initialPageState("7QK4MZ2X", "Ada", null));
   const handlers = new Set<(events: readonly TraceEvent[]) => void>();
   const session: Pick<Session, "store" | "node" | "onEvents"> = {
     store,

@@ -2,6 +2,7 @@
  * Wires up the parts that record a session: the gapless history, the list of recent events, the mempool meter and the
  * player. A new session, or a jump in a sandbox, restarts all of them.
  */
+
 import { toHex } from "@/lib/base/bytes";
 import { createPoolMeter, type PoolMeter } from "@/lib/page/selectors/poolMeter";
 import { untilRenderMs } from "@/lib/page/selectors/renderInterval";
@@ -12,6 +13,7 @@ import { createBackfill } from "@/lib/trace/backfill";
 import { createHistory, type History } from "@/lib/trace/history";
 import { BEFORE_ALL } from "@/lib/trace/reduce";
 import { createTraceLog, type TraceLog } from "@/lib/trace/traceLog";
+import { inspect } from "@/lib/validator/session/inspection";
 import type { Session } from "@/lib/validator/session/session";
 import type { PaymentReader } from "./explainRound";
 import { createPlayer, type Player } from "./player";
@@ -49,9 +51,7 @@ export function createTimeTravel(
   const meter = createPoolMeter();
   const player = createPlayer(history, displayed, clock, true);
   const roundStepper = createRoundStepper(history, player, payments);
-  // Between two sessions `session.node()` throws; `async` turns that into a rejection, which the backfill handles.
-  const ask = async (fromSeq: number) => session.node().ask({ type: "trace", fromSeq });
-  const backfill = createBackfill(history, BEFORE_ALL, ask, log.take);
+  const backfill = createBackfill(history, BEFORE_ALL, inspect(session).trace, log.take);
   const stops = [
     visibility.onVisible(() => {
       whenVisible?.();

@@ -12,6 +12,7 @@ import { eventLine, isMainEvent } from "@/lib/page/selectors/eventText";
 import { describeBlock } from "@/lib/page/selectors/finality";
 import { createPoolMeter } from "@/lib/page/selectors/poolMeter";
 import { votingOf } from "@/lib/page/selectors/quorum";
+import { initialPageState } from "@/lib/page/state/testing/pageState";
 import { phaseOf } from "@/lib/trace/phase";
 import { BEFORE_ALL, reduce } from "@/lib/trace/reduce";
 import { announcement, explain, plain } from "@/lib/trace/selectors/explain";
@@ -24,7 +25,6 @@ import type { TraceEvent } from "@/lib/trace/trace";
 import { readBase } from "@/lib/trace/traceBase";
 import { readEvent } from "@/lib/trace/traceEvents";
 import type { View } from "@/lib/trace/view";
-import { initialState } from "@/lib/validator/session/state";
 
 type Draw = (below: number) => number;
 
@@ -80,7 +80,7 @@ function drawView(view: View, before: View): void {
   plain(explain(view, nowMs), nowMs);
   announcement(before, view);
   for (const online of [true, false, null]) {
-    const state = { ...initialState("7QK4MZ2X", "Ada", null), view, online, left: false };
+    const state = { ...initialPageState("7QK4MZ2X", "Ada", null), view, online, left: false };
     noticesOf(state);
     const rows = rosterOf(view, state, new Set());
     const health = healthOf(view, votingOf(state), rows, new Set());

@@ -1,4 +1,5 @@
 /** Hooks for sealed transactions: the switch "Seal", own envelopes, and the content of a transaction in a final block. */
+
 import { useEffect, useState } from "react";
 import { useStore } from "zustand";
 import { createStore } from "zustand/vanilla";
@@ -6,7 +7,7 @@ import type { Bytes } from "@/lib/base/bytes";
 import { messageOf } from "@/lib/base/messageOf";
 import { amendmentLines } from "@/lib/page/selectors/amendmentText";
 import { ANSWER_LABEL, describeAnswer, sealingAt } from "@/lib/page/selectors/envelopeText";
-import { openingOf, sealRefusal } from "@/lib/page/state/actions/sealing";
+import { sealRefusal } from "@/lib/page/state/actions/sealing";
 import { useAsync } from "@/lib/page/state/useAsync";
 import { useDisplayed, useLiveView, useTab } from "@/lib/page/state/useTab";
 import { isAnswer, isEnvelope } from "@/lib/protocol/chain/envelopeTags";
@@ -14,7 +15,8 @@ import type { Height, TxId } from "@/lib/protocol/chain/ids";
 import { changeIn } from "@/lib/protocol/chain/seatChange";
 import type { Transaction } from "@/lib/protocol/chain/transaction";
 import type { EnvelopeStatus } from "@/lib/validator/port/envelopes";
-import { type OwnEnvelope, ownEnvelopesOf } from "@/lib/validator/session/ownEnvelopes";
+import { inspect, sealedAt } from "@/lib/validator/session/inspection";
+import type { OwnEnvelope } from "@/lib/validator/session/ownEnvelopes";
 
 export interface SealChoice {
   readonly isOn: boolean;
@@ -33,7 +35,7 @@ export function useSealChoice(): SealChoice {
 
 /** The envelope at the displayed moment, or null if this tab did not seal the transaction. */
 export function useOwnEnvelope(id: TxId): OwnEnvelope | null {
-  const own = useStore(ownEnvelopesOf(useTab().session).store, (all) => all.get(id));
+  const own = useStore(sealedAt(useTab().session).own().store, (all) => all.get(id));
   const status = useDisplayedStatus(own?.status ?? PENDING);
   return own === undefined ? null : { ...own, status };
 }
@@ -42,12 +44,12 @@ export function useOwnEnvelope(id: TxId): OwnEnvelope | null {
 export function usePooledEnvelopes(pending: readonly { readonly id: TxId }[]): (id: TxId) => boolean {
   const { session } = useTab();
   const allowsSealing = useLiveView((view) => sealRefusal(view) === null);
-  const own = useStore(ownEnvelopesOf(session).store);
+  const own = useStore(sealedAt(session).own().store);
   const [found, setFound] = useState<readonly TxId[]>([]);
   useEffect(() => {
     if (!allowsSealing || pending.length === 0) return;
     const ask = async () => {
-      const { txIds } = await session.node().ask({ type: "pooledEnvelopes", txIds: pending.map(({ id }) => id) });
+      const txIds = await inspect(session).pooledEnvelopes(pending.map(({ id }) => id));
       // The displayed view may still list an envelope that has left the mempool.
       setFound((known) => (txIds.every((id) => known.includes(id)) ? known : txIds));
     };
@@ -104,7 +106,7 @@ function useFollowed(id: TxId | null, height: Height): Followed {
   useAsync(
     async ({ signal }) => {
       if (id === null) return;
-      await openingOf(session, id, (status) => setKnown({ id, status, error: null }), { height, signal });
+      await sealedAt(session).opening(id, { height, signal }, (status) => setKnown({ id, status, error: null }));
     },
     [session, id, height],
     (error) => id !== null && setKnown({ id, status: PENDING, error: messageOf(error) }),

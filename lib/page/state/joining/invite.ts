@@ -5,9 +5,9 @@
  */
 import { countOf } from "@/lib/base/format";
 import { isPlace } from "@/lib/page/state/chain/tableAddress";
+import type { PageState } from "@/lib/page/state/pageSession";
 import { identityText, readIdentity } from "@/lib/protocol/chain/checkpoint";
 import type { View } from "@/lib/trace/view";
-import type { TabState } from "@/lib/validator/session/state";
 
 export type Invitation = "sit" | "watch" | "another";
 
@@ -28,7 +28,7 @@ export function identityOf({ networkId, checkpoint: given, view }: Linked): stri
   return networkId === null ? null : identityText({ networkId, checkpoint });
 }
 
-type Linked = Pick<TabState, "networkId" | "checkpoint"> & {
+type Linked = Pick<PageState, "networkId" | "checkpoint"> & {
   readonly view: Pick<View, "seatedFrom" | "tip" | "checkpoint">;
 };
 

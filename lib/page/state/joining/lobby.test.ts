@@ -1,14 +1,16 @@
 import { describe, expect, test } from "vitest";
 import { memberOf } from "@/lib/network/signaling/testing/samples";
-import { userErrorOf } from "@/lib/trace/selectors/userError";
-import { initialState, type Self, type TabState } from "@/lib/validator/session/state";
+import type { PageState } from "@/lib/page/state/pageSession";
+import { initialPageState } from "@/lib/page/state/testing/pageState";
+import { userErrorOf } from "@/lib/trace/texts/userError";
+import type { Self } from "@/lib/validator/session/state";
 import { describePractice, distinctName, lobbyOf, withoutHost } from "./lobby";
 
 const members = [0, 1, 2].map(memberOf);
 const keys = members.flatMap(({ seatKey }) => (seatKey === null ? [] : [seatKey]));
-const room = { seatsMax: 4 } as NonNullable<TabState["room"]>;
-const stateOf = (changes: Partial<TabState>): TabState => ({
-  ...initialState("7QK4MZ2X", "Ada", null),
+const room = { seatsMax: 4 } as NonNullable<PageState["room"]>;
+const stateOf = (changes: Partial<PageState>): PageState => ({
+  ...initialPageState("7QK4MZ2X", "Ada", null),
   room,
   members,
   lobbySeats: keys,
@@ -50,8 +52,8 @@ describe("the lobby", () => {
   });
 
   test("lets the earliest joiner start the table, not counting extra validators that run inside a page", () => {
-    const selfAt = (seat: number) => ({ signingKey: keys[seat] ?? null }) as NonNullable<TabState["self"]>;
-    const mayStart = (changes: Partial<TabState>) =>
+    const selfAt = (seat: number) => ({ signingKey: keys[seat] ?? null }) as NonNullable<PageState["self"]>;
+    const mayStart = (changes: Partial<PageState>) =>
       [0, 1].map((at) => lobbyOf(stateOf({ self: selfAt(at), ...changes })).mayStart);
     expect(mayStart({})).toEqual([true, false]);
     expect(mayStart({ lobbySeats: keys.slice(1) })).toEqual([false, true]);
@@ -74,7 +76,7 @@ describe("the lobby", () => {
     },
   );
 
-  test.each<[string, Partial<TabState>]>([
+  test.each<[string, Partial<PageState>]>([
     ["3 of 4 seats taken. The table starts when the last one is.", {}],
     ["1 of 4 seats taken. The table starts when all are.", { lobbySeats: keys.slice(0, 1) }],
     ["Starting the table: Ben and Cai still have to sign.", { acknowledged: [0] }],
@@ -100,7 +102,7 @@ describe("the lobby", () => {
     ["The table is running, and this tab is joining it.", { room: { ...room, phase: "sealed" } }],
   ])("shows the status: %s", (sentence, changes) => expect(lobbyOf(stateOf(changes)).sentence).toBe(sentence));
 
-  test.each<[string, string | null, Partial<TabState>]>([
+  test.each<[string, string | null, Partial<PageState>]>([
     ["shows no connection warning before connections are reported", null, {}],
     ["shows no connection warning if all validators are connected", null, { linkage: linkageOf() }],
     [
@@ -136,7 +138,7 @@ describe("the lobby", () => {
 
   test("suggests another network only if WebRTC is available and the server is reachable", () => {
     const relayUse = { sessions: [], error: "The relay is off." };
-    const wordsOf = (changes: Partial<TabState>) =>
+    const wordsOf = (changes: Partial<PageState>) =>
       lobbyOf(stateOf({ linkage: linkageOf([0, 1]), relayUse, ...changes })).unreached;
     expect(wordsOf({})).toMatch(/The relay is off\. Another network may help\. A tab that was closed/);
     expect(wordsOf({ trouble: userErrorOf("no-webrtc", "") })).toBe(
@@ -145,7 +147,7 @@ describe("the lobby", () => {
     expect(wordsOf({ online: false })).toBe("Ada has no connection with Ben.");
   });
 
-  test.each<[string, number, "away" | "gone", Partial<TabState>, string, boolean]>([
+  test.each<[string, number, "away" | "gone", Partial<PageState>, string, boolean]>([
     [
       "tells the first joiner to wait a minute before starting the table if the host has just left",
       0,

@@ -3,11 +3,11 @@ import { countOf } from "@/lib/base/format";
 import { type Applicant, applicantsOf } from "@/lib/network/signaling/applicants";
 import type { Linkage } from "@/lib/network/signaling/links";
 import { longestSeated } from "@/lib/network/signaling/starter";
+import type { PageState } from "@/lib/page/state/pageSession";
 import { quorum } from "@/lib/protocol/chain/quorum";
 import { freeName, isGivenName, nameParts, sharesWord } from "@/lib/trace/selectors/names";
 import { formatList } from "@/lib/trace/selectors/rounds";
-import { describeRelayError } from "@/lib/trace/selectors/userError";
-import type { TabState } from "@/lib/validator/session/state";
+import { describeRelayError } from "@/lib/trace/texts/userError";
 import type { HostPresence } from "./hostPresence";
 
 export interface LobbySeat {
@@ -42,7 +42,7 @@ export interface Lobby {
 }
 
 type Known = Pick<
-  TabState,
+  PageState,
   "room" | "members" | "lobbySeats" | "acknowledged" | "self" | "freed" | "linkage" | "relayUse" | "online" | "trouble"
 >;
 
@@ -101,7 +101,7 @@ const UNLIKE_NAMES_MAX = 8;
  * @param brought the tab's name before a reload or "Start over". It may share a word, because people know it already.
  */
 export function distinctName(
-  { name, self, room, members, lobbySeats, acknowledged, view }: TabState,
+  { name, self, room, members, lobbySeats, acknowledged, view }: PageState,
   random: () => number,
   brought: string | null = null,
 ): string | null {

@@ -7,12 +7,12 @@ import { createRoomSchema } from "@/lib/network/signaling/messages";
 import type { Offer } from "@/lib/network/signaling/offer";
 import { createPerson, type Person } from "@/lib/network/signaling/testing/fixtures";
 import { memberOf } from "@/lib/network/signaling/testing/samples";
+import { initialPageState } from "@/lib/page/state/testing/pageState";
 import { defaultEvm, defaultRules, EVM_MAX_TX_BYTES, type EvmParams } from "@/lib/protocol/chain/evmParams";
 import type { NetworkId } from "@/lib/protocol/chain/ids";
 import { type Params, unboundedParams } from "@/lib/protocol/chain/params";
 import { STARTED_MS } from "@/lib/protocol/chain/testing/samples";
 import { block, tableOf, viewOf } from "@/lib/trace/testing/samples";
-import { initialState } from "@/lib/validator/session/state";
 import { createTabStore } from "@/lib/validator/session/store";
 import { exchangeOffers } from "./offers";
 
@@ -27,7 +27,7 @@ const offerOf = async (person: Person, next: string, afterMs = 0, networkId = ta
   person.offer(next, await person.presence(table.roomCode, { networkId, issuedAtMs: STARTED_MS + afterMs }));
 
 async function followed(...offers: readonly Offer[]) {
-  const store = createTabStore({ ...initialState(table.roomCode, "Cai", null), view: { ...viewOf([]), table } });
+  const store = createTabStore({ ...initialPageState(table.roomCode, "Cai", null), view: { ...viewOf([]), table } });
   await exchangeOffers({ crypto, fetch: async () => Response.json({ offers }) }, store);
   return store.getState().offer;
 }
@@ -54,7 +54,7 @@ test("an invitation to a new table is not replaced by another made 25 s later, b
     ...viewOf([]),
     table: { ...table, validators: [...table.validators, { name: "Cai", signingKey: cai.seatKey }] },
   };
-  const store = createTabStore({ ...initialState(table.roomCode, "Dee", null), view });
+  const store = createTabStore({ ...initialPageState(table.roomCode, "Dee", null), view });
   const offers: Offer[] = [];
   const codes = [];
   for (const [at, person] of [ada, ben, cai].entries()) {
@@ -143,7 +143,7 @@ test.each([
   ["gives up if the server always responds with 429", Number.POSITIVE_INFINITY, "too many"],
 ])("sending an invitation to a new table %s", async (_, refusals, outcome) => {
   const own = await offerOf(ada, "N3XT0000");
-  const store = createTabStore({ ...initialState(table.roomCode, "Ada", null), view: { ...viewOf([]), table } });
+  const store = createTabStore({ ...initialPageState(table.roomCode, "Ada", null), view: { ...viewOf([]), table } });
   let asked = 0;
   const fetch = async () =>
     asked++ < refusals ? Response.json({ detail: "too many" }, { status: 429 }) : Response.json({ offers: [own] });

@@ -4,9 +4,9 @@ import { withRetries } from "@/lib/browser/withRetries";
 import { createSignalChecks } from "@/lib/network/signaling/checks";
 import { parse } from "@/lib/network/signaling/fields";
 import { type Offer, offersSchema } from "@/lib/network/signaling/offer";
+import type { PageStore } from "@/lib/page/state/pageSession";
 import { seatName } from "@/lib/trace/selectors/rounds";
 import type { View } from "@/lib/trace/view";
-import type { TabStore } from "@/lib/validator/session/store";
 
 export type Browser = Pick<typeof globalThis, "fetch" | "crypto">;
 
@@ -20,7 +20,7 @@ const GATHER_MS = 1_000;
  */
 export function watchOffers(
   browser: Browser,
-  store: TabStore,
+  store: PageStore,
   after: (delayMs: number, run: () => void) => () => void,
 ): () => void {
   let cancel: (() => void) | null = null;
@@ -45,7 +45,7 @@ export function watchOffers(
  * Sends `own`, if given, and stores the offer that this page follows.
  * @throws if the server does not respond with offers
  */
-export async function exchangeOffers(browser: Browser, store: TabStore, own?: Offer): Promise<void> {
+export async function exchangeOffers(browser: Browser, store: PageStore, own?: Offer): Promise<void> {
   const sent = own && { method: "POST", headers: { "content-type": "application/json" }, body: JSON.stringify(own) };
   const path = `/api/rooms/${store.getState().roomCode}/offers`;
   const response = await withRetries(() => browser.fetch(path, { ...sent, signal: AbortSignal.timeout(REQUEST_MS) }));

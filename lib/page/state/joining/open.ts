@@ -1,24 +1,22 @@
 /** Opens a session of this page. Only this file uses the real window. */
 
-import { identityIn } from "@/lib/base/pasted";
 import { storeNameOf } from "@/lib/base/storeNames";
+import { identityAfterHash, openValidator, type ValidatorOptions } from "@/lib/browser/open";
+import type { TabMemory } from "@/lib/client/seatMemory";
 import { rememberedSeat, rememberSeat } from "@/lib/client/seatMemory";
+import { createPageMessages, type PageMessages, type PageMessagesDeps } from "@/lib/network/links/pageMessages";
+import { createSharedViews, type SharedViews } from "@/lib/network/links/sharedViews";
 import { readPreferences } from "@/lib/page/state/browser/preferences";
 import { databaseNames, localMemory, sessionMemory } from "@/lib/page/state/browser/storages";
 import { quarterHost } from "@/lib/page/state/four/quarter";
-import { readIdentity } from "@/lib/protocol/chain/checkpoint";
+import { PAGE_FIELDS, type PageSession } from "@/lib/page/state/pageSession";
 import type { PublicKey } from "@/lib/protocol/chain/ids";
 import type { SessionOptions } from "@/lib/validator/session/activeSession";
-import { browserPlatform, type TabPlatform } from "@/lib/validator/session/platform";
-import { createSession, type Session } from "@/lib/validator/session/session";
 import { distinctName } from "./lobby";
 import { createNamesHere, type NamesHere, rememberedName } from "./nameHere";
 import { recentTables } from "./recentTables";
 import { findHeldSeat } from "./secondScan";
 import { takeWorker } from "./validatorWorker";
-
-/** Shared by all sessions of the page, because without a SharedWorker they share one event stream. */
-let platform: TabPlatform | undefined;
 
 /**
  * @param about the user's name, and the role that the URL requests
@@ -29,18 +27,18 @@ export function openSession(
   roomCode: string,
   about: Pick<SessionOptions, "name" | "watch" | "another" | "keyStart" | "practice">,
   kept: PublicKey | null = null,
-): Session {
-  platform ??= browserPlatform(page, takeWorker, sessionMemory());
-  const own = about.practice ? practising(platform) : platform;
-  if (kept !== null) rememberSeat(own.memory, roomCode, kept);
-  const session = createSession({
+): PageSession {
+  const memory = about.practice ? ownMemory() : sessionMemory();
+  if (kept !== null) rememberSeat(memory, roomCode, kept);
+  const session = withPageMessages(page, {
     ...about,
-    platform: own,
+    setup: { origin: "", spawn: takeWorker, memory },
+    isShown: !about.practice,
     roomCode,
     // The page may not have loaded its preferences yet.
     keep: readPreferences(localMemory()).prune ? "recent" : "fit",
     // The room page has already handled a damaged link.
-    ...(readIdentity(identityIn(page.location.hash.slice(1))) ?? { networkId: null }),
+    ...(identityAfterHash(page.location.hash) ?? { networkId: null }),
   });
   if (about.practice) return session;
   // On a computer, a second tab of the same link is a second validator.
@@ -49,10 +47,29 @@ export function openSession(
     !about.another &&
     quarterHost() === null &&
     page.matchMedia("(pointer: coarse)").matches &&
-    rememberedSeat(own.memory, roomCode) === null &&
+    rememberedSeat(memory, roomCode) === null &&
     recentTables(localMemory()).some(({ code }) => code === roomCode);
   const names = createNamesHere(roomCode, page.navigator.locks, sessionMemory(), Math.random);
   return named(session, names, async () => (mayBeSecondScan ? firstScan(roomCode, about.keyStart) : null));
+}
+
+function withPageMessages(page: Window & typeof globalThis, options: ValidatorOptions): PageSession {
+  let open: { sharedViews: SharedViews; looks: PageMessages; roots: PageMessages } | null = null;
+  function onLinks(links: PageMessagesDeps): () => void {
+    const sharedViews = createSharedViews({ ...links, nowMs: () => page.performance.now() });
+    const own = { sharedViews, looks: createPageMessages("look", links), roots: createPageMessages("root", links) };
+    open = own;
+    return () => {
+      for (const each of Object.values(own)) each.close();
+      if (open === own) open = null;
+    };
+  }
+  return {
+    ...openValidator(page, { ...options, onLinks }, PAGE_FIELDS),
+    sharedViews: () => open?.sharedViews ?? null,
+    looks: () => open?.looks ?? null,
+    roots: () => open?.roots ?? null,
+  };
 }
 
 /** The seat of another tab, unless the address names a different seat of this browser. */
@@ -63,7 +80,7 @@ async function firstScan(roomCode: string, keyStart: string | undefined): Return
 }
 
 /** A session that has a name of its own at the table, or after a second scan the name and the seat of the first. */
-function named(session: Session, names: NamesHere, findHeld: () => ReturnType<typeof findHeldSeat>): Session {
+function named(session: PageSession, names: NamesHere, findHeld: () => ReturnType<typeof findHeldSeat>): PageSession {
   const { store } = session;
   const { roomCode } = store.getState();
   const brought = rememberedName(sessionMemory(), roomCode);
@@ -96,19 +113,12 @@ function named(session: Session, names: NamesHere, findHeld: () => ReturnType<ty
   };
 }
 
-/**
- * The platform of practice validators. Their views are not displayed, so they report rarely. The page remembers
- * their seats apart from its own (lib/page/state/lab/practiceMemory.ts).
- */
-function practising(platform: TabPlatform): TabPlatform {
+/** The page remembers the seats of practice validators apart from its own (lib/page/state/lab/practiceMemory.ts). */
+function ownMemory(): TabMemory {
   const stored = new Map<string, string>();
   return {
-    ...platform,
-    onVisible: (emit) => emit(false),
-    memory: {
-      getItem: (key) => stored.get(key) ?? null,
-      setItem: (key, value) => void stored.set(key, value),
-      removeItem: (key) => void stored.delete(key),
-    },
+    getItem: (key) => stored.get(key) ?? null,
+    setItem: (key, value) => void stored.set(key, value),
+    removeItem: (key) => void stored.delete(key),
   };
 }

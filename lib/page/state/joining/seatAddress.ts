@@ -2,7 +2,7 @@
  * A tab's address names its seat, as `?seat=` and the first digits of the public signing key. If this browser lacks that key, or
  * another tab uses it, the address works as it would without the parameter. So it is safe to share.
  */
-import type { TabState } from "@/lib/validator/session/state";
+import type { PageState } from "@/lib/page/state/pageSession";
 
 /** Enough to tell apart the keys that one browser has at one table. */
 const DIGITS = 8;
@@ -17,7 +17,7 @@ export const seatIn = (search: string): string | undefined =>
   KEY_START.exec(new URLSearchParams(search).get("seat")?.toLowerCase() ?? "")?.[0];
 
 /** The query that restores this tab's role. Other parameters keep their spelling. */
-export function searchFor(search: string, { self, view }: Pick<TabState, "self" | "view">): string {
+export function searchFor(search: string, { self, view }: Pick<PageState, "self" | "view">): string {
   if (self === null || self.why === "seat-in-use") return search;
   const key = self.signingKey;
   const outdated = ["seat", key !== null && "new", view.seat !== null && "watch"];

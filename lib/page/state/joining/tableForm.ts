@@ -20,7 +20,7 @@ import {
   withSealing,
 } from "@/lib/protocol/chain/params";
 import { faultyMax, quorum } from "@/lib/protocol/chain/quorum";
-import type { UserError } from "@/lib/trace/selectors/userError";
+import type { UserError } from "@/lib/trace/texts/userError";
 
 /** The form makes tables of genesis version 3, which have a deduplication window and no limit on the log. */
 const RANGES = { ...PARAM_RANGES, dedupWindow: DEDUP_WINDOW_RANGE, sealedMax: SEALED_MAX_RANGE };

@@ -2,12 +2,12 @@ import { expect, test } from "vitest";
 import { createListeners } from "@/lib/base/listeners";
 import type { Received } from "@/lib/network/links/pageMessages";
 import type { SessionId } from "@/lib/network/signaling/fields";
-import { initialState } from "@/lib/validator/session/state";
+import { initialPageState } from "@/lib/page/state/testing/pageState";
 import { createTabStore } from "@/lib/validator/session/store";
 import { receivePauseRequests } from "./pauseRequests";
 
 function createPhone() {
-  const store = createTabStore(initialState("", "", null));
+  const store = createTabStore(initialPageState("", "", null));
   const listeners = createListeners<Received>(expect.unreachable.bind(null, "a listener threw"));
   const looks = { on: listeners.add, send: () => undefined, close: () => undefined };
   let expire = (): void => undefined;

@@ -4,8 +4,8 @@
  */
 import { createStore, type StoreApi } from "zustand/vanilla";
 import type { SessionId } from "@/lib/network/signaling/fields";
+import type { PageSession } from "@/lib/page/state/pageSession";
 import { askedToPause } from "@/lib/scenarios/play";
-import type { Session } from "@/lib/validator/session/session";
 import type { Lab } from "./lab";
 
 export interface PauseRequest {
@@ -20,7 +20,7 @@ export interface PauseRequests {
   close(): void;
 }
 
-type Page = Pick<Session, "store" | "looks">;
+type Page = Pick<PageSession, "store" | "looks">;
 type After = (delayMs: number, run: () => void) => () => void;
 
 const [WANTED, OVER] = ["pause=wanted", "pause=over"];

@@ -1,5 +1,6 @@
 /** When a page keeps, runs again and forgets its practice validators. */
 import { expect, test } from "vitest";
+import type { PageSession } from "@/lib/page/state/pageSession";
 import { tabAt } from "@/lib/page/state/testing/testTab";
 import type { PublicKey } from "@/lib/protocol/chain/ids";
 import { keyOf } from "@/lib/protocol/chain/testing/samples";
@@ -7,7 +8,6 @@ import { BEFORE_ALL } from "@/lib/trace/reduce";
 import { viewOf } from "@/lib/trace/testing/samples";
 import type { View } from "@/lib/trace/view";
 import type { NodeClient } from "@/lib/validator/session/node";
-import type { Session } from "@/lib/validator/session/session";
 import type { Self } from "@/lib/validator/session/state";
 import { createPractice } from "./practice";
 import type { KeptPractice } from "./practiceMemory";
@@ -19,7 +19,7 @@ async function reloaded(view: View, key: PublicKey, keptBy: string = keyOf(0)) {
   const kept = new Map<PublicKey, KeptPractice>([[key, { key, name: "Pip", host: keptBy }]]);
   const host = tabAt({ view }).session;
   const node = { post: () => undefined } as unknown as NodeClient;
-  const session: Session = { ...tabAt({ view: BEFORE_ALL }).session, node: () => node };
+  const session: PageSession = { ...tabAt({ view: BEFORE_ALL }).session, node: () => node };
   const practice = createPractice(host, () => session, {
     list: () => [...kept.values()],
     keep: (it) => void kept.set(it.key, it),

@@ -3,18 +3,18 @@
  * person can run a table alone. They are labelled as practice validators and return with their page.
  */
 
+import type { PageSession, PageState } from "@/lib/page/state/pageSession";
 import type { PublicKey } from "@/lib/protocol/chain/ids";
 import { practiceName } from "@/lib/trace/selectors/names";
 import type { TraceEvent } from "@/lib/trace/trace";
-import type { Session } from "@/lib/validator/session/session";
-import type { TabState } from "@/lib/validator/session/state";
+import { inspect } from "@/lib/validator/session/inspection";
 import type { KeptPractice, PracticeMemory } from "./practiceMemory";
 
 export interface Practice {
   /** Adds `count` validators one after another. A validator that gets no seat leaves immediately. */
   fill(count: number): Promise<void>;
   /** The current practice validators. */
-  sessions(): readonly Session[];
+  sessions(): readonly PageSession[];
   /** Rejoins them on their own seats after the browser has restored the page without its links. */
   renew(): void;
   /** Stops them. Their keys and votes stay in the browser. */
@@ -33,23 +33,23 @@ export const NO_PRACTICE: Practice = {
 export const PRACTICE_MAX = 7;
 
 /** Faults of practice seats are reported in the page's own trace. */
-function witness(host: Session, of: Session, event: TraceEvent): void {
+function witness(host: PageSession, of: PageSession, event: TraceEvent): void {
   if (event.type !== "fault" && event.type !== "healed") return;
   const { seq, at, causeSeq, ...fact } = event;
   const { self, left, view } = host.store.getState();
   const key = of.store.getState().self?.signingKey;
   // P28: a former validator's faults have left the view, and its seat is another's.
   if (key && view.table?.validators.every(({ signingKey }) => signingKey !== key)) return;
-  if (self !== null && !left) host.node().post({ type: "witness", fact });
+  if (self !== null && !left) inspect(host).witness(fact);
 }
 
 /** @param open creates a practice session, not started: on the stored seat of that key, or on a new seat for null */
 export function createPractice(
-  host: Session,
-  open: (name: string, key: PublicKey | null) => Session,
+  host: PageSession,
+  open: (name: string, key: PublicKey | null) => PageSession,
   memory: PracticeMemory,
 ): Practice {
-  const running = new Map<Session, PublicKey | null>();
+  const running = new Map<PageSession, PublicKey | null>();
   const closing = new AbortController();
   const { signal } = closing;
   let hostId: string | null = null;
@@ -64,7 +64,7 @@ export function createPractice(
     if (running.get(session) === null) dismiss(session);
   }
 
-  function look(session: Session, state: TabState, hasReturned: boolean): void {
+  function look(session: PageSession, state: PageState, hasReturned: boolean): void {
     if (!running.has(session)) return;
     const key = state.self?.signingKey ?? null;
     if (isSpent(state)) dismiss(session);
@@ -84,7 +84,7 @@ export function createPractice(
       if (key !== null) memory.keep({ key, name: store.getState().name, host: hostId ?? OBSERVER });
   }
 
-  function dismiss(session: Session, isKept = false): void {
+  function dismiss(session: PageSession, isKept = false): void {
     const key = running.get(session);
     running.delete(session);
     if (key && !isKept) memory.forget(key);
@@ -130,7 +130,7 @@ export function createPractice(
   };
 }
 
-function renew(sessions: Iterable<Session>): void {
+function renew(sessions: Iterable<PageSession>): void {
   for (const session of sessions) {
     session.leave();
     void session.rejoin();
@@ -143,7 +143,7 @@ export const OBSERVER = "observer";
  * Identifies the page across reloads. Null until it has joined, and while another tab uses its seat. A key without a seat
  * does not count, because a new tab does not open it again.
  */
-export function hostIdOf({ self, view: { mode } }: TabState): string | null {
+export function hostIdOf({ self, view: { mode } }: PageState): string | null {
   if (self === null || self.why === "seat-in-use") return null;
   return mode.type === "observing" ? OBSERVER : (self.signingKey ?? OBSERVER);
 }
@@ -152,7 +152,7 @@ export function hostIdOf({ self, view: { mode } }: TabState): string | null {
 const FAREWELL_BLOCKS = 2;
 
 /** True if the validator will never vote: it has handed its seat over, or its store is gone. */
-function isSpent({ self, trouble, view: { mode, tip, seatedFrom } }: TabState): boolean {
+function isSpent({ self, trouble, view: { mode, tip, seatedFrom } }: PageState): boolean {
   if (mode.type === "observing" && mode.why === "replaced") return tip.height >= seatedFrom + FAREWELL_BLOCKS;
   return self === null && trouble?.code === "seat-lost";
 }

@@ -2,8 +2,9 @@ import { expect, test, vi } from "vitest";
 import { noticesOf } from "@/components/notices/notices";
 import { tabsToReopen } from "@/components/notices/reopenNotice";
 import { storeNameOf } from "@/lib/base/storeNames";
+import type { PageState } from "@/lib/page/state/pageSession";
+import { initialPageState } from "@/lib/page/state/testing/pageState";
 import { entered, peerUp, viewOf } from "@/lib/trace/testing/samples";
-import { initialState, type TabState } from "@/lib/validator/session/state";
 import { createTabStore } from "@/lib/validator/session/store";
 import { watchClosedSeats } from "./closedSeats";
 
@@ -12,8 +13,8 @@ const alone = viewOf([entered()]);
 const nameOf = (seat: number) => storeNameOf(ROOM, alone.table?.validators[seat]?.signingKey ?? "ff".repeat(32));
 
 /** The state of a tab without links. @param held null without Web Locks */
-async function stateWith(stored: readonly number[], held: readonly number[] | null): Promise<TabState> {
-  const store = createTabStore(initialState(ROOM, "Ada", null));
+async function stateWith(stored: readonly number[], held: readonly number[] | null): Promise<PageState> {
+  const store = createTabStore(initialPageState(ROOM, "Ada", null));
   const after = vi.fn(() => () => undefined);
   watchClosedSeats(store, {
     stored: async () => stored.map(nameOf),

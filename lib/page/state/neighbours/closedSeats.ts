@@ -5,10 +5,9 @@ import { isEqual } from "@/lib/page/state/display/sharing";
 import { seatQuery } from "@/lib/page/state/joining/seatAddress";
 import { hostIdOf, OBSERVER } from "@/lib/page/state/lab/practice";
 import type { KeptPractice } from "@/lib/page/state/lab/practiceMemory";
+import type { ClosedSeat, PageState, PageStore } from "@/lib/page/state/pageSession";
 import { nameParts } from "@/lib/trace/selectors/names";
 import { isHere } from "@/lib/trace/selectors/seatSummary";
-import type { ClosedSeat, TabState } from "@/lib/validator/session/state";
-import type { TabStore } from "@/lib/validator/session/store";
 
 export interface ClosedSeatsDeps {
   /** The names of this browser's databases. */
@@ -23,7 +22,7 @@ export interface ClosedSeatsDeps {
 const POLL_MS = 1_000;
 
 /** Keeps `closed` in the store up to date, until the returned function is called. */
-export function watchClosedSeats(store: TabStore, deps: ClosedSeatsDeps): () => void {
+export function watchClosedSeats(store: PageStore, deps: ClosedSeatsDeps): () => void {
   let cancel = (): void => undefined;
   let turn = 0;
 
@@ -47,10 +46,10 @@ export function watchClosedSeats(store: TabStore, deps: ClosedSeatsDeps): () => 
   };
 }
 
-const attendanceOf = ({ view, members, left }: TabState): string =>
+const attendanceOf = ({ view, members, left }: PageState): string =>
   `${view.table?.n} ${view.seatedFrom} ${view.peers.length} ${members.length} ${left}`;
 
-async function missingSeats(state: TabState, deps: ClosedSeatsDeps) {
+async function missingSeats(state: PageState, deps: ClosedSeatsDeps) {
   const links = linksOf(state);
   if (state.left || links.every(isHere)) return [];
   const [stored, locks] = await Promise.all([deps.stored(), deps.locks?.query().catch(() => undefined)]);

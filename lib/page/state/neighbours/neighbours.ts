@@ -2,6 +2,7 @@
  * The validators that this browser runs at the table, in this page and in its other tabs, which are its neighbours. Each page
  * announces its validators, and records the faults of its neighbours in its own trace.
  */
+
 import { createStore, type StoreApi } from "zustand/vanilla";
 import { createCalls } from "@/lib/base/calls";
 import { NodeError } from "@/lib/client/nodeError";
@@ -11,9 +12,9 @@ import type { ActiveFault } from "@/lib/trace/fault";
 import { BEFORE_ALL, reduce } from "@/lib/trace/reduce";
 import { seatSeenBy } from "@/lib/trace/seating";
 import type { View } from "@/lib/trace/view";
+import { controlsOf, inspect, remote } from "@/lib/validator/session/inspection";
 import type { NodeClient } from "@/lib/validator/session/node";
-import { type Controlled, createOwnSeats, type OwnSeats } from "@/lib/validator/session/ownSeats";
-import { createSeatCommands } from "@/lib/validator/session/seatCommands";
+import type { Controlled, OwnSeats } from "@/lib/validator/session/ownSeats";
 import type { Session } from "@/lib/validator/session/session";
 import type { Announced, Announcement, Channel, Message } from "./messages";
 
@@ -50,11 +51,10 @@ export function openBrowserSeats(host: Session, practice: () => readonly Session
   let [wantsViews, isClosed] = [false, false];
   let said: unknown = null;
   const send = (message: Message): void => void (isClosed || channel.postMessage(message));
-  const nodeOf = (id: string) =>
-    here
-      .list()
-      .find((seat) => idOf(seat) === id)
-      ?.session.node();
+  const nodeOf = (id: string) => {
+    const own = here.list().find((seat) => idOf(seat) === id);
+    return own && remote.serve(own.session);
+  };
   const calls = createRemoteCalls({ pageId, send, nodeOf, after });
   let neighbours: readonly Announced[] = [];
   let controlled: readonly Controlled[] = [];
@@ -92,7 +92,7 @@ export function openBrowserSeats(host: Session, practice: () => readonly Session
   announce(true);
 
   return {
-    ...createOwnSeats(host, () => [...practice(), ...controlled]),
+    ...controlsOf(host).seats(() => [...practice(), ...controlled]),
     store,
     isNeighbour: (seat) => neighbours.some((it) => seatOf(host, it) === seat),
     watchTip: tips.watch,
@@ -145,7 +145,7 @@ function createWitness(host: Session, dateMs: () => number): (faults: readonly A
     const isFollowing = view.table !== null && !left;
     const facts = isFollowing ? faultChanges(recorded, faults, false, dateMs()) : [];
     recorded = isFollowing ? faults : [];
-    for (const fact of facts) host.node().post({ type: "witness", fact });
+    for (const fact of facts) inspect(host).witness(fact);
   };
 }
 
@@ -253,9 +253,8 @@ function createRemoteCalls({ pageId, send, nodeOf, after }: RemoteCallsDeps): Re
 
   return {
     control({ session, purpose, view }) {
-      const node = () => remoteNode(session);
       const state = { view: { ...BEFORE_ALL, ...view }, left: false, self: { purpose } };
-      return { store: { getState: () => state }, node, seats: createSeatCommands(node, async () => undefined) };
+      return remote.control(remoteNode(session), state);
     },
     take(message) {
       if (message.type === "post") nodeOf(message.session)?.post(message.message);

@@ -1,9 +1,9 @@
 import { expect, test } from "vitest";
+import type { PageSession } from "@/lib/page/state/pageSession";
+import { initialPageState } from "@/lib/page/state/testing/pageState";
 import { isCatchingUp } from "@/lib/trace/phase";
 import { entered, peerUp, viewOf } from "@/lib/trace/testing/samples";
 import type { TraceEvent } from "@/lib/trace/trace";
-import type { Session } from "@/lib/validator/session/session";
-import { initialState } from "@/lib/validator/session/state";
 import { createTabStore } from "@/lib/validator/session/store";
 import { watchPageSeats } from "./neighbours";
 
@@ -11,12 +11,12 @@ test("a hidden page whose view is late catches up after a pause, but not after a
   const view = viewOf([peerUp(1), peerUp(2), entered()]);
   const handlers = new Map<string, (event: TraceEvent) => void>();
   const session = {
-    store: createTabStore({ ...initialState("7QK4MZ2X", "Ada", null), view }),
+    store: createTabStore({ ...initialPageState("7QK4MZ2X", "Ada", null), view }),
     onEvent(type: string, handler: (event: TraceEvent) => void) {
       handlers.set(type, handler);
       return () => void handlers.delete(type);
     },
-  } as Session;
+  } as PageSession;
   const seats = watchPageSeats(
     () => [session],
     () => undefined,

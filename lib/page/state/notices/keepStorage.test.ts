@@ -1,6 +1,7 @@
 import { expect, test, vi } from "vitest";
+import { initialPageState } from "@/lib/page/state/testing/pageState";
 import type { PublicKey } from "@/lib/protocol/chain/ids";
-import { initialState, type Self } from "@/lib/validator/session/state";
+import type { Self } from "@/lib/validator/session/state";
 import { createTabStore } from "@/lib/validator/session/store";
 import { keepStorage } from "./keepStorage";
 
@@ -8,7 +9,7 @@ const selfWith = (signingKey: string | null) => ({ signingKey: signingKey as Pub
 
 test("the page requests persistent storage once, when the tab takes a seat", () => {
   const persist = vi.fn(async () => false);
-  const store = createTabStore(initialState("7QK4MZ2X", "Ada", null));
+  const store = createTabStore(initialPageState("7QK4MZ2X", "Ada", null));
   keepStorage({ persist }, store);
   store.setState({ self: selfWith(null) });
   expect(persist).toHaveBeenCalledTimes(0);

@@ -3,11 +3,10 @@
  * recover through its peers. The browser decides, or asks the user.
  * https://developer.mozilla.org/docs/Web/API/StorageManager/persist
  */
-import type { TabState } from "@/lib/validator/session/state";
-import type { TabStore } from "@/lib/validator/session/store";
+import type { PageState, PageStore } from "@/lib/page/state/pageSession";
 
 /** Asks once, when a seat is taken. Returns a function that unsubscribes. @param storage undefined on plain http */
-export function keepStorage(storage: Pick<StorageManager, "persist"> | undefined, store: TabStore): () => void {
+export function keepStorage(storage: Pick<StorageManager, "persist"> | undefined, store: PageStore): () => void {
   const stop = store.subscribe((state) => {
     if (!isSeated(state)) return;
     stop();
@@ -16,4 +15,4 @@ export function keepStorage(storage: Pick<StorageManager, "persist"> | undefined
   return stop;
 }
 
-const isSeated = ({ self }: TabState): boolean => self !== null && self.signingKey !== null;
+const isSeated = ({ self }: PageState): boolean => self !== null && self.signingKey !== null;

@@ -3,8 +3,8 @@
  * time in which the page cannot tell the two apart, and the time in which tabs return to a server that was down.
  */
 import { PRESENCE_MS } from "@/lib/network/signaling/members";
+import type { PageStore } from "@/lib/page/state/pageSession";
 import type { View } from "@/lib/trace/view";
-import type { TabStore } from "@/lib/validator/session/store";
 
 /** The server's timeout, and time for its news to arrive. */
 const DOUBT_MS = PRESENCE_MS + 10_000;
@@ -12,7 +12,7 @@ const DOUBT_MS = PRESENCE_MS + 10_000;
 const RETURN_MS = 25_000;
 
 /** Returns a function that stops watching. */
-export function watchLosses(store: TabStore, after: (delayMs: number, run: () => void) => () => void): () => void {
+export function watchLosses(store: PageStore, after: (delayMs: number, run: () => void) => () => void): () => void {
   let cancel = (): void => undefined;
   let cancelReturn = (): void => undefined;
   const stop = store.subscribe(({ view, online }, { view: before, online: wasOnline }) => {

@@ -1,14 +1,13 @@
 /** Tells a user that the browser lacks the seat which the address names. An eviction leaves no trace, so the cause is unknown. */
 import { storeNameOf } from "@/lib/base/storeNames";
 import { quorumOf } from "@/lib/page/selectors/quorum";
+import type { PageState, PageStore } from "@/lib/page/state/pageSession";
 import { seatName } from "@/lib/trace/selectors/rounds";
 import { connectionOf } from "@/lib/trace/selectors/seatSummary";
-import type { TabState } from "@/lib/validator/session/state";
-import type { TabStore } from "@/lib/validator/session/store";
 import type { Notice } from "./notice";
 
 /** Null while that validator is online, because the address is then one that its user has shared. */
-export function missingSeatNotice(state: TabState): Notice | null {
+export function missingSeatNotice(state: PageState): Notice | null {
   const { view, missingKeyStart, left } = state;
   if (missingKeyStart === undefined || left || view.table === null || view.seat !== null) return null;
   const seat = view.table.validators.findIndex(({ signingKey }) => signingKey.startsWith(missingKeyStart));
@@ -28,7 +27,7 @@ export function missingSeatNotice(state: TabState): Notice | null {
   };
 }
 
-export async function noteMissingSeat(page: Window, store: TabStore, keyStart: string): Promise<void> {
+export async function noteMissingSeat(page: Window, store: PageStore, keyStart: string): Promise<void> {
   try {
     const start = storeNameOf(store.getState().roomCode, keyStart);
     const stored = await page.indexedDB.databases();

@@ -1,5 +1,5 @@
 /** The parts of a notice: its kind, severity, text, and what the user can do. */
-import type { UserError } from "@/lib/trace/selectors/userError";
+import type { UserError } from "@/lib/trace/texts/userError";
 
 export type NoticeTone = "fail" | "warn" | "fault" | "plain";
 

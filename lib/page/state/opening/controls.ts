@@ -7,11 +7,12 @@ import { type PauseRequests, receivePauseRequests, sendPauseRequests } from "@/l
 import type { Practice } from "@/lib/page/state/lab/practice";
 import { channelName } from "@/lib/page/state/neighbours/messages";
 import { type BrowserSeats, openBrowserSeats } from "@/lib/page/state/neighbours/neighbours";
+import type { PageSession } from "@/lib/page/state/pageSession";
 import type { Act, Sent } from "@/lib/scenarios/scenario";
 import type { View } from "@/lib/trace/view";
-import { createFaults, type Faults } from "@/lib/validator/session/faults";
-import type { Controlled } from "@/lib/validator/session/ownSeats";
-import { createOwnSeats, type OwnSeats } from "@/lib/validator/session/ownSeats";
+import type { Faults } from "@/lib/validator/session/faults";
+import { controlsOf, inspect } from "@/lib/validator/session/inspection";
+import type { Controlled, OwnSeats } from "@/lib/validator/session/ownSeats";
 import type { Session } from "@/lib/validator/session/session";
 
 export interface Controls {
@@ -26,7 +27,7 @@ export interface Controls {
 
 export function openControls(
   page: EventTarget,
-  session: Session,
+  session: PageSession,
   practice: Practice,
   extensions: readonly OpenExtension[],
 ): Controls {
@@ -38,10 +39,10 @@ export function openControls(
     after,
   });
   const faultsOf = (seats: OwnSeats): Faults =>
-    extensions.reduce((own, it) => it.faults?.(own) ?? own, createFaults(session, seats));
+    extensions.reduce((own, it) => it.faults?.(own) ?? own, controlsOf(session).faults(seats));
   const faults = faultsOf(browser);
   const pageFaults = {
-    ...faultsOf(createOwnSeats(session, practice.sessions)),
+    ...faultsOf(controlsOf(session).seats(practice.sessions)),
     list: () => faults.list().filter(({ seat }) => !browser.isNeighbour(seat)),
   };
   const ownStage = createLiveStage(session, browser, faults, Date.now);
@@ -72,15 +73,11 @@ export function createLiveStage(
   dateMs: () => number,
 ): Stage {
   async function submit(seat: number, text: string): Promise<Sent> {
-    const { txId, duplicate } = await own
-      .sessionOf(seat)
-      .node()
-      .ask({
-        type: "submit",
-        payload: new TextEncoder().encode(text),
-        namespace: 0,
-        salt: new Uint8Array(0),
-      });
+    const { txId, duplicate } = await inspect(own.sessionOf(seat)).submit({
+      payload: new TextEncoder().encode(text),
+      namespace: 0,
+      salt: new Uint8Array(0),
+    });
     return { seat, id: txId, duplicate };
   }
 
@@ -114,7 +111,7 @@ export function createLiveStage(
           await faults.healAll();
           return null;
         case "restart":
-          own.sessionOf(act.seat).node().post({ type: "restart" });
+          inspect(own.sessionOf(act.seat)).restart();
           return null;
         case "vouch": {
           const { store, seats } = own.sessionOf(act.seat);

@@ -1,4 +1,5 @@
 import { createStore } from "zustand/vanilla";
+import { rejoinAfterBack } from "@/lib/browser/open";
 import { rememberedSeat } from "@/lib/client/seatMemory";
 import { replaceAddress } from "@/lib/page/state/browser/address";
 import { databaseNames, databases, localMemory, sessionMemory } from "@/lib/page/state/browser/storages";
@@ -29,6 +30,7 @@ import { watchClock } from "@/lib/page/state/notices/clockWatch";
 import { keepStorage } from "@/lib/page/state/notices/keepStorage";
 import { watchLosses } from "@/lib/page/state/notices/lossWatch";
 import { noteMissingSeat } from "@/lib/page/state/notices/missingSeat";
+import type { PageState, PageStore } from "@/lib/page/state/pageSession";
 import type { Tab } from "@/lib/page/state/tab";
 import { freshSalt, sendText } from "@/lib/page/state/transactions/draft";
 import { followOwn } from "@/lib/page/state/transactions/followOwn";
@@ -38,9 +40,8 @@ import { createSubmissions } from "@/lib/page/state/transactions/submissions";
 import { identityText, readIdentity } from "@/lib/protocol/chain/checkpoint";
 import { friendlyName, ownName } from "@/lib/trace/selectors/names";
 import { createApi } from "@/lib/validator/session/api";
+import { inspect } from "@/lib/validator/session/inspection";
 import type { Session } from "@/lib/validator/session/session";
-import type { TabState } from "@/lib/validator/session/state";
-import type { TabStore } from "@/lib/validator/session/store";
 import { openControls } from "./controls";
 
 export function openTab(
@@ -78,11 +79,7 @@ export function openTab(
     closeControls,
     respondToScans(session),
     watchOffers(page, session.store, after),
-    onRestored(page, () => {
-      session.leave();
-      void session.rejoin();
-      practice.renew();
-    }),
+    rejoinAfterBack(page, session, practice.renew),
     ...watchBrowser(page, roomCode, session.store, clock),
     ...(starter === null ? [] : [admitOwn(session, practice.sessions, starter)]),
     displayed.store.subscribe(pace.drawing),
@@ -134,7 +131,7 @@ function openExtensions(extensions: readonly PageExtension[], tab: Omit<OpeningT
 const watchBrowser = (
   page: Window,
   roomCode: string,
-  store: TabStore,
+  store: PageStore,
   clock: DisplayClock,
 ): readonly (() => void)[] => [
   watchClock(page, roomCode, (clockOffMs) => store.setState({ clockOffMs })),
@@ -151,7 +148,7 @@ const watchBrowser = (
 ];
 
 /** Notes where the window stands when it closes. A quarter has no window of its own. */
-function keepPlace(page: Window, store: TabStore): () => void {
+function keepPlace(page: Window, store: PageStore): () => void {
   function remember(): void {
     const key = store.getState().self?.signingKey;
     if (key != null && quarterHost() === null) rememberPlace(localMemory(), seatQuery(key), page);
@@ -164,23 +161,11 @@ function keepPlace(page: Window, store: TabStore): () => void {
 const submitTo =
   (session: Session, salt = freshSalt) =>
   async (payload: Uint8Array<ArrayBuffer>) => {
-    await session.node().ask({ type: "submit", payload, namespace: 0, salt: salt() });
+    await inspect(session).submit({ payload, namespace: 0, salt: salt() });
   };
 
 /** A height's sample payment is one transaction, also if an edge case or another tab submits it too (P19). */
 const noSalt = () => new Uint8Array(0);
-
-/**
- * A page that the browser restores from its back-forward cache has lost its event stream and links, so it rejoins,
- * which counts as a restart (P17).
- */
-function onRestored(page: Window, rejoin: () => void): () => void {
-  const onShow = ({ persisted }: PageTransitionEvent) => {
-    if (persisted) rejoin();
-  };
-  page.addEventListener("pageshow", onShow);
-  return () => page.removeEventListener("pageshow", onShow);
-}
 
 /**
  * The role that the URL requests. A tab that was opened at a block only watches. `?watch` is added to its URL, so that
@@ -196,13 +181,13 @@ function askedRoleOf({ location, history }: Window, roomCode: string) {
 }
 
 /** Updates the two ways back to a closed tab: its address, and the start page's list. */
-function keepWayBack(page: Window, state: TabState, before: TabState): void {
+function keepWayBack(page: Window, state: PageState, before: PageState): void {
   if (state.self !== before.self || state.view.seat !== before.view.seat) keepSeat(page, state);
   if (state.networkId !== before.networkId) keepLink(page, state);
   if (state.room !== before.room || state.networkId !== before.networkId) rememberInList(state);
 }
 
-function keepSeat({ location, history }: Window, state: TabState): void {
+function keepSeat({ location, history }: Window, state: PageState): void {
   const search = searchFor(location.search, state);
   if (search !== location.search) replaceAddress(history, `${location.pathname}${search}${location.hash}`);
 }
@@ -211,12 +196,12 @@ function keepSeat({ location, history }: Window, state: TabState): void {
  * P25: adds the network id to the URL fragment. A fragment that already has it is kept, because it may also name a
  * block (P34).
  */
-function keepLink({ location, history }: Window, { networkId }: TabState): void {
+function keepLink({ location, history }: Window, { networkId }: PageState): void {
   if (networkId !== null && readIdentity(location.hash.slice(1))?.networkId !== networkId)
     replaceAddress(history, `${location.pathname}${location.search}#${networkId}`);
 }
 
-function rememberInList({ roomCode, room, networkId, checkpoint, view }: TabState): void {
+function rememberInList({ roomCode, room, networkId, checkpoint, view }: PageState): void {
   const name = view.table?.name ?? room?.name;
   const link = networkId !== null && checkpoint !== null && { identity: identityText({ networkId, checkpoint }) };
   if (name !== undefined)

@@ -8,6 +8,7 @@ import { createPlayer } from "@/lib/page/state/history/player";
 import { createRoundStepper } from "@/lib/page/state/history/roundStepper";
 import { createLab } from "@/lib/page/state/lab/lab";
 import { NO_PRACTICE } from "@/lib/page/state/lab/practice";
+import { PAGE_FIELDS } from "@/lib/page/state/pageSession";
 import type { Tab } from "@/lib/page/state/tab";
 import { createLoad, type Load } from "@/lib/page/state/transactions/load";
 import { createSubmissions, type Submission } from "@/lib/page/state/transactions/submissions";
@@ -17,10 +18,7 @@ import { lingerMs } from "@/lib/trace/selectors/shownRound";
 import type { TraceEvent } from "@/lib/trace/trace";
 import { createTraceLog } from "@/lib/trace/traceLog";
 import type { View } from "@/lib/trace/view";
-import { NO_SEAT_COMMANDS } from "@/lib/validator/session/seatCommands";
-import type { Session } from "@/lib/validator/session/session";
-import { initialState } from "@/lib/validator/session/state";
-import { createTabStore } from "@/lib/validator/session/store";
+import { endedSession } from "@/lib/validator/session/inspection";
 
 export interface Moment {
   /** The displayed view. */
@@ -100,18 +98,8 @@ export function tabAt({
 
 const idleLoad = (): Load => createLoad({ submit: gone, nowMs: CLOCK.dateMs, every: CLOCK.after });
 
-const sessionAt = (now: View, left: boolean): Session => ({
-  store: createTabStore({ ...initialState("7QK4MZ2X", "Ada", null), view: now, online: true, left }),
-  node: absent,
-  onEvents: () => nothing,
-  onEvent: () => nothing,
-  start: async () => undefined,
-  pause: nothing,
-  resume: nothing,
-  exitIdle: nothing,
-  seats: NO_SEAT_COMMANDS,
-  begin: async () => undefined,
-  rename: async () => undefined,
-  leave: nothing,
-  rejoin: async () => undefined,
-});
+const sessionAt = (view: View, left: boolean) =>
+  endedSession(
+    { ...PAGE_FIELDS, roomCode: "7QK4MZ2X", name: "Ada", view, online: true, left },
+    "a drawing has no validator",
+  );

@@ -10,8 +10,8 @@ import type { View } from "@/lib/trace/view";
 import type { Question } from "@/lib/validator/port/port";
 import { createNodeClient, type WorkerLike } from "@/lib/validator/session/node";
 import type { Session } from "@/lib/validator/session/session";
-import { initialState } from "@/lib/validator/session/state";
 import { createTabStore } from "@/lib/validator/session/store";
+import { initialPageState } from "./pageState";
 
 /** Follows Vitest's fake clock. */
 export const after: Timers["after"] = (delayMs, run) => {
@@ -24,7 +24,7 @@ const BLOCKS_PER_RESPONSE = 8;
 export function createTestValidator() {
   const draw = seededDraw(1);
   const state = {
-    ...initialState("7QK4MZ2X", "Ada", null),
+    ...initialPageState("7QK4MZ2X", "Ada", null),
     record: sampleSignedGenesis(draw, 4),
     view: viewOf([]),
     online: false,

@@ -1,12 +1,14 @@
 /** A transaction while it is typed: text, JSON or bytes, with its future id. */
+
 import { fromHex } from "@/lib/base/bytes";
 import { messageOf } from "@/lib/base/messageOf";
 import { err, ok, type Result } from "@/lib/base/result";
+import type { PageState } from "@/lib/page/state/pageSession";
 import type { NetworkId } from "@/lib/protocol/chain/ids";
 import { encodedTxBytes, TRANSACTION_VERSION, type Transaction, txIdOf } from "@/lib/protocol/chain/transaction";
-import type { UserError } from "@/lib/trace/selectors/userError";
+import type { UserError } from "@/lib/trace/texts/userError";
+import { inspect } from "@/lib/validator/session/inspection";
 import type { Session } from "@/lib/validator/session/session";
-import type { TabState } from "@/lib/validator/session/state";
 import { type Accepted, type Submissions, submitted } from "./submissions";
 
 export const FORMATS = ["text", "json", "hex"] as const;
@@ -62,7 +64,7 @@ export function draftOf(
 }
 
 /** Why this tab accepts no transactions, short enough for a field on a phone. Null if the tab accepts them. */
-export function draftRefusal({ view: { mode, table, seat }, left }: TabState): string | null {
+export function draftRefusal({ view: { mode, table, seat }, left }: PageState): string | null {
   if (left || mode.type === "paused" || mode.type === "halted" || mode.type === "stopped")
     return "Your validator is not running";
   // P19: a tab has no listed key, so it may submit to a table with `submitters` only while it has a seat.
@@ -78,7 +80,7 @@ export const sendDraft = (
   { payload, namespace, salt }: Omit<Transaction, "version">,
   text: string,
 ): Promise<Result<Accepted, UserError>> =>
-  submitted(submissions, text, Date.now, () => session.node().ask({ type: "submit", payload, namespace, salt }));
+  submitted(submissions, text, Date.now, () => inspect(session).submit({ payload, namespace, salt }));
 
 /** Submits a typed text. A random salt makes equal texts different transactions (P19). */
 export const sendText = (to: Parameters<typeof sendDraft>[0], text: string) =>

@@ -11,7 +11,7 @@ import { payloadText } from "@/lib/trace/selectors/payload";
 import type { TraceEvent } from "@/lib/trace/trace";
 import type { View } from "@/lib/trace/view";
 import type { SealingSession } from "@/lib/validator/session/envelopes";
-import { ownEnvelopesOf } from "@/lib/validator/session/ownEnvelopes";
+import { inspect, sealedAt } from "@/lib/validator/session/inspection";
 import type { Session } from "@/lib/validator/session/session";
 import { isLoadText } from "./load";
 import { concernsOwn, type Submission, type Submissions } from "./submissions";
@@ -66,7 +66,7 @@ export function nameRestored(session: SealingSession, submissions: Submissions):
   let asked = new Set<TxId>();
 
   async function name({ id, at }: View["transactions"][number]): Promise<void> {
-    const { content } = await session.node().ask({ type: "content", txId: id });
+    const content = await inspect(session).content(id);
     if (content === null) return;
     const { view } = session.store.getState();
     const { tx, height } = content;
@@ -74,7 +74,7 @@ export function nameRestored(session: SealingSession, submissions: Submissions):
     const text = isSealed ? "Sealed transaction" : typedText(tx, view);
     if (text !== null) submissions.add(id, text, at, at);
     if (!isSealed) return;
-    const outcome = await ownEnvelopesOf(session).adopt(id);
+    const outcome = await sealedAt(session).own().adopt(id);
     const opened = outcome.state === "opened" ? payloadText(outcome.payload) : null;
     if (opened !== null) submissions.add(id, opened, at, at);
   }

@@ -1,14 +1,14 @@
 import { expect, test } from "vitest";
 import { present } from "@/lib/base/assert";
+import { initialPageState } from "@/lib/page/state/testing/pageState";
 import { currentRound } from "@/lib/trace/phase";
 import { entered, viewOf } from "@/lib/trace/testing/samples";
-import { initialState } from "@/lib/validator/session/state";
 import { createTabStore } from "@/lib/validator/session/store";
 import { createPayments } from "./payments";
 
 test("while demo payments are on, one payment is submitted per block, even after a rejection", () => {
   const view = viewOf([]);
-  const store = createTabStore({ ...initialState("7QK4MZ2X", "Ada", null), view });
+  const store = createTabStore({ ...initialPageState("7QK4MZ2X", "Ada", null), view });
   const texts: string[] = [];
   const timers = new Map<() => void, number>();
   async function refuse(payload: Uint8Array): Promise<void> {
@@ -36,7 +36,7 @@ test("while demo payments are on, one payment is submitted per block, even after
 
 test("a page that learns of a round late still pays before the empty block is due", () => {
   const view = viewOf([entered()]);
-  const store = createTabStore({ ...initialState("7QK4MZ2X", "Ada", null), view });
+  const store = createTabStore({ ...initialPageState("7QK4MZ2X", "Ada", null), view });
   const delays: number[] = [];
   function after(delayMs: number) {
     delays.push(delayMs);

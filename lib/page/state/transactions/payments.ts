@@ -3,9 +3,9 @@
 import { createListeners } from "@/lib/base/listeners";
 import { sayMistake } from "@/lib/network/signaling/isolate";
 import type { DisplayClock } from "@/lib/page/state/display/displayedView";
+import type { PageStore } from "@/lib/page/state/pageSession";
 import { paymentDelayMs, paymentOf } from "@/lib/scenarios/samplePayments";
 import { currentRound } from "@/lib/trace/phase";
-import type { TabStore } from "@/lib/validator/session/store";
 
 export interface Payments {
   isOn(): boolean;
@@ -19,7 +19,7 @@ export interface Payments {
  * @param paysAfter false for the heights after which another validator submits the payment
  */
 export function createPayments(
-  store: TabStore,
+  store: PageStore,
   submit: (payload: Uint8Array<ArrayBuffer>) => Promise<void>,
   { after, dateMs }: DisplayClock,
   paysAfter = (_height: number): boolean => true,

@@ -8,8 +8,8 @@ import { HALF_CHARACTER, hasHalfCharacter } from "@/lib/base/text";
 import { NodeError } from "@/lib/client/nodeError";
 import type { Seat, TxId } from "@/lib/protocol/chain/ids";
 import { lineOf } from "@/lib/trace/selectors/payload";
-import type { UserError } from "@/lib/trace/selectors/userError";
-import { userErrorOf } from "@/lib/trace/selectors/userError";
+import type { UserError } from "@/lib/trace/texts/userError";
+import { userErrorOf } from "@/lib/trace/texts/userError";
 import type { TraceEvent, TxStatus } from "@/lib/trace/trace";
 import { TRACKED_TXS_MAX, type View } from "@/lib/trace/view";
 

@@ -2,6 +2,7 @@
  * Test support: whole hosts in one process, with keys, a started table, links and disks in memory. Time passes when the
  * test lets it, and everything that follows from a moment has happened before the next.
  */
+
 import { present } from "@/lib/base/assert";
 import { toHex } from "@/lib/base/bytes";
 import type { PeerId } from "@/lib/base/peer";
@@ -17,6 +18,7 @@ import { createMemoryStore } from "@/lib/validator/storage/memory";
 import { StorageError, type Store } from "@/lib/validator/storage/store";
 import { emptyTables, type MemoryTables } from "@/lib/validator/storage/tables";
 import { createHost, type Platform } from "@/lib/validator/worker/host";
+import { INSTRUMENTS } from "@/lib/validator/worker/instruments";
 import type { MeshMessage } from "@/lib/validator/worker/links";
 import type { Seats } from "@/lib/validator/worker/seats";
 
@@ -123,7 +125,7 @@ async function openTab(index: number, tabs: readonly Tab[], time: Time): Promise
   const wish = { type: "new", purpose: "seat" } as const;
   const post = await createHost(
     { type: "open", roomCode: ROOM, networkId: null, storeRequest: wish, mesh: port1 },
-    platform,
+    { ...platform, instruments: INSTRUMENTS },
   );
   port1.close();
   const opened = present(said.find(isOf("opened")), "the seat");

@@ -1,0 +1,47 @@
+/**
+ * A move of `replicate`: JSON that a seat has signed (docs/specification/moves.md). To the validators it is an ordinary payload.
+ * It is text, so that the dashboard shows it.
+ */
+import { type Bytes, concatBytes, fromHex, toHex } from "@/lib/base/bytes";
+import { ascii } from "@/lib/protocol/crypto/hash";
+import type { NetworkId, PublicKey } from "./ids";
+
+const MOVE_FORMAT = "roundtable-move/1";
+export const NONCE_BYTES = 16;
+/** Part of the format: every engine must accept the same moves, whatever its stack allows. */
+export const MOVE_JSON_LIMITS = { depthMax: 64, valuesMax: Number.POSITIVE_INFINITY };
+
+export interface UnsignedMove {
+  readonly namespace: number;
+  readonly nonce: Bytes;
+  /** In UTF-8. */
+  readonly json: Uint8Array;
+}
+
+export interface SignedMove extends UnsignedMove {
+  readonly author: PublicKey;
+  readonly signature: Bytes;
+}
+
+const TAG = ascii("rt/move/v1");
+const TRAILER = new RegExp(`^\n${MOVE_FORMAT} ([0-9a-f]{64}) ([0-9a-f]{32}) ([0-9a-f]{128})$`);
+const TRAILER_BYTES = 245;
+
+/** What the author signs. */
+export function moveBytes(networkId: NetworkId, { namespace, nonce, json }: UnsignedMove): Bytes {
+  const namespaceBytes = new Uint8Array(4);
+  new DataView(namespaceBytes.buffer).setUint32(0, namespace);
+  return concatBytes(TAG, fromHex(networkId), namespaceBytes, nonce, json);
+}
+
+export const movePayload = ({ json, author, nonce, signature }: SignedMove): Bytes =>
+  concatBytes(json, ascii(`\n${MOVE_FORMAT} ${author} ${toHex(nonce)} ${toHex(signature)}`));
+
+/** Null if the payload is no move of this version. It checks neither the signature nor the JSON. */
+export function moveIn(namespace: number, payload: Uint8Array): SignedMove | null {
+  const jsonBytes = payload.length - TRAILER_BYTES;
+  const [, author, nonce, signature] = TRAILER.exec(String.fromCharCode(...payload.subarray(-TRAILER_BYTES))) ?? [];
+  if (author === undefined || nonce === undefined || signature === undefined) return null;
+  const json = payload.subarray(0, jsonBytes);
+  return { namespace, json, author: author as PublicKey, nonce: fromHex(nonce), signature: fromHex(signature) };
+}
