@@ -10,6 +10,7 @@ import { ROOM_SEATS_MAX } from "@/lib/network/signaling/fields";
 import { tidyName, validateName } from "@/lib/protocol/chain/names";
 import { PRESETS, withSealing } from "@/lib/protocol/chain/params";
 import { keptOut } from "@/lib/trace/texts/userError";
+import { inspect } from "@/lib/validator/session/inspection";
 import type { Session } from "@/lib/validator/session/session";
 import type { TabState } from "@/lib/validator/session/state";
 import { isJoining } from "@/lib/validator/session/status";
@@ -95,7 +96,7 @@ function open(
   const session = openValidator(window, {
     ...link,
     setup: { origin: server, spawn, memory, streamUrl: files.stream },
-    isShown: true,
+    isShown: false,
     name: options.name,
     watch,
     another: false,
@@ -104,6 +105,7 @@ function open(
     // A replica needs every block.
     inOrder: true,
   });
+  reportChangesAtOnce(session);
   const ready = new Promise<void>((resolve, reject) => {
     const stop = session.store.subscribe((state) => {
       const refusal = keptOut(state);
@@ -121,6 +123,13 @@ function open(
   ready.catch(() => undefined);
   void session.start();
   return { session, ready, stopRejoining: rejoinAfterBack(window, session), users: 0 };
+}
+
+/** The view comes only once a second, because more would delay the moves. What changes the table's status does not wait. */
+function reportChangesAtOnce(session: Session): void {
+  const { reportOnce } = inspect(session);
+  for (const type of ["mode", "peerUp", "peerDown", "seated", "halted"] as const) session.onEvent(type, reportOnce);
+  session.store.subscribe(({ record }, before) => record !== null && record !== before.record && reportOnce());
 }
 
 /** The worker waits for a locked store, and goes on without an unreadable one. */

@@ -52,6 +52,10 @@ export function inspect(session: { node(): Line }) {
     setPaused: (isPaused: boolean) => session.node().post({ type: isPaused ? "pause" : "resume" }),
     /** A validator whose view is not displayed reports rarely. */
     setVisible: (visible: boolean) => session.node().post({ type: "visible", visible }),
+    /** Has such a validator report its present view now. */
+    reportOnce(): void {
+      for (const visible of [true, false]) session.node().post({ type: "visible", visible });
+    },
     restart: () => session.node().post({ type: "restart" }),
     /** Records a fault of another validator in this one's trace. */
     witness: (fact: FaultFact) => session.node().post({ type: "witness", fact }),
