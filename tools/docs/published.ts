@@ -9,7 +9,7 @@ export const PUBLISHED_LIST = "lib/server/published/published.json";
 const KINDS = [
   /^(README|SECURITY|CONTRIBUTING|CHANGELOG)\.md$/,
   /^docs\/.*\.(md|yml|json)$/,
-  /^examples\/(?!compose|systemd).*\/(\w[\w.-]*\.(md|mjs|ts|sol|html|py)|package\.json|foundry\.toml)$/,
+  /^examples\/(?!compose|systemd).*\/(\w[\w.-]*\.(md|mjs|ts|jsx|sol|html|css|py)|package\.json|foundry\.toml)$/,
   /^public\//,
 ];
 
