@@ -7,8 +7,11 @@ export function callEntry({ name, source, description, tags }: Declared, prefix 
   const tagged = (tag: string): readonly string[] => tags.filter(({ name }) => name === tag).map(({ text }) => text);
   const list = (title: string, items: readonly string[]): string =>
     items.length === 0 ? "" : `**${title}**\n\n${items.map((item) => `- ${oneLine(item)}`).join("\n")}`;
-  // An exported constant is declared as `name: (parameters) => Result = value`. A function shows its first overload.
-  const signature = source.replace(/^(\w+): (\(.*\)) => (.*) = .*/, "$1$2: $3").replace(/^export function /, "");
+  // An exported constant is declared as `name: (parameters) => Result = value`. A function shows its first overload, or else has a body.
+  const signature = source
+    .replace(/^(\w+): (\(.*\)) => (.*) = .*/, "$1$2: $3")
+    .replace(/^export async function (.*?>) \{ .*/, "$1")
+    .replace(/^export function /, "");
   return paragraphs([
     `### ${prefix}${name}`,
     code(`${prefix}${signature}`),

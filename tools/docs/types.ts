@@ -1,5 +1,5 @@
 /** Reads the exported types of source files and their docstrings, through the TypeScript compiler. */
-import { resolve } from "node:path";
+import { basename, dirname, resolve } from "node:path";
 import { API, type Checker, type Symbol as TypeSymbol } from "typescript/sync";
 import { present } from "@/lib/base/assert";
 import { ROOT } from "@/lib/cli/tools";
@@ -38,7 +38,7 @@ export interface Declared {
   readonly members: readonly Declared[];
 }
 
-/** The exports of the files, by name. */
+/** The exports of the files, by name. If different exports share a name, each is listed only with its folder: `browser/createTable`. */
 export const readDeclared = (files: readonly string[]): ReadonlyMap<string, Declared> =>
   withCompiler(files, ({ checker, exportsOf }) => {
     const describe = (symbol: TypeSymbol, members: readonly Declared[] = []): Declared => ({
@@ -57,7 +57,17 @@ export const readDeclared = (files: readonly string[]): ReadonlyMap<string, Decl
         .getPropertiesOfType(checker.getDeclaredTypeOfSymbol(symbol))
         .filter(isOurs)
         .map((member) => describe(member));
-    return new Map(files.flatMap(exportsOf).map((symbol) => [symbol.name, describe(symbol, membersOf(symbol))]));
+    const all = files.flatMap((file) =>
+      exportsOf(file).map((symbol) => ({ file, declared: describe(symbol, membersOf(symbol)) })),
+    );
+    const isAmbiguous = ({ name, source }: Declared): boolean =>
+      all.some(({ declared }) => declared.name === name && declared.source !== source);
+    return new Map(
+      all.map(({ file, declared }) => [
+        isAmbiguous(declared) ? `${basename(dirname(file))}/${declared.name}` : declared.name,
+        declared,
+      ]),
+    );
   });
 
 /** False for a member of a built-in type, such as `Error.stack` or `Uint8Array.length`. */
