@@ -58,17 +58,26 @@ export async function forgetTable(link: string): Promise<void> {
 async function load() {
   if (typeof document === "undefined")
     throw new RoundtableError("not-loaded", "a validator runs only in a browser's page");
-  // Bundlers copy a file that is named in this way, and may give it a relative address.
-  const absolute = (url: URL): string => new URL(url.href, document.baseURI).href;
-  const files = {
-    validator: absolute(new URL("./validator.js", import.meta.url)),
-    stream: absolute(new URL("./stream.js", import.meta.url)),
-    curve: absolute(new URL("./curve.json", import.meta.url)),
-  };
-  const loaded: typeof import("./bundle/validator") = await import(
-    /* webpackIgnore: true */ /* @vite-ignore */ files.validator
-  ).catch((error: unknown) => {
-    throw new RoundtableError("not-loaded", `could not load ${files.validator}: ${messageOf(error)}`);
-  });
-  return loaded.tablesWith(files);
+  try {
+    const files = {
+      validator: addressOf(new URL("./validator.js", import.meta.url)),
+      stream: addressOf(new URL("./stream.js", import.meta.url)),
+      curve: addressOf(new URL("./curve.json", import.meta.url)),
+    };
+    const loaded: typeof import("./bundle/validator") = await import(
+      /* webpackIgnore: true */ /* @vite-ignore */ files.validator
+    );
+    return loaded.tablesWith(files);
+  } catch (error) {
+    const advice = "if your bundler copies no assets, build an ES module and serve roundtable/dist/browser/* beside it";
+    throw new RoundtableError("not-loaded", `could not load validator.js (${messageOf(error)}); ${advice}`);
+  }
+}
+
+/**
+ * The address of a file that a bundler has copied, which may be relative. Before version 8, Vite's dev server moves this
+ * module to its cache and leaves the files behind: https://github.com/vitejs/vite/issues/8427
+ */
+function addressOf({ href }: URL): string {
+  return new URL(href.replace("/.vite/deps/", "/roundtable/dist/browser/"), document.baseURI).href;
 }

@@ -35,6 +35,12 @@ test.each([["import"], ["require"]])("on a server, %s loads the module, and a ca
   expect(stdout).toBe("not-loaded: a validator runs only in a browser's page\n");
 });
 
+test("in a page whose bundle has no import.meta, a call says what the bundler must do", async () => {
+  const program = `globalThis.document = {}; require("roundtable/browser").joinTable("").catch(({ message }) => console.log(message));`;
+  const { stdout } = await run(process.execPath, ["--no-experimental-require-module", "-e", program], { cwd });
+  expect(stdout).toMatch(/^not-loaded: .* build an ES module/);
+});
+
 test("its types compile without other packages", async () => {
   writeFileSync(
     join(cwd, "app.mts"),

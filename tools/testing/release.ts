@@ -44,7 +44,7 @@ export const RELEASE_FILES = {
   pages: [
     ...specs("watch", "accessible bar blockRow events find loading looks notices preferences views"),
     ...specs("join", "checkpoint invitation lobby obstacles returning signaling"),
-    ...specs("program", "libraryExamples"),
+    ...specs("program", "libraryBundlers libraryExamples"),
     ...specs("present", "fourLayout presenter"),
     ...specs("break", "incident misbehave moment"),
   ],
