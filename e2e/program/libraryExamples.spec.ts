@@ -98,13 +98,26 @@ test("the guide's page and the auction work under Vite's dev server, and the auc
   await bid(ben, 55);
   await expect(cai.getByText("Ben leads")).toBeVisible();
   await bid(cai, 50);
-  await expect(cai.getByRole("alert")).toHaveText("Bid at least 56.");
+  await expect(cai.getByRole("alert")).toHaveText("€50 did not beat €55.");
   await Promise.all([cai.close(), dee.close()]);
   await expect(ada.getByRole("status")).toHaveText(/^Waiting for players/, { timeout: JOIN_MS });
-  await enterName(await app.open(cai.context(), ada.url()), "Cai");
+  const returned = await app.open(cai.context(), ada.url());
+  await expect(returned.getByText("Cai (you)"), "the page does not ask for the name again").toBeVisible({
+    timeout: JOIN_MS,
+  });
   await expect(ada.getByText("Ben wins")).toBeVisible({ timeout: 2 * JOIN_MS });
+  await expect(ada).toHaveTitle("€55 · Ben wins");
   const [download] = await Promise.all([ben.waitForEvent("download"), ben.getByRole("button").click()]);
-  const link = decodeURIComponent(new URL(ben.url()).hash.slice(1));
+  const link = (await ben.getByRole("link", { name: "See the rounds" }).getAttribute("href")) ?? "";
   const { tx } = await verifyReceipt(readFileSync(await download.path(), "utf8"), { networkId: link });
   expect(new TextDecoder().decode(tx.payload)).toMatch(/^\{"bid":55\}\n/);
+
+  await test.step("a wrong address that is pasted into an open tab gets an error and a way out", async () => {
+    await ada.goto(new URL("#table=%zz", ada.url()).href);
+    await ada.getByLabel("Your name").fill("Ada");
+    await ada.keyboard.press("Enter");
+    await expect(ada.getByRole("alert")).toContainText("address is incomplete");
+    await ada.getByRole("link", { name: "New auction" }).click();
+    await expect(ada.getByRole("button")).toHaveText("Start an auction");
+  });
 });

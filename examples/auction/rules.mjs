@@ -10,8 +10,9 @@ export function apply(state, { author, move, id, timestampMs }) {
   const isOver = state.closesAtMs !== null && timestampMs >= state.closesAtMs;
   if (move === "close") return isOver ? { ...state, isClosed: true } : state;
   if (isOver) throw new Error("The auction has closed.");
-  const least = (state.bids[0]?.amount ?? 0) + 1;
-  if (!Number.isSafeInteger(move.bid) || move.bid < least) throw new Error(`Bid at least ${least}.`);
+  if (!Number.isSafeInteger(move.bid)) throw new Error("That is no valid amount.");
+  const best = state.bids[0]?.amount ?? 0;
+  if (move.bid <= best) throw new Error(`€${move.bid} did not beat €${best}.`);
   const bid = { id, amount: move.bid, seat: author.seat, name: author.name };
   return { ...state, bids: [bid, ...state.bids], closesAtMs: timestampMs + OPEN_MS };
 }
