@@ -90,6 +90,36 @@ test("four players derive one state, whatever they submit, and whoever leaves or
   });
 });
 
+test("of two tabs that open at once one takes over in the lobby, and no call outlasts its validator", async ({
+  app,
+}) => {
+  const person = await app.person();
+  const [one, other] = [await app.open(person), await app.open(person)];
+  const link = await one.evaluate((server) => library.createTable(server), app.server);
+  await Promise.all([enter(one, link), enter(other, link)]);
+  const [first, second] = (await statusOf(one)).isSecondTab ? [other, one] : [one, other];
+  await expectStatus(second, { seat: null, isSecondTab: true, freeSeats: 3 });
+  await first.close();
+  await expectStatus(second, { seat: 0, isSecondTab: false, freeSeats: 3 });
+
+  await test.step("a move can follow start at once, and a new replica is not caught up", async () => {
+    await second.evaluate(() => table.start().then(() => chat.send("first")));
+    await expectStatus(second, { isCaughtUp: true });
+    const isCaughtUp = await second.evaluate(() => {
+      table.replicate({ namespace: 7, initial: 0, apply: (count) => count + 1 });
+      return table.status().isCaughtUp;
+    });
+    expect(isCaughtUp).toBe(false);
+  });
+
+  await test.step("the browser clears the seat's data", async () => {
+    const devtools = await person.newCDPSession(second);
+    await devtools.send("Storage.clearDataForOrigin", { origin: app.origin, storageTypes: "all" });
+    await expect(send(second, "lost")).rejects.toThrow("storage");
+    await expectStatus(second, { error: "storage", hasQuorum: false, isCaughtUp: false });
+  });
+});
+
 type Log = Pick<JoinedTable, "submit" | "submitSealed" | "waitForReceipt" | "watchNamespace">;
 
 /** Runs in a page and in Node, so it uses nothing from outside. */

@@ -130,8 +130,8 @@ export interface JoinedTable {
    */
   subscribe(listener: () => void): () => void;
   /**
-   * Starts the table with the seats that are taken so far. Does nothing if it has started.
-   * @throws `not-starter` unless this browser has the first seat.
+   * Starts the table with the seats that are taken so far, and resolves when it takes moves. Does nothing if it has started.
+   * @throws `not-starter` unless this browser has the first seat, and `not-started` if a player has dropped out meanwhile.
    */
   start(): Promise<void>;
   /**

@@ -20,8 +20,8 @@ import { errorOf, errorWith } from "./errors";
 /** One `joinTable`'s use of a session. */
 export interface Joined {
   readonly session: Session;
-  /** Aborts at `leave`. */
-  readonly left: AbortSignal;
+  /** Aborts at `leave`, or when the validator has failed for good. Its reason is the error of all calls. */
+  readonly ended: AbortSignal;
 }
 
 type Log = Pick<JoinedTable, "submit" | "submitSealed" | "waitForReceipt" | "watchNamespace">;
@@ -29,7 +29,7 @@ type Log = Pick<JoinedTable, "submit" | "submitSealed" | "waitForReceipt" | "wat
 const WAIT_MS = 60_000;
 
 export function createLog(joined: Joined): Log {
-  const { session } = joined;
+  const { session, ended } = joined;
   return {
     submit: (payload, namespace = 0, salt, options) =>
       call(joined, options, async (signal) => {
@@ -53,24 +53,25 @@ export function createLog(joined: Joined): Log {
       const { from, onBlock } = watchOf(given);
       const namespace = namespaceOf(given.namespace);
       const deliver = withoutRetry(onBlock);
-      return supervise(given, (stopped) =>
-        withEither(stopped, joined.left, (signal) =>
+      return supervise(given, async (stopped) => {
+        await withEither(stopped, ended, (signal) =>
           follow(session, { namespace, from, signal, onBlock: (block) => deliver(block) }),
-        ),
-      );
+        );
+        if (!stopped.aborted && ended.reason.code !== "left") throw ended.reason;
+      });
     },
   };
 }
 
-/** Runs a call that ends with its own signal or at `leave`, and fails only with a RoundtableError. */
+/** Runs a call that ends with its own signal or with the table's, and fails only with a RoundtableError. */
 export async function call<T>(
-  { left }: Joined,
+  { ended }: Joined,
   options: CallOptions | undefined,
   task: (signal: AbortSignal) => Promise<T>,
 ): Promise<T> {
-  return withEither(left, signalOf(options), (signal) => untilAborted(signal, () => task(signal))).catch(
+  return withEither(ended, signalOf(options), (signal) => untilAborted(signal, () => task(signal))).catch(
     (error: unknown) => {
-      throw left.aborted ? errorWith("left", "this tab has left the table") : errorOf(error);
+      throw ended.aborted ? ended.reason : errorOf(error);
     },
   );
 }
@@ -95,10 +96,16 @@ async function until<T>(session: Session, signal: AbortSignal, task: () => Promi
   }
 }
 
+export const halted = () => errorWith("halted", "the table has stopped for good");
+
 /** Runs a task that may be repeated, and again after a restart of the validator. @throws `not-started` in the lobby */
 export async function whenRunning<T>(session: Session, signal: AbortSignal, task: () => Promise<T>): Promise<T> {
   if (session.store.getState().networkId === null) throw errorWith("not-started", "the table is still in its lobby");
-  return task().catch((error: unknown) => (isRestarting(error) ? until(session, signal, task) : Promise.reject(error)));
+  // A halted validator refuses as one that restarts does.
+  const attempt = () => (session.store.getState().view.halt === null ? task() : Promise.reject(halted()));
+  return attempt().catch((error: unknown) =>
+    isRestarting(error) ? until(session, signal, attempt) : Promise.reject(error),
+  );
 }
 
 function waitForReceipt(session: Session, id: TxId, timeoutMs: number, signal: AbortSignal): Promise<Receipt> {
@@ -174,7 +181,11 @@ async function openBlock(
   for (const [at, tx] of stored.body.entries()) {
     if (tx.namespace !== namespace) continue;
     const id = stored.txIds[at] as TxId;
-    const open = () => sealedAt(session).opening(id, { height: header.height, signal });
+    // The page's view may not have the amendment yet that has turned sealing on.
+    const open = () =>
+      sealedAt(session)
+        .opening(id, { height: header.height, signal })
+        .catch((error: unknown) => (errorOf(error).code === "sealing-off" ? undefined : Promise.reject(error)));
     const opening = isEnvelope(params, tx) ? await until(session, signal, open) : null;
     if (opening?.state === "void") voided.push({ id, namespace, reason: opening.reason, before: body.length });
     else {

@@ -7,7 +7,6 @@ import type { NetworkId, PublicKey } from "@/lib/protocol/chain/ids";
 import { moveBytes, movePayload } from "@/lib/protocol/chain/move";
 import { publicKeyOf } from "@/lib/protocol/crypto/ed25519";
 import { signWith } from "@/lib/protocol/crypto/signer";
-import { createVerifier } from "@/lib/protocol/crypto/verifier";
 import { createMoveReader } from "./moves";
 
 const [ADA, BEN, EVE] = [1, 2, 3].map((byte) => new Uint8Array(32).fill(byte)) as [Secret, Secret, Secret];
@@ -36,7 +35,7 @@ const blockOf = (...payloads: readonly Uint8Array[]) =>
     body: payloads.map((payload) => ({ namespace: 7, payload })),
   }) as unknown as Block;
 
-const reader = () => createMoveReader(createVerifier(crypto.subtle));
+const reader = () => createMoveReader(crypto.subtle);
 
 test("a stored move of version 1 is read with its author, and is written in the same bytes", async () => {
   const stored = readFileSync(new URL("./testing/move1.txt", import.meta.url));

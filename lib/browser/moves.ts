@@ -4,7 +4,8 @@ import { boundedJson } from "@/lib/base/json";
 import type { Block } from "@/lib/client/values";
 import { type ChainConfig, seatOf } from "@/lib/protocol/chain/genesis";
 import { MOVE_JSON_LIMITS, moveBytes, moveIn, type SignedMove } from "@/lib/protocol/chain/move";
-import type { Verifier } from "@/lib/protocol/crypto/verifier";
+import { createVerifier } from "@/lib/protocol/crypto/verifier";
+import { loadPrimitives } from "@/lib/protocol/envelope/primitives";
 import type { FinalMove } from "./api";
 
 export interface ReadMove extends FinalMove<unknown> {
@@ -19,7 +20,13 @@ export const nameOf = ({ author, nonce }: SignedMove): string => `${author}${toH
 const UTF8 = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
 
 /** Returns a function that takes the blocks of one namespace in their order, and resolves to the new moves of each. */
-export function createMoveReader(verifier: Verifier): (block: Block, set: ChainConfig) => Promise<readonly ReadMove[]> {
+export function createMoveReader(
+  subtle: SubtleCrypto | undefined,
+): (block: Block, set: ChainConfig) => Promise<readonly ReadMove[]> {
+  // Anybody can submit forgeries, and every later reader checks them. With noble, each would cost as much as many moves.
+  const verifier = createVerifier(subtle, async (signature, bytes, key) =>
+    (await loadPrimitives()).verify({ key, bytes, signature }),
+  );
   const seen = new Set<string>();
   return async ({ header: { height, timestampMs }, txIds, body }, set) => {
     const checked = body.map(async ({ namespace, payload }, at): Promise<ReadMove | null> => {

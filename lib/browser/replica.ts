@@ -10,11 +10,10 @@ import { malformed } from "@/lib/client/refusals";
 import { ANSWERS_NAMESPACE } from "@/lib/protocol/chain/envelopeTags";
 import type { TxId } from "@/lib/protocol/chain/ids";
 import { MOVE_JSON_LIMITS, movePayload, NONCE_BYTES, type SignedMove } from "@/lib/protocol/chain/move";
-import { createVerifier } from "@/lib/protocol/crypto/verifier";
 import { inspect, sealedAt } from "@/lib/validator/session/inspection";
 import type { Replica, ReplicaOptions } from "./api";
 import { errorOf, errorWith } from "./errors";
-import { call, follow, type Joined, whenRunning } from "./log";
+import { call, follow, halted, type Joined, whenRunning } from "./log";
 import { createMoveReader, nameOf, type ReadMove } from "./moves";
 
 /** How far a replica has come, for the table's status. */
@@ -30,7 +29,7 @@ type Applied = Awaited<ReturnType<Replica<unknown, unknown>["send"]>>;
 
 interface Sending {
   /** Null until the validator has stored it. */
-  id: string | null;
+  id: TxId | null;
   resolve(applied: Applied): void;
   reject(error: RoundtableError): void;
 }
@@ -43,13 +42,13 @@ export function createReplica<State, Move>(
 ): Replica<State, Move> {
   const { namespace, initial, apply } = optionsOf(options);
   const stopped = new AbortController();
-  const joined = { ...table, left: stopped.signal };
+  const joined = { ...table, ended: stopped.signal };
   onAbort(
     stopped.signal,
-    onAbort(table.left, () => stopped.abort()),
+    onAbort(table.ended, () => stopped.abort(table.ended.reason)),
   );
   const listeners = createListeners<void>((error) => reportError(error));
-  const readMoves = createMoveReader(createVerifier(globalThis.crypto.subtle));
+  const readMoves = createMoveReader(globalThis.crypto.subtle);
   const progress: Progress = { height: 0, hasReachedEnd: false, error: null };
   const sender = createSender(joined, namespace, progress);
   let [state, published, height] = [initial, initial, 0];
@@ -72,7 +71,7 @@ export function createReplica<State, Move>(
   function publish(isAtEnd = false): void {
     clearTimeout(timer);
     timer = undefined;
-    if (joined.left.aborted) return;
+    if (joined.ended.aborted) return;
     const hasChanged = !Object.is(state, published);
     [published, progress.height] = [state, height];
     progress.hasReachedEnd ||= isAtEnd;
@@ -84,11 +83,16 @@ export function createReplica<State, Move>(
   follow(table.session, {
     namespace,
     from: 1,
-    signal: joined.left,
+    signal: joined.ended,
     onRead: publish,
     async onBlock(block, set) {
       const moves = block.body.length === 0 ? [] : await readMoves(block, set);
       for (const move of moves) take(move);
+      // An own move is dropped only if the seat was removed while the move waited. One that was applied has ended before.
+      if (moves.length < block.body.length)
+        for (const { id, reject } of sender.waiting.values())
+          if (id !== null && block.txIds.includes(id))
+            endings.push(() => reject(errorWith("no-seat", "the seat was removed before the move became final")));
       height = block.header.height;
       // The next block may wait for an opening.
       if (moves.length > 0) timer ??= setTimeout(publish, PUBLISH_MS);
@@ -99,8 +103,9 @@ export function createReplica<State, Move>(
     for (const { reject } of sender.waiting.values()) reject(progress.error);
   });
   onProgress(progress);
-  onAbort(joined.left, () => onProgress(null));
-  return { state: () => published, subscribe: listeners.add, send: sender.send, stop: () => stopped.abort() };
+  onAbort(joined.ended, () => onProgress(null));
+  const stop = () => stopped.abort(errorWith("left", "this replica has been stopped"));
+  return { state: () => published, subscribe: listeners.add, send: sender.send, stop };
 }
 
 const PUBLISH_MS = 100;
@@ -124,29 +129,28 @@ function createSender(joined: Joined, namespace: number, progress: Progress) {
   /** By the move's name. */
   const waiting = new Map<string, Sending>();
   const inOrder = createSerialQueue();
-  for (const type of ["expired", "unsendable"] as const) {
+  for (const type of ["expired", "unsendable", "halted"] as const) {
     const stop = session.onEvent(type, (event) => {
       const ids = new Set<string | null>("ids" in event ? event.ids : []);
       for (const { id, reject } of waiting.values())
-        if (ids.has(id)) reject(errorWith("refused", `the move is ${type}`));
+        if (type === "halted") reject(halted());
+        else if (ids.has(id)) reject(errorWith("refused", `the move is ${type}`));
     });
-    onAbort(joined.left, stop);
+    onAbort(joined.ended, stop);
   }
 
   async function submit(signed: SignedMove, sealed: boolean, sending: Sending, signal: AbortSignal): Promise<void> {
     const tx = { namespace, salt: new Uint8Array(0), payload: movePayload(signed) };
-    const validator = sealed ? sealedAt(session).own() : inspect(session);
+    const note = (id: TxId): void => void Object.assign(sending, { id });
+    const own = () => sealedAt(session).own();
     // A second copy is harmless, sealed or not, because a move is applied once.
-    const { txId } = await whenRunning<{ readonly txId: TxId }>(session, signal, () => validator.submit(tx));
-    sending.id = txId;
-    // After a restart of the validator, only the blocks say what has become of the move.
-    const outcome = sealed
-      ? await sealedAt(session)
-          .own()
-          .outcome(txId)
-          .catch(() => null)
-      : null;
-    if (outcome?.state === "void") throw errorWith("void", `the sealed move is void: ${outcome.reason}`);
+    const { txId } = await whenRunning<{ readonly txId: TxId }>(session, signal, () =>
+      sealed ? own().submit(tx, { onResealed: note }) : inspect(session).submit(tx),
+    );
+    note(txId);
+    if (!sealed) return;
+    const outcome = await whenRunning(session, signal, () => own().outcome(sending.id ?? txId));
+    if (outcome.state === "void") throw errorWith("void", `the sealed move is void: ${outcome.reason}`);
   }
 
   const send: Replica<unknown, unknown>["send"] = (move, options) =>

@@ -7,11 +7,17 @@ import type { TabState } from "@/lib/validator/session/state";
 import type { TableStatus } from "./api";
 import { errorWith } from "./errors";
 
-/** @param server the origin of the table's link */
-export function statusOf(state: TabState, server: string): TableStatus {
+/**
+ * @param server the origin of the table's link
+ * @param linked the sessions that count as online only while their link is up. This function keeps the set.
+ */
+export function statusOf(state: TabState, server: string, linked: Set<string>): TableStatus {
   const { view, room, self, roomCode, networkId } = state;
   const { table, peers } = view;
-  const seats = table === null ? lobbySeatsOf(state) : seatsOf(state);
+  // The room still lists a player who has gone without a word. Only a spectator gives up a good link.
+  for (const { seat, session, state: link } of peers)
+    if (seat !== null && (view.seat !== null || link !== "connected")) linked.add(session);
+  const seats = table === null ? lobbySeatsOf(state) : seatsOf(state, linked);
   const isInTouch = seats.some(({ seat, isOnline }) => isOnline && (seat !== view.seat || table?.n === 1));
   const isCurrent = view.catchUp === undefined && view.behindBy < BEHIND_MIN && view.missing === 0;
   const identity = networkId && identityText({ networkId, checkpoint: view.checkpoint ?? state.checkpoint });
@@ -35,11 +41,11 @@ const lobbySeatsOf = ({ lobbySeats, members }: TabState): TableStatus["seats"] =
   });
 
 /** Without a link of its own to a player, a tab hears the player through its peers, if the room lists the player. */
-function seatsOf({ view, members, online }: TabState): TableStatus["seats"] {
+function seatsOf({ view, members, online }: TabState, linked: ReadonlySet<string>): TableStatus["seats"] {
   const isLinked = view.peers.some(({ seat, state }) => seat !== null && state === "connected");
   return (view.table?.validators ?? []).map(({ name, signingKey: key }, seat) => {
     const peer = view.peers.find((each) => each.seat === seat);
-    const isListed = online === true && members.some(({ seatKey }) => seatKey === key);
+    const isListed = online === true && members.some(({ seatKey, session }) => seatKey === key && !linked.has(session));
     const isOnline =
       seat === view.seat ? view.mode.type !== "stopped" : peer ? peer.state === "connected" : isLinked && isListed;
     return { seat, key, name, isOnline };
@@ -53,7 +59,9 @@ function errorIn({ view, trouble, room, online }: TabState, isAlone: boolean): R
   if (view.halt !== null) return errorWith("halted", `the table has two final blocks at height ${view.halt.height}`);
   if (trouble !== null && !isPassing({ trouble, room, view })) return errorWith(trouble.code, trouble.detail);
   if (view.storageFull) return errorWith("storage-full", "this tab takes no moves");
-  if (view.unserved) return errorWith("pruned", `no peer sends block ${view.tip.height + 1}`);
+  // Blocks are also unserved when the peers that have them have left.
+  if (view.unserved && view.peers.some(({ seat }) => seat !== null))
+    return errorWith("pruned", `no peer sends block ${view.tip.height + 1}`);
   if (online === false) return errorWith("unreachable", "the server's event stream has broken off");
   return isAlone ? errorWith("no-peer", "no player is online, so this tab may lack the newest moves") : null;
 }

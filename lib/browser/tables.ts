@@ -19,7 +19,7 @@ import type { JoinedTable, JoinOptions, TableOptions } from "./api";
 import { createRoom } from "./createRoom";
 import { errorOf, errorWith } from "./errors";
 import { identityAfterHash, openValidator, rejoinAfterBack } from "./open";
-import { createJoinedTable } from "./table";
+import { createJoinedTable, FINAL_FAILURES } from "./table";
 
 /** Where the app's bundler has put the library's files. */
 export interface Files {
@@ -137,7 +137,7 @@ const GOES_ON = ["store-busy", "store-unreadable"];
 
 /** A tab with a stored table starts without the server, unless its own validator fails. */
 const isFatal = ({ trouble }: TabState): boolean =>
-  ["wrong-network", "storage", "crash", "disk-full"].includes(trouble?.code ?? "");
+  [...FINAL_FAILURES, "wrong-network", "disk-full"].includes(trouble?.code ?? "");
 
 /** In a lobby, the tab is listed. At a table that has started, its validator has the genesis. */
 function hasJoined(state: TabState): boolean {

@@ -22,16 +22,24 @@ export interface Ed25519Engine<Key> {
   verify(key: Key, signature: Bytes, message: Bytes): Promise<boolean>;
 }
 
-/** @param subtle absent on plain http, where browsers have no WebCrypto; noble then verifies everything. */
-export const createVerifier = (subtle?: SubtleCrypto): Verifier =>
-  subtle === undefined
-    ? { verify: async (signature, message, publicKey) => verifyZip215(signature, message, publicKey) }
-    : createVerifierOn({
-        importKey: (publicKey) => subtle.importKey("raw", publicKey, ALGORITHM, false, ["verify"]),
-        verify: (key, signature, message) => subtle.verify(ALGORITHM, key, signature, message),
-      });
+const NOBLE: Verifier["verify"] = async (signature, message, publicKey) => verifyZip215(signature, message, publicKey);
 
-export function createVerifierOn<Key>(engine: Ed25519Engine<Key>): Verifier {
+/**
+ * @param subtle absent on plain http, where browsers have no WebCrypto; `decide` then verifies everything.
+ * @param decide an exact implementation of ZIP-215
+ */
+export const createVerifier = (subtle?: SubtleCrypto, decide = NOBLE): Verifier =>
+  subtle === undefined
+    ? { verify: decide }
+    : createVerifierOn(
+        {
+          importKey: (publicKey) => subtle.importKey("raw", publicKey, ALGORITHM, false, ["verify"]),
+          verify: (key, signature, message) => subtle.verify(ALGORITHM, key, signature, message),
+        },
+        decide,
+      );
+
+export function createVerifierOn<Key>(engine: Ed25519Engine<Key>, decide = NOBLE): Verifier {
   const imported = new Map<string, Promise<Key | null>>();
   let sound: Promise<boolean> | undefined;
 
@@ -59,7 +67,7 @@ export function createVerifierOn<Key>(engine: Ed25519Engine<Key>): Verifier {
       } catch {
         // An engine may throw at what it refuses.
       }
-      return verifyZip215(signature, message, publicKey);
+      return decide(signature, message, publicKey);
     },
   };
 }

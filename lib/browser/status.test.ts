@@ -1,0 +1,35 @@
+import { expect, test } from "vitest";
+import type { Presence } from "@/lib/network/signaling/presence";
+import { peerUp, viewOf } from "@/lib/trace/testing/samples";
+import type { TraceFact } from "@/lib/trace/trace";
+import { initialState, type TabState } from "@/lib/validator/session/state";
+import { statusOf } from "./status";
+
+const LINKS = [1, 2, 3].map(peerUp);
+const peerDown = (seat: number) => ({ type: "peerDown", peer: `peer ${seat}`, seat }) as TraceFact;
+
+/** Seat 0 of four, in a room that lists the three others. */
+function stateAfter(...facts: readonly TraceFact[]): TabState {
+  const { table, peers } = viewOf(LINKS);
+  const members = peers.map(({ seat, session }) => ({ session, seatKey: table?.validators[seat ?? 0]?.signingKey }));
+  return {
+    ...initialState("7QK4MZ2X", "Ada", null),
+    online: true,
+    members: members as Presence[],
+    view: viewOf(facts),
+  };
+}
+
+test("players whose links have ended are offline, although the room still lists them", () => {
+  const linked = new Set<string>();
+  const hasQuorum = (...facts: readonly TraceFact[]) => statusOf(stateAfter(...facts), "", linked).hasQuorum;
+  expect(hasQuorum(peerUp(1))).toBe(true);
+  expect(hasQuorum(...LINKS)).toBe(true);
+  expect(hasQuorum(...LINKS, peerDown(2), peerDown(3))).toBe(false);
+});
+
+test("blocks count as pruned only while a player is linked", () => {
+  const codeAfter = (...facts: readonly TraceFact[]) =>
+    statusOf(stateAfter(...facts, { type: "unserved", by: 9 }), "", new Set()).error?.code;
+  expect([codeAfter(peerUp(1)), codeAfter()]).toEqual(["pruned", undefined]);
+});
