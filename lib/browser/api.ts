@@ -74,8 +74,8 @@ export interface ReplicaOptions<State, Move> {
   /** The state before the first move: data that `structuredClone` can copy. */
   readonly initial: State;
   /**
-   * Returns the state after a move. It must not change `state`, and must depend only on its arguments. If it throws, every tab
-   * skips the move.
+   * Returns the state after a move. It must not change `state`, and must depend only on its arguments. If it throws, or returns
+   * `undefined` or a promise, every tab skips the move.
    */
   readonly apply: (state: State, move: FinalMove<Move>) => State;
 }

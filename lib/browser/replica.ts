@@ -59,7 +59,7 @@ export function createReplica<State, Move>(
   function take({ name, ...move }: ReadMove): void {
     const sending = sender.waiting.get(name);
     try {
-      state = apply(state, move as Parameters<typeof apply>[1]);
+      state = asState(apply(state, move as Parameters<typeof apply>[1]));
       if (sending) endings.push(() => sending.resolve({ id: move.id, height: move.height }));
     } catch (cause) {
       if (sending)
@@ -109,6 +109,12 @@ export function createReplica<State, Move>(
 }
 
 const PUBLISH_MS = 100;
+
+/** A forgotten `return` or an `async` function would otherwise replace the whole state. */
+function asState<State>(state: State): State {
+  if (state !== undefined && !(state instanceof Promise)) return state;
+  throw new TypeError(`got ${state === undefined ? "undefined" : "a promise"} from apply, want the next state`);
+}
 
 function optionsOf<State, Move>(options: ReplicaOptions<State, Move>) {
   if (typeof options?.apply !== "function")
