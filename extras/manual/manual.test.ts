@@ -29,6 +29,7 @@ test.each([
   ["can't connect", "troubleshooting"],
   ["where’s the log?", "monitoring"],
   ["getLogs", "json-rpc"],
+  ["how to write a Playwright test", "sequencer/playwright"],
 ])("the first five matches for %s include %s", (query, page) => {
   const hrefs = search(query).map(({ href }) => href);
   expect(hrefs.slice(0, 5).join(" ")).toMatch(page);

@@ -19,6 +19,8 @@ export interface Match extends Section {
 const QUERY_LETTERS_MAX = 120;
 /** Each match costs an excerpt. */
 export const MATCHES_MAX = 40;
+const QUESTION_WORDS_MIN = 3;
+const FEW_HITS = 5;
 
 /** A name such as `STUN_PORT`, `--data` or `127.0.0.1` is one word. */
 const WORD = /(?:--)?[\p{L}\p{N}]+(?:(?:[_-]|\.(?=\d))[\p{L}\p{N}]+)*/gu;
@@ -59,6 +61,13 @@ export async function createSearch({ pages }: Manual): Promise<(query: string) =
     if (hits.length === 0)
       hits = index.search("", { tokenize: () => [...new Set(words.flatMap(partsOf))], fuzzy: 0.2 });
     const isPartial = hits.length === 0;
+    // A long section, such as a program, has all words of a question by chance. A title with most of them says more.
+    if (!isPartial && words.length >= QUESTION_WORDS_MIN && hits.length < FEW_HITS)
+      hits = index.search("", {
+        tokenize: () => tellingOf(words),
+        combineWith: "OR",
+        boost: { title: 3, pageTitle: 3 },
+      });
     return (isPartial ? withMostWords(index, words) : hits)
       .map(({ id, terms }) => {
         const section = present(sections[id], "an indexed section");
@@ -75,11 +84,12 @@ export async function createSearch({ pages }: Manual): Promise<(query: string) =
   };
 }
 
+const tellingOf = (words: readonly string[]): string[] => [...new Set(words)].filter((word) => !COMMON_WORD.test(word));
+
 /** The sections that have any of the words: those with more words first, and then by score. */
 function withMostWords(index: MiniSearch, words: readonly string[]): SearchResult[] {
-  const telling = [...new Set(words)].filter((word) => !COMMON_WORD.test(word));
   return index
-    .search("", { tokenize: () => telling, combineWith: "OR" })
+    .search("", { tokenize: () => tellingOf(words), combineWith: "OR" })
     .sort((a, b) => b.queryTerms.length - a.queryTerms.length);
 }
 
