@@ -161,7 +161,7 @@ function Line({ book, height, isSelected, href, onOpen }: LineProps) {
 
 function About({ row }: { readonly row: BlockRow }) {
   const proposer = useView((view) => seatName(asOf(view, row.height), row.proposer));
-  const seats = useView(({ table }) => table?.n ?? 0);
+  const seats = useView((view) => asOf(view, row.height).table?.n ?? 0);
   const tries = describeTry(row.proposedRound);
   return (
     <span className="flex w-full items-center gap-1.5 text-muted text-xs">

@@ -66,7 +66,7 @@ function StoredBlock({ book, height, onTransaction }: BlockPageProps) {
   const isUnknown = useView(presentUnknown) !== null;
   const pruned = useView((view) => describePrunedBlock(view, height));
   const asked = useBlock(book, height, height <= tip && pruned === null);
-  const table = useView((view) => view.table);
+  const table = useView((view) => asOf(view, height).table);
   if (pruned !== null)
     return (
       <div className="p-4">
@@ -191,7 +191,7 @@ function ExtraPanels({ height }: { readonly height: number }) {
 }
 
 function Draw({ detail, facts }: { readonly detail: BlockDetail; readonly facts: BlockFacts }) {
-  const table = useView((view) => view.table);
+  const table = useView((view) => asOf(view, detail.header.height).table);
   const simulated = useSimulatedBeta(detail);
   const { header } = detail;
   const { proof } = facts;

@@ -25,6 +25,7 @@ import { useAsync } from "@/lib/page/state/useAsync";
 import { useDisplayed, useLiveView, useTab, useTraceLog, useView } from "@/lib/page/state/useTab";
 import type { BlockDetail } from "@/lib/protocol/chain/proof";
 import { shortHash } from "@/lib/trace/selectors/hashes";
+import { asOf } from "@/lib/trace/selectors/pastSeats";
 /** The page of one transaction: its payload, its way into the chain, its place in the order, and its proof. */
 import { sealedAt } from "@/lib/validator/session/inspection";
 import { askReceipt, openedPayloadOf, provesEnvelope, type Receipt, writeReceipt } from "./checking";
@@ -218,7 +219,7 @@ const SIGNS: Readonly<Record<TxStage["name"], GlyphKind>> = {
 /** The stages of a transaction, each with the time at which this tab saw it. */
 function Stages({ id, block, submission }: StagesProps) {
   const events = useTraceLog();
-  const validators = useView(({ table }) => table?.validators);
+  const validators = useView((view) => asOf(view, block?.header.height ?? view.height).table?.validators);
   const its = block === null ? null : { ...block.header, id: block.blockId };
   const stages = txStages(events, id, its, submission, validators);
   const isForgotten = block !== null && stages.some(({ atMs }) => atMs === null);

@@ -28,7 +28,10 @@ export function EventsView() {
   const [address, setAddress] = useQuery();
   const [typed, setTyped] = useState(address);
   const seats = useView(({ table }) => (table?.validators ?? []).map(({ name }) => nameParts(name).short));
-  const parsed = parseQuery(typed, seats);
+  const former = useView(({ past }) =>
+    past.flatMap(({ validators }) => validators.map(({ name }) => nameParts(name).short)),
+  );
+  const parsed = parseQuery(typed, seats, former);
   const [good, setGood] = useState(parsed.ok ? parsed.value : []);
   const terms = usePlaced(good);
   const { found, events: newest } = useFound(terms);
@@ -38,7 +41,7 @@ export function EventsView() {
   const session = useActiveSession();
   function onType(text: string): void {
     setTyped(text);
-    const next = parseQuery(text, seats);
+    const next = parseQuery(text, seats, former);
     if (!next.ok) return;
     setGood(next.value);
     setAddress(text);

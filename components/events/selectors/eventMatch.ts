@@ -2,6 +2,7 @@
 import { hexIn } from "@/lib/base/pasted";
 import { eventLine } from "@/lib/page/selectors/eventText";
 import { folded } from "@/lib/page/selectors/textMatch";
+import { nameParts } from "@/lib/trace/selectors/names";
 import type { TraceEvent } from "@/lib/trace/trace";
 import type { View } from "@/lib/trace/view";
 import type { NumberKey, NumberTerm, Term } from "./eventQuery";
@@ -23,8 +24,14 @@ function holds(term: Term, event: TraceEvent, table: View["table"]): boolean {
         (event.type === "final" && event.block.height === term.height)
       );
     default:
-      return compares(term, numberOf(event, term.key));
+      return compares(term, numberOf(event, term.key)) || isNamed(term, numberOf(event, term.key), table);
   }
+}
+
+/** @param table the set to which the event's seats refer */
+function isNamed({ names: wanted = [] }: NumberTerm, seat: number | null, table: View["table"]): boolean {
+  const name = wanted.length === 0 ? undefined : table?.validators[seat ?? -1]?.name;
+  return name !== undefined && wanted.includes(folded(nameParts(name).short).trim());
 }
 
 const isNullify = (event: TraceEvent): boolean => event.type === "counted" && event.kind === "nullify";

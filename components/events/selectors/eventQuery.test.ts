@@ -1,6 +1,8 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
+import { folded } from "@/lib/page/selectors/textMatch";
 import { hexId } from "@/lib/protocol/chain/testing/samples";
+import { TABLE } from "@/lib/trace/testing/fixtures";
 import { block, counted, txId } from "@/lib/trace/testing/samples";
 import { manyEvents, numbered, TEST_TABLE } from "@/lib/trace/testing/testFacts";
 import type { TraceFact } from "@/lib/trace/trace";
@@ -83,8 +85,8 @@ describe("an event query", () => {
     ["height: 2, 3, Type: Final, PEERUP", "height:2,3 type:final,peerUp"],
     ["type:“final” OK: True", "type:final ok:true"],
     ["–type:final −“pay ada”", '-type:final -"pay ada"'],
-    ["From: “quick  otter”, V0", "from:2,0"],
-    ["to:‘Quick Otter’", "to:2"],
+    ["From: “quick  otter”, V0", "from:0,quick otter"],
+    ["to:‘Quick Otter’", "to:quick otter"],
     ['"said “no” – twice" it’s', '"said “no” – twice" "it’s"'],
   ])("typed as %s is normalized to %s", (typed, plain) => {
     const parsed = parseQuery(typed, SEATS);
@@ -97,17 +99,19 @@ describe("an event query", () => {
 
   test("finds a name whatever its accents, apostrophes and commas", () => {
     const parsed = parseQuery('from:zoe\u0308,O’Brien,"Levi, Noa"', ["Zo\u00eb", "O'Brien", "Levi, Noa"]);
-    expect(parsed).toMatchObject({ ok: true, value: [{ numbers: [0, 1, 2] }] });
+    expect(parsed).toMatchObject({
+      ok: true,
+      value: [{ numbers: [], names: ["Zo\u00eb", "O'Brien", "Levi, Noa"].map(folded) }],
+    });
   });
 
   test.each([
-    ["from:3", [3]],
-    ["from:v3", [3]],
-    ["from:ada", [0]],
-    ['from:"quick otter",v0', [2, 0]],
-    ["from:Ben", [1, 3]],
-  ])("with the term %s selects seats %j", (text, numbers) => {
-    expect(parseQuery(text, SEATS)).toEqual({ ok: true, value: [{ key: "from", not: false, compare: "=", numbers }] });
+    ["from:3", { numbers: [3] }],
+    ["from:v3", { numbers: [3] }],
+    ["from:Ada", { numbers: [], names: ["ada"] }],
+    ['from:"Quick Otter",v0', { numbers: [0], names: ["quick otter"] }],
+  ])("with the term %s selects %j", (text, seats) => {
+    expect(parseQuery(text, SEATS)).toEqual({ ok: true, value: [{ key: "from", not: false, compare: "=", ...seats }] });
   });
 });
 
@@ -128,6 +132,20 @@ describe("filtering events by a query", () => {
     verified: false,
   };
   const [event] = numbered([vote]);
+
+  test("a name selects the seat that its validator had at the event, also if the validator has left since", () => {
+    const then = { ...TABLE, validators: TABLE.validators.map((it, seat) => ({ ...it, name: `Then ${seat}` })) };
+    const finds = (text: string) => {
+      const parsed = parseQuery(text, ["Then 0", "Then 3", "Then 1", "Then 2"], ["Gone"]);
+      return parsed.ok && event !== undefined ? matches(parsed.value, event, then) : "refused";
+    };
+    expect(['from:"Then 3"', 'from:"Then 2"', "from:Gone", "from:Never"].map(finds)).toEqual([
+      true,
+      false,
+      false,
+      "refused",
+    ]);
+  });
 
   test.each([
     ["finds", "", true],
@@ -215,6 +233,6 @@ function formatTerm(term: Term): string {
     case "text":
       return `"${term.text}"`;
     default:
-      return `${term.key}:${term.compare === "=" ? "" : term.compare}${term.numbers.join(",")}`;
+      return `${term.key}:${term.compare === "=" ? "" : term.compare}${[...term.numbers, ...(term.names ?? [])].join(",")}`;
   }
 }

@@ -23,6 +23,8 @@ export interface NumberTerm extends Negatable {
   readonly key: NumberKey;
   readonly compare: Compare;
   readonly numbers: readonly number[];
+  /** The validators that were given by name, as `folded` spells them. Their seats may differ from one height to another. */
+  readonly names?: readonly string[];
 }
 export interface OkTerm extends Negatable {
   readonly key: "ok";
@@ -58,8 +60,17 @@ export interface QueryError {
 
 export const QUERY_CHARS_MAX = 500;
 
-/** @param seats the names of the validators, in seat order */
-export function parseQuery(text: string, seats: readonly string[] = []): Result<readonly Term[], QueryError> {
+type Names = Readonly<Record<"seats" | "former", readonly string[]>>;
+
+/**
+ * @param seats the names of the validators, in seat order
+ * @param former the names of the validators of earlier sets
+ */
+export function parseQuery(
+  text: string,
+  seats: readonly string[] = [],
+  former: readonly string[] = [],
+): Result<readonly Term[], QueryError> {
   if (text.length > QUERY_CHARS_MAX)
     return err({
       at: QUERY_CHARS_MAX,
@@ -68,14 +79,14 @@ export function parseQuery(text: string, seats: readonly string[] = []): Result<
     });
   const terms: Term[] = [];
   for (const { piece, at, length } of piecesOf(text, KEYS)) {
-    const term = parseTerm(piece, seats);
+    const term = parseTerm(piece, { seats, former });
     if (!term.ok) return err({ at, length, detail: term.error });
     terms.push(term.value);
   }
   return ok(terms);
 }
 
-function parseTerm(piece: string, seats: readonly string[]): Result<Term, string> {
+function parseTerm(piece: string, names: Names): Result<Term, string> {
   const not = piece.startsWith("-") && piece.length > 1;
   const rest = not ? piece.slice(1) : piece;
   if (rest.startsWith('"')) {
@@ -86,7 +97,7 @@ function parseTerm(piece: string, seats: readonly string[]): Result<Term, string
   const key = rest.slice(0, Math.max(0, colon));
   const value = rest.slice(colon + 1);
   const ofSeat = SEAT_KEYS.find((each) => each === key);
-  if (ofSeat !== undefined) return parseSeats(ofSeat, value, not, seats);
+  if (ofSeat !== undefined) return parseSeats(ofSeat, value, not, names);
   if (key === "type") return parseWords(value, not);
   if (key === "ok") return parseOk(value, not);
   const numeric = NUMBER_KEYS.find((each) => each === key);
@@ -129,19 +140,17 @@ function parseNumbers(key: NumberKey, value: string, not: boolean): Result<Term,
  * Accepts `from:3`, `from:v3` as in addresses, `from:Ada`, `from:"Quick Otter",3`. A name that two seats share matches
  * both.
  */
-function parseSeats(key: NumberKey, value: string, not: boolean, seats: readonly string[]): Result<Term, string> {
+function parseSeats(key: NumberKey, value: string, not: boolean, { seats, former }: Names): Result<Term, string> {
   const bare = value.replace(/(^|,)v(?=\d)/gi, "$1");
   if (/^[<>=\d,]+$/.test(bare)) return parseNumbers(key, bare, not);
-  const named = itemsOf(value).flatMap((item) => seatsCalled(item, seats));
-  if (named.every((seat) => seat !== null)) return ok({ key, not, compare: "=", numbers: named });
+  const isName = (item: string): boolean => [...seats, ...former].some((name) => folded(name).trim() === folded(item));
+  const items = itemsOf(value);
+  const numbers = items.filter((item) => !isName(item)).map((item) => numberIn(item.replace(/^v/i, "")));
+  const named = items.filter(isName).map(folded);
+  if (numbers.every((seat) => seat !== null))
+    return ok({ key, not, compare: "=", numbers, ...(named.length > 0 && { names: named }) });
   const names = seats.length === 0 ? "" : `: ${seats.map((name, seat) => `${seat} ${name}`).join(", ")}`;
   return err(`got ${key}:${value}, want a seat's number or name${names}`);
-}
-
-/** The seats with that name, or else the seat with that number; [null] if the item is neither. */
-function seatsCalled(item: string, seats: readonly string[]): readonly (number | null)[] {
-  const found = seats.flatMap((name, seat) => (folded(name).trim() === folded(item) ? [seat] : []));
-  return found.length === 0 ? [numberIn(item.replace(/^v/i, ""))] : found;
 }
 
 // Splits a typed query into its terms and gives each its plain spelling. Phones, word processors and input methods change
