@@ -33,6 +33,7 @@ function chainOf(texts = createChainTexts()) {
     tip: TIP,
     texts,
     sealingAt: () => ({}),
+    opened: async ({ body }: StoredBlock) => ({ body, isSettled: true }),
     async blocks(from: number, count: number) {
       const heights = Array.from({ length: count }, (_, i) => from + i);
       asked.push(...heights);
@@ -133,4 +134,19 @@ describe("chain search", () => {
   ])("treats a query as a block height only if that block exists: %j gives %s", (text, height) =>
     expect(heightIn(text, TIP)).toBe(height),
   );
+});
+
+test("chain search finds a sealed transaction's text once it has opened, also after an earlier search", async () => {
+  const sealed = { version: 1, namespace: 0, salt: new Uint8Array(0), payload: ENVELOPE_TAG };
+  let payload = ENVELOPE_TAG;
+  const source = {
+    ...chainOf().source,
+    tip: 1,
+    sealingAt: () => ({ sealedMax: 8 }),
+    blocks: async () => [{ ...blockAt(1), body: [sealed] }],
+    opened: async () => ({ body: [{ ...sealed, payload }], isSettled: payload !== ENVELOPE_TAG }),
+  };
+  expect(await collected(searchChain("lemons", source, () => true))).toEqual([]);
+  payload = new TextEncoder().encode("five lemons");
+  expect(await collected(searchChain("lemons", source, () => true))).toMatchObject([{ line: "five lemons" }]);
 });

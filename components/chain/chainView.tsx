@@ -20,7 +20,7 @@ import { BlockList } from "./blockList";
 import { BlockPage } from "./blockPage";
 import { FileCheck } from "./fileCheck";
 import { TransactionPage } from "./transactionPage";
-import { useChainSearch } from "./useChainSearch";
+import { UNSEARCHED, useChainSearch } from "./useChainSearch";
 
 export function ChainView() {
   const book = useBlockBook();
@@ -180,7 +180,7 @@ function BeginningPage({ digits, onOpen }: BeginningPageProps) {
   const tip = useView((view) => view.tip.height);
   const pruned = useLiveView(describePrunedHistory);
   const [last, search] = useState({ from: tip, above: 0 });
-  const { found, isDone, goOn, tip: searched } = useChainSearch(digits, last);
+  const { found, isDone, hasFailed, goOn, tip: searched } = useChainSearch(digits, last);
   // The digits may also occur in a payload.
   const all = found.flatMap((it) => (it.type === "transaction" && it.id.startsWith(digits) ? [it] : []));
   const only: BlockDetail["txIds"][number] | null = (isDone && goOn === null && all.length === 1 && all[0]?.id) || null;
@@ -193,7 +193,13 @@ function BeginningPage({ digits, onOpen }: BeginningPageProps) {
     <div className="flex flex-col gap-3 p-4">
       <h2 className="font-semibold text-xl">{`Transactions that begin with ${digits}`}</h2>
       <p role="status" className="text-muted">
-        {!isDone ? "Searching the chain …" : all.length === 0 ? "No matching transaction was found." : "Choose one."}
+        {!isDone
+          ? "Searching the chain …"
+          : all.length > 0
+            ? "Choose one."
+            : hasFailed
+              ? UNSEARCHED
+              : "No matching transaction was found."}
       </p>
       {isDone && pruned !== null && <p className="max-w-prose text-muted text-sm">{pruned}</p>}
       <ul className="flex flex-col gap-1">

@@ -1,9 +1,10 @@
 /** The steps of a verification while it runs, each with its result and duration. */
 import { Glyph } from "@/components/glyphs/glyph";
+import { Tick } from "@/components/glyphs/provenance";
 import { cn } from "@/components/ui/cn";
-import type { CheckStep } from "@/lib/protocol/lightClient/steps";
+import type { PageStep } from "./checking";
 
-const WORDS: Readonly<Record<CheckStep["name"], string>> = {
+const WORDS: Readonly<Record<PageStep["name"], string>> = {
   acknowledgements: "Every seat signed the genesis",
   validators: "Validator set changes",
   "block id": "Block id is the header's hash",
@@ -26,7 +27,7 @@ const WORDS: Readonly<Record<CheckStep["name"], string>> = {
 };
 
 export interface CheckProps {
-  readonly steps: readonly CheckStep[];
+  readonly steps: readonly PageStep[];
   /** Null while the verification runs. */
   readonly holds: boolean | null;
   /** The block is a sandbox's, so no real signature was checked. */
@@ -45,28 +46,41 @@ export const CheckSteps = ({ label, steps, ...verdict }: CheckStepsProps) => (
 );
 
 /** The result in one line. It stands above the steps, which may need more room than there is. */
-export const Verdict = ({ steps, holds, isSimulated = false }: CheckProps) => (
-  <p role="status" className={cn("mb-1 flex items-center gap-2 font-medium", holds === false && "text-fail")}>
-    {holds !== null && <Glyph kind={holds ? "final" : "failed"} />}
-    {holds && isSimulated ? "Valid in this sandbox" : describeVerdict(steps, holds)}
-  </p>
-);
+export function Verdict({ steps, holds, isSimulated = false }: CheckProps) {
+  const isUnknown = steps.some((it) => it.isUnknown);
+  return (
+    <p
+      role="status"
+      className={cn("mb-1 flex items-center gap-2 font-medium", holds === false && !isUnknown && "text-fail")}
+    >
+      {isUnknown ? (
+        <Tick of="unknown" className="size-4" />
+      ) : (
+        holds !== null && <Glyph kind={holds ? "final" : "failed"} />
+      )}
+      {holds && isSimulated ? "Valid in this sandbox" : describeVerdict(steps, holds)}
+    </p>
+  );
+}
 
-function describeVerdict(steps: readonly CheckStep[], holds: boolean | null): string {
+function describeVerdict(steps: readonly PageStep[], holds: boolean | null): string {
   if (holds === null) return "Checking…";
   const failed = steps.find(({ ok }) => !ok);
+  if (failed?.isUnknown) return `This tab cannot tell: it could not check “${WORDS[failed.name]}”`;
   if (!holds) return failed === undefined ? "Not valid" : `Not valid: the check failed at “${WORDS[failed.name]}”`;
   return `Verified in this tab in ${steps.reduce((sum, { tookMs }) => sum + tookMs, 0).toFixed(0)} ms`;
 }
 
 export const StepList = ({ label, steps }: Pick<CheckStepsProps, "label" | "steps">) => (
   <ol aria-label={label} className="flex flex-col divide-y divide-line text-sm">
-    {steps.map(({ name, ok, found, tookMs }) => (
+    {steps.map(({ name, ok, isUnknown, found, tookMs }) => (
       <li key={name} className="flex items-start gap-2.5 py-2">
-        <Mark isOk={ok} />
+        {isUnknown ? <Tick of="unknown" className="mt-0.5 size-4" /> : <Mark isOk={ok} />}
         <span className="min-w-0 flex-1">
-          <span className={cn("font-medium", !ok && "text-fail")}>{WORDS[name]}</span>
-          <span className={cn("block break-words font-mono text-xs", ok ? "text-muted" : "text-fail")}>{found}</span>
+          <span className={cn("font-medium", !ok && !isUnknown && "text-fail")}>{WORDS[name]}</span>
+          <span className={cn("block break-words font-mono text-xs", ok || isUnknown ? "text-muted" : "text-fail")}>
+            {found}
+          </span>
         </span>
         <span className="shrink-0 font-mono text-muted text-xs">{`${tookMs < 10 ? tookMs.toFixed(1) : Math.round(tookMs)} ms`}</span>
       </li>

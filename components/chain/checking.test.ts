@@ -1,3 +1,5 @@
+import { createElement } from "react";
+import { renderToStaticMarkup } from "react-dom/server";
 import { expect, test } from "vitest";
 import type { PageSession } from "@/lib/page/state/pageSession";
 import { tabAt } from "@/lib/page/state/testing/testTab";
@@ -6,7 +8,8 @@ import { growingChain } from "@/lib/protocol/lightClient/testing/growingChain";
 import { txOf } from "@/lib/protocol/lightClient/testing/realChain";
 import { receiptOf } from "@/lib/protocol/lightClient/testing/receipts";
 import { BEFORE_ALL } from "@/lib/trace/reduce";
-import { checkProof } from "./checking";
+import { checkProof, type PageStep } from "./checking";
+import { Verdict } from "./checkSteps";
 
 const chain = await growingChain();
 await chain.add([txOf("pay ada 5")]);
@@ -37,4 +40,17 @@ test.each<readonly [string, Receipt, boolean, string]>([
 test("a person can accept a proof of another table, but not a fork of the tab's table", async () => {
   const check = (receipt: Receipt) => checkProof({ session: sessionOf() }, receipt, () => {}, true);
   expect([await check(receiptOf(foreign, 1, 0)), await check(receiptOf(forged, 1, 0))]).toEqual([true, false]);
+});
+
+test("a tab that has left cannot tell whether a genuine proof is of its chain, and does not call it invalid", async () => {
+  const left = Object.assign(sessionOf(), {
+    node: () => ({ ask: () => Promise.reject(new Error("the tab has left")) }),
+  });
+  const verdictOf = async (session: PageSession, receipt: Receipt) => {
+    const steps: PageStep[] = [];
+    const holds = await checkProof({ session }, receipt, (step) => steps.push(step));
+    return renderToStaticMarkup(createElement(Verdict, { steps, holds }));
+  };
+  expect(await verdictOf(left, receiptOf(chain, 1, 0))).toContain("This tab cannot tell");
+  expect(await verdictOf(sessionOf(), receiptOf(forged, 1, 0))).toContain("Not valid");
 });

@@ -35,7 +35,12 @@ import { inspect, sealedAt } from "@/lib/validator/session/inspection";
 export type { InclusionBundle, ProofFile, Receipt };
 export { entryOf, openedPayloadOf, PROOF_FILE_BYTES_MAX, provesEnvelope, tamperedGrowth };
 
-type Emit = (step: CheckStep) => void;
+/** A step that is unknown has not failed: this page lacks what it needs for the check. */
+export type PageStep = CheckStep & { readonly isUnknown?: boolean };
+
+type Emit = (step: PageStep) => void;
+
+const unknown = (why: string) => ({ ok: false, isUnknown: true, found: why });
 
 const nowMs = () => performance.now();
 /** One verifier for the page, because it caches imported keys. It also works without WebCrypto. */
@@ -69,7 +74,11 @@ async function opened({ session }: Tab, record: SignedGenesis, emit: Emit): Prom
   if (!table.ok) return null;
   let sets = firstSet(table.value);
   if (session.store.getState().view.past.length === 0) return sets;
-  const steps = await inspect(session).seatSteps(1);
+  const steps = await inspect(session).seatSteps(1).catch(messageOf);
+  if (typeof steps === "string") {
+    emit({ name: "validators", ...unknown(`got no changes to verify: ${steps}`), tookMs: nowMs() - fromMs });
+    return null;
+  }
   for (const step of steps) {
     const next = await afterStep(sets, step, verifier());
     if (next.ok) sets = next.value;
@@ -98,6 +107,12 @@ export async function checkProof(
   if (!(await verifyProof(proof, verifier(), nowMs, emit))) return false;
   const { record, view } = session.store.getState();
   const networkId = networkIdOf(proof.sealed.genesis);
+  if (record === null && !allowsUnknown)
+    return runChecks(
+      [["network", () => unknown(`got network ${networkId}, and this page has no table to compare it with`)]],
+      nowMs,
+      emit,
+    );
   if (record === null || networkIdOf(record.genesis) !== networkId) {
     const found = `got network ${networkId}, which is not this tab's table: check the proof in a tab of the table that you expect`;
     return allowsUnknown || runChecks([["network", async () => fails(found)]], nowMs, emit);
@@ -111,13 +126,13 @@ async function compareWithOwn(session: Tab["session"], header: InclusionBundle["
   try {
     const block = await inspect(session).block(height);
     if (block === null)
-      return fails(`got block ${height}, which this tab does not have yet: check the proof again later`);
+      return unknown(`got block ${height}, which this tab does not have yet: check the proof again later`);
     const blockId = blockIdOf(header);
     return blockId === block.blockId
       ? holds(`block ${height} matches this tab's chain`)
       : fails(`got block ${blockId} of height ${height}, want ${block.blockId}: former validators may have signed it`);
   } catch (error) {
-    return fails(`got no block ${height} to compare with: ${messageOf(error)}`);
+    return unknown(`got no block ${height} to compare with: ${messageOf(error)}`);
   }
 }
 

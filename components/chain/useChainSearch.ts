@@ -5,6 +5,7 @@ import { sealingAt, sealingLabel } from "@/lib/page/selectors/envelopeText";
 import type { SearchResult } from "@/lib/page/selectors/finds";
 import { ID_DIGITS, idIn } from "@/lib/page/selectors/finds";
 import { foldedMatcherOf } from "@/lib/page/selectors/textMatch";
+import { type OpenedBody, openedBody } from "@/lib/page/state/transactions/openedBody";
 import { useAsync } from "@/lib/page/state/useAsync";
 import { useTab } from "@/lib/page/state/useTab";
 import type { TxId } from "@/lib/protocol/chain/ids";
@@ -18,6 +19,8 @@ import type { Session } from "@/lib/validator/session/session";
 import { createReader, type Reader } from "./chainReader";
 import { type ChainTexts, createChainTexts, type SearchedBlock, searchedBlock } from "./chainTexts";
 import { createSlices, type Slices } from "./slices";
+
+export const UNSEARCHED = "This page cannot read the chain now, so it cannot tell whether the chain has a match.";
 
 const WHOLE = { above: 0 };
 
@@ -33,6 +36,8 @@ interface Reply {
   readonly found: readonly SearchResult[];
   /** False while it searches. */
   readonly isDone: boolean;
+  /** True if the chain could not be read, so that there may be matches that were not found. */
+  readonly hasFailed?: boolean;
   /** The height that it has reached, once it has taken a while or has found enough. */
   readonly at: number | null;
   /** Goes on from there; null at the end of the chain, and while it searches. */
@@ -53,9 +58,10 @@ export function useChainSearch(text: string, begun = WHOLE): Omit<Reply, "text">
       let toldMs = performance.now() + TYPING_PAUSE_MS;
       let at: number | null = null;
       let tip = 0;
+      let hasFailed = false;
       const found: SearchResult[] = [];
       const show = (isDone: boolean, goOn: Reply["goOn"] = null) =>
-        signal.aborted || setResponse({ text, found: [...found], isDone, at, goOn, tip });
+        signal.aborted || setResponse({ text, found: [...found], isDone, hasFailed, at, goOn, tip });
       const isRead = (height: number): boolean => {
         const nowMs = performance.now();
         if (nowMs - toldMs >= PROGRESS_MS) {
@@ -76,8 +82,13 @@ export function useChainSearch(text: string, begun = WHOLE): Omit<Reply, "text">
         at = last?.type === "validator" ? at : (last?.height ?? at);
         show(true, () => {
           show(false);
-          void take(results).catch(() => show(true));
+          void take(results).catch(fail);
         });
+      }
+      /** Recordings and tabs that have left have no worker to ask. The next search covers the unread blocks. */
+      function fail(): void {
+        [hasFailed, tip] = [true, begun.above];
+        show(true);
       }
       await sleep(TYPING_PAUSE_MS);
       if (signal.aborted) return;
@@ -86,9 +97,7 @@ export function useChainSearch(text: string, begun = WHOLE): Omit<Reply, "text">
         tip = source.tip;
         await take(searchChain(text, source, isRead, begun.above));
       } catch {
-        // Recordings and tabs that have left have no worker to ask. The next search covers the unread blocks.
-        tip = begun.above;
-        show(true);
+        fail();
       }
     },
     [session, text, begun],
@@ -105,6 +114,7 @@ function sourceOf(session: Session): ChainSource {
     sealingAt: (height) => sealingAt(view, height),
     blocks: validator.blocks,
     status: validator.status,
+    opened: (block) => openedBody(session, block),
     texts: textsOf(self ?? session),
   };
 }
@@ -126,11 +136,12 @@ interface ChainSource {
   readonly tip: number;
   /** The first height that is not pruned. Default: 1. */
   readonly firstKept?: number | undefined;
-  /** In a block with `sealedMax`, the bytes of envelopes and answers are not searched. */
+  /** In a block with `sealedMax`, the bytes of unopened envelopes and of answers are not searched. */
   sealingAt(height: number): Pick<Params, "sealedMax">;
   /** Returns up to `count` final blocks starting at `from`, and at least one if it exists. */
   blocks(from: number, count: number): Promise<readonly StoredBlock[]>;
   status(txId: TxId): Promise<TxStatus>;
+  opened(block: StoredBlock): Promise<OpenedBody>;
   /** Cache of the blocks that earlier searches read. */
   readonly texts: ChainTexts;
 }
@@ -180,14 +191,16 @@ async function readBlock(
 ): Promise<SearchedBlock | null> {
   const block = await read(height);
   if (block === null) return null;
-  const searched = await searchedBlock(block, source.sealingAt(height), slices);
-  source.texts.add(height, searched);
+  const { body, isSettled } = await source.opened(block);
+  const searched = await searchedBlock({ ...block, body }, source.sealingAt(height), slices);
+  if (isSettled) source.texts.add(height, searched);
   return searched;
 }
 
 /** The original payload text. It is fetched only for results that are shown. */
 async function lineOf(source: ChainSource, height: number, at: number): Promise<string | null> {
-  const tx = (await source.blocks(height, 1))[0]?.body?.[at];
+  const [block] = await source.blocks(height, 1);
+  const tx = block && (await source.opened(block)).body?.[at];
   if (tx === undefined) return null;
   return sealingLabel(source.sealingAt(height), tx) ?? payloadLine(tx.payload, LINE_CHARS).text;
 }

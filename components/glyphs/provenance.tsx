@@ -1,6 +1,7 @@
 /** The source of a fact: a solid tick means verified by this tab, a hollow one reported by others, `?` unknown. */
 import { memo } from "react";
 import { cn } from "@/components/ui/cn";
+import { useIsRecording } from "@/lib/page/state/useTab";
 
 export type Provenance = "verified" | "reported" | "unknown";
 
@@ -15,7 +16,9 @@ export interface TickProps {
   readonly className?: string;
 }
 
-export const Tick = memo(function Tick({ of, className = "size-3.5" }: TickProps) {
+export const Tick = memo(function Tick({ of: claimed, className = "size-3.5" }: TickProps) {
+  // A recording's events have no signatures, so this tab has verified none of them.
+  const of = useIsRecording() && claimed === "verified" ? "reported" : claimed;
   return (
     <svg viewBox="0 0 16 16" role="img" aria-label={WORDS[of]} className={cn("shrink-0", COLORS[of], className)}>
       <title>{WORDS[of]}</title>

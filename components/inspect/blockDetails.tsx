@@ -86,6 +86,7 @@ function OlderBlock({ height }: { readonly height: number }) {
 
 function Certificate({ view, block: { signers } }: { readonly view: View; readonly block: BlockSummary }) {
   const n = view.table?.n ?? 0;
+  const source = useTab().replay === undefined ? "verified by this tab" : "according to the recording";
   if (signers === null)
     return (
       <Missing>
@@ -96,7 +97,7 @@ function Certificate({ view, block: { signers } }: { readonly view: View; readon
   return (
     <div className="rounded-md border border-final/40 bg-final/8 p-3 text-sm">
       <p className="flex items-center gap-2 font-medium">
-        <Glyph kind="final" /> {`Final: ${signers.length} of ${countOf(n, "signature")}, verified by this tab`}
+        <Glyph kind="final" /> {`Final: ${signers.length} of ${countOf(n, "signature")}, ${source}`}
       </p>
       <p className="mt-1 text-muted">
         {formatList(signers.map((seat) => seatName(view, seat)))}

@@ -8,7 +8,7 @@
 import { Command as Cmdk } from "cmdk";
 import { Dialog as Radix } from "radix-ui";
 import { type KeyboardEvent, type ReactNode, useEffect, useState } from "react";
-import { useChainSearch } from "@/components/chain/useChainSearch";
+import { UNSEARCHED, useChainSearch } from "@/components/chain/useChainSearch";
 import { useSelection, useViewId } from "@/components/navigation/address";
 import { useChainPage, useExtraPage } from "@/components/navigation/chainAddress";
 import { useRoutes } from "@/components/navigation/routes";
@@ -40,7 +40,7 @@ export function Palette() {
   const focusReturn = useFocusReturn();
   const [typed, type] = useState("");
   const groups = useMatches(typed);
-  const { found, isDone, at, goOn, show } = useFound(typed);
+  const { found, isDone, hasFailed, at, goOn, show } = useFound(typed);
   const close = (run: () => void) => () => {
     open(null);
     run();
@@ -49,13 +49,13 @@ export function Palette() {
   // Results come late: until one is chosen the first is.
   const [chosen, choose] = useState("");
   const actions = groups.flatMap(([, commands]) => commands);
-  // A number is the height of a block first, and then the key of a seat.
-  const isBlock = it?.type === "block";
-  const values = isBlock
+  // A number is the height of a block first, and then the key of a seat. A name alone must not pause its validator.
+  const isFoundFirst = it?.type === "block" || (it?.type === "validator" && !startsAction(actions, typed));
+  const values = isFoundFirst
     ? [...found.map(keyOfFind), GO_ON, ...actions.map(({ id }) => id)]
     : [...actions.map(({ id }) => id), ...found.map(keyOfFind), GO_ON];
   const showFirst = it === undefined ? undefined : () => show(it);
-  const first = isBlock ? showFirst : (actions[0]?.run ?? showFirst);
+  const first = isFoundFirst ? showFirst : (actions[0]?.run ?? showFirst);
   const onEarlyEnter = useEarlyEnter(typed, first === undefined ? undefined : close(first));
   const results = found.length > 0 && (
     <Group heading="At this table">
@@ -98,8 +98,8 @@ export function Palette() {
               className="h-12 w-full border-line border-b bg-transparent px-4 text-lg outline-none placeholder:text-faint"
             />
             <Cmdk.List className="max-h-[50vh] overflow-y-auto p-2">
-              <NoMatch isDone={isDone} />
-              {isBlock && results}
+              <NoMatch isDone={isDone} hasFailed={hasFailed} />
+              {isFoundFirst && results}
               {groups.map(([group, commands]) => (
                 <Group key={group} heading={group}>
                   {commands.map(({ id, title, shows, run }) => (
@@ -110,7 +110,7 @@ export function Palette() {
                   ))}
                 </Group>
               ))}
-              {!isBlock && results}
+              {!isFoundFirst && results}
               {!isDone && at !== null && (
                 <p className="px-2 py-1.5 text-muted text-xs">{`Searching older blocks, now at ${at} …`}</p>
               )}
@@ -121,6 +121,10 @@ export function Palette() {
     </Radix.Root>
   );
 }
+
+/** Whether the text begins as the title of one of these actions does, which is with a verb. */
+const startsAction = (actions: readonly Command[], typed: string): boolean =>
+  actions.some(({ title }) => folded(title).startsWith(`${folded(typed).trim()} `));
 
 /** A shorter text is more likely a search in the chain than the start of a term. */
 const TERM_CHARS_MIN = 4;
@@ -205,11 +209,15 @@ const Item = (props: ItemProps) => (
   />
 );
 
-function NoMatch({ isDone }: { readonly isDone: boolean }) {
+function NoMatch({ isDone, hasFailed }: Pick<Found, "isDone" | "hasFailed">) {
   const pruned = useLiveView(describePrunedHistory);
   return (
     <Cmdk.Empty className="p-4 text-muted">
-      {isDone ? "No matching action, and no match in the chain." : "Searching the chain …"}
+      {hasFailed
+        ? `No matching action. ${UNSEARCHED}`
+        : isDone
+          ? "No matching action, and no match in the chain."
+          : "Searching the chain …"}
       {isDone && pruned !== null && <p className="mt-2 text-sm">{pruned}</p>}
     </Cmdk.Empty>
   );
@@ -225,6 +233,7 @@ const keyOfFind = (it: Find): string => (it.type === "page" ? it.view : keyOf(it
 interface Found {
   readonly found: readonly Find[];
   readonly isDone: boolean;
+  readonly hasFailed: boolean;
   /** The height that a long search has reached. */
   readonly at: number | null;
   /** Searches on from there, once it has found enough; null at the end of the chain. */
@@ -237,7 +246,7 @@ function useFound(typed: string): Found {
   const own = useOwnTransactions();
   const atOnce = useView((view) => findsAtOnce(typed, view, own));
   const linked = placeOfLink(typed, roomCode);
-  const { found, isDone, at, goOn } = useChainSearch(linked === null ? typed : "");
+  const { found, isDone, hasFailed = false, at, goOn } = useChainSearch(linked === null ? typed : "");
   const pages = useFoundPages(typed);
   const [, openPage] = useExtraPage();
   const [, openInChain] = useChainPage();
@@ -251,7 +260,7 @@ function useFound(typed: string): Found {
   const known = merged(linked === null ? atOnce : [linked]);
   // The search through the table's blocks comes last: it also finds an address in the payloads that contain it.
   const all = [...known, ...(pages ?? []), ...merged(known, found).slice(known.length)];
-  return { found: all, isDone: isDone && pages !== null, at, goOn, show };
+  return { found: all, isDone: isDone && pages !== null, hasFailed, at, goOn, show };
 }
 
 /** What the extensions find for this text; null while they search. */

@@ -9,6 +9,12 @@ import { withRetries } from "./withRetries";
 
 const REQUEST_MS = 10_000;
 
+/** The usual text promises retries, which only a tab at a table makes. */
+export const uncreated = (cause: unknown): UserError => ({
+  ...userErrorOf("unreachable", messageOf(cause)),
+  text: "No table was opened. Check your connection, and try again.",
+});
+
 /**
  * @param origin of the server; empty for the page's own
  * @param request the body of `POST /api/rooms`
@@ -19,7 +25,7 @@ export async function createRoom(
   request: object,
   headers = {},
 ): Promise<Result<Created, UserError>> {
-  const unreachable = (cause: unknown) => err(userErrorOf("unreachable", messageOf(cause)));
+  const unreachable = (cause: unknown) => err(uncreated(cause));
   try {
     const response = await withRetries(() =>
       fetch(`${origin}/api/rooms`, {

@@ -45,6 +45,9 @@ export function TabProvider({ value, children }: { readonly value: Tab; readonly
 
 export const useTab = (): Tab => present(useContext(Context), "a component of a table inside its page");
 
+/** True inside the page of a trace or a moment, which displays what another tab has recorded. */
+export const useIsRecording = (): boolean => useContext(Context)?.replay !== undefined;
+
 /** The tab's state besides the view. A selector may return a new object of unchanged parts. */
 export const useTabState = <T>(selector: (state: PageState) => T): T =>
   useStore(useTab().session.store, useShared(selector));

@@ -73,5 +73,6 @@ describe("creating a table", () => {
   ])("returns an error code if it gets %s", async (_what, fetch, code) => {
     const created = await createTable(fetch, emptyForm);
     expect(created.ok ? created.value : created.error.code).toBe(code);
+    expect(JSON.stringify(created)).not.toContain("keeps retrying");
   });
 });
