@@ -14,6 +14,8 @@ import "./globals.css";
 export const metadata: Metadata = {
   title: "Roundtable",
   description: "A distributed sequencer for Layer-2 transactions whose validators are browser tabs.",
+  // The page has a dark theme of its own. The extension Dark Reader would put light text on the blocks' light colours.
+  other: { "darkreader-lock": "true" },
 };
 
 export const viewport: Viewport = {

@@ -132,6 +132,9 @@ function TableBody() {
   const view = views.find((it) => it.id === id);
   const View = view?.view;
   useLoadAhead(views);
+  // On a phone the whole page scrolls, and would keep the position of the view before.
+  // biome-ignore lint/correctness/useExhaustiveDependencies: It runs for each view.
+  useEffect(() => void window.scrollTo({ top: 0 }), [id]);
   return (
     <>
       <div data-live={id === "live" || undefined} className="flex min-h-0 flex-1">

@@ -14,7 +14,7 @@ import { identityOf } from "@/lib/page/state/joining/invite";
 import { keyStartOf } from "@/lib/page/state/joining/seatAddress";
 import { returnToLive } from "@/lib/page/state/liveActions";
 import type { Tab } from "@/lib/page/state/tab";
-import { draftRefusal, freshSalt } from "@/lib/page/state/transactions/draft";
+import { draftRefusal } from "@/lib/page/state/transactions/draft";
 import type { Payments } from "@/lib/page/state/transactions/payments";
 import { paymentOf } from "@/lib/scenarios/samplePayments";
 import type { View } from "@/lib/trace/view";
@@ -137,9 +137,10 @@ const isCutOff = ({ seat, faults }: View, halves: Halves): boolean =>
       of === seat && fault.type === "cut" && halves.some((half) => String(half) === String(fault.seats)),
   );
 
+/** A sample has no salt, by which a reloaded page tells it from a typed transaction. */
 async function pay({ session }: Tab, count: number): Promise<void> {
   const payload = new TextEncoder().encode(paymentOf(count));
-  await inspect(session).submit({ payload, namespace: 0, salt: freshSalt() });
+  await inspect(session).submit({ payload, namespace: 0, salt: new Uint8Array() });
 }
 
 function rowOf({ session }: Tab): readonly KeptBlock[] {

@@ -5,6 +5,8 @@ import type { Stepper } from "./stepper";
 const HAS_OWN_KEYS = "input, textarea, select, [role=dialog], [role=menu], [role=listbox]";
 /** Space presses the button of the steps that has the focus. */
 const STEP_BUTTON = "[data-steps] button";
+/** The only button of a quarter without a frame, such as Reopen. It gets the focus by itself. */
+const QUARTER_BUTTON = "[data-quarter] button";
 
 /** The part of a KeyboardEvent that is needed. */
 export type KeyPress = Pick<
@@ -34,6 +36,7 @@ function actOf({ key, target, shiftKey, altKey, ctrlKey, metaKey }: KeyPress, st
   // An element of a frame is no instance of this page's `Element`.
   const isIn = (selector: string): boolean => Boolean((target as Partial<Element> | null)?.closest?.(selector));
   if (shiftKey || altKey || ctrlKey || metaKey || isIn(HAS_OWN_KEYS)) return null;
+  if (key === " " && isIn(QUARTER_BUTTON)) return null;
   if (stepper.store.getState() === null) return key === " " ? () => stepper.freeze() : null;
   if (key === "Escape") return stepper.live;
   const step = key === " " && !isIn(STEP_BUTTON) ? 1 : STEP_KEYS[key];

@@ -1,11 +1,13 @@
 /** Items of local and session storage, and a shared moment, exactly as a release wrote them. Add a row for a new format, and never edit one. */
+
 import { readFileSync } from "node:fs";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { createSamples } from "@/components/four/state/samples";
 import { openKeyring } from "@/extras/ethereum/page/wallet/keyring";
 import { memoryStorage } from "@/lib/base/testing/memoryStorage";
 import { openMoment } from "@/lib/page/state/actions/momentLink";
 import { recentTables } from "@/lib/page/state/joining/recentTables";
+import { forgetStarter, rememberStarter, starterOf } from "@/lib/page/state/joining/starter";
 import { createPracticeMemory } from "@/lib/page/state/lab/practiceMemory";
 import { type Placed, placeFeatures } from "@/lib/page/state/neighbours/windowPlaces";
 import { readTraceFile } from "@/lib/trace/traceFile";
@@ -29,6 +31,15 @@ test("the place of a window of 1.7.0 is read", () => {
   );
   const features = placeFeatures(memory, "seat=abababab", { screenX: 0, screenY: 0 } as Placed);
   expect(features).toEqual(["popup", "left=960", "top=520", "width=960", "height=430"]);
+});
+
+test("a host's secret of 2.0.0 is read, also after the host has started other tables", () => {
+  vi.stubGlobal("window", { localStorage: stored("roundtable/starter", "7QK4MZ2X/abab") });
+  onTestFinished(() => void vi.unstubAllGlobals());
+  for (const code of ["AAAAAAAA", "BBBBBBBB"]) rememberStarter(code, "cdcd");
+  forgetStarter("AAAAAAAA");
+  expect(["7QK4MZ2X", "AAAAAAAA", "BBBBBBBB"].map(starterOf)).toEqual(["abab", null, "cdcd"]);
+  expect(window.localStorage.getItem("roundtable/starter")).toBe("BBBBBBBB/cdcd 7QK4MZ2X/abab");
 });
 
 test.each([

@@ -8,6 +8,7 @@ import { messageOf } from "@/lib/base/messageOf";
 import { amendmentLines } from "@/lib/page/selectors/amendmentText";
 import { ANSWER_LABEL, describeAnswer, sealingAt } from "@/lib/page/selectors/envelopeText";
 import { sealRefusal } from "@/lib/page/state/actions/sealing";
+import { sessionMemory } from "@/lib/page/state/browser/storages";
 import { useAsync } from "@/lib/page/state/useAsync";
 import { useDisplayed, useLiveView, useTab } from "@/lib/page/state/useTab";
 import { isAnswer, isEnvelope } from "@/lib/protocol/chain/envelopeTags";
@@ -25,12 +26,23 @@ export interface SealChoice {
   set(isOn: boolean): void;
 }
 
-/** All forms share one choice, so that a form that opens later does not submit in plaintext by surprise. */
-const choice = createStore(() => false);
+const SEAL_ITEM = "roundtable/seal";
+
+/** All forms of a tab share one choice, and a reload keeps it, so that no form submits in plaintext by surprise. */
+const choice = createStore(() => sessionMemory()?.getItem(SEAL_ITEM) === "true");
+
+function choose(isOn: boolean): void {
+  choice.setState(isOn, true);
+  try {
+    sessionMemory()?.setItem(SEAL_ITEM, String(isOn));
+  } catch {
+    // With a full storage, the choice lasts until a reload.
+  }
+}
 
 export function useSealChoice(): SealChoice {
   const refusal = useLiveView(sealRefusal);
-  return { isOn: useStore(choice) && refusal === null, refusal, set: (isOn) => choice.setState(isOn, true) };
+  return { isOn: useStore(choice) && refusal === null, refusal, set: choose };
 }
 
 /** The envelope at the displayed moment, or null if this tab did not seal the transaction. */
