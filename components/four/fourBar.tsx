@@ -18,7 +18,7 @@ import { later } from "@/components/ui/later";
 import { LoadingAbove } from "@/components/ui/loading";
 import { Switch } from "@/components/ui/switch";
 import { stepCount } from "@/lib/page/selectors/roundSteps";
-import { EDGE_BUTTONS, edgeHint } from "@/lib/page/state/lab/edgeButtons";
+import { edgeHint, FOUR_BUTTONS } from "@/lib/page/state/lab/edgeButtons";
 
 const InviteDialog = later(
   () => import("./inviteDialog").then((it) => it.InviteDialog),
@@ -99,7 +99,7 @@ function Failures({ four }: { readonly four: Four }) {
     <>
       {/* biome-ignore lint/a11y/useSemanticElements: A fieldset is for a form; these buttons do something at once. */}
       <div role="group" aria-label="Edge cases" className="flex flex-wrap gap-1.5">
-        {EDGE_BUTTONS.map(({ id, label, sign }) => (
+        {FOUR_BUTTONS.map(({ id, label, sign }) => (
           <Button
             key={id}
             size="sm"

@@ -20,8 +20,8 @@ const questionsAt = (
   q: number,
 ): readonly (readonly [question: string, topic: Topic, ...scenarios: string[]])[] => [
   ["Why a VRF (verifiable random function)?", "draw", "forged-vrf"],
-  [`Why must ${q} of ${n} sign?`, "quorum", "short-of-quorum"],
-  ["Why two kinds of signature?", "finality", "carried"],
+  [`Why must ${q} of ${n} sign?`, "quorum", "majority", "short-of-quorum"],
+  ["Why two kinds of signature?", "finality", "one-round", "carried"],
   ["Can a paused proposer wake up and fork the chain?", "giveUp", "proposer-silent"],
   [`Why do ${Math.floor(n / 2)} of ${n} wait?`, "wait", "partition"],
   ["What can a liar do?", "liar", "equivocation", "fork"],

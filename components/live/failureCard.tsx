@@ -7,6 +7,7 @@ import { cn } from "@/components/ui/cn";
 import { describeUnseenFailure, failureStory } from "@/lib/page/selectors/failureStory";
 import { edgeObstacle, isEdgeCase } from "@/lib/page/state/actions/edgeCases";
 import { usePausedSeats } from "@/lib/page/state/actions/pauses";
+import { useFrozenHint } from "@/lib/page/state/hooks/useFrozenHint";
 import { useRoundStepper } from "@/lib/page/state/hooks/useRoundStepper";
 import { useVoting } from "@/lib/page/state/hooks/useVoting";
 import { useLab, useTab, useTabState, useView } from "@/lib/page/state/useTab";
@@ -44,14 +45,15 @@ export function FailureCard({ hasDetails = true }: { readonly hasDetails?: boole
 
 function Coming() {
   const { lab, isSandbox } = useTab();
-  const { said, wait } = useLab(({ play }) => ({ said: play?.said[0], wait: play?.wait }));
+  const { said, wait } = useLab(({ play }) => ({ said: play?.said.at(-1), wait: play?.wait }));
+  const frozen = useFrozenHint();
   const obstacle = useTabState((state) => edgeObstacle(state, isSandbox));
   return (
     <>
       <p role="status">{said ?? "Choosing the validator that will fail."}</p>
       <div className="flex items-center justify-between gap-2">
         <p className="text-muted tabular-nums">
-          {obstacle ?? wait ?? "Waiting for this browser's validators: a few seconds."}
+          {obstacle ?? frozen ?? wait ?? "Waiting for this browser's validators: a few seconds."}
         </p>
         <Button size="sm" onClick={() => lab.clear()}>
           Cancel

@@ -35,7 +35,9 @@ interface LivePanelProps {
 export function LivePanel({ className, hasGrid = true, ref }: LivePanelProps) {
   const { replay } = useTab();
   const { isPresenting } = useShell();
-  const hasLesson = useLab(({ play }) => isPresenting && play !== null && !isEdgeCase(play));
+  const hasLesson = useLab(
+    ({ play }) => isPresenting && play !== null && (!isEdgeCase(play) || play.scenario.compare !== undefined),
+  );
   const isHeld = useRoundStepper(({ held }) => held !== null);
   // A tile has the card of a held round beside its ring.
   const isTile = useIsTile();

@@ -15,7 +15,7 @@ const BLOCKS: readonly RowBlock[] = [
 
 test("a row shows transactions as text, empty blocks, and a gap for each block that the validator lacks", () => {
   expect(wordsOf(<BlockRow blocks={BLOCKS} tip={11} top={13} />, moment)).toBe(
-    "#9 3rd of 3 &lt;b&gt;Ada&lt;/b&gt; pays #10 empty #11 2 transactions #12 missing #13 missing next block",
+    "#8 empty #9 3rd of 3 &lt;b&gt;Ada&lt;/b&gt; pays #10 empty #11 2 transactions #12 missing #13 missing next block",
   );
 });
 

@@ -4,9 +4,9 @@
  * of the next block, where transactions wait. It needs no session. It has one tab stop; arrow keys move between the blocks.
  */
 import { type ComponentProps, type KeyboardEvent, useLayoutEffect, useRef, useState } from "react";
-import { type RowPart, rowPlan, rowWidths } from "@/components/tile/selectors/rowPlan";
+import { type RowPart, rowPlan, widthOf } from "@/components/tile/selectors/rowPlan";
 import { cn } from "@/components/ui/cn";
-import { type RowRoom, rowRoom, TILE_PLACES } from "@/lib/page/selectors/blockRow";
+import { type RowRoom, rowRoom } from "@/lib/page/selectors/blockRow";
 import { isEqual } from "@/lib/page/state/display/sharing";
 import { Between, Block, Gap, Next, type RowBlock, Waiting, type WaitingProps } from "./blockRowPlaces";
 
@@ -19,6 +19,8 @@ export interface BlockRowProps extends ComponentProps<"div"> {
   readonly top: number;
   /** Shown in the last place, unless `blocks` has the block of that height. */
   readonly waiting?: WaitingProps | undefined;
+  /** The first of the blocks that were missing a moment ago. */
+  readonly fetchedFrom?: number | undefined;
   /** Makes the blocks buttons. */
   readonly links?: {
     readonly hrefOf: (height: number) => string | undefined;
@@ -33,10 +35,14 @@ export interface BlockRowProps extends ComponentProps<"div"> {
 export const ROW_FRAME = "h-12 shrink-0 px-2 pt-0.5 pb-2 ample:h-17 ample:px-3 ample:pb-3";
 
 /** It fills its parent, which needs a height. */
-export function BlockRow({ blocks, tip, top, waiting, links, className, onKeyDown, ...rest }: BlockRowProps) {
-  const [row, { places, isWide, isTall }] = useRoom();
-  const parts = rowPlan({ blocks, tip, top, places, isWaiting: waiting !== undefined });
-  const columns = rowWidths(parts, places).map((width) => `minmax(0, ${width}fr)`);
+export function BlockRow(props: BlockRowProps) {
+  const { blocks, tip, top, waiting, fetchedFrom, links, className, onKeyDown, ...rest } = props;
+  const [row, room] = useRoom();
+  const { isWide, isTall } = room;
+  const parts = rowPlan({ blocks, tip, top, room, waiting, fetchedFrom });
+  // A short chain starts at the left. A longer one is stretched to the whole row.
+  const free = parts.length === top + 1 ? [room.widthEm - widthOf(parts)] : [];
+  const columns = [...parts.map(({ width }) => width), ...free].map((width) => `minmax(0, ${width.toFixed(2)}fr)`);
   const shown = blocks.filter(({ height }) => parts.some((it) => it.height === height && it.to === undefined));
   const stop = shown.find(({ height }) => height === links?.selected) ?? shown.at(-1);
 
@@ -50,7 +56,7 @@ export function BlockRow({ blocks, tip, top, waiting, links, className, onKeyDow
       <Block
         key={height}
         {...block}
-        makers={isTall ? block.makers : undefined}
+        makers={isTall && span > 0 ? block.makers : undefined}
         span={span}
         hasId={isWide}
         href={links?.hrefOf(height)}
@@ -85,7 +91,7 @@ export function BlockRow({ blocks, tip, top, waiting, links, className, onKeyDow
 
 function useRoom() {
   const row = useRef<HTMLDivElement>(null);
-  const [room, setRoom] = useState<RowRoom>({ places: TILE_PLACES, isWide: false, isTall: false });
+  const [room, setRoom] = useState<RowRoom>({ widthEm: 55, isWide: false, isTall: false });
   useLayoutEffect(() => {
     const element = row.current;
     if (element === null) return;

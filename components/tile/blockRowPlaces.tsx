@@ -16,14 +16,13 @@ import { shortHash } from "@/lib/trace/selectors/hashes";
 export interface RowBlock extends PlannedBlock {
   /** Hexadecimal. */
   readonly id: string;
-  readonly proposedRound: number;
   /** Its description for screen readers. Default: the height and the count. */
   readonly words?: string;
   readonly makers?: (SignaturePipsProps & { readonly proposer: string }) | undefined;
 }
 
 interface BlockProps extends RowBlock {
-  /** The number of its places, each of which shows one text. */
+  /** The number of texts that it has room for. 0 for a chip. */
   readonly span: number;
   readonly hasId: boolean;
   readonly href: string | undefined;
@@ -34,6 +33,7 @@ interface BlockProps extends RowBlock {
 }
 
 const PLACE = "flex min-w-0 flex-col justify-center whitespace-nowrap rounded-md px-1.5 ample:px-2.5";
+export const FILLED = "keep-colors bg-current *:text-[#0b0f14]";
 const LINE = "flex items-center gap-1 ample:gap-1.5";
 const HEIGHT = "font-mono text-sm/4 ample:text-lg/5";
 const SMALL = "text-xs/4 ample:text-sm/5";
@@ -42,26 +42,24 @@ const ICON = "size-3 shrink-0 ample:size-3.5";
 export const Block = memo(function Block(props: BlockProps) {
   const { height, id, txCount, texts = [], span, makers, href, onOpen, isSelected, isTabStop } = props;
   const { words = `Block ${height}, ${countOf(txCount, "transaction")}` } = props;
-  const shown = textsInOrder(texts, span);
+  const shown = textsInOrder(texts, Math.max(1, span));
   const spoken = shown.map(({ position, text }) => (txCount === 1 ? text : `Position ${position}: ${text}`));
   const more = shown.length > 0 && shown.length < txCount ? [`And ${txCount - shown.length} more`] : [];
   const shared = {
     "aria-label": [words, ...spoken, ...more].join(". "),
-    style: { ...hashStyle(id), ...lightnessOf(id) },
+    style: blockColour(id),
     className: cn(
       PLACE,
       "hash-ink -outline-offset-2!",
-      txCount === 0
-        ? "touch-area self-center bg-panel py-1 ring ring-line ring-inset"
-        : "keep-colors bg-current *:text-[#0b0f14]",
+      txCount === 0 ? "touch-area bg-panel ring ring-line ring-inset" : FILLED,
       onOpen !== undefined && "hover:opacity-85",
       isSelected && "outline-2 outline-ink",
     ),
     children: (
       <>
-        {txCount === 0 ? <Empty {...props} /> : <Filled {...props} shown={shown} />}
+        {span === 0 ? <Chip {...props} /> : <Filled {...props} shown={shown} />}
         {makers !== undefined && (
-          <span className={cn(LINE, "justify-between text-xs/5", txCount === 0 && "text-muted")}>
+          <span className={cn(LINE, "justify-between text-xs/5")}>
             <span className="truncate">by {makers.proposer}</span>
             <SignaturePips signers={makers.signers} seats={makers.seats} />
           </span>
@@ -81,18 +79,20 @@ export const Block = memo(function Block(props: BlockProps) {
   );
 });
 
-const Empty = ({ height, id, hasId, proposedRound }: BlockProps) => (
-  <span className={cn(LINE, "text-muted text-xs/4 ample:text-sm/4")}>
-    {proposedRound > 0 ? (
-      <Try round={proposedRound} className="text-fail" />
-    ) : (
-      <span className="hash-ink keep-colors size-2 shrink-0 rounded-xs bg-current" />
-    )}
-    <span className="truncate">
-      <span className="font-mono">{`#${height}`}</span> empty
+const Chip = ({ height, txCount, proposedRound }: BlockProps) => (
+  <>
+    <span className={cn("flex items-center gap-1 font-mono", SMALL, txCount === 0 && "text-muted")}>
+      {proposedRound > 0 ? (
+        <Try round={proposedRound} className={txCount === 0 ? "text-fail" : ""} />
+      ) : (
+        txCount === 0 && <span className="hash-ink keep-colors size-2 shrink-0 rounded-xs bg-current" />
+      )}
+      {`#${height}`}
     </span>
-    {hasId && <Id id={id} />}
-  </span>
+    <span className={cn("truncate", SMALL, txCount === 0 && "text-muted")}>
+      {txCount === 0 ? "empty" : `${txCount} tx`}
+    </span>
+  </>
 );
 
 /** A single text has its position in words: a bare number would seem to rank it against the text of the next block. */
@@ -181,10 +181,10 @@ export const Between = ({ from, to }: { readonly from: number; readonly to: numb
   <div
     role="img"
     aria-label={`Not shown: blocks ${from} to ${to}`}
+    title={`Not shown: blocks ${from} to ${to}`}
     className={cn(PLACE, SMALL, "px-0! text-center text-muted")}
   >
-    <span className="truncate">{`+${countOf(to - from + 1, "block")}`}</span>
-    <span className="truncate">{`up to #${to}`}</span>
+    {`+${to - from + 1}`}
   </div>
 );
 
@@ -224,5 +224,5 @@ export const Next = () => (
 );
 
 /** Two hues are often close, so the lightness varies too. All values keep dark text legible, in both themes. */
-const lightnessOf = (id: string) =>
-  ({ "--hash-lightness": 0.68 + 0.07 * (Number.parseInt(id.slice(4, 5), 16) % 4) }) as CSSProperties;
+export const blockColour = (id: string) =>
+  ({ ...hashStyle(id), "--hash-lightness": 0.68 + 0.07 * (Number.parseInt(id.slice(4, 5), 16) % 4) }) as CSSProperties;

@@ -7,7 +7,7 @@ import { useHold } from "@/components/chain/useHold";
 import { useSelection } from "@/components/navigation/address";
 import { useBlockHref, useOpenBlock } from "@/components/navigation/chainAddress";
 import { ROW_BLOCKS } from "@/components/tile/selectors/rowPlan";
-import { isDelayed, type TxLine, waitingIn } from "@/lib/page/selectors/blockRow";
+import { fetchedFromOf, isDelayed, type TxLine, waitingIn } from "@/lib/page/selectors/blockRow";
 import type { BlockText } from "@/lib/page/selectors/blockTexts";
 import { withFirst } from "@/lib/page/selectors/blockTexts";
 import { describeBlock } from "@/lib/page/selectors/finality";
@@ -24,9 +24,15 @@ import { BlockRow } from "./blockRow";
 import type { RowBlock } from "./blockRowPlaces";
 import type { Wanted } from "./rowTexts";
 import { rowTextsOf } from "./rowTexts";
+import { TwoChains } from "./twoChains";
 import { useRowTop } from "./useRowTop";
 
 export function TileBlocks() {
+  const lesson = useRoundStepper(({ held }) => (held?.lone === undefined ? null : held));
+  return lesson === null ? <NewestBlocks /> : <TwoChains held={lesson} />;
+}
+
+function NewestBlocks() {
   const { isHeld: isPointedAt, handlers } = useHold();
   const isFrozen = useDisplayed(({ held }) => held);
   const isStepping = useRoundStepper(({ held }) => held !== null);
@@ -37,10 +43,11 @@ export function TileBlocks() {
     tip: useView(({ tip }) => tip.height),
     top: useRowTop(),
     waiting: useWaiting(payment),
+    fetchedFrom: useView(fetchedFromOf),
   };
   const shown = useRef(newest);
   if (!isPointedAt || isFrozen || newest.top < shown.current.top) shown.current = newest;
-  const { byHeight, tip, top, waiting } = shown.current;
+  const { byHeight, tip, ...facts } = shown.current;
   const blocks = Object.values(byHeight);
   const read = useRowTexts(blocks, tip);
   function textsOf({ txIds }: Wanted, at: number) {
@@ -54,8 +61,7 @@ export function TileBlocks() {
       {...handlers}
       blocks={blocks.map((block, at) => ({ ...block, texts: textsOf(block, at) }))}
       tip={tip}
-      top={top}
-      waiting={waiting}
+      {...facts}
       links={{ open: useOpenBlock(), hrefOf: useBlockHref(), selected, hasArrowKeys: !isStepping }}
     />
   );

@@ -4,8 +4,9 @@ import { createStore, type StoreApi } from "zustand/vanilla";
 import { ROW_BLOCKS } from "@/components/tile/selectors/rowPlan";
 import { dropOldest } from "@/lib/base/recent";
 import { lineParams } from "@/lib/page/selectors/blockRow";
-import { type BlockText, blockTexts } from "@/lib/page/selectors/blockTexts";
+import { type BlockText, blockTexts, TEXTS_MAX } from "@/lib/page/selectors/blockTexts";
 import type { Replay } from "@/lib/page/state/tab";
+import { openedBody } from "@/lib/page/state/transactions/openedBody";
 import type { Transaction } from "@/lib/protocol/chain/transaction";
 import type { BlockSummary } from "@/lib/trace/trace";
 import type { View } from "@/lib/trace/view";
@@ -17,7 +18,7 @@ export type Wanted = Pick<BlockSummary, "height" | "id" | "txCount" | "txIds">;
 export interface RowTexts {
   /** By block ID, because a rewound sandbox has other blocks at the same heights. */
   readonly store: StoreApi<ReadonlyMap<string, readonly BlockText[]>>;
-  /** Reads the block, unless it is empty, known or being read. */
+  /** Reads the block, unless it is empty, known or being read. A block with a sealed transaction is read again until that opens. */
   read(block: Wanted): Promise<void>;
 }
 
@@ -29,32 +30,44 @@ const bySession = new WeakMap<Session["store"], RowTexts>();
 
 /** The texts that the page has read from that validator. */
 export function rowTextsOf(session: Session, replay?: Replay): RowTexts {
-  async function ask({ height, id, txIds }: Wanted) {
-    if (replay !== undefined) return Promise.all(txIds.map((it) => replay.transactionOf(it)));
+  async function ask({ height, id, txIds }: Wanted): Promise<Read | undefined> {
+    if (replay !== undefined)
+      return { body: await Promise.all(txIds.map((it) => replay.transactionOf(it))), isSettled: true };
     const [block] = await inspect(session).blocks(height, 1);
-    return block?.blockId === id ? block.body : undefined;
+    if (block?.blockId !== id) return undefined;
+    return openedBody(session, block, TEXTS_MAX).catch(() => ({ body: block.body, isSettled: false }));
   }
   const lines = bySession.get(session.store) ?? createRowTexts(ask, () => session.store.getState().view);
   bySession.set(session.store, lines);
   return lines;
 }
 
+interface Read {
+  readonly body: readonly (Transaction | undefined)[] | null;
+  readonly isSettled: boolean;
+}
+
 function createRowTexts(
-  ask: (block: Wanted) => Promise<readonly (Transaction | undefined)[] | null | undefined>,
-  view: () => Pick<View, "table" | "sealedFrom">,
+  ask: (block: Wanted) => Promise<Read | undefined>,
+  view: () => Pick<View, "table" | "sealedFrom" | "tip">,
 ): RowTexts {
   const store = createStore<ReadonlyMap<string, readonly BlockText[]>>(() => new Map());
   const reading = new Set<string>();
+  /** For a block with an envelope that may still open, the validator's height when the block was read. */
+  const unsettled = new Map<string, number>();
   return {
     store,
     async read(block) {
       const { height, id, txCount } = block;
-      if (txCount === 0 || reading.has(id) || store.getState().has(id)) return;
+      const tip = view().tip.height;
+      if (txCount === 0 || reading.has(id) || (store.getState().has(id) && (unsettled.get(id) ?? tip) === tip)) return;
       reading.add(id);
       // A block may be pruned. The row then shows the number of transactions.
-      const body = await ask(block).catch(() => undefined);
+      const { body, isSettled } = (await ask(block).catch(() => undefined)) ?? {};
       reading.delete(id);
       if (!body) return;
+      if (isSettled) unsettled.delete(id);
+      else dropOldest(unsettled.set(id, tip), BLOCKS_MAX);
       const known = new Map(store.getState()).set(id, blockTexts(lineParams(view(), height), height, body));
       dropOldest(known, BLOCKS_MAX);
       store.setState(known, true);

@@ -141,7 +141,7 @@ async function carryOut(places: ReadonlyMap<number, Actor>, act: Act): Promise<S
     return null;
   }
   if (act.type === "extra") throw new Error("only the page plays the stories of the bridge");
-  if (act.type === "split") throw new Error("only a sandbox has twins");
+  if (act.type === "split" || act.type === "doubleSpend") throw new Error("only a sandbox has twins");
   const actor = places.get(act.seat);
   if (actor === undefined) throw new Error(`no tab has seat ${act.seat}`);
   switch (act.type) {

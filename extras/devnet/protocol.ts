@@ -24,6 +24,7 @@ export const faultSchema = z.discriminatedUnion("type", [
   z.object({ type: z.literal("delay"), delayMs: z.number() }),
   z.object({ type: z.literal("loss"), percent: z.number() }),
   z.object({ type: z.literal("cut"), seats: z.readonly(z.array(z.number())), observers: z.exactOptional(z.boolean()) }),
+  z.object({ type: z.literal("funnel"), to: z.number() }),
   z.object({
     type: z.literal("lie"),
     how: z.enum(LIES),

@@ -1,8 +1,10 @@
 /**
  * The sandbox's worker: virtual time is in whole milliseconds, commands run between events, the page gets the results.
  */
+
 import { expect, test } from "vitest";
 import { present } from "@/lib/base/assert";
+import { describeVoting, votingOf } from "@/lib/page/selectors/quorum";
 import { reduceAll } from "@/lib/trace/reduce";
 import { type FromSandbox, SETTINGS } from "@/lib/validator/port/sandbox";
 import { createSandboxHost } from "./host";
@@ -167,4 +169,43 @@ test("a link to a held round gives the page the events from before that height u
   expect(snapshot?.tip.height).toBe(2);
   expect(status()?.view.tip.height).toBeGreaterThan(5);
   expect(reduceAll(present(snapshot, "a view"), events)).toEqual(status()?.view);
+});
+
+test("in a frozen sandbox, another seat's view counts all four validators as voting", () => {
+  const { serve, beat, status } = served();
+  serve({ type: "open", instant: { settings: { ...SETTINGS, preset: "fast" }, commands: [], events: 0 }, seat: 0 });
+  serve({ type: "run", speed: 1 });
+  beat(250);
+  serve({ type: "run", speed: 0 });
+  serve({ type: "observe", seat: 2 });
+  const { view } = present(status(), "a status");
+  expect([view.seat, describeVoting(votingOf({ view, members: [], online: true }))]).toEqual([
+    2,
+    "4 of 4 voting, 3 needed",
+  ]);
+});
+
+test("after a rewind, the page gets the events of the newest failed round again", () => {
+  const { serve, beat, told, status } = served();
+  serve({ type: "open", instant: { settings: { ...SETTINGS, preset: "fast" }, commands: [], events: 0 }, seat: 0 });
+  serve({ type: "run", speed: 1 });
+  beat(40);
+  serve({
+    type: "command",
+    id: 1,
+    command: { type: "inject", seat: 1, fault: { type: "withhold", what: "commitment", rounds: 1 } },
+  });
+  beat(120);
+  serve({ type: "seek", events: (status()?.instant.events ?? 0) - 10 });
+  const {
+    snapshot,
+    events,
+    status: after,
+  } = present(
+    told.findLast((it) => it.type === "batch"),
+    "a batch",
+  );
+  const { height, round } = present(after.view.failed.at(-1), "a failed round");
+  expect(events).toContainEqual(expect.objectContaining({ type: "entered", height, round }));
+  expect(reduceAll(present(snapshot, "a snapshot"), events)).toEqual(after.view);
 });

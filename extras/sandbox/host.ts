@@ -19,7 +19,17 @@ import { bootImageOf } from "@/lib/validator/storage/tables";
 import { checkIn, contentIn, detailIn } from "./blocks";
 import { lookAt } from "./envelopes";
 import type { Dapp } from "./ethereum/dapp";
-import { createPageFeed, emit, note, noteOnTheWay, onDrawn, type PageFeed, renew, restoreKept } from "./pageFeed";
+import {
+  createPageFeed,
+  emit,
+  note,
+  noteOnTheWay,
+  onDrawn,
+  type PageFeed,
+  recall,
+  renew,
+  restoreKept,
+} from "./pageFeed";
 import { advance, idOfNext, isSubmission, nextMs, type Seen, step, takes, wallMs } from "./table";
 import { furthest, keep, openInstant, runTo, seek, turn } from "./timeline";
 
@@ -148,6 +158,7 @@ function onMessage(
       feed.timeline = seek(timeline, Math.min(message.events, furthest(timeline)));
       feed.goal = { events: message.events, commands: [] };
       approach(feed, nowMs, JUMP_MS);
+      if (feed.goal === null) recall(feed);
       return emit(feed, nowMs(), true, post);
     case "align":
       feed.seat = message.seat;

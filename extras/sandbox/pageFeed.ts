@@ -10,8 +10,8 @@ import { reduceAll } from "@/lib/trace/reduce";
 import type { TraceEvent } from "@/lib/trace/trace";
 import type { View } from "@/lib/trace/view";
 import type { FromSandbox, Instant, SandboxStatus } from "@/lib/validator/port/sandbox";
-import { hostIndexOf, poolOf, type Sandbox, type Seen, seatedViews, wallMs, watch } from "./table";
-import type { Timeline } from "./timeline";
+import { hostIndexOf, poolOf, replay, type Sandbox, type Seen, seatedViews, wallMs, watch } from "./table";
+import { copyOf, type Timeline } from "./timeline";
 
 interface Goal extends Pick<Instant, "commands" | "events"> {
   readonly wallMs?: number;
@@ -93,7 +93,7 @@ export function noteOnTheWay({ goal, host, timeline }: PageFeed, seen: readonly 
 }
 
 /** Starts a renewed feed with the events that were collected, unless they are more than it keeps. */
-export function restoreKept(feed: PageFeed, { kept }: Goal): void {
+export function restoreKept(feed: PageFeed, { kept }: Pick<Goal, "kept">): void {
   if (kept === undefined || kept.events.length > PAST_MAX) return;
   feed.base = kept.base;
   feed.waiting = kept.events;
@@ -102,11 +102,31 @@ export function restoreKept(feed: PageFeed, { kept }: Goal): void {
 /** Switches the feed to another timeline or another seat. */
 export function renew(feed: PageFeed, timeline: Timeline, seat: Seat): void {
   const host = hostIndexOf(timeline.sandbox, seat);
-  const base = timeline.sandbox.views[host] as View;
   watch(timeline.sandbox, host);
+  const base = timeline.sandbox.views[host] as View;
   Object.assign(feed, { timeline, seat, host, waiting: [], past: [], base, isNew: true });
   feed.pace.jump();
 }
+
+/** After a rewind, computes the events since the newest failed round again, so that the page has its steps. */
+export function recall(feed: PageFeed): void {
+  const { sandbox, copies, spacing } = feed.timeline;
+  const { host, base } = feed;
+  const height = base.rounds.length > 1 ? base.height : base.failed.at(-1)?.height;
+  if (height === undefined) return;
+  const from = copies.findLast((it) => it.events === 0 || (it.sandbox.views[host]?.height ?? 0) < height - 1);
+  if (from === undefined || sandbox.world.events - from.events > RECALLED_COPIES * spacing) return;
+  const again = copyOf(from.sandbox);
+  const kept = { base: again.views[host] as View, events: [] as TraceEvent[] };
+  replay(again, sandbox.commands, sandbox.world.events, (seen) => {
+    for (const it of seen) if (it.host === host) kept.events.push(it.event);
+  });
+  // Events are numbered differently if the page has observed another seat meanwhile.
+  if (again.views[host]?.seq === base.seq) restoreKept(feed, { kept });
+}
+
+/** Bounds the time that `recall` adds to a rewind. */
+const RECALLED_COPIES = 8;
 
 /** Sends a batch if one is due. @param force also if it is not */
 export function emit(feed: PageFeed, atMs: number, force: boolean, post: (message: FromSandbox) => void): void {

@@ -52,8 +52,8 @@ test.each([
   },
 );
 
-test("there are 17 distinct scenario IDs, and an unknown ID finds no scenario", () => {
-  expect(new Set([...SCENARIOS, ...ADDED_SCENARIOS].map(({ id }) => id)).size).toBe(17);
+test("there are 18 distinct scenario IDs, and an unknown ID finds no scenario", () => {
+  expect(new Set([...SCENARIOS, ...ADDED_SCENARIOS].map(({ id }) => id)).size).toBe(18);
   expect(scenarioOf("no such thing")).toBeUndefined();
 });
 

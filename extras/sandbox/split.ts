@@ -14,10 +14,10 @@ import { createTampering } from "@/lib/validator/faults/tamper";
 import { copyTables } from "@/lib/validator/storage/tables";
 
 /** Cuts `apart` and a new twin of each liar off from all other hosts. The twins are appended to the world's hosts. */
-export function splitTable(world: World, apart: Host, liars: readonly Host[]): void {
+export function splitTable(world: World, apart: readonly Host[], liars: readonly Host[]): void {
   joinHalves(world);
   world.keepsLinksAtHalt = true;
-  const half = [apart, ...liars.filter(({ node }) => node !== null).map((liar) => addTwin(world, liar))];
+  const half = [...apart, ...liars.filter(({ node }) => node !== null).map((liar) => addTwin(world, liar))];
   for (const one of half)
     for (const other of world.hosts)
       if (half.includes(other)) connect(world, one, other);

@@ -20,6 +20,7 @@ import { PRESETS, unboundedParams, withSealing } from "@/lib/protocol/chain/para
 import { type Transaction, txIdOf } from "@/lib/protocol/chain/transaction";
 import { paymentDelayMs, paymentOf } from "@/lib/scenarios/samplePayments";
 import type { Fault } from "@/lib/trace/fault";
+import { currentRound } from "@/lib/trace/phase";
 import { emptyView, reduce } from "@/lib/trace/reduce";
 import type { TraceEvent } from "@/lib/trace/trace";
 import type { View } from "@/lib/trace/view";
@@ -29,6 +30,7 @@ import {
   type BuyCommand,
   type Command,
   type DatedCommand,
+  type DoubleSpendCommand,
   isPaying,
   type Settings,
   type SubmitCommand,
@@ -49,6 +51,8 @@ export interface Sandbox {
   readonly dapp: Dapp | null;
   /** The greatest final height, and the virtual time of the sample payment that follows it; infinite if none is due. */
   payment: { readonly height: number; readonly atMs: number };
+  /** The command that waits for its liar to be drawn. */
+  awaited: DoubleSpendCommand | null;
 }
 
 export interface Seen {
@@ -64,7 +68,15 @@ export function createSandbox(settings: Settings, loaded?: Dapp): Sandbox {
   const { table } = world;
   const views = world.hosts.map(() => firstView(world));
   const dapp = table.params.evm === undefined ? null : present(loaded, "the dapp of a table with an Ethereum chain");
-  const sandbox: Sandbox = { settings, world, commands: [], views, dapp, payment: { height: 0, atMs: 0 } };
+  const sandbox: Sandbox = {
+    settings,
+    world,
+    commands: [],
+    views,
+    dapp,
+    payment: { height: 0, atMs: 0 },
+    awaited: null,
+  };
   planPayment(sandbox, 0);
   watch(sandbox, 0);
   dapp?.install(world, hostOf(world, 0));
@@ -86,7 +98,42 @@ export function step(sandbox: Sandbox): Seen[] {
   world.nowMs = next.atMs;
   world.events++;
   happen(world, next.event);
+  const seen = collect(sandbox);
+  return sandbox.awaited !== null && isDrawn(sandbox, sandbox.awaited.liar)
+    ? [...seen, ...spendTwice(sandbox, sandbox.awaited)]
+    : seen;
+}
+
+/** True if every validator knows that this seat is to propose now, and the seat is still waiting for a transaction. */
+function isDrawn(sandbox: Sandbox, seat: Seat): boolean {
+  const views = seatedViews(sandbox);
+  const { height, rounds, pool } = present(views[seat], "the view of a seat");
+  const waits = (view: View, round = currentRound(view)): boolean =>
+    view.height === height &&
+    view.rounds.length === rounds.length &&
+    round?.drawn?.proposer === seat &&
+    !round.proposal;
+  return pool.shown.length === 0 && views.every((view) => waits(view));
+}
+
+function spendTwice(sandbox: Sandbox, { liar, apart, texts }: DoubleSpendCommand): Seen[] {
+  const { world } = sandbox;
+  sandbox.awaited = null;
+  split(sandbox, apart, [liar]);
+  for (const [at, host] of [hostOf(world, liar), present(world.hosts.at(-1), "the liar's twin")].entries())
+    dispatch(world, host, {
+      type: "submit",
+      request: host.nextRequest++,
+      txs: [textTransaction({ text: texts[at] ?? "" })],
+    });
   return collect(sandbox);
+}
+
+function split({ world, views }: Sandbox, apart: readonly Seat[], liars: readonly Seat[]): void {
+  const hostsOf = (seats: readonly Seat[]) => seats.map((seat) => hostOf(world, seat));
+  splitTable(world, hostsOf(apart), hostsOf(liars));
+  views.push(...world.hosts.slice(views.length).map(() => firstView(world)));
+  exitIdle(world);
 }
 
 /** A sample payment is an event and not a command, so a link needs no room for it. The running seats take turns. */
@@ -99,7 +146,8 @@ function pay(sandbox: Sandbox): Seen[] {
   const running = world.hosts.filter(({ seat }) => seat !== null && takes(sandbox, seat));
   const host = running[height % running.length];
   const txs = [textTransaction({ text: paymentOf(height) })];
-  if (host !== undefined) dispatch(world, host, { type: "submit", request: host.nextRequest++, txs });
+  if (host !== undefined && sandbox.awaited === null)
+    dispatch(world, host, { type: "submit", request: host.nextRequest++, txs });
   return collect(sandbox);
 }
 
@@ -147,16 +195,17 @@ export function perform(sandbox: Sandbox, command: Command): Seen[] {
       inject(world, hostOf(world, command.seat), command.fault);
       break;
     case "split":
-      splitTable(
-        world,
-        hostOf(world, command.apart),
-        command.liars.map((seat) => hostOf(world, seat)),
-      );
-      sandbox.views.push(...world.hosts.slice(sandbox.views.length).map(() => firstView(world)));
+      split(sandbox, [command.apart], command.liars);
+      break;
+    case "doubleSpend":
+      sandbox.awaited = command;
       exitIdle(world);
       break;
     case "heal":
-      if (command.seat === null && command.fault === null) joinHalves(world);
+      if (command.seat === null && command.fault === null) {
+        sandbox.awaited = null;
+        joinHalves(world);
+      }
       for (const host of world.hosts)
         if (command.seat === null || host.seat === command.seat) heal(world, host, command.fault);
       exitIdle(world, "woke"); // So that the healed seat takes part at once.
@@ -258,8 +307,14 @@ export const poolOf = ({ world, dapp }: Sandbox, host: number): PoolLog | null =
   dapp?.log(world, present(world.hosts[host], "a host"), POOL_ENTRIES_MAX) ?? null;
 
 /** Records messages of this host only, which makes a large table several times faster. */
-export function watch({ world }: Sandbox, host: number): void {
-  present(world.recording, "a recorded world").messagesOf = host;
+export function watch(sandbox: Sandbox, host: number): void {
+  const { world, views } = sandbox;
+  const recording = present(world.recording, "a recorded world");
+  const view = views[host];
+  // A trace without messages says nothing about who was silent, so silence counts from now on.
+  if (view !== undefined && recording.messagesOf !== host)
+    views[host] = { ...view, peers: view.peers.map((it) => ({ ...it, heardAt: wallMs(sandbox) })) };
+  recording.messagesOf = host;
 }
 
 /** The wall clock; the hosts of a sandbox all have the right time. */

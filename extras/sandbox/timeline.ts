@@ -115,10 +115,11 @@ export function runTo(
 }
 
 /** Views and commands are immutable, so only the world is copied in depth. */
-export const copyOf = ({ settings, world, commands, views, dapp, payment }: Sandbox): Sandbox => ({
+export const copyOf = ({ settings, world, commands, views, dapp, payment, awaited }: Sandbox): Sandbox => ({
   settings,
   dapp,
   payment,
+  awaited,
   world: copyWorld(world),
   commands: [...commands],
   views: [...views],

@@ -1,4 +1,4 @@
-/** The scenarios that real tabs can play, in the order of a lesson. groups.ts adds the fork. */
+/** The scenarios that real tabs can play, in the order of a lesson. groups.ts adds those of the sandbox. */
 
 import { badNetwork } from "./badNetwork";
 import { carried } from "./carried";
@@ -9,6 +9,7 @@ import { forgedVrf } from "./forgedVrf";
 import { happy } from "./happy";
 import { lateJoiner } from "./lateJoiner";
 import { load } from "./load";
+import { oneRound } from "./oneRound";
 import { partition } from "./partition";
 import { proposerSilent } from "./proposerSilent";
 import { reload } from "./reload";
@@ -24,6 +25,7 @@ export const SCENARIOS: readonly Scenario[] = [
   proposerSilent,
   shortOfQuorum,
   carried,
+  oneRound,
   partition,
   lateJoiner,
   equivocation,

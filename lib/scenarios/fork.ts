@@ -21,7 +21,7 @@ function namesOf(scene: Scene) {
 
 /** Time to read a sentence, since a fast table would pass through all steps within seconds. */
 const READ_MS = 6_000;
-const AFTER_READING = {
+export const AFTER_READING = {
   when: ({ nowMs, before }) => nowMs - before.at >= READ_MS,
   within: 60,
   plusMs: READ_MS,

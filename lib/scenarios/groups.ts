@@ -1,9 +1,10 @@
-/** The scenarios as the Lab view lists them. A table's page loads this file, and with it the fork, only for that view. */
+/** The scenarios as the Lab view lists them. A table's page loads this file, and with it those of the sandbox, only for that view. */
 import { SCENARIOS, withAdded } from "./all";
 import { fork } from "./fork";
+import { majority } from "./majority";
 import type { Scenario } from "./scenario";
 
-export const LISTED_SCENARIOS: readonly Scenario[] = [...SCENARIOS, fork];
+export const LISTED_SCENARIOS: readonly Scenario[] = [...SCENARIOS, fork, majority];
 
 export const listedOf = (id: string): Scenario | undefined => LISTED_SCENARIOS.find((scenario) => scenario.id === id);
 
@@ -14,6 +15,7 @@ interface Group {
 
 const FAULTS: Readonly<Record<string, readonly string[]>> = {
   "Silent validators": ["committer-silent", "proposer-silent", "short-of-quorum", "carried"],
+  "Weaker rules": ["one-round", "majority"],
   "Bad networks": ["partition", "late-joiner", "bad-network"],
   Liars: ["equivocation", "forged-vrf", "fork", "sandwich"],
 };

@@ -5,7 +5,7 @@
 import { FAULT_MS_MAX } from "@/lib/trace/fault";
 import type { View } from "@/lib/trace/view";
 import { namesOf } from "./people";
-import type { Act, Chains, Exhibit, Place, Scenario, Scene, Sent, Step } from "./scenario";
+import type { Act, Chains, Comparison, Exhibit, Place, Scenario, Scene, Sent, Step } from "./scenario";
 import type { Reading } from "./swaps";
 import { about } from "./waiting";
 
@@ -33,9 +33,11 @@ export interface Play extends Pick<Scene, "extraBefore" | "extraFirst" | "firstV
     readonly seq: number;
     readonly block?: number | null | undefined;
     readonly chains?: Play["chains"];
+    readonly comparison?: Play["comparison"];
   }[];
   readonly shown: readonly Exhibit[];
   readonly chains?: Chains | undefined;
+  readonly comparison?: Comparison | undefined;
   /** What the present step waits for, and about how long. */
   readonly wait: string | null;
   /** The seats of the people whom the present step has asked to press a button. */
@@ -93,7 +95,8 @@ export function advance(given: Play, sight: Sight): Advanced {
   const { before, first, firstViews, told, sent, read, places, extraBefore, extraFirst } = looked;
   const scene: Scene = { ...sight, before, first, firstViews, told, sent, read, places, extraBefore, extraFirst };
   const chains = looked.scenario.chains?.(scene, looked.chains ?? null);
-  const play = chains ? { ...looked, chains } : looked;
+  const comparison = looked.scenario.compare?.(scene, looked.comparison ?? null);
+  const play = chains ? { ...looked, chains } : comparison ? { ...looked, comparison } : looked;
   const step = play.scenario.steps[play.at];
   if (step === undefined) return { play: { ...play, state: "passed" }, acts: [] };
   if (!play.begun && step.when(scene)) return beginStep(play, step, scene);
@@ -124,7 +127,10 @@ function beginStep(play: Play, step: Step, scene: Scene): Advanced {
     told: [...play.told, ...acts],
     // A validator without a name is called "seat 1", also where a sentence begins.
     said: [...play.said, step.say(scene).replace(/^seat /, "Seat ")],
-    moments: [...play.moments, { seq: scene.view.seq, block: step.block?.(scene), chains: play.chains }],
+    moments: [
+      ...play.moments,
+      { seq: scene.view.seq, block: step.block?.(scene), chains: play.chains, comparison: play.comparison },
+    ],
     asked: step.asks?.(scene) ?? [],
     focus: step.focus?.(scene) ?? null,
     shown: exhibit === null ? play.shown : [...play.shown, exhibit],
@@ -143,7 +149,7 @@ const endStep = (play: Play, step: Step, scene: Scene): Play => ({
   moments:
     step.act === undefined
       ? play.moments
-      : play.moments.with(-1, { seq: scene.view.seq, chains: play.moments.at(-1)?.chains }),
+      : play.moments.with(-1, { ...play.moments.at(-1), seq: scene.view.seq, block: undefined }),
   wait: null,
   failed: play.failed ?? step.failed?.(scene) ?? null,
 });

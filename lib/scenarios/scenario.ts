@@ -1,7 +1,7 @@
 /**
  * The type of a scenario: an edge case in steps. Each step waits for a condition, says what it means, acts, and expects
  * an outcome within a number of rounds. The lab plays scenarios on live tabs and in the sandbox; tests play the same
- * files on four real tabs and in the sandbox. Only the fork and a scenario that needs a pool are limited to the sandbox.
+ * files on four real tabs and in the sandbox. Only those with twins, or with a pool, are limited to the sandbox.
  */
 
 import { countOf } from "@/lib/base/format";
@@ -10,7 +10,7 @@ import type { Swap } from "@/lib/trace/market";
 import type { TableView } from "@/lib/trace/trace";
 import type { View } from "@/lib/trace/view";
 import type { PoolLog } from "@/lib/validator/port/pool";
-import type { BuyCommand, SplitCommand } from "@/lib/validator/port/sandbox";
+import type { BuyCommand, DoubleSpendCommand, SplitCommand } from "@/lib/validator/port/sandbox";
 import type { Reading } from "./swaps";
 
 export interface Scenario {
@@ -25,6 +25,8 @@ export interface Scenario {
   readonly obstacle?: (sight: Pick<Scene, "view" | "cast" | "liars" | "extra">) => string | null;
   /** The chains of a split table. Called at each look, with its last result. */
   readonly chains?: (scene: Scene, drawn: Chains | null) => Chains | null;
+  /** One height by a weaker rule and by ours. Called at each look, with its last result. */
+  readonly compare?: (scene: Scene, drawn: Comparison | null) => Comparison | null;
   readonly steps: readonly Step[];
 }
 
@@ -116,6 +118,24 @@ export interface ChainBlock {
   readonly text: string | null;
 }
 
+/** The chains of the honest validators at one height, read twice from the same votes. */
+export interface Comparison {
+  /** The name of the weaker rule, what it asks for, and what ours asks for. */
+  readonly rule: string;
+  readonly needs: string;
+  readonly ours: string;
+  /** The block before, which all have. */
+  readonly shared: ChainBlock;
+  /** A block is null while the validator has none by that rule. */
+  readonly rows: readonly {
+    readonly name: string;
+    readonly weak: ChainBlock | null;
+    readonly ours: ChainBlock | null;
+  }[];
+  /** What a fork by the weaker rule costs, as a sentence. */
+  readonly loss: string;
+}
+
 export type MarketAct =
   | { readonly type: "swap"; readonly seat: number; readonly swap: Swap; readonly sealed: boolean }
   /** Reads the swaps of the heights `from` to `to`, both inclusive, after opening the envelope with this ID. */
@@ -131,6 +151,7 @@ export type Act =
   | MarketAct
   | BuyCommand
   | SplitCommand
+  | DoubleSpendCommand
   /** An order for an extension of the stage. That extension's scenarios define its type. */
   | { readonly type: "extra"; readonly order: unknown }
   | { readonly type: "inject"; readonly seat: number; readonly fault: Fault }

@@ -24,6 +24,11 @@ export type Fault =
    */
   | { readonly type: "cut"; readonly seats: readonly Seat[]; readonly observers?: boolean }
   /**
+   * When every seat has this fault, only the seat `to` learns that a block with one of its own transactions is attested. That seat
+   * spreads neither its transactions nor the votes of others. The others attest such a block to that seat alone.
+   */
+  | { readonly type: "funnel"; readonly to: Seat }
+  /**
    * Dishonest behaviour, which only practice validators and those of a devnet may have. Some lies need a false signature, or a second one in a
    * slot. With `namespace`, `censor` omits that namespace instead of the transactions of other validators. With
    * `address` too, it omits only the Ethereum transactions there that name this address.
@@ -102,6 +107,8 @@ export function faultProblem(fault: Fault, seat: Seat, n: number): string | unde
       return fault.seats.length > 0 && fault.seats.every((other) => isWithin(other, 0, n - 1) && other !== seat)
         ? undefined
         : `got seats ${fault.seats.join(", ")}, want others from 0 to ${n - 1}`;
+    case "funnel":
+      return isWithin(fault.to, 0, n - 1) ? undefined : `got seat ${fault.to}, want one from 0 to ${n - 1}`;
     case "lie":
       if (!LIES.includes(fault.how)) return `got ${fault.how}, want one of ${LIES.join(", ")}`;
       if (fault.address !== undefined && (fault.namespace === undefined || !isEvmAddress(fault.address)))
@@ -110,7 +117,7 @@ export function faultProblem(fault: Fault, seat: Seat, n: number): string | unde
         ? undefined
         : `got ${fault.how} with namespace ${fault.namespace}, want censor with 0 to ${2 ** 32 - 1}`;
     default:
-      return "got an unknown fault, want pause, withhold, delay, loss, cut or lie";
+      return "got an unknown fault, want pause, withhold, delay, loss, cut, funnel or lie";
   }
 }
 

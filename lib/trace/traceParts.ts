@@ -310,6 +310,7 @@ const fault: Shape<Fault> = oneOf<Fault>({
   delay: { delayMs: number },
   loss: { percent: number },
   cut: { seats: list(seat), observers: maybe(flag) },
+  funnel: { to: seat },
   lie: {
     how: among<Lie>({
       "equivocate proposal": true,

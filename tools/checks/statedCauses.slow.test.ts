@@ -22,6 +22,8 @@ function trueOf(seat: number, fault: Fault): RegExp | null {
       return new RegExp(`had paused .*${name}`);
     case "cut":
       return new RegExp(`(had cut links of|was split:) .*${name}`);
+    case "funnel":
+      return new RegExp(`let the attestations reach only seat ${fault.to}`);
     case "delay":
     case "loss":
       return /had delayed or dropped messages/;
@@ -47,6 +49,7 @@ function truthsOf(act: Act): readonly RegExp[] {
         (what) => trueOf(act.apart, { type: "withhold", what, rounds: null }) ?? [],
       ),
     ];
+  if (act.type === "doubleSpend") return [new RegExp(`^seat ${act.liar} proposed two blocks`, "i")];
   const truth = act.type === "inject" ? trueOf(act.seat, act.fault) : null;
   return truth === null ? [] : [truth];
 }

@@ -45,7 +45,7 @@ export const RELEASE_FILES = {
     ...specs("watch", "accessible bar blockRow events find loading looks notices preferences views"),
     ...specs("join", "checkpoint invitation lobby obstacles returning signaling"),
     ...specs("program", "libraryBundlers libraryExamples"),
-    ...specs("present", "fourLayout presenter"),
+    ...specs("present", "fourLayout paperRule presenter"),
     ...specs("break", "incident misbehave moment"),
   ],
   firefox: [...specs("join", "firefox"), ...specs("program", "libraryElsewhere")],

@@ -1,7 +1,7 @@
 /** What the bar's buttons do with the four quarters: play an edge case, split the table, and freeze. */
 import type { StoreApi } from "zustand/vanilla";
 import type { Guest } from "@/lib/page/state/four/quarter";
-import { EDGE_BUTTONS } from "@/lib/page/state/lab/edgeButtons";
+import { FOUR_BUTTONS } from "@/lib/page/state/lab/edgeButtons";
 import { SPLIT_PAYMENT_OFFSET } from "@/lib/scenarios/samplePayments";
 import type { FourState } from "./fourState";
 import type { Samples } from "./samples";
@@ -76,7 +76,7 @@ const NO_PLAYER = "It needs a quorum, and a running validator in this window.";
 /** Returns a function that starts an edge case, or with null cancels it. */
 function createEdgePlayer(store: StoreApi<FourState>, guests: ReadonlyMap<number, Guest>): (id: string | null) => void {
   function end(id: string, why: string): void {
-    const label = EDGE_BUTTONS.find((it) => it.id === id)?.label ?? id;
+    const label = FOUR_BUTTONS.find((it) => it.id === id)?.label ?? id;
     store.setState({ edgeError: `“${label}” has ended early. ${why}` });
   }
 

@@ -26,7 +26,7 @@ export function ChainsView({ chains, className }: { readonly chains: Chains; rea
   );
 }
 
-const BLOCK = "flex h-8 max-w-full items-center gap-1.5 whitespace-nowrap rounded-md border px-2";
+export const BLOCK = "flex h-8 max-w-full items-center gap-1.5 whitespace-nowrap rounded-md border px-2";
 const SLOTS = Array.from({ length: BLOCKS_SHOWN }, (_, at) => at);
 
 function HalfChain({ half, quorum }: { readonly half: Half; readonly quorum: number }) {
@@ -78,11 +78,23 @@ function HalfChain({ half, quorum }: { readonly half: Half; readonly quorum: num
   );
 }
 
+interface BlockProps {
+  readonly block: ChainBlock;
+  /** Default: only on a phone. */
+  readonly isNarrow?: boolean;
+}
+
 /** A narrow block has room for its transaction or its hash. */
-const Block = ({ block: { height, id, text } }: { readonly block: ChainBlock }) => (
+export const Block = ({ block: { height, id, text }, isNarrow }: BlockProps) => (
   <>
     <span className="font-mono font-semibold text-xs">{`#${height}`}</span>
-    <Hash hash={id} className={cn("shrink-0 text-xs", text !== null && "max-md:[&>:last-child]:sr-only")} />
+    <Hash
+      hash={id}
+      className={cn(
+        "shrink-0 text-xs",
+        text !== null && (isNarrow ? "[&>:last-child]:sr-only" : "max-md:[&>:last-child]:sr-only"),
+      )}
+    />
     {text !== null && <span className="ml-auto truncate font-medium text-xs">{text}</span>}
   </>
 );

@@ -4,8 +4,7 @@
 import { Button } from "@/components/ui/button";
 import { useRoundStepper } from "@/lib/page/state/hooks/useRoundStepper";
 import { useLab, useTab } from "@/lib/page/state/useTab";
-import { Exhibits } from "./exhibits";
-import { Narration, Outcome } from "./playPanel";
+import { Narration, Outcome, Results } from "./playPanel";
 
 export function Lesson() {
   const { lab } = useTab();
@@ -25,7 +24,7 @@ export function Lesson() {
         <Narration key={play.scenario.id} play={play} holdsView />
       </div>
       {play.why !== null && <p className="text-fail text-sm">{play.why}</p>}
-      <Exhibits shown={play.shown} />
+      <Results play={play} />
     </section>
   );
 }

@@ -8,10 +8,12 @@ import { RoundsGrid } from "@/components/rounds/roundsGrid";
 import { Badge } from "@/components/ui/badge";
 import { Button } from "@/components/ui/button";
 import { cn } from "@/components/ui/cn";
+import { useFrozenHint } from "@/lib/page/state/hooks/useFrozenHint";
 import { useRoundStepper } from "@/lib/page/state/hooks/useRoundStepper";
 import { useLab, useLiveView, useTab } from "@/lib/page/state/useTab";
 import type { Play, Verdict } from "@/lib/scenarios/play";
 import { ChainsView } from "./chainsView";
+import { ComparisonView } from "./comparisonView";
 import { Exhibits } from "./exhibits";
 
 export function PlayPanel({ play }: { readonly play: Play }) {
@@ -38,7 +40,7 @@ export function PlayPanel({ play }: { readonly play: Play }) {
         <Ring className="mb-6 h-80 lg:row-span-2 lg:h-96" />
         <div className="flex min-w-0 flex-col gap-4">
           {why !== null && <p className="text-fail text-sm">{why}</p>}
-          <Exhibits shown={play.shown} />
+          <Results play={play} />
           <Expectations play={play} />
           <RoundsGrid />
         </div>
@@ -46,6 +48,14 @@ export function PlayPanel({ play }: { readonly play: Play }) {
     </section>
   );
 }
+
+/** What stays on the page when the steps of a failed round have replaced the narration. */
+export const Results = ({ play: { shown, comparison, failed } }: { readonly play: Play }) => (
+  <>
+    {comparison !== undefined && failed !== null && <ComparisonView comparison={comparison} />}
+    <Exhibits shown={shown} />
+  </>
+);
 
 export const Expectations = ({ play: { scenario, verdicts } }: { readonly play: Play }) => (
   <ol aria-label="Expectations" className="flex flex-col gap-1.5 rounded-lg border border-line bg-panel p-4">
@@ -94,6 +104,7 @@ export function Narration({ play, holdsView = false }: { readonly play: Play; re
   const { lab, simulation } = useTab();
   const isHalted = useLiveView(({ halt }) => halt !== null);
   const { isAuto, isWaiting } = useLab((state) => ({ isAuto: state.isAuto, isWaiting: state.isWaiting }));
+  const frozen = useFrozenHint();
   const [back, setBack] = useState(0);
   const at = Math.max(0, play.said.length - 1 - back);
   const isLast = at >= play.said.length - 1;
@@ -102,6 +113,7 @@ export function Narration({ play, holdsView = false }: { readonly play: Play; re
   const isStill = !isLast || isWaiting || (play.state === "passed" && !isHalted);
   useHeldAt(holdsView && failed === null && isStill ? play.moments[at] : undefined);
   const chains = isLast ? play.chains : play.moments[at + 1]?.chains;
+  const comparison = isLast ? play.comparison : play.moments[at + 1]?.comparison;
   if (failed !== null) return <Replay sees={play.scenario.sees} failed={failed} />;
   return (
     <div className="flex flex-col gap-3 rounded-lg border border-line bg-raised p-4">
@@ -109,7 +121,7 @@ export function Narration({ play, holdsView = false }: { readonly play: Play; re
         {play.said[at] ?? "Waiting for the right moment to start."}
       </p>
       <p className={cn("text-muted text-sm", !(play.state === "running" && isLast) && "invisible")}>
-        {isWaiting ? "Press Next when you are ready." : (play.wait ?? "Still waiting for it to happen …")}
+        {isWaiting ? "Press Next when you are ready." : (frozen ?? play.wait ?? "Still waiting for it to happen …")}
       </p>
       <div className="mt-auto flex flex-wrap items-center gap-2">
         <Button size="sm" variant="ghost" disabled={at === 0} data-repeats onClick={() => setBack(back + 1)}>
@@ -134,6 +146,7 @@ export function Narration({ play, holdsView = false }: { readonly play: Play; re
         </label>
       </div>
       {chains !== undefined && <ChainsView chains={chains} />}
+      {comparison !== undefined && <ComparisonView comparison={comparison} />}
     </div>
   );
 }

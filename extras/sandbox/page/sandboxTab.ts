@@ -97,7 +97,11 @@ export function openSandboxTab(page: Window & typeof globalThis, moment: Opened)
     lab,
     isSandbox: true,
     checkSimulated: sandbox.check,
-    simulation: { isStopped: () => sandbox.store.getState().status?.speed === 0, startOver: sandbox.startOver },
+    simulation: {
+      isStopped: () => sandbox.store.getState().status?.speed === 0,
+      subscribe: sandbox.store.subscribe,
+      startOver: sandbox.startOver,
+    },
     extensions: [{ scenarios: async () => ADDED_SCENARIOS }],
     sandbox,
     submit: (text) => submitted(submissions, text, sandbox.nowMs, () => submitAnew(sandbox, seat(), text)),

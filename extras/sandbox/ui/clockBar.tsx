@@ -214,7 +214,10 @@ function Digest({ sandbox }: PartProps) {
 }
 
 function Settings({ sandbox, onOpen }: PartProps & Pick<ClockBarProps, "onOpen">) {
-  const settings = useSandboxState(sandbox, ({ status }) => status?.instant.settings ?? SETTINGS);
+  const settings = useSandboxState(sandbox, ({ status }) => ({
+    ...(status?.instant.settings ?? SETTINGS),
+    ...status?.network,
+  }));
   return <SettingsMenu settings={settings} onOpen={onOpen} />;
 }
 

@@ -7,6 +7,7 @@ import { EdgeCases } from "@/components/live/edgeCases";
 import { FailureCard } from "@/components/live/failureCard";
 import { Ring } from "@/components/live/ring";
 import { ChainsView } from "@/components/live/scenario/chainsView";
+import { ComparisonView } from "@/components/live/scenario/comparisonView";
 import { Sentence } from "@/components/live/sentence";
 import { RoundsGrid } from "@/components/rounds/roundsGrid";
 import { Mark } from "@/components/theme/mark";
@@ -24,7 +25,8 @@ import { useSandboxState } from "./useSandbox";
 export function Compact({ sandbox }: { readonly sandbox: Sandbox }) {
   const hasTable = useView(({ table }) => table !== null);
   const isPlaying = useLab(({ play }) => play?.state === "running");
-  const chains = useLab(({ play }) => play?.chains);
+  const { chains, comparison } = useLab(({ play }) => ({ chains: play?.chains, comparison: play?.comparison }));
+  const hasPicture = Boolean(chains ?? comparison);
   const isWaiting = useSandboxState(sandbox, ({ status }) => status?.speed === 0 && status.instant.events === 0);
   const isHeld = useRoundStepper(({ held }) => held !== null);
   const isTall = useMedia("(min-width: 36rem) and (min-height: 32rem), (min-height: 56rem)");
@@ -48,16 +50,17 @@ export function Compact({ sandbox }: { readonly sandbox: Sandbox }) {
       </header>
       <div className="min-[36rem]:col-start-2">
         <Problems sandbox={sandbox} />
-        {hasTable && !chains && <EdgeCases />}
+        {hasTable && !hasPicture && <EdgeCases />}
       </div>
       <div className="flex min-h-0 flex-col min-[36rem]:col-start-1 min-[36rem]:row-span-3 min-[36rem]:row-start-1">
         {chains && <ChainsView chains={chains} className="my-auto" />}
+        {comparison && <ComparisonView comparison={comparison} className="my-auto min-h-0 overflow-y-auto" />}
         {/* No details panel could show a selected seat. */}
-        <div inert hidden={Boolean(chains)} className="mb-6 flex min-h-64 flex-1 min-[36rem]:min-h-0">
+        <div inert hidden={hasPicture} className="mb-6 flex min-h-64 flex-1 min-[36rem]:min-h-0">
           <Ring className="flex-1" />
         </div>
         {hasTable &&
-          !chains &&
+          !hasPicture &&
           (isWaiting ? (
             <p className="flex h-17 items-center justify-center">Press Run to start.</p>
           ) : (

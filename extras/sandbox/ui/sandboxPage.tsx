@@ -9,6 +9,7 @@ import { Button } from "@/components/ui/button";
 import { cn } from "@/components/ui/cn";
 import { later } from "@/components/ui/later";
 import { Loading } from "@/components/ui/loading";
+import { compareRuns } from "@/extras/sandbox/page/compareRuns";
 import type { Sandbox } from "@/extras/sandbox/page/sandboxClient";
 import { parsePosition } from "@/lib/page/state/history/position";
 import { TabProvider } from "@/lib/page/state/useTab";
@@ -23,18 +24,20 @@ const Shell = later(() => import("@/components/shell/shell").then((it) => it.She
 const Compact = later(() => import("./compact").then((it) => it.Compact), LOADING, false);
 
 export function SandboxPage() {
-  const [query, setQuery] = useState<string | null>(null);
+  // Another object starts another table, also with the same settings.
+  const [address, setAddress] = useState<URLSearchParams | null>(null);
   useEffect(() => {
     // Back and Forward also change the view, which must not start the table again.
     const follow = () =>
-      setQuery((known) =>
-        known !== null && isSameRun(known, window.location.search) ? known : window.location.search,
+      setAddress((known) =>
+        known !== null && isSameRun(String(known), window.location.search)
+          ? known
+          : new URLSearchParams(window.location.search),
       );
     follow();
     window.addEventListener("popstate", follow);
     return () => window.removeEventListener("popstate", follow);
   }, []);
-  const address = useMemo(() => (query === null ? null : new URLSearchParams(query)), [query]);
   const moment = useMemo(() => (address === null ? null : openedBy(address)), [address]);
   const isCompact = address !== null && !["0", null].includes(address.get("compact"));
   const tab = useSandbox(moment, address?.get("run") ?? null, isCompact);
@@ -43,7 +46,7 @@ export function SandboxPage() {
   function reopen(settings: string): void {
     const next = withTheme(`?${settings}`);
     window.history.replaceState(null, "", next);
-    setQuery(next);
+    setAddress(new URLSearchParams(next));
   }
   return (
     <NuqsAdapter>
@@ -168,7 +171,7 @@ function Comparison({ original, fork, onClose }: Pick<ForkProps, "original" | "o
           ))}
         </tbody>
       </table>
-      <p className="text-muted">{verdict(one, other)}</p>
+      <p className="text-muted">{compareRuns(one, other)}</p>
     </div>
   );
 }
@@ -181,14 +184,3 @@ const FIGURES: readonly (readonly [string, (status: SandboxStatus) => string])[]
   ["failed rounds", ({ view }) => String(view.failed.filter(isFailure).length)],
   ["digest", ({ digest }) => digest.slice(0, 8)],
 ];
-
-/** Says whether the two tables have different blocks at the same height. */
-function verdict(one: SandboxStatus, other: SandboxStatus): string {
-  if (one.digest === other.digest) return "The two runs are identical, event by event.";
-  const split = one.view.blocks.find((block) =>
-    other.view.blocks.some((it) => it.height === block.height && it.id !== block.id),
-  );
-  return split === undefined
-    ? "The two runs have the same blocks so far."
-    : `The blocks differ from height ${split.height} on. These are two separate runs, so this is not a consensus fork.`;
-}

@@ -17,14 +17,12 @@ import {
 const view = viewOf([entered(), { type: "final", block: block(1), synced: false }]);
 
 test.each([
-  ["a phone", 330, 44, 12, { places: 3, isWide: false, isTall: false }],
-  ["the smallest tile", 623, 38, 12, { places: 5, isWide: false, isTall: false }],
-  ["a small tile", 666, 38, 12, { places: 6, isWide: false, isTall: false }],
-  ["a large tile", 936, 54, 16, { places: 6, isWide: false, isTall: false }],
-  ["a laptop", 1_280, 44, 16, { places: 7, isWide: true, isTall: false }],
-  ["a laptop with letters of twice the size", 1_200, 88, 32, { places: 4, isWide: true, isTall: false }],
-  ["a desktop", 2_400, 76, 16, { places: 10, isWide: true, isTall: true }],
-])("the places of the row in %s", (_, widthPx, heightPx, fontPx, room) => {
+  ["a phone", 330, 44, 12, { widthEm: 27, isWide: false, isTall: false }],
+  ["a large tile", 936, 54, 16, { widthEm: 58, isWide: false, isTall: false }],
+  ["a laptop", 1_280, 44, 16, { widthEm: 80, isWide: true, isTall: false }],
+  ["a laptop with letters of twice the size", 1_200, 88, 32, { widthEm: 37, isWide: false, isTall: false }],
+  ["a desktop", 2_400, 76, 16, { widthEm: 150, isWide: true, isTall: true }],
+])("the room of the row in %s", (_, widthPx, heightPx, fontPx, room) => {
   expect(rowRoom(widthPx, heightPx, fontPx)).toEqual(room);
 });
 

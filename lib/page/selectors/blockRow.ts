@@ -1,6 +1,6 @@
 /**
- * The row of blocks. It follows the table's height instead of the validator's own, so that a height has the same place in all
- * windows of one size, and the blocks that a validator lacks are gaps.
+ * The row of blocks. It follows the table's height instead of the validator's own, so that the blocks that a validator lacks
+ * are gaps.
  */
 import { formatBytes } from "@/lib/base/format";
 import type { TxId } from "@/lib/protocol/chain/ids";
@@ -11,30 +11,30 @@ import { lineOf, payloadText } from "@/lib/trace/selectors/payload";
 import type { View } from "@/lib/trace/view";
 import { sealingAt, sealingLabel } from "./envelopeText";
 
-/** The most places that a row has. */
-const ROW_PLACES = 10;
-/** A row has more places than these only if each of them is wide. */
-export const TILE_PLACES = 6;
-/** The width of a place that shows a whole payment, in units of the font size. */
-const PLACE_EM = 9;
-/** The width of a place that has room for the block's ID too. */
-const WIDE_PX = 168;
 /** The height of a row with three lines. */
 const TALL_PX = 64;
 
 export interface RowRoom {
-  readonly places: number;
+  /** In units of the font size. */
+  readonly widthEm: number;
   /** Whether a block shows its ID. */
   readonly isWide: boolean;
   /** Whether a block shows its proposer and signers. */
   readonly isTall: boolean;
 }
 
-export function rowRoom(widthPx: number, heightPx: number, fontPx: number): RowRoom {
-  const wanted = Math.min(ROW_PLACES, Math.max(TILE_PLACES, widthPx / WIDE_PX));
-  const places = Math.max(2, Math.floor(Math.min(wanted, widthPx / (PLACE_EM * fontPx))));
-  return { places, isWide: widthPx / places >= WIDE_PX, isTall: heightPx >= TALL_PX * Math.max(1, fontPx / 16) };
-}
+export const rowRoom = (widthPx: number, heightPx: number, fontPx: number): RowRoom => ({
+  widthEm: Math.floor(widthPx / fontPx),
+  isWide: widthPx / fontPx >= 70,
+  isTall: heightPx >= TALL_PX * Math.max(1, fontPx / 16),
+});
+
+/** Time to see that the gaps have filled. */
+const FILLED_MS = 6_000;
+
+/** The first block that the validator is fetching, or has just fetched. */
+export const fetchedFromOf = ({ catchUp, caughtUp, at }: View): number | undefined =>
+  catchUp?.from ?? (caughtUp !== undefined && at - caughtUp.at < FILLED_MS ? caughtUp.from : undefined);
 
 /**
  * The highest final block that the page knows of.

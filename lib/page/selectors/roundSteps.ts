@@ -41,6 +41,8 @@ export interface RoundSteps {
   /** "no commitment from Ada"; null if the round has neither failed nor timed out. */
   readonly failure: string | null;
   readonly steps: readonly RoundStep[];
+  /** The proposer, if a fault let the attestations reach only that seat, and the round failed. */
+  readonly lone?: number;
 }
 
 /** The transaction that the steps follow, and the newest view, because a later block may contain it. */
@@ -57,7 +59,7 @@ export interface Told {
 }
 
 /** @param newest the view at the end of the height's last round so far */
-export function roundSteps(recorded: RecordedRound, newest: View, payment: Followed | null = null): RoundSteps {
+export function roundSteps(recorded: RecordedRound, newest: View, followed: Followed | null = null): RoundSteps {
   const { first, events } = recorded;
   // P28: the block of this height may have seated other validators.
   const [view, last] = [asOf(recorded.view, recorded.view.height), asOf(newest, newest.height)];
@@ -71,12 +73,15 @@ export function roundSteps(recorded: RecordedRound, newest: View, payment: Follo
   const isUndecided = view.tip.height < view.height && !round.certificates.attest;
   const isStalled = isUndecided && round.nullified.length > 0 && hasTimedOut(view, round);
   const faults = [...first.faults, ...events.filter((event) => event.type === "fault")];
+  const lone = hasFailed && !round.certificates.attest ? funnelledIn(round, faults) : undefined;
+  // That lesson is about the payment that only the proposer has.
+  const payment = lone !== undefined && view.pool.shown.some(({ id }) => id === followed?.id) ? null : followed;
   const told = [
     ...beginning(view, round, seen, faults).map((it, at) =>
       at === 0 && payment ? naming(it, payment, recorded, seen) : it,
     ),
     ...(hasFailed || isStalled ? failing(view, round, seen, hasFailed, faults) : succeeding(last, round, seen)),
-  ];
+  ].map((it) => (lone !== undefined && it.stage === "failure" ? stranding(it, view, lone) : it));
   // Nothing is due before the clearing phase ends, but a round may be skipped earlier (P44).
   let [seq, atMs] = [first.seq, isFailure(round) ? clearedAt(round) : round.enteredAt];
   const steps = told.map(({ stage, text, topic, event, moment = event }) => {
@@ -86,8 +91,20 @@ export function roundSteps(recorded: RecordedRound, newest: View, payment: Follo
   });
   const failure = hasFailed || isStalled ? failureOf(view, round).words : null;
   const all = hasFailed ? [...steps, ...recovery(last)] : steps;
-  return { failure, steps: payment === null ? all : all.map((step) => withFate(step, payment, view)) };
+  const withFates = payment === null ? all : all.map((step) => withFate(step, payment, view));
+  return { failure, steps: withFates, ...(lone !== undefined && { lone }) };
 }
+
+const funnelledIn = ({ proposal }: RoundView, faults: readonly ActiveFault[]): number | undefined =>
+  proposal?.txCount && faults.some(({ fault }) => fault.type === "funnel" && fault.to === proposal.proposer)
+    ? proposal.proposer
+    : undefined;
+
+const stranding = (told: Told, view: View, lone: number): Told => ({
+  ...told,
+  text: `${seatName(view, lone)} proposed a block. This page let the attestations reach only ${seatName(view, lone)}, so the others never saw a quorum.`,
+  topic: "oneRound",
+});
 
 /** The first step shows the payment in the mempool, unless it arrived after the proposal or the deadline. */
 function naming(told: Told, payment: NamedTx, { events }: RecordedRound, seen: RoundEvents): Told {

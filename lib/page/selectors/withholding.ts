@@ -23,5 +23,6 @@ export function withholding({ seat, faults }: Pick<View, "seat" | "faults">): Wi
   return { title, text: `Withholds ${which}${fault.from === undefined ? "" : `, from block #${fault.from} on`}.` };
 }
 
-/** Only a scenario names the height from which a message is withheld, and the scenario ends that fault itself. */
-export const isStaged = ({ fault }: ActiveFault): boolean => fault.type === "withhold" && fault.from !== undefined;
+/** Only a scenario funnels attestations, or names the height from which a message is withheld. It ends that fault itself. */
+export const isStaged = ({ fault }: ActiveFault): boolean =>
+  fault.type === "funnel" || (fault.type === "withhold" && fault.from !== undefined);

@@ -69,7 +69,7 @@ export interface Tab {
   /** Set if a recording is displayed instead of a table. */
   readonly replay?: Replay;
   /** Set in a sandbox. `isStopped` is true while its clock stands still. */
-  readonly simulation?: { isStopped(): boolean; startOver(): void };
+  readonly simulation?: { isStopped(): boolean; subscribe(onChange: () => void): () => void; startOver(): void };
   readonly extensions: readonly PageExtension[];
   /** What the extensions add to the page at present. Absent in a sandbox and in a replay. */
   readonly parts?: StoreApi<readonly PageParts[]>;

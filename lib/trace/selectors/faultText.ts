@@ -14,6 +14,8 @@ export function describeFault(fault: Fault): string {
       return `${fault.percent} % lost`;
     case "cut":
       return `cut off from seat${fault.seats.length === 1 ? "" : "s"} ${fault.seats.join(", ")}${fault.observers ? " and from observers" : ""}`;
+    case "funnel":
+      return `attestations reach only seat ${fault.to}`;
     case "lie":
       if (fault.address !== undefined) return `censors ${fault.address.slice(0, 6)}…${fault.address.slice(-4)}`;
       return fault.namespace === undefined ? LIE_TEXTS[fault.how] : `censors namespace ${fault.namespace}`;

@@ -34,6 +34,11 @@ const REASONS = {
     ({ n, q }) =>
       `It takes two rounds of votes, because ${n === 1 ? "at a larger table, some validators may see a quorum of" : `some validators may see ${q}`} attestations while others time out. A finality vote promises not to give up the round, so a round is never both final and given up.`,
   ],
+  oneRound: [
+    "P9, P12",
+    ({ q }) =>
+      `The whitepaper calls a block final as soon as a validator has ${countOf(q, "signature")} for it. But that validator cannot know whether the others got them too. We wait for a second round, of finality votes.`,
+  ],
   deadline: [
     "P14",
     () =>

@@ -148,6 +148,7 @@ export const SAMPLES: { readonly [T in TraceFact["type"]]: readonly TraceFact[] 
     { ...asked, fault: { type: "delay", delayMs: 200 } },
     { ...asked, fault: { type: "loss", percent: 30 } },
     { ...asked, fault: { type: "cut", seats: [1, 3] } },
+    { ...asked, fault: { type: "funnel", to: 1 } },
     { ...asked, fault: { type: "lie", how: "forged VRF" } },
     // A sandbox has no end for them.
     { ...asked, fault: { type: "pause" }, untilMs: Number.MAX_SAFE_INTEGER },

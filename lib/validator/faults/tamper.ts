@@ -9,6 +9,7 @@ import type { ActiveFault, Fault, Struck, Withheld } from "@/lib/trace/fault";
 import type { NodeEffect } from "@/lib/validator/machine/state/effect";
 import { type Act, type Behaviour, freshMemory, type Liar, type Memory } from "./behaviour";
 import { BEHAVIOURS } from "./catalogue";
+import { funnel } from "./funnel";
 import { censoring } from "./ordering";
 
 export interface Tampering {
@@ -88,6 +89,8 @@ export function tamper(tampering: Tampering, effect: NodeEffect, liar: Liar): re
       act.type === "forge" || act.type === "later" ? [act] : exposed(act, alter(act, liar)),
     );
   }
+  for (const { to } of faultsOf(tampering, "funnel"))
+    acts = acts.flatMap((act) => (act.type === "send" ? funnel(act, to, liar) : [act]));
   if (acts.some(({ type }) => type === "forge")) tampering.hasLied = true;
   return acts.flatMap((act) => (act.type === "send" ? onItsWay(tampering, act, liar) : [act]));
 }

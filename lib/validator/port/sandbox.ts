@@ -61,6 +61,7 @@ export type Command =
   | SubmitCommand
   | BuyCommand
   | SplitCommand
+  | DoubleSpendCommand
   | { readonly type: "restart"; readonly seat: Seat }
   /** The word of a seat's owner for whoever waits first and, with `given`, that seat for them (P31). */
   | { readonly type: "vouch"; readonly seat: Seat; readonly given: Seat | null }
@@ -93,6 +94,17 @@ export interface SplitCommand {
   readonly type: "split";
   readonly apart: Seat;
   readonly liars: readonly Seat[];
+}
+
+/**
+ * Waits until the liar is drawn to propose, and then cuts `apart` off from the other validators. The liar signs in both halves,
+ * and proposes one of the texts in each: the second one to `apart`.
+ */
+export interface DoubleSpendCommand {
+  readonly type: "doubleSpend";
+  readonly liar: Seat;
+  readonly apart: readonly Seat[];
+  readonly texts: readonly [string, string];
 }
 
 export const isSealable = ({ text, namespace = 0 }: Pick<SubmitCommand, "text" | "namespace">): boolean =>

@@ -185,6 +185,8 @@ function isCommand(value: unknown, seats: number): value is Command {
       return isSeat && isOrder(command);
     case "split":
       return isSplit(command, seats);
+    case "doubleSpend":
+      return isDoubleSpend(command, seats);
     case "restart":
     case "handOver":
       return isSeat;
@@ -216,9 +218,16 @@ const LIARS_MAX = 2;
 
 function isSplit({ apart, liars }: Partial<Record<string, unknown>>, seats: number): boolean {
   if (!Array.isArray(liars) || liars.length === 0 || liars.length > LIARS_MAX) return false;
-  const all: unknown[] = [apart, ...liars];
-  return new Set(all).size === all.length && all.every((seat) => isUpTo(seat, seats - 1));
+  return areSeats([apart, ...liars], seats);
 }
+
+function isDoubleSpend({ liar, apart, texts }: Partial<Record<string, unknown>>, seats: number): boolean {
+  const areTexts = Array.isArray(texts) && texts.length === 2 && texts.every((text) => isSubmission({ text }));
+  return areTexts && Array.isArray(apart) && areSeats([liar, ...apart], seats);
+}
+
+const areSeats = (all: readonly unknown[], seats: number): boolean =>
+  new Set(all).size === all.length && all.every((seat) => isUpTo(seat, seats - 1));
 
 const isOrder = ({ milliEther, feeCapPercent, sealed }: Partial<Record<string, unknown>>): boolean =>
   isUpTo(milliEther, ORDER_NUMBER_MAX) && isUpTo(feeCapPercent, ORDER_NUMBER_MAX) && typeof sealed === "boolean";

@@ -59,6 +59,7 @@ export const EXEMPT: Readonly<Record<string, Readonly<Record<string, string>>>> 
     faultChoices: "faultChoices othersOf splitOf",
     faultText: "describeFault",
     silence: "hasFailed nextToSilence silenceOf silenceStage",
+    weakerRule: "finalIdAt storedByOneRound",
     withholding: "isStaged withholding",
   },
   "It is about this tab alone: its storage, clock, seat or transactions.": {
@@ -98,14 +99,14 @@ export const EXEMPT: Readonly<Record<string, Readonly<Record<string, string>>>> 
   },
   "It decides where or when something is drawn.": {
     blockLines: "blockLines",
-    blockRow: "isDelayed mayFallBehind rowRoom waitingIn",
+    blockRow: "fetchedFromOf isDelayed mayFallBehind rowRoom waitingIn",
     gridPlan: "gridPlan",
     hurry: "racingIntervalMs",
     markChoice: "chooseMarks",
     renderInterval: "untilRenderMs untilUpdateMs",
     rounds: "nextChangeMs",
     roundsGrid: "isOutdated isSamePlace fixedColumns steadyView",
-    rowPlan: "rowPlan rowWidths",
+    rowPlan: "rowPlan widthOf",
     rowWindow: "rowWindow",
     shownRound: "lingerMs",
     timelinePlan:

@@ -4,6 +4,7 @@ import { quorumOf } from "@/lib/page/selectors/quorum";
 import type { PageState } from "@/lib/page/state/pageSession";
 import type { Tab } from "@/lib/page/state/tab";
 import { committerSilent } from "@/lib/scenarios/committerSilent";
+import { oneRound } from "@/lib/scenarios/oneRound";
 import type { Play } from "@/lib/scenarios/play";
 import { proposerSilent } from "@/lib/scenarios/proposerSilent";
 import { shortOfQuorum } from "@/lib/scenarios/shortOfQuorum";
@@ -15,8 +16,10 @@ export const EDGE_CASES = [
   { label: shortOfQuorum.title, sign: "attest", scenario: shortOfQuorum },
 ] as const;
 
-export const isEdgeCase = (play: Play | null): play is Play =>
-  EDGE_CASES.some(({ scenario }) => scenario === play?.scenario);
+/** The lesson on the whitepaper's rule plays like an edge case: it ends with the steps of a failed round. */
+const PLAYED = [...EDGE_CASES.map(({ scenario }) => scenario), oneRound];
+
+export const isEdgeCase = (play: Play | null): play is Play => PLAYED.some((scenario) => scenario === play?.scenario);
 
 /** Why no edge case can be played now, as a sentence; null if the table is ready. */
 export function edgeObstacle(state: PageState, isSandbox = false): string | null {
@@ -40,7 +43,10 @@ export function runEdgeCase(tab: Tab, id: string, keepsPauses = false): string |
   tab.roundStepper.live();
   if (isStopped(tab)) tab.player.toggle();
   if (!keepsPauses) resumeAll(tab);
-  return tab.lab.run(EDGE_CASES.find(({ scenario }) => scenario.id === id)?.scenario ?? id, { isInLive: true });
+  return tab.lab.run(PLAYED.find((scenario) => scenario.id === id) ?? id, {
+    isInLive: true,
+    ...(!keepsPauses && { resumed: tab.faults.seats() }),
+  });
 }
 
 /** True for a sandbox whose clock stands still. */

@@ -4,7 +4,7 @@ import { type NamedTx, paymentIn } from "@/lib/page/selectors/roundPayment";
 import { type RoundSteps, roundSteps, STAGES, type Stage } from "@/lib/page/selectors/roundSteps";
 import type { TxId } from "@/lib/protocol/chain/ids";
 import type { History } from "@/lib/trace/history";
-import type { TraceEvent } from "@/lib/trace/trace";
+import type { TraceEvent, TxStatus } from "@/lib/trace/trace";
 import type { RoundPlace } from "./looks";
 
 export interface Explained extends RoundSteps {
@@ -58,6 +58,16 @@ export async function readPayment(history: History, of: RoundPlace, reader: Paym
   const span = spanOf(history, of);
   const view = span && (await history.load(span.to));
   const id = view ? paymentIn(view, reader.typed()) : undefined;
+  const line = id && (await reader.read(id));
+  return id && line ? { id, line } : null;
+}
+
+/** The own transaction that this validator had in its proposal of that round. Null if it had none, or cannot read it. */
+export async function readProposed(history: History, of: RoundPlace, reader: PaymentReader): Promise<NamedTx | null> {
+  const span = spanOf(history, of);
+  const events = span && (await eventsBetween(history, span.from + 1, span.to));
+  const isProposed = (it: TxStatus) => it.type === "proposed" && it.height === of.height && it.round === of.round;
+  const [id] = events?.flatMap((event) => (event.type === "tx" && isProposed(event.status) ? [event.id] : [])) ?? [];
   const line = id && (await reader.read(id));
   return id && line ? { id, line } : null;
 }

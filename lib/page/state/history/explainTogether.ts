@@ -6,10 +6,12 @@
  * A step is thus a state that could have occurred.
  */
 import { type Cut, deliveriesIn, laterOf, withoutUnsent, withSenders } from "@/lib/page/selectors/consistentCut";
+import { paymentName } from "@/lib/page/selectors/roundPayment";
 import { type RoundStep, STAGES } from "@/lib/page/selectors/roundSteps";
 import type { History } from "@/lib/trace/history";
 import { atStart } from "@/lib/trace/selectors/names";
 import { formatList, seatName } from "@/lib/trace/selectors/rounds";
+import { finalIdAt, storedByOneRound } from "@/lib/trace/selectors/weakerRule";
 import type { View } from "@/lib/trace/view";
 import {
   type Explained,
@@ -18,6 +20,7 @@ import {
   explainRound,
   type PaymentReader,
   readPayment,
+  readProposed,
   stepAt,
 } from "./explainRound";
 import type { RoundPlace } from "./looks";
@@ -53,7 +56,10 @@ export async function explainTogether(
   const told = recordings[narrator];
   if (!told) return null;
   const typed = recordings.flatMap((it) => it?.payments.typed() ?? []);
-  const payment = named ?? (await readPayment(told.history, of, { ...told.payments, typed: () => typed }));
+  const payment =
+    named ??
+    (await strandedPayment(recordings, told, of)) ??
+    (await readPayment(told.history, of, { ...told.payments, typed: () => typed }));
   const histories = recordings.map((it) => it?.history ?? null);
   const accounts = await Promise.all(histories.map((it) => it && explainRound(it, of, payment)));
   const explained = accounts[narrator];
@@ -69,7 +75,8 @@ export async function explainTogether(
     explained.steps.map(async (step, at) => {
       const views = await Promise.all(histories.map((history, trace) => viewAt(history, moments[at]?.[trace]?.seq)));
       const paused = step.stage === "failure" && !step.text.includes("had paused") ? describePaused(views) : "";
-      return { ...step, text: step.text.replace(/this tab/gi, () => name) + paused };
+      const text = describeByPaper(explained, step, views) ?? step.text;
+      return { ...step, text: text.replace(/this tab/gi, () => name) + paused };
     }),
   );
   const isOver = async (history: History | null, at: number): Promise<boolean> => {
@@ -82,6 +89,26 @@ export async function explainTogether(
 
 const viewAt = async (history: History | null | undefined, seq: number | undefined): Promise<View | null> =>
   history && seq !== undefined ? history.load(seq) : null;
+
+/** The payment that only the proposer had, if a fault let the attestations reach only that validator. */
+async function strandedPayment(recordings: readonly (Recording | null)[], narrator: Recording, of: RoundPlace) {
+  if ((await explainRound(narrator.history, of))?.lone === undefined) return null;
+  const payments = await Promise.all(recordings.map((it) => it && readProposed(it.history, of, it.payments)));
+  return payments.find((it) => it !== null) ?? null;
+}
+
+/** The text of a step at which the whitepaper's rule and ours differ, by the votes that each validator has counted. */
+function describeByPaper({ lone, of, payment }: Explained, step: RoundStep, views: readonly (View | null)[]) {
+  const view = views.find((it) => lone !== undefined && it?.seat === lone);
+  const stored = view && storedByOneRound(view, of.height);
+  if (!view || !stored || lone === undefined || stored === finalIdAt(view, of.height)) return null;
+  const name = seatName(view, lone);
+  if (step.stage === "failure")
+    return `Only ${name} got the attestations for its block, and was then cut off. By the paper's rule, that block #${of.height} is now final there.`;
+  if (step.stage !== "final") return null;
+  const loss = payment === null ? "" : `, and ${paymentName(payment)} is taken back`;
+  return `The others finalized another block #${of.height}. By the paper's rule, the chain has forked${loss}. By ours, ${name} had stored nothing, so all have one chain.`;
+}
 
 /** A sentence with a space before it; empty if no validator was paused. */
 function describePaused(views: readonly (View | null)[]): string {
@@ -98,14 +125,19 @@ async function nameIn(history: History, { steps }: Explained): Promise<string> {
 async function narratorOf(recordings: readonly (Recording | null)[], of: RoundPlace): Promise<number> {
   const scores = await Promise.all(
     recordings.map(async (recording) => {
-      const steps = (recording && (await explainRound(recording.history, of, null)))?.steps ?? [];
+      const { steps = [], lone } = (recording && (await explainRound(recording.history, of, null))) ?? {};
       const [first, last] = await Promise.all([0, -1].map((at) => viewAt(recording?.history, steps.at(at)?.seq)));
       if (!first || !last) return 0;
       const wasThere = first.catchUp === undefined && last.interruptedAt === first.interruptedAt;
       // At a split table, the half that has the block can say more.
       const hasBlock = last.rounds.some(({ round, proposal }) => round === of.round && proposal !== null);
+      // The validator that alone got the attestations has not seen the round fail.
+      const sawFailure = lone === undefined ? 0 : 2;
       return (
-        steps.length + Number(hasBlock) + (wasThere && last.mode.type !== "paused" ? Object.keys(STAGES).length : 0)
+        steps.length +
+        Number(hasBlock) +
+        sawFailure +
+        (wasThere && last.mode.type !== "paused" ? Object.keys(STAGES).length : 0)
       );
     }),
   );

@@ -51,6 +51,11 @@ export interface LabState {
   readonly refused: Refused | null;
 }
 
+interface RunOptions extends Pick<LabState, "isInLive"> {
+  /** Seats that have just been told to resume. They count as running, although their views do not show it yet. */
+  readonly resumed?: readonly number[];
+}
+
 export interface Lab {
   readonly store: StoreApi<LabState>;
   /** The scenarios that `run` knows by their ID. */
@@ -61,7 +66,7 @@ export interface Lab {
    * @param given a scenario, or the ID of one of the stage's
    * @returns why it cannot run, as a sentence; null if it has started
    */
-  run(given: string | Scenario, options?: Pick<LabState, "isInLive">): string | null;
+  run(given: string | Scenario, options?: RunOptions): string | null;
   /** Continues after the user has read the text. */
   next(): void;
   setAuto(isAuto: boolean): void;
@@ -92,14 +97,14 @@ export function createLab(stage: Stage, after: After): Lab {
     store,
     scenarios: stage.scenarios ?? [],
     unmet: (scenario) => unmetOn(stage, scenario),
-    run(given, options) {
-      const begun = beginOn(stage, given);
+    run(given, { isInLive, resumed } = { isInLive: false }) {
+      const begun = beginOn(stage, given, resumed);
       if (typeof begun === "string") {
         store.setState({ refused: { id: typeof given === "string" ? given : given.id, why: begun } });
         return begun;
       }
       stop("another scenario was started");
-      store.setState({ ...NOTHING, ...options, play: begun });
+      store.setState({ ...NOTHING, isInLive, play: begun });
       start();
       return null;
     },
@@ -230,12 +235,12 @@ const lacksCast = ({ scenario, said }: Play, { view, cast, liars, pool }: Sight)
 const isWhole = ({ cast, views }: Sight): boolean => cast.every((seat) => views.has(seat));
 
 /** Starts a scenario, or says why it cannot run. */
-function beginOn(stage: Stage, given: string | Scenario): Play | string {
+function beginOn(stage: Stage, given: string | Scenario, resumed?: readonly number[]): Play | string {
   const scenario = typeof given === "string" ? stage.scenarios?.find(({ id }) => id === given) : given;
   if (scenario === undefined) return `There is no scenario called ${String(given).slice(0, NAME_MAX)}.`;
   const sight = stage.sight();
   if (sight === null) return NO_TABLE;
-  return unmetOn(stage, scenario) ?? goOn(stage, beginPlay(scenario, sight), sight);
+  return unmetOn(stage, scenario, resumed) ?? goOn(stage, beginPlay(scenario, sight), sight);
 }
 
 const NO_TABLE = "There is no table to run it on: it has not started yet, or this tab has left it.";
@@ -244,11 +249,11 @@ const TABLE_GONE = "this tab left the table";
 /** Longer than any scenario's id. */
 const NAME_MAX = 40;
 
-function unmetOn(stage: Stage, scenario: Scenario): string | null {
+function unmetOn(stage: Stage, scenario: Scenario, resumed: readonly number[] = []): string | null {
   if (scenario.needs.sandbox && !stage.scenarios?.includes(scenario)) return "It runs only in the sandbox.";
   const sight = stage.sight();
   if (sight === null) return NO_TABLE;
-  const missing = unmet(scenario, sight.view, sight.cast, sight.liars, sight.pool);
+  const missing = unmet(scenario, sight.view, [...new Set([...sight.cast, ...resumed])], sight.liars, sight.pool);
   return missing ?? scenario.obstacle?.(sight) ?? stage.unfit?.(scenario) ?? null;
 }
 

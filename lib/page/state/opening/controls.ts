@@ -131,6 +131,7 @@ export function createLiveStage(
           throw new Error("no extension of this page takes the order");
         case "buy":
         case "split":
+        case "doubleSpend":
           throw new Error(`only a sandbox can ${act.type}`);
         case "swap":
         case "readSwaps": {
