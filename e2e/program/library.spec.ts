@@ -17,6 +17,10 @@ test("four players derive one state, whatever they submit, and whoever leaves or
     const { id } = await send(ada, "hello");
     await send(ben, "sealed", true);
     await expect(send(cai, "throw")).rejects.toThrow("move-refused: no such move");
+    const forgotten = cai.evaluate(() =>
+      table.replicate({ namespace: 9, initial: 0 as unknown, apply: () => undefined }).send(1),
+    );
+    await expect(forgotten).rejects.toThrow("got undefined from apply, want the next state");
     await dee.evaluate(async (id) => {
       const { tx } = await table.waitForReceipt({ id });
       const text = new TextDecoder().decode(tx.payload);

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { Presence } from "@/lib/network/signaling/presence";
-import { peerUp, viewOf } from "@/lib/trace/testing/samples";
+import { entered, peerUp, viewOf } from "@/lib/trace/testing/samples";
 import type { TraceFact } from "@/lib/trace/trace";
 import { initialState, type TabState } from "@/lib/validator/session/state";
 import { statusOf } from "./status";
@@ -26,6 +26,13 @@ test("players whose links have ended are offline, although the room still lists 
   expect(hasQuorum(peerUp(1))).toBe(true);
   expect(hasQuorum(...LINKS)).toBe(true);
   expect(hasQuorum(...LINKS, peerDown(2), peerDown(3))).toBe(false);
+});
+
+test("players whose links are up, and whose validators have long been silent, are offline", () => {
+  const state = stateAfter(...LINKS, { type: "mode", mode: { type: "validating" } }, entered());
+  const hasQuorumAfter = (ms: number) =>
+    statusOf({ ...state, view: { ...state.view, at: state.view.at + ms } }, "", new Set()).hasQuorum;
+  expect([0, 60_000].map(hasQuorumAfter)).toEqual([true, false]);
 });
 
 test("blocks count as pruned only while a player is linked", () => {

@@ -2,6 +2,7 @@
 import type { RoundtableError } from "@/lib/client/error";
 import { identityText } from "@/lib/protocol/chain/checkpoint";
 import { BEHIND_MIN } from "@/lib/trace/phase";
+import { isSilent } from "@/lib/trace/selectors/seatSummary";
 import { isPassing } from "@/lib/trace/texts/userError";
 import type { TabState } from "@/lib/validator/session/state";
 import type { TableStatus } from "./api";
@@ -46,8 +47,9 @@ function seatsOf({ view, members, online }: TabState, linked: ReadonlySet<string
   return (view.table?.validators ?? []).map(({ name, signingKey: key }, seat) => {
     const peer = view.peers.find((each) => each.seat === seat);
     const isListed = online === true && members.some(({ seatKey, session }) => seatKey === key && !linked.has(session));
-    const isOnline =
-      seat === view.seat ? view.mode.type !== "stopped" : peer ? peer.state === "connected" : isLinked && isListed;
+    // A page answers the link's heartbeat also while its validator is paused or dead.
+    const isHeard = peer ? peer.state === "connected" && !isSilent(view, seat) : isLinked && isListed;
+    const isOnline = seat === view.seat ? view.mode.type !== "stopped" : isHeard;
     return { seat, key, name, isOnline };
   });
 }

@@ -75,7 +75,10 @@ export function describeNameError(typed: string, taken: readonly string[] = []):
   return error && `${error.charAt(0).toUpperCase()}${error.slice(1)}.`;
 }
 
-export type NameMemory = Pick<Storage, "getItem" | "setItem">;
+export interface NameMemory {
+  getItem(key: string): string | null;
+  setItem(key: string, value: string): void;
+}
 
 const KEY = "roundtable/name";
 
