@@ -9,7 +9,7 @@ import { useBlockHref, useOpenBlock } from "@/components/navigation/chainAddress
 import { ROW_BLOCKS } from "@/components/tile/selectors/rowPlan";
 import { fetchedFromOf, isDelayed, type TxLine, waitingIn } from "@/lib/page/selectors/blockRow";
 import type { BlockText } from "@/lib/page/selectors/blockTexts";
-import { withFirst } from "@/lib/page/selectors/blockTexts";
+import { textsAt, withFirst } from "@/lib/page/selectors/blockTexts";
 import { describeBlock } from "@/lib/page/selectors/finality";
 import type { NamedTx } from "@/lib/page/selectors/roundPayment";
 import { useRoundStepper } from "@/lib/page/state/hooks/useRoundStepper";
@@ -49,7 +49,7 @@ function NewestBlocks() {
   if (!isPointedAt || isFrozen || newest.top < shown.current.top) shown.current = newest;
   const { byHeight, tip, ...facts } = shown.current;
   const blocks = Object.values(byHeight);
-  const read = useRowTexts(blocks, tip);
+  const read = useRowTexts(blocks, tip).map((texts) => texts && textsAt(texts, tip));
   function textsOf({ txIds }: Wanted, at: number) {
     const position = payment === null ? 0 : txIds.indexOf(payment.id) + 1;
     return payment === null || position === 0 ? read[at] : withFirst(read[at] ?? [], payment.line, position);

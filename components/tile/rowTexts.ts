@@ -6,7 +6,7 @@ import { dropOldest } from "@/lib/base/recent";
 import { lineParams } from "@/lib/page/selectors/blockRow";
 import { type BlockText, blockTexts, TEXTS_MAX } from "@/lib/page/selectors/blockTexts";
 import type { Replay } from "@/lib/page/state/tab";
-import { openedBody } from "@/lib/page/state/transactions/openedBody";
+import { type OpenedBody, openedBody } from "@/lib/page/state/transactions/openedBody";
 import type { Transaction } from "@/lib/protocol/chain/transaction";
 import type { BlockSummary } from "@/lib/trace/trace";
 import type { View } from "@/lib/trace/view";
@@ -42,9 +42,8 @@ export function rowTextsOf(session: Session, replay?: Replay): RowTexts {
   return lines;
 }
 
-interface Read {
+interface Read extends Omit<OpenedBody, "body"> {
   readonly body: readonly (Transaction | undefined)[] | null;
-  readonly isSettled: boolean;
 }
 
 function createRowTexts(
@@ -63,12 +62,14 @@ function createRowTexts(
       if (txCount === 0 || reading.has(id) || (store.getState().has(id) && (unsettled.get(id) ?? tip) === tip)) return;
       reading.add(id);
       // A block may be pruned. The row then shows the number of transactions.
-      const { body, isSettled } = (await ask(block).catch(() => undefined)) ?? {};
+      const { body, isSettled, openedAt } = (await ask(block).catch(() => undefined)) ?? {};
       reading.delete(id);
       if (!body) return;
       if (isSettled) unsettled.delete(id);
       else dropOldest(unsettled.set(id, tip), BLOCKS_MAX);
-      const known = new Map(store.getState()).set(id, blockTexts(lineParams(view(), height), height, body));
+      const texts = blockTexts(lineParams(view(), height), height, body);
+      const dated = texts.map((it) => ({ ...it, openedAt: openedAt?.get(it.position - 1) }));
+      const known = new Map(store.getState()).set(id, dated);
       dropOldest(known, BLOCKS_MAX);
       store.setState(known, true);
     },

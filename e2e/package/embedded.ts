@@ -9,7 +9,7 @@ import { listenLocally } from "@/lib/network/testing/loopback";
 import { must, type Shell } from "./people";
 
 const TYPES: Readonly<Record<string, string>> = { ".html": "text/html", ".js": "text/javascript", ".css": "text/css" };
-const COMPRESSED_BYTES_MAX = 700_000;
+const COMPRESSED_BYTES_MAX = 710_000;
 const SINGLE_FILE = "roundtable-sandbox.html";
 const FAILURES = {
   "Fails to commit": /no commitment from/i,

@@ -95,13 +95,13 @@ export const majority: Scenario = {
     {
       when: always,
       say: (scene) =>
-        `Each block has 3 of 5 signatures, because ${shortName(scene, rolesOf(scene).liar)} counts in both halves. A majority would make both final. Our quorum is 4, so both halves wait.`,
+        `Each block has 3 of 5 signatures, because ${shortName(scene, rolesOf(scene).liar)} counts in both halves. A majority would make both final. Our quorum is 4, which one liar cannot give to two blocks, so both halves wait.`,
       within: 1,
     },
     {
       ...AFTER_READING,
       say: () =>
-        "The halves meet, give up the round, and finalize one chain. Any two quorums of 4 share 3 validators, so one liar cannot make two.",
+        "The halves meet, and finalize one chain. It puts the two payments in one order, so an application rejects the second.",
       act: () => [{ type: "heal" }],
       waits: () => "Waiting for the next block.",
       expect: {

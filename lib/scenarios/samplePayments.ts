@@ -7,7 +7,7 @@ import type { Params } from "@/lib/protocol/chain/params";
  */
 export const paymentDelayMs = ({ idleMs }: Pick<Params, "idleMs">): number => Math.round(0.8 * idleMs);
 
-/** Added to the height for the two payments of a split, so that no other sample payment in the row has the same text. */
+/** Added to the height once and twice for the two payments of a split, so that no other sample payment has the same text. */
 export const SPLIT_PAYMENT_OFFSET = 1_000;
 
 const PEOPLE = ["Ada", "Ben", "Cai", "Dee", "Eve"] as const;

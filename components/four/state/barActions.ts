@@ -44,7 +44,7 @@ export function createBarActions(
     if (halves === null || !samples.store.getState()) return;
     for (const half of [0, 1]) {
       const payer = [2 * half, 2 * half + 1].find((index) => quarters[index]?.report?.takesTransactions) ?? -1;
-      guests.get(payer)?.pay((quarters[payer]?.report?.height ?? 0) + SPLIT_PAYMENT_OFFSET + half);
+      guests.get(payer)?.pay((quarters[payer]?.report?.height ?? 0) + (half + 1) * SPLIT_PAYMENT_OFFSET);
     }
   }
 

@@ -22,6 +22,8 @@ function Chains({ comparison, by }: { readonly comparison: Comparison; readonly 
   const { rule, needs, ours, shared, rows, loss } = comparison;
   const title = by === "weak" ? rule : "By our rule";
   const versions = versionsIn(comparison, by);
+  // Two blocks may have similar colours.
+  const last = rows.findLast((row) => row[by] !== null)?.[by]?.id;
   const block = `#${shared.height + 1}`;
   return (
     <section
@@ -40,7 +42,13 @@ function Chains({ comparison, by }: { readonly comparison: Comparison; readonly 
           <li key={name} className="col-span-full grid grid-cols-subgrid items-center">
             <bdi className="truncate font-medium">{name}</bdi>
             <span className={cn(BLOCK, "border-line font-mono text-muted text-xs")}>{`#${shared.height}`}</span>
-            <span className={cn(BLOCK, stored ? "border-edge bg-raised" : "border-line border-dashed text-muted")}>
+            <span
+              className={cn(
+                BLOCK,
+                stored ? "bg-raised" : "border-line border-dashed text-muted",
+                stored && (stored.id === last ? "border-edge" : "border-fail"),
+              )}
+            >
               {stored ? <Block block={stored} isNarrow /> : "waits"}
             </span>
           </li>

@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { ENVELOPE_TAG } from "@/lib/protocol/chain/envelopeTags";
 import type { Transaction } from "@/lib/protocol/chain/transaction";
 import { paymentOf, SPLIT_PAYMENT_OFFSET } from "@/lib/scenarios/samplePayments";
-import { blockTexts, textsInOrder, withFirst } from "./blockTexts";
+import { blockTexts, textsAt, textsInOrder, withFirst } from "./blockTexts";
 
 const txOf = (payload: string | Uint8Array) =>
   ({
@@ -16,7 +16,7 @@ const shown = (texts: ReturnType<typeof textsOf>, count: number) =>
 const load = (count: number) => Array.from({ length: count }, (_, at) => `load ${at}`);
 
 test("typed texts come before labels, and labels before the samples of a split; each keeps its position", () => {
-  const split = [0, 1].map((half) => paymentOf(92 + SPLIT_PAYMENT_OFFSET + half));
+  const split = [0, 1].map((half) => paymentOf(92 + (half + 1) * SPLIT_PAYMENT_OFFSET));
   const texts = textsOf(paymentOf(92), ...split, "Ada pays Ben 5", ENVELOPE_TAG, "load the van");
   expect(shown(texts, 2)).toEqual(["4 Ada pays Ben 5", "6 load the van"]);
   expect(shown(texts, 4)).toEqual([`1 ${paymentOf(92)}`, "4 Ada pays Ben 5", "5 sealed", "6 load the van"]);
@@ -38,4 +38,9 @@ test("a transaction that a recording lacks keeps its position free", () => {
 test("the payment of a held round is shown once, before any other", () => {
   const texts = withFirst(textsOf("mine", paymentOf(92)), { text: paymentOf(92), isLabel: false }, 2);
   expect(texts.map(({ position }) => position)).toEqual([2, 1]);
+});
+
+test("a frozen row shows a sealed transaction's text only from the block that opened it", () => {
+  const texts = [{ position: 1, text: "bid 5", isLabel: false, isTyped: true, openedAt: 8 }];
+  expect([7, 8].map((tip) => textsAt(texts, tip)[0]?.text)).toEqual(["sealed", "bid 5"]);
 });

@@ -9,6 +9,8 @@ export interface BlockText extends TxLine {
   readonly position: number;
   /** True for a text that is neither a sample payment nor load. */
   readonly isTyped: boolean;
+  /** For the text of a sealed transaction, the height of the block that opened it. */
+  readonly openedAt?: number | undefined;
 }
 
 /** The most texts that a block shows. */
@@ -31,6 +33,7 @@ const samplesBefore = (height: number): readonly string[] =>
   Array.from({ length: Math.min(height, SAMPLE_BLOCKS) + 1 }, (_, back) => height - back).flatMap((count) => [
     paymentOf(count),
     paymentOf(count + SPLIT_PAYMENT_OFFSET),
+    paymentOf(count + 2 * SPLIT_PAYMENT_OFFSET),
   ]);
 
 /**
@@ -58,6 +61,12 @@ export function blockTexts(
 /** The `count` most important texts, in the order of the block. */
 export const textsInOrder = (texts: readonly BlockText[], count: number): readonly BlockText[] =>
   texts.slice(0, count).sort((a, b) => a.position - b.position);
+
+/** The texts as a validator at that height has them. */
+export const textsAt = (texts: readonly BlockText[], tip: number): readonly BlockText[] =>
+  texts.some(({ openedAt = 0 }) => openedAt > tip)
+    ? texts.map((it) => ((it.openedAt ?? 0) > tip ? { ...it, text: "sealed", isLabel: true, isTyped: false } : it))
+    : texts;
 
 /** Makes the transaction at that position the most important one. */
 export function withFirst(texts: readonly BlockText[], line: TxLine, position: number): readonly BlockText[] {

@@ -38,7 +38,7 @@ export const EXEMPT: Readonly<Record<string, Readonly<Record<string, string>>>> 
     amendmentText: "amendedBy amendmentLines changeLine",
     blockFacts: "blockJson factsOf headerHex rowOfDetail rowOfSummary",
     blockRow: "lineParams txLine",
-    blockTexts: "blockTexts textsInOrder withFirst",
+    blockTexts: "blockTexts textsAt textsInOrder withFirst",
     envelopeText:
       "describeAnswer isAnswersNamespace sealingAt sealingLabel describeShares describeVoidCause describeVoid",
     failureStory: "describeUnseenFailure",

@@ -10,6 +10,8 @@ export interface OpenedBody {
   readonly body: readonly Transaction[] | null;
   /** False while an envelope may still open. */
   readonly isSettled: boolean;
+  /** By index in the body, the height of the block that opened the envelope. */
+  readonly openedAt?: ReadonlyMap<number, number>;
 }
 
 /** @param openedMax how many envelopes are looked at */
@@ -22,12 +24,16 @@ export async function openedBody(
   const sealed = txIds.flatMap((id, at) => (body?.[at] && isEnvelope(params, body[at]) ? [{ id, at }] : []));
   if (body === null || sealed.length === 0) return { body, isSettled: true };
   const opened = [...body];
+  const openedAt = new Map<number, number>();
   let isSettled = true;
   for (const { id, at } of sealed.slice(0, openedMax)) {
     const status = await sealedAt(session).status(id, height);
     const tx = body[at];
     if (status.type !== "resolved") isSettled = false;
-    else if (status.opening.state === "opened" && tx) opened[at] = { ...tx, payload: status.opening.payload };
+    else if (status.opening.state === "opened" && tx) {
+      opened[at] = { ...tx, payload: status.opening.payload };
+      openedAt.set(at, status.height);
+    }
   }
-  return { body: opened, isSettled };
+  return { body: opened, isSettled, openedAt };
 }
