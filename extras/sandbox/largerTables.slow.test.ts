@@ -4,7 +4,7 @@ import { SCENARIOS, scenarioOf } from "@/lib/scenarios/all";
 import type { Scenario } from "@/lib/scenarios/scenario";
 import { obey, playScenario } from "./testing/playScenario";
 
-const HONEST = SCENARIOS.filter(({ needs }) => needs.liars === undefined).map(({ id }) => id);
+const HONEST = SCENARIOS.filter(({ needs }) => needs.liars === undefined && needs.seats[1] >= 7).map(({ id }) => id);
 const EDGE_CASES = ["committer-silent", "proposer-silent", "short-of-quorum"];
 
 test.each([
