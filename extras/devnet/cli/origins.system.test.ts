@@ -30,7 +30,9 @@ test("a devnet accepts a page on another local port, and logs each refused site 
       ask("POST", `${url}/api/alive`, { origin: "https://alive.test" }),
       ask("GET", api, { host: "host.test" }),
     ]);
-    expect(responses).toEqual(responses.map(() => [403, undefined]));
+    // A page may read why its validator is refused, so that roundtable/browser can name the cause.
+    const readers = [undefined, undefined, undefined, "*", "*", undefined];
+    expect(responses).toEqual(readers.map((origin) => [403, origin]));
     const socket = new WebSocket(`${api.replace("http", "ws")}/rpc`, { origin: "https://socket.test" });
     await expect(once(socket, "open")).rejects.toThrow("403");
   }
