@@ -39,13 +39,13 @@ test("a devnet accepts a page on another local port, and logs each refused site 
 
   await devnet.stop();
   const logged = devnet.err.flatMap(
-    (line) => /(\w+)\.test\b.*?(API_ORIGINS|TRUST_PROXY|X-Forwarded-Host)/.exec(line)?.slice(1).join(" ") ?? [],
+    (line) => /(\w+)\.test\b.*?(API_ORIGINS|TRUST_PROXY)/.exec(line)?.slice(1).join(" ") ?? [],
   );
   expect(logged.toSorted()).toEqual([
-    "alive X-Forwarded-Host",
+    "alive API_ORIGINS",
     "host TRUST_PROXY",
     "preflight API_ORIGINS",
-    "rooms X-Forwarded-Host",
+    "rooms API_ORIGINS",
     "socket API_ORIGINS",
     "stream API_ORIGINS",
     "submit API_ORIGINS",
