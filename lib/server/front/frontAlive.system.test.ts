@@ -1,4 +1,5 @@
 /** Browsers that say that they are there: the front answers them itself, and they need not wait for others. */
+
 import { createServer, type Server } from "node:http";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { closeServer, listenLocally } from "@/lib/network/testing/loopback";
@@ -7,6 +8,7 @@ import { FRONT_OPTIONS } from "@/lib/server/http/serverOptions";
 import { createRoutes } from "@/lib/server/routes";
 import { startServer, streamId } from "@/lib/server/testing/serverFixtures";
 import { serveApi } from "./api";
+import { allowOtherSites } from "./cors";
 import { createFront } from "./front";
 
 const WAITING = 20;
@@ -59,6 +61,8 @@ test.each([
 ])("the fast path for /api/alive responds like the regular route to %s", async (_what, body, headers) => {
   const routes = createRoutes(() => table.hub);
   const direct = createServer((request, response) => {
+    // The front does this before it chooses a path.
+    allowOtherSites(request, response);
     request.once("readable", () => void serveApi(routes, request, response));
   });
   const port = await listenLocally(direct);
