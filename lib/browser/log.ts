@@ -1,7 +1,6 @@
 /** The SDK's calls for the log, answered by this tab's own validator. */
 import { throwIfAborted, untilAborted, withEither } from "@/lib/client/abort";
 import { durationOf, idOf, namespaceOf, signalOf, singleOf, watchOf } from "@/lib/client/arguments";
-import { NodeError } from "@/lib/client/nodeError";
 import type { CallOptions } from "@/lib/client/options";
 import { supervise, withoutRetry } from "@/lib/client/supervise";
 import type { Block, Receipt, Transaction, VoidEntry } from "@/lib/client/values";
@@ -10,10 +9,10 @@ import type { ChainConfig } from "@/lib/protocol/chain/genesis";
 import type { TxId } from "@/lib/protocol/chain/ids";
 import type { StoredBlock } from "@/lib/protocol/chain/proof";
 import { receiptToText } from "@/lib/protocol/lightClient/receipt";
-import { nextNews } from "@/lib/validator/session/envelopes";
 import { inspect, sealedAt } from "@/lib/validator/session/inspection";
 import type { Session } from "@/lib/validator/session/session";
 import { createSets } from "@/lib/validator/session/sets";
+import { ignoring, until } from "@/lib/validator/session/until";
 import type { JoinedTable } from "./api";
 import { errorOf, errorWith } from "./errors";
 
@@ -77,24 +76,7 @@ export async function call<T>(
 }
 
 /** A validator restarts after Back, and when its tab takes a seat over. */
-const isRestarting = (error: unknown): boolean =>
-  error instanceof NodeError && ["not-started", "left", "paused", "busy"].includes(error.code);
-
-/** Repeats a task until it has a result. It waits for the next block in between, and at most for a second. */
-async function until<T>(session: Session, signal: AbortSignal, task: () => Promise<T | undefined>): Promise<T> {
-  for (;;) {
-    throwIfAborted(signal);
-    // Subscribes first, so that a block that becomes final during the task is not missed.
-    const news = nextNews(session, signal);
-    try {
-      const result = await task().catch((error: unknown) => (isRestarting(error) ? undefined : Promise.reject(error)));
-      if (result !== undefined) return result;
-      await news.arrived;
-    } finally {
-      news.cancel();
-    }
-  }
-}
+const ifRestarting = ignoring("not-started", "left", "paused", "busy");
 
 export const halted = () => errorWith("halted", "the table has stopped for good");
 
@@ -103,9 +85,7 @@ export async function whenRunning<T>(session: Session, signal: AbortSignal, task
   if (session.store.getState().networkId === null) throw errorWith("not-started", "the table is still in its lobby");
   // A halted validator refuses as one that restarts does.
   const attempt = () => (session.store.getState().view.halt === null ? task() : Promise.reject(halted()));
-  return attempt().catch((error: unknown) =>
-    isRestarting(error) ? until(session, signal, attempt) : Promise.reject(error),
-  );
+  return until(session, signal, () => attempt().catch(ifRestarting));
 }
 
 function waitForReceipt(session: Session, id: TxId, timeoutMs: number, signal: AbortSignal): Promise<Receipt> {
@@ -119,7 +99,7 @@ function waitForReceipt(session: Session, id: TxId, timeoutMs: number, signal: A
     return { text: receiptToText(proof), networkId, txId, height, index, position, tx };
   }
   return until(session, signal, async () => {
-    const receipt = await find().catch((error: unknown) => (isRestarting(error) ? undefined : Promise.reject(error)));
+    const receipt = await find().catch(ifRestarting);
     if (receipt !== undefined || Date.now() < untilMs) return receipt;
     throw errorWith("timeout", `got no receipt of ${id} in ${timeoutMs} ms`);
   });
@@ -152,7 +132,7 @@ export async function follow(session: Session, { namespace, from, signal, onBloc
 
   try {
     for (;;) {
-      for (const stored of await until(session, signal, readPage)) {
+      for (const stored of await until(session, signal, () => readPage().catch(ifRestarting))) {
         if (stored.header.height !== next) break;
         const set = sets.findLast((each) => each.from <= next) ?? (sets[0] as ChainConfig);
         const block = await openBlock(session, stored, set, namespace, signal);
@@ -185,7 +165,8 @@ async function openBlock(
     const open = () =>
       sealedAt(session)
         .opening(id, { height: header.height, signal })
-        .catch((error: unknown) => (errorOf(error).code === "sealing-off" ? undefined : Promise.reject(error)));
+        .catch(ifRestarting)
+        .catch(ignoring("sealing-off"));
     const opening = isEnvelope(params, tx) ? await until(session, signal, open) : null;
     if (opening?.state === "void") voided.push({ id, namespace, reason: opening.reason, before: body.length });
     else {

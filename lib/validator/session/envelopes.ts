@@ -10,6 +10,7 @@ import type { Plain } from "@/lib/protocol/envelope/envelope";
 import type { Opening } from "@/lib/protocol/envelope/opener";
 import type { EnvelopeReader, EnvelopeStatus } from "@/lib/validator/port/envelopes";
 import type { Session } from "./session";
+import { ignoring, until } from "./until";
 
 export type SealingSession = Pick<Session, "store" | "node" | "onEvent" | "envelopes">;
 
@@ -21,18 +22,8 @@ export const sealFor = async (session: SealingSession, plain: Plain): Promise<Tr
   (await readerOf(session)).seal(plain);
 
 /** Like {@link sealFor}, but waits for a recent block instead of failing with `stale`. */
-export async function sealWhenCurrent(session: SealingSession, plain: Plain): Promise<Transaction> {
-  for (;;) {
-    try {
-      return await sealFor(session, plain);
-    } catch (error) {
-      if (!(error instanceof NodeError && error.code === "stale")) nullIfTransient(error);
-    }
-    const news = nextNews(session, undefined);
-    await news.arrived;
-    news.cancel();
-  }
-}
+export const sealWhenCurrent = (session: SealingSession, plain: Plain): Promise<Transaction> =>
+  until(session, undefined, () => sealFor(session, plain).catch(ignoring("stale", ...TRANSIENT)));
 
 /** The status of an envelope in the final block at `height`, without waiting for further answers. */
 export const envelopeStatusOf = async (session: SealingSession, txId: TxId, height: Height): Promise<EnvelopeStatus> =>
@@ -58,52 +49,17 @@ export async function openingOf(
 ): Promise<Opening> {
   const reader = await readerOf(session);
   let told = "";
-  for (;;) {
+  return until(session, signal, async () => {
+    const status = await reader.look(txId, height).catch(ignoring(...TRANSIENT));
     signal?.throwIfAborted();
-    // Subscribes first, so that a block that becomes final during the request is not missed.
-    const news = nextNews(session, signal);
-    try {
-      const status = await reader.look(txId, height).catch(nullIfTransient);
-      signal?.throwIfAborted();
-      const summary = status?.type === "waiting" ? `${status.shares}/${status.answered}` : status?.type;
-      if (status !== null && summary !== told) onProgress?.(status);
-      told = summary ?? told;
-      if (status?.type === "resolved") return status.opening;
-      await news.arrived;
-    } finally {
-      news.cancel();
-    }
-  }
+    const summary = status?.type === "waiting" ? `${status.shares}/${status.answered}` : status?.type;
+    if (status !== undefined && summary !== told) onProgress?.(status);
+    told = summary ?? told;
+    return status?.type === "resolved" ? status.opening : undefined;
+  });
 }
 
 const TRANSIENT: readonly string[] = ["busy", "not-started", "paused"];
-
-function nullIfTransient(error: unknown): null {
-  if (error instanceof NodeError && TRANSIENT.includes(error.code)) return null;
-  throw error;
-}
-
-/** A block may become readable without an event: after backfill, a repair, or the end of a pause. */
-const RETRY_MS = 1_000;
-
-/** Waits until a request may get another response. */
-export function nextNews({ onEvent }: SealingSession, signal: AbortSignal | undefined) {
-  let wake = (): void => {};
-  const arrived = new Promise<void>((resolve) => {
-    wake = resolve;
-  });
-  signal?.addEventListener("abort", wake);
-  const timer = setTimeout(wake, RETRY_MS);
-  const unsubscribe = onEvent("final", wake);
-  return {
-    arrived,
-    cancel(): void {
-      signal?.removeEventListener("abort", wake);
-      clearTimeout(timer);
-      unsubscribe();
-    },
-  };
-}
 
 const readers = new WeakMap<SealingSession["store"], Promise<EnvelopeReader>>();
 
