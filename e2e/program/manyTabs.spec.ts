@@ -1,14 +1,13 @@
 /** An app with the SDK in many tabs of one browser, over HTTP/1.1, with the cache for Back that Playwright turns off. */
 import { readFileSync } from "node:fs";
 import { createServer } from "node:http";
-import { createRequire } from "node:module";
 import { join } from "node:path";
-import { chromium, expect, type Page, test } from "@playwright/test";
+import { chromium, expect, type Page } from "@playwright/test";
+import { test } from "@/e2e/helpers/actors";
 import { launchOptions } from "@/e2e/helpers/launch";
-import { ROOT } from "@/lib/cli/tools";
+import { startDevnet } from "@/extras/devnet/index";
 import { listenLocally } from "@/lib/network/testing/loopback";
-
-const { startDevnet } = createRequire(join(ROOT, "package.json"))("./dist/devnet/index.js");
+import { buildSdk } from "@/tools/build/sdkPackage";
 
 const appOf = (link: string): string => `<!doctype html><script type="module">
   import { createClient } from "/sdk.mjs";
@@ -23,9 +22,12 @@ const appOf = (link: string): string => `<!doctype html><script type="module">
 const pay = (page: Page, text: string) => page.evaluate<string>(`pay("${text}")`);
 const expectSeen = (page: Page, id: string) => expect.poll(() => page.evaluate(`window.hasSeen?.("${id}")`)).toBe(true);
 
-test("eight tabs and seven left pages that watch and wait keep no payment from becoming final", async () => {
+test("eight tabs and seven left pages that watch and wait keep no payment from becoming final", async ({
+  workspace,
+}) => {
+  await buildSdk(workspace.folder);
   const devnet = await startDevnet({ seats: 1 });
-  const sdk = readFileSync(join(ROOT, "dist/sdk/index.mjs"));
+  const sdk = readFileSync(join(workspace.folder, "index.mjs"));
   const site = createServer(({ url }, response) => {
     response.setHeader("content-type", url === "/sdk.mjs" ? "text/javascript" : "text/html");
     response.end(url === "/sdk.mjs" ? sdk : appOf(devnet.link));
