@@ -26,8 +26,7 @@ import { describePrunedBlock } from "@/lib/page/selectors/pruned";
 import { useParts, useTab, useView, useWholeView } from "@/lib/page/state/useTab";
 import { roundInEra } from "@/lib/protocol/chain/era";
 import type { BlockDetail } from "@/lib/protocol/chain/proof";
-import { presentUnknown } from "@/lib/trace/phase";
-import { isOnItsWay } from "@/lib/trace/selectors/catchUp";
+import { describeAbsentBlock } from "@/lib/trace/selectors/catchUp";
 import { asOf } from "@/lib/trace/selectors/pastSeats";
 import { formatList, seatName } from "@/lib/trace/selectors/rounds";
 import type { TableView } from "@/lib/trace/trace";
@@ -61,28 +60,15 @@ function RecordedBlock({ height }: { readonly height: number }) {
 }
 
 function StoredBlock({ book, height, onTransaction }: BlockPageProps) {
-  const tip = useView((view) => view.tip.height);
-  const isComing = useView((view) => isOnItsWay(view, height));
-  const isUnknown = useView(presentUnknown) !== null;
-  const pruned = useView((view) => describePrunedBlock(view, height));
-  const asked = useBlock(book, height, height <= tip && pruned === null);
+  const absence = useView((view) =>
+    height > view.tip.height ? describeAbsentBlock(view, height) : describePrunedBlock(view, height),
+  );
+  const asked = useBlock(book, height, absence === null);
   const table = useView((view) => asOf(view, height).table);
-  if (pruned !== null)
+  if (absence !== null)
     return (
       <div className="p-4">
-        <Missing>{pruned}</Missing>
-      </div>
-    );
-  if (height > tip)
-    return (
-      <div className="p-4">
-        <Missing>
-          {isComing
-            ? `Block ${height} is final but not downloaded yet. This tab has the blocks up to ${tip}.`
-            : isUnknown
-              ? `This tab has the blocks up to ${tip}, and does not know the table's height yet.`
-              : `Block ${height} is not final yet. The latest final block is ${tip}.`}
-        </Missing>
+        <Missing>{absence}</Missing>
       </div>
     );
   if (asked.type === "loading" || table === null) return <Loading />;

@@ -11,8 +11,7 @@ import { countOf } from "@/lib/base/format";
 import { describePrunedBlock } from "@/lib/page/selectors/pruned";
 import { useAsync } from "@/lib/page/state/useAsync";
 import { useTab, useWholeView } from "@/lib/page/state/useTab";
-import { presentUnknown } from "@/lib/trace/phase";
-import { isOnItsWay } from "@/lib/trace/selectors/catchUp";
+import { describeAbsentBlock } from "@/lib/trace/selectors/catchUp";
 import { asOf } from "@/lib/trace/selectors/pastSeats";
 import { formatList, seatName } from "@/lib/trace/selectors/rounds";
 import type { BlockSummary } from "@/lib/trace/trace";
@@ -28,14 +27,7 @@ export function BlockDetails({ height }: { readonly height: number }) {
   const pruned = describePrunedBlock(view, height);
   if (block === undefined && pruned !== null) return <Missing>{pruned}</Missing>;
   if (block === undefined && height <= view.tip.height) return <OlderBlock height={height} />;
-  if (block === undefined)
-    return (
-      <Missing>
-        {isOnItsWay(view, height) || presentUnknown(view) !== null
-          ? "This block has not been downloaded yet."
-          : "This block is not final yet."}
-      </Missing>
-    );
+  if (block === undefined) return <Missing>{describeAbsentBlock(view, height)}</Missing>;
   return (
     <>
       <Certificate view={view} block={block} />

@@ -3,8 +3,8 @@ import { UserPlus, X } from "lucide-react";
 import Link from "next/link";
 /** Every table that this browser stores, and the question before one is deleted. */
 import { useCallback, useEffect, useEffectEvent, useRef, useState } from "react";
-import { forget, type Question, questionAbout } from "@/components/landing/stored/forget";
-import { type StoredTable, storedTables } from "@/components/landing/stored/inventory";
+import { forget, forgetPhantom, type Question, questionAbout } from "@/components/landing/stored/forget";
+import { isPhantom, type StoredTable, storedTables } from "@/components/landing/stored/inventory";
 import { sizeOf } from "@/components/landing/stored/size";
 import { Button } from "@/components/ui/button";
 import { useMedia } from "@/components/ui/useWide";
@@ -23,7 +23,9 @@ export function StoredTables({ extras }: { readonly extras: readonly StoredItems
   const read = useCallback(async () => {
     const own = ++turn.current;
     const found = await storedTables(extras);
-    if (own === turn.current) setTables(found);
+    if (own === turn.current) setTables(found.filter((table) => !isPhantom(table)));
+    // After a failure, the next visit tries again.
+    for (const table of found.filter(isPhantom)) forgetPhantom(table, extras).catch(() => undefined);
   }, [extras]);
   useEffect(() => {
     void read();

@@ -75,7 +75,7 @@ const SeatLabel = memo(function SeatLabel(props: SeatLabelProps) {
         // Where a name lies on the clock, the halo keeps it readable.
         "flex flex-col [--gap:calc(var(--seat)/2+0.6rem)] leading-tight [text-shadow:0_0_3px_var(--page),0_0_3px_var(--page),0_0_3px_var(--page)]",
         n > 10 ? "max-w-18 text-2xs" : "max-w-28 text-xs",
-        n <= 8 && "presenting:max-w-[25cqw] presenting:text-[max(0.75rem,3.8cqw)]/[1.15]",
+        n <= 8 && "presenting:max-w-[max(25cqw,8.5em)] presenting:text-[max(0.75rem,3.8cqw)]/[1.15]",
         isBeside(seat, n)
           ? "absolute left-(--gap) -translate-y-1/2 max-sm:@max-[20rem]:max-w-[min(4.25rem,26vw-1.5rem)]"
           : "mt-[calc(var(--seat)/-2+0.5rem)] items-center text-center",

@@ -17,7 +17,7 @@ const AFTERWARDS = ["This was the state when this tab left the table."] as const
 
 /** The height is fixed, so that the ring stands still. A longer text extends into the ring's empty top. */
 const SIZES = {
-  full: "min-h-17 justify-center-safe text-balance sm:min-h-18 md:h-18 presenting:@max-[36rem]:h-22",
+  full: "min-h-17 justify-center-safe text-balance sm:min-h-18 md:h-18 presenting:@max-[44rem]:h-23",
   small: "h-17 justify-center-safe text-balance [&_b]:whitespace-nowrap [&_p]:min-h-0! [&_p]:text-xs",
   tile: "gap-1",
 } as const;

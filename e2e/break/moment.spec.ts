@@ -41,6 +41,12 @@ test("a user shares a link to a failed round, and the recipient steps through th
   const card = lastFailure(friend);
   const title = card.getByRole("heading");
   await expect(title).toHaveText(`#${height} round ${round} · ${why}`, { timeout: OPENS_MS });
+  await expect(friend.getByLabel(/verified by this tab/i), "a moment has no proofs").toHaveCount(0);
+  await friend.getByLabel("Newest blocks").getByRole("button").first().click();
+  await expect(friend.getByText(/according to the recording/).first()).toBeVisible();
+  await friend.goto(link);
+  await friend.reload();
+  await expect(title).toBeVisible({ timeout: OPENS_MS });
   const bar = barOf(friend);
   const event = async () => Number(/event (\d+) of/.exec((await bar.textContent()) ?? "")?.[1]);
   const failedAt = await event();

@@ -100,6 +100,34 @@ test("a table without transactions shows idle mode, and a button ends idle mode"
   await expect(blocks.getByText("#17", { exact: true })).toBeVisible();
 });
 
+test("New table keeps the sliders' values, and starts another table each time", async ({ page }) => {
+  await page.goto("/sandbox?events=3000");
+  const event = clock(page).getByRole("textbox", { name: "Event" });
+  await expect(event).toHaveValue("3000", { timeout: OPENS_MS });
+  const conditions = clock(page).getByRole("button", { name: /delay and loss/ });
+  await conditions.click();
+  await page.getByRole("slider", { name: "Loss" }).press("ArrowRight");
+  await expect(conditions).toContainText("1 %");
+  await page.keyboard.press("Escape");
+  for (const time of ["first", "second"]) {
+    await clock(page).getByRole("button", { name: "New table" }).click();
+    await page.getByRole("spinbutton", { name: "Seed" }).press("Enter");
+    await clock(page).getByRole("button", { name: "Freeze" }).click({ timeout: OPENS_MS });
+    await clock(page).getByRole("button", { name: "Settings", expanded: false }).click();
+    expect(Number(await event.inputValue()), `the ${time} time`).toBeLessThan(3_000);
+    await expect(conditions).toContainText("1 %");
+    await event.fill("3000");
+    await event.press("Enter");
+  }
+});
+
+test("a scenario says that it waits for the frozen clock", async ({ page }) => {
+  await page.goto("/sandbox?v=lab&run=committer-silent");
+  await expect(page.getByRole("region", { name: "Fails to commit" })).toBeVisible({ timeout: OPENS_MS });
+  await clock(page).getByRole("button", { name: "Freeze" }).click();
+  await expect(page.getByText("The clock is frozen. Press Run to go on.")).toBeVisible();
+});
+
 async function openSlides(page: Page, html: readonly string[]): Promise<void> {
   const slides = createServer((_, response) => response.setHeader("content-type", "text/html").end(html.join("")));
   const port = await listenLocally(slides);

@@ -1,6 +1,15 @@
 /** What the manual promises about a browser's storage: the list, Forget, a full disk and an eviction. */
 import { expect, type Page } from "@playwright/test";
-import { type Actor, createNetwork, expectFinal, expectRole, JOIN_MS, openView, test } from "@/e2e/helpers/actors";
+import {
+  type Actor,
+  createNetwork,
+  expectFinal,
+  expectRole,
+  expectTrouble,
+  JOIN_MS,
+  openView,
+  test,
+} from "@/e2e/helpers/actors";
 import { notices, press } from "@/e2e/helpers/visitor";
 import { defaultEvm, EVM_MAX_TX_BYTES } from "@/lib/protocol/chain/evmParams";
 
@@ -191,4 +200,14 @@ test("a question about one table does not pass to an earlier table with the same
   await press(other, "Delete and forget");
   await expect(listOf(ada.page).getByRole("link")).toHaveText([/^Earlier.*\d [kM]?B$/]);
   await expect(listOf(ada.page).getByRole("alert")).toBeHidden();
+});
+
+test("a mistyped code leaves no table on the start page, and no key in the browser", async ({ network }) => {
+  const mistyped = await network.tab("7QK4MZ2X");
+  await expectTrouble(mistyped, "unknown-room");
+  const { page } = mistyped;
+  expect(await storedIn(page)).not.toEqual([]);
+  await page.goto("/");
+  await expect.poll(() => storedIn(page)).toEqual([]);
+  await expect(listOf(page)).toBeHidden();
 });

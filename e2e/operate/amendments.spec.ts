@@ -66,6 +66,15 @@ test("a user amends a table of in-page validators to enable sealed transactions,
   await page.getByRole("tab", { name: /^\d transactions?$/ }).click();
   await expect(page.getByRole("button", { name: /amendment sealedMax = 16/ }).first()).toBeVisible();
 
+  const firstBlock = async () => {
+    await openBlock(page, 1);
+    const headings = page.getByRole("main").getByRole("heading", { name: /^(The draw|Finality certificate)/ });
+    await expect(headings.first()).toBeVisible();
+    return headings.locator("..").allInnerTexts();
+  };
+  const amongFive = await firstBlock();
+  expect(amongFive.join()).toContain("mod 5");
+
   await openAmendments(page);
   await proposeRemoval(page);
   await press(page, "Approve as 4 practice validators");
@@ -73,6 +82,7 @@ test("a user amends a table of in-page validators to enable sealed transactions,
   await expectFinal(ada, (await ada.submit("among four")).id);
   await expect(page.getByText("No validator can be removed, because sealed transactions need 4 seats.")).toBeVisible();
   await expect(page.getByRole("button", { name: "Remove a validator" })).toBeHidden();
+  expect(await firstBlock(), "an old block is read with its own validators").toEqual(amongFive);
 });
 
 test("two operators restrict read access to an allowlist, then grant access to a tab that was refused", async ({

@@ -1,5 +1,5 @@
 /** "Four side by side": its bar, the buttons of a quarter, its address, and what its frames share. */
-import { expect, type Page } from "@playwright/test";
+import { expect, type Frame, type Page } from "@playwright/test";
 import { createNetwork, expectRole, JOIN_MS } from "@/e2e/helpers/actors";
 import {
   expectHeld,
@@ -8,18 +8,34 @@ import {
   openFour,
   QUARTERS,
   quarter,
+  rowOf,
   SCREENS,
   sentenceOf,
   tileOf,
   typeIn,
 } from "@/e2e/helpers/four";
-import { layoutProblems } from "@/e2e/helpers/layout";
+import { layoutProblems, stateProblems } from "@/e2e/helpers/layout";
 import { shareTable } from "@/e2e/helpers/oneTable";
 import { test } from "@/e2e/helpers/ownBrowsers";
 import { button, EDGE_CASES, notices, press } from "@/e2e/helpers/visitor";
 import { STEADY_BLOCK_MS, WEAKENED_BLOCK_MS } from "@/e2e/helpers/waits";
 
 const payments = (page: Page) => page.getByRole("switch", { name: "Sample payments" });
+
+test("the sample payments of a split do not become the presenter's own at a reload", { tag: "@long" }, async ({
+  network,
+}) => {
+  const { page, seats } = await openFour(network);
+  await press(page, "Split");
+  const waiting = rowOf(page, 0)
+    .getByLabel(/^Waiting: /)
+    .last();
+  const text = (await waiting.getAttribute("aria-label"))?.replace("Waiting: ", "") ?? "";
+  await page.reload();
+  await expectSeats(page, seats);
+  await expect(rowOf(page, 0).getByRole("button").getByText(text)).toBeVisible({ timeout: WEAKENED_BLOCK_MS });
+  for (const index of QUARTERS) await expect(tileOf(page, index).getByText(/^Final in #/)).toHaveCount(0);
+});
 
 test.describe("at one table", () => {
   const table = shareTable(async ({ network }) => ({ network, ...(await openFour(network)) }));
@@ -108,14 +124,41 @@ test.describe("at one table", () => {
     await opened.close();
   });
 
+  test("Present fits an enlarged quarter", async () => {
+    const { page } = table();
+    const frame = await frameOf(page, 1);
+    await payments(page).uncheck();
+    await press(tileOf(page, 1), "Enlarge");
+    await press(tileOf(page, 1), "Present");
+    await expect(frame.getByRole("region", { name: "Presenting" })).toBeVisible();
+    for (const screen of [...SCREENS, SCREENS[1]]) {
+      await page.setViewportSize(screen);
+      // The longest sentence of a round.
+      await expect(frame.getByText(/waits for a transaction/)).toBeVisible({ timeout: WEAKENED_BLOCK_MS });
+      expect(await stateProblems(frame), `at ${screen.width}`).toEqual([]);
+    }
+    await press(tileOf(page, 1), "All four");
+    await expect(frame.getByRole("region", { name: "Presenting" })).toBeHidden();
+  });
+
+  test("only one quarter speaks to a screen reader, and Dark Reader is told to leave the colours", async () => {
+    const { page } = table();
+    const frames = await Promise.all(QUARTERS.map((index) => frameOf(page, index)));
+    const news = (frame: Frame) => frame.locator("p.sr-only[aria-live=polite]").first().textContent();
+    const speakers = async () => (await Promise.all(frames.map(news))).filter(Boolean).length;
+    await expect.poll(speakers, { timeout: STEADY_BLOCK_MS }).toBe(1);
+    for (const each of [page, ...frames]) await expect(each.locator("meta[name=darkreader-lock]")).toHaveCount(1);
+  });
+
   test("Reopen in a tile restores the quorum in the closed quarter, and opens no tab", async () => {
     const { network, page, seats } = table();
     for (const index of [2, 3]) await press(tileOf(page, index), "Close");
     await expect(button(quarter(page, 3), "Reopen")).toBeFocused();
     await press(tileOf(page, 0).getByRole("region", { name: "Notices" }), "Reopen");
     await expect(page.locator("iframe")).toHaveCount(3);
-    await press(page, "Reopen");
+    await button(page, "Reopen").press("Space");
     await expectSeats(page, seats);
+    await expect(button(page, "Freeze"), "Space has not frozen the table").toBeVisible();
     expect(network.context.pages()).toEqual([page]);
   });
 

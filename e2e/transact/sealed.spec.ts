@@ -110,6 +110,12 @@ test("a sealed transaction is unreadable until it is final; then another tab rea
   expect(read?.text).toBe(SECRET);
 
   await ben.page.bringToFront();
+  await openView(ben.page, "Live");
+  await expect(ben.page.getByLabel("Newest blocks")).toContainText(SECRET);
+  await ben.page.keyboard.press("/");
+  await ben.page.getByRole("combobox").fill("bids 42");
+  await expect(ben.page.getByRole("option", { name: /bids 42/ })).toBeVisible();
+  await ben.page.keyboard.press("Escape");
   await showTransaction(ben.page, read?.by[0] ?? "");
   await expect(ben.page.getByText(/shares of seat \d for block \d+/).first()).toBeVisible();
   await showTransaction(ben.page, id);
@@ -126,6 +132,11 @@ test("a sealed transaction is unreadable until it is final; then another tab rea
   const check = page.getByRole("region", { name: "Check a proof" });
   await expect(check).toContainText("Verified in this tab");
   await expect(check.getByText(SECRET, { exact: true })).toBeVisible();
+
+  await openView(page, "Live");
+  await expect(sealSwitch(page), "after a change of view").toBeChecked();
+  await ada.reload();
+  await expect(sealSwitch(page), "after a reload").toBeChecked({ timeout: JOIN_MS });
 });
 
 /** Opens a transaction's page through the search. */

@@ -1,7 +1,19 @@
 /** Finding things at a table, and sending others to them. */
+
 import { expect } from "@playwright/test";
-import { expectBlocks, expectFinal, expectRole, expectViews, JOIN_MS, openView, test } from "@/e2e/helpers/actors";
+import {
+  type Actor,
+  expectBlocks,
+  expectFinal,
+  expectRole,
+  expectViews,
+  JOIN_MS,
+  openView,
+  test,
+} from "@/e2e/helpers/actors";
 import { expectAccessible } from "@/e2e/helpers/axe";
+import { press } from "@/e2e/helpers/visitor";
+import { nameParts } from "@/lib/trace/selectors/names";
 
 /** A check of a whole proof, on processors that other tabs use too. */
 const CHECK_MS = 15_000;
@@ -94,4 +106,37 @@ test("a URL with a block height or a shortened transaction ID shows that item, a
     ben.page.getByRole("link", { name: "Open in a new tab" }).click(),
   ]);
   await expect(beside.getByText(new RegExp(`seen by .*seat ${seat}`))).toBeVisible({ timeout: JOIN_MS });
+});
+
+test("a validator's name leads to its details, and only a typed verb pauses it", async ({ network }) => {
+  const ada = await network.tab(await network.room({ seats: 2 }));
+  const { page } = ada;
+  await press(page, /^Fill with/);
+  await expectRole(ada, "validating");
+  await expectViews(ada);
+  const name = await page.evaluate(() => window.roundtable?.view().table?.validators[1]?.name ?? "");
+  const faults = () => page.evaluate(() => window.roundtable?.view().faults.length);
+  async function search(text: string): Promise<void> {
+    await page.keyboard.press("/");
+    await page.getByRole("dialog").getByRole("combobox").fill(text);
+    await page.keyboard.press("Enter");
+    await expect(page.getByRole("combobox")).toBeHidden();
+  }
+  await search(nameParts(name).short);
+  await expect(page).toHaveURL(/sel=/);
+  expect(await faults()).toBe(0);
+  await search(`Pause ${nameParts(name).short}`);
+  await expect.poll(faults).toBe(1);
+});
+
+test("on a phone, a view opens at its top", async ({ network }) => {
+  const [{ page }] = (await network.open(1)) as [Actor];
+  await page.setViewportSize({ width: 390, height: 844 });
+  await page.keyboard.type("gv");
+  await expect(page.getByRole("main", { name: "Validators" })).toBeVisible();
+  await page.evaluate(() => document.body.style.setProperty("min-height", "3000px"));
+  await page.evaluate(() => window.scrollTo(0, 500));
+  await page.keyboard.type("gc");
+  await expect(page.getByRole("main", { name: "Chain" })).toBeVisible();
+  await expect.poll(() => page.evaluate(() => window.scrollY)).toBe(0);
 });

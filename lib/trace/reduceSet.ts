@@ -3,7 +3,7 @@ import { validateParams } from "@/lib/protocol/chain/params";
 import type { ActiveFault } from "./fault";
 import { movedSeat, tableAfter } from "./seating";
 import type { TraceEvent } from "./trace";
-import { EMPTY_SEAT, PAST_SETS_MAX, type View } from "./view";
+import { EMPTY_SEAT, type View } from "./view";
 
 export function changeSeats(view: View, event: Extract<TraceEvent, { type: "seated" }>): Partial<View> {
   const { from, seat, validators, peers, params } = event;
@@ -19,7 +19,7 @@ export function changeSeats(view: View, event: Extract<TraceEvent, { type: "seat
     table: tableAfter(table, event),
     seat,
     seats: validators.map(({ signingKey }) => before.get(signingKey) ?? EMPTY_SEAT),
-    past: [...past, { from: seatedFrom, validators: table.validators }].slice(-PAST_SETS_MAX),
+    past: [...past, { from: seatedFrom, validators: table.validators }],
     seatedFrom: from,
     ...(params?.sealedMax && !table.params.sealedMax && { sealedFrom: from }),
     faults: view.faults.flatMap((fault) => {

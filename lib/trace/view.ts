@@ -16,7 +16,7 @@ export interface View {
   /** Null in the lobby. */
   readonly table: TableView | null;
   readonly seat: Seat | null;
-  /** The sets before the table's present one, the latest last, at most {@link PAST_SETS_MAX}. */
+  /** The sets before the table's present one, the latest last. All are kept, as in the node, for the names in old blocks. */
   readonly past: readonly PastSetView[];
   /** The first height that the present set decides: 1 if it never changed. */
   readonly seatedFrom: Height;
@@ -257,8 +257,6 @@ export interface PeerView {
   readonly queuedBytes: number;
 }
 
-/** Earlier sets kept, for the names in earlier blocks. */
-export const PAST_SETS_MAX = 32;
 export const RECENT_BLOCKS_MAX = 50;
 /** Proposal delays kept per seat. The median follows a change of behavior after half as many proposals. */
 export const DELAY_SAMPLES_MAX = 20;

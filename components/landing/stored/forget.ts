@@ -1,4 +1,4 @@
-/** Deletes all that this browser stores of one table, after a question. No other code deletes a seat or an account. */
+/** Deletes all that this browser stores of one table, after a question. No other code of the page deletes a seat or an account. */
 
 import { countOf } from "@/lib/base/format";
 import { messageOf } from "@/lib/base/messageOf";
@@ -10,7 +10,7 @@ import { forgetStarter } from "@/lib/page/state/joining/starter";
 import { forgetPlaces } from "@/lib/page/state/neighbours/windowPlaces";
 import { storedSeats } from "@/lib/validator/session/storedSeats";
 import { deleteEvents } from "./events";
-import { type StoredTable, storedTables } from "./inventory";
+import { isPhantom, type StoredTable, storedTables } from "./inventory";
 
 export interface Question {
   readonly losses: readonly string[];
@@ -51,6 +51,18 @@ async function forgetHolding(
     return null;
   } catch (error) {
     return { losses, obstacle: `The browser could not delete all of this table: ${messageOf(error)}` };
+  } finally {
+    for (const release of releases) release?.();
+  }
+}
+
+/** Deletes a phantom without a question, unless a tab uses it or has made it a real table. */
+export async function forgetPhantom(table: StoredTable, extras: readonly StoredItems[]): Promise<void> {
+  const held = locksOf(table);
+  const releases = await Promise.all(held.map(storedSeats.hold));
+  try {
+    const now = releases.includes(null) ? undefined : await find(table.id, extras);
+    if (now !== undefined && isPhantom(now) && locksOf(now).every((name) => held.includes(name))) await erase(now);
   } finally {
     for (const release of releases) release?.();
   }

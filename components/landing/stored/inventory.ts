@@ -85,3 +85,14 @@ async function surveySeats(
   }));
   return (await Promise.all(surveys)).toSorted((a, b) => b.createdAtMs - a.createdAtMs);
 }
+
+/**
+ * True if only keys are left that a tab made before it learned that there is no such table, as for a mistyped code. They have
+ * signed nothing, and the list of visited tables would have the code if the tab had seen a room.
+ */
+export const isPhantom = ({ code, networkId, seats, items }: StoredTable): boolean =>
+  networkId === null &&
+  items.length === 0 &&
+  seats.length > 0 &&
+  seats.every(({ holds }) => holds === "lobby" || holds === "nothing") &&
+  !recentTables(localMemory()).some((visited) => visited.code === code);

@@ -39,3 +39,12 @@ export const newestBlocks = ({ newest, blocks, tip }: View): readonly BlockSumma
 /** True if the block is final at the table, and the blocks before it are not all here yet. */
 export const isOnItsWay = ({ tip, behindBy }: Pick<View, "tip" | "behindBy">, height: number): boolean =>
   height > tip.height && height <= tip.height + behindBy;
+
+/** Why this tab has no block at a height above its tip. */
+export function describeAbsentBlock(view: View, height: number): string {
+  const own = `This tab has the blocks up to ${view.tip.height}`;
+  if (isOnItsWay(view, height)) return `Block ${height} is final but not downloaded yet. ${own}.`;
+  if (isAtStandstill(view) || presentUnknown(view) !== null)
+    return `${own}, and cannot tell whether block ${height} is final.`;
+  return `Block ${height} is not final here yet. ${own}.`;
+}

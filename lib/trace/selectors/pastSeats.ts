@@ -2,7 +2,7 @@
 import { faultyMax, quorum } from "@/lib/protocol/chain/quorum";
 import type { View } from "@/lib/trace/view";
 
-/** The view with the validators that decided a height, as far back as it knows them. */
+/** The view with the validators that decided a height. */
 export function asOf(view: View, height: number): View {
   const { table, past, seatedFrom } = view;
   if (table === null || height >= seatedFrom) return view;

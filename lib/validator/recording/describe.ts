@@ -14,7 +14,6 @@ import type { Slot } from "@/lib/protocol/chain/votes";
 import type { WireMessage } from "@/lib/protocol/wire/message";
 import type { BlockSummary, MessageFact, StandInView, TableView, TraceFact, ValidatorView } from "@/lib/trace/trace";
 import { SUMMARY_TX_IDS_MAX } from "@/lib/trace/trace";
-import { PAST_SETS_MAX } from "@/lib/trace/view";
 import type { NodeNote } from "@/lib/validator/machine/state/effect";
 import type { NodeState } from "@/lib/validator/machine/state/state";
 import type { FinalBlock } from "@/lib/validator/records/blocks";
@@ -203,11 +202,9 @@ function kindOf(message: WireMessage): { readonly of: string; readonly slot: Pic
 
 const validatorViewOf = ({ name, signingKey }: Validator): ValidatorView => ({ name, signingKey });
 
-/** @param sets all validator sets up to that of `table`. The fact has as many former sets as the view keeps. */
+/** @param sets all validator sets up to that of `table`. */
 export function setsFact({ from, genesis }: ChainConfig, sets: readonly ValidatorSet[]): TraceFact {
-  const past = sets
-    .slice(-PAST_SETS_MAX - 1, -1)
-    .map(({ from, seats }) => ({ from, validators: seats.map(validatorViewOf) }));
+  const past = sets.slice(0, -1).map(({ from, seats }) => ({ from, validators: seats.map(validatorViewOf) }));
   const sealing = genesis.params.sealedMax ? undefined : sets.find(({ params }) => params?.sealedMax);
   return { type: "sets", from, past, ...(sealing && { sealedFrom: sealing.from }) };
 }

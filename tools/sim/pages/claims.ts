@@ -19,6 +19,7 @@ import { shownRound } from "@/lib/trace/selectors/shownRound";
 import type { TraceEvent } from "@/lib/trace/trace";
 import type { View } from "@/lib/trace/view";
 import type { Heard } from "./heard";
+import { falsePast } from "./past";
 import { falsePresent, type Witness } from "./present";
 import { type Claims, hasCast, hasVotedAt, isFaulty, keyOf, leadersOf, shownKey, type VoteKind } from "./truth";
 import { describeFalse, falseRecords } from "./words";
@@ -54,6 +55,11 @@ export function* falseClaims(
   yield* falseRecords(world, state, columns.at(-2));
   yield* falsePresent(world, state, page);
   yield* timeline(world, view, recent);
+  yield* falsePast(
+    world,
+    view,
+    recent.flatMap(({ events }) => events),
+  );
   // watch.ts gives a pause the index of its host as its ID.
   for (const { id, seat } of view.faults)
     if (shownKey(view, seat) !== world.hosts[id]?.key) yield [2, "the wrong validator is paused", `seat ${seat}`];

@@ -80,15 +80,14 @@ export const EXEMPT: Readonly<Record<string, Readonly<Record<string, string>>>> 
     explain: "countdown",
     hashes: "ends faceOf hueOf shortHash",
     names:
-      "atStart calledIn freeName friendlyName isGivenName isSeatNumber describeNameError nameParts ownName practiceName rememberName sharesWord",
+      "atStart calledIn freeName friendlyName isGivenName isSeatNumber describeNameError ownName practiceName rememberName sharesWord",
     payload: "decodePayload formsOf lineOf payloadCopy payloadLine payloadText",
     reasons: "reasonFor",
     rounds: "letterOf formatList someNames",
     walletChain: "isWalletUrl walletChain",
   },
   "It searches or filters, and says nothing itself.": {
-    eventMatch: "matches okOf",
-    eventQuery: "parseQuery",
+    eventMatch: "okOf",
     eventText: "isMainEvent",
     finds: "findsAtOnce heightIn idIn keyOf merged",
     foundEvents: "findEvents",

@@ -1,4 +1,4 @@
-/** Rules 7 to 10: what a page says of the table's present, of its own return, and of validators that have returned. */
+/** Rules 7 to 10 and 12: what a page says of the table's present, of its own return, and of validators that have returned. */
 
 import { phaseCards } from "@/components/learn/selectors/phaseCards";
 import { describeLeave } from "@/components/notices/leaving";
@@ -17,7 +17,7 @@ import { describeVoting, quorumOf, votingOf, votingShare } from "@/lib/page/sele
 import { gridColumns } from "@/lib/page/selectors/roundsGrid";
 import type { PageState } from "@/lib/page/state/pageSession";
 import { isAtStandstill, isCatchingUp, phaseOf } from "@/lib/trace/phase";
-import { describeCaughtUp, isOnItsWay, newestBlocks } from "@/lib/trace/selectors/catchUp";
+import { describeAbsentBlock, describeCaughtUp, isOnItsWay, newestBlocks } from "@/lib/trace/selectors/catchUp";
 import { announcement, explain, headline, plain } from "@/lib/trace/selectors/explain";
 import { seatName } from "@/lib/trace/selectors/rounds";
 import { describeSeat, seatSummaries } from "@/lib/trace/selectors/seatSummary";
@@ -52,6 +52,9 @@ export function* falsePresent(world: World, state: PageState, page: Witness): Cl
     for (const what of verdicts(state, lag))
       yield [10, `a page that stands still or has just woken has ${what}`, where];
   if (isCatchingUp(view) && isStuck(world, host, lag)) yield [7, "a page is catching up without a reason", where];
+  const isBlind = behind || isAtStandstill(view) || isOutOfTouch(world, host, lag);
+  if (isBlind && /is not final/.test(describeAbsentBlock(view, view.tip.height + 1)))
+    yield [12, "a page that cannot tell says that a block is not final", where];
   yield* fetched(world, view, page, behind);
   yield* newest(world, view);
   yield* news(world, state, page);

@@ -38,5 +38,9 @@ export function hasVotedAt(world: World, key: number, height: number): boolean {
   return seat >= 0 && [...masks].some((mask) => (mask >> seat) & 1);
 }
 
-export type FalseClaim = readonly [rule: 1 | 2 | 3 | 4 | 5 | 6 | 7 | 8 | 9 | 10, what: string, detail: string];
+export type FalseClaim = readonly [
+  rule: 1 | 2 | 3 | 4 | 5 | 6 | 7 | 8 | 9 | 10 | 11 | 12,
+  what: string,
+  detail: string,
+];
 export type Claims = Generator<FalseClaim>;
