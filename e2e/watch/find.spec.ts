@@ -115,7 +115,7 @@ test("a validator's name leads to its details, and only a typed verb pauses it",
   await expectRole(ada, "validating");
   await expectViews(ada);
   const name = await page.evaluate(() => window.roundtable?.view().table?.validators[1]?.name ?? "");
-  const faults = () => page.evaluate(() => window.roundtable?.view().faults.length);
+  const resume = page.getByRole("button", { name: /^Resume/ }).first();
   async function search(text: string): Promise<void> {
     await page.keyboard.press("/");
     await page.getByRole("dialog").getByRole("combobox").fill(text);
@@ -124,9 +124,10 @@ test("a validator's name leads to its details, and only a typed verb pauses it",
   }
   await search(nameParts(name).short);
   await expect(page).toHaveURL(/sel=/);
-  expect(await faults()).toBe(0);
+  await expectBlocks(ada, 1);
+  await expect(resume).toBeHidden();
   await search(`Pause ${nameParts(name).short}`);
-  await expect.poll(faults).toBe(1);
+  await expect(resume).toBeVisible();
 });
 
 test("on a phone, a view opens at its top", async ({ network }) => {
