@@ -1,8 +1,4 @@
 "use client";
-/**
- * The Chain view: every final block with its certificate, and checks that run in this page. Blocks come from the
- * validator's store; the displayed view decides which of them are final, so an earlier moment has its own tip.
- */
 import { ArrowLeft, FileCheck2 } from "lucide-react";
 import { type DragEvent, type RefObject, useEffect, useMemo, useRef, useState } from "react";
 import { useBlockBook } from "@/components/inspect/useBlock";
@@ -16,6 +12,11 @@ import { describePrunedHistory } from "@/lib/page/selectors/pruned";
 import type { ChainPage } from "@/lib/page/state/chain/chainPage";
 import { useLiveView, useTab, useView } from "@/lib/page/state/useTab";
 import type { BlockDetail } from "@/lib/protocol/chain/proof";
+/**
+ * The Chain view: every final block with its certificate, and checks that run in this page. Blocks come from the
+ * validator's store; the displayed view decides which of them are final, so an earlier moment has its own tip.
+ */
+import { describeSearched } from "@/lib/trace/selectors/catchUp";
 import { BlockList } from "./blockList";
 import { BlockPage } from "./blockPage";
 import { FileCheck } from "./fileCheck";
@@ -179,6 +180,7 @@ interface BeginningPageProps {
 function BeginningPage({ digits, onOpen }: BeginningPageProps) {
   const tip = useView((view) => view.tip.height);
   const pruned = useLiveView(describePrunedHistory);
+  const covered = useLiveView(describeSearched);
   const [last, search] = useState({ from: tip, above: 0 });
   const { found, isDone, hasFailed, goOn, tip: searched } = useChainSearch(digits, last);
   // The digits may also occur in a payload.
@@ -199,7 +201,7 @@ function BeginningPage({ digits, onOpen }: BeginningPageProps) {
             ? "Choose one."
             : hasFailed
               ? UNSEARCHED
-              : "No matching transaction was found."}
+              : `No matching transaction was found in ${covered}.`}
       </p>
       {isDone && pruned !== null && <p className="max-w-prose text-muted text-sm">{pruned}</p>}
       <ul className="flex flex-col gap-1">

@@ -163,6 +163,6 @@ export async function askGrowth({ session }: Tab, older: BlockDetail, second: nu
     const proof = await validator.consistency(older.header.height, second);
     return newer === null ? err(`Your validator does not have block ${second}.`) : ok({ older, newer, proof });
   } catch (error) {
-    return err(messageOf(error));
+    return err(`The logs cannot be compared now: ${messageOf(error)}.`);
   }
 }

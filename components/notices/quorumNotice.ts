@@ -54,7 +54,9 @@ export function quorumNotice(state: PageState, inSandbox: boolean, paused: reado
   const isGuest = !inSandbox && view.seat === null;
   const text = [
     silent.length > 0 &&
-      `${formatList(silent)} ${silent.length === 1 ? "is" : "are"} connected but not voting: paused, asleep or gone.`,
+      (inSandbox
+        ? `No votes arrive from ${formatList(silent)}.`
+        : `${formatList(silent)} ${silent.length === 1 ? "is" : "are"} connected but not voting: paused, asleep or gone.`),
     inSandbox ? SANDBOX_TEXT : describeReturn(view, links),
     isGuest ? INVITED_TEXT : WAITING_TEXT,
     mayStartOver && OVER_TEXT,
@@ -80,7 +82,7 @@ const LOSS_TEXT = "Their tabs may be closed, or their network may be down. This 
 const LISTED_TEXT =
   "The server still lists them, and this tab keeps trying to connect, directly and through the server.";
 const WAITING_TEXT = "Nothing is lost: transactions stay in the mempool until there is a quorum again.";
-const SANDBOX_TEXT = "The other validators return when the clock runs, or when you heal their faults.";
+const SANDBOX_TEXT = "The other validators return when their faults are healed and the clock runs.";
 const INVITED_TEXT = "If a validator starts over with a new table, the invitation appears here.";
 const OVER_TEXT = "If the validators do not return, start over with a new table, where the chain starts again.";
 

@@ -27,6 +27,7 @@ import { PAPER_COMPARISON, PAPER_TERMS } from "@/lib/page/state/display/glossary
 import type { FoundPage } from "@/lib/page/state/extension";
 import { useAsync } from "@/lib/page/state/useAsync";
 import { useLiveView, useOwnTransactions, useParts, useTab, useView } from "@/lib/page/state/useTab";
+import { describeSearched } from "@/lib/trace/selectors/catchUp";
 import { shortHash } from "@/lib/trace/selectors/hashes";
 import type { Command } from "./command";
 import { groupsOf, openBeside, useCommands } from "./commands";
@@ -211,12 +212,13 @@ const Item = (props: ItemProps) => (
 
 function NoMatch({ isDone, hasFailed }: Pick<Found, "isDone" | "hasFailed">) {
   const pruned = useLiveView(describePrunedHistory);
+  const searched = useLiveView(describeSearched);
   return (
     <Cmdk.Empty className="p-4 text-muted">
       {hasFailed
         ? `No matching action. ${UNSEARCHED}`
         : isDone
-          ? "No matching action, and no match in the chain."
+          ? `No matching action, and no match in ${searched}.`
           : "Searching the chain …"}
       {isDone && pruned !== null && <p className="mt-2 text-sm">{pruned}</p>}
     </Cmdk.Empty>

@@ -1,5 +1,4 @@
 "use client";
-/** The row of blocks of this tab's validator. It stands still under the pointer, so that a click hits the right block. */
 import { useEffect, useRef, useState } from "react";
 import { useStore } from "zustand";
 import { useShallow } from "zustand/react/shallow";
@@ -12,6 +11,8 @@ import type { BlockText } from "@/lib/page/selectors/blockTexts";
 import { textsAt, withFirst } from "@/lib/page/selectors/blockTexts";
 import { describeBlock } from "@/lib/page/selectors/finality";
 import type { NamedTx } from "@/lib/page/selectors/roundPayment";
+/** The row of blocks of this tab's validator. It stands still under the pointer, so that a click hits the right block. */
+import { useIsBeside } from "@/lib/page/state/four/useQuarter";
 import { useRoundStepper } from "@/lib/page/state/hooks/useRoundStepper";
 import { readWaiting } from "@/lib/page/state/transactions/readWaiting";
 import { useDisplayed, useTab, useView } from "@/lib/page/state/useTab";
@@ -29,7 +30,8 @@ import { useRowTop } from "./useRowTop";
 
 export function TileBlocks() {
   const lesson = useRoundStepper(({ held }) => (held?.lone === undefined ? null : held));
-  return lesson === null ? <NewestBlocks /> : <TwoChains held={lesson} />;
+  // One validator's two chains show no fork. A single page has all of them in its panel.
+  return !useIsBeside() || lesson === null ? <NewestBlocks /> : <TwoChains held={lesson} />;
 }
 
 function NewestBlocks() {

@@ -5,6 +5,7 @@ import { cn } from "@/components/ui/cn";
 import type { Held } from "@/lib/page/state/history/roundStepper";
 import { useShown } from "@/lib/page/state/hooks/useShown";
 import { useView } from "@/lib/page/state/useTab";
+import { currentRound } from "@/lib/trace/phase";
 import { shownDraw } from "@/lib/trace/selectors/drawText";
 import { Draw } from "./draw";
 import { Votes } from "./votes";
@@ -19,7 +20,9 @@ const TONES: Readonly<Record<OwnPart["tone"], string>> = {
 export function HeldPart({ held: { height, steps, at } }: { readonly held: Held }) {
   const stage = steps[at]?.stage ?? "begin";
   const { text, tone } = useView((view) => ownPart(view, height, stage));
-  const isInRound = useView((view) => view.height === height) && tone !== "paused";
+  // A validator that has fetched the block has not counted the votes of its round.
+  const hasVotes = useView((view) => tone !== "final" || currentRound(view)?.certificates.finality === true);
+  const isInRound = useView((view) => view.height === height) && tone !== "paused" && hasVotes;
   const draw = useShown((round, view) => (stage === "draw" ? shownDraw(round, view) : null));
   return (
     <div className="flex flex-col gap-2.5 ample:gap-4">

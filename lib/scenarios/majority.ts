@@ -1,7 +1,9 @@
 /** Why a quorum is more than two thirds (P2): among five validators, one liar can give two blocks a majority. */
+
 import type { TxId } from "@/lib/protocol/chain/ids";
 import { txIdOf } from "@/lib/protocol/chain/transaction";
 import { storedByOneRound } from "@/lib/trace/selectors/weakerRule";
+import type { TableView } from "@/lib/trace/trace";
 import type { View } from "@/lib/trace/view";
 import { shortName } from "./chains";
 import { compareRules } from "./comparison";
@@ -43,15 +45,14 @@ function textIn(scene: Scene, id: string, { blocks, table, seat }: View): string
   const texts = textsOf(scene);
   const block = blocks.find((it) => it.id === id);
   if (block === undefined || table === null) return texts[Number(rolesOf(scene).apart.includes(seat ?? -1))] ?? null;
-  const idOf = (text: string): TxId =>
-    txIdOf(table.networkId, {
-      version: 1,
-      namespace: 0,
-      salt: new Uint8Array(),
-      payload: new TextEncoder().encode(text),
-    });
-  return block.txIds.flatMap((txId) => texts.filter((text) => idOf(text) === txId))[0] ?? null;
+  return block.txIds.flatMap((txId) => texts.filter((text) => idOf(table, text) === txId))[0] ?? null;
 }
+
+const idOf = ({ networkId }: TableView, text: string): TxId =>
+  txIdOf(networkId, { version: 1, namespace: 0, salt: new Uint8Array(), payload: new TextEncoder().encode(text) });
+
+const hasBoth = (scene: Scene, { blocks, table }: View): boolean =>
+  textsOf(scene).every((text) => table !== null && blocks.some(({ txIds }) => txIds.includes(idOf(table, text))));
 
 export const majority: Scenario = {
   id: "majority",
@@ -105,9 +106,8 @@ export const majority: Scenario = {
       act: () => [{ type: "heal" }],
       waits: () => "Waiting for the next block.",
       expect: {
-        text: "The halves meet, and there is one chain",
-        holds: (scene) =>
-          agree(scene) && [...scene.views.values()].every(({ tip }) => tip.height > scene.before.tip.height),
+        text: "The halves meet, and one chain has both payments",
+        holds: (scene) => agree(scene) && [...scene.views.values()].every((view) => hasBoth(scene, view)),
       },
     },
   ],

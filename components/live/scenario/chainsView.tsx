@@ -78,23 +78,11 @@ function HalfChain({ half, quorum }: { readonly half: Half; readonly quorum: num
   );
 }
 
-interface BlockProps {
-  readonly block: ChainBlock;
-  /** Default: only on a phone. */
-  readonly isNarrow?: boolean;
-}
-
-/** A narrow block has room for its transaction or its hash. */
-export const Block = ({ block: { height, id, text }, isNarrow }: BlockProps) => (
+/** On a phone, a block has room for its transaction or its hash. */
+export const Block = ({ block: { height, id, text } }: { readonly block: ChainBlock }) => (
   <>
     <span className="font-mono font-semibold text-xs">{`#${height}`}</span>
-    <Hash
-      hash={id}
-      className={cn(
-        "shrink-0 text-xs",
-        text !== null && (isNarrow ? "[&>:last-child]:sr-only" : "max-md:[&>:last-child]:sr-only"),
-      )}
-    />
+    <Hash hash={id} className={cn("shrink-0 text-xs", text !== null && "max-md:[&>:last-child]:sr-only")} />
     {text !== null && <span className="ml-auto truncate font-medium text-xs">{text}</span>}
   </>
 );

@@ -22,8 +22,6 @@ function Chains({ comparison, by }: { readonly comparison: Comparison; readonly 
   const { rule, needs, ours, shared, rows, loss } = comparison;
   const title = by === "weak" ? rule : "By our rule";
   const versions = versionsIn(comparison, by);
-  // Two blocks may have similar colours.
-  const last = rows.findLast((row) => row[by] !== null)?.[by]?.id;
   const block = `#${shared.height + 1}`;
   return (
     <section
@@ -46,10 +44,10 @@ function Chains({ comparison, by }: { readonly comparison: Comparison; readonly 
               className={cn(
                 BLOCK,
                 stored ? "bg-raised" : "border-line border-dashed text-muted",
-                stored && (stored.id === last ? "border-edge" : "border-fail"),
+                stored && (versions > 1 ? "border-fail" : "border-edge"),
               )}
             >
-              {stored ? <Block block={stored} isNarrow /> : "waits"}
+              {stored ? <Block block={stored} /> : "waits"}
             </span>
           </li>
         ))}

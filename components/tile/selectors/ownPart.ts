@@ -28,8 +28,8 @@ export function ownPart(displayed: View, height: number, stage: Stage): OwnPart 
 }
 
 function describeFinal(view: View, height: number): string {
-  const round = view.rounds.find(({ certificates }) => certificates.finality);
-  if (round === undefined) return `Has fetched block #${height} from a peer, with proof that it is final.`;
+  const round = currentRound(view);
+  if (!round?.certificates.finality) return `Has fetched block #${height} from a peer, with proof that it is final.`;
   return `Knows ${describeVotes(view, round.finality, "finality vote")}, so block #${height} is final.`;
 }
 

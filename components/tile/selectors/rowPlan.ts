@@ -53,7 +53,7 @@ const letterWidth = (letter: string): number =>
         ? 0.7
         : 0.6;
 const textWidth = ({ text }: TxLine): number =>
-  [...text].slice(0, WHOLE_CHARS).reduce((sum, letter) => sum + letterWidth(letter), 0);
+  [...text].slice(0, WHOLE_CHARS).reduce((sum, letter) => sum + letterWidth(letter), 0.2);
 const heightWidth = (height: number): number => 0.72 * `#${height}`.length;
 
 const chip = (height: number): RowPart => ({

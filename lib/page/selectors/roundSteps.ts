@@ -77,7 +77,7 @@ export function roundSteps(recorded: RecordedRound, newest: View, followed: Foll
   // That lesson is about the payment that only the proposer has.
   const payment = lone !== undefined && view.pool.shown.some(({ id }) => id === followed?.id) ? null : followed;
   const told = [
-    ...beginning(view, round, seen, faults).map((it, at) =>
+    ...beginning(view, round, seen, lone === undefined ? faults : []).map((it, at) =>
       at === 0 && payment ? naming(it, payment, recorded, seen) : it,
     ),
     ...(hasFailed || isStalled ? failing(view, round, seen, hasFailed, faults) : succeeding(last, round, seen)),

@@ -44,7 +44,12 @@ export const isOnItsWay = ({ tip, behindBy }: Pick<View, "tip" | "behindBy">, he
 export function describeAbsentBlock(view: View, height: number): string {
   const own = `This tab has the blocks up to ${view.tip.height}`;
   if (isOnItsWay(view, height)) return `Block ${height} is final but not downloaded yet. ${own}.`;
-  if (isAtStandstill(view) || presentUnknown(view) !== null)
-    return `${own}, and cannot tell whether block ${height} is final.`;
+  if (mayLackBlocks(view)) return `${own}, and cannot tell whether block ${height} is final.`;
   return `Block ${height} is not final here yet. ${own}.`;
 }
+
+/** What a search has covered, to follow "no match in". */
+export const describeSearched = (view: View): string =>
+  mayLackBlocks(view) ? `the blocks up to ${view.tip.height}, and this tab cannot tell about later ones` : "the chain";
+
+const mayLackBlocks = (view: View): boolean => isAtStandstill(view) || presentUnknown(view) !== null;

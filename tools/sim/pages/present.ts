@@ -17,7 +17,13 @@ import { describeVoting, quorumOf, votingOf, votingShare } from "@/lib/page/sele
 import { gridColumns } from "@/lib/page/selectors/roundsGrid";
 import type { PageState } from "@/lib/page/state/pageSession";
 import { isAtStandstill, isCatchingUp, phaseOf } from "@/lib/trace/phase";
-import { describeAbsentBlock, describeCaughtUp, isOnItsWay, newestBlocks } from "@/lib/trace/selectors/catchUp";
+import {
+  describeAbsentBlock,
+  describeCaughtUp,
+  describeSearched,
+  isOnItsWay,
+  newestBlocks,
+} from "@/lib/trace/selectors/catchUp";
 import { announcement, explain, headline, plain } from "@/lib/trace/selectors/explain";
 import { seatName } from "@/lib/trace/selectors/rounds";
 import { describeSeat, seatSummaries } from "@/lib/trace/selectors/seatSummary";
@@ -55,6 +61,8 @@ export function* falsePresent(world: World, state: PageState, page: Witness): Cl
   const isBlind = behind || isAtStandstill(view) || isOutOfTouch(world, host, lag);
   if (isBlind && /is not final/.test(describeAbsentBlock(view, view.tip.height + 1)))
     yield [12, "a page that cannot tell says that a block is not final", where];
+  if (isBlind && describeSearched(view) === "the chain")
+    yield [12, "a page that lacks blocks says that it has searched the chain", where];
   yield* fetched(world, view, page, behind);
   yield* newest(world, view);
   yield* news(world, state, page);

@@ -107,7 +107,7 @@ function describeByPaper({ lone, of, payment }: Explained, step: RoundStep, view
     return `Only ${name} got the attestations for its block, and was then cut off. By the paper's rule, that block #${of.height} is now final there.`;
   if (step.stage !== "final") return null;
   const loss = payment === null ? "" : `, and ${paymentName(payment)} is taken back`;
-  return `The others finalized another block #${of.height}. By the paper's rule, the chain has forked${loss}. By ours, ${name} had stored nothing, so all have one chain, and the payment waits for a later block.`;
+  return `The others finalized another block #${of.height}, and the links returned. By the paper's rule, the chain has forked${loss}. By ours, ${name} had stored nothing, and the payment still waits.`;
 }
 
 /** A sentence with a space before it; empty if no validator was paused. */
