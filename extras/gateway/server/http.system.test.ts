@@ -158,6 +158,11 @@ describe.each(WAYS)("the %s", (way) => {
       });
   });
 
+  test("sends a program's submission none of the headers for browsers", async () => {
+    const { status, headers } = await ask(`${at}/transactions`, { method: "POST", body: `{"text":"program, ${way}"}` });
+    expect([status, headers.get("cache-control"), headers.get("permissions-policy")]).toEqual([202, "no-store", null]);
+  });
+
   test("sends Retry-After with a 503", async () => {
     expect((await headersOf(`/ready?table=${gateway.table.room}`))["retry-after"]).toBe("1");
   });

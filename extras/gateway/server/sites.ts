@@ -1,5 +1,5 @@
 /**
- * Which sites' pages may call the gateway, and the headers that every response has. Pages of the sites that the operator
+ * Which sites' pages may call the gateway, and the headers that a response to a browser has. Pages of the sites that the operator
  * names get CORS headers. Requests from other sites are refused before they have an effect (CSRF).
  */
 

@@ -47,7 +47,9 @@ export async function serveDirectly(
     deps.metrics.responded(route, "POST", reply.status, (performance.now() - fromMs) / 1_000);
     // A short body has arrived with its head, and Node parses it in this turn. Its connection can then stay open.
     if (isUnread(request)) await nextTurn();
-    const headers = Object.assign({}, siteHeaders(deps.settings.origins, request), reply.headers);
+    // A browser names its origin in every POST. Other clients ignore the ten headers for browsers, and would only parse them.
+    const isBrowser = request.method !== "POST" || request.headers.origin !== undefined;
+    const headers = isBrowser ? { ...siteHeaders(deps.settings.origins, request), ...reply.headers } : reply.headers;
     if (isUnread(request)) {
       // The refusal is sent at once, but the connection is closed only after the body has arrived.
       response.writeHead(reply.status, { ...headers, connection: "close" }).write(reply.text);
