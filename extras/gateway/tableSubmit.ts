@@ -43,6 +43,8 @@ interface Terms {
 
 /** The observer gets a client's name only as a salted hash, so the name cannot end up in a trace. */
 const SALT = randomUUID();
+const clientOf = (name: string): number => Number.parseInt(hash("sha256", SALT + name).slice(0, 12), 16);
+let last = { name: "", client: clientOf("") };
 let requests = 0;
 
 /**
@@ -57,8 +59,8 @@ export function createSubmit(table: Table, isUnbounded: () => boolean, closed: A
     for (const terms of open) withdraw(table.observer, terms);
   });
   return (txs: readonly GivenTransaction[], untilMs: number, name: string): Submission => {
-    const client = Number.parseInt(hash("sha256", SALT + name).slice(0, 12), 16);
-    const terms: Terms = { request: `${requests++}`, client, untilMs, isAsked: false, isWithdrawn: false };
+    if (name !== last.name) last = { name, client: clientOf(name) };
+    const terms: Terms = { request: `${requests++}`, client: last.client, untilMs, isAsked: false, isWithdrawn: false };
     const outcomes =
       isUnbounded() && observerRefusal(table) === undefined
         ? findDuplicates(txs).then((found) => submitNew(table, txs, terms, found))

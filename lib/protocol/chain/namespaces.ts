@@ -4,7 +4,7 @@
  */
 import { assert } from "@/lib/base/assert";
 import { type Bytes, concatBytes, toHex } from "@/lib/base/bytes";
-import { leafHash, leafHashOf } from "@/lib/protocol/merkle/hasher";
+import { leafHash, leafHashesOf } from "@/lib/protocol/merkle/hasher";
 import { append, EMPTY_RANGE, rootOf } from "@/lib/protocol/merkle/range";
 import { u32 } from "./codec";
 import { isGenesisVersion3 } from "./features";
@@ -28,7 +28,7 @@ export interface NamespaceEntry {
 export const namespaceEntry = (namespace: number, ids: readonly TxId[]): NamespaceEntry => ({
   namespace,
   count: ids.length,
-  root: rootOf(append(EMPTY_RANGE, ids.map(leafHashOf))),
+  root: rootOf(append(EMPTY_RANGE, leafHashesOf(ids))),
 });
 
 /** The hash of an entry as a leaf of the tree. */
@@ -41,6 +41,8 @@ export function namespaceEntries(
   body: readonly Pick<Transaction, "namespace">[],
 ): readonly NamespaceEntry[] {
   assert(txIds.length === body.length, "every transaction has its id");
+  const only = body[0]?.namespace;
+  if (only !== undefined && body.every(({ namespace }) => namespace === only)) return [namespaceEntry(only, txIds)];
   const ids = new Map<number, TxId[]>();
   body.forEach(({ namespace }, i) => {
     const of = ids.get(namespace);

@@ -21,6 +21,16 @@ export function leafHashOf(id: string): Bytes {
   return sha256(leafInput);
 }
 
+const knownLeaves = new WeakMap<readonly string[], readonly Bytes[]>();
+
+/** A block's IDs are the leaves of the log and of its namespace, so the hashes of one list are computed once. */
+export function leafHashesOf(ids: readonly string[]): readonly Bytes[] {
+  const known = knownLeaves.get(ids);
+  const leaves = known?.length === ids.length ? known : ids.map(leafHashOf);
+  knownLeaves.set(ids, leaves);
+  return leaves;
+}
+
 /** SHA-256(0x01 ‖ left ‖ right) of two 32-byte hashes: 32 bytes. */
 export function nodeHash(left: Uint8Array, right: Uint8Array): Bytes {
   assert(left.length === HASH_BYTES && right.length === HASH_BYTES, "the children of a node are hashes");

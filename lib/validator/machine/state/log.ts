@@ -2,9 +2,9 @@
  * P21: appends to the log, which is the Merkle tree of all finalized transaction IDs. Appending needs only the right
  * edge of the tree, so only that edge is kept in memory.
  */
-import { type Bytes, toHex } from "@/lib/base/bytes";
+import { type Bytes, equalBytes, toHex } from "@/lib/base/bytes";
 import type { LogRoot, TxId } from "@/lib/protocol/chain/ids";
-import { leafHashOf } from "@/lib/protocol/merkle/hasher";
+import { leafHashesOf } from "@/lib/protocol/merkle/hasher";
 import { type CompactRange, coverage, EMPTY_RANGE, rootOf } from "@/lib/protocol/merkle/range";
 import {
   appendToTiles,
@@ -38,11 +38,25 @@ export interface Grown {
   readonly tiles: readonly TileWrite[];
 }
 
+/** By the list of IDs. A gateway's archive appends each list that its observer has just appended. */
+const lastGrown = new WeakMap<readonly TxId[], { readonly from: CompactRange; readonly grown: Grown }>();
+
 /** Returns the log with these IDs appended in order. Does not modify `log`. */
 export function growLog(log: Log, ids: readonly TxId[]): Grown {
+  const last = lastGrown.get(ids);
+  if (last?.grown.log.range.size === log.range.size + ids.length && isSameRange(last.from, log.range))
+    return last.grown;
+  const grown = appendTo(log, ids);
+  lastGrown.set(ids, { from: log.range, grown });
+  return grown;
+}
+
+const isSameRange = (one: CompactRange, other: CompactRange): boolean =>
+  one.size === other.size && one.hashes.every((hash, at) => equalBytes(hash, other.hashes[at] as Bytes));
+
+function appendTo(log: Log, ids: readonly TxId[]): Grown {
   const before = log.range.size;
-  const leaves = ids.map(leafHashOf);
-  const { range, tiles } = appendToTiles(log.range, leaves, log.edge);
+  const { range, tiles } = appendToTiles(log.range, leafHashesOf(ids), log.edge);
   const changed = dirtyTiles(before, range.size).map(({ tile }) => ({
     bytes: tiles.get(tileKey(tile)) as Bytes,
     ...tile,
