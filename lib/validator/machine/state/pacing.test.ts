@@ -20,25 +20,29 @@ function validatorAt(n: number, near: number, lagMs: number) {
     node.wait(100);
     return forwarded(node.dispatch({ type: "submit", request, txs: [tx] }));
   }
-  return { node, forwarded, submit };
+  const submitPair = () => forwarded(node.dispatch({ type: "submit", request: 9, txs: [ADA, txOf("pay dee")] }));
+  return { node, forwarded, submit, submitPair };
 }
 
 test.each([
   ["a little CPU load", 3, 2],
+  ["a saturated CPU, whose submissions come one by one,", 2, 10],
   ["a saturated CPU and mostly distant peers", 1, 10],
 ])("P19: a validator with %s forwards each submission without waiting for the next round", (_, near, lagMs) => {
   expect([ADA, BEN, EVE].map(validatorAt(4, near, lagMs).submit)).toEqual([[ADA], [BEN], [EVE]]);
 });
 
-test("P19: a CPU-bound validator with low-latency peers forwards its first submission, and batches the rest until the next round", () => {
-  const { node, forwarded, submit } = validatorAt(4, 2, 10);
-  expect([ADA, BEN, EVE].map(submit)).toEqual([[ADA], [], []]);
+test("P19: a CPU-bound validator with low-latency peers forwards its first batch, and batches the rest until the next round", () => {
+  const { node, forwarded, submit, submitPair } = validatorAt(4, 2, 10);
+  expect(submitPair()).toHaveLength(2);
+  expect([BEN, EVE].map(submit)).toEqual([[], []]);
   expect(forwarded(node.hear(0, carrying(nullified([0, 2, 3], { round: 0 }))))).toEqual([BEN, EVE]);
 });
 
 test("P19: a CPU-bound validator forwards its batched submissions after 300 ms if the round has not ended", () => {
-  const { node, forwarded, submit } = validatorAt(4, 3, 10);
-  [ADA, BEN].forEach(submit);
+  const { node, forwarded, submit, submitPair } = validatorAt(4, 3, 10);
+  submitPair();
+  expect(submit(BEN)).toEqual([]);
   node.wait(200);
   expect(forwarded(node.dispatch({ type: "timer", timer: { type: "admission" }, lateMs: 10 }))).toEqual([BEN]);
 });

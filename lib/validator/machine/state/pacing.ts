@@ -75,7 +75,9 @@ export function delayNextWrite(node: NodeState, txs: readonly Transaction[], now
   const cost = sizes.some((size) => size > bytesMax) ? ANNOUNCED_COST : 1;
   const isTooFast = spend(node.admission.writeRate, WRITE_RATE, cost, nowMs) < cost;
   const streamMs = Math.min(GAP_MS.most, GAP_MS.perTx * (txs.length - 1 + (isTooFast ? cost : 0)));
-  const busyMs = (writesByRounds(node) ? WRITE_DELAYS_MAX : 1) * gatherMs(node.table, node.latenessMs);
+  // After a write of one transaction, the next round would hardly find a second one to share the write with.
+  const delays = writesByRounds(node) && txs.length > 1 ? WRITE_DELAYS_MAX : 1;
+  const busyMs = delays * gatherMs(node.table, node.latenessMs);
   node.admission.nextWriteMs = nowMs + Math.max(streamMs, busyMs);
 }
 
