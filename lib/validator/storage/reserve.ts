@@ -12,7 +12,7 @@ import { StorageError } from "./store";
 const BYTES = 4 * 2 ** 20;
 /** Written in some milliseconds. */
 const PIECE_BYTES = 2 ** 18;
-/** Between two pieces, of which each takes a browser 18 ms of a processor: all tabs of a table write theirs at that time. */
+/** The mean pause after a piece, which takes a browser 18 ms of CPU time. It is random, so that the validators do not write together. */
 const PAUSE_MS = 4_000;
 /** Of a small quota, less. */
 const QUOTA_FRACTION = 0.05;
@@ -58,7 +58,7 @@ export function createReserve(engine: Engine, pauseMs = PAUSE_MS): Reserve {
         await change({ type: "put", table: "marks", key: `${side}/${at}`, value });
         // Submissions are refused until a room that was spent is there again, so that one is made at once.
         if (state !== "unknown") continue;
-        await sleep(pauseMs);
+        await sleep(pauseMs * (0.5 + Math.random()));
         if (isSpent())
           throw new StorageError("quota", "the reserved disk space was needed before it was fully allocated");
       }

@@ -51,9 +51,9 @@ export async function respondTo(question: Question, responder: Responder | null)
   if (responder === null) return error("not-started", "this call is not available before the table has started");
   const { node } = responder.runner;
   const { kept } = node;
-  const { halt } = responder.tracer.view;
-  if (halt !== null && isOnLostBranch(halt) && ABOUT_BLOCKS.has(question.type))
-    return error("lost-branch", lostBranchText(halt.height));
+  // Reading the view applies all waiting events, which a submission need not pay for.
+  const halt = ABOUT_BLOCKS.has(question.type) ? responder.tracer.view.halt : null;
+  if (halt !== null && isOnLostBranch(halt)) return error("lost-branch", lostBranchText(halt.height));
   try {
     if (lowestHeightOf(question) < kept.height) return pruned(node);
     const response = await respondFrom(question, responder);

@@ -1,5 +1,5 @@
 /** P17: on a disk that keeps what was flushed, crashes lose no acknowledged write and never mark a seat as forgetful. */
-import { afterEach, beforeEach, expect, test, vi } from "vitest";
+import { afterEach, beforeEach, expect, onTestFinished, test, vi } from "vitest";
 import type { Reader, TableName } from "@/lib/validator/storage/engine";
 import { numberKey } from "@/lib/validator/storage/keys";
 import { readForgot } from "@/lib/validator/storage/readSet";
@@ -37,22 +37,28 @@ test("no acknowledged write is lost, at whichever disk operations the store cras
 
 test.each([
   [1_000, 2_000],
-  [100, 8_000],
-])("with a write every %i ms, the journal is first flushed to the database after %i ms", async (everyMs, afterMs) => {
-  const rows = createPatch();
-  const engine = await openJournaled(
-    databaseOn(rows, () => {}),
-    [createMemoryFile(), createMemoryFile()],
-  );
-  const first = () => rows.over(NOTHING).get("slots", numberKey(0));
-  for (let ms = 0; ms < afterMs; ms += everyMs) {
-    const changes = [{ type: "put", table: "slots", key: numberKey(ms), value: new Uint8Array(1) }] as const;
-    await engine.write(["slots"], "strict", async () => ({ changes, value: undefined }));
-    expect(await first()).toBeUndefined();
-    await vi.advanceTimersByTimeAsync(everyMs);
-  }
-  expect(await first()).toBeDefined();
-});
+  [100, 8_000, 0.5],
+  [100, 11_000, 0.75],
+])(
+  "with a write every %i ms, the journal is first flushed to the database after %i ms",
+  async (everyMs, afterMs, draw = 0.5) => {
+    const random = vi.spyOn(Math, "random").mockReturnValue(draw);
+    onTestFinished(() => random.mockRestore());
+    const rows = createPatch();
+    const engine = await openJournaled(
+      databaseOn(rows, () => {}),
+      [createMemoryFile(), createMemoryFile()],
+    );
+    const first = () => rows.over(NOTHING).get("slots", numberKey(0));
+    for (let ms = 0; ms < afterMs; ms += everyMs) {
+      const changes = [{ type: "put", table: "slots", key: numberKey(ms), value: new Uint8Array(1) }] as const;
+      await engine.write(["slots"], "strict", async () => ({ changes, value: undefined }));
+      expect(await first()).toBeUndefined();
+      await vi.advanceTimersByTimeAsync(everyMs);
+    }
+    expect(await first()).toBeDefined();
+  },
+);
 
 /** One run, which crashes after so many steps that touch the disk. */
 async function live(disk: Disk, steps: number, story: string): Promise<void> {
