@@ -13,8 +13,11 @@ import { figure, markdownTable } from "./table";
  * validator stopped, submitted inside four tabs, or sent to the gateway of four validators without a delay between them.
  */
 export const USUAL_WAYS = ["sites", "down", "tabs", "api"] as const;
-/** `far` is `sites` with a longer delay. Its results are stored apart, because it needs other loads. */
-export const WAYS = [...USUAL_WAYS, "far"] as const;
+/**
+ * `far` is `sites` with a longer delay, and `library` sends moves in four tabs of `roundtable/browser`. Their results are stored
+ * apart, because they need other loads.
+ */
+export const WAYS = [...USUAL_WAYS, "far", "library"] as const;
 
 export type Way = (typeof WAYS)[number];
 
@@ -25,6 +28,7 @@ export const PATHS = ["webServer", "gateway"] as const;
 export type Ours =
   | { readonly way?: "tabs"; readonly ours: LoadFigures & Pick<Figures, "roundsNullified" | "longestTaskMs"> }
   | { readonly way: "sites" | "down" | "far"; readonly ours: ApiFigures }
+  | { readonly way: "library"; readonly ours: LoadFigures }
   | { readonly way: "api"; readonly path: (typeof PATHS)[number]; readonly ours: ApiFigures };
 
 export type BesideRun = Source &
@@ -42,8 +46,10 @@ export interface BesideResults extends Machine {
 }
 
 /** The file in tools/bench/results/ for the results of these ways. Results without tabs never replace the README's figures. */
-export function fileOf(ways: readonly Way[]): "beside" | "distance" | "headless" {
+export function fileOf(ways: readonly Way[], isWarm = false): "beside" | "distance" | "library" | "headless" | "warm" {
+  if (isWarm) return "warm";
   if (ways.includes("tabs")) return "beside";
+  if (ways.every((way) => way === "library")) return "library";
   return ways.every((way) => way === "far") ? "distance" : "headless";
 }
 
@@ -84,6 +90,7 @@ function range(values: readonly number[]): string {
 function nameOf(run: BesideRun): string {
   if (run.way === "sites") return `Node processes, ${SITE_DELAY_MS} ms apart`;
   if (run.way === "far") return `Node processes, ${FAR_DELAY_MS} ms apart`;
+  if (run.way === "library") return "an app's tabs, no delay";
   if (run.way === "down") return `Node processes, ${SITE_DELAY_MS} ms apart, one stopped`;
   if (run.way === "api") return `Node processes, no delay${run.path === "gateway" ? ", gateway's port" : ""}`;
   return `browser tabs, no delay${run.visible ? ", all visible" : ""}`;

@@ -37,6 +37,8 @@ export function tablesOfPages(): Readonly<Record<string, Readonly<Record<string,
     "README.md": { headline: headline() },
     "docs/internals/benchmarks.md": {
       beside: comparison(besideTable, readFigures("beside")),
+      library: comparison(besideTable, readFigures("library")),
+      warm: comparison(besideTable, readFigures("warm")),
       distance: comparison(besideTable, readFigures("distance")),
       thin: comparison(thinTable, readFigures("thin")),
       demo: captioned(demoTable, readFigures("demo")),

@@ -28,8 +28,10 @@ export interface Stored {
   readonly beside: BesideResults;
   readonly distance: BesideResults;
   readonly thin: ThinResults;
-  /** Measured with the newest Node LTS, so `bench all` leaves it out. */
+  readonly library: BesideResults;
+  /** These two are measured with other versions of Node, so `bench all` leaves them out. */
   readonly headless: BesideResults;
+  readonly warm: BesideResults;
   readonly demo: DemoResults;
   readonly tabs: TabCosts;
   readonly api: ApiResults;

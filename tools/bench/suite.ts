@@ -7,6 +7,7 @@
 export const BENCHMARKS = [
   "beside",
   "distance",
+  "library",
   "thin",
   "demo",
   "tabs",
@@ -43,6 +44,11 @@ export const SUITE: Readonly<Record<Benchmark, Plan>> = {
     minutes: 3,
     commands: ["bench beside --ways far --rates 800 --seconds 15 --times 3"],
     smoke: "bench beside --ways far --rates 50 --seconds 1 --times 1",
+  },
+  library: {
+    minutes: 2,
+    commands: ["bench beside --ways library --rates 50 --seconds 8 --times 3"],
+    smoke: "bench beside --ways library --rates 50 --seconds 1 --times 1",
   },
   thin: {
     minutes: 8,

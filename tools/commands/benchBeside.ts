@@ -3,6 +3,7 @@
  * gateway, on the same machine and under the same load, with and without a delay or thin links between the nodes. Prints
  * Roundtable's results next to those of CometBFT.
  */
+
 import type { OptionSpec, Options } from "@/lib/cli/arguments";
 import { EXIT_USAGE, giveUp } from "@/lib/cli/command";
 import { parseNames, parseRates } from "@/tools/bench/api/options";
@@ -27,6 +28,7 @@ import {
   thinSettings,
 } from "@/tools/bench/cometbft";
 import { type Load, type LoadFigures, loadCometBft } from "@/tools/bench/cometbftLoad";
+import { measureLibrary } from "@/tools/bench/library";
 import { machineNow, sourceNow } from "@/tools/bench/origin";
 import { keepFigures } from "@/tools/bench/pages";
 import { FAR_DELAY_MS, type Sites, withSites } from "@/tools/bench/sites";
@@ -37,13 +39,15 @@ import { runWith } from "@/tools/help";
 
 /** Both systems get this much untimed load first, so that a short run does not measure cold code and caches. */
 const WARM_UP_SECONDS = 3;
+/** By then, Node 24 has optimized the code that runs for every block. */
+const LONG_WARM_UP_SECONDS = 60;
 /** Half of the loads on thin links are overloads, whose backlog would make a run long. */
 const THIN_TIMING = { warmUpSeconds: 2, drainMs: 8_000 };
 
 const OPTIONS = {
   ways: {
     type: "text",
-    what: "comma-separated ways to submit; far has a longer delay, thin has slow uplinks",
+    what: "comma-separated ways to submit; far has a longer delay, thin has slow uplinks, library is roundtable/browser",
     default: USUAL_WAYS.join(","),
   },
   path: { type: "choice", what: "for the way api: the port that receives the requests", of: PATHS, default: PATHS[0] },
@@ -59,6 +63,7 @@ const OPTIONS = {
   },
   seconds: { type: "integer", what: "duration of each run, in seconds", min: 1, max: 600, default: 20 },
   times: { type: "integer", what: "runs per rate; the median is reported", min: 1, max: 99, default: 3 },
+  warm: { type: "flag", what: `measure after ${LONG_WARM_UP_SECONDS} seconds of load, instead of ${WARM_UP_SECONDS}` },
   visible: {
     type: "flag",
     what: "make all four tabs visible; by default, three are in the background",
@@ -68,7 +73,7 @@ const OPTIONS = {
   json: { type: "flag", what: "print the results as JSON" },
   save: {
     type: "flag",
-    what: "update the docs and tools/bench/results/beside.json; without tabs, headless.json; far alone, distance.json; thin, thin.json",
+    what: "update the docs and tools/bench/results/beside.json; without tabs, headless.json; far alone, distance.json; library alone, library.json; with --warm, warm.json; thin, thin.json",
   },
 } as const satisfies Record<string, OptionSpec>;
 
@@ -109,10 +114,11 @@ interface Setup {
 
 async function compareWays({ program, folder, peer, options }: Setup, ways: readonly Way[], rates: readonly number[]) {
   const path = options.path === "gateway" ? "gateway" : "webServer";
+  const warmUpSeconds = options.warm ? LONG_WARM_UP_SECONDS : WARM_UP_SECONDS;
   const runs: BesideRun[] = [];
   for (const rate of rates)
     for (let time = 0; time < options.times; time++) {
-      const load = { rate, seconds: options.seconds, warmUpSeconds: WARM_UP_SECONDS, bytes: TX_BYTES };
+      const load = { rate, seconds: options.seconds, warmUpSeconds, bytes: TX_BYTES };
       const settings = { ...settingsAt(rate), ...peer };
       /** The ways without a delay share one run of CometBFT. */
       let near: LoadFigures | undefined;
@@ -125,16 +131,18 @@ async function compareWays({ program, folder, peer, options }: Setup, ways: read
         const half: Ours =
           way === "tabs"
             ? await runTabs(load, options.visible)
-            : way === "api"
-              ? { way, path, ours: await measurePath(folder, path, load) }
-              : { way, ours: await withSites((sites) => measurePath(folder, "gateway", load, sites), layout) };
+            : way === "library"
+              ? { way, ours: await measureLibrary(folder, load) }
+              : way === "api"
+                ? { way, path, ours: await measurePath(folder, path, load) }
+                : { way, ours: await withSites((sites) => measurePath(folder, "gateway", load, sites), layout) };
         runs.push({ ...sourceNow(), rate, visible: way === "tabs" && options.visible, ...half, theirs });
         console.error(`… ${rate} tx/s, ${way}: ${summaryOf(half.ours)}; CometBFT: ${summaryOf(theirs)}`);
       }
     }
   console.log(options.json ? JSON.stringify(runs, null, 1) : besideTable({ runs }));
   // The README's ratios must all come from one run of this command, so no stored run is kept.
-  if (options.save) keepFigures(fileOf(ways), { ...machineNow(), warmUpSeconds: WARM_UP_SECONDS, runs });
+  if (options.save) keepFigures(fileOf(ways, options.warm), { ...machineNow(), warmUpSeconds, runs });
   return runs;
 }
 
