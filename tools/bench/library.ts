@@ -1,9 +1,11 @@
 /** Measures four tabs of an app that uses `roundtable/browser`. One tab is visible, and all four send moves. */
+
 import { readFileSync } from "node:fs";
 import { createServer } from "node:http";
 import { extname, join } from "node:path";
 import type { Page } from "playwright";
 import type * as Library from "@/lib/browser/index";
+import { buildWithOffers } from "@/lib/cli/build/offers";
 import { listenLocally } from "@/lib/network/testing/loopback";
 import { startOwnBrowser } from "@/tools/browser/ownBrowser";
 import { serveBundle } from "@/tools/browser/served";
@@ -52,6 +54,8 @@ export async function withAppTabs<T>(
   folder: string,
   run: (pages: readonly Page[], server: string) => Promise<T>,
 ): Promise<T> {
+  // Otherwise the server would assemble its packages during the measurement.
+  await buildWithOffers(process.stderr);
   const site = createServer(({ url = "" }, response) => {
     response.setHeader("content-type", TYPES[extname(url)] ?? "text/html");
     response.end(OWN_FILES[url] ?? (extname(url) in TYPES ? readFileSync(join(folder, "dist/browser", url)) : ""));
