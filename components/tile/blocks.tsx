@@ -91,7 +91,7 @@ function blocksOf(view: View): Readonly<Record<number, RowBlock & Wanted>> {
 
 // Reads the texts of blocks for as long as a row of blocks is displayed.
 
-/** The validator reads a whole block for a few texts. At a racing table, only the newest is worth that, and only if it is small. */
+/** The validator reads a whole block for a few texts. At a racing table, a larger one is not worth that. */
 const RACING_TXS_MAX = 64;
 
 /**
@@ -102,10 +102,8 @@ function useRowTexts(blocks: readonly Wanted[], tip: number): readonly (readonly
   const { session, displayed, replay } = useTab();
   const lines = rowTextsOf(session, replay);
   useEffect(() => {
-    const stored = blocks.filter(({ height }) => height <= tip);
-    const isRacing = displayed.racingMs() !== undefined;
-    for (const block of isRacing ? stored.slice(-1).filter(({ txCount }) => txCount <= RACING_TXS_MAX) : stored)
-      void lines.read(block);
+    const txsMax = displayed.racingMs() === undefined ? Number.POSITIVE_INFINITY : RACING_TXS_MAX;
+    for (const block of blocks) if (block.height <= tip && block.txCount <= txsMax) void lines.read(block);
   }, [blocks, tip, lines, displayed]);
   // A new block is read before it is displayed, so that it appears with its text, in one frame.
   useEffect(

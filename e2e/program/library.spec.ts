@@ -5,7 +5,7 @@ import { createClient } from "@/extras/sdk/client";
 import type { JoinedTable } from "@/lib/browser/api";
 import { createTable } from "@/tools/harness/tables";
 
-test("four players derive one state, whatever they submit, and whoever leaves or returns", async ({ app }) => {
+test("four players derive one state, whatever they submit, also when players leave and return", async ({ app }) => {
   const people = await Promise.all([app.person(), app.person(), app.person(), app.person()]);
   const pages = await Promise.all(people.map((person) => app.open(person)));
   const [ada, ben, cai, dee] = pages as [Page, Page, Page, Page];

@@ -23,7 +23,7 @@ const UTF8 = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
 export function createMoveReader(
   subtle: SubtleCrypto | undefined,
 ): (block: Block, set: ChainConfig) => Promise<readonly ReadMove[]> {
-  // Anybody can submit forgeries, and every later reader checks them. With noble, each would cost as much as many moves.
+  // Any peer can submit forgeries, and every later reader checks them. With noble, each would cost as much as many moves.
   const verifier = createVerifier(subtle, async (signature, bytes, key) =>
     (await loadPrimitives()).verify({ key, bytes, signature }),
   );

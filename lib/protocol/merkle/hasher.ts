@@ -2,8 +2,10 @@
  * The hashes of the Merkle tree, RFC 9162 §2.1.1. The inputs of leaves and inner nodes begin with different bytes, so
  * that no inner node is a valid leaf. The entries of the log are 32-byte transaction ids (P21).
  */
+
 import { assert } from "@/lib/base/assert";
 import { type Bytes, concatBytes, writeHex } from "@/lib/base/bytes";
+import { remember } from "@/lib/base/recent";
 import { HASH_BYTES, sha256 } from "@/lib/protocol/crypto/hash";
 
 /** MTH({}) = SHA-256 of nothing: the root of a log without entries. */
@@ -21,13 +23,18 @@ export function leafHashOf(id: string): Bytes {
   return sha256(leafInput);
 }
 
-const knownLeaves = new WeakMap<readonly string[], readonly Bytes[]>();
+/** A hash takes about 240 bytes of the heap, so only the lists of the newest blocks are kept. */
+export const KNOWN_LISTS_MAX = 4;
+const knownLeaves = new Map<readonly string[], readonly Bytes[]>();
 
-/** A block's IDs are the leaves of the log and of its namespace, so the hashes of one list are computed once. */
+/**
+ * A block's IDs are the leaves of the log and of its namespace, so the hashes of one list are computed once.
+ * @param ids must not change afterwards
+ */
 export function leafHashesOf(ids: readonly string[]): readonly Bytes[] {
   const known = knownLeaves.get(ids);
   const leaves = known?.length === ids.length ? known : ids.map(leafHashOf);
-  knownLeaves.set(ids, leaves);
+  remember(knownLeaves, ids, leaves, KNOWN_LISTS_MAX);
   return leaves;
 }
 

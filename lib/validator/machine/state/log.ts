@@ -2,9 +2,11 @@
  * P21: appends to the log, which is the Merkle tree of all finalized transaction IDs. Appending needs only the right
  * edge of the tree, so only that edge is kept in memory.
  */
+
 import { type Bytes, equalBytes, toHex } from "@/lib/base/bytes";
+import { remember } from "@/lib/base/recent";
 import type { LogRoot, TxId } from "@/lib/protocol/chain/ids";
-import { leafHashesOf } from "@/lib/protocol/merkle/hasher";
+import { KNOWN_LISTS_MAX, leafHashesOf } from "@/lib/protocol/merkle/hasher";
 import { type CompactRange, coverage, EMPTY_RANGE, rootOf } from "@/lib/protocol/merkle/range";
 import {
   appendToTiles,
@@ -38,8 +40,11 @@ export interface Grown {
   readonly tiles: readonly TileWrite[];
 }
 
-/** By the list of IDs. A gateway's archive appends each list that its observer has just appended. */
-const lastGrown = new WeakMap<readonly TxId[], { readonly from: CompactRange; readonly grown: Grown }>();
+/**
+ * The latest results, by the list of IDs. A gateway's archive appends each list that its observer has just appended. Logs with
+ * the same range have the same edge, because both follow from the log's entries.
+ */
+const lastGrown = new Map<readonly TxId[], { readonly from: CompactRange; readonly grown: Grown }>();
 
 /** Returns the log with these IDs appended in order. Does not modify `log`. */
 export function growLog(log: Log, ids: readonly TxId[]): Grown {
@@ -47,7 +52,7 @@ export function growLog(log: Log, ids: readonly TxId[]): Grown {
   if (last?.grown.log.range.size === log.range.size + ids.length && isSameRange(last.from, log.range))
     return last.grown;
   const grown = appendTo(log, ids);
-  lastGrown.set(ids, { from: log.range, grown });
+  remember(lastGrown, ids, { from: log.range, grown }, KNOWN_LISTS_MAX);
   return grown;
 }
 

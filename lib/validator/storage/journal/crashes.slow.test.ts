@@ -37,8 +37,8 @@ test("no acknowledged write is lost, at whichever disk operations the store cras
 
 test.each([
   [1_000, 2_000],
-  [100, 8_000, 0.5],
-  [100, 11_000, 0.75],
+  [100, 7_000, 0.5],
+  [100, 7_500, 0.75],
 ])(
   "with a write every %i ms, the journal is first flushed to the database after %i ms",
   async (everyMs, afterMs, draw = 0.5) => {

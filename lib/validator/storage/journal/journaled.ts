@@ -22,7 +22,7 @@ import { createPatch, type Patch } from "./patch";
 
 /** How long changes wait for others before the database gets them. */
 const MOVE_AFTER_MS = 2_000;
-/** While changes keep coming, they wait this many times as long on average, because each move is a durable transaction. */
+/** While changes keep coming, they wait up to this many times as long, because each move is a durable transaction. */
 const BUSY_WAITS = 4;
 /** A journal that has fewer new records after a wait is not busy. A block takes about three. */
 const BUSY_RECORDS = 6;
@@ -91,7 +91,7 @@ export async function openJournaled(database: Closable, files: JournalFiles): Pr
   function wait(left = BUSY_WAITS): void {
     const busyFrom = journal.last() + BUSY_RECORDS;
     // All validators begin to write at the same block. If their moves coincided, the table would lack a quorum meanwhile.
-    const delayMs = left === BUSY_WAITS ? MOVE_AFTER_MS : MOVE_AFTER_MS * 2 * Math.random();
+    const delayMs = left > 1 ? MOVE_AFTER_MS : MOVE_AFTER_MS * Math.random();
     timer = setTimeout(() => (left > 1 && journal.last() >= busyFrom ? wait(left - 1) : tidy()), delayMs);
   }
 
