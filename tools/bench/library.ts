@@ -50,10 +50,7 @@ export const measureLibrary = (folder: string, load: Load): Promise<LoadFigures>
   });
 
 /** Serves the package's library on an origin of its own, and opens it in four tabs of one browser. */
-export async function withAppTabs<T>(
-  folder: string,
-  run: (pages: readonly Page[], server: string) => Promise<T>,
-): Promise<T> {
+async function withAppTabs<T>(folder: string, run: (pages: readonly Page[], server: string) => Promise<T>): Promise<T> {
   // Otherwise the server would assemble its packages during the measurement.
   await buildWithOffers(process.stderr);
   const site = createServer(({ url = "" }, response) => {

@@ -81,7 +81,7 @@ export async function buildBrowser(folder: string): Promise<readonly string[]> {
 /** Next's minifier saves 10 kB more of the download than esbuild's. */
 async function compress(path: string): Promise<void> {
   const { minify } = await loadBindings();
-  const { code } = await minify(readFileSync(path, "utf8"), { compress: true, mangle: true, module: true });
+  const { code } = await minify(readFileSync(path, "utf8"), { compress: { passes: 3 }, mangle: true, module: true });
   writeFileSync(path, `/*! The licenses of this file are in LICENSES.txt of roundtable/dist/browser. */\n${code}`);
 }
 
