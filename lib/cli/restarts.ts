@@ -20,11 +20,8 @@ const COMPILER_FLAGS = process.versions.node.startsWith("20.")
       "--max-inlined-bytecode-size-cumulative=300",
     ]
   : [];
-/**
- * Pending transactions survive a small young generation, and waking helper threads costs more than such a collection. With V8's
- * small first limit of the old generation, all validators would pause for full collections when the first load arrives.
- */
-const HEAP_FLAGS = ["--min-semi-space-size=16", "--no-parallel-scavenge", "--initial-old-space-size=96"];
+/** Pending transactions survive a small young generation, and waking helper threads costs more than such a collection. */
+const HEAP_FLAGS = ["--min-semi-space-size=16", "--no-parallel-scavenge"];
 
 /**
  * The arguments that make Node run the command. A devnet's processes must start quickly, so they get no flags: with any
