@@ -60,6 +60,27 @@ test.each([
   },
 );
 
+test.each([
+  [0, 17],
+  [0.5, 25],
+])("with the random value %f, a busy journal is first flushed after %i writes of 63 KiB", async (draw, writes) => {
+  const random = vi.spyOn(Math, "random").mockReturnValue(draw);
+  onTestFinished(() => random.mockRestore());
+  const rows = createPatch();
+  const engine = await openJournaled(
+    databaseOn(rows, () => {}),
+    [createMemoryFile(), createMemoryFile()],
+  );
+  const first = () => rows.over(NOTHING).get("slots", numberKey(0));
+  for (let at = 0; at < writes; at++) {
+    expect(await first()).toBeUndefined();
+    const changes = [{ type: "put", table: "slots", key: numberKey(at), value: new Uint8Array(63 * 1024) }] as const;
+    await engine.write(["slots"], "strict", async () => ({ changes, value: undefined }));
+    await vi.advanceTimersByTimeAsync(1);
+  }
+  expect(await first()).toBeDefined();
+});
+
 /** One run, which crashes after so many steps that touch the disk. */
 async function live(disk: Disk, steps: number, story: string): Promise<void> {
   let left = steps;

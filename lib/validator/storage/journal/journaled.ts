@@ -26,8 +26,8 @@ const MOVE_AFTER_MS = 2_000;
 const BUSY_WAITS = 4;
 /** A journal that has fewer new records after a wait is not busy. A block takes about three. */
 const BUSY_RECORDS = 6;
-/** Changes also move once there are so many bytes of them. */
-const MOVE_BYTES = 2 ** 21;
+/** Changes also move at 1 to 2 MiB. The size is random, because the journals of all validators grow at the same pace. */
+const drawMoveBytes = (): number => 2 ** 20 * (1 + Math.random());
 /** A journal of this size waits for the database. */
 const JOURNAL_BYTES_MAX = 2 ** 24;
 
@@ -73,6 +73,7 @@ export async function openJournaled(database: Closable, files: JournalFiles): Pr
     error: null,
   };
   let timer: ReturnType<typeof setTimeout> | undefined;
+  let moveBytes = drawMoveBytes();
   database.onClosed((error) => {
     state.error = error;
     clearTimeout(timer);
@@ -85,6 +86,7 @@ export async function openJournaled(database: Closable, files: JournalFiles): Pr
     // Whoever writes next is told.
     settleOrRest(state).catch(() => undefined);
     timer = undefined;
+    moveBytes = drawMoveBytes();
     if (state.isAhead) wait();
   }
 
@@ -117,7 +119,7 @@ export async function openJournaled(database: Closable, files: JournalFiles): Pr
           while (!state.isAhead) await goAhead(state);
           journal.append(changes);
           for (const change of changes) state.fresh.add(change);
-          if (journal.size() > MOVE_BYTES && state.moving === null) tidy();
+          if (journal.size() > moveBytes && state.moving === null) tidy();
           else if (timer === undefined) wait();
         }
         return value;
