@@ -90,7 +90,7 @@ export function useCommands(): readonly Command[] {
     },
     ...together,
     ...tableCommands,
-    { id: "rouse", title: "Leave idle mode", group: "Table", run: () => exitIdle(tab) },
+    { id: "exitIdle", title: "Leave idle mode", group: "Table", run: () => exitIdle(tab) },
     { id: "export", title: "Export the trace", group: "Table", run: () => void exportTrace(tab) },
     {
       id: "present",
@@ -140,7 +140,7 @@ function offeredBy({ isSandbox, replay }: Tab, all: readonly Command[], hasTable
 }
 
 const NEED_ROUTES: ReadonlySet<string> = new Set(["moment", "present", "phone", "sandbox", "replay", "manual"]);
-const LIVE_ONLY: ReadonlySet<string> = new Set(["share", "copy-view", "submit", "rouse", "present", "phone"]);
+const LIVE_ONLY: ReadonlySet<string> = new Set(["share", "copy-view", "submit", "exitIdle", "present", "phone"]);
 const STARTED_ONLY: ReadonlySet<string> = new Set(["moment", "present", "phone"]);
 const TABLE_ONLY: ReadonlySet<string> = new Set(["share", "copy-view", "leave"]);
 

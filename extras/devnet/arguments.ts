@@ -26,8 +26,8 @@ export function checkArguments(call: string, overloads: Overloads, args: readonl
   const count = rest ? args.length : Math.max(args.length, parameters.length);
   for (let at = 0; at < count; at++) {
     const [, check] = parameters[at] ?? rest ?? ["", unknownAt(at)];
-    const problem = check(args[at]);
-    if (problem !== undefined) throw new TypeError(`${written} got ${problem}.`);
+    const error = check(args[at]);
+    if (error !== undefined) throw new TypeError(`${written} got ${error}.`);
   }
 }
 

@@ -71,7 +71,7 @@ function validatorOf(ask: Ask, seat: number, name: string): Validator {
     transaction: async (id) => present((await ask({ type: "transaction", seat, id })).transaction, "the state"),
     recentTransactions: async () => present((await ask({ type: "recent", seat })).recent, "the transactions"),
     blockId: async (height) => (await ask({ type: "block", seat, height })).blockId ?? null,
-    exitIdle: async () => void (await ask({ type: "rouse", seat })),
+    exitIdle: async () => void (await ask({ type: "exitIdle", seat })),
     round: (height) => finalRound({ name, view, stored }, height),
     rounds: () => view().then(roundsIn),
     view,

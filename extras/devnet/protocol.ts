@@ -48,7 +48,7 @@ const orderSchema = z.discriminatedUnion("type", [
   }),
   z.strictObject({ type: z.literal("restart"), seat: seatField }),
   /** These four are for `roundtable/devnet`. */
-  z.strictObject({ type: z.literal("rouse"), seat: seatField }),
+  z.strictObject({ type: z.literal("exitIdle"), seat: seatField }),
   z.strictObject({ type: z.literal("transaction"), seat: seatField, id: z.string() }),
   z.strictObject({ type: z.literal("block"), seat: seatField, height: countField }),
   z.strictObject({ type: z.literal("recent"), seat: seatField }),

@@ -3,7 +3,7 @@
  * block given, or up to 15 later headers (`descent`) that end at a block with a certificate.
  */
 
-import type { Trouble } from "@/extras/postgres/client/health";
+import type { FailureKind } from "@/extras/postgres/client/health";
 import { type Bytes, toHex } from "@/lib/base/bytes";
 import { err, ok, type Result } from "@/lib/base/result";
 import type { FinalityCertificate } from "@/lib/protocol/chain/certificate";
@@ -28,8 +28,8 @@ type Reply<T> = Promise<Result<T, ApiRefusal>>;
 export const DESCENT_MAX = 15;
 
 /** The fault's own message can name hosts, so a client is told only the state. */
-export const databaseRefusal = (trouble: Trouble): ApiRefusal =>
-  refuse("not-ready", `the database is in the state "${trouble}"; try again later`, { retryAfterMs: 1_000 });
+export const databaseRefusal = (kind: FailureKind): ApiRefusal =>
+  refuse("not-ready", `the database is in the state "${kind}"; try again later`, { retryAfterMs: 1_000 });
 
 /** The newest block with its certificate. */
 export const head = async (archive: TableArchive) =>

@@ -193,7 +193,7 @@ async function lookUp(table: ArchivedTable, lists: readonly Txs[]): Promise<read
       ok({ archived: known.size === 0 ? [] : ids.map((id) => (known.has(id) ? id : undefined)), searched }),
     );
   } catch (error) {
-    if (error instanceof DatabaseFailure) return lists.map(() => err(databaseRefusal(error.trouble)));
+    if (error instanceof DatabaseFailure) return lists.map(() => err(databaseRefusal(error.kind)));
     throw error;
   }
 }

@@ -27,10 +27,10 @@ test("if two of four validators lie, the honest validators finalize different bl
 
 test("a sandbox URL replays the fork scenario event by event", () => {
   const { settings, commands, world } = sandbox;
-  const { instant, problems } = parseInstant(
+  const { instant, warnings } = parseInstant(
     new URLSearchParams(formatInstant({ settings, commands, events: world.events }) ?? ""),
   );
-  expect(problems).toEqual([]);
+  expect(warnings).toEqual([]);
   expect(digestOf(openInstant(instant).sandbox.world)).toBe(digestOf(world));
 });
 

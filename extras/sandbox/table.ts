@@ -246,7 +246,7 @@ export function perform(sandbox: Sandbox, command: Command): Seen[] {
 }
 
 /** P14: on every host that runs, since some may be cut off from the others. */
-function exitIdle(world: World, type: "rouse" | "woke" = "rouse"): void {
+function exitIdle(world: World, type: "exitIdle" | "woke" = "exitIdle"): void {
   for (const host of world.hosts) if (host.node !== null && host.paused === null) dispatch(world, host, { type });
 }
 

@@ -45,7 +45,7 @@ test.each(RUNS)("a simple majority would let one liar of five spend a coin twice
 test("a sandbox's link replays the liar's two blocks event by event", () => {
   const { settings, commands, world } = playScenario(majority, 1).sandbox;
   const query = new URLSearchParams(formatInstant({ settings, commands, events: world.events }) ?? "");
-  const { instant, problems } = parseInstant(query);
-  expect(problems).toEqual([]);
+  const { instant, warnings } = parseInstant(query);
+  expect(warnings).toEqual([]);
   expect(digestOf(openInstant(instant).sandbox.world)).toBe(digestOf(world));
 });

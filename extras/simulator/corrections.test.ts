@@ -30,8 +30,8 @@ function startTable() {
     }
     expect(isDone()).toBe(true);
   }
-  function ask(wish: Motion, hosts = world.hosts): void {
-    for (const host of hosts) dispatch(world, host, { type: "wish", wish });
+  function ask(request: Motion, hosts = world.hosts): void {
+    for (const host of hosts) dispatch(world, host, { type: "operatorRequest", request });
   }
   /** Restarts every validator as soon as all requests are stored, which must be before any amendment is final. */
   function restart(): void {
@@ -46,7 +46,7 @@ function startTable() {
     runUntil,
     ask,
     restart,
-    proposed: () => runUntil(() => nodes().some(({ changes }) => [...changes.values()].includes("valid"))),
+    proposed: () => runUntil(() => nodes().some(({ blocks }) => [...blocks.changes.values()].includes("valid"))),
     reach: (value: number) => runUntil(() => nodes().every(({ table }) => table.params.maxBlockTxs === value)),
     held: () => nodes().flatMap(({ seating }) => [...seating.requests.motions.values()].map(({ motion }) => motion)),
   };

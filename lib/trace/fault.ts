@@ -88,7 +88,7 @@ export const FAULTS_MAX = 32;
 const DELAY_MS_MAX = 30_000;
 
 /** What is wrong with a fault that somebody asks for, of the form "got X, want Y"; undefined if nothing is. */
-export function faultProblem(fault: Fault, seat: Seat, n: number): string | undefined {
+export function validateFault(fault: Fault, seat: Seat, n: number): string | undefined {
   switch (fault.type) {
     case "pause":
       return undefined;

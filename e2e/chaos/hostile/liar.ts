@@ -24,7 +24,7 @@ export async function standing(api: SessionApi): Promise<Status> {
     tipId: tip.blockId,
     tipCertificate: tip.certificate,
     voteFloor: height,
-    restFrom: height,
+    idleFrom: height,
     round: 0,
     attestation: null,
     nullified: new Uint8Array(0),

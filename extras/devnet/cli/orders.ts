@@ -75,7 +75,7 @@ function createPerformer(sessions: readonly Session[], earlier: readonly ActiveF
   const liars = createLiars(
     () => sessions.map(({ store }) => store.getState().view),
     () => {
-      for (const session of sessions) session.node().post({ type: "rouse" });
+      for (const session of sessions) session.node().post({ type: "exitIdle" });
     },
   );
   /** A session's view is updated in batches, too late for the response to an order. */
@@ -107,7 +107,7 @@ function createPerformer(sessions: readonly Session[], earlier: readonly ActiveF
         return { sent: { seat, id: txId, duplicate } };
       }
       case "restart":
-      case "rouse":
+      case "exitIdle":
         own.sessionOf(order.seat).node().post({ type: order.type });
         return {};
       case "transaction":
@@ -120,7 +120,7 @@ function createPerformer(sessions: readonly Session[], earlier: readonly ActiveF
       case "recent":
         return { recent: await recentTransactions(own.sessionOf(order.seat)) };
       case "inject": {
-        const detail = liars.problem(order.fault, order.seat, active);
+        const detail = liars.validate(order.fault, order.seat, active);
         if (detail !== undefined) return { refused: { code: "too-many", detail } };
         const injected = { ...(await faults.inject(order.fault, order.seat, order.forMs)), fault: order.fault };
         active = [...active, injected];
@@ -176,7 +176,7 @@ interface Liars {
   /** The seats whose lie has ended, and that have not voted since. */
   recovering(): Seat[];
   /** Why this seat must not get the fault; undefined if it may. */
-  problem(fault: Fault, seat: Seat, active: readonly ActiveFault[]): string | undefined;
+  validate(fault: Fault, seat: Seat, active: readonly ActiveFault[]): string | undefined;
 }
 
 /** By then a liar has sent its delayed messages (tamper.ts), and has received the evidence. */
@@ -204,7 +204,7 @@ function createLiars(views: () => readonly View[], exitIdle: () => void): Liars 
         recovery.height = Math.max(...views().map(({ height }) => height)) + 1;
       }, EVIDENCE_MS).unref();
     },
-    problem(fault, seat, active) {
+    validate(fault, seat, active) {
       const table = views()[0]?.table;
       if (!isLimited(fault) || !table) return undefined;
       const lying = active.filter((it) => isLimited(it.fault)).map((it) => it.seat);

@@ -10,7 +10,7 @@ import {
   DatabaseFailure,
   type DatabaseHealth,
   type DatabaseStatus,
-  type Trouble,
+  type FailureKind,
 } from "@/extras/postgres/client/health";
 import {
   createHealth,
@@ -158,7 +158,7 @@ export async function openSqlite(path: string, { log, timing, onWait, access }: 
   return { database, slow: database, health, isPrivate: true, persist, close };
 }
 
-const SQLITE_TROUBLES: readonly (readonly [RegExp, Trouble])[] = [
+const SQLITE_FAILURES: readonly (readonly [RegExp, FailureKind])[] = [
   [/^SQLITE_(BUSY|LOCKED)/, "busy"],
   [/^SQLITE_FULL/, "full"],
   [/^SQLITE_READONLY/, "read-only"],
@@ -182,13 +182,9 @@ function withFailureReports(file: SqliteFile, onError: (error: DatabaseFailure) 
     } catch (error) {
       // A statement that has failed is not reset (see `locked`).
       prepared.clear();
-      const trouble = SQLITE_TROUBLES.find(([pattern]) => pattern.test(codeIn(error)))?.[1];
-      if (trouble === undefined) throw error;
-      const thrown = new DatabaseFailure(
-        trouble,
-        `archive.db: ${messageIn(error)}`,
-        ["busy", "full"].includes(trouble),
-      );
+      const kind = SQLITE_FAILURES.find(([pattern]) => pattern.test(codeIn(error)))?.[1];
+      if (kind === undefined) throw error;
+      const thrown = new DatabaseFailure(kind, `archive.db: ${messageIn(error)}`, ["busy", "full"].includes(kind));
       onError(thrown);
       throw thrown;
     }

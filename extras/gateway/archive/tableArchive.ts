@@ -329,7 +329,7 @@ async function reload(state: State): Promise<Found> {
 async function load(storage: Storage, signedGenesis: SignedGenesis, config: ChainConfig): Promise<Found> {
   await register(storage.database, signedGenesis, config);
   return readChain(storage, config).catch((error) => {
-    if (error instanceof DatabaseFailure && error.trouble === "behind") storage.health.note(error);
+    if (error instanceof DatabaseFailure && error.kind === "behind") storage.health.note(error);
     throw error;
   });
 }

@@ -28,7 +28,7 @@ export function visitArchive(folder: string, log: StorageOptions["log"]): Invent
   /** Null if another process has the file open. */
   const alone = <T>(work: (inventory: Inventory) => Promise<T>) =>
     using("exclusive", async (inventory) => ({ result: await work(inventory) })).catch((error) => {
-      if (error instanceof DatabaseFailure && error.trouble === "busy") return null;
+      if (error instanceof DatabaseFailure && error.kind === "busy") return null;
       throw error;
     });
   // Exclusive access adds the database tables that an older archive lacks.

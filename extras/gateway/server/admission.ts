@@ -52,7 +52,7 @@ const NO_RPC_KEY = refuse("unauthorized", `JSON-RPC requires an API key: ${SEND_
 /** Reports what an endpoint has thrown, and returns the refusal for its client. */
 export function refusalOfError({ report }: AppDeps, error: unknown): ApiRefusal {
   // The archive has logged it, once for all requests.
-  if (error instanceof DatabaseFailure) return databaseRefusal(error.trouble);
+  if (error instanceof DatabaseFailure) return databaseRefusal(error.kind);
   report(error instanceof Error ? error : new Error(String(error)));
   return refuse("not-ready", "an internal error occurred; try again later");
 }

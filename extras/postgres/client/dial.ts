@@ -38,7 +38,7 @@ export async function dial(target: Target, connectMs: number): Promise<Dialed> {
   for (const host of target.hosts) {
     const dialed = await dialHost(target, host, target.connectMs ?? connectMs).catch(connectError);
     if (dialed instanceof DatabaseFailure) {
-      errors.push(new DatabaseFailure(dialed.trouble, `${labelOf(host)}: ${dialed.message}`, dialed.isPassing));
+      errors.push(new DatabaseFailure(dialed.kind, `${labelOf(host)}: ${dialed.message}`, dialed.isPassing));
     } else if (dialed.isWritable) {
       readOnly?.destroy();
       return dialed;
@@ -50,9 +50,9 @@ export async function dial(target: Target, connectMs: number): Promise<Dialed> {
     }
   }
   if (readOnly !== undefined) return readOnly;
-  const trouble = errors.find((error) => error.trouble !== "unreachable")?.trouble ?? "unreachable";
+  const kind = errors.find((error) => error.kind !== "unreachable")?.kind ?? "unreachable";
   const isPassing = errors.some((error) => error.isPassing);
-  throw new DatabaseFailure(trouble, errors.map(({ message }) => message).join("; "), isPassing);
+  throw new DatabaseFailure(kind, errors.map(({ message }) => message).join("; "), isPassing);
 }
 
 export const readOnlyError = ({ label }: Dialed): DatabaseFailure =>

@@ -2,7 +2,7 @@
  * Classifies the errors of the Postgres driver, and adds what the operator can change. The codes are SQLSTATEs
  * (https://www.postgresql.org/docs/current/errcodes-appendix.html) and Node's codes for sockets and TLS.
  */
-import { DatabaseFailure, type Trouble } from "./health";
+import { DatabaseFailure, type FailureKind } from "./health";
 
 export const codeIn = (error: unknown): string => (error instanceof Error && "code" in error ? String(error.code) : "");
 
@@ -59,18 +59,18 @@ const HINTS: readonly (readonly [RegExp, string])[] = [
 /** What a failed statement says about the database; null if the statement or its one connection was at fault. */
 export function statementError(error: unknown): DatabaseFailure | null {
   const code = codeIn(error);
-  const trouble = STATEMENT_TROUBLES.find(([pattern]) => pattern.test(code))?.[1];
-  if (trouble === undefined) return null;
-  if (code !== NO_PRIVILEGE) return new DatabaseFailure(trouble, messageIn(error));
+  const kind = STATEMENT_FAILURES.find(([pattern]) => pattern.test(code))?.[1];
+  if (kind === undefined) return null;
+  if (code !== NO_PRIVILEGE) return new DatabaseFailure(kind, messageIn(error));
   const remedy = /must be owner/.test(messageIn(error))
     ? "an index is missing: start once as the owner of that table"
     : "grant the user CREATE on the schema and all on its tables";
-  return new DatabaseFailure(trouble, `${messageIn(error)} (${remedy})`, false);
+  return new DatabaseFailure(kind, `${messageIn(error)} (${remedy})`, false);
 }
 
 const NO_PRIVILEGE = "42501";
 
-const STATEMENT_TROUBLES: readonly (readonly [RegExp, Trouble])[] = [
+const STATEMENT_FAILURES: readonly (readonly [RegExp, FailureKind])[] = [
   [/^25006$/, "read-only"],
   [/^53100$/, "full"],
   // Out of memory or connections, a statement timeout, a lock timeout.

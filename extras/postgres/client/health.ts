@@ -1,7 +1,7 @@
 /** The condition of a database as one process sees it, for the log, the health endpoints and the metrics. */
 
 /** The ways in which a database can fail, worst first, each with its wording in the log. */
-const TROUBLES = {
+const FAILURES = {
   unreachable: "cannot be reached",
   "read-only": "is read-only",
   full: "has no disk space left",
@@ -11,9 +11,9 @@ const TROUBLES = {
   "no-notifications": "delivers no notifications",
 } as const;
 
-export type Trouble = keyof typeof TROUBLES;
-export type DatabaseState = "ok" | Trouble;
-export const DATABASE_STATES = ["ok", ...Object.keys(TROUBLES)] as readonly DatabaseState[];
+export type FailureKind = keyof typeof FAILURES;
+export type DatabaseState = "ok" | FailureKind;
+export const DATABASE_STATES = ["ok", ...Object.keys(FAILURES)] as readonly DatabaseState[];
 
 /** The shared database cannot be reached. The same request may succeed later. */
 export class Unreachable extends Error {
@@ -22,19 +22,19 @@ export class Unreachable extends Error {
 
 /** A request that fails with this error may be retried. The message can name hosts: it is for the log, not for clients. */
 export class DatabaseFailure extends Unreachable {
-  readonly trouble: Trouble;
+  readonly kind: FailureKind;
   /** False if waiting is unlikely to help, as with a wrong password. A process that is starting then gives up. */
   readonly isPassing: boolean;
 
-  constructor(trouble: Trouble, detail: string, isPassing = true) {
+  constructor(kind: FailureKind, detail: string, isPassing = true) {
     super(detail);
-    this.trouble = trouble;
+    this.kind = kind;
     this.isPassing = isPassing;
   }
 }
 
 export interface DatabaseStatus {
-  /** The worst current trouble. */
+  /** The worst current failure. */
   readonly state: DatabaseState;
   /** How many times the database has entered a faulty state. This reveals faults that end between two scrapes. */
   readonly errors: number;
@@ -53,9 +53,9 @@ export interface DatabaseHealth extends DatabaseStatus {
 
 /** @param holdMs how long a fault reported with `note` stays active */
 export function createDatabaseHealth(log: (line: string) => void, holdMs: number): DatabaseHealth {
-  const found = new Map<string, Trouble>();
-  const timers = new Map<Trouble, NodeJS.Timeout>();
-  const has = (state: DatabaseState): boolean => [...found.values()].some((trouble) => trouble === state);
+  const found = new Map<string, FailureKind>();
+  const timers = new Map<FailureKind, NodeJS.Timeout>();
+  const has = (state: DatabaseState): boolean => [...found.values()].some((kind) => kind === state);
   const namedCodes = new Set<string>();
   /** The permanent faults that were logged since the database last worked. */
   const namedErrors = new Set<string>();
@@ -69,13 +69,13 @@ export function createDatabaseHealth(log: (line: string) => void, holdMs: number
       namedErrors.clear();
       return log("The database works again.");
     }
-    const isNew = !has(error.trouble);
+    const isNew = !has(error.kind);
     if (isNew) errors += 1;
     // An outage can turn into a permanent fault, as when a database comes back with another password.
     if (isNew || !(error.isPassing || namedErrors.has(error.message)))
-      log(`The database ${TROUBLES[error.trouble]}: ${error.message}.`);
+      log(`The database ${FAILURES[error.kind]}: ${error.message}.`);
     if (!error.isPassing) namedErrors.add(error.message);
-    found.set(check, error.trouble);
+    found.set(check, error.kind);
   }
 
   return {
@@ -87,10 +87,10 @@ export function createDatabaseHealth(log: (line: string) => void, holdMs: number
     },
     report,
     note(error) {
-      const check = `noted ${error.trouble}`;
+      const check = `noted ${error.kind}`;
       report(check, error);
-      clearTimeout(timers.get(error.trouble));
-      timers.set(error.trouble, setTimeout(report, holdMs, check, null).unref());
+      clearTimeout(timers.get(error.kind));
+      timers.set(error.kind, setTimeout(report, holdMs, check, null).unref());
     },
     name(code, message) {
       if (!namedCodes.has(code)) log(`The database refuses a statement: ${message} (SQLSTATE ${code}).`);

@@ -49,7 +49,7 @@ const ask = async ({ database }: Postgres<unknown>, text: string) => (await sql.
 const writes = (postgres: Postgres<unknown>): Promise<unknown> =>
   ask(postgres, "insert into notes values ('')").then(
     () => "written",
-    (error) => (error instanceof DatabaseFailure ? error.trouble : error),
+    (error) => (error instanceof DatabaseFailure ? error.kind : error),
   );
 const disconnect = (database: string) =>
   runSql(server.url, `select pg_terminate_backend(pid) from pg_stat_activity where datname = '${database}'`);

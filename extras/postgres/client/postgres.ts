@@ -108,7 +108,7 @@ export async function untilAvailable<T>(work: () => Promise<T>, health: Database
       if (!(error instanceof DatabaseFailure && error.isPassing)) throw error;
       health.report(
         "start",
-        new DatabaseFailure(error.trouble, `${error.message}. Waiting for the database before starting`),
+        new DatabaseFailure(error.kind, `${error.message}. Waiting for the database before starting`),
       );
     }
   }

@@ -66,7 +66,7 @@ test("a sandbox URL reproduces the sandwich attack, also after a rewind", async 
   const { sandbox } = await played(1);
   const { commands, world } = sandbox;
   const instant = { settings: { ...sandbox.settings, ethereum: true }, commands, events: world.events } as const;
-  expect(parseInstant(new URLSearchParams(formatInstant(instant) ?? ""))).toEqual({ instant, problems: [] });
+  expect(parseInstant(new URLSearchParams(formatInstant(instant) ?? ""))).toEqual({ instant, warnings: [] });
   const timeline = openInstant(instant, await loadDapp());
   const log = present(poolOf(sandbox, 3), "the pool's log");
   expect(poolOf(timeline.sandbox, 3)).toEqual(log);

@@ -11,7 +11,7 @@ test.each<Settings>([
   { ...SETTINGS, sealing: true, ethereum: true },
 ])("the embed URL reproduces the sandbox's settings, and pins no version", (settings) => {
   const { searchParams } = srcOf(embedCode("https://a.example/", { settings, scenario: null, theme: "system" }));
-  expect(parseInstant(searchParams)).toEqual({ instant: { settings, commands: [], events: 0 }, problems: [] });
+  expect(parseInstant(searchParams)).toEqual({ instant: { settings, commands: [], events: 0 }, warnings: [] });
   expect(["x", "rules", "run", "theme"].filter((key) => searchParams.has(key))).toEqual([]);
 });
 

@@ -60,7 +60,7 @@ const PAYMENTS_AT_ONCE = 400;
 
 export async function openLivingTable(page: Window & typeof globalThis): Promise<LivingTable> {
   const instant = { settings: LIVING_SETTINGS, commands: [], events: 0 };
-  const tab = openSandboxTab(page, { instant, problems: [] });
+  const tab = openSandboxTab(page, { instant, warnings: [] });
   // Programs treat `window.roundtable` as the sign that a table is open, and the start page has no real table.
   delete page.roundtable;
   const { sandbox, session } = tab;

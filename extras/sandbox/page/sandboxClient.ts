@@ -27,7 +27,7 @@ export interface SandboxState {
   /** Why the worker has stopped; null while it runs. */
   readonly failed: string | null;
   /** Parts of the link that were invalid. */
-  readonly problems: readonly string[];
+  readonly warnings: readonly string[];
 }
 
 export interface Sandbox {
@@ -97,11 +97,11 @@ const GUESS_MS = 500;
 export function createSandboxClient(
   worker: SandboxWorker,
   instant: Instant,
-  problems: readonly string[],
+  warnings: readonly string[],
   screen: Screen,
   heldHeight?: number,
 ): Sandbox {
-  const store = createStore<SandboxState>(() => ({ status: null, failed: null, problems }));
+  const store = createStore<SandboxState>(() => ({ status: null, failed: null, warnings }));
   const asked = createCalls<NodeResponse>();
   const doing = createCalls<Submitted | null>();
   const looking = createCalls<EnvelopeLook>();

@@ -14,7 +14,7 @@ test("play and step control the simulation, but only move through history while 
   const instant = { settings: SETTINGS, commands: [], events: 7 };
   // The player reads only these two fields.
   const status = (speed: number) => ({ instant, speed }) as unknown as SandboxStatus;
-  const sandboxStore = createStore<SandboxState>(() => ({ status: status(1), failed: null, problems: [] }));
+  const sandboxStore = createStore<SandboxState>(() => ({ status: status(1), failed: null, warnings: [] }));
   const playerStore = createStore<PlayerState>(() => ({ mode: "live", seq: null, speed: 1 }));
   const past: Player = {
     store: playerStore,

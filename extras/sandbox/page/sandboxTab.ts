@@ -34,8 +34,8 @@ const ROOM_CODE = "SANDBOX";
 
 /** @param moment as parsed from the URL (sandboxLink.ts) */
 export function openSandboxTab(page: Window & typeof globalThis, moment: Opened): SandboxTab {
-  const { instant, problems, heldHeight } = moment;
-  const sandbox = createSandboxClient(spawnSandbox(), instant, problems, createScreen(page), heldHeight);
+  const { instant, warnings, heldHeight } = moment;
+  const sandbox = createSandboxClient(spawnSandbox(), instant, warnings, createScreen(page), heldHeight);
   const session = createSandboxSession(sandbox);
   const after = (delayMs: number, run: () => void) => {
     const timer = page.setTimeout(run, delayMs);

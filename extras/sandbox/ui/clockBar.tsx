@@ -35,7 +35,7 @@ export function ClockBar({ sandbox, ...rest }: ClockBarProps) {
   const isOpen = useSandboxState(sandbox, ({ status }) => status !== null);
   return (
     <section aria-label="Sandbox clock" className="border-fault/40 border-b border-dashed bg-panel px-3 py-1.5 text-sm">
-      <Problems sandbox={sandbox} />
+      <LinkWarnings sandbox={sandbox} />
       {isOpen ? (
         <Controls sandbox={sandbox} {...rest} />
       ) : (
@@ -92,13 +92,13 @@ interface PartProps {
   readonly sandbox: Sandbox;
 }
 
-export function Problems({ sandbox }: PartProps) {
+export function LinkWarnings({ sandbox }: PartProps) {
   const failed = useSandboxState(sandbox, (state) => state.failed);
-  const problems = useSandboxState(sandbox, (state) => state.problems);
+  const warnings = useSandboxState(sandbox, (state) => state.warnings);
   return (
     <>
       {failed !== null && <p className="text-fail">{`The sandbox has stopped: ${failed}. Reload to restart it.`}</p>}
-      {problems.length > 0 && <p className="text-warn">{`Parts of the link were invalid: ${problems.join("; ")}.`}</p>}
+      {warnings.length > 0 && <p className="text-warn">{`Parts of the link were invalid: ${warnings.join("; ")}.`}</p>}
     </>
   );
 }

@@ -19,7 +19,7 @@ import type { Sandbox } from "@/extras/sandbox/page/sandboxClient";
 import { isEdgeCase } from "@/lib/page/state/actions/edgeCases";
 import { useRoundStepper } from "@/lib/page/state/hooks/useRoundStepper";
 import { useLab, useTab, useView } from "@/lib/page/state/useTab";
-import { Problems, RunButton } from "./clockBar";
+import { LinkWarnings, RunButton } from "./clockBar";
 import { useSandboxState } from "./useSandbox";
 
 export function Compact({ sandbox }: { readonly sandbox: Sandbox }) {
@@ -49,7 +49,7 @@ export function Compact({ sandbox }: { readonly sandbox: Sandbox }) {
         </Button>
       </header>
       <div className="min-[36rem]:col-start-2">
-        <Problems sandbox={sandbox} />
+        <LinkWarnings sandbox={sandbox} />
         {hasTable && !hasPicture && <EdgeCases />}
       </div>
       <div className="flex min-h-0 flex-col min-[36rem]:col-start-1 min-[36rem]:row-span-3 min-[36rem]:row-start-1">

@@ -119,7 +119,7 @@ interface ForkProps {
  * A second sandbox that starts from a moment of the first one, with its own clock controls and a comparison of both.
  */
 function Fork({ from, original, onClose }: ForkProps) {
-  const opened = useMemo(() => ({ instant: from.instant, problems: [], original: from }), [from]);
+  const opened = useMemo(() => ({ instant: from.instant, warnings: [], original: from }), [from]);
   const tab = useSandbox(opened, null);
   if (tab === null) return null;
   return (

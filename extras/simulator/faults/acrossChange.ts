@@ -78,7 +78,7 @@ function messagesAt(world: World, liar: Host, table: ChainConfig, seat: Seat, te
   const signers = Array.from({ length: table.q }, (_, signer) => ({ ...finality, seat: signer }));
   const tipCertificate = certificateFrom(signers) as FinalityCertificate;
   const seen = { commitment: false, proposal: false, attest: [], nullify: [], finality: [] };
-  const progress = { round: 0, attestation: null, nullified: new Uint8Array(0), voteFloor: 0, restFrom: 0, seen };
+  const progress = { round: 0, attestation: null, nullified: new Uint8Array(0), voteFloor: 0, idleFrom: 0, seen };
   const removal = table.setHash && ({ type: "remove", before: table.setHash, until: height + 8, seat } as const);
   return [
     { type: "evidence", evidence: evidenceOf(attestation, other) },

@@ -164,7 +164,7 @@ function formerCertificate({ world, target }: Attack): readonly WireMessage[] {
   const [first, latest] = [setAt(oracle, 1), latestSet(oracle)];
   const quorum = quorumOf(first.keys.length);
   const former = [...first.keys.entries()].filter(([, key]) => !latest.keys.includes(key)).slice(0, quorum);
-  if (former.length < quorum || target.table.from !== latest.from || target.settledHeight < 2) return [];
+  if (former.length < quorum || target.table.from !== latest.from || target.finalized.settledHeight < 2) return [];
   const vote = { type: "finality", height: 1, round: 0, blockId: unknownBlock(1) } as const;
   const { sign } = cryptoOf(config.tier);
   const certificate: FinalityCertificate = {

@@ -23,7 +23,7 @@ export function forgedProposal(
   if (node === null || act.type !== "send" || act.message.type !== "proposal") return null;
   const { bundle } = act.message;
   const { height, round, seat, blockId, carriedFrom } = bundle.proposal;
-  const block = assembled(node.assembly, blockId);
+  const block = assembled(node.blocks.assembly, blockId);
   if (seat !== ownSeat || carriedFrom !== null || !block || height !== node.core.current.height) return null;
   const body = rewrite(block);
   if (body === null) return null;

@@ -108,7 +108,7 @@ export function loseWrites(world: World, host: Host): void {
     const name = `host ${host.index} at ${world.nowMs}, write ${i}`;
     if (i >= survivors) {
       injectFault(world, "write in flight lost", name);
-      if (write.purpose.type === "kept") mark(world, "a crash took a block that was final");
+      if (write.purpose.type === "background") mark(world, "a crash took a block that was final");
     } else if (keep(world, host, write).type === "written") {
       injectFault(world, "write in flight survived", name);
       mark(world, "a write survived a crash unheard");

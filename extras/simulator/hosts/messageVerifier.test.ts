@@ -28,7 +28,7 @@ const farStatus = (tipCertificate: FinalityCertificate | null): WireMessage => (
     attestation: null,
     nullified: new Uint8Array(0),
     voteFloor: FAR,
-    restFrom: FAR,
+    idleFrom: FAR,
     seen: { commitment: false, proposal: false, attest: [], nullify: [], finality: [] },
   },
 });

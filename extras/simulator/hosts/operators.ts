@@ -88,7 +88,7 @@ function askForMotions(world: World, host: Host, node: NodeState): void {
     plan.isOver ||= isDone(latestSet(world.oracle), motion);
     const isWanted = !plan.isOver && (supporters === null || supporters.includes(host.index));
     if (isWanted && host.node === node && !node.seating.requests.motions.has(motionIdOf(motion)))
-      dispatch(world, host, { type: "wish", wish: motion });
+      dispatch(world, host, { type: "operatorRequest", request: motion });
   }
 }
 
@@ -124,7 +124,7 @@ function revive(world: World, host: Host, node: NodeState): void {
   if (loss?.after === "calm" && node.core.tip.height < oracle.chain.size) return;
   const isAsked = node.seating.requests.revival?.report.without.join() === without.join();
   if (isAsked && world.nowMs - operators.revivedAtMs < TIMEOUT_MS) return;
-  dispatch(world, host, { type: "wish", wish: { type: "revive", tipId: node.core.tip.id, without } });
+  dispatch(world, host, { type: "operatorRequest", request: { type: "revive", tipId: node.core.tip.id, without } });
 }
 
 /** P42: a newcomer that cannot read asks for no seat, so operators vouch for its key first. */

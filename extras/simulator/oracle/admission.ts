@@ -14,7 +14,7 @@ const BLOCKS_AHEAD = 6;
 
 /** The number of pending transactions from which a node admits only its own share of them. */
 export const capacityOf = (node: NodeState): number =>
-  BLOCKS_AHEAD * node.blockTxsMax * Math.max(1, node.table.params.roundMs / 1_000);
+  BLOCKS_AHEAD * node.blocks.txsMax * Math.max(1, node.table.params.roundMs / 1_000);
 
 const bookOf = ({ oracle }: World, { index }: Host): AdmissionBook => hostBook(oracle, index).admission;
 
@@ -83,7 +83,7 @@ export function judgeAwake(world: World, host: Host): void {
     return mark(world, "a submission waited for room");
   }
   const isAtWork =
-    node.holdUntilMs !== null ||
+    node.mempool.holdUntilMs !== null ||
     node.admission.wakeMs !== null ||
     host.writes.some(({ purpose }) => purpose.type === "submitted") ||
     [...book.requests.values()].some(({ isReady }) => !isReady) ||

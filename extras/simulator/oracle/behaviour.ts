@@ -88,10 +88,10 @@ function judgeResponse(
   }
   if (status.height !== current.height) return;
   const isBelowCheckpoint = current.height <= (host.checkpoint?.height ?? 0);
-  if (status.restFrom > current.height && current.phase.resting && current.decision === null && !isBelowCheckpoint)
+  if (status.idleFrom > current.height && current.phase.inIdleMode && current.decision === null && !isBelowCheckpoint)
     fail("P14", `host ${host.index} stays in idle mode at height ${current.height}, although ${from} has left it`);
-  for (const [round, { nullified }] of current.rounds) {
-    if (nullified === null || ((status.nullified[inEra(round) >> 3] ?? 0) >> (round & 7)) & 1) continue;
+  for (const [round, { nullifyCertificate }] of current.rounds) {
+    if (nullifyCertificate === null || ((status.nullified[inEra(round) >> 3] ?? 0) >> (round & 7)) & 1) continue;
     const sent = says(({ type, ...rest }) => {
       if (type !== "certificate" || !("certificate" in rest)) return false;
       return rest.certificate.type === "nullify" && rest.certificate.round === round;

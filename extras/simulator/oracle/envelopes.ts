@@ -90,7 +90,7 @@ export function judgeEnvelopes(world: World, block: OpenerBlock): void {
 export function judgeAnswered(world: World, host: Host, vote: Unsigned<SlotMessage> | null): void {
   const { sealed, blocks } = world.oracle.envelopes;
   if (vote?.type !== "attest" || sealed.size === 0 || host.node === null) return;
-  const proposed = assembled(host.node.assembly, vote.blockId);
+  const proposed = assembled(host.node.blocks.assembly, vote.blockId);
   if (proposed === null || proposed.header.seatsAfter === setAt(world.oracle, vote.height).hash) return;
   // P38 exempts a carried block, which a quorum has attested before.
   if (proposed.header.round < vote.round) return;

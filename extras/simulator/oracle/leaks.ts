@@ -14,7 +14,9 @@ export function judgeLeak(world: World, { node, index }: Host, to: readonly Peer
   const observer = to.map(indexOfPeer).find((other) => seatedUntil(world, world.hosts[other] as Host) === 0);
   if (observer === undefined || node === null || needsObservers(node)) return;
   const ids = message.type === "announce" ? message.ids : message.txs.map((tx) => txIdOf(world.table.networkId, tx));
-  const listed = new Set([...node.assembly.blocks.values(), node.lastFinal].flatMap((block) => block?.txIds ?? []));
+  const listed = new Set(
+    [...node.blocks.assembly.blocks.values(), node.finalized.last].flatMap((block) => block?.txIds ?? []),
+  );
   const leaked = ids.find((id) => !listed.has(id));
   if (leaked !== undefined)
     fail("S40", `host ${index} tells observer ${observer} of ${leaked}, which no block lists, in ${message.type}`);

@@ -68,7 +68,7 @@ export function judgeEntry(world: World, host: Host, note: Entered): void {
   if (step === 4) mark(world, "a deadline was sixteen times the round");
   if (inEra(round) === 0 && step > 0) mark(world, "a height began with longer rounds");
   if (cause === "attested") mark(world, "a seat jumped by an attestation certificate");
-  if (cause === "roused") mark(world, "a table at rest was roused");
+  if (cause === "idleEnded") mark(world, "a table at rest was roused");
   if (cause === "grace") mark(world, "a seat went on after the grace");
   if (inEra(round) >= n) mark(world, "a round ≥ n was reached");
   if (cause === "restart" && inEra(round) > 0) mark(world, "a seat came back into a later round");

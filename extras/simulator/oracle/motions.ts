@@ -30,9 +30,9 @@ export function noteRequest(world: World, host: Host, input: NodeInput): void {
   if (input.type === "message" && input.message.type === "standing") {
     const key = world.hosts[indexOfPeer(input.from)]?.key;
     world.oracle.requests.told.set(`${host.index}<${key}`, input.message.motions.map(motionIdOf));
-  } else if (input.type === "wish" && input.wish.type !== "revive") {
-    if (host.node === null || validateRequest(host.node, input.wish) !== undefined) return;
-    const motion = input.wish;
+  } else if (input.type === "operatorRequest" && input.request.type !== "revive") {
+    if (host.node === null || validateRequest(host.node, input.request) !== undefined) return;
+    const motion = input.request;
     const set = setOf(world, host);
     withdraw(world, host, (held) => isRival(held, motion));
     const tip = host.node.core.tip.height;

@@ -302,15 +302,15 @@ function judgeBounds(world: World, host: Host): void {
   check("own messages of a height", current.own.length, 3 * (current.round + 1));
   for (const { heights } of node.accused.values()) check("accusations of one key", heights.size, KEPT_ACCUSATIONS);
   check("neighbours of the core", core.peers.size, world.hosts.length);
-  check("blocks being assembled", node.assembly.blocks.size, current.blocks.size + 1);
+  check("blocks being assembled", node.blocks.assembly.blocks.size, current.blocks.size + 1);
   check(
     "wanted transactions",
-    node.txWants.wants.size,
+    node.mempool.wants.wants.size,
     (world.hosts.length + 1) * WANTS_PER_ANNOUNCER + world.table.params.maxBlockTxs,
   );
   check("ranges", node.sync.ranges.size + node.sync.requests.size, RANGES + world.hosts.length);
   check("queued fetches", node.history.queue.length, FETCHES + REPAIRS);
   check("peer costs", node.history.costs.size, node.peers.size);
-  check("recent ids", node.recentIds.size, RECENT);
+  check("recent ids", node.finalized.recentIds.size, RECENT);
   for (const { ahead } of node.peers.values()) check("messages of the next height", ahead.length, AHEAD_PER_NEIGHBOUR);
 }

@@ -94,7 +94,7 @@ function judgeKept({ oracle, config }: World, { index, disk, node, writes }: Hos
   // A host reports its stored list of expired transactions when it starts.
   if (disk.places.has(id) || disk.expired.includes(id)) return;
   // P40: the host is about to report the transaction as expired.
-  if (oracle.requests.reserved.has(id) && node?.expired.has(id)) return;
+  if (oracle.requests.reserved.has(id) && node?.mempool.expired.has(id)) return;
   // The host may have pruned the ID, or skipped it by an anchor.
   if (config.window !== undefined && (oracle.final.get(id) ?? Number.POSITIVE_INFINITY) <= disk.blocks.length) return;
   if (!disk.pool.has(id)) fail("S8", `host ${index} has lost ${id} from its disk`);

@@ -45,8 +45,8 @@ export function markEffect(world: World, host: Host, effect: NodeEffect): void {
   if (
     effect.message.type === "transactions" &&
     effect.to.length === 1 &&
-    host.node?.roundsHeld.size &&
-    host.node.hasForwarded
+    host.node?.mempool.roundsHeld.size &&
+    host.node.mempool.hasForwarded
   )
     mark(world, "a transaction was sent to the proposer alone");
   if (effect.message.type === "want") mark(world, "a body was fetched from a neighbour");
@@ -68,7 +68,8 @@ export interface Seen {
 }
 
 export function look(host: Host, input: NodeInput): Seen {
-  const { core, applying } = present(host.node, "a running validator");
+  const { core } = present(host.node, "a running validator");
+  const { applying } = present(host.node, "a running validator").catchUp;
   return {
     mode: core.mode.type,
     farVotes: core.current.far.size,
@@ -92,10 +93,11 @@ export function markInput(
   before: Seen,
   effects: readonly NodeEffect[],
 ): void {
-  const { core, applying } = present(host.node, "a running validator");
+  const { core } = present(host.node, "a running validator");
+  const { applying } = present(host.node, "a running validator").catchUp;
   if (before.mode !== "active" && core.mode.type === "active") markActive(world, input, before.mode);
   if (before.forgotten) mark(world, "a tampered seat was shown its own forgotten vote");
-  if (isIdleOver(input) && core.current.phase.resting) mark(world, "a table rested until an empty block was due");
+  if (isIdleOver(input) && core.current.phase.inIdleMode) mark(world, "a table rested until an empty block was due");
   if (core.current.far.size > before.farVotes) mark(world, "a vote too far ahead was put aside");
   const writes = effects.filter((effect) => effect.type === "write");
   const blames = effects.some(({ type }) => type === "blame");

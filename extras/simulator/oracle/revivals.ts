@@ -31,8 +31,8 @@ export function noteLoss(world: World, host: Host): void {
 }
 
 export function noteRevivalRequest({ oracle }: World, { key }: Host, input: NodeInput): void {
-  if (input.type !== "wish" || input.wish.type !== "revive") return;
-  oracle.requests.revivals.add(`${key}/${input.wish.tipId}/${input.wish.without.map(keyIndexOf).sort()}`);
+  if (input.type !== "operatorRequest" || input.request.type !== "revive") return;
+  oracle.requests.revivals.add(`${key}/${input.request.tipId}/${input.request.without.map(keyIndexOf).sort()}`);
 }
 
 /** A correct host is about to store a promise, or to open a revival. */

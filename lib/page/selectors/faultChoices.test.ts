@@ -1,14 +1,14 @@
 /** What can be asked for, and that a split lets nothing through where it says so. */
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { faultProblem } from "@/lib/trace/fault";
+import { validateFault } from "@/lib/trace/fault";
 import { faultChoices, splitOf } from "./faultChoices";
 
 test("the lab offers only valid faults, and Byzantine faults only for the extra validators that run inside the page", () => {
   for (const n of [1, 2, 4, 16])
     for (const isPractice of [true, false]) {
       const choices = faultChoices({ seat: 0, n, isPractice });
-      expect(choices.filter((fault) => faultProblem(fault, 0, n) !== undefined)).toEqual([]);
+      expect(choices.filter((fault) => validateFault(fault, 0, n) !== undefined)).toEqual([]);
       expect(choices.some(({ type }) => type === "lie")).toBe(isPractice);
     }
 });

@@ -84,7 +84,7 @@ const STATUS: Status = {
   attestation: null,
   nullified: new Uint8Array(0),
   voteFloor: HEIGHT,
-  restFrom: HEIGHT,
+  idleFrom: HEIGHT,
   seen: { commitment: false, proposal: false, attest: [], nullify: [], finality: [] },
 };
 

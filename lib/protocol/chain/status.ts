@@ -17,7 +17,7 @@ export interface Status {
   readonly nullified: Bytes;
   readonly voteFloor: Height;
   /** The first height at which idle mode is possible, as far as the sender knows (P14). */
-  readonly restFrom: Height;
+  readonly idleFrom: Height;
   /** What the sender has seen of its current round, so that the response contains only what is missing. */
   readonly seen: SeenOfRound;
 }
@@ -55,6 +55,6 @@ export const statusPart = ({ attest, finality, seats }: CertificateParts): Part<
     attestation: nullable(attest),
     nullified: bytesUpTo(NULLIFIED_BYTES_MAX),
     voteFloor: u64,
-    restFrom: u64,
+    idleFrom: u64,
     seen: struct<SeenOfRound>({ commitment: flag, proposal: flag, attest: seats, nullify: seats, finality: seats }),
   });

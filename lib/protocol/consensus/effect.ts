@@ -134,4 +134,4 @@ type RoundNote =
   | { readonly type: "skipped"; readonly seat: Seat };
 
 /** Why a round was entered. `roused`: the same round again, because it left idle mode (P14). */
-export type EntryCause = "start" | "restart" | "decided" | "nullified" | "attested" | "grace" | "roused";
+export type EntryCause = "start" | "restart" | "decided" | "nullified" | "attested" | "grace" | "idleEnded";

@@ -33,12 +33,12 @@ function broadcastProposal(context: StepContext, proposal: Extract<SlotMessage, 
   const { height, round, seat, blockId, carriedFrom } = proposal;
   const at = roundOf(context, round);
   const atMs = context.now.monotonicMs;
-  if (at.proposal === null) editRound(context, round).proposal = { proposal, from: null, asked: true, atMs };
+  if (at.received === null) editRound(context, round).received = { proposal, from: null, statusSent: true, atMs };
   const bundle = bundleOf(context, round);
   if (bundle === null || at.commitment === null) return;
   // The round already holds our proposal, so `recordProposal` will not emit this note.
   const { txCount } = bundle.header;
-  if (at.proposal === null)
+  if (at.received === null)
     note(context, { type: "proposed", height, round, proposer: seat, blockId, carriedFrom, txCount });
   emit(context, { type: "broadcast", message: { type: "proposal", bundle } });
   recordProposal(context, null, { ...bundle, commitment: at.commitment });
@@ -58,8 +58,8 @@ export function onBuilt(context: StepContext, { height, round, block }: Extract<
   const seat = votingSeat(context.state);
   const { current } = context.state;
   if (height !== current.height || round !== current.round || seat === null) return;
-  const { commitment, attested, proposal } = roundOf(context, round);
-  if (commitment === null || attested !== null || proposal !== null) return;
+  const { commitment, attestCertificate, received } = roundOf(context, round);
+  if (commitment === null || attestCertificate !== null || received !== null) return;
   if (proposerOf(context.table, commitment.beta) !== seat) return;
   setBlock(context, block.blockId, { header: block.header, txIds: block.txIds, verdict: "valid" });
   persistProposal(context, seat, block.blockId, null);

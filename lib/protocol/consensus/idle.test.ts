@@ -75,33 +75,33 @@ describe("P14: idle mode (one block a minute)", () => {
 
   test.each<readonly [string, Input]>([
     ["a transaction waits", { type: "pool", waiting: 1 }],
-    ["a user asks for it", { type: "rouse" }],
+    ["a user asks for it", { type: "exitIdle" }],
     ["this validator resumes after a pause", { type: "woke" }],
   ])("ends when %s: the round's clock restarts, and all peers are told", (_, input) => {
     const seat = idleSeat();
     seat.wait(30_000);
     const effects = seat.dispatch(input);
-    expect(entries(effects)).toMatchObject([{ round: 0, cause: "roused", idleMs, deadlineMs: roundMs }]);
+    expect(entries(effects)).toMatchObject([{ round: 0, cause: "idleEnded", idleMs, deadlineMs: roundMs }]);
     expect(seat.state.current.enteredAtMs).toBe(seat.nowMs);
     expect(broadcasts(effects)).toContainEqual(
-      expect.objectContaining({ status: expect.objectContaining({ restFrom: IDLE_AFTER + 1 + IDLE_AFTER }) }),
+      expect.objectContaining({ status: expect.objectContaining({ idleFrom: IDLE_AFTER + 1 + IDLE_AFTER }) }),
     );
   });
 
   test("is postponed when a peer reports activity, but no further than local activity would postpone it", () => {
     const [near, far] = [idleSeat(), idleSeat()];
-    expect(entries(near.hear(2, status({ height: IDLE_AFTER + 1, restFrom: IDLE_AFTER + 9 })))).toMatchObject([
-      { cause: "roused" },
+    expect(entries(near.hear(2, status({ height: IDLE_AFTER + 1, idleFrom: IDLE_AFTER + 9 })))).toMatchObject([
+      { cause: "idleEnded" },
     ]);
-    expect(near.state.restFrom).toBe(IDLE_AFTER + 9);
-    far.hear(2, status({ height: IDLE_AFTER + 1, restFrom: Number.MAX_SAFE_INTEGER }));
-    expect(far.state.restFrom).toBe(IDLE_AFTER + 1 + IDLE_AFTER);
+    expect(near.state.idleFrom).toBe(IDLE_AFTER + 9);
+    far.hear(2, status({ height: IDLE_AFTER + 1, idleFrom: Number.MAX_SAFE_INTEGER }));
+    expect(far.state.idleFrom).toBe(IDLE_AFTER + 1 + IDLE_AFTER);
   });
 
   test("continues after a Status from a peer that is also idle", () => {
     const seat = idleSeat();
-    expect(entries(seat.hear(2, status({ height: IDLE_AFTER + 1, restFrom: IDLE_AFTER + 1 })))).toEqual([]);
-    expect(seat.state.current.phase.resting).toBe(true);
+    expect(entries(seat.hear(2, status({ height: IDLE_AFTER + 1, idleFrom: IDLE_AFTER + 1 })))).toEqual([]);
+    expect(seat.state.current.phase.inIdleMode).toBe(true);
   });
 
   test("is postponed by a block that is not empty", () => {
@@ -118,15 +118,15 @@ describe("P14: idle mode (one block a minute)", () => {
     seat.hear(3, proposal(table, 3, made, { height: IDLE_AFTER + 1, round: 0 }));
     seat.check(made);
     expect(seat.asked.map(({ vote }) => vote.type)).toEqual(["attest"]);
-    expect(votesAsked(seat.dispatch({ type: "rouse" }))).toEqual([]);
+    expect(votesAsked(seat.dispatch({ type: "exitIdle" }))).toEqual([]);
     expect(seat.state.current.phase.clearing).toBe(false);
-    expect(seat.state.current.rounds.get(0)?.mine.attested).toBe(true);
+    expect(seat.state.current.rounds.get(0)?.mine.hasAttested).toBe(true);
   });
 
   test("does not shorten a round's initial pause by ending during that pause", () => {
     const seat = idleSeat({ params: { clearingMs: 200 } });
     seat.wait(150);
-    seat.dispatch({ type: "rouse" });
+    seat.dispatch({ type: "exitIdle" });
     expect(seat.state.current.phase.clearing).toBe(true);
     expect(seat.pending("clearing")).toMatchObject({ entry: seat.state.current.entry, delayMs: 50 });
   });
@@ -135,7 +135,7 @@ describe("P14: idle mode (one block a minute)", () => {
     const seat = createTestSeat({ seat: 1 });
     const far = block(table, 3, { height: 499, round: 0 });
     const tipCertificate = finalized(far.blockId, [0, 2, 3], { height: 499, round: 0 });
-    seat.hear(2, status({ height: 500, restFrom: 560, tipCertificate }));
+    seat.hear(2, status({ height: 500, idleFrom: 560, tipCertificate }));
     expect(entries(decide(seat, 499))).toMatchObject([{ idleMs }]);
   });
 
@@ -143,17 +143,19 @@ describe("P14: idle mode (one block a minute)", () => {
     const seat = createTestSeat({ seat: 1 });
     const far = block(table, 3, { height: 499, round: 0 });
     const tipCertificate = finalized(far.blockId, [0, 2, 3], { height: 499, round: 0 });
-    seat.hear(2, status({ height: 500, restFrom: 560, tipCertificate }));
-    seat.hear(3, status({ height: 1, restFrom: Number.MAX_SAFE_INTEGER }));
-    expect(seat.state.restFrom).toBe(560);
+    seat.hear(2, status({ height: 500, idleFrom: 560, tipCertificate }));
+    seat.hear(3, status({ height: 1, idleFrom: Number.MAX_SAFE_INTEGER }));
+    expect(seat.state.idleFrom).toBe(560);
     expect(entries(decide(seat, 499))).toMatchObject([{ height: 500, idleMs }]);
   });
 
   test("ends when a peer reconnects, or reports a height far behind", () => {
     const [linked, behind] = [idleSeat(), idleSeat()];
-    expect(entries(linked.dispatch({ type: "peerUp", peer: peerOf(2), seat: 2 }))).toMatchObject([{ cause: "roused" }]);
-    expect(entries(behind.hear(2, status({ height: 1, restFrom: 1 + IDLE_AFTER })))).toMatchObject([
-      { cause: "roused" },
+    expect(entries(linked.dispatch({ type: "peerUp", peer: peerOf(2), seat: 2 }))).toMatchObject([
+      { cause: "idleEnded" },
+    ]);
+    expect(entries(behind.hear(2, status({ height: 1, idleFrom: 1 + IDLE_AFTER })))).toMatchObject([
+      { cause: "idleEnded" },
     ]);
   });
 

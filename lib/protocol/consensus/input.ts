@@ -60,7 +60,7 @@ export type Input =
   /** The validator goes on after a pause, or after a fault that may have dropped its messages. Ends idle mode. */
   | { readonly type: "woke" }
   /** A user asks to end idle mode (P14). */
-  | { readonly type: "rouse" }
+  | { readonly type: "exitIdle" }
   /** The store is damaged: a record fails its checksum, or the mark of its creation is missing (P17). */
   | { readonly type: "forgot" }
   /** P43: this seat promises a revival, or opens it. The host has begun to store that. */

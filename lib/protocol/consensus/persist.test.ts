@@ -31,9 +31,9 @@ describe("P16: votes are persisted before they are sent", () => {
     const seat = attesting();
     expect(said(seat.hear(2, attestation(2, made.blockId, { round: 0 })))).toEqual([]);
     expect(said(seat.hear(3, attestation(3, made.blockId, { round: 0 })))).toEqual([]);
-    expect(seat.state.current.rounds.get(0)?.attested).toBeNull();
+    expect(seat.state.current.rounds.get(0)?.attestCertificate).toBeNull();
     expect(said(seat.store())).toMatchObject([{ type: "attest" }, { type: "finality" }]);
-    expect(seat.state.current.rounds.get(0)?.attested).not.toBeNull();
+    expect(seat.state.current.rounds.get(0)?.attestCertificate).not.toBeNull();
   });
 
   test("a vote is still sent if its round ended during the write", () => {

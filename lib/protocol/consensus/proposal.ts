@@ -43,8 +43,8 @@ export function recordProposal(
   const error = validateProposal(context, bundle);
   if (error !== undefined)
     return note(context, { type: "refused", height, round, blockId, code: "wrong-proposer", detail: error });
-  if (roundOf(context, round).proposal !== null) return;
-  editRound(context, round).proposal = { proposal, from, asked: false, atMs: context.now.monotonicMs };
+  if (roundOf(context, round).received !== null) return;
+  editRound(context, round).received = { proposal, from, statusSent: false, atMs: context.now.monotonicMs };
   const { carriedFrom } = proposal;
   note(context, { type: "proposed", height, round, proposer: seat, blockId, carriedFrom, txCount: header.txCount });
   wantBlock(context, { blockId, header, txIds, holders: [seat] });
@@ -87,18 +87,18 @@ function validateProposal(
 
 /** The proposal of a round with everything a peer needs to check it, or null if some of that is missing here. */
 export function bundleOf(context: StepContext, round: Round): ProposalBundle | null {
-  const { proposal: received, commitment } = roundOf(context, round);
+  const { received, commitment } = roundOf(context, round);
   if (received === null || commitment === null) return null;
   const { proposal } = received;
   const block = context.state.current.blocks.get(proposal.blockId);
   if (!block?.header || block.txIds === null) return null;
   const { carriedFrom } = proposal;
-  const attestation = carriedFrom === null ? null : roundOf(context, carriedFrom).attested;
+  const attestation = carriedFrom === null ? null : roundOf(context, carriedFrom).attestCertificate;
   const nullifications = [];
   const lowest = Math.max(eraStart(round), (carriedFrom ?? -1) + 1);
   for (let k = round - 1; k >= lowest && nullifications.length < BUNDLED_NULLIFICATIONS_MAX; k--) {
-    const { nullified } = roundOf(context, k);
-    if (nullified !== null) nullifications.push(nullified);
+    const { nullifyCertificate } = roundOf(context, k);
+    if (nullifyCertificate !== null) nullifications.push(nullifyCertificate);
   }
   return { proposal, header: block.header, txIds: block.txIds, commitment, attestation, nullifications };
 }

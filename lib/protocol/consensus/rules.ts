@@ -1,6 +1,27 @@
 /**
- * The rules of the protocol (P12). `fireOne` tries them. A rule whose condition holds changes the state and emits its effects;
- * then the list starts again, until no condition holds. The rules follow in the order of a round, and then their helpers.
+ * The voting rules (P12). A validator decides one height at a time, in numbered rounds. A certificate is a quorum of
+ * matching votes. Each rule below is the function that the right column names.
+ *
+ *   Upon entering a round as its committer:                                                      commit (P5)
+ *     broadcast a VRF proof, the commitment. Its output draws the round's proposer.
+ *   Upon a commitment that draws this validator:                                                 propose (P7)
+ *     propose the latest block that has an attest certificate, or else build a new block.
+ *   Upon a valid proposal that the certificates of the earlier rounds justify:                   attest (P8)
+ *     vote to attest it, unless this validator has voted to nullify the round.
+ *   Upon an attest certificate for the round:                                                    voteForFinality (P9)
+ *     vote for finality, unless this validator has voted to nullify the round.
+ *   Upon a finality certificate for any round:                                                   decide (P12)
+ *     the block is final, and the next height begins.
+ *   Upon the deadline, a leader that is known to be silent, or f + 1 votes to nullify:           nullify (P10, P44)
+ *     vote to nullify the round, unless this validator has voted for finality in it.
+ *   Upon a nullify certificate, or an attest certificate whose finality votes do not come:       enterByCertificate (P11)
+ *     enter the next round. An attest certificate for a later round leads into that round.
+ *
+ * No validator votes both for finality and to nullify in one round, so no round has both certificates. A proposal may
+ * skip only nullified rounds, so every later round proposes a final block again.
+ *
+ * A rule whose condition holds changes the state and emits effects. `settle` then tries all rules again, until none
+ * applies. A rule only requests a proof, a block or a write: hostReplies.ts broadcasts the result.
  */
 
 import { assert } from "@/lib/base/assert";
@@ -63,47 +84,47 @@ function fireOne(context: StepContext): boolean {
 function commit(context: StepContext, seat: Seat, { commitment, mine }: RoundState): boolean {
   const { tip, current, ahead } = context.state;
   const { height, round, phase } = current;
-  if (phase.clearing || phase.deadlinePassed || mine.proved) return false;
+  if (phase.clearing || phase.deadlinePassed || mine.hasProved) return false;
   if (committerOf(context.table, height, round) !== seat || commitment !== null) return false;
   if (roundInEra(round) === 0 && ahead?.height === height) return false; // It is being proved.
-  editOwnRound(context, round).proved = true;
+  editOwnRound(context, round).hasProved = true;
   emit(context, { type: "prove", height, round, seed: tip.seed });
   return true;
 }
 
 /** P7: the drawn proposer builds a block, or carries the latest attested block into this round. */
 function propose(context: StepContext, seat: Seat, at: RoundState): boolean {
-  const { commitment, mine, proposal, attested: attestCertificate } = at;
+  const { commitment, mine, received, attestCertificate } = at;
   const { current, poolWaiting } = context.state;
   const { height, round, phase } = current;
-  if (phase.clearing || phase.deadlinePassed || mine.proposed || commitment === null) return false;
-  if (attestCertificate !== null || proposal !== null || proposerOf(context.table, commitment.beta) !== seat)
+  if (phase.clearing || phase.deadlinePassed || mine.hasProposed || commitment === null) return false;
+  if (attestCertificate !== null || received !== null || proposerOf(context.table, commitment.beta) !== seat)
     return false;
   const highest = latestAttested(context.state, round);
   if (!allNullified(context.state, highest?.round ?? null, round)) return false;
   if (highest === null) {
     if (poolWaiting === 0 && !phase.idleOver) return false;
-    editOwnRound(context, round).proposed = true;
+    editOwnRound(context, round).hasProposed = true;
     emit(context, { type: "build", height, round, commitment, wallMs: context.now.wallMs });
     return true;
   }
   if (!isValid(context, highest.blockId)) return false;
-  editOwnRound(context, round).proposed = true;
+  editOwnRound(context, round).hasProposed = true;
   persistProposal(context, seat, highest.blockId, highest.round);
   return true;
 }
 
 /** P8: a validator signs the round's proposal, if the block is valid. */
 function attest(context: StepContext, seat: Seat, at: RoundState): boolean {
-  const { proposal: received, mine, attested: attestCertificate } = at;
+  const { received, mine, attestCertificate } = at;
   const { current } = context.state;
   const { height, round, phase } = current;
   if (phase.clearing || received === null) return false;
-  if (mine.attested || mine.resolved !== null || attestCertificate !== null) return false;
-  const { proposal, from, asked: statusSent } = received;
+  if (mine.hasAttested || mine.resolved !== null || attestCertificate !== null) return false;
+  const { proposal, from, statusSent } = received;
   if (!isJustified(context, proposal.carriedFrom, proposal.blockId)) {
     if (statusSent || from === null || !context.state.peers.has(from)) return false;
-    editRound(context, round).proposal = { ...received, asked: true };
+    editRound(context, round).received = { ...received, statusSent: true };
     sendStatus(context, from); // The response brings the missing certificates (P13).
     return true;
   }
@@ -112,13 +133,13 @@ function attest(context: StepContext, seat: Seat, at: RoundState): boolean {
   // P38: with sealed transactions, a block waits for this validator's decryption shares.
   // A carried block is exempt, because it may be the only block that this height can still decide.
   if (proposal.carriedFrom === null && awaitsDecryptionAnswers(context, proposal.blockId)) return false;
-  editOwnRound(context, round).attested = true;
+  editOwnRound(context, round).hasAttested = true;
   persist(context, { type: "attest", height, round, seat, blockId: proposal.blockId }, [proposal.blockId]);
   return true;
 }
 
 /** P9: once a quorum has attested the block, a validator votes to make it final. */
-function voteForFinality(context: StepContext, seat: Seat, { attested: attestCertificate, mine }: RoundState): boolean {
+function voteForFinality(context: StepContext, seat: Seat, { attestCertificate, mine }: RoundState): boolean {
   const { height, round } = context.state.current;
   if (attestCertificate === null || mine.resolved !== null || !isValid(context, attestCertificate.blockId))
     return false;
@@ -133,17 +154,17 @@ function decide(context: StepContext): boolean {
   if (current.decision === null) {
     const certificate = finalityIn(current);
     if (certificate === null) return false;
-    editHeight(context).decision = { certificate, asked: false };
+    editHeight(context).decision = { certificate, decideEmitted: false };
     return true;
   }
-  const { certificate, asked: decideEmitted } = current.decision;
+  const { certificate, decideEmitted } = current.decision;
   const verdict = current.blocks.get(certificate.blockId)?.verdict;
   // A final block that does not build on our tip means a fork below it, which a peer will prove with certificates
   // (P24).
   const isForked = typeof verdict === "object" && verdict.code === "wrong-parent";
   assert(isForked || typeof verdict !== "object", "a block that a quorum made final is valid here");
   if (decideEmitted || !isValid(context, certificate.blockId)) return false;
-  editHeight(context).decision = { certificate, asked: true };
+  editHeight(context).decision = { certificate, decideEmitted: true };
   emit(context, { type: "decide", blockId: certificate.blockId, certificate });
   return true;
 }
@@ -163,10 +184,10 @@ function nullify(context: StepContext, seat: Seat, at: RoundState): boolean {
 }
 
 function reasonOf(context: StepContext): NullifyReason {
-  const { commitment, proposal, mine } = currentRound(context);
-  if (mine.attested) return REASON.noQuorum;
-  if (proposal !== null) {
-    const verdict = context.state.current.blocks.get(proposal.proposal.blockId)?.verdict;
+  const { commitment, received, mine } = currentRound(context);
+  if (mine.hasAttested) return REASON.noQuorum;
+  if (received !== null) {
+    const verdict = context.state.current.blocks.get(received.proposal.blockId)?.verdict;
     return verdict === "checking" ? REASON.bodyMissing : REASON.invalidProposal;
   }
   return commitment === null ? REASON.noCommitment : REASON.noProposal;
@@ -179,14 +200,16 @@ function enterByCertificate(context: StepContext): boolean {
   let nullified: Certificate | null = null;
   let attested: Certificate | null = null;
   for (const at of current.rounds.values()) {
-    if (at.nullified && at.nullified.round >= (nullified?.round ?? current.round)) nullified = at.nullified;
-    if (at.attested && at.attested.round > (attested?.round ?? current.round)) attested = at.attested;
+    if (at.nullifyCertificate && at.nullifyCertificate.round >= (nullified?.round ?? current.round))
+      nullified = at.nullifyCertificate;
+    if (at.attestCertificate && at.attestCertificate.round > (attested?.round ?? current.round))
+      attested = at.attestCertificate;
   }
   if (nullified !== null && nullified.round >= (attested?.round ?? 0))
     return enter(context, nullified.round + 1, "nullified", nullified);
   if (attested !== null) return enter(context, attested.round, "attested", attested);
   const { phase } = current;
-  const here = currentRound(context).attested;
+  const here = currentRound(context).attestCertificate;
   if (here === null) return false;
   // While no validator has voted to nullify, the finality votes are probably only queued behind transactions.
   const isInDoubt =
@@ -201,9 +224,9 @@ function enterByCertificate(context: StepContext): boolean {
 
 /** P14: enters the round again, so that its clock restarts and no seat is nullified for having waited in idle mode. */
 function restartRoundAfterIdle(context: StepContext): boolean {
-  const { current, restFrom } = context.state;
-  if (!current.phase.resting || current.decision !== null || current.height >= restFrom) return false;
-  enterRound(context, current.round, "roused");
+  const { current, idleFrom } = context.state;
+  if (!current.phase.inIdleMode || current.decision !== null || current.height >= idleFrom) return false;
+  enterRound(context, current.round, "idleEnded");
   return true;
 }
 
@@ -239,7 +262,7 @@ export function votingSeat(state: State): Seat | null {
 /** Whether the certificates that P8 requires for this proposal are known. */
 function isJustified(context: StepContext, carriedFrom: Round | null, blockId: BlockId): boolean {
   const { current } = context.state;
-  if (carriedFrom !== null && roundOf(context, carriedFrom).attested?.blockId !== blockId) return false;
+  if (carriedFrom !== null && roundOf(context, carriedFrom).attestCertificate?.blockId !== blockId) return false;
   return allNullified(context.state, carriedFrom, current.round);
 }
 
@@ -250,11 +273,11 @@ function isJustified(context: StepContext, carriedFrom: Round | null, blockId: B
 function allNullified(state: State, after: Round | null, until: Round): boolean {
   const { height, rounds } = state.current;
   const revival = revivalAt(state, height);
-  const keptRound = revival?.height === height ? revival.finalRound : null;
-  for (let round = after === null ? eraStart(keptRound ?? until) : after + 1; round < until; round++) {
+  const finalRound = revival?.height === height ? revival.finalRound : null;
+  for (let round = after === null ? eraStart(finalRound ?? until) : after + 1; round < until; round++) {
     // The skipped rounds can span many eras.
     if (revival !== undefined && isSkipped(state, round)) round = revival.round - 1;
-    else if (!rounds.get(round)?.nullified) return false;
+    else if (!rounds.get(round)?.nullifyCertificate) return false;
   }
   return true;
 }
@@ -278,8 +301,14 @@ const hasHonestNullifyVote = ({ table }: StepContext, { nullifications }: RoundS
   nullifications.filter(Boolean).length > table.f;
 
 /** Says why this seat has not attested a valid block. The verdict on an invalid block has its own note. */
-function reportWhyNotAttested(context: StepContext, { proposal: received, mine, attested }: RoundState): void {
-  if (received === null || mine.attested || attested !== null || !isValid(context, received.proposal.blockId)) return;
+function reportWhyNotAttested(context: StepContext, { received, mine, attestCertificate }: RoundState): void {
+  if (
+    received === null ||
+    mine.hasAttested ||
+    attestCertificate !== null ||
+    !isValid(context, received.proposal.blockId)
+  )
+    return;
   const { height, round, blockId, carriedFrom } = received.proposal;
   const objection = isJustified(context, carriedFrom, blockId)
     ? carriedFrom === null && objectionTo(context, blockId)
@@ -292,7 +321,7 @@ function commitEarlyForNextRound(context: StepContext, seat: Seat): void {
   const { tip, current } = context.state;
   const [height, round] = [current.height, current.round + 1];
   if (committerOf(context.table, height, round) !== seat || roundOf(context, round).commitment !== null) return;
-  editOwnRound(context, round).proved = true;
+  editOwnRound(context, round).hasProved = true;
   emit(context, { type: "prove", height, round, seed: tip.seed });
 }
 
@@ -307,7 +336,7 @@ function persist(context: StepContext, vote: Unsigned<SlotMessage>, blocks: read
   const basis: Certificate[] = [];
   for (const [round, at] of current.rounds) {
     if (round > vote.round) continue;
-    for (const certificate of [at.attested, at.nullified])
+    for (const certificate of [at.attestCertificate, at.nullifyCertificate])
       if (certificate !== null && !current.durable.has(certificateKey(certificate))) basis.push(certificate);
   }
   if (basis.length > 0) editHeight(context).durable = new Set([...current.durable, ...basis.map(certificateKey)]);

@@ -1,7 +1,6 @@
 /**
  * The state of the core: one readonly value, which each step replaces. Whatever belongs to a height is in `current` and
- * is discarded with it. Recordings contain this state as it is (lib/validator/recording/replay.ts), so renaming a
- * field makes existing recordings unreadable.
+ * is discarded with it.
  */
 
 import type { PeerId } from "@/lib/base/peer";
@@ -34,7 +33,7 @@ export interface State {
   readonly ahead: CommitmentAhead | null;
   readonly poolWaiting: number;
   /** P14: idle mode is possible from this height on; the highest value heard from any peer in Status (P13). */
-  readonly restFrom: Height;
+  readonly idleFrom: Height;
   readonly peers: ReadonlyMap<PeerId, PeerState>;
   /** When this seat last sent a vote to everybody (P35). */
   readonly heardMs: number;
@@ -106,7 +105,7 @@ export interface HeightState {
   readonly durable: ReadonlySet<string>;
   /** The stored votes and proposals of this seat at this height. */
   readonly own: readonly SlotMessage[];
-  readonly decision: { readonly certificate: FinalityCertificate; readonly asked: boolean } | null;
+  readonly decision: { readonly certificate: FinalityCertificate; readonly decideEmitted: boolean } | null;
   /** Delay until the next Status while the round makes no progress (P13). */
   readonly statusMs: number;
 }
@@ -116,7 +115,7 @@ export interface RoundPhase {
   /** A pause at the start of a round, in which late votes arrive. The validator does not commit, propose or attest during it. */
   readonly clearing: boolean;
   /** Idle mode: the proposer of an empty block waits a minute, and the deadline is that much later. */
-  readonly resting: boolean;
+  readonly inIdleMode: boolean;
   readonly idleOver: boolean;
   /** The deadline timer was so late that the tab must have been suspended. The next one counts, late or not. */
   readonly slept: boolean;
@@ -129,9 +128,9 @@ export interface RoundPhase {
   readonly isUncollected: boolean;
 }
 
-export const freshPhase = (clearing: boolean, resting: boolean): RoundPhase => ({
+export const freshPhase = (clearing: boolean, inIdleMode: boolean): RoundPhase => ({
   clearing,
-  resting,
+  inIdleMode,
   idleOver: false,
   slept: false,
   deadlinePassed: false,
@@ -144,16 +143,16 @@ export const freshPhase = (clearing: boolean, resting: boolean): RoundPhase => (
 
 export interface RoundState {
   readonly commitment: CheckedCommitment | null;
-  readonly proposal: ReceivedProposal | null;
+  readonly received: ReceivedProposal | null;
   /** Per seat, the first proposal seen, also if it was refused: a different second one is evidence (P18). */
   readonly proposals: readonly (Proposal | null)[];
   /** Per seat, the first vote seen of each kind. */
   readonly attestations: readonly (Attestation | null)[];
   readonly nullifications: readonly (NullifyVote | null)[];
   readonly finalities: readonly (FinalityVote | null)[];
-  readonly attested: AttestationCertificate | null;
-  readonly nullified: NullificationCertificate | null;
-  readonly finalized: FinalityCertificate | null;
+  readonly attestCertificate: AttestationCertificate | null;
+  readonly nullifyCertificate: NullificationCertificate | null;
+  readonly finalityCertificate: FinalityCertificate | null;
   readonly mine: OwnRound;
 }
 
@@ -162,16 +161,16 @@ export interface ReceivedProposal {
   /** Null for our own. */
   readonly from: PeerId | null;
   /** Status was sent to its sender to get the certificates that justify it. */
-  readonly asked: boolean;
+  readonly statusSent: boolean;
   /** P14: when it arrived, or was stored. Absent after a restart. */
   readonly atMs?: number;
 }
 
 /** What this seat did in a round. Set when the effect is emitted, so that none is emitted twice. */
 export interface OwnRound {
-  readonly proved: boolean;
-  readonly proposed: boolean;
-  readonly attested: boolean;
+  readonly hasProved: boolean;
+  readonly hasProposed: boolean;
+  readonly hasAttested: boolean;
   readonly resolved: "nullify" | "finality" | null;
 }
 
@@ -209,15 +208,15 @@ export function emptyRound(table: ChainConfig): RoundState {
     const none = Array<null>(table.n).fill(null);
     round = {
       commitment: null,
-      proposal: null,
+      received: null,
       proposals: none,
       attestations: none,
       nullifications: none,
       finalities: none,
-      attested: null,
-      nullified: null,
-      finalized: null,
-      mine: { proved: false, proposed: false, attested: false, resolved: null },
+      attestCertificate: null,
+      nullifyCertificate: null,
+      finalityCertificate: null,
+      mine: { hasProved: false, hasProposed: false, hasAttested: false, resolved: null },
     };
     EMPTY_ROUNDS.set(table, round);
   }
@@ -239,14 +238,14 @@ export function highestAttested(
   counts = (_round: Round) => true,
 ): AttestationCertificate | null {
   let best: AttestationCertificate | null = null;
-  for (const [round, { attested }] of rounds)
-    if (attested !== null && counts(round) && (best === null || round > best.round)) best = attested;
+  for (const [round, { attestCertificate }] of rounds)
+    if (attestCertificate !== null && counts(round) && (best === null || round > best.round)) best = attestCertificate;
   return best;
 }
 
 /** The finality certificate of this height, of whichever round. */
 export function finalityIn({ rounds }: HeightState): FinalityCertificate | null {
-  for (const { finalized } of rounds.values()) if (finalized !== null) return finalized;
+  for (const { finalityCertificate } of rounds.values()) if (finalityCertificate !== null) return finalityCertificate;
   return null;
 }
 
@@ -259,7 +258,7 @@ export const heldCertificate = (state: State, { type, height, round }: Certifica
 };
 
 export const certificateIn = (at: RoundState, type: Certificate["type"]): Certificate | null =>
-  type === "attest" ? at.attested : type === "nullify" ? at.nullified : at.finalized;
+  type === "attest" ? at.attestCertificate : type === "nullify" ? at.nullifyCertificate : at.finalityCertificate;
 
 /** P44: a leader that has let a round of this height time out. */
 export interface SilentMark {

@@ -107,7 +107,7 @@ function apply(context: StepContext, input: Input): void {
       return;
     }
     case "woke":
-    case "rouse":
+    case "exitIdle":
       postponeIdle(context, context.state.current.height);
       return broadcastStatus(context);
     case "forgot":

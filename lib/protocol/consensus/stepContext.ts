@@ -137,7 +137,7 @@ const copyOfState = (state: State): Draft<State> => ({
   current: state.current,
   ahead: state.ahead,
   poolWaiting: state.poolWaiting,
-  restFrom: state.restFrom,
+  idleFrom: state.idleFrom,
   peers: state.peers,
   heardMs: state.heardMs,
   bySeat: state.bySeat,
@@ -167,27 +167,27 @@ const copyOfHeight = (current: HeightState): Draft<HeightState> => ({
 
 const copyOfRound = (at: RoundState): Draft<RoundState> => ({
   commitment: at.commitment,
-  proposal: at.proposal,
+  received: at.received,
   proposals: at.proposals,
   attestations: at.attestations,
   nullifications: at.nullifications,
   finalities: at.finalities,
-  attested: at.attested,
-  nullified: at.nullified,
-  finalized: at.finalized,
+  attestCertificate: at.attestCertificate,
+  nullifyCertificate: at.nullifyCertificate,
+  finalityCertificate: at.finalityCertificate,
   mine: at.mine,
 });
 
-const copyOfMine = ({ proved, proposed, attested, resolved }: OwnRound): Draft<OwnRound> => ({
-  proved,
-  proposed,
-  attested,
+const copyOfMine = ({ hasProved, hasProposed, hasAttested, resolved }: OwnRound): Draft<OwnRound> => ({
+  hasProved,
+  hasProposed,
+  hasAttested,
   resolved,
 });
 
 const copyOfPhase = (phase: RoundPhase): Draft<RoundPhase> => ({
   clearing: phase.clearing,
-  resting: phase.resting,
+  inIdleMode: phase.inIdleMode,
   idleOver: phase.idleOver,
   slept: phase.slept,
   deadlinePassed: phase.deadlinePassed,

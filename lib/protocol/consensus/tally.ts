@@ -119,13 +119,13 @@ function recordCertificate(context: StepContext, certificate: Certificate): bool
 function setCertificate(round: Draft<RoundState>, certificate: Certificate): void {
   switch (certificate.type) {
     case "attest":
-      round.attested = certificate;
+      round.attestCertificate = certificate;
       return;
     case "nullify":
-      round.nullified = certificate;
+      round.nullifyCertificate = certificate;
       return;
     case "finality":
-      round.finalized = certificate;
+      round.finalityCertificate = certificate;
   }
 }
 

@@ -200,21 +200,21 @@ describe("the front server", () => {
 
   test("keeps a connection that idles between requests for longer than the request timeout", async () => {
     const brief = await startFront({ connectionsCheckingInterval: 20 });
-    const resting = await brief.open();
+    const inIdleMode = await brief.open();
     let answered = "";
-    resting.on("data", (chunk: Buffer) => {
+    inIdleMode.on("data", (chunk: Buffer) => {
       answered += chunk.toString();
     });
-    resting.write(HEALTH);
+    inIdleMode.write(HEALTH);
     await expect.poll(() => answered).toMatch(/^HTTP\/1\.1 200 /);
     // Only from now on, because on a busy machine the first request can take longer than this.
     brief.server.headersTimeout = 100;
     brief.server.requestTimeout = 200;
     // Comes later, and is cut off meanwhile.
     expect(codeIn(await brief.say("GET / HTTP/1.1\r\n"))).toBe("too-slow");
-    resting.write(HEALTH);
+    inIdleMode.write(HEALTH);
     await expect.poll(() => answered.match(/HTTP\/1\.1 \d+/g)).toEqual(["HTTP/1.1 200", "HTTP/1.1 200"]);
-    resting.destroy();
+    inIdleMode.destroy();
     await brief.stop();
   });
 

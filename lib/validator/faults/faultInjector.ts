@@ -16,7 +16,7 @@ import {
   FAULTS_MAX,
   type Fault,
   type FaultFact,
-  faultProblem,
+  validateFault,
   type HealedWhy,
 } from "@/lib/trace/fault";
 import type { NodeEffect } from "@/lib/validator/machine/state/effect";
@@ -152,8 +152,8 @@ const NO_SEAT: Refused = { code: "no-seat", detail: "got a fault for a tab that 
 
 function refusal(fault: Fault, forMs: number, target: Target | null, active: number): Refused | null {
   if (target === null || target.seat === null) return NO_SEAT;
-  const problem = faultProblem(fault, target.seat, target.node.table.n);
-  if (problem !== undefined) return { code: "out-of-range", detail: problem };
+  const error = validateFault(fault, target.seat, target.node.table.n);
+  if (error !== undefined) return { code: "out-of-range", detail: error };
   if (!(forMs > 0 && forMs <= FAULT_MS_MAX))
     return { code: "out-of-range", detail: `got a fault for ${forMs} ms, want 1 to ${FAULT_MS_MAX}` };
   if (active >= FAULTS_MAX) return { code: "too-many", detail: `got one more than ${FAULTS_MAX} faults at once` };

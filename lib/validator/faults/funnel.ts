@@ -24,8 +24,8 @@ function keepToItself(effect: Send, liar: Liar): readonly Act[] {
 }
 
 /** True if that seat has proposed a block in this round with a transaction that is not in this node's mempool. */
-function hasUnspreadTx({ core, assembly, pool }: NodeState, round: Round, proposer: Seat): boolean {
-  return [...assembly.blocks.values()].some(
+function hasUnspreadTx({ core, pool, blocks }: NodeState, round: Round, proposer: Seat): boolean {
+  return [...blocks.assembly.blocks.values()].some(
     ({ header, txIds }) =>
       header?.proposer === proposer &&
       header.height === core.current.height &&

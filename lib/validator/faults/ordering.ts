@@ -32,7 +32,7 @@ export const proposeLate: Behaviour = {
     const dueMs = current.enteredAtMs + LATE_SHARE * deadlineMs(node.table, current, current.round);
     const delayMs = Math.floor(dueMs - now.monotonicMs);
     if (delayMs <= 0) return [effect];
-    node.gathering = fresh.build;
+    node.blocks.gathering = fresh.build;
     return [fresh.unsigned, { type: "schedule", timer: { type: "gather" }, delayMs }];
   },
 };
@@ -103,7 +103,7 @@ function rebuild({ node, now }: Liar, build: Build, chosen: readonly Transaction
   };
   buildBlock(context, build);
   // The builder may wait for the signature check of a validator set change.
-  node.gathering = context.node.gathering;
+  node.blocks.gathering = context.node.blocks.gathering;
   drive({ ...context, node });
   return context.out;
 }
@@ -122,7 +122,7 @@ function freshBlock(effect: NodeEffect, { node, now }: Liar): FreshBlock | null 
   const { height, round, blockId } = effect.vote;
   const { current } = node.core;
   const commitment = current.rounds.get(round)?.commitment ?? null;
-  const block = assembled(node.assembly, blockId);
+  const block = assembled(node.blocks.assembly, blockId);
   if (height !== current.height || round !== current.round || commitment === null || block === null) return null;
   return {
     block,

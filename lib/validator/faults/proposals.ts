@@ -27,7 +27,7 @@ export const skewTimestamps = rewriting("dates its blocks far into the future", 
 });
 
 export const repeatTransactions = rewriting("proposes transactions that are final already", (bundle, node) => {
-  const again = node.lastFinal?.txIds.filter((id) => !bundle.txIds.includes(id)) ?? [];
+  const again = node.finalized.last?.txIds.filter((id) => !bundle.txIds.includes(id)) ?? [];
   return again.length === 0 ? null : withIds(bundle.header, [...bundle.txIds, ...again.slice(0, 2)], node);
 });
 
@@ -111,7 +111,9 @@ const fresh = (header: Header, txIds: readonly TxId[]): Rewritten => ({ header, 
 /** The header for other transactions, with the matching log root and, if all of them exist, namespace root. */
 function withIds(header: Header, txIds: readonly TxId[], node: NodeState): Rewritten {
   const grown = growLog(node.log, txIds);
-  const { assembly, lastFinal, table } = node;
+  const { table } = node;
+  const { assembly } = node.blocks;
+  const lastFinal = node.finalized.last;
   const body = txIds.flatMap((id) => bodyIn(assembly, id) ?? lastFinal?.body[lastFinal.txIds.indexOf(id)] ?? []);
   const extension = body.length === txIds.length ? extensionOf(table, txIds, body, header.seatsAfter) : {};
   const log = { txCount: txIds.length, logSize: grown.log.range.size, logRoot: grown.root };

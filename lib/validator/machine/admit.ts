@@ -81,7 +81,7 @@ export function admit(node: NodeState, from: PeerId, message: WireMessage, nowMs
       return isOfLostBranch(node.core, message) ? LOST : "verify";
     // Blocks and ranges of blocks can be large, so the validator accepts only those that it has requested.
     case "block":
-      return node.blockWants.wants.has(blockIdOf(message.header)) ? "deliver" : UNWANTED;
+      return node.blocks.wants.wants.has(blockIdOf(message.header)) ? "deliver" : UNWANTED;
     case "range":
     case "outline":
     case "anchor":
@@ -179,7 +179,7 @@ function isKnown({ core }: NodeState, message: ConsensusMessage): boolean {
   if (message.type === "commitment") return !!rounds.get(message.commitment.round)?.commitment;
   if (message.type === "proposal") {
     const { proposal, attestation, nullifications } = message.bundle;
-    const known = rounds.get(proposal.round)?.proposal?.proposal;
+    const known = rounds.get(proposal.round)?.received?.proposal;
     const certificates: readonly (Certificate | null)[] = [attestation, ...nullifications];
     return (
       !!known &&
@@ -209,7 +209,7 @@ function admitCertificate(node: NodeState, peer: Neighbour, certificate: Certifi
  * compares the certificate with the stored block to detect a fork. Returns null if the message has no such certificate,
  * or if the cached ID of our block at that height already matches the certificate.
  */
-export function pastCertificate({ core, recentIds }: NodeState, message: WireMessage): FinalityCertificate | null {
+export function pastCertificate({ core, finalized }: NodeState, message: WireMessage): FinalityCertificate | null {
   const carried =
     message.type === "certificate"
       ? message.certificate
@@ -217,7 +217,7 @@ export function pastCertificate({ core, recentIds }: NodeState, message: WireMes
         ? message.status.tipCertificate
         : null;
   if (carried?.type !== "finality" || carried.height >= core.tip.height) return null;
-  return recentIds.get(carried.height) === carried.blockId ? null : carried;
+  return finalized.recentIds.get(carried.height) === carried.blockId ? null : carried;
 }
 
 /**

@@ -112,7 +112,7 @@ export function bootNode(boot: Boot, now: Instant): { node: NodeState; effects: 
     node,
     boot.evidence ?? image.evidence.map((it) => ({ ...it, signingKey: suspectsOf(node, it)[0] ?? null })),
   );
-  node.submitter = boot.submitter ?? null;
+  node.mempool.submitter = boot.submitter ?? null;
   if (isOfKeyFile && !image.intact) node.seating.mayHaveVoted = true;
   // P19: the store returns pending transactions in the order in which they were accepted.
   const reserved: TxId[] = [];
@@ -126,10 +126,10 @@ export function bootNode(boot: Boot, now: Instant): { node: NodeState; effects: 
   }
   for (const { blockId, header, txIds, body } of current) {
     const bodies = new Map<TxId, (typeof body)[number]>(txIds.map((id, i) => [id, body[i] as (typeof body)[number]]));
-    begin(node.assembly, blockId, { header, txIds }, (id) => bodies.get(id));
-    node.durableBlocks.add(blockId);
+    begin(node.blocks.assembly, blockId, { header, txIds }, (id) => bodies.get(id));
+    node.blocks.durable.add(blockId);
   }
-  if (tip !== null) node.recentIds.set(tip.header.height, tip.blockId);
+  if (tip !== null) node.finalized.recentIds.set(tip.header.height, tip.blockId);
   const fork = image.fork ?? boot.fork;
   return {
     node,
@@ -153,7 +153,7 @@ function resume(
 ): NodeEffect[] {
   const context: Context = { node, now, out: [], queue: [], features: FEATURES };
   for (const effect of effects) translate(context, effect);
-  if (node.ancestry !== null) trace(context, { type: "behind", by: node.sync.goal - node.core.tip.height });
+  if (node.catchUp.ancestry !== null) trace(context, { type: "behind", by: node.sync.goal - node.core.tip.height });
   restoreExpired(context, image.expired ?? [], reserved);
   reportUnsendable(context);
   restoreAnswering(context);

@@ -115,8 +115,8 @@ export function apply(context: Context, input: NodeInput): void {
       else onLeave(context, input.successor);
       return greetAdmitted(context, shutOut);
     }
-    case "wish":
-      return onRequest(context, input.wish);
+    case "operatorRequest":
+      return onRequest(context, input.request);
     case "retract":
       return retract(context.node, input.id);
     case "seatingSigned":
@@ -133,7 +133,7 @@ export function apply(context: Context, input: NodeInput): void {
       return feed(context, input);
     case "proved":
     case "forked":
-    case "rouse":
+    case "exitIdle":
     case "forgot":
       return feed(context, input);
     case "storageFull":
@@ -233,8 +233,8 @@ function onWritten(context: Context, { purpose, slot }: NodeInput & { type: "wri
       return slot === null ? undefined : feed(context, { type: "stored", asked: purpose.asked, message: slot });
     case "final":
       return onFinal(context, purpose.tip, purpose.certificate);
-    case "kept":
-      context.node.unstored.writes--;
+    case "background":
+      context.node.finalized.unstored.writes--;
       return;
     case "submitted":
       return onSubmitted(context, purpose);
@@ -250,7 +250,7 @@ function onWritten(context: Context, { purpose, slot }: NodeInput & { type: "wri
 
 function onLookedUp(context: Context, { purpose, ids, places: stored }: NodeInput & { type: "lookedUp" }): void {
   const tip = context.node.core.tip.height;
-  const places = withUnstored(context.node.unstored, ids, stored);
+  const places = withUnstored(context.node.finalized.unstored, ids, stored);
   if (purpose.type === "submit") return onSubmitLookedUp(context, purpose, places);
   // The lookup checks whether transactions are already finalized. Repeat it if new blocks were finalized while it ran,
   // because it may have missed their transactions. A missed transaction would enter the mempool again, and would make

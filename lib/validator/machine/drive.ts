@@ -68,7 +68,7 @@ export function translate(context: Context, effect: Effect): void {
     case "raiseFloor": {
       const { voteFloor } = effect;
       // P17: the mark stays if a change of the set is being written, because the recovery starts again in the new set.
-      const batch = { voteFloor, forgot: (node.writing?.set ?? null) !== null };
+      const batch = { voteFloor, forgot: (node.finalized.writing?.set ?? null) !== null };
       out.push({ type: "write", batch, vote: null, purpose: { type: "floor", voteFloor } });
       return;
     }
@@ -94,7 +94,8 @@ export function translate(context: Context, effect: Effect): void {
  * if this is news to this node and the peer is at least two blocks ahead. A lag of one block is normal.
  */
 function onBehind(context: Context, { peer, height, round }: Extract<Effect, { type: "behind" }>): void {
-  const { sync, core, isUnserved } = context.node;
+  const { sync, core } = context.node;
+  const { isUnserved } = context.node.catchUp;
   noteEra(sync, eraOf(round), core.tip.height);
   if (eraOf(round) < sync.era) return;
   const isNewSource = isUnserved && !sync.heads.has(peer);
@@ -107,10 +108,10 @@ function onBehind(context: Context, { peer, height, round }: Extract<Effect, { t
 function persist(context: Context, { vote, certificates, blocks }: Persist): void {
   const { node, out } = context;
   const candidates = blocks
-    .filter((blockId) => !node.durableBlocks.has(blockId))
-    .map((blockId) => assembled(node.assembly, blockId))
+    .filter((blockId) => !node.blocks.durable.has(blockId))
+    .map((blockId) => assembled(node.blocks.assembly, blockId))
     .filter((block) => block !== null);
-  for (const { blockId } of candidates) node.durableBlocks.add(blockId);
+  for (const { blockId } of candidates) node.blocks.durable.add(blockId);
   if (vote.type === "propose" && vote.carriedFrom === null) pushProposed(context, candidates[0]?.txIds ?? []);
   // Omit empty lists from the batch, because the store does extra reads for each field that is present.
   const batch = {

@@ -56,9 +56,9 @@ export function onPeerDown(context: Context, peer: PeerId): void {
   const { node } = context;
   if (node.peers.get(peer)?.seat !== null) node.seating.requests.needsReview = true;
   node.peers.delete(peer);
-  node.early.delete(peer);
-  forgetHolder(node.txWants, peer);
-  forgetHolder(node.blockWants, peer);
+  node.mempool.early.delete(peer);
+  forgetHolder(node.mempool.wants, peer);
+  forgetHolder(node.blocks.wants, peer);
   dropPeer(node.sync, peer);
   forgetPeer(node.joining, peer);
   node.history.costs.delete(peer);

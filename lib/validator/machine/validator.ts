@@ -50,7 +50,7 @@ export function handle(node: NodeState, input: NodeInput, now: Instant): NodeEff
   if (node.wantsChanged) askAgain(context);
   scheduleRetry(context);
   scheduleRemind(context);
-  if (node.isExpiredChanged && node.writing === null) scheduleFlush(context, FORWARD_DELAY_MS);
+  if (node.mempool.isExpiredChanged && node.finalized.writing === null) scheduleFlush(context, FORWARD_DELAY_MS);
   assert(queue.length === 0, "the consensus core has handled every queued input");
   return withheld(node, node.core.mode.type === "stopped" ? untilFork(out) : out);
 }
@@ -63,18 +63,18 @@ function askAgain(context: Context): void {
   const { node, now } = context;
   node.wantsChanged = false;
   const anyone = neighbours(context);
-  for (const [to, ids] of due(node.txWants, now.monotonicMs, anyone))
+  for (const [to, ids] of due(node.mempool.wants, now.monotonicMs, anyone))
     for (let at = 0; at < ids.length; at += IDS_PER_MESSAGE_MAX)
       sendTo(context, [to], { type: "want", ids: ids.slice(at, at + IDS_PER_MESSAGE_MAX) });
-  for (const [to, ids] of due(node.blockWants, now.monotonicMs, anyone))
+  for (const [to, ids] of due(node.blocks.wants, now.monotonicMs, anyone))
     for (const blockId of ids) sendTo(context, [to], { type: "wantBlock", blockId });
 }
 
 function scheduleRetry({ node, out }: Context): void {
   // The timer also wakes a node that holds submissions, so that its wait ends without any other input.
-  const isHolding = node.holdUntilMs !== null && node.admission.turns.size > 0;
+  const isHolding = node.mempool.holdUntilMs !== null && node.admission.turns.size > 0;
   const isFetching = isSyncing(node.sync) || (openAncestry(node)?.sources.size ?? 0) > 0;
-  const waiting = node.txWants.wants.size > 0 || node.blockWants.wants.size > 0 || isFetching || isHolding;
+  const waiting = node.mempool.wants.wants.size > 0 || node.blocks.wants.wants.size > 0 || isFetching || isHolding;
   if (node.retryScheduled || !(waiting || WAITS.some((isWaiting) => isWaiting(node)))) return;
   node.retryScheduled = true;
   out.push({ type: "schedule", timer: { type: "retry" }, delayMs: FETCH_RETRY_MS });

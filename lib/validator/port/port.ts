@@ -65,7 +65,7 @@ export type ToNode =
   | { readonly type: "genesis"; readonly record: SignedGenesis }
   | { readonly type: "pause" | "resume" }
   /** Leaves idle mode for a while, because somebody wants to see rounds (P14). */
-  | { readonly type: "rouse" }
+  | { readonly type: "exitIdle" }
   /** P42: a known validator has turned this node away, at this Unix time or else just now. */
   | { readonly type: "turnedAway"; readonly atMs?: number }
   /** A hidden page gets fewer and larger batches. */

@@ -67,6 +67,7 @@ export type Command =
   | { readonly type: "vouch"; readonly seat: Seat; readonly given: Seat | null }
   | { readonly type: "handOver"; readonly seat: Seat }
   /** Leaves idle mode for a while (P14). */
+  /** Leaves idle mode. Saved sandbox links contain this name. */
   | { readonly type: "rouse" }
   | { readonly type: "payments"; readonly isOn: boolean }
   /** Changes delay and loss of all links. */

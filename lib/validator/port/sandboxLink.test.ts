@@ -22,7 +22,7 @@ const instant: Instant = {
 };
 
 test("a sandbox's settings, actions and position survive a round trip through its URL", () => {
-  expect(parseInstant(new URLSearchParams(formatInstant(instant) ?? ""))).toEqual({ instant, problems: [] });
+  expect(parseInstant(new URLSearchParams(formatInstant(instant) ?? ""))).toEqual({ instant, warnings: [] });
 });
 
 test("a sandbox URL without parameters opens the default table at its start, with sealed transactions enabled", () => {
@@ -32,7 +32,7 @@ test("a sandbox URL without parameters opens the default table at its start, wit
       commands: [],
       events: 0,
     },
-    problems: [],
+    warnings: [],
   });
 });
 
@@ -50,13 +50,13 @@ test.each([
   ["ethereum=1&events=9", "no Ethereum chain"],
 ])("the sandbox URL ?%s opens with a notice that mentions '%s'", (query, words) => {
   const opened = parseInstant(new URLSearchParams(query));
-  expect(opened).toMatchObject({ instant: { events: 9 }, problems: [expect.stringContaining(words)] });
+  expect(opened).toMatchObject({ instant: { events: 9 }, warnings: [expect.stringContaining(words)] });
 });
 
 test("a sandbox URL preserves sealed submissions, and invalid sealed submissions are skipped", () => {
   const command = { type: "submit", seat: 0, text: "bid", namespace: 7, sealed: true } as const;
   const sealed: Instant = { settings: { ...SETTINGS, sealing: true }, commands: done(command), events: 9 };
-  expect(parseInstant(new URLSearchParams(formatInstant(sealed) ?? ""))).toEqual({ instant: sealed, problems: [] });
+  expect(parseInstant(new URLSearchParams(formatInstant(sealed) ?? ""))).toEqual({ instant: sealed, warnings: [] });
   for (const change of [{ text: "" }, { namespace: 2 ** 32 - 2 }, { namespace: -1 }, { sealed: "yes" }]) {
     const deeds = JSON.stringify([[1, 2, { ...command, ...change }]]);
     expect(parseInstant(new URLSearchParams({ deeds })).instant.commands).toEqual([]);
@@ -108,7 +108,7 @@ test.each<readonly [string, string | null, Partial<Instant>]>([
   expect(whyNoLink(moment)).toBe(why);
   const link = formatInstant(moment);
   if (link === null) expect(why).not.toBeNull();
-  else expect(parseInstant(new URLSearchParams(link))).toEqual({ instant: moment, problems: [] });
+  else expect(parseInstant(new URLSearchParams(link))).toEqual({ instant: moment, warnings: [] });
 });
 
 const BAD: readonly (readonly [string, string, Partial<Instant["settings"]>])[] = [
@@ -128,7 +128,7 @@ const BAD: readonly (readonly [string, string, Partial<Instant["settings"]>])[] 
 test.each(BAD)("the invalid sandbox URL ?%s opens with the notice '%s'", (query, problem, settings) => {
   expect(parseInstant(new URLSearchParams(`${query}&events=0`))).toEqual({
     instant: { settings: { ...SETTINGS, ...settings }, commands: [], events: 0 },
-    problems: [problem],
+    warnings: [problem],
   });
 });
 
@@ -140,9 +140,9 @@ test("an action in a sandbox URL is skipped if its network delay or packet loss 
 });
 
 test("a sandbox URL with one validator and the whitepaper's proposer selection opens with two validators and a notice", () => {
-  const { instant: opened, problems } = parseInstant(new URLSearchParams("seats=1&delegation=whitepaper"));
+  const { instant: opened, warnings } = parseInstant(new URLSearchParams("seats=1&delegation=whitepaper"));
   expect(opened.settings.seats).toBe(2);
-  expect(problems).toHaveLength(1);
+  expect(warnings).toHaveLength(1);
 });
 
 test("a sandbox URL of an older release still parses to the same settings and commands, with a warning", () => {
@@ -165,7 +165,7 @@ test("a sandbox URL of an older release still parses to the same settings and co
   query.set("deeds", JSON.stringify(commands.map(({ afterEvents, atMs, command }) => [afterEvents, atMs, command])));
   // A link that says nothing of newcomers has none.
   const instant = { settings: { ...settings, delayKind: "pareto", newcomers: 0 }, commands, events: 40 };
-  expect(parseInstant(query)).toEqual({ instant, problems: [expect.stringContaining("another release")] });
+  expect(parseInstant(query)).toEqual({ instant, warnings: [expect.stringContaining("another release")] });
 });
 
 test.each(["ethereum=1", "sealing=0", "newcomers=2", "named=0&payments=1", "seed=3&named=1"])(

@@ -6,7 +6,7 @@
 
 import { boundedJson, JSON_LIMITS } from "@/lib/base/json";
 import { PRESET_NAMES, SEALED_SEATS_DEFAULT_MAX, SEALED_SEATS_MIN } from "@/lib/protocol/chain/params";
-import { faultProblem } from "@/lib/trace/fault";
+import { validateFault } from "@/lib/trace/fault";
 import { RULES_VERSION } from "@/lib/trace/rules";
 import { ORDER_NUMBER_MAX } from "./pool";
 import {
@@ -91,29 +91,29 @@ export interface Opened {
   /** The height of the round that the page is to hold. */
   readonly heldHeight?: number;
   /** What was replaced or left out, as sentences. */
-  readonly problems: readonly string[];
+  readonly warnings: readonly string[];
 }
 
 export function parseInstant(query: URLSearchParams): Opened {
-  const problems: string[] = [];
+  const warnings: string[] = [];
   const number = (key: string, min: number, max: number, usual: number): number => {
     const text = query.get(key);
     const value = text === null ? usual : Number(text);
     if (Number.isInteger(value) && value >= min && value <= max) return value;
     const nearest = Number.isFinite(value) ? Math.round(Math.min(max, Math.max(min, value))) : usual;
-    problems.push(`got ${key} ${text}, want ${min} to ${max}: using ${nearest}`);
+    warnings.push(`got ${key} ${text}, want ${min} to ${max}: using ${nearest}`);
     return nearest;
   };
   const oneOf = <T extends string>(key: string, all: readonly T[], usual: T): T => {
     const text = query.get(key) ?? usual;
     const found = all.find((it) => it === text);
-    if (found === undefined) problems.push(`got ${key} ${text}, want ${all.join(", ")}: using ${usual}`);
+    if (found === undefined) warnings.push(`got ${key} ${text}, want ${all.join(", ")}: using ${usual}`);
     return found ?? usual;
   };
   const version = query.get("x");
   const isOther = version !== null && version !== String(LINK_VERSION);
   if (isOther)
-    problems.push(`got a link of version ${version}, want ${LINK_VERSION}: the table starts from the beginning`);
+    warnings.push(`got a link of version ${version}, want ${LINK_VERSION}: the table starts from the beginning`);
   // Sealing changes the genesis, and with it every draw. A link to a state therefore has sealing only if it says so.
   const isStored = ["x", "deeds", "events"].some((key) => query.has(key));
   const isParticular = isStored || RUN_KEYS.some((key) => query.has(key));
@@ -134,21 +134,21 @@ export function parseInstant(query: URLSearchParams): Opened {
   const hasSealing =
     settings.sealing && settings.seats >= SEALED_SEATS_MIN && settings.seats <= SEALED_SEATS_DEFAULT_MAX;
   if (settings.ethereum && !hasSealing)
-    problems.push(
+    warnings.push(
       `got ethereum=1, want it with sealing and ${SEALED_SEATS_MIN} to ${SEALED_SEATS_DEFAULT_MAX} seats: the table has no Ethereum chain`,
     );
   if (settings.seats === 1 && settings.delegation === "whitepaper") {
-    problems.push("got one seat in whitepaper mode, want two: its rule would divide by zero");
-    return { instant: { settings: { ...settings, seats: 2 }, commands: [], events: 0 }, problems };
+    warnings.push("got one seat in whitepaper mode, want two: its rule would divide by zero");
+    return { instant: { settings: { ...settings, seats: 2 }, commands: [], events: 0 }, warnings };
   }
-  if (isOther) return { instant: { settings, commands: [], events: 0 }, problems };
+  if (isOther) return { instant: { settings, commands: [], events: 0 }, warnings };
   if (version !== null && query.get("rules") !== String(RULES_VERSION))
-    problems.push("got a link of another release: its actions are applied, but the run may differ from the original");
-  const commands = parseCommands(query.get("deeds"), settings, problems);
-  return { instant: { settings, commands, events: number("events", 0, EVENTS_IN_LINK_MAX, 0) }, problems };
+    warnings.push("got a link of another release: its actions are applied, but the run may differ from the original");
+  const commands = parseCommands(query.get("deeds"), settings, warnings);
+  return { instant: { settings, commands, events: number("events", 0, EVENTS_IN_LINK_MAX, 0) }, warnings };
 }
 
-function parseCommands(text: string | null, { seats }: Settings, problems: string[]): readonly DatedCommand[] {
+function parseCommands(text: string | null, { seats }: Settings, warnings: string[]): readonly DatedCommand[] {
   if (text === null) return [];
   let parsed: unknown = null;
   try {
@@ -157,7 +157,7 @@ function parseCommands(text: string | null, { seats }: Settings, problems: strin
     // Reported below, like JSON that is no list.
   }
   if (!Array.isArray(parsed) || parsed.length > COMMANDS_IN_LINK_MAX) {
-    problems.push(`got actions that are not a list of at most ${COMMANDS_IN_LINK_MAX}: none was applied`);
+    warnings.push(`got actions that are not a list of at most ${COMMANDS_IN_LINK_MAX}: none was applied`);
     return [];
   }
   const commands: DatedCommand[] = [];
@@ -166,7 +166,7 @@ function parseCommands(text: string | null, { seats }: Settings, problems: strin
     const isLater = Number.isInteger(afterEvents) && Number.isInteger(atMs);
     if (isLater && isCommand(command, seats))
       commands.push({ afterEvents: afterEvents as number, atMs: atMs as number, command });
-    else problems.push(`got an invalid action ${JSON.stringify(item)?.slice(0, 60)}: it was skipped`);
+    else warnings.push(`got an invalid action ${JSON.stringify(item)?.slice(0, 60)}: it was skipped`);
   }
   return commands.sort((a, b) => a.afterEvents - b.afterEvents);
 }
@@ -198,7 +198,7 @@ function isCommand(value: unknown, seats: number): value is Command {
       return typeof command.isOn === "boolean";
     case "inject":
       return (
-        isSeat && isFault(command.fault) && faultProblem(command.fault, command.seat as number, seats) === undefined
+        isSeat && isFault(command.fault) && validateFault(command.fault, command.seat as number, seats) === undefined
       );
     case "network":
       return isUpTo(command.delayMs, DELAY_MS_MAX) && isUpTo(command.lossPercent, LOSS_PERCENT_MAX);
@@ -235,8 +235,8 @@ const isOrder = ({ milliEther, feeCapPercent, sealed }: Partial<Record<string, u
 const isUpTo = (value: unknown, max: number): boolean =>
   Number.isInteger(value) && (value as number) >= 0 && (value as number) <= max;
 
-/** Checks the shape that faultProblem relies on; it validates the rest. */
-function isFault(value: unknown): value is Parameters<typeof faultProblem>[0] {
+/** Checks the shape that validateFault relies on; it validates the rest. */
+function isFault(value: unknown): value is Parameters<typeof validateFault>[0] {
   if (typeof value !== "object" || value === null || !("type" in value)) return false;
   return value.type !== "cut" || ("seats" in value && Array.isArray(value.seats));
 }

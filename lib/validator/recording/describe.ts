@@ -25,7 +25,12 @@ import type { Store } from "@/lib/validator/storage/store";
 export function factOf(node: NodeState, note: Exclude<NodeNote, { type: "pooled" }>, wallMs: number): TraceFact {
   switch (note.type) {
     case "entered":
-      return Object.assign(inEra(note), { committer: committerOf(node.table, note.height, note.round) });
+      return Object.assign({}, note, {
+        round: roundInEra(note.round),
+        committer: committerOf(node.table, note.height, note.round),
+        // Stored traces have another name for this cause.
+        cause: note.cause === "idleEnded" ? ("roused" as const) : note.cause,
+      });
     case "drawn": {
       const beta = node.core.current.rounds.get(note.round)?.commitment?.beta;
       return Object.assign(inEra(note), { beta: beta === undefined ? "" : toHex(beta) });
@@ -126,7 +131,7 @@ const newestOf = ({ headers, certificate }: Extract<NodeNote, { type: "newest" }
 
 /** The transaction IDs of a block at the current height; empty if this validator does not have them. */
 export const idsOf = (node: NodeState, blockId: BlockId): readonly TxId[] =>
-  node.assembly.blocks.get(blockId)?.txIds ?? [];
+  node.blocks.assembly.blocks.get(blockId)?.txIds ?? [];
 
 /**
  * P24: describes a fork by the two conflicting blocks and the seats that signed both in one round. Across rounds an honest

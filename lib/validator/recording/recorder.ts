@@ -102,7 +102,7 @@ export function createRecorder(seq: () => number, isRacing = (): boolean => fals
   }
   return {
     before(node) {
-      const hasOutline = node.applying?.skipped != null || node.writing?.skipped != null;
+      const hasOutline = node.catchUp.applying?.skipped != null || node.finalized.writing?.skipped != null;
       const isLoaded = poolSize(node.pool) > POOL_MAX || node.admission.own.txs > WAITING_MAX;
       if (isLoaded || isRacing() || node.sync.ranges.size >= RANGES_MIN || hasOutline) {
         busyMs = lastMs;

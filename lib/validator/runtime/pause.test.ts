@@ -38,7 +38,7 @@ test("a validator learns of connection changes during a pause only on resume, an
 test("P14: a validator leaves idle mode before it pauses, so that its peers notice its silence", async () => {
   const [, { runner, recorder }] = await alone();
   runner.pause();
-  expect(recorder.recording()?.steps.at(-1)?.input).toEqual({ type: "rouse" });
+  expect(recorder.recording()?.steps.at(-1)?.input).toEqual({ type: "exitIdle" });
 });
 
 test("a validator that is stopped while paused logs no event for a message that was still queued", async () => {

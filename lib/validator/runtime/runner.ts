@@ -118,13 +118,13 @@ export function createRunner(deps: RunnerDeps): Runner {
     withdraw: (request) => dispatch(runtime, { type: "withdraw", request }),
     pause: () => pause(runtime),
     resume: () => resume(runtime),
-    exitIdle: () => dispatch(runtime, { type: "rouse" }),
+    exitIdle: () => dispatch(runtime, { type: "exitIdle" }),
     wake: () => dispatch(runtime, { type: "woke" }),
     vouch: (key, seat) => dispatch(runtime, { type: "vouch", key, seat }),
     handOver: (successor) => dispatch(runtime, { type: "leave", successor }),
     request(request) {
       const error = validateRequest(runtime.deps.node, request);
-      if (error === undefined) dispatch(runtime, { type: "wish", wish: request });
+      if (error === undefined) dispatch(runtime, { type: "operatorRequest", request });
       return error;
     },
     retract: (id) => dispatch(runtime, { type: "retract", id }),
@@ -205,7 +205,7 @@ export function createRuntime(deps: RunnerDeps): ValidatorRuntime {
 /** Pauses the validator. Its links stay open, but it sends nothing. */
 export function pause(runtime: ValidatorRuntime): void {
   if (runtime.pause !== null) return;
-  dispatch(runtime, { type: "rouse" }); // Leaves idle mode, so that the other validators notice the silence.
+  dispatch(runtime, { type: "exitIdle" }); // Leaves idle mode, so that the other validators notice the silence.
   runtime.readers.settleAll([]);
   const letTimersGo = runtime.timers.hold();
   let open = () => {};

@@ -23,7 +23,7 @@ const statusAt = (height: number, tipCertificate: typeof tip | null) => ({
   attestation: null,
   nullified: new Uint8Array(0),
   voteFloor: height,
-  restFrom: height,
+  idleFrom: height,
   seen: { commitment: false, proposal: false, attest: [], nullify: [], finality: [] },
 });
 

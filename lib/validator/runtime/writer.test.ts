@@ -26,7 +26,7 @@ const plain = (voteFloor: number): Write => ({
   purpose: { type: "nothing" },
 });
 /** A final block that nobody waits for; the floor tells them apart. */
-const kept = (voteFloor: number): Write => ({ ...plain(voteFloor), purpose: { type: "kept" } });
+const background = (voteFloor: number): Write => ({ ...plain(voteFloor), purpose: { type: "background" } });
 const submission = (request: number): Write => {
   const [id, tx] = [hashOf<never>(`tx ${request}`), txOf(`${request}`)];
   return {
@@ -152,7 +152,7 @@ describe("P12: a final block whose write is deferred", () => {
 
   test("is written together with the next vote, ahead of that vote", async () => {
     const { write, signing, disk, written, cancelled } = createBench();
-    write(kept(7));
+    write(background(7));
     write(voteOf(0));
     await settled();
     expect(disk).toEqual([]);
@@ -164,13 +164,13 @@ describe("P12: a final block whose write is deferred", () => {
     expect(cancelled).toEqual([1]);
     for (const { resolve } of disk) resolve(result(null));
     await settled();
-    expect(written.map(([it]) => it)).toEqual([kept(7), voteOf(0)]);
+    expect(written.map(([it]) => it)).toEqual([background(7), voteOf(0)]);
   });
 
   test("is written without a vote if none follows within 100 ms", async () => {
     const { write, alarms, delays, disk } = createBench();
-    write(kept(7));
-    write(kept(8));
+    write(background(7));
+    write(background(8));
     await settled();
     expect([delays, disk]).toEqual([[100], []]);
     alarms.shift()?.();
@@ -181,7 +181,7 @@ describe("P12: a final block whose write is deferred", () => {
   test("is written at once when a read needs it, and the read waits for the write", async () => {
     const { write, stored, disk } = createBench();
     await stored();
-    write(kept(7));
+    write(background(7));
     let isStored = false;
     const reading = stored().then(() => {
       isStored = true;
@@ -196,7 +196,7 @@ describe("P12: a final block whose write is deferred", () => {
   test("reports a failed write once, and the vote that was written with the block is not sent", async () => {
     const { write, stored, signing, disk, written, failed } = createBench();
     const error = new StorageError("conflict", "another tab was quicker");
-    write(kept(7));
+    write(background(7));
     write(voteOf(0));
     await settled();
     signing.shift()?.();
@@ -204,7 +204,7 @@ describe("P12: a final block whose write is deferred", () => {
     disk[0]?.reject(error);
     disk[1]?.resolve(result(null));
     await settled();
-    expect([failed, written]).toEqual([[[kept(7), error]], []]);
+    expect([failed, written]).toEqual([[[background(7), error]], []]);
     await stored();
   });
 });

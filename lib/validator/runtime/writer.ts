@@ -39,13 +39,13 @@ export interface Writer {
 }
 
 /** How long a final block waits to share a transaction. If transactions are pending, the next vote comes sooner. */
-const KEPT_MS = 100;
+const DEFER_MS = 100;
 
 export function createWriter(deps: WriterDeps): Writer {
   const { store, keys, networkId, clock, onWritten, onFailed } = deps;
   const inTurn = createSerialQueue();
   /** Final blocks that wait to share a transaction. unstored.ts limits their number. */
-  let kept: Write[] = [];
+  let deferred: Write[] = [];
   /** The number of deferred final blocks that are waiting or being written. */
   let unstored = 0;
   const latest: FinalBlock[] = [];
@@ -70,13 +70,13 @@ export function createWriter(deps: WriterDeps): Writer {
   async function begin(write: Write): Promise<void> {
     if (failed) return;
     const slots = write.vote === null ? [] : [await sign(write.vote)];
-    await (kept.length === 0 ? put(write, slots) : Promise.all([putKept(), put(write, slots)]));
+    await (deferred.length === 0 ? put(write, slots) : Promise.all([putDeferred(), put(write, slots)]));
   }
 
-  async function putKept(): Promise<void> {
+  async function putDeferred(): Promise<void> {
     cancel();
-    const together = failed ? [] : kept;
-    kept = [];
+    const together = failed ? [] : deferred;
+    deferred = [];
     await Promise.all(together.map((write) => put(write, []).finally(() => unstored--)));
   }
 
@@ -94,14 +94,14 @@ export function createWriter(deps: WriterDeps): Writer {
           () => onWritten(write, null),
           (error: unknown) => onFailed(write, error),
         );
-      if (write.purpose.type !== "kept")
+      if (write.purpose.type !== "background")
         return void inTurn(() => begin(write).catch((error: unknown) => fail(write, error)));
       unstored++;
       if (latest.push(...(write.batch.final?.blocks ?? [])) > UNSTORED_MAX) latest.shift();
-      if (kept.push(write) === 1) cancel = clock.schedule(KEPT_MS, () => void inTurn(putKept));
+      if (deferred.push(write) === 1) cancel = clock.schedule(DEFER_MS, () => void inTurn(putDeferred));
     },
     latest,
-    stored: () => (unstored === 0 ? Promise.resolve() : inTurn(putKept)),
+    stored: () => (unstored === 0 ? Promise.resolve() : inTurn(putDeferred)),
     stop: () => cancel(),
   };
 }

@@ -55,7 +55,7 @@ export function parseEventType(type: unknown): TraceEvent["type"] {
 export const checkHandler = <H extends (event: never) => void>(handler: H): H =>
   typeof handler === "function" ? handler : fail(handler, "a function that takes the event");
 
-/** Checks the type only; the validator checks the fields (`faultProblem`). */
+/** Checks the type only; the validator checks the fields (`validateFault`). */
 export function checkFault(fault: Fault): Fault {
   const { type, seats } = (fault ?? {}) as { readonly type?: unknown; readonly seats?: unknown };
   const isFault = typeof type === "string" && (type !== "cut" || Array.isArray(seats));

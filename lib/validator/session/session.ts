@@ -163,7 +163,7 @@ async function begin(active: ActiveSession | null, starter: string | null): Prom
 const commandsTo = (node: () => NodeClient | undefined): Pick<Session, "pause" | "resume" | "exitIdle"> => ({
   pause: () => node()?.post({ type: "pause" }),
   resume: () => node()?.post({ type: "resume" }),
-  exitIdle: () => node()?.post({ type: "rouse" }),
+  exitIdle: () => node()?.post({ type: "exitIdle" }),
 });
 
 /** Tells the worker whether the page is visible, at every change; the returned function tells a new worker. */

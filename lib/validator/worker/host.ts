@@ -156,7 +156,7 @@ const tickerOf = (clock: Clock, host: () => Host): Ticker =>
   createTicker(
     clock,
     () => keepAlive(host()),
-    () => host().supervisor.running?.runner.node.core.current.phase.resting === true,
+    () => host().supervisor.running?.runner.node.core.current.phase.inIdleMode === true,
   );
 
 const heardBy =
@@ -187,7 +187,7 @@ async function onMessage(host: Host, message: ToNode): Promise<void> {
     case "pause":
     case "resume":
       return setPaused(supervisor, message.type === "pause");
-    case "rouse":
+    case "exitIdle":
       return supervisor.running?.runner.exitIdle();
     case "turnedAway":
       return supervisor.running?.runner.turnedAway(message.atMs);

@@ -51,9 +51,9 @@ test("P14: a wake-up request from the page and an injected fault each make the v
   await seat.reach(1);
   const roused = async () => {
     const { lines } = await seat.ask({ type: "recording" });
-    return lines.filter((line) => line.includes('"rouse"')).length;
+    return lines.filter((line) => line.includes('"exitIdle"')).length;
   };
-  await seat.say({ type: "rouse" });
+  await seat.say({ type: "exitIdle" });
   expect(await roused()).toBe(1);
   await seat.ask({ type: "inject", fault: { type: "withhold", what: "proposal", rounds: 1 }, forMs: 60_000 });
   expect(await roused()).toBe(2);

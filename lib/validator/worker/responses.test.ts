@@ -60,7 +60,7 @@ test("P19: a transaction is unknown while only its ID has arrived, in a proposal
   }
   const txId = present((await sender.runner.submit(txOf("on one disk"))).id, "the id");
   const [{ runner, tracer }] = others;
-  await network.until(() => runner.node.assembly.missing.has(txId));
+  await network.until(() => runner.node.blocks.assembly.missing.has(txId));
   const response = await respondTo({ type: "transaction", txId }, { runner, tracer, injector: NO_FAULTS });
   network.stop();
   expect(response).toEqual({ type: "transaction", status: { type: "unknown" } });

@@ -225,22 +225,23 @@ const countOf = ({ count = RANGE_BLOCKS_MAX }: Extract<Question, { type: "blocks
 async function statusOf(node: NodeState, store: Store, txId: TxId): Promise<TxStatus> {
   const stored = await placeOf(store, txId);
   // A final transaction leaves the mempool before its block is stored (P12).
-  const [place = null] = withUnstored(node.unstored, [txId], [stored]);
+  const [place = null] = withUnstored(node.finalized.unstored, [txId], [stored]);
   // A transaction that is final only below the window can be pending again (P20).
   if (pooledTx(node.pool, txId) === undefined) {
     if (place !== null) return { type: "final", ...place };
-    return node.expired.has(txId) ? EXPIRED : { type: "unknown" };
+    return node.mempool.expired.has(txId) ? EXPIRED : { type: "unknown" };
   }
   if (place !== null && place.index >= windowStart(node.table.params, node.log.range.size))
     return { type: "final", ...place };
   if (isStranded(node, txId)) return STRANDED;
   if (isUnsendable(node, txId)) return UNSENDABLE;
   const { height, rounds } = node.core.current;
-  const inBlock = (blockId: BlockId) => node.assembly.blocks.get(blockId)?.position.has(txId) ?? false;
-  for (const [round, { attested }] of rounds)
-    if (attested !== null && inBlock(attested.blockId)) return { type: "attested", height, round: roundInEra(round) };
-  for (const [round, { proposal }] of rounds)
-    if (proposal !== null && inBlock(proposal.proposal.blockId))
+  const inBlock = (blockId: BlockId) => node.blocks.assembly.blocks.get(blockId)?.position.has(txId) ?? false;
+  for (const [round, { attestCertificate }] of rounds)
+    if (attestCertificate !== null && inBlock(attestCertificate.blockId))
+      return { type: "attested", height, round: roundInEra(round) };
+  for (const [round, { received }] of rounds)
+    if (received !== null && inBlock(received.proposal.blockId))
       return { type: "proposed", height, round: roundInEra(round) };
   return { type: "pooled", own: isOwn(node.pool, txId) };
 }

@@ -136,7 +136,7 @@ export async function startValidator(deps: StartDeps): Promise<Runner> {
     store,
     clock,
     onDisk,
-    () => node.core.current.phase.resting && !tracer.view.storageFull,
+    () => node.core.current.phase.inIdleMode && !tracer.view.storageFull,
   );
   // A validator that must listen or recover first reports that mode among its first effects (P17).
   if (node.core.seat !== null && node.core.mode.type === "active")

@@ -80,7 +80,7 @@ function leave(world: World, host: Host, how: Return["how"], forMs: number): voi
 function pass(world: World, { isIdle }: Return, ms: number): void {
   for (const untilMs = world.nowMs + Math.ceil(ms); world.nowMs < untilMs; ) {
     const visible = world.hosts.find(({ node, paused }) => node !== null && paused === null);
-    if (!isIdle && visible) dispatch(world, visible, { type: "rouse" });
+    if (!isIdle && visible) dispatch(world, visible, { type: "exitIdle" });
     advance(world, Math.min(untilMs, world.nowMs + EXIT_IDLE_MS), () => false);
   }
 }

@@ -180,7 +180,7 @@ export const sampleStatus = (draw: Draw, n: number): Status => ({
   attestation: maybe(draw, () => sampleAttested(draw, n)),
   nullified: sampleBytes(draw, draw(9)),
   voteFloor: sampleHeight(draw),
-  restFrom: sampleHeight(draw),
+  idleFrom: sampleHeight(draw),
   seen: {
     commitment: draw(1) === 1,
     proposal: draw(1) === 1,

@@ -50,17 +50,17 @@ export function respondToStatus(context: StepContext, from: PeerId, status: Stat
 }
 
 /**
- * P14: takes over the highest `restFrom` of all peers, but no more than activity at the present height would set. A
+ * P14: takes over the highest `idleFrom` of all peers, but no more than activity at the present height would set. A
  * lying peer can thus prevent idle mode, and nothing else.
  */
-function learnIdleFrom(context: StepContext, { height, restFrom }: Status): void {
+function learnIdleFrom(context: StepContext, { height, idleFrom }: Status): void {
   const { current } = context.state;
   const heights = heightsUntilIdle(context.table);
-  // A peer has come back from so far behind that the `restFrom` it could set itself is below this height.
+  // A peer has come back from so far behind that the `idleFrom` it could set itself is below this height.
   if (height + heights <= current.height) postponeIdle(context, current.height);
-  const believed = Math.min(restFrom, Math.max(height, current.height) + heights);
+  const believed = Math.min(idleFrom, Math.max(height, current.height) + heights);
   // The limit can make it lower than an earlier value.
-  if (believed > context.state.restFrom) editState(context).restFrom = believed;
+  if (believed > context.state.idleFrom) editState(context).idleFrom = believed;
 }
 
 /** The two kinds are counted separately, so that a peer that has just caught up still gets what it missed of this height. */
@@ -85,8 +85,8 @@ function respond(context: StepContext, to: PeerId, status: Status): void {
   if (attested !== null && attested.round > (status.attestation?.round ?? -1))
     emit(context, { type: "send", to, message: { type: "certificate", certificate: attested } });
   for (const [round, at] of current.rounds)
-    if (at.nullified !== null && !bitmapHas(status.nullified, roundInEra(round)))
-      emit(context, { type: "send", to, message: { type: "certificate", certificate: at.nullified } });
+    if (at.nullifyCertificate !== null && !bitmapHas(status.nullified, roundInEra(round)))
+      emit(context, { type: "send", to, message: { type: "certificate", certificate: at.nullifyCertificate } });
   sendRound(context, to, status.round, status.seen);
   // These certificates lead the peer into our round, and its next Status may come too soon to be answered.
   if (status.round < current.round) sendRound(context, to, current.round, NOTHING_SEEN);

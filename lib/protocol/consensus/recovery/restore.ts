@@ -62,7 +62,7 @@ export function restore(durable: Durable, now: Instant, table: ChainConfig): Ste
     ahead: null,
     poolWaiting: durable.poolWaiting,
     // A start counts as activity (P14).
-    restFrom: height + heightsUntilIdle(table),
+    idleFrom: height + heightsUntilIdle(table),
     peers: new Map(),
     heardMs: now.monotonicMs,
     bySeat: NOTHING_BY_SEAT,
@@ -88,12 +88,12 @@ function recall(context: StepContext, message: SlotMessage): void {
   const { round } = message;
   editHeight(context).own = [...context.state.current.own, message];
   if (message.type === "propose") {
-    editRound(context, round).proposal = { proposal: message, from: null, asked: true };
-    editOwnRound(context, round).proposed = true;
+    editRound(context, round).received = { proposal: message, from: null, statusSent: true };
+    editOwnRound(context, round).hasProposed = true;
     return;
   }
   const mine = editOwnRound(context, round);
-  if (message.type === "attest") mine.attested = true;
+  if (message.type === "attest") mine.hasAttested = true;
   else mine.resolved = message.type;
   countVote(context, message);
 }
@@ -101,9 +101,9 @@ function recall(context: StepContext, message: SlotMessage): void {
 /** The highest of: the era's first round, after the highest nullified round, the highest attested or voted round. */
 function roundToReenter({ current }: State): Round {
   let { round } = current;
-  for (const [at, { nullified, attested }] of current.rounds) {
-    if (nullified !== null) round = Math.max(round, at + 1);
-    if (attested !== null) round = Math.max(round, at);
+  for (const [at, { nullifyCertificate, attestCertificate }] of current.rounds) {
+    if (nullifyCertificate !== null) round = Math.max(round, at + 1);
+    if (attestCertificate !== null) round = Math.max(round, at);
   }
   return round;
 }

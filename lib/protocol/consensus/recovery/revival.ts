@@ -36,9 +36,10 @@ export const isCertificateGivenUp = (state: State, certificate: Certificate): bo
 /** Forgets a decision of an era before this round's, unless its block is being stored. No peer may have that block any more. */
 export function dropEarlierDecision(context: StepContext, round: Round): void {
   const { decision, rounds } = context.state.current;
-  if (decision === null || decision.asked || decision.certificate.round >= eraStart(round)) return;
+  if (decision === null || decision.decideEmitted || decision.certificate.round >= eraStart(round)) return;
   editHeight(context).decision = null;
-  for (const [at, { finalized }] of rounds) if (finalized !== null) editRound(context, at).finalized = null;
+  for (const [at, { finalityCertificate }] of rounds)
+    if (finalityCertificate !== null) editRound(context, at).finalityCertificate = null;
 }
 
 /** Whether this round of the current height counts as nullified without a certificate. */

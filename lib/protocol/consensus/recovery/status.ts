@@ -35,9 +35,11 @@ export const sendStatus = (context: StepContext, to: PeerId): void =>
   emit(context, { type: "send", to, message: { type: "status", status: statusOf(context) } });
 
 function statusOf(context: StepContext): Status {
-  const { tip, tipCertificate, current, voteFloor, restFrom, mode, seat, hasSecondSigner } = context.state;
+  const { tip, tipCertificate, current, voteFloor, idleFrom, mode, seat, hasSecondSigner } = context.state;
   const cannotVote = mode.type === "amnesiac" || (seat === null && hasSecondSigner === true);
-  const nullified = [...current.rounds].filter(([round, at]) => at.nullified && eraOf(round) === eraOf(current.round));
+  const nullified = [...current.rounds].filter(
+    ([round, at]) => at.nullifyCertificate && eraOf(round) === eraOf(current.round),
+  );
   return {
     height: current.height,
     tipId: tip.id,
@@ -46,7 +48,7 @@ function statusOf(context: StepContext): Status {
     attestation: latestAttested(context.state),
     nullified: roundsToBitmap(nullified.map(([round]) => roundInEra(round))),
     voteFloor: cannotVote ? Number.MAX_SAFE_INTEGER : voteFloor,
-    restFrom,
+    idleFrom,
     seen: seenOf(currentRound(context)),
   };
 }
@@ -56,7 +58,7 @@ const seatsOf = (votes: readonly (Vote | null)[]): number[] =>
 
 const seenOf = (at: RoundState): SeenOfRound => ({
   commitment: at.commitment !== null,
-  proposal: at.proposal !== null,
+  proposal: at.received !== null,
   attest: seatsOf(at.attestations),
   nullify: seatsOf(at.nullifications),
   finality: seatsOf(at.finalities),

@@ -95,7 +95,7 @@ export function judgeCollector(context: StepContext): void {
 export function sendCertificate(context: StepContext, certificate: Certificate): void {
   const { state, table } = context;
   if (certificate.type === "nullify" || !mayBeCollected(table.n, table.params.roundMs)) return;
-  const isProposer = roundOf(context, certificate.round).proposal?.proposal.seat === state.seat;
+  const isProposer = roundOf(context, certificate.round).received?.proposal.seat === state.seat;
   if (isProposer && [...state.peers.values()].some(({ isNear, seat }) => isNear && seat !== null))
     emit(context, { type: "broadcast", message: { type: "certificate", certificate } });
 }
@@ -103,8 +103,8 @@ export function sendCertificate(context: StepContext, certificate: Certificate):
 /** True if this validator expects the round's proposer to collect the votes and to broadcast the certificates. */
 export const isCollected = (context: StepContext, at: RoundState): boolean => collectorOf(context, at) !== null;
 
-const collectorOf = ({ state, table }: StepContext, { proposal }: RoundState): PeerId | "own" | null =>
-  proposal === null ? null : collectorAt(state, table, proposal.proposal.seat);
+const collectorOf = ({ state, table }: StepContext, { received }: RoundState): PeerId | "own" | null =>
+  received === null ? null : collectorAt(state, table, received.proposal.seat);
 
 /**
  * Returns the collector of the votes in a round with this proposer: "own", or the peer ID of a proposer that is near and

@@ -15,8 +15,8 @@ import { changeBySeat, currentRound, note, type StepContext } from "@/lib/protoc
 
 /** The committer of the current round, and then its proposer; null once the round has a block. */
 export function awaitedLeader(table: ChainConfig, { current }: State): Seat | null {
-  const { commitment, proposal, attested } = current.rounds.get(current.round) ?? emptyRound(table);
-  if (proposal !== null || attested !== null) return null;
+  const { commitment, received, attestCertificate } = current.rounds.get(current.round) ?? emptyRound(table);
+  if (received !== null || attestCertificate !== null) return null;
   return commitment === null ? committerOf(table, current.height, current.round) : proposerOf(table, commitment.beta);
 }
 
@@ -24,7 +24,8 @@ export function awaitedLeader(table: ChainConfig, { current }: State): Seat | nu
 export function awaitedMark(table: ChainConfig, state: State): SilentMark | undefined {
   const { current } = state;
   const { silent } = state.bySeat;
-  if (silent.length === 0 || current.phase.resting || roundInEra(current.round) >= SKIPPED_ROUNDS_MAX) return undefined;
+  if (silent.length === 0 || current.phase.inIdleMode || roundInEra(current.round) >= SKIPPED_ROUNDS_MAX)
+    return undefined;
   const leader = awaitedLeader(table, state);
   return silent.find(({ seat }) => seat === leader);
 }
@@ -50,12 +51,14 @@ export function markSilent(context: StepContext): void {
 /** The awaited leader of the current round, if the round was nullified without its vote. */
 function missedLeader(context: StepContext): Seat | null {
   const { state, table } = context;
-  const { nullified, nullifications, commitment } = currentRound(context);
+  const { nullifyCertificate, nullifications, commitment } = currentRound(context);
   const seat = awaitedLeader(table, state);
-  if (nullified === null || seat === null || seat === state.seat) return null;
-  if (nullifications[seat] !== null || nullified.signers.includes(seat)) return null;
+  if (nullifyCertificate === null || seat === null || seat === state.seat) return null;
+  if (nullifications[seat] !== null || nullifyCertificate.signers.includes(seat)) return null;
   // An observer is not linked with every committer, and may only have missed the commitment.
-  return state.seat === null && commitment === null && nullified.reasons.includes(REASON.noProposal) ? null : seat;
+  return state.seat === null && commitment === null && nullifyCertificate.reasons.includes(REASON.noProposal)
+    ? null
+    : seat;
 }
 
 /**

@@ -68,7 +68,7 @@ const nameOf = (certificate: Certificate): string =>
 function checkProgress({ current: before, voteFloor }: State, { current: after, voteFloor: floor }: State): void {
   assert(after.height >= before.height, "heights never fall");
   assert(after.height > before.height || after.round >= before.round, "rounds of a height never fall");
-  const hasLeftIdle = before.phase.resting && !after.phase.resting;
+  const hasLeftIdle = before.phase.inIdleMode && !after.phase.inIdleMode;
   const moved = after.height !== before.height || after.round !== before.round || hasLeftIdle;
   assert(moved ? after.entry > before.entry : after.entry === before.entry, "every entry into a round is counted");
   assert(floor >= voteFloor, "the vote floor never falls");

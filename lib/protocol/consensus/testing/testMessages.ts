@@ -151,7 +151,7 @@ export const status = (change: Partial<Status> & { readonly nullifiedRounds?: re
     attestation: null,
     nullified: roundsToBitmap(nullifiedRounds),
     voteFloor: 1,
-    restFrom: 1,
+    idleFrom: 1,
     seen: { commitment: false, proposal: false, attest: [], nullify: [], finality: [] },
     ...given,
   };

@@ -182,7 +182,7 @@ describe("P7: a proposal's signature does not cover the transaction IDs", () => 
     expect(node.hear(1, { type: "block", header, txIds })).toEqual([]);
     node.hear(1, carrying(attested(BLOCK.blockId, [0, 1, 3], { round: 0 })));
     node.hear(1, { type: "block", header, txIds: txIds.slice(1) });
-    expect(node.node.assembly.blocks.get(BLOCK.blockId)?.header).toBeNull();
+    expect(node.node.blocks.assembly.blocks.get(BLOCK.blockId)?.header).toBeNull();
   });
 });
 

@@ -61,7 +61,7 @@ export function gatherBlock(context: Context, build: Build): void {
   const leftMs = Math.ceil(Math.min(wholeMs, node.core.current.enteredAtMs + wholeMs - now.monotonicMs));
   const isFull = poolSize(node.pool) >= txsNow(node);
   if (leftMs <= 0 || isFull) return buildBlock(context, build);
-  node.gathering = build;
+  node.blocks.gathering = build;
   out.push({ type: "schedule", timer: { type: "gather" }, delayMs: leftMs });
 }
 
@@ -81,7 +81,7 @@ export function buildBlock(context: Context, build: Build): void {
     : undefined;
   const taken = takeFromPool(node.pool, { txs, bytes: bytesNow(node), capped }, height);
   if (awaitsVerdicts(context, taken, height)) {
-    node.gathering = build;
+    node.blocks.gathering = build;
     return;
   }
   if (awaitsAnswers(context, build, taken)) return;
@@ -111,8 +111,8 @@ export function buildBlock(context: Context, build: Build): void {
     ...extension,
   };
   const blockId = blockIdOf(header);
-  begin(node.assembly, blockId, { header, txIds }, (id) => pooledTx(node.pool, id));
-  node.examined.set(blockId, { parentId: tip.id, grown, draw: null, repeats: null, holders: [] });
+  begin(node.blocks.assembly, blockId, { header, txIds }, (id) => pooledTx(node.pool, id));
+  node.blocks.examined.set(blockId, { parentId: tip.id, grown, draw: null, repeats: null, holders: [] });
   feed(context, { type: "built", height, round, block: { blockId, header, txIds } });
 }
 
@@ -123,8 +123,8 @@ export function buildBlock(context: Context, build: Build): void {
 export function resumeBuild(context: Context): void {
   const { node, now } = context;
   const { height, round } = node.core.current;
-  const build = node.gathering;
-  node.gathering = null;
+  const build = node.blocks.gathering;
+  node.blocks.gathering = null;
   node.answering.isAwaited = false;
   if (build?.height === height && build.round === round) buildBlock(context, { ...build, wallMs: now.wallMs });
 }
@@ -134,7 +134,7 @@ function withChange(context: Context, taken: readonly Pooled[], height: Height) 
   const { node } = context;
   const txIds = taken.map(({ id }) => id);
   const hasRoom = node.core.tip.logSize < node.table.params.maxLogSize;
-  for (const [id, verdict] of hasRoom ? node.changes : []) {
+  for (const [id, verdict] of hasRoom ? node.blocks.changes : []) {
     const change = verdict === "valid" ? pendingChange(node.table, height, pooledTx(node.pool, id)) : null;
     if (change === null) continue;
     // The block may already be full. If the change was not among the selected transactions, drop the last of them until
@@ -155,15 +155,15 @@ export function fetchBlock(context: Context, { blockId, header, txIds, holders }
   if (!hasWindow(node)) return;
   const from = seatedPeers(context, (seat) => holders.includes(seat));
   if (header !== null && txIds !== null && take(context, { blockId, header, txIds }, from)) return;
-  begin(node.assembly, blockId, null, () => undefined);
-  want(node.blockWants, blockId, from, true);
+  begin(node.blocks.assembly, blockId, null, () => undefined);
+  want(node.blocks.wants, blockId, from, true);
   node.wantsChanged = true;
 }
 
 /** Sends a block's header and transaction IDs, unless they may be on their way to this peer. */
 export function onWantBlock(context: Context, from: PeerId, blockId: BlockId): void {
   const { node, now } = context;
-  const [block, peer] = [node.assembly.blocks.get(blockId) ?? node.lastFinal, node.peers.get(from)];
+  const [block, peer] = [node.blocks.assembly.blocks.get(blockId) ?? node.finalized.last, node.peers.get(from)];
   if (block?.blockId !== blockId || block.header === null || peer === undefined) return;
   peer.sent ??= createSentLog();
   if (!takeRequest(peer.sent, blockId, now.monotonicMs, () => false)) return;
@@ -176,7 +176,7 @@ const ID_BYTES = 32;
 /** Handles a peer's response to `wantBlock`: the block's header and transaction IDs. */
 export function onBlockContent(context: Context, from: PeerId, header: Header, txIds: readonly TxId[]): void {
   const blockId = blockIdOf(header);
-  if (context.node.assembly.blocks.get(blockId)?.header !== null) return;
+  if (context.node.blocks.assembly.blocks.get(blockId)?.header !== null) return;
   const error =
     validateIds(header, txIds) ??
     (take(context, { blockId, header, txIds }, [from])
@@ -196,7 +196,7 @@ function take(context: Context, block: BuiltBlock, holders: readonly PeerId[]): 
   const { node, out } = context;
   const { blockId, header, txIds } = block;
   const { tip } = node.core;
-  if (node.examined.get(blockId)?.parentId === tip.id) {
+  if (node.blocks.examined.get(blockId)?.parentId === tip.id) {
     proceed(context, blockId);
     return true;
   }
@@ -207,19 +207,19 @@ function take(context: Context, block: BuiltBlock, holders: readonly PeerId[]): 
   const isBad = draw !== undefined && draw !== null;
   const grown = isBad ? null : growLog(node.log, txIds);
   if (grown !== null && grown.root !== header.logRoot) return false;
-  got(node.blockWants, blockId);
+  got(node.blocks.wants, blockId);
   if (isBad) {
     feed(context, { type: "blockChecked", blockId, parentId: tip.id, header, txIds, fault: draw });
     return true;
   }
   begin(
-    node.assembly,
+    node.blocks.assembly,
     blockId,
     block,
-    (id) => pooledTx(node.pool, id) ?? heldTx(node.early, id) ?? bodyIn(node.assembly, id),
+    (id) => pooledTx(node.pool, id) ?? heldTx(node.mempool.early, id) ?? bodyIn(node.blocks.assembly, id),
   );
   const repeats = txIds.length === 0 ? null : undefined;
-  node.examined.set(blockId, { parentId: tip.id, grown, draw, repeats, holders });
+  node.blocks.examined.set(blockId, { parentId: tip.id, grown, draw, repeats, holders });
   if (repeats === undefined) out.push({ type: "lookUp", ids: txIds, purpose: { type: "block", blockId } });
   proceed(context, blockId);
   return true;
@@ -228,7 +228,8 @@ function take(context: Context, block: BuiltBlock, holders: readonly PeerId[]): 
 /** Adds a received transaction to every incomplete block that lists the transaction. */
 export function supplyBody(context: Context, id: TxId, tx: Transaction): void {
   const { node } = context;
-  for (const { blockId } of supply(node.assembly, id, tx, node.table.params.maxBlockBytes)) proceed(context, blockId);
+  for (const { blockId } of supply(node.blocks.assembly, id, tx, node.table.params.maxBlockBytes))
+    proceed(context, blockId);
 }
 
 /**
@@ -237,8 +238,8 @@ export function supplyBody(context: Context, id: TxId, tx: Transaction): void {
  */
 function proceed(context: Context, blockId: BlockId): void {
   const { node } = context;
-  const block = node.assembly.blocks.get(blockId);
-  const examination = node.examined.get(blockId);
+  const block = node.blocks.assembly.blocks.get(blockId);
+  const examination = node.blocks.examined.get(blockId);
   if (block === undefined || block.header === null || examination === undefined) return;
   // If the node has adopted an anchor meanwhile, the duplicate check may have run on the store after the anchor.
   if (!hasWindow(node)) return;
@@ -255,7 +256,7 @@ function proceed(context: Context, blockId: BlockId): void {
     validateNextSet(context, header, txIds, whole);
   if (verdict === "checking") return;
   // Cancel the requests for the transactions of an invalid block.
-  if (verdict !== null) for (const id of abandon(node.assembly, blockId)) got(node.txWants, id);
+  if (verdict !== null) for (const id of abandon(node.blocks.assembly, blockId)) got(node.mempool.wants, id);
   feed(context, { type: "blockChecked", blockId, parentId, header, txIds, fault: verdict });
 }
 
@@ -285,15 +286,16 @@ function validateNextSet(
  */
 export function onChangeVerified(context: Context, id: TxId, valid: boolean): void {
   const { node } = context;
-  if (!node.changes.has(id)) return;
-  node.changes.set(id, valid ? "valid" : "invalid");
-  for (const { blockId, txIds } of node.assembly.blocks.values()) if (txIds[0] === id) proceed(context, blockId);
-  if (![...node.changes.values()].includes("checking")) resumeBuild(context);
+  if (!node.blocks.changes.has(id)) return;
+  node.blocks.changes.set(id, valid ? "valid" : "invalid");
+  for (const { blockId, txIds } of node.blocks.assembly.blocks.values()) if (txIds[0] === id) proceed(context, blockId);
+  if (![...node.blocks.changes.values()].includes("checking")) resumeBuild(context);
 }
 
 function fetchBodies({ node, now }: Context, { txIds, body }: Assembling, holders: readonly PeerId[]): void {
   const there = holders.filter((peer) => node.peers.has(peer));
-  for (const [i, id] of txIds.entries()) if (body[i] === undefined) need(node.txWants, id, there, now.monotonicMs);
+  for (const [i, id] of txIds.entries())
+    if (body[i] === undefined) need(node.mempool.wants, id, there, now.monotonicMs);
   node.wantsChanged = true;
 }
 
@@ -316,8 +318,8 @@ function judgeDraw({ node, out }: Context, { blockId, header }: BuiltBlock): Rej
 
 export function onDrawVerified(context: Context, blockId: BlockId, beta: Bytes | null): void {
   const { node } = context;
-  const examination = node.examined.get(blockId);
-  const header = node.assembly.blocks.get(blockId)?.header;
+  const examination = node.blocks.examined.get(blockId);
+  const header = node.blocks.assembly.blocks.get(blockId)?.header;
   if (examination === undefined || !header) return;
   const wrong = reject("bad-vrf", `got a VRF proof that does not verify in block ${blockId.slice(0, 8)}`);
   examination.draw = beta === null ? wrong : (validateDraw(header, node.core.tip, node.table, beta) ?? null);
@@ -331,8 +333,8 @@ export function onRepeatsFound(
   ids: readonly TxId[],
   places: readonly (TxPlace | null)[],
 ): void {
-  const examination = context.node.examined.get(blockId);
-  const header = context.node.assembly.blocks.get(blockId)?.header;
+  const examination = context.node.blocks.examined.get(blockId);
+  const header = context.node.blocks.assembly.blocks.get(blockId)?.header;
   if (examination === undefined || !header) return;
   // Count a transaction as a duplicate only if it was finalized at an earlier height. Catch-up sync may have stored
   // this same block during the lookup, in which case the lookup finds the block's own transactions at the block's own

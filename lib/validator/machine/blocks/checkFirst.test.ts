@@ -74,11 +74,11 @@ test("P23: the download of a block stops at the block size limit", () => {
   propose(node, nextBlock(node.table, { tip: genesisTip(node.table), log: EMPTY_LOG }, body));
   const heard = all(node, node.hear(PROPOSER, transactionsOf(body.slice(0, 3))));
   expect(codes(heard)).toEqual(["block-too-large"]);
-  expect([node.node.txWants.wants.size, node.node.assembly.missing.size, wanted(later(node, 4_000))]).toEqual([
-    0,
-    0,
-    [],
-  ]);
+  expect([
+    node.node.mempool.wants.wants.size,
+    node.node.blocks.assembly.missing.size,
+    wanted(later(node, 4_000)),
+  ]).toEqual([0, 0, []]);
 });
 
 test("P23: retries for a block's missing transactions slow down if many are missing: 7 requests a minute for 5,000, but 151 for 100", () => {

@@ -82,7 +82,7 @@ export function onSubmit(context: Context, input: Extract<NodeInput, { type: "su
 function lookUp({ node, out }: Context, request: RequestId, entries: readonly Entry[]): void {
   const ids = entries.map(({ id }) => id);
   // The store may lack the newest blocks, and they may have left the node's memory when a slow lookup ends.
-  notePlaces(node, entries, withUnstored(node.unstored, ids, Array(ids.length).fill(null)));
+  notePlaces(node, entries, withUnstored(node.finalized.unstored, ids, Array(ids.length).fill(null)));
   out.push({ type: "lookUp", ids, purpose: { type: "submit", request, tip: node.core.tip.height } });
 }
 
@@ -133,7 +133,7 @@ export function onWithdraw({ node: { admission } }: Context, request: RequestId)
 export function admitWaiting(context: Context): void {
   const { node, now } = context;
   const { admission } = node;
-  if (admission.turns.size > 0 && node.holdUntilMs === null && admission.writes + admission.awaited === 0) {
+  if (admission.turns.size > 0 && node.mempool.holdUntilMs === null && admission.writes + admission.awaited === 0) {
     const dueMs = admission.nextWriteMs ?? now.monotonicMs;
     if (now.monotonicMs >= dueMs) write(context, takeTurns(context));
     else if (!isBlocked(node)) wakeAt(context, dueMs);
@@ -242,7 +242,8 @@ export function onNotWritten(context: Context, { taken }: Submitted): void {
 }
 
 /** True if the queue waits for more than a lookup or a write. */
-const isBlocked = (node: NodeState): boolean => node.holdUntilMs !== null || roomFor(node) <= 0 || isNextTooLarge(node);
+const isBlocked = (node: NodeState): boolean =>
+  node.mempool.holdUntilMs !== null || roomFor(node) <= 0 || isNextTooLarge(node);
 
 function isNextTooLarge(node: NodeState): boolean {
   const { turns, requests } = node.admission;

@@ -76,10 +76,10 @@ export function onTransactions(context: Context, from: PeerId, message: Transact
     // With `unknown`, any peer may only be serving a proposed block, whose transactions it has not verified.
     const claimed = message.after?.[i] ?? "unknown";
     const predecessor = isAllowed || claimed === "unknown" ? claimed : "none";
-    const isWanted = node.txWants.wants.has(id);
-    if (isWanted && node.peers.has(from)) noteDelivery(node.txWants, from, id, context.now.monotonicMs);
+    const isWanted = node.mempool.wants.wants.has(id);
+    if (isWanted && node.peers.has(from)) noteDelivery(node.mempool.wants, from, id, context.now.monotonicMs);
     wasWanted ||= isWanted;
-    if (isWanted && endsRequest(node, from, id)) got(node.txWants, id);
+    if (isWanted && endsRequest(node, from, id)) got(node.mempool.wants, id);
     supplyBody(context, id, tx);
     const isNew = !node.pool.laneOf.has(id) && predecessor !== "unknown";
     const named =
@@ -91,7 +91,7 @@ export function onTransactions(context: Context, from: PeerId, message: Transact
       if (candidate !== null && isNew && answers.length < ANSWERS_PER_MESSAGE_MAX) answers.push(candidate);
     } else if (isCopy && mayFollow(node.pool, from, lane, arrival)) {
       // The transaction is known to be pending, so it needs no lookup.
-      offer(node.pool, node.early, from, lane, arrival);
+      offer(node.pool, node.mempool.early, from, lane, arrival);
     } else if (isCopy || (isNew && (isAllowed || isNewChange(context, from, id, tx, pendingAt)))) {
       txs.push(tx);
       ids.push(id);
@@ -99,9 +99,9 @@ export function onTransactions(context: Context, from: PeerId, message: Transact
     }
     previous = id;
   }
-  if (toAll && namesOrder && noteStream(node.txWants, from, wasWanted, context.now.monotonicMs))
+  if (toAll && namesOrder && noteStream(node.mempool.wants, from, wasWanted, context.now.monotonicMs))
     node.wantsChanged = true;
-  if (node.early.get(from)?.ready.size) {
+  if (node.mempool.early.get(from)?.ready.size) {
     releaseEarly(context);
     poolChanged(context);
   }
@@ -140,10 +140,10 @@ export function onAnswersVerified(context: Context, { ids, purpose }: Delivery, 
 /** Handles the changes from peers that may not submit again, once the signatures of those changes are verified. */
 export function deliverChanges(context: Context): void {
   for (const [from, peer] of context.node.peers) {
-    if (peer.change === null || context.node.changes.get(peer.change.id) === "checking") continue;
+    if (peer.change === null || context.node.blocks.changes.get(peer.change.id) === "checking") continue;
     const { id, tx, pendingAt } = peer.change;
     peer.change = null;
-    if (context.node.changes.get(id) === "invalid") peer.forgedAtMs = context.now.monotonicMs;
+    if (context.node.blocks.changes.get(id) === "invalid") peer.forgedAtMs = context.now.monotonicMs;
     onTransactions(context, from, { type: "transactions", txs: [tx], after: ["none"], pendingAt });
   }
 }
@@ -154,11 +154,11 @@ export function deliverChanges(context: Context): void {
  * mempool, or until all peers that hold the transaction have responded.
  * If the node needs the transaction for a proposed block, any response that contains the transaction is enough.
  */
-function endsRequest({ txWants, pool, early }: NodeState, from: PeerId, id: TxId): boolean {
-  const wanted = txWants.wants.get(id);
+function endsRequest({ pool, mempool }: NodeState, from: PeerId, id: TxId): boolean {
+  const wanted = mempool.wants.wants.get(id);
   if (wanted === undefined) return false;
   if (wanted.needed || pool.laneOf.has(id)) return true;
-  return wanted.holders.every((holder) => holder === from || isHeld(early, holder, id));
+  return wanted.holders.every((holder) => holder === from || isHeld(mempool.early, holder, id));
 }
 
 /**
@@ -189,25 +189,26 @@ export function onDelivered(
     const predecessor = after[i] ?? null;
     const isAfterFinal = predecessor !== null && final.has(predecessor);
     const arrival = { id, tx, after: predecessor, isAfterFinal, toAll };
-    if (final.has(id) && signer === undefined && !isTooOld) offerFinal(node.pool, node.early, from, lane, arrival);
+    if (final.has(id) && signer === undefined && !isTooOld)
+      offerFinal(node.pool, node.mempool.early, from, lane, arrival);
     if (final.has(id)) continue;
     // While the store was being queried, a proposal that contains this transaction may have arrived.
-    if (node.txWants.wants.get(id)?.needed && got(node.txWants, id)) supplyBody(context, id, tx);
+    if (node.mempool.wants.wants.get(id)?.needed && got(node.mempool.wants, id)) supplyBody(context, id, tx);
     if (signer !== undefined || isTooOld || (!isAllowed && isChangePooled(node, tx))) continue;
     // P40: an amendment may have turned sealing on during the lookup.
     if (isReserved(node.table.params, tx)) continue;
     // A peer that names the same final predecessor again is behind, and is asked only after the next block.
-    const isNewOrphan = isAfterFinal && awaitedBy(node.early, from, id) !== predecessor;
-    const outcome = offer(node.pool, node.early, from, lane, arrival);
+    const isNewOrphan = isAfterFinal && awaitedBy(node.mempool.early, from, id) !== predecessor;
+    const outcome = offer(node.pool, node.mempool.early, from, lane, arrival);
     if (outcome === "held" && isNewOrphan) orphans.push(id);
     isFull ||= outcome === "full";
     if (outcome === "added") added.push(id);
   }
   // The mempool's queue (lane) for this peer is full, so do not request the peer's other announced transactions.
-  if (isFull) forgetAnnounced(node.txWants, from);
+  if (isFull) forgetAnnounced(node.mempool.wants, from);
   // If the peer has disconnected meanwhile, drop those of its transactions that could not enter the mempool yet.
   if (node.peers.has(from)) requestAgain(context, from, orphans);
-  else node.early.delete(from);
+  else node.mempool.early.delete(from);
   onPooled(context, from, added, toAll ? [] : added);
   releaseEarly(context);
   poolChanged(context);
@@ -218,7 +219,8 @@ export function onDelivered(
  * function after transactions have entered the mempool or have been finalized.
  */
 export function releaseEarly(context: Context): void {
-  const { pool, early, peers } = context.node;
+  const { pool, peers } = context.node;
+  const { early } = context.node.mempool;
   for (const [from, arrivals] of release(pool, early, (peer) => laneOf(peers.get(peer)))) {
     const ids = arrivals.map(({ id }) => id);
     onPooled(
@@ -236,7 +238,9 @@ const GAP_RATE = { burst: 16, perSecond: 4 } as const;
 
 /** Asks a peer for its own copies of pending transactions, if a transaction has no other way into a block. */
 function requestGaps(context: Context, from: PeerId): void {
-  const { pool, early, peers, assembly } = context.node;
+  const { pool, peers } = context.node;
+  const { early } = context.node.mempool;
+  const { assembly } = context.node.blocks;
   const [held, peer] = [early.get(from), peers.get(from)];
   if (held === undefined || peer === undefined || held.gaps.size === 0) return;
   if (!takeToken(peer.gapAsks, GAP_RATE, context.now.monotonicMs)) return;
@@ -246,7 +250,7 @@ function requestGaps(context: Context, from: PeerId): void {
 
 /** Runs after a block is final: requests the held transactions whose predecessors are final, to learn their current ones. */
 export function requestOrphans(context: Context): void {
-  for (const [from, ids] of takeOrphans(context.node.early)) requestAgain(context, from, ids);
+  for (const [from, ids] of takeOrphans(context.node.mempool.early)) requestAgain(context, from, ids);
 }
 
 /** An honest peer has one orphan for each of its lanes, so one message is enough. */
@@ -257,10 +261,10 @@ function requestAgain(context: Context, from: PeerId, ids: readonly TxId[]): voi
 /** @param unspread those of the transactions that the sender has not sent to every validator */
 function onPooled(context: Context, from: PeerId, ids: readonly TxId[], unspread: readonly TxId[]): void {
   const { node } = context;
-  if (node.txWants.wants.size > 0) for (const id of ids) got(node.txWants, id);
+  if (node.mempool.wants.wants.size > 0) for (const id of ids) got(node.mempool.wants, id);
   // Forward the transactions to the validators only if they came from an observer. A validator broadcasts the
   // transactions that clients submit to it, so the other validators already have those.
-  if ((node.peers.get(from)?.seat ?? null) === null) for (const id of unspread) node.outbox.push(id);
+  if ((node.peers.get(from)?.seat ?? null) === null) for (const id of unspread) node.mempool.outbox.push(id);
   scheduleForward(context);
   if (ids.length > 0) trace(context, { type: "pooled", ids, own: false });
 }
@@ -270,16 +274,16 @@ export function onAnnounce(context: Context, from: PeerId, ids: readonly TxId[])
   if (!mayDeliver(node, node.peers.get(from)) || !hasWindow(node)) return;
   const announced = new Set(ids);
   // An earlier request for a gap, or its response, may have been lost.
-  for (const id of announced) noteGap(node.pool, node.early, from, id);
+  for (const id of announced) noteGap(node.pool, node.mempool.early, from, id);
   requestGaps(context, from);
   // The predecessor of a held transaction may be final or expired at the peer, and will then never arrive. If the peer no
   // longer announces the predecessor, request the transaction again to learn its current predecessor.
   const isOrphan = (id: TxId): boolean => {
-    const awaited = awaitedBy(node.early, from, id);
-    return awaited !== null && !announced.has(awaited) && !isHeld(node.early, from, awaited);
+    const awaited = awaitedBy(node.mempool.early, from, id);
+    return awaited !== null && !announced.has(awaited) && !isHeld(node.mempool.early, from, awaited);
   };
   const unknown = [...announced].filter(
-    (id) => !node.pool.laneOf.has(id) && (!isHeld(node.early, from, id) || isOrphan(id)),
+    (id) => !node.pool.laneOf.has(id) && (!isHeld(node.mempool.early, from, id) || isOrphan(id)),
   );
   if (unknown.length > 0 && mayLookUp(node, from, loadOf(unknown)))
     out.push({ type: "lookUp", ids: unknown, purpose: { type: "announce", from } });
@@ -311,11 +315,11 @@ export function onAnnouncedLookedUp(
   ids: readonly TxId[],
   places: readonly (TxPlace | null)[],
 ): void {
-  const { wants, announced } = node.txWants;
+  const { wants, announced } = node.mempool.wants;
   // Request only as many transactions as fit into the mempool's queue (lane) for this peer. The peer will announce the
   // remaining transactions again.
   let room = roomIn(node.pool, laneOf(node.peers.get(from))) - (announced.get(from) ?? 0);
   for (const [i, id] of ids.entries())
-    if (places[i] === null && (wants.has(id) || room-- > 0)) want(node.txWants, id, [from], false);
+    if (places[i] === null && (wants.has(id) || room-- > 0)) want(node.mempool.wants, id, [from], false);
   node.wantsChanged = true;
 }

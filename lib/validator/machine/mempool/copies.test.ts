@@ -47,7 +47,7 @@ describe("P19: a transaction that may be on its way", () => {
   test("is repeated for a block only after a failed round, if it is large", () => {
     const { node, ids, request } = origin(1, 60_000);
     const made = block(node.table, 3, { round: 0 }, { txIds: ids });
-    begin(node.node.assembly, made.blockId, made, (id) => pooledTx(node.node.pool, id));
+    begin(node.node.blocks.assembly, made.blockId, made, (id) => pooledTx(node.node.pool, id));
     expect([request(2), request(2)]).toEqual([1, 0]);
     node.hear(0, carrying(nullified([0, 2, 3], { round: 0 })));
     expect([request(2), request(2)]).toEqual([1, 0]);

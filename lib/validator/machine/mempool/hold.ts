@@ -16,11 +16,12 @@ const LEVEL_BLOCKS = 2;
  */
 export function endHoldIfDue(context: Context, hasAdvanced: boolean): void {
   const { node, now } = context;
-  const { holdUntilMs, table, core, peers, sync } = node;
+  const { table, core, peers, sync } = node;
+  const { holdUntilMs } = node.mempool;
   if (holdUntilMs === null || !hasWindow(node)) return;
   const heights = towardsSeats(context).map((peer) => peers.get(peer)?.height ?? 0);
   const isLevel = heights.some((height) => height > 0 && height <= core.current.height + LEVEL_BLOCKS);
   const isOnlyValidator = table.n === 1 && core.seat !== null;
   if (!isLevel && !isOnlyValidator && !(hasAdvanced && !isSyncing(sync)) && now.monotonicMs < holdUntilMs) return;
-  node.holdUntilMs = null;
+  node.mempool.holdUntilMs = null;
 }

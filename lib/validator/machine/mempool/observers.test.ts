@@ -16,7 +16,7 @@ const gossipTo = (effects: readonly NodeEffect[], peer: number) =>
   sentTo(effects, peer).flatMap(({ type }) => (type === "announce" || type === "transactions" ? type : []));
 
 function submit(node: TestNode): NodeEffect[] {
-  node.node.holdUntilMs = null;
+  node.node.mempool.holdUntilMs = null;
   return node.settle(node.dispatch({ type: "submit", request: 0, txs: [TX] }));
 }
 

@@ -69,7 +69,7 @@ test("a validator that holds a transaction for the proposer broadcasts it as soo
   const { node, receiversOf, submit } = busyValidator();
   submit(ADA);
   node.node.latenessMs = 0;
-  expect(receiversOf(node.dispatch({ type: "rouse" }))).toEqual(OTHERS);
+  expect(receiversOf(node.dispatch({ type: "exitIdle" }))).toEqual(OTHERS);
 });
 
 test("a busy validator that becomes the proposer sends the block's transactions ahead of the proposal", () => {

@@ -14,18 +14,18 @@ import { forward, pooledAmong, sendBodies } from "./spreading";
  */
 export function offerToProposer(context: Context): void {
   const { node } = context;
-  if (node.outbox.length === 0 || node.hasForwarded) return;
-  if (!mayOffer(node)) return node.flushScheduled ? undefined : forward(context);
+  if (node.mempool.outbox.length === 0 || node.mempool.hasForwarded) return;
+  if (!mayOffer(node)) return node.mempool.flushScheduled ? undefined : forward(context);
   const { rounds, round, decision } = node.core.current;
-  const { commitment = null, proposal = null } = rounds.get(round) ?? {};
-  if (commitment === null || proposal !== null || decision !== null) return;
-  const bodies = pooledAmong(node.pool, node.outbox, isSmall);
-  node.outbox = [...bodies.keys()];
+  const { commitment = null, received = null } = rounds.get(round) ?? {};
+  if (commitment === null || received !== null || decision !== null) return;
+  const bodies = pooledAmong(node.pool, node.mempool.outbox, isSmall);
+  node.mempool.outbox = [...bodies.keys()];
   const proposer = proposerOf(node.table, commitment.beta);
   const to = seatedPeers(context, (seat) => seat === proposer);
   if (to.length === 0 && proposer !== node.core.seat) return forward(context);
   sendBodies(context, to, bodies);
-  node.hasForwarded = bodies.size > 0;
+  node.mempool.hasForwarded = bodies.size > 0;
 }
 
 /** The proposer sends a small block's transactions ahead of its proposal, which saves each validator a request. */

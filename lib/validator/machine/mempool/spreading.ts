@@ -53,22 +53,22 @@ const REMIND_MS = 5_000;
 
 /** Schedules a flush, which sends the transactions in the outbox. Does nothing if a flush is already scheduled. */
 export function scheduleFlush({ node, out }: Context, delayMs: number): void {
-  if (node.flushScheduled) return;
-  node.flushScheduled = true;
+  if (node.mempool.flushScheduled) return;
+  node.mempool.flushScheduled = true;
   out.push({ type: "schedule", timer: { type: "flush" }, delayMs });
 }
 
 /** Schedules a flush for what observers have delivered. Only a lasting stream of batches lengthens the delay. */
 export function scheduleForward(context: Context): void {
   const { node, now } = context;
-  if (node.flushScheduled || node.outbox.length === 0) return;
-  const isBusy = spend(node.forwards, FORWARD_RATE, 1, now.monotonicMs) < 0;
+  if (node.mempool.flushScheduled || node.mempool.outbox.length === 0) return;
+  const isBusy = spend(node.mempool.forwards, FORWARD_RATE, 1, now.monotonicMs) < 0;
   scheduleFlush(context, isBusy ? 1_000 / FORWARD_RATE.perSecond : FORWARD_DELAY_MS);
 }
 
 export function onFlush(context: Context): void {
   const { node } = context;
-  node.flushScheduled = false;
+  node.mempool.flushScheduled = false;
   storeExpired(context);
   if (!waitsForNextRound(node) && !mayOffer(node)) forward(context);
 }
@@ -79,7 +79,7 @@ export function forward(context: Context): void {
   const small = new Map<TxId, Transaction>();
   const large: TxId[] = [];
   const later: TxId[] = [];
-  for (const id of new Set(node.outbox)) {
+  for (const id of new Set(node.mempool.outbox)) {
     const entry = entryOf(node.pool, id);
     if (entry === undefined) continue;
     entry.forwardedAtMs ??= context.now.monotonicMs;
@@ -89,8 +89,8 @@ export function forward(context: Context): void {
     else if (maySubmit(node) && encodedTxBytes(tx) <= bytesMax) small.set(id, tx);
     else large.push(id);
   }
-  node.outbox = later;
-  if (node.roundsHeld.size > 0) node.roundsHeld = new Map();
+  node.mempool.outbox = later;
+  if (node.mempool.roundsHeld.size > 0) node.mempool.roundsHeld = new Map();
   const to = towardsSeats(context);
   const forwarders = forwardersAmong(node, to);
   const others = to.filter((peer) => !forwarders.includes(peer));
@@ -99,7 +99,7 @@ export function forward(context: Context): void {
   const spreaders = large.length === 0 ? null : spreadersAmong(context, to);
   const told = spreaders === null ? to : to.filter((peer) => spreaders.includes(peer) || node.peers.get(peer)?.isNear);
   announce(context, told, large);
-  node.hasForwarded ||= to.length > 0 && small.size + large.length > 0;
+  node.mempool.hasForwarded ||= to.length > 0 && small.size + large.length > 0;
 }
 
 /**
@@ -132,17 +132,17 @@ export function spreadersAmong({ node, now }: Context, to: readonly PeerId[]): r
  * a node forwards only one batch per round, because more broadcasts would leave no CPU time for votes. Slower rounds
  * thus produce larger batches.
  */
-const waitsForNextRound = ({ hasForwarded, table, latenessMs }: NodeState): boolean =>
-  hasForwarded && isLarge(table.n) && gatherMs(table, latenessMs) > 0;
+const waitsForNextRound = ({ table, latenessMs, mempool }: NodeState): boolean =>
+  mempool.hasForwarded && isLarge(table.n) && gatherMs(table, latenessMs) > 0;
 
 /** Releases what has waited for this round. It uses no timer, which would fire too late for the round's proposal. */
 export function onRoundBegan(context: Context): void {
   const { node } = context;
-  node.hasForwarded = false;
+  node.mempool.hasForwarded = false;
   if (writesByRounds(node)) node.admission.nextWriteMs = null;
-  if (node.outbox.length === 0) return;
-  node.outbox = node.outbox.filter((id) => pooledTx(node.pool, id) !== undefined);
-  node.roundsHeld = new Map(node.outbox.map((id) => [id, (node.roundsHeld.get(id) ?? 0) + 1]));
+  if (node.mempool.outbox.length === 0) return;
+  node.mempool.outbox = node.mempool.outbox.filter((id) => pooledTx(node.pool, id) !== undefined);
+  node.mempool.roundsHeld = new Map(node.mempool.outbox.map((id) => [id, (node.mempool.roundsHeld.get(id) ?? 0) + 1]));
   if (!mayOffer(node)) forward(context);
 }
 
@@ -165,15 +165,15 @@ const keptHere = ({ pool, core, answering }: NodeState): TxId[] => [
  */
 export function scheduleRemind({ node, out }: Context): void {
   const waiting = node.core.seat === null ? poolSize(node.pool) : ownSize(node.pool) + node.answering.signed.size;
-  if (node.toRemind !== null || waiting === 0) return;
-  node.toRemind = keptHere(node);
+  if (node.mempool.toRemind !== null || waiting === 0) return;
+  node.mempool.toRemind = keptHere(node);
   out.push({ type: "schedule", timer: { type: "remind" }, delayMs: REMIND_MS });
 }
 
 export function onRemind(context: Context): void {
   const { node } = context;
-  const late = (node.toRemind ?? []).filter((id) => pooledTx(node.pool, id) !== undefined);
-  node.toRemind = null;
+  const late = (node.mempool.toRemind ?? []).filter((id) => pooledTx(node.pool, id) !== undefined);
+  node.mempool.toRemind = null;
   const to = towardsSeats(context);
   // A peer that has missed the proof ignores the announcement.
   if (late.length > 0) for (const peer of to) proveSubmitter(context, peer);
@@ -267,5 +267,5 @@ export function onGreeting(context: Context, from: PeerId): void {
   const peer = context.node.peers.get(from);
   if (peer === undefined) return;
   peer.sent = undefined;
-  forgetOrder(context.node.pool, context.node.early, from, laneOf(peer));
+  forgetOrder(context.node.pool, context.node.mempool.early, from, laneOf(peer));
 }

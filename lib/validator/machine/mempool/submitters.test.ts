@@ -48,7 +48,7 @@ const proofOf = (mark: number, session = SESSION): SubmitterProof => ({
 
 function linked(options: TestNodeOptions = {}): TestNode {
   const node = createTestNode({ params, ...options });
-  node.node.holdUntilMs = null;
+  node.node.mempool.holdUntilMs = null;
   node.link(0);
   node.dispatch({ type: "peerUp", peer: peerOf(OBSERVER), seat: null, session: SESSION });
   node.hear(OBSERVER, { type: "hello", sealed: node.signedGenesis });
@@ -101,15 +101,15 @@ test("a peer's proof of its submitter key is valid only if that key signed it fo
 test("a non-validator node accepts submissions only if its key is allowlisted", () => {
   const node = linked({ seat: null });
   expect(submit(node).responses[0]).toMatchObject(REFUSED);
-  node.node.submitter = proofOf(UNLISTED);
+  node.node.mempool.submitter = proofOf(UNLISTED);
   expect(submit(node).responses[0]).toMatchObject(REFUSED);
-  node.node.submitter = proofOf(LISTED);
+  node.node.mempool.submitter = proofOf(LISTED);
   expect(submit(node).responses[0]).toMatchObject({ ok: true });
 });
 
 test("P40: a non-validator node proves its key in the handshake even if it is not listed, because it may be behind an amendment", () => {
   const node = createTestNode({ seat: null });
-  node.node.submitter = proofOf(LISTED);
+  node.node.mempool.submitter = proofOf(LISTED);
   expect(sentTo(node.link(0), 0)).toContainEqual(proofOf(LISTED));
 });
 
@@ -199,7 +199,7 @@ describe("on a table with a submitter allowlist, a validator set change", () => 
 
 test("an allowlisted node repeats the proof of its key only while a transaction is overdue, in case the proof was lost", () => {
   const node = linked({ seat: null });
-  node.node.submitter = proofOf(LISTED);
+  node.node.mempool.submitter = proofOf(LISTED);
   const remind = () => sentTo(node.dispatch({ type: "timer", timer: { type: "remind" }, lateMs: 0 }), 0);
   expect(remind()).toEqual([]);
   submit(node);

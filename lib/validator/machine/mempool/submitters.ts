@@ -45,7 +45,7 @@ export function submitterRefusal(node: NodeState): Rejection | undefined {
 
 /** Sends this node's submitter proof. Call for every hello, because a peer that has restarted has forgotten the proof. */
 export function proveSubmitter(context: Context, to: PeerId): void {
-  const { submitter } = context.node;
+  const { submitter } = context.node.mempool;
   if (submitter !== null) sendTo(context, [to], submitter);
 }
 
@@ -79,13 +79,14 @@ export function isNewChange(context: Context, from: PeerId, id: TxId, tx: Transa
 }
 
 /** True if the mempool holds a valid transaction for the same change, with any salt or choice of approvals. */
-export function isChangePooled({ changes, pool, table }: NodeState, tx: Transaction): boolean {
+export function isChangePooled({ pool, table, blocks }: NodeState, tx: Transaction): boolean {
   const idOf = (each: Transaction | undefined) => {
     const approved = changeIn(each);
     return approved === null ? null : changeIdOf(table.networkId, approved.change);
   };
   const wanted = idOf(tx);
   return (
-    wanted !== null && [...changes].some(([id, verdict]) => verdict === "valid" && idOf(pooledTx(pool, id)) === wanted)
+    wanted !== null &&
+    [...blocks.changes].some(([id, verdict]) => verdict === "valid" && idOf(pooledTx(pool, id)) === wanted)
   );
 }

@@ -147,7 +147,7 @@ describe("P19: a submission", () => {
     }));
     expect(await ada?.runner.submit(TX)).toMatchObject({ ok: false, rejection: { code: "storage-full" } });
     const pool = ada?.runner.node.pool;
-    expect([pool?.laneOf.size, ada?.tables.ids.length, ada?.runner.node.outbox]).toEqual([0, 0, []]);
+    expect([pool?.laneOf.size, ada?.tables.ids.length, ada?.runner.node.mempool.outbox]).toEqual([0, 0, []]);
     one.stop();
   });
 

@@ -56,7 +56,8 @@ const BLOCKS_AHEAD = 6;
  * but each node may always fill its own share.
  */
 export function roomFor(node: NodeState): number {
-  const { pool, table, blockTxsMax } = node;
+  const { pool, table } = node;
+  const blockTxsMax = node.blocks.txsMax;
   const share = shareOf(node);
   // A full log, or a node that may not submit, refuses a submission permanently, so there is nothing to wait for.
   if (share === 0 || !maySubmit(node)) return Number.POSITIVE_INFINITY;
@@ -124,7 +125,7 @@ export function confirmStored(context: Context, all: readonly TxId[]): void {
   const ids = all.filter((id) => confirm(node.pool, id));
   if (ids.length === 0) return;
   forgetExpired(node, ids);
-  node.outbox = node.outbox.concat(ids);
+  node.mempool.outbox = node.mempool.outbox.concat(ids);
   trace(context, { type: "pooled", ids, own: true });
   onFlush(context);
   poolChanged(context);
@@ -155,19 +156,19 @@ export function poolChanged(context: Context): void {
  */
 export function onWant(context: Context, from: PeerId, ids: readonly TxId[]): void {
   const { node } = context;
-  const final = new Map(node.lastFinal?.txIds.map((id, i) => [id, node.lastFinal?.body[i]]));
+  const final = new Map(node.finalized.last?.txIds.map((id, i) => [id, node.finalized.last?.body[i]]));
   const bodies = new Map<TxId, Transaction>();
   const { sent, seat = null } = node.peers.get(from) ?? {};
   const getsPending = seat !== null || towardsSeats(context).includes(from);
   const hasRoundFailed = roundInEra(node.core.current.round) > node.core.current.leaderless;
   let bytes = 0;
   for (const id of new Set(ids)) {
-    const tx = (getsPending ? pooledTx(node.pool, id) : undefined) ?? bodyIn(node.assembly, id) ?? final.get(id);
+    const tx = (getsPending ? pooledTx(node.pool, id) : undefined) ?? bodyIn(node.blocks.assembly, id) ?? final.get(id);
     const isNews = (named: TxId | null | undefined) => ![named, undefined].includes(predecessorToSend(node.pool, id));
     if (tx === undefined) continue;
     // A needless copy of a large transaction would delay the next round, which would then need a copy too.
     const isWorthIt = hasRoundFailed || encodedTxBytes(tx) <= PUSHED_TX_BYTES_MAX;
-    const isUrgent = isWorthIt && node.core.seat !== null && bodyIn(node.assembly, id) !== undefined;
+    const isUrgent = isWorthIt && node.core.seat !== null && bodyIn(node.blocks.assembly, id) !== undefined;
     if (sent !== undefined && !takeRequest(sent, id, context.now.monotonicMs, isNews, isUrgent)) continue;
     bytes += encodedTxBytes(tx);
     if (bytes > RESPONSE_BYTES_MAX) break;

@@ -256,7 +256,11 @@ describe("when a node skips ahead to a recent block (an anchor),", () => {
     all(node, node.hear(0, gossip([B], SIZE)));
     all(node, node.hear(0, gossip([txOf("held")], SIZE, idIn(table, txOf("lost")))));
     expect(notesOf(expire(node), "expired")).toEqual([{ type: "expired", ids: [idIn(table, A)] }]);
-    expect([pooled(node), node.node.early.size, [...node.node.expired]]).toEqual([[], 0, [idIn(table, A)]]);
+    expect([pooled(node), node.node.mempool.early.size, [...node.node.mempool.expired]]).toEqual([
+      [],
+      0,
+      [idIn(table, A)],
+    ]);
   });
 
   test("its own pending validator set change expires like any other transaction", () => {
@@ -311,7 +315,7 @@ describe("when a node skips ahead to a recent block (an anchor),", () => {
     const effects = submit(node, A);
     expect(effectsOf(effects, "respond")).toEqual([]);
     expect(effectsOf(effects, "schedule")).toMatchObject([{ timer: { type: "retry" } }]);
-    const now = { monotonicMs: present(node.node.holdUntilMs, "the end of the hold"), wallMs: 0 };
+    const now = { monotonicMs: present(node.node.mempool.holdUntilMs, "the end of the hold"), wallMs: 0 };
     const due = handle(node.node, { type: "timer", timer: { type: "retry" }, lateMs: 0 }, now);
     expect(firstOf(node.settle(due), "respond").responses[0]?.ok).toBe(true);
     expect(notesOf(expire(node), "expired")).toEqual([{ type: "expired", ids: [idIn(table, A)] }]);

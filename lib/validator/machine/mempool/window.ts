@@ -29,24 +29,24 @@ export function withinWindow(
 }
 
 /** True if the store's window, which lags by the final blocks that are not stored yet, may include this log position. */
-export const isInStoredWindow = ({ table, log, unstored }: NodeState, index: number): boolean =>
-  index >= windowStart(table.params, storedLogSize(unstored, log.range.size));
+export const isInStoredWindow = ({ table, log, finalized }: NodeState, index: number): boolean =>
+  index >= windowStart(table.params, storedLogSize(finalized.unstored, log.range.size));
 
 /**
  * True if transactions that were pending at log size `pendingAt` may since have become final below this node's window,
  * where a lookup cannot find them. Blocks that are being written count, because the store may already have moved its
  * window past them.
  */
-export function isStale({ table, log, writing }: NodeState, pendingAt: number): boolean {
-  return pendingAt < windowStart(table.params, (writing?.grown.log ?? log).range.size);
+export function isStale({ table, log, finalized }: NodeState, pendingAt: number): boolean {
+  return pendingAt < windowStart(table.params, (finalized.writing?.grown.log ?? log).range.size);
 }
 
 /**
  * The list of expired transactions to store together with an anchor. That write empties the stored pool, so the list
  * names every own transaction, in case the node crashes before {@link expirePending} has stored the exceptions.
  */
-export const expiredAtAnchor = ({ expired, pool }: NodeState): TxId[] =>
-  [...new Set([...expired, ...(pool.lanes.get("own")?.queue.keys() ?? [])])].slice(-EXPIRED_MAX);
+export const expiredAtAnchor = ({ pool, mempool }: NodeState): TxId[] =>
+  [...new Set([...mempool.expired, ...(pool.lanes.get("own")?.queue.keys() ?? [])])].slice(-EXPIRED_MAX);
 
 /**
  * Empties the mempool after the node has stored an anchor, because any pending transaction may be among the skipped log
@@ -55,15 +55,16 @@ export const expiredAtAnchor = ({ expired, pool }: NodeState): TxId[] =>
  */
 export function expirePending(context: Context): void {
   const { node, out } = context;
-  const { pool, expired } = node;
+  const { pool } = node;
+  const { expired } = node.mempool;
   const ids = ownIds(pool);
   noteDroppedAnswers(node);
   emptyPool(pool);
-  node.early.clear();
+  node.mempool.early.clear();
   // S16: the peers must not continue the order of the dropped transactions (spreading.ts).
   sendTo(context, neighbours(context), { type: "hello", sealed: null });
   for (const request of node.admission.requests.values()) request.isCovered = false;
-  for (const id of [...node.txWants.wants.keys()]) got(node.txWants, id);
+  for (const id of [...node.mempool.wants.wants.keys()]) got(node.mempool.wants, id);
   for (const id of ids) expired.add(id);
   for (const id of expired) if (expired.size > EXPIRED_MAX) expired.delete(id);
   const kept = [...(pool.lanes.get("own")?.queue.values() ?? [])].map(({ id, tx }) => ({ id, tx }));
@@ -79,9 +80,9 @@ export function expirePending(context: Context): void {
 export function restoreExpired(context: Context, stored: readonly TxId[], reserved: readonly TxId[]): void {
   const { node, out } = context;
   const ids = [...stored.filter((id) => !node.pool.laneOf.has(id)), ...reserved];
-  for (const id of ids.slice(-EXPIRED_MAX)) node.expired.add(id);
+  for (const id of ids.slice(-EXPIRED_MAX)) node.mempool.expired.add(id);
   if (reserved.length > 0) {
-    const batch = { dropFromPool: reserved, expired: [...node.expired] };
+    const batch = { dropFromPool: reserved, expired: [...node.mempool.expired] };
     out.push({ type: "write", batch, vote: null, purpose: { type: "nothing" } });
   }
   if (ids.length > 0) trace(context, { type: "expired", ids });
@@ -104,15 +105,15 @@ export function expireReserved(context: Context, ids: readonly TxId[]): void {
 
 /** Removes transactions from the expired list, because they are final or were submitted again. */
 export function forgetExpired(node: NodeState, ids: readonly TxId[]): void {
-  if (node.expired.size === 0) return;
-  for (const id of ids) if (node.expired.delete(id)) node.isExpiredChanged = true;
+  if (node.mempool.expired.size === 0) return;
+  for (const id of ids) if (node.mempool.expired.delete(id)) node.mempool.isExpiredChanged = true;
 }
 
 /** Stores the expired list if it has changed. The flush timer calls this function, so many changes share one write. */
 export function storeExpired({ node, out }: Context): void {
-  if (!node.isExpiredChanged || node.writing !== null) return;
-  node.isExpiredChanged = false;
-  out.push({ type: "write", batch: { expired: [...node.expired] }, vote: null, purpose: { type: "nothing" } });
+  if (!node.mempool.isExpiredChanged || node.finalized.writing !== null) return;
+  node.mempool.isExpiredChanged = false;
+  out.push({ type: "write", batch: { expired: [...node.mempool.expired] }, vote: null, purpose: { type: "nothing" } });
 }
 
 /** The status of an own transaction that {@link expirePending} removed. The transaction may be final. */

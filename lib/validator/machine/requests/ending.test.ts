@@ -40,7 +40,8 @@ const removal = asking({ type: "remove", key: seats[4]?.signingKey as PublicKey 
 
 function ask(validator: TestNode, ...requests: readonly Request[]): void {
   for (const request of requests) {
-    if (request.type === "motion") validator.settle(validator.dispatch({ type: "wish", wish: request.motion }));
+    if (request.type === "motion")
+      validator.settle(validator.dispatch({ type: "operatorRequest", request: request.motion }));
     if (request.type === "vouch")
       validator.settle(validator.dispatch({ type: "vouch", key: request.key, seat: request.scope }));
   }

@@ -64,7 +64,8 @@ export function endOvertaken(node: NodeState, since: Height): void {
 
 /** The change that has led from that set to the present one; null if there were several, or if this node lacks the block. */
 function soleChangeSince(node: NodeState, since: Height): TableChange | null {
-  const { lastFinal, table } = node;
+  const { table } = node;
+  const lastFinal = node.finalized.last;
   const change = lastFinal?.header.height === table.from - 1 ? changeIn(lastFinal.body[0])?.change : undefined;
   return change?.before === finalTableAt(node, since).setHash ? change : null;
 }

@@ -37,7 +37,7 @@ function revived({ release = "3.0.0", report }: Peers = {}, it = linked()): Test
     }
   };
   tell(null);
-  it.settle(it.dispatch({ type: "wish", wish: { type: "revive", tipId, without: [] } }));
+  it.settle(it.dispatch({ type: "operatorRequest", request: { type: "revive", tipId, without: [] } }));
   tell(present(it.node.seating.requests.revival, "the request").promised);
   return it;
 }
@@ -104,7 +104,7 @@ function report(it: TestNode, seat: number, changes: Partial<RevivalReport> = {}
 }
 
 const ask = (it: TestNode, without: readonly PublicKey[] = []) =>
-  it.settle(it.dispatch({ type: "wish", wish: { type: "revive", tipId: it.node.core.tip.id, without } }));
+  it.settle(it.dispatch({ type: "operatorRequest", request: { type: "revive", tipId: it.node.core.tip.id, without } }));
 
 const promisedEra = ({ tables }: TestNode) => tables.revival && eraOf(tables.revival.round);
 

@@ -14,7 +14,7 @@ const DAY_MS = 86_400_000;
 test("P41: an operator's request for a parameter change expires after 7 days, and a request for a standby validator after 365", () => {
   const validator = createTestNode({ params: { dedupWindow: DEDUP_WINDOW } });
   const amendment = { values: [{ name: "maxBlockTxs", value: 77 }], keys: [] };
-  validator.settle(validator.dispatch({ type: "wish", wish: { type: "amend", amendment } }));
+  validator.settle(validator.dispatch({ type: "operatorRequest", request: { type: "amend", amendment } }));
   validator.settle(validator.dispatch({ type: "vouch", key: hashOf("newcomer"), seat: "any" }));
   function storedAfter(ms: number) {
     validator.wait(ms);
@@ -40,7 +40,7 @@ test("P41: a validator still submits an approved parameter change after a faulty
     mover.link(seat);
     mover.hear(seat, { type: "standing", ...standing, motions: seat === 0 ? [] : [motion] });
   }
-  mover.dispatch({ type: "wish", wish: motion });
+  mover.dispatch({ type: "operatorRequest", request: motion });
   const id = changeIdOf(table.networkId, change);
   mover.settle(approvals.flatMap((approval) => mover.hear(approval.seat, { type: "approval", id, approval })));
   expect(ownSize(mover.node.pool)).toBe(1);

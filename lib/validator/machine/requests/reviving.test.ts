@@ -53,8 +53,8 @@ test("a validator stores its promise to follow a revival plan (a restart after l
   const survivor = linked();
   for (const seat of OTHERS) report(survivor, seat);
   const effects = survivor.dispatch({
-    type: "wish",
-    wish: { type: "revive", tipId: survivor.node.core.tip.id, without: [] },
+    type: "operatorRequest",
+    request: { type: "revive", tipId: survivor.node.core.tip.id, without: [] },
   });
   expect(effectsOf(effects, "write").map(({ batch }) => Object.keys(batch))).toEqual([["revival", "requests"]]);
   expect(sentTo(effects, 0)).toMatchObject([{ revival: { promised: null } }]);
@@ -154,7 +154,10 @@ test("P41: a validator sends its release and operator requests to a peer in resp
 
 const revive = (survivor: TestNode, without: readonly PublicKey[] = []) =>
   survivor.settle(
-    survivor.dispatch({ type: "wish", wish: { type: "revive", tipId: survivor.node.core.tip.id, without } }),
+    survivor.dispatch({
+      type: "operatorRequest",
+      request: { type: "revive", tipId: survivor.node.core.tip.id, without },
+    }),
   );
 
 test.each<readonly [string, (survivor: TestNode) => void]>([

@@ -85,16 +85,16 @@ function lackOf(node: NodeState, without: readonly PublicKey[], tolerated: numbe
 }
 
 /** A certificate alone does not count. Every old receipt has one, and its blocks may be lost. */
-function expectsBlocks({ sync, core, applying, writing, joining }: NodeState): boolean {
+function expectsBlocks({ sync, core, joining, catchUp, finalized }: NodeState): boolean {
   if (sync.goal <= core.tip.height) return false;
-  return hasSource(sync) || applying !== null || writing !== null || joining.attempt !== null;
+  return hasSource(sync) || catchUp.applying !== null || finalized.writing !== null || joining.attempt !== null;
 }
 
 /** The plan's finality vote was false, or its voter has gone. Without that vote's certificate and block, no round can succeed. */
 function lacksKeptBlock({ core: { revival, current } }: NodeState): boolean {
   if (revival?.height !== current.height || revival.finalRound === null || current.round <= revival.round) return false;
-  const kept = current.rounds.get(revival.finalRound)?.attested;
-  return !kept || current.blocks.get(kept.blockId)?.verdict !== "valid";
+  const attested = current.rounds.get(revival.finalRound)?.attestCertificate;
+  return !attested || current.blocks.get(attested.blockId)?.verdict !== "valid";
 }
 
 /** Why this validator refuses its operator's request for a revival after this block, or undefined. */
@@ -151,8 +151,8 @@ function reportOf(node: NodeState, { nonce, without }: Pick<RevivalReport, "nonc
   const { height, round, rounds, blocks } = core.current;
   const earlier = revivalAt(core, height);
   let vote: RevivalReport["vote"] = null;
-  for (const [at, { mine, attested, finalities }] of rounds) {
-    const blockId = attested?.blockId ?? finalities[core.seat ?? -1]?.blockId;
+  for (const [at, { mine, attestCertificate, finalities }] of rounds) {
+    const blockId = attestCertificate?.blockId ?? finalities[core.seat ?? -1]?.blockId;
     if (mine.resolved === "finality" && blockId !== undefined && at >= (vote?.round ?? 0))
       vote = { round: at, blockId, hasBlock: blocks.get(blockId)?.verdict === "valid" };
   }
@@ -218,7 +218,7 @@ const hasOtherRequests = ({ promised }: RevivalStanding, { id }: Plan): boolean 
 export function pumpRevival(context: Context): WriteBatch | undefined {
   const { node } = context;
   const { requests } = node.seating;
-  if (requests.revival === null || node.writing !== null) return;
+  if (requests.revival === null || node.finalized.writing !== null) return;
   const seat = heldSeat(node);
   if (seat === null || requests.revival.report.tipId !== node.core.tip.id) return retractRevival(node);
   if (requests.isPromising || isOpened(node)) return;
@@ -241,8 +241,9 @@ export function pumpRevival(context: Context): WriteBatch | undefined {
   else Object.assign(requests, { revival: { report: own.report, promised: plan.id }, isPromising: true });
   noteRequests(node.seating);
   // A finality vote is stored without its block, and the plan may rely on this copy.
-  const block = vote?.hasBlock && !node.durableBlocks.has(vote.blockId) ? assembled(node.assembly, vote.blockId) : null;
-  if (block !== null) node.durableBlocks.add(block.blockId);
+  const block =
+    vote?.hasBlock && !node.blocks.durable.has(vote.blockId) ? assembled(node.blocks.assembly, vote.blockId) : null;
+  if (block !== null) node.blocks.durable.add(block.blockId);
   return { revival, ...(block && { candidates: [block] }) };
 }
 

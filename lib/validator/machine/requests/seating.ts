@@ -86,7 +86,7 @@ export function onAsk(context: Context, from: PeerId | null, message: Extract<Se
   if (!isQuiet) {
     sendTo(context, othersThan(context, from), message);
     // A newcomer is approved only after several more blocks. Leaving idle mode sends a Status to every peer.
-    if (node.core.restFrom < node.core.current.height + heightsUntilIdle(node.table)) leaveIdleMode(context);
+    if (node.core.idleFrom < node.core.current.height + heightsUntilIdle(node.table)) leaveIdleMode(context);
   }
   reportStandIns(context);
   reviewAsks(context);

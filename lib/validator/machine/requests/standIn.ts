@@ -174,7 +174,7 @@ function provesUnseated({ node, out }: Context): boolean {
   if (!seating.mayHaveVoted) return true;
   if ([...node.bySeat.reported.values()].filter((height) => height <= core.tip.height).length < table.q) return false;
   // A change that is being written may seat this key.
-  if (node.writing !== null) return false;
+  if (node.finalized.writing !== null) return false;
   seating.mayHaveVoted = false;
   out.push({ type: "write", batch: { forgot: false }, vote: null, purpose: { type: "nothing" } });
   return true;

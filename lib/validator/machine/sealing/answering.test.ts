@@ -218,7 +218,7 @@ describe("P7, P38: a pending validator set change", () => {
   ])("%s", (_, tx, round, expected) => {
     const node = owing();
     deliver(node, 0, CHANGE);
-    node.node.changes.set(idIn(table, CHANGE), "valid");
+    node.node.blocks.changes.set(idIn(table, CHANGE), "valid");
     if (round > 0) all(node, node.hear(0, carrying(nullified([0, 1, 3], { height: 2, round: 0 }))));
     const bundle = proposal(table, PROPOSER, child(FIRST, [tx], { round }), { height: 2, round });
     const effects = [...all(node, node.hear(PROPOSER, carrying(bundle))), ...deliver(node, PROPOSER, tx)];

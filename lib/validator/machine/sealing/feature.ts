@@ -18,7 +18,8 @@ export const SEALING: Feature = {
   },
   onFetched: oweFetched,
   onSetChanged(context, before) {
-    const { answering, table, early, pool } = context.node;
+    const { answering, table, pool } = context.node;
+    const { early } = context.node.mempool;
     answering.retry = null;
     if (before.params.sealedMax || !table.params.sealedMax) return;
     // P40: an amendment has turned sealing on.

@@ -97,7 +97,7 @@ describe("P38: the namespace reserved for decryption shares", () => {
     const asked = all(node, node.hear(0, { type: "announce", ids: [idIn(table, a), idIn(table, b)] }));
     expect(effectsOf(asked, "send").map(({ message }) => message)).toEqual([{ type: "want", ids: [idIn(table, b)] }]);
     all(node, node.hear(0, { type: "transactions", txs: [b], after: [idIn(table, a)] }));
-    expect([pooled(node), node.node.early.size]).toEqual([[a, b], 0]);
+    expect([pooled(node), node.node.mempool.early.size]).toEqual([[a, b], 0]);
   });
 
   test("is cleared at startup of pending junk that release 1.1.0 stored, which is reported as expired", () => {

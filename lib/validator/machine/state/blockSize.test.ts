@@ -10,7 +10,7 @@ const table = sampleTable(4, { roundMs: 1_000, maxBlockTxs: 10_000 });
 
 test("P7: the smallest block has room for one large transaction from each sender", () => {
   const node = createTestNode();
-  node.node.blockTxsMax = BLOCK_TXS_MIN;
+  node.node.blocks.txsMax = BLOCK_TXS_MIN;
   const fitting = [0, 2, 3].map((seat) => {
     node.link(seat);
     node.settle(
@@ -24,11 +24,11 @@ test("P7: the smallest block has room for one large transaction from each sender
 describe("P7: the block size limit", () => {
   test("has more bytes at first if rounds are long, and keeps them once such a block has been in time", () => {
     const { node } = createTestNode({ params: { roundMs: 6_000, maxBlockTxs: 10_000, maxBlockBytes: 4_000_000 } });
-    expect([node.blockTxsMax, bytesNow(node)]).toEqual([1_024, 6 * 1_024 * 320]);
-    expect(sizeAfter(node.table, node.blockTxsMax, 3_000, 100)).toBe(3_600);
-    node.blockTxsMax = sizeAfter(node.table, node.blockTxsMax, 1_024, 100);
-    expect([node.blockTxsMax, bytesNow(node)]).toEqual([1_229, 6 * 1_024 * 320]);
-    node.blockTxsMax = 800;
+    expect([node.blocks.txsMax, bytesNow(node)]).toEqual([1_024, 6 * 1_024 * 320]);
+    expect(sizeAfter(node.table, node.blocks.txsMax, 3_000, 100)).toBe(3_600);
+    node.blocks.txsMax = sizeAfter(node.table, node.blocks.txsMax, 1_024, 100);
+    expect([node.blocks.txsMax, bytesNow(node)]).toEqual([1_229, 6 * 1_024 * 320]);
+    node.blocks.txsMax = 800;
     expect(bytesNow(node)).toBe(800 * 320);
   });
 
@@ -90,9 +90,9 @@ describe("P7: over 200 heights, the adaptive block size limit", () => {
     Object.assign(node, { blockTxsMax: 5_000, isBacklogged });
     return Array.from({ length: 200 }, (_, i) => {
       const [height, proposer] = [i + 1, (i + (i >> 2)) % 4];
-      const { txCount, tookMs } = decide(node.blockTxsMax, proposer, committerOf(node.table, height, 0));
+      const { txCount, tookMs } = decide(node.blocks.txsMax, proposer, committerOf(node.table, height, 0));
       adaptSize(node, { ...header, height, proposer, txCount }, 0, node.core.current.enteredAtMs + tookMs);
-      return node.blockTxsMax;
+      return node.blocks.txsMax;
     });
   }
 

@@ -138,7 +138,7 @@ export function adaptSize(
   const txs = sizeOf(header, body, blockTxsMax);
   const { current } = node.core;
   const tookMs = nowMs - current.enteredAtMs;
-  const proposer = current.rounds.get(round)?.proposal?.proposal.seat ?? header.proposer;
+  const proposer = current.rounds.get(round)?.received?.proposal.seat ?? header.proposer;
   // The proposer of an empty block has first waited for transactions.
   if (header.txCount === 0) noteSmallBlock(node, proposer, tookMs - idleMs(table, current));
   else if (txs <= BLOCK_TXS_MIN && node.isBacklogged) noteSmallBlock(node, proposer, tookMs);

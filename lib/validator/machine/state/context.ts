@@ -69,8 +69,8 @@ export const feed = (context: Context, input: Input): void => {
   context.queue.push(input);
 };
 
-/** P14: an idle table makes only one block a minute. The input `rouse` ends idle mode. */
-export const leaveIdleMode = (context: Context): void => feed(context, { type: "rouse" });
+/** P14: an idle table makes only one block a minute. The input `exitIdle` ends idle mode. */
+export const leaveIdleMode = (context: Context): void => feed(context, { type: "exitIdle" });
 
 export const trace = ({ out }: Context, note: NodeNote): void => {
   out.push({ type: "trace", note });

@@ -103,7 +103,7 @@ export type WritePurpose =
   | { readonly type: "slot"; readonly asked: Unsigned<SlotMessage> }
   | { readonly type: "final"; readonly tip: Tip; readonly certificate: FinalityCertificate }
   /** The background write of a finalized block. The validator began the next height without waiting for this write. */
-  | { readonly type: "kept" }
+  | { readonly type: "background" }
   | Submitted
   | { readonly type: "floor"; readonly voteFloor: Height }
   | { readonly type: "requests" }
@@ -213,8 +213,7 @@ export type NodeInput =
   | { readonly type: "vouch"; readonly key: PublicKey; readonly seat: VouchScope }
   /** The user gives up this validator's seat permanently: to this newcomer, or for removal if `successor` is null. */
   | { readonly type: "leave"; readonly successor: PublicKey | null }
-  /** Stored recordings contain this name for an operator's request. */
-  | { readonly type: "wish"; readonly wish: OperatorRequest }
+  | { readonly type: "operatorRequest"; readonly request: OperatorRequest }
   /** The user withdraws the request with this ID. */
   | { readonly type: "retract"; readonly id: string }
   | { readonly type: "answersVerified"; readonly delivery: Delivery; readonly valid: boolean }
@@ -232,7 +231,7 @@ export type NodeInput =
       readonly isReady: boolean;
       readonly settledFrom?: Height | undefined;
     }
-  | Extract<Input, { type: "proved" | "forked" | "woke" | "rouse" | "forgot" }>
+  | Extract<Input, { type: "proved" | "forked" | "woke" | "exitIdle" | "forgot" }>
   /** The disk has become almost full (`full` is true), or has free space again (`full` is false) (P22). */
   | { readonly type: "storageFull"; readonly full: boolean; readonly prune?: true };
 

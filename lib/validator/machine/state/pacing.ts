@@ -48,7 +48,8 @@ export const goesThroughProposer = (node: NodeState): boolean =>
 
 /** True if the outbox goes to the round's proposer instead of all validators (mempool/offers.ts). */
 export function mayOffer(node: NodeState): boolean {
-  const { outbox, roundsHeld, pool, core } = node;
+  const { pool, core } = node;
+  const { outbox, roundsHeld } = node.mempool;
   if (roundInEra(core.current.round) > 0 || outbox.length > OFFERED_TXS_MAX || !goesThroughProposer(node)) return false;
   return outbox.every((id) => {
     const tx = pooledTx(pool, id);

@@ -69,9 +69,9 @@ export function judgeChange(
 ): { readonly change: PendingChange; readonly verdict: "checking" | "valid" | "invalid" } | null {
   const change = pendingChange(node.table, height, tx);
   if (change === null) return null;
-  const known = node.changes.get(id);
+  const known = node.blocks.changes.get(id);
   if (known !== undefined) return { change, verdict: known };
-  remember(node.changes, id, "checking", CHANGES_MAX);
+  remember(node.blocks.changes, id, "checking", CHANGES_MAX);
   out.push({ type: "verifyChange", id, checks: change.checks });
   return { change, verdict: "checking" };
 }
@@ -95,7 +95,7 @@ export function enterSet(node: NodeState, set: ValidatorSet, tipHeight: Height =
   node.table = withSet(node.table, set);
   node.sets.push(set);
   node.bySeat = createBySeat();
-  node.changes.clear();
+  node.blocks.changes.clear();
   const peers = new Map<PeerId, Seat | null>();
   for (const [id, peer] of node.peers) {
     peer.seat = seatAt(node, peer.key, set.from);
@@ -114,7 +114,7 @@ export function enterSet(node: NodeState, set: ValidatorSet, tipHeight: Height =
  */
 export function isByFormerOwners(node: NodeState, certificate: FinalityCertificate): boolean {
   if (certificate.height <= (node.checkpoint?.height ?? 0)) return true;
-  return certificate.height <= node.settledHeight && !hasHonestSigner(node, certificate);
+  return certificate.height <= node.finalized.settledHeight && !hasHonestSigner(node, certificate);
 }
 
 /** P34: true if more than f signers of the certificate are current validators, so that at least one signer is honest. */

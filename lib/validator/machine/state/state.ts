@@ -40,6 +40,10 @@ import type { Grown, Log } from "./log";
 import { createSeatingState, type SeatingState } from "./seatingState";
 import { createUnstored, type Unstored } from "./unstored";
 
+/**
+ * Most handlers read `table`, `core`, `log`, `pool` and `peers`. Most other fields are groups that belong to one subfolder.
+ * Handlers change this state in place, except for `core`, which the consensus core replaces.
+ */
 export interface NodeState {
   /** The table's configuration with the current validator set. Replaced when the set changes (P28). */
   table: ChainConfig;
@@ -53,35 +57,14 @@ export interface NodeState {
   readonly newcomer: Validator | null;
   /** The trusted checkpoint block from the table's join URL (P34); null if the URL has none. */
   readonly checkpoint: Checkpoint | null;
-  /** The blocks that lead to a checkpoint above the tip at the start; null once the node has stored all of them. */
-  ancestry: Ancestry | null;
-  /** This observer's proof of its submitter key (P19); null if it has no such key. */
-  submitter: SubmitterProof | null;
   core: State;
   log: Log;
   readonly pool: Pool;
-  /**
-   * Transactions from peers that cannot enter the mempool yet. Each is waiting for free space, or for a transaction
-   * that must be ordered before it (P19).
-   */
-  readonly early: Early;
   readonly admission: Admission;
-  /**
-   * The time until which the node holds submissions unanswered after its start (mempool/hold.ts). Null once the hold has
-   * ended, and on tables without a deduplication window.
-   */
-  holdUntilMs: number | null;
-  /** The newest own transactions that expired, oldest first (P19). */
-  readonly expired: Set<TxId>;
-  /** True if IDs have left `expired` since the list was last stored. */
-  isExpiredChanged: boolean;
-  readonly assembly: Assembly;
-  /** The validation progress of each block at the current height. */
-  readonly examined: Map<BlockId, Examination>;
-  /** The IDs of the proposed blocks at the current height that have already been written to the store. */
-  readonly durableBlocks: Set<BlockId>;
-  readonly txWants: Fetcher<TxId>;
-  readonly blockWants: Fetcher<BlockId>;
+  readonly blocks: BlocksState;
+  readonly mempool: MempoolState;
+  readonly catchUp: CatchUpState;
+  readonly finalized: FinalizedState;
   readonly sync: Sync;
   readonly joining: Joining;
   /** Where the stored history begins. This moves before the store does, when the node prunes or adopts an anchor (P22). */
@@ -91,23 +74,68 @@ export interface NodeState {
    * The state of the history fetcher, which downloads skipped blocks, damaged blocks and missing certificates (P22).
    */
   readonly history: History;
-  /**
-   * At or below this height, the node keeps its own block even if former validators certify a conflicting one (P34).
-   * This height advances with the tip, except during catch-up sync.
-   */
-  settledHeight: Height;
-  /** The synced range of blocks that is being verified and stored. Only one range is processed at a time. */
-  applying: Applying | null;
-  newest: NewestBlocks | null;
-  /**
-   * The finalized blocks that must be written to disk before the next height can begin; null if there are none. The
-   * node applies no other finalized blocks during the write, because the tip has not advanced yet and they would be
-   * appended to the same parent.
-   */
-  writing: Writing | null;
-  /** Finalized blocks that are being written in the background. */
-  readonly unstored: Unstored;
   readonly peers: Map<PeerId, Neighbour>;
+  retryScheduled: boolean;
+  /** P42: the Unix time at which a validator last turned this node away. */
+  turnedAwayMs?: number;
+  wantsChanged: boolean;
+  storageFull: boolean;
+  /** The moving average of the timer lag, which is the time by which timers fire late (gatherTime.ts). */
+  latenessMs: number;
+  /** P18: by signing key, the heights of the stored evidence, and the last height whose evidence was only counted. */
+  readonly accused: Map<PublicKey, { readonly heights: Set<Height>; countedAt: Height }>;
+  readonly seating: SeatingState;
+  readonly answering: Answering;
+  /** Present on a table with state certificates. */
+  execution?: Execution;
+}
+
+/** The proposed blocks of the current height. Owned by `blocks/`. */
+export interface BlocksState {
+  readonly assembly: Assembly;
+  /** The validation progress of each block at the current height. */
+  readonly examined: Map<BlockId, Examination>;
+  /** The IDs of the proposed blocks at the current height that have already been written to the store. */
+  readonly durable: Set<BlockId>;
+  /** The proposed blocks that this node is requesting from peers. */
+  readonly wants: Fetcher<BlockId>;
+  /**
+   * The current limit on transactions per proposal, adapted to how fast recent blocks were finalized (blockSize.ts).
+   */
+  txsMax: number;
+  /**
+   * True if the mempool was not empty when this height began. The duration of the height then includes no wait for
+   * transactions, so it can be used to adapt the block size limit.
+   */
+  isBacklogged: boolean;
+  /** The proposal that this validator is about to build, once the batching delay or a signature check has finished. */
+  gathering: Build | null;
+  /**
+   * A bounded cache that says whether the signatures of each validator set change are valid, by transaction ID (P29).
+   */
+  readonly changes: Map<TxId, "checking" | "valid" | "invalid">;
+}
+
+/** The transactions on their way into and out of the mempool. Owned by `mempool/`. */
+export interface MempoolState {
+  /** This observer's proof of its submitter key (P19); null if it has no such key. */
+  submitter: SubmitterProof | null;
+  /**
+   * Transactions from peers that cannot enter the mempool yet. Each is waiting for free space, or for a transaction
+   * that must be ordered before it (P19).
+   */
+  readonly early: Early;
+  /**
+   * The time until which the node holds submissions unanswered after its start (mempool/hold.ts). Null once the hold has
+   * ended, and on tables without a deduplication window.
+   */
+  holdUntilMs: number | null;
+  /** The newest own transactions that expired, oldest first (P19). */
+  readonly expired: Set<TxId>;
+  /** True if IDs have left `expired` since the list was last stored. */
+  isExpiredChanged: boolean;
+  /** The transactions that this node is requesting from peers. */
+  readonly wants: Fetcher<TxId>;
   /** The transactions to forward to the validators at the next flush. */
   outbox: TxId[];
   /** True if this node has already forwarded transactions in the current round. */
@@ -119,43 +147,41 @@ export interface NodeState {
   readonly forwards: TokenBucket;
   /** The transactions to announce again when the `remind` timer fires; null if that timer is not running. */
   toRemind: readonly TxId[] | null;
-  retryScheduled: boolean;
-  /** P42: the Unix time at which a validator last turned this node away. */
-  turnedAwayMs?: number;
-  wantsChanged: boolean;
+}
+
+/** The finalized blocks that the node is downloading. Owned by `sync/`. */
+export interface CatchUpState {
+  /** The blocks that lead to a checkpoint above the tip at the start; null once the node has stored all of them. */
+  ancestry: Ancestry | null;
+  /** The synced range of blocks that is being verified and stored. Only one range is processed at a time. */
+  applying: Applying | null;
+  newest: NewestBlocks | null;
   /**
    * True if no peer can serve the blocks that this node needs, and that fact has already been reported in the trace
    * (P22).
    */
   isUnserved: boolean;
+}
+
+/** The latest finalized blocks, and their way to the store. Owned by `sync/finalize.ts`. */
+export interface FinalizedState {
+  /**
+   * At or below this height, the node keeps its own block even if former validators certify a conflicting one (P34).
+   * This height advances with the tip, except during catch-up sync.
+   */
+  settledHeight: Height;
+  /**
+   * The finalized blocks that must be written to disk before the next height can begin; null if there are none. The
+   * node applies no other finalized blocks during the write, because the tip has not advanced yet and they would be
+   * appended to the same parent.
+   */
+  writing: Writing | null;
+  /** Finalized blocks that are being written in the background. */
+  readonly unstored: Unstored;
   /** The last finalized block, kept in memory for peers that are still downloading its transactions. */
-  lastFinal: Assembled | null;
+  last: Assembled | null;
   /** The IDs of the latest finalized blocks, to detect a fork without reading the store (P24). */
   readonly recentIds: Map<Height, BlockId>;
-  storageFull: boolean;
-  /**
-   * The current limit on transactions per proposal, adapted to how fast recent blocks were finalized (blockSize.ts).
-   */
-  blockTxsMax: number;
-  /**
-   * True if the mempool was not empty when this height began. The duration of the height then includes no wait for
-   * transactions, so it can be used to adapt the block size limit.
-   */
-  isBacklogged: boolean;
-  /** The moving average of the timer lag, which is the time by which timers fire late (gatherTime.ts). */
-  latenessMs: number;
-  /** The proposal that this validator is about to build, once the batching delay or a signature check has finished. */
-  gathering: Build | null;
-  /**
-   * A bounded cache that says whether the signatures of each validator set change are valid, by transaction ID (P29).
-   */
-  readonly changes: Map<TxId, "checking" | "valid" | "invalid">;
-  /** P18: by signing key, the heights of the stored evidence, and the last height whose evidence was only counted. */
-  readonly accused: Map<PublicKey, { readonly heights: Set<Height>; countedAt: Height }>;
-  readonly seating: SeatingState;
-  readonly answering: Answering;
-  /** Present on a table with state certificates. */
-  execution?: Execution;
 }
 
 export type Build = Extract<Effect, { type: "build" }>;
@@ -293,48 +319,56 @@ export function createNodeState(
 ): NodeState {
   return {
     ...about,
-    ancestry: about.checkpoint && about.checkpoint.height > core.tip.height ? createAncestry(about.checkpoint) : null,
     bySeat: createBySeat(),
-    submitter: null,
     core,
     log,
     pool: createPool(),
-    early: new Map(),
     admission: createAdmission(),
-    holdUntilMs: forgetsOldIds(about.table.params) ? nowMs + HOLD_MS : null,
-    expired: new Set(),
-    isExpiredChanged: false,
-    assembly: createAssembly(),
-    examined: new Map(),
-    durableBlocks: new Set(),
-    txWants: createFetcher(),
-    blockWants: createFetcher(),
+    blocks: {
+      assembly: createAssembly(),
+      examined: new Map(),
+      durable: new Set(),
+      wants: createFetcher(),
+      txsMax: firstSize(about.table),
+      isBacklogged: false,
+      gathering: null,
+      changes: new Map(),
+    },
+    mempool: {
+      submitter: null,
+      early: new Map(),
+      holdUntilMs: forgetsOldIds(about.table.params) ? nowMs + HOLD_MS : null,
+      expired: new Set(),
+      isExpiredChanged: false,
+      wants: createFetcher(),
+      outbox: [],
+      hasForwarded: false,
+      roundsHeld: new Map(),
+      flushScheduled: false,
+      forwards: fullBucket(),
+      toRemind: null,
+    },
+    catchUp: {
+      ancestry: about.checkpoint && about.checkpoint.height > core.tip.height ? createAncestry(about.checkpoint) : null,
+      applying: null,
+      newest: null,
+      isUnserved: false,
+    },
+    finalized: {
+      settledHeight: core.tip.height,
+      writing: null,
+      unstored: createUnstored(),
+      last: null,
+      recentIds: new Map(),
+    },
     sync: createSync({ landmark: about.checkpoint?.height ?? 0, wholeUntil: inOrder ? IN_ORDER : 0 }),
     joining: createJoining(),
     history: createHistory(),
-    settledHeight: core.tip.height,
-    applying: null,
-    newest: null,
-    writing: null,
-    unstored: createUnstored(),
     peers: new Map(),
-    outbox: [],
-    hasForwarded: false,
-    roundsHeld: new Map(),
-    flushScheduled: false,
-    forwards: fullBucket(),
-    toRemind: null,
     retryScheduled: false,
     wantsChanged: false,
-    isUnserved: false,
-    lastFinal: null,
-    recentIds: new Map(),
     storageFull: false,
-    blockTxsMax: firstSize(about.table),
-    isBacklogged: false,
     latenessMs: 0,
-    gathering: null,
-    changes: new Map(),
     accused: new Map(),
     seating: createSeatingState(nowMs),
     answering: createAnswering(),

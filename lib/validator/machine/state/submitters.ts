@@ -21,7 +21,7 @@ export function maySubmit(node: NodeState): boolean {
 }
 
 export const hasListedKey = (node: NodeState): boolean =>
-  isListed(node, node.submitter?.key) || isListed(node, node.signingKey);
+  isListed(node, node.mempool.submitter?.key) || isListed(node, node.signingKey);
 
 /** True for an accepted transaction that the peers no longer take from this node. */
 export const isUnsendable = (node: NodeState, id: TxId): boolean =>

@@ -50,7 +50,7 @@ describe("P12: a block decided by votes", () => {
     writes.push(...decide(node, second));
     node.settle(writes);
     expect(node.tables.blocks.map(({ blockId }) => blockId)).toEqual([first.blockId, second.blockId]);
-    expect(node.node.unstored.writes).toBe(0);
+    expect(node.node.finalized.unstored.writes).toBe(0);
   });
 
   test("P20: makes its transactions count as final before the store can find them", () => {

@@ -118,7 +118,8 @@ export function judgeAnchor(
   steps: readonly SeatStep[],
   { certificate, head }: OpenedAnchor,
 ): "ours" | "unconfirmed" | "unknown" | Rejection {
-  const { ancestry, core } = node;
+  const { core } = node;
+  const { ancestry } = node.catchUp;
   // The attempt began under the node's present set, which has not changed up to the tip.
   const first = steps[0]?.header.height ?? Number.POSITIVE_INFINITY;
   if (first <= core.tip.height) return reject("wrong-chain", `got a set change at height ${first}, which has none`);
@@ -144,8 +145,9 @@ export function judgeAnchor(
  * P34: true if a set change of an anchor that is on the node's chain is the final block of its height. Below the checkpoint,
  * former validators can sign another block that seats the same set.
  */
-export const isConfirmed = ({ checkpoint, ancestry }: NodeState, { certificate }: SeatStep): boolean =>
-  certificate.height >= (checkpoint?.height ?? 0) || ancestorAt(ancestry, certificate.height) === certificate.blockId;
+export const isConfirmed = ({ checkpoint, catchUp }: NodeState, { certificate }: SeatStep): boolean =>
+  certificate.height >= (checkpoint?.height ?? 0) ||
+  ancestorAt(catchUp.ancestry, certificate.height) === certificate.blockId;
 
 function validateCertified({ header, certificate }: CertifiedHeader, table: ChainConfig): Rejection | undefined {
   if (headerVersionOf(header) !== table.genesis.version)

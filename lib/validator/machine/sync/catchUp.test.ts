@@ -153,7 +153,7 @@ describe("P22: a validator that is behind", () => {
     const node = behind(2, 3);
     const heard = node.hear(2, rangeOf(1, RANGE.blocks.slice(0, 3)));
     const checked = heard.flatMap((effect) =>
-      effectsOf(node.dispatch(answerTo(effect, table, node.tables) ?? { type: "rouse" }), "send"),
+      effectsOf(node.dispatch(answerTo(effect, table, node.tables) ?? { type: "exitIdle" }), "send"),
     );
     const requests = [...heard, ...checked].flatMap((effect) =>
       effect.type === "send" && effect.message.type === "wantRange" ? [effect.message] : [],
@@ -338,7 +338,7 @@ test.each([
   noteHead(node.sync, peerOf(2), 1);
   const sent = Array.from({ length: 12 }, (_, second) => {
     const [now, out] = [{ monotonicMs: 1_000 * second, wallMs: 0 }, [] as NodeEffect[]];
-    if (second <= lastS) node.txWants.deliveredAtMs.set(peerOf(2), now.monotonicMs);
+    if (second <= lastS) node.mempool.wants.deliveredAtMs.set(peerOf(2), now.monotonicMs);
     pumpSync({ node, now, out, queue: [], features: [] });
     return sentTo(out, 2);
   });

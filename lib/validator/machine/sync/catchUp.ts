@@ -50,10 +50,10 @@ export function pumpSync(context: Context): void {
     for (const { to, from, count } of [...newest, ...requestsDue(node.sync, height, now.monotonicMs, appliedTo(node))])
       sendTo(context, [to], { type: "wantRange", from, count });
   }
-  if (node.sync.heads.size === 0) node.settledHeight = height;
+  if (node.sync.heads.size === 0) node.finalized.settledHeight = height;
   reportUnserved(context);
-  if (node.writing !== null) return;
-  if (node.applying !== null) return finish(context, node.applying);
+  if (node.finalized.writing !== null) return;
+  if (node.catchUp.applying !== null) return finish(context, node.catchUp.applying);
   const next = node.sync.ranges.size > 0 ? nextRange(node.sync, height) : null;
   if (next !== null) begin(context, next.peer, next.range);
 }
@@ -64,11 +64,11 @@ const ARRIVING_MS = 2_000;
 const POSTPONED_MAX_MS = 10_000;
 
 /** True while the node lacks only the transactions of one final block, and is receiving some. A range would copy them. */
-function awaitsTransactions({ node: { core, sync, assembly, txWants }, now }: Context): boolean {
+function awaitsTransactions({ node: { core, sync, blocks, mempool }, now }: Context): boolean {
   const { decision, height } = core.current;
-  if (decision === null || !assembly.blocks.get(decision.certificate.blockId)?.header) return false;
+  if (decision === null || !blocks.assembly.blocks.get(decision.certificate.blockId)?.header) return false;
   if (Math.max(...sync.heads.values()) !== height) return false;
-  if (now.monotonicMs - Math.max(...txWants.deliveredAtMs.values()) >= ARRIVING_MS) return false;
+  if (now.monotonicMs - Math.max(...mempool.wants.deliveredAtMs.values()) >= ARRIVING_MS) return false;
   if (sync.postponed?.height !== height) sync.postponed = { height, sinceMs: now.monotonicMs };
   return now.monotonicMs - sync.postponed.sinceMs < POSTPONED_MAX_MS;
 }
@@ -77,20 +77,20 @@ function awaitsTransactions({ node: { core, sync, assembly, txWants }, now }: Co
  * P42: the final block that this validator still lacks may have removed it. Its peers then serve that block only as a range.
  * Call when a request for the block or its transactions is repeated.
  */
-export function syncLastBlock({ core, table, peers, sync, assembly }: NodeState): void {
+export function syncLastBlock({ core, table, peers, sync, blocks }: NodeState): void {
   const { decision, height } = core.current;
-  if (decision === null || decision.asked || core.seat === null || !isAmendable(table.params)) return;
+  if (decision === null || decision.decideEmitted || core.seat === null || !isAmendable(table.params)) return;
   const { blockId, signers } = decision.certificate;
-  if (assembly.blocks.get(blockId)?.header?.seatsAfter === table.setHash) return;
+  if (blocks.assembly.blocks.get(blockId)?.header?.seatsAfter === table.setHash) return;
   for (const [peer, { seat }] of peers) if (seat !== null && signers.includes(seat)) noteClaim(sync, peer, height);
 }
 
 /** Emits a trace event if no connected peer can serve the missing blocks. The event is emitted once per outage. */
 function reportUnserved(context: Context): void {
   const { node } = context;
-  const by = node.applying === null && node.writing === null ? unservedBlocks(node) : 0;
-  if (by > 0 && !node.isUnserved) trace(context, { type: "unserved", by });
-  node.isUnserved = by > 0;
+  const by = node.catchUp.applying === null && node.finalized.writing === null ? unservedBlocks(node) : 0;
+  if (by > 0 && !node.catchUp.isUnserved) trace(context, { type: "unserved", by });
+  node.catchUp.isUnserved = by > 0;
 }
 
 function unservedBlocks(node: NodeState): number {
@@ -102,8 +102,8 @@ function unservedBlocks(node: NodeState): number {
 /**
  * Returns the height of the last block that is being validated or written. If there is none, returns the tip's height.
  */
-function appliedTo({ applying, writing, core }: NodeState): Height {
-  const blocks = applying?.blocks ?? writing?.blocks ?? [];
+function appliedTo({ core, catchUp, finalized }: NodeState): Height {
+  const blocks = catchUp.applying?.blocks ?? finalized.writing?.blocks ?? [];
   return blocks.at(-1)?.header.height ?? core.tip.height;
 }
 
@@ -134,7 +134,7 @@ function begin(context: Context, peer: PeerId, range: Range | Outline): void {
   const opened = open(context, range);
   if ("code" in opened) return refuse(context, peer, opened);
   const ids = idsIn(opened);
-  node.applying = { peer, range, ...opened, verified: false, unrepeated: ids.length === 0 };
+  node.catchUp.applying = { peer, range, ...opened, verified: false, unrepeated: ids.length === 0 };
   out.push({ type: "verifyRange", peer, from: range.from, checks: signatureChecks(votesIn(certificate), node.table) });
   if (ids.length > 0) out.push({ type: "lookUp", ids, purpose: { type: "range", peer, from: range.from } });
 }
@@ -146,7 +146,8 @@ type Opened = Pick<Applying, "skipped" | "blocks" | "grown" | "set">;
  * the last block. If a block is invalid, returns the first error instead.
  */
 function open({ node }: Context, range: Range | Outline): Opened | Rejection {
-  const { table, ancestry } = node;
+  const { table } = node;
+  const { ancestry } = node.catchUp;
   const start = range.type === "outline" ? skip(node, range) : { skipped: null, tip: node.core.tip };
   if ("code" in start) return start;
   const { skipped } = start;
@@ -248,12 +249,14 @@ function validateSize(body: Assembled["body"], count: number, bytesMax: number):
   return reject("block-too-large", `got ${bytes} bytes of transactions, want at most ${bytesMax}`);
 }
 
-const applyingNow = ({ applying }: NodeState, { peer, from }: RangeId): Applying | null =>
-  applying !== null && applying.peer === peer && applying.range.from === from ? applying : null;
+const applyingNow = ({ catchUp }: NodeState, { peer, from }: RangeId): Applying | null =>
+  catchUp.applying !== null && catchUp.applying.peer === peer && catchUp.applying.range.from === from
+    ? catchUp.applying
+    : null;
 
 export function onRangeVerified(context: Context, about: RangeId, valid: boolean): void {
   if (about.from === ANCHOR_CHECK) return onAnchorVerified(context, valid);
-  const { newest } = context.node;
+  const { newest } = context.node.catchUp;
   if (newest?.peer === about.peer && newest.from === about.from) return onNewestVerified(context, newest, valid);
   const applying = applyingNow(context.node, about);
   if (applying === null) return;
@@ -286,7 +289,7 @@ export function onRangeLookedUp(
 function finish(context: Context, applying: Applying): void {
   const { node } = context;
   if (!applying.verified || !applying.unrepeated) return;
-  node.applying = null;
+  node.catchUp.applying = null;
   // Consensus may have finalized the range's first block while the range was being validated. The rest is still of use.
   const { peer, range } = applying;
   if (range.from !== node.core.tip.height + 1) {
@@ -312,7 +315,7 @@ function finish(context: Context, applying: Applying): void {
 
 /** Reports the peer as faulty, bans the peer from sync, and asks another peer at once. */
 function refuse(context: Context, peer: PeerId, rejection: Rejection): void {
-  context.node.applying = null;
+  context.node.catchUp.applying = null;
   ban(context.node.sync, peer);
   context.out.push({ type: "blame", peer, rejection });
   pumpSync(context);

@@ -13,15 +13,15 @@ import { isBelowCheckpoint } from "@/lib/validator/machine/state/joinState";
 import type { NodeState } from "@/lib/validator/machine/state/state";
 
 /** Returns the ancestry while it does not reach down to the tip; otherwise null. */
-export const openAncestry = ({ ancestry, core }: NodeState): Ancestry | null =>
-  ancestry !== null && ancestry.lowest.height > core.tip.height ? ancestry : null;
+export const openAncestry = ({ core, catchUp }: NodeState): Ancestry | null =>
+  catchUp.ancestry !== null && catchUp.ancestry.lowest.height > core.tip.height ? catchUp.ancestry : null;
 
 /** Runs after every input: requests the next headers, and frees the IDs when backfill no longer needs them. */
 export function pumpAncestry(context: Context): void {
   const { node, now } = context;
-  if (node.ancestry === null) return;
+  if (node.catchUp.ancestry === null) return;
   const { missing, isStale } = node.history.backfill;
-  if (!isBelowCheckpoint(node) && missing === null && !isStale) node.ancestry = null;
+  if (!isBelowCheckpoint(node) && missing === null && !isStale) node.catchUp.ancestry = null;
   const ancestry = openAncestry(node);
   const peers = neighbours(context).filter((peer) => !node.sync.banned.has(peer));
   const next = ancestry && nextSource(ancestry, peers, now.monotonicMs);

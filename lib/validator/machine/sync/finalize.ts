@@ -43,20 +43,20 @@ export function decideBlock(context: Context, blockId: BlockId, certificate: Fin
   const { node } = context;
   // If sync is already writing blocks, there is nothing to do: those blocks start at this height, so they include the
   // decided block.
-  if (node.writing !== null) return;
+  if (node.finalized.writing !== null) return;
   // P34: this height was decided long ago, perhaps by votes that this node has forgotten. Sync brings its block.
   if (isBelowCheckpoint(node)) return;
-  const block = present(assembled(node.assembly, blockId), "the body of a block that is decided");
-  const grown = present(node.examined.get(blockId)?.grown, "the log after a block that is decided");
+  const block = present(assembled(node.blocks.assembly, blockId), "the body of a block that is decided");
+  const grown = present(node.blocks.examined.get(blockId)?.grown, "the log after a block that is decided");
   const set = setAfter(node, block);
   const writing = { skipped: null, blocks: [block], grown, synced: false, set };
   // A validator set change must be on disk before the validator acts under the new set (P32). The validator also waits
   // for the disk if too many writes are pending.
-  if (set !== null || node.unstored.writes >= UNSTORED_MAX) return writeFinal(context, writing, certificate);
+  if (set !== null || node.finalized.unstored.writes >= UNSTORED_MAX) return writeFinal(context, writing, certificate);
   const tip = tipOf(block.header, blockId);
-  push(context, writing, certificate, { type: "kept" });
-  node.unstored.writes++;
-  noteUnstored(node.unstored, present(node.assembly.blocks.get(blockId), "a block that is decided"));
+  push(context, writing, certificate, { type: "background" });
+  node.finalized.unstored.writes++;
+  noteUnstored(node.finalized.unstored, present(node.blocks.assembly.blocks.get(blockId), "a block that is decided"));
   settleFinal(context, writing, tip, certificate);
 }
 
@@ -72,11 +72,14 @@ export function writeFinal(
   beside: readonly (FinalityCertificate | null)[] = [],
 ): void {
   const { node } = context;
-  assert(node.writing === null, "one final write at a time");
+  assert(node.finalized.writing === null, "one final write at a time");
   const last = present(writing.blocks.at(-1), "a block to make final");
   const isAboveCheckpoint = last.header.height > (node.checkpoint?.height ?? 0);
-  assert(isAboveCheckpoint || ancestorAt(node.ancestry, last.header.height) === last.blockId, "P34: a known ancestor");
-  node.writing = writing;
+  assert(
+    isAboveCheckpoint || ancestorAt(node.catchUp.ancestry, last.header.height) === last.blockId,
+    "P34: a known ancestor",
+  );
+  node.finalized.writing = writing;
   // From here on `hasWindow` is false, until sync has downloaded the IDs that follow the anchor.
   if (writing.steps !== undefined)
     node.kept = { height: last.header.height, logIndex: last.header.logSize - last.header.txCount };
@@ -137,8 +140,8 @@ const isReplaced = ({ table, signingKey }: NodeState, set: Pick<ValidatorSet, "s
 
 /** Starts the next height. Called when the write that `writeFinal` started is durable. */
 export function onFinal(context: Context, tip: Tip, certificate: FinalityCertificate): void {
-  const writing = present(context.node.writing, "the blocks of a final write");
-  context.node.writing = null;
+  const writing = present(context.node.finalized.writing, "the blocks of a final write");
+  context.node.finalized.writing = null;
   settleFinal(context, writing, tip, certificate);
 }
 
@@ -148,11 +151,11 @@ function settleFinal(context: Context, writing: Writing, tip: Tip, certificate: 
   const before = node.table;
   node.log = grown.log;
   noteEra(node.sync, eraOf(certificate.round), tip.height);
-  node.lastFinal = present(blocks.at(-1), "the last block of a final write");
+  node.finalized.last = present(blocks.at(-1), "the last block of a final write");
   if (skipped !== null || steps !== undefined) {
     settleAll(node, skipped?.ids ?? []);
     node.admission.skippedTo = tip.height;
-    node.recentIds.clear();
+    node.finalized.recentIds.clear();
     readMissing(context);
   }
   // Catch-up sync verified only the last block's certificate. To prove to a client that a block is final, the node
@@ -162,8 +165,8 @@ function settleFinal(context: Context, writing: Writing, tip: Tip, certificate: 
     reviewLater(context, { from: tip.height - blocks.length + 1, until: tip.height });
   for (const [i, { header, blockId, txIds }] of blocks.entries()) {
     settleAll(node, txIds);
-    node.recentIds.set(header.height, blockId);
-    node.recentIds.delete(header.height - RECENT_IDS_MAX);
+    node.finalized.recentIds.set(header.height, blockId);
+    node.finalized.recentIds.delete(header.height - RECENT_IDS_MAX);
     const proof = { certificate: blockId === tip.id ? certificate : null, synced, skipped: i === 0 ? skipped : null };
     trace(context, { type: "final", tip: tipOf(header, blockId), header, txIds, ...proof });
   }
@@ -176,10 +179,10 @@ function settleFinal(context: Context, writing: Writing, tip: Tip, certificate: 
   releaseEarly(context);
   requestOrphans(context);
   if (!synced) {
-    adaptSize(node, node.lastFinal.header, certificate.round, context.now.monotonicMs, node.lastFinal.body);
-    node.settledHeight = tip.height;
+    adaptSize(node, node.finalized.last.header, certificate.round, context.now.monotonicMs, node.finalized.last.body);
+    node.finalized.settledHeight = tip.height;
   }
-  node.isBacklogged = proposable(node) > 0;
+  node.blocks.isBacklogged = proposable(node) > 0;
   forgetHeight(context);
   const pool = { type: "pool", waiting: proposable(node) } as const;
   const decided = { type: "decided", tip, certificate } as const;
@@ -214,20 +217,20 @@ function settleAll(node: NodeState, ids: readonly TxId[]): void {
   settleSubmissions(node, ids);
   forgetExpired(node, ids);
   for (const id of ids) {
-    got(node.txWants, id);
-    resolve(node.early, id);
+    got(node.mempool.wants, id);
+    resolve(node.mempool.early, id);
   }
 }
 
 /** Drops the proposed blocks of the height that was just decided, and cancels the requests for their contents. */
 function forgetHeight({ node }: Context): void {
-  node.assembly.blocks.clear();
-  node.assembly.missing.clear();
-  node.examined.clear();
-  node.durableBlocks.clear();
+  node.blocks.assembly.blocks.clear();
+  node.blocks.assembly.missing.clear();
+  node.blocks.examined.clear();
+  node.blocks.durable.clear();
   // Cancel the requests for proposed blocks and their transactions, which were needed only for the decided height.
-  forgetNeeded(node.blockWants);
-  forgetNeeded(node.txWants);
+  forgetNeeded(node.blocks.wants);
+  forgetNeeded(node.mempool.wants);
 }
 
 /** Passes the messages that arrived early, and were buffered for this height, back to the runtime for processing. */

@@ -68,7 +68,7 @@ export function compareWithStore(
 /** P34: true if the block, which no stored block names as its parent, cannot be a forgery by former validators. */
 function isAuthentic(node: NodeState, block: FinalBlock): boolean {
   const { blockId, header, certificate } = block;
-  const known = ancestorAt(node.ancestry, header.height);
+  const known = ancestorAt(node.catchUp.ancestry, header.height);
   if (known !== null) return known === blockId;
   // Below the kept blocks only the set changes remain. Such a block serves only to lead a client to the next set.
   if (header.height < node.kept.height) return header.seatsAfter === finalTableAt(node, header.height + 1).setHash;

@@ -46,9 +46,9 @@ export function pumpJoin(context: Context): void {
   const { attempt } = joining;
   if (!isPrunable(table.params)) return;
   noteProgress(joining, core.tip);
-  if (node.writing !== null) return;
+  if (node.finalized.writing !== null) return;
   if (attempt !== null) pumpAttempt(context, attempt);
-  if (joining.attempt !== null || sync.heads.size === 0 || node.writing !== null) return;
+  if (joining.attempt !== null || sync.heads.size === 0 || node.finalized.writing !== null) return;
   if (needsEveryBlock(node)) return reportIfPruned(context);
   const logSizeMin = wantedFrom(context);
   if (logSizeMin === null) return;

@@ -27,13 +27,13 @@ export function examineNewest({ node, out }: Context, peer: PeerId, { from, bloc
   // P33: these validators have decided the blocks only if the last header still names their set.
   if (last.header.seatsAfter !== node.table.setHash) return;
   if (certificate.height !== last.header.height || validateCertificate(certificate, node.table) !== undefined) return;
-  node.newest = { peer, from, headers, certificate };
+  node.catchUp.newest = { peer, from, headers, certificate };
   out.push({ type: "verifyRange", peer, from, checks: signatureChecks(votesIn(certificate), node.table) });
 }
 
 export function onNewestVerified(context: Context, { headers, certificate }: NewestBlocks, valid: boolean): void {
   const { node } = context;
-  node.newest = null;
+  node.catchUp.newest = null;
   if (!valid || eraOf(certificate.round) < node.sync.era) return;
   noteNewest(node.sync, certificate.height);
   trace(context, { type: "newest", headers, certificate });

@@ -41,8 +41,8 @@ export function envelopesInBlock(node: NodeState, height: Height): number {
   return Math.max(0, Math.min(sealedMax, 2 * sealedMax - backlog));
 }
 
-export const isChangePending = ({ changes, table, pool }: NodeState, height: Height): boolean =>
-  [...changes].some(
+export const isChangePending = ({ table, pool, blocks }: NodeState, height: Height): boolean =>
+  [...blocks.changes].some(
     ([id, verdict]) => verdict === "valid" && pendingChange(table, height, pooledTx(pool, id)) !== null,
   );
 
@@ -62,7 +62,7 @@ export function awaitsAnswers({ node, now, out }: Context, build: Build, taken: 
   if (leftMs <= 0 || !others.every(({ tx }) => isEnvelope(params, tx) || isAnswer(params, tx))) return false;
   // Empty blocks in quick succession would use up the heights in which the owed answers count.
   if (!lacksAnswers(node) && !(others.length === 0 && answering.isWorking)) return false;
-  node.gathering = build;
+  node.blocks.gathering = build;
   answering.isAwaited = true;
   out.push({ type: "schedule", timer: { type: "gather" }, delayMs: leftMs });
   return true;
@@ -100,15 +100,15 @@ export function defersChange(node: NodeState, height: Height): boolean {
 }
 
 /** Leaves out every change that may be valid, because it would take effect in the first place, and be lost in any other. */
-export const withoutChanges = ({ table, changes }: NodeState, taken: readonly Pooled[], height: Height): Pooled[] =>
-  taken.filter(({ id, tx }) => changes.get(id) === "invalid" || pendingChange(table, height, tx) === null);
+export const withoutChanges = ({ table, blocks }: NodeState, taken: readonly Pooled[], height: Height): Pooled[] =>
+  taken.filter(({ id, tx }) => blocks.changes.get(id) === "invalid" || pendingChange(table, height, tx) === null);
 
 /** Runs after every input: tells the consensus core which valid blocks this validator's answers allow it to attest. */
 export function clearBlocks(context: Context): void {
   const { node } = context;
   if (!node.table.params.sealedMax) return;
   for (const [blockId, { verdict, isAnswered }] of node.core.current.blocks) {
-    const block = verdict === "valid" && !isAnswered ? assembled(node.assembly, blockId) : null;
+    const block = verdict === "valid" && !isAnswered ? assembled(node.blocks.assembly, blockId) : null;
     if (block !== null && mayAttest(node, block)) feed(context, { type: "answered", blockId });
   }
 }
