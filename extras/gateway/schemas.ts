@@ -5,7 +5,7 @@
  */
 import { z } from "@hono/zod-openapi";
 import { DATABASE_STATES } from "@/extras/postgres/client/health";
-import { PARAM_RANGES } from "@/lib/protocol/chain/params";
+import { mapParams, PARAMS, type Params } from "@/lib/protocol/chain/params";
 import { RECEIPT_FORMAT, WIDE_RECEIPT_FORMAT } from "@/lib/protocol/lightClient/receipt";
 import { DISK_STATES } from "@/lib/server/http/diskHealth";
 
@@ -133,54 +133,46 @@ export const streamedBlockSchema = z.object({
   proof: namespaceProofSchema.optional(),
 });
 
+const evmSchema = z.object({
+  namespace: count,
+  fork: z.enum(["osaka"]),
+  gasLimit: count,
+  blockSeconds: count,
+  faucet: z.boolean(),
+  accounts: z.array(z.object({ address: z.string(), balance: z.string() })),
+  rules: z
+    .object({
+      chainId: count,
+      workPerSecond: count,
+      idleSeconds: count,
+      keyless: z.boolean(),
+      development: z.boolean(),
+      alloc: z.array(hash).optional(),
+    })
+    .optional(),
+  carriedFrom: z
+    .object({ networkId: hash, height: count, logRoot: hash, blockNumber: count })
+    .extend({ blockHash: hash, stateRoot: hash, remainderHash: hash })
+    .optional(),
+  l1: z.object({ chainId: count, deadlineSeconds: count, portal: z.literal(2).optional() }).optional(),
+});
+
+const paramsSchema = z.object(
+  mapParams((spec) => {
+    const field: z.ZodType =
+      spec.type === "choice"
+        ? z.enum(spec.choices)
+        : { integer: count, keys: z.array(hash), evm: evmSchema }[spec.type];
+    return spec.isOptional ? field.optional() : field;
+  }),
+) as z.ZodType as z.ZodType<Params>;
+
 export const tableSchema = z
   .object({
     networkId: hash.describe("The hash of the genesis, which identifies the table."),
     roomCode: z.string().describe("The 8-character code in the table's link."),
     name: z.string().describe("The display name of the table."),
-    params: z
-      .object({
-        roundMs: count,
-        clearingMs: count,
-        idleMs: count,
-        maxDriftMs: count,
-        maxTxBytes: count,
-        maxBlockBytes: count,
-        maxBlockTxs: count,
-        maxLogSize: count,
-        delegation: z.enum(["fair", "whitepaper"]),
-        awayMs: count.optional(),
-        dedupWindow: count.optional(),
-        submitters: z.array(hash).optional(),
-        readers: z.array(hash).optional(),
-        sealedMax: count.optional(),
-        evm: z
-          .object({
-            namespace: count,
-            fork: z.enum(["osaka"]),
-            gasLimit: count,
-            blockSeconds: count,
-            faucet: z.boolean(),
-            accounts: z.array(z.object({ address: z.string(), balance: z.string() })),
-            rules: z
-              .object({
-                chainId: count,
-                workPerSecond: count,
-                idleSeconds: count,
-                keyless: z.boolean(),
-                development: z.boolean(),
-                alloc: z.array(hash).optional(),
-              })
-              .optional(),
-            carriedFrom: z
-              .object({ networkId: hash, height: count, logRoot: hash, blockNumber: count })
-              .extend({ blockHash: hash, stateRoot: hash, remainderHash: hash })
-              .optional(),
-            l1: z.object({ chainId: count, deadlineSeconds: count, portal: z.literal(2).optional() }).optional(),
-          })
-          .optional(),
-      })
-      .describe("The present parameters, including amendments. `seats` has their proof."),
+    params: paramsSchema.describe("The present parameters, including amendments. `seats` has their proof."),
     genesisTimeMs: count.describe("The time of the genesis, in milliseconds since the Unix epoch."),
     n: count.describe("The number of validators in the genesis."),
     f: count.describe("The number of faulty validators that the table tolerates."),
@@ -300,12 +292,12 @@ export const evidenceSchema = z
 export const submissionSchema = z
   .strictObject({
     payload: anyHex
-      .max(2 * PARAM_RANGES.maxTxBytes[1])
+      .max(2 * PARAMS.maxTxBytes.max)
       .optional()
       .describe("The content as hexadecimal bytes. Give either `payload` or `text`."),
     text: z
       .string()
-      .max(PARAM_RANGES.maxTxBytes[1])
+      .max(PARAMS.maxTxBytes.max)
       .optional()
       .describe("The content as a string, which is encoded as UTF-8."),
     namespace: z.int().min(0).max(NAMESPACE_MAX).optional().describe("An integer from 0 to 2^32 - 3. Default: 0."),

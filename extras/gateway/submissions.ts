@@ -1,14 +1,14 @@
 /** Reads transactions that a client submits: as JSON, one or many, or the bare payload. */
 import { err, ok, type Result } from "@/lib/base/result";
 import { HALF_CHARACTER, hasHalfCharacter } from "@/lib/base/text";
-import { PARAM_RANGES } from "@/lib/protocol/chain/params";
+import { PARAMS } from "@/lib/protocol/chain/params";
 import type { Transaction } from "@/lib/protocol/chain/transaction";
 import { type ApiRefusal, refuse } from "./problems";
 import { NAMESPACE_MAX, type Submission } from "./schemas";
 
 export type GivenTransaction = Omit<Transaction, "version">;
 
-const PAYLOAD_BYTES_MAX = PARAM_RANGES.maxTxBytes[1];
+const PAYLOAD_BYTES_MAX = PARAMS.maxTxBytes.max;
 const SALT_BYTES_MAX = 16;
 
 /** Whether `submissionSchema` accepts a parsed JSON value, at a small part of the schema's cost. */

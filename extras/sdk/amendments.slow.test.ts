@@ -2,7 +2,7 @@
 import { afterAll, expect, test, vi } from "vitest";
 import { present } from "@/lib/base/assert";
 import { defaultEvm } from "@/lib/protocol/chain/evmParams";
-import { DEDUP_WINDOW_RANGE } from "@/lib/protocol/chain/params";
+import { PARAMS } from "@/lib/protocol/chain/params";
 import { receiptToText, stepsJson } from "@/lib/protocol/lightClient/receipt";
 import { type GrowingChain, growingChain } from "@/lib/protocol/lightClient/testing/growingChain";
 import { txOf } from "@/lib/protocol/lightClient/testing/realChain";
@@ -14,7 +14,7 @@ import { createTestGateway } from "./testing/gateway";
 import type { TestResponse } from "./testing/responses";
 import { addAnswered, envelopeOf } from "./testing/sealingChain";
 
-const unsealed = () => growingChain({ dedupWindow: DEDUP_WINDOW_RANGE[0] }, Date.now());
+const unsealed = () => growingChain({ dedupWindow: PARAMS.dedupWindow.min }, Date.now());
 
 function serve(chain: GrowingChain, table: string = chain.table.networkId) {
   const gateway = createTestGateway(chain);
@@ -25,7 +25,7 @@ afterAll(() => vi.unstubAllGlobals());
 
 test("E20: the Ethereum chain keeps its ID when an amendment sets evm.rules to 2", async () => {
   const { rules: _second, ...evm } = defaultEvm();
-  const chain = await growingChain({ dedupWindow: DEDUP_WINDOW_RANGE[0], evm }, Date.now());
+  const chain = await growingChain({ dedupWindow: PARAMS.dedupWindow.min, evm }, Date.now());
   const evmOf = async () => (await serve(chain).client.getTable()).evm;
   const before = await evmOf();
   await chain.amend({ "evm.rules": 2 });

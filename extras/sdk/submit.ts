@@ -4,7 +4,7 @@ import { RoundtableError } from "@/lib/client/error";
 import type { Payload, Submission } from "@/lib/client/options";
 import type { Submitted } from "@/lib/client/values";
 import { isAmendable } from "@/lib/protocol/chain/features";
-import { PARAM_RANGES } from "@/lib/protocol/chain/params";
+import { PARAMS } from "@/lib/protocol/chain/params";
 import type { Rejection } from "@/lib/protocol/chain/rejection";
 import { validateSubmission } from "@/lib/protocol/chain/reserved";
 import type { Transaction } from "@/lib/protocol/chain/transaction";
@@ -23,7 +23,7 @@ export interface SubmitDeps {
 /** P40: an amendment that this client has not seen may have raised `maxTxBytes`. The gateway decides if that is possible. */
 function errorOf(tx: Transaction, { lineage }: SubmitDeps): Rejection | undefined {
   const { params } = lastSet(lineage.sets());
-  const widest = isAmendable(params) ? { ...params, maxTxBytes: PARAM_RANGES.maxTxBytes[1] } : params;
+  const widest = isAmendable(params) ? { ...params, maxTxBytes: PARAMS.maxTxBytes.max } : params;
   return validateSubmission(tx, widest) && validateSubmission(tx, params);
 }
 

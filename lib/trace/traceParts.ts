@@ -14,7 +14,7 @@ import {
 } from "@/lib/protocol/chain/evmParams";
 import type { Genesis } from "@/lib/protocol/chain/genesis";
 import type { BlockId, Height, LogRoot, NetworkId, PublicKey, Round, Seat, TxId } from "@/lib/protocol/chain/ids";
-import { type Params, validateParams } from "@/lib/protocol/chain/params";
+import { mapParams, type Params, validateParams } from "@/lib/protocol/chain/params";
 import { faultyMax, quorum } from "@/lib/protocol/chain/quorum";
 import type { VouchScope } from "@/lib/protocol/chain/seatChange";
 import { SEATS_MAX, type Validator } from "@/lib/protocol/chain/validatorSet";
@@ -84,23 +84,15 @@ const evm = record<EvmParams>({
   ),
 });
 
-export const params: Shape<Params> = record<Params>({
-  roundMs: whole,
-  clearingMs: whole,
-  idleMs: whole,
-  maxDriftMs: whole,
-  maxTxBytes: whole,
-  maxBlockBytes: whole,
-  maxBlockTxs: whole,
-  maxLogSize: whole,
-  delegation: among<Params["delegation"]>({ fair: true, whitepaper: true }),
-  awayMs: maybe(whole),
-  dedupWindow: maybe(whole),
-  submitters: maybe(list(hash)),
-  readers: maybe(list(hash)),
-  evm: maybe(evm),
-  sealedMax: maybe(whole),
-});
+export const params: Shape<Params> = record<Params>(
+  mapParams((spec) => {
+    const shape: Shape<unknown> =
+      spec.type === "choice"
+        ? among(Object.fromEntries(spec.choices.map((choice) => [choice, true])))
+        : { integer: whole, keys: list(hash), evm }[spec.type];
+    return spec.isOptional ? maybe(shape) : shape;
+  }) as Fields<Params>,
+);
 
 export const genesis: Shape<Genesis> = record<Genesis>({
   version: whole,

@@ -36,7 +36,7 @@ function createPage(seats = 4) {
   const lab = createLab(
     {
       scenarios: SCENARIOS,
-      exitIdle: () => order({ type: "exitIdle" }),
+      exitIdle: () => order({ type: "rouse" }),
       sight: () => ({ nowMs: wallMs(sandbox), view: view(), cast, liars: [], views: new Map(sandbox.views.entries()) }),
       async perform(act) {
         if (act.type === "inject" || act.type === "submit") order(act);

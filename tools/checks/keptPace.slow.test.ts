@@ -21,7 +21,7 @@ test.each([
       advance(sandbox, atMs);
       const view = present(sandbox.views[0], "the view of seat 0");
       const occasion = wakingOccasion(view);
-      if (occasion !== null && occasion !== last) perform(sandbox, { type: "exitIdle" });
+      if (occasion !== null && occasion !== last) perform(sandbox, { type: "rouse" });
       last = occasion;
       phases.add(phaseOf(view, view.at + 2_000));
     }

@@ -12,7 +12,7 @@ import { NO_VITALS } from "@/extras/headless/cli/validator/readiness";
 import { present } from "@/lib/base/assert";
 import { ROOT } from "@/lib/cli/tools";
 import { problemSchema, problemOf as serverProblem } from "@/lib/network/signaling/problem";
-import { CHANGE_BYTES_MIN, PARAM_RANGES, PRESETS } from "@/lib/protocol/chain/params";
+import { CHANGE_BYTES_MIN, type IntegerParam, PARAMS, PRESETS } from "@/lib/protocol/chain/params";
 import { noCounts, relayMetrics } from "@/lib/server/relay/metrics";
 import { variableRows } from "@/lib/server/settings/read";
 import { PROXY } from "@/lib/server/settings/variables";
@@ -119,18 +119,25 @@ const problemTable = (problems: readonly { code: string; status: number; retryab
   );
 
 /** A new table has no `maxLogSize`, and its transactions must be able to hold a validator set change. */
-const { maxLogSize: _bounded, ...NEW_TABLE_RANGES } = {
-  ...PARAM_RANGES,
-  maxTxBytes: [CHANGE_BYTES_MIN, PARAM_RANGES.maxTxBytes[1]],
-  maxBlockBytes: [CHANGE_BYTES_MIN, PARAM_RANGES.maxBlockBytes[1]],
+const { maxLogSize: _bounded, ...NEW_TABLE_PARAMS } = {
+  ...PARAMS,
+  maxTxBytes: { ...PARAMS.maxTxBytes, min: CHANGE_BYTES_MIN },
+  maxBlockBytes: { ...PARAMS.maxBlockBytes, min: CHANGE_BYTES_MIN },
 };
 
+/** The integer parameters that every preset sets. */
 const parameterTable = (): string =>
   table(
     ["Parameter", "Minimum", "Maximum", ...Object.keys(PRESETS).map(code)],
-    Object.entries(NEW_TABLE_RANGES).map(([name, range]) => [
-      code(name),
-      ...range,
-      ...Object.values(PRESETS).map((preset) => preset[name as keyof typeof PARAM_RANGES]),
-    ]),
+    Object.entries(NEW_TABLE_PARAMS).flatMap(([name, spec]) => {
+      if (spec.type !== "integer" || "isOptional" in spec) return [];
+      return [
+        [
+          code(name),
+          spec.min,
+          spec.max,
+          ...Object.values(PRESETS).map((preset) => Number(preset[name as IntegerParam])),
+        ],
+      ];
+    }),
   );

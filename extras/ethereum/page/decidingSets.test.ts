@@ -2,12 +2,12 @@ import { expect, test, vi } from "vitest";
 import { createSetFinder } from "@/extras/ethereum/host/sessionBlocks";
 import { createTestValidator } from "@/lib/page/state/testing/testValidator";
 import { ENVELOPE_TAG } from "@/lib/protocol/chain/envelopeTags";
-import { DEDUP_WINDOW_RANGE } from "@/lib/protocol/chain/params";
+import { PARAMS } from "@/lib/protocol/chain/params";
 import { growingChain } from "@/lib/protocol/lightClient/testing/growingChain";
 import { txOf } from "@/lib/protocol/lightClient/testing/realChain";
 
 test("finds the validator set in force after each block, with one request per set", async () => {
-  const chain = await growingChain({ dedupWindow: DEDUP_WINDOW_RANGE[0], sealedMax: 1 });
+  const chain = await growingChain({ dedupWindow: PARAMS.dedupWindow.min, sealedMax: 1 });
   const addEnvelope = () =>
     chain.add([{ ...txOf(""), salt: Uint8Array.of(chain.blocks.length), payload: ENVELOPE_TAG }]);
   for (const seat of [1, 2]) {

@@ -8,7 +8,7 @@ import { codec, fixedBytes, listUpTo, struct, u32 } from "@/lib/protocol/chain/c
 import type { Header } from "@/lib/protocol/chain/header";
 import type { TxId } from "@/lib/protocol/chain/ids";
 import { type NamespaceEntry, namespaceEntries } from "@/lib/protocol/chain/namespaces";
-import { PARAM_RANGES } from "@/lib/protocol/chain/params";
+import { PARAMS } from "@/lib/protocol/chain/params";
 import { type Transaction, transactionCodec } from "@/lib/protocol/chain/transaction";
 import { bytesOf, type Database, intact, type Stored } from "./database";
 import { inserter } from "./writes";
@@ -27,7 +27,7 @@ type Cut = <T>(blocks: readonly T[], bytesOfOne: (block: T) => number) => readon
 
 const entriesCodec = codec<readonly NamespaceEntry[]>(
   "namespaces of a block",
-  listUpTo(PARAM_RANGES.maxBlockTxs[1], struct({ namespace: u32, count: u32, root: fixedBytes(32) })),
+  listUpTo(PARAMS.maxBlockTxs.max, struct({ namespace: u32, count: u32, root: fixedBytes(32) })),
 );
 const ENTRY_BYTES = 40;
 

@@ -7,13 +7,13 @@ import { present } from "@/lib/base/assert";
 import { createListeners } from "@/lib/base/listeners";
 import { ANSWERS_NAMESPACE, ENVELOPE_TAG } from "@/lib/protocol/chain/envelopeTags";
 import { defaultEvm, EVM_MAX_TX_BYTES } from "@/lib/protocol/chain/evmParams";
-import { DEDUP_WINDOW_RANGE } from "@/lib/protocol/chain/params";
+import { PARAMS } from "@/lib/protocol/chain/params";
 import { growingChain } from "@/lib/protocol/lightClient/testing/growingChain";
 import { txOf } from "@/lib/protocol/lightClient/testing/realChain";
 import { archiveSource } from "./tableServices";
 
 test("the EVM worker is fed each block's decryption shares and validator set, even if the shares need several archive reads", async () => {
-  const chain = await growingChain({ dedupWindow: DEDUP_WINDOW_RANGE[0], sealedMax: 1 });
+  const chain = await growingChain({ dedupWindow: PARAMS.dedupWindow.min, sealedMax: 1 });
   const envelope = (salt: number) => ({ ...txOf(""), salt: Uint8Array.of(salt), payload: ENVELOPE_TAG });
   // Two blocks of these do not fit one list of the archive.
   const answers = (name: string) =>
@@ -51,7 +51,7 @@ test("the EVM worker is fed each block's decryption shares and validator set, ev
 
 test("E10, E20: blocks fed to the EVM worker carry amendments, and have sealed transactions only after the block that enables sealing", async () => {
   const { rules, ...evm } = { ...defaultEvm(), namespace: 0 };
-  const table = await growingChain({ dedupWindow: DEDUP_WINDOW_RANGE[0], maxTxBytes: EVM_MAX_TX_BYTES, evm });
+  const table = await growingChain({ dedupWindow: PARAMS.dedupWindow.min, maxTxBytes: EVM_MAX_TX_BYTES, evm });
   const tagged = (salt: number) => ({ ...txOf(""), salt: Uint8Array.of(salt), payload: ENVELOPE_TAG });
   const fed = (block: (typeof table.blocks)[number]) => tableBlockOf(block, { namespace: 0 }, table.current);
   expect(fed(await table.add([tagged(1)]))).not.toHaveProperty("sealed");

@@ -36,7 +36,7 @@ test("all 10,000 payments of one consensus block execute, split over eight Ether
   }
   for (const { runner } of network.hosts) {
     // A proposer's own limit reaches this size only after many full blocks.
-    runner.node.blockTxsMax = COUNT;
+    runner.node.blocks.txsMax = COUNT;
     expect((await runner.submitAll(submissions)).every(({ ok }) => ok)).toBe(true);
   }
   for (const pair of pairs) network.link(...pair);

@@ -2,16 +2,17 @@
  * A genesis file states a table's genesis (P1) as readable JSON, for founders that agree on it in advance (P36). The file
  * also states the network ID, which serves as its checksum.
  */
+
 import * as z from "zod/mini";
 import { allocJson, readAlloc } from "@/extras/ethereum/alloc/allocJson";
 import { err, ok, type Result } from "@/lib/base/result";
 import { createDocument, GENESIS_FORMAT, readDocument } from "@/lib/cli/document";
-import { evmField } from "@/lib/network/signaling/evmField";
-import { keyField, nameField, networkField, parse, roomField } from "@/lib/network/signaling/fields";
+import { nameField, networkField, parse, roomField } from "@/lib/network/signaling/fields";
+import { paramFields } from "@/lib/network/signaling/paramFields";
 import { type Alloc, pieceHash, piecesOf } from "@/lib/protocol/chain/evmAlloc";
 import { type Genesis, networkIdOf, UNBOUNDED_LOG_VERSION, validateGenesis } from "@/lib/protocol/chain/genesis";
 import { identityLine, parseIdentity } from "@/lib/protocol/chain/identityLine";
-import { type Params, SUBMITTERS_MAX, unboundedParams } from "@/lib/protocol/chain/params";
+import { PARAMS, type Params, unboundedParams } from "@/lib/protocol/chain/params";
 import type { PinnedGenesis } from "@/lib/protocol/chain/pinned";
 import { SEATS_MAX, type Validator } from "@/lib/protocol/chain/validatorSet";
 
@@ -23,28 +24,14 @@ export interface GenesisFile extends PinnedGenesis {
 /** A genesis file is public. */
 const FILE_MODE = 0o644;
 
-const keysField = z.array(keyField).check(z.maxLength(SUBMITTERS_MAX));
-
-/** `validateGenesis` checks the ranges. */
-const paramsSchema = z.strictObject({
-  roundMs: z.number(),
-  clearingMs: z.number(),
-  idleMs: z.number(),
-  maxDriftMs: z.number(),
-  maxTxBytes: z.number(),
-  maxBlockBytes: z.number(),
-  maxBlockTxs: z.number(),
-  delegation: z.enum(["fair", "whitepaper"]),
-  awayMs: z.number(),
-  dedupWindow: z.number(),
-  submitters: z.optional(keysField),
-  readers: z.optional(keysField),
-  evm: z.optional(evmField),
-  sealedMax: z.optional(z.number()),
-} as const satisfies Record<Exclude<keyof Params, "maxLogSize">, z.core.$ZodType>);
+/** `validateGenesis` checks the ranges. Genesis version 3 has no `maxLogSize`, and always has the other two. */
+const { maxLogSize: _unbounded, ...fields } = paramFields(() => z.number());
+const paramsSchema = z.strictObject({ ...fields, awayMs: z.number(), dedupWindow: z.number() });
 
 /** The parameters that have a single value. */
-const PARAMETERS = Object.keys(paramsSchema.shape).filter((name) => !["submitters", "readers", "evm"].includes(name));
+const PARAMETERS = Object.entries(PARAMS).flatMap(([name, { type }]) =>
+  name in fields && (type === "integer" || type === "choice") ? [name] : [],
+);
 
 const fileSchema = z.strictObject({
   format: z.literal(GENESIS_FORMAT),

@@ -9,7 +9,7 @@ import { formerSalt, type SaltedLine } from "@/lib/cli/salts";
 import { transactionOf } from "@/lib/client/arguments";
 import type { TransactionState } from "@/lib/client/values";
 import type { NetworkId } from "@/lib/protocol/chain/ids";
-import { PARAM_RANGES } from "@/lib/protocol/chain/params";
+import { PARAMS } from "@/lib/protocol/chain/params";
 import { txIdOf } from "@/lib/protocol/chain/transaction";
 
 /** Yields the lines unchanged. @throws FirstLineError in place of a line that might be ordered twice */
@@ -28,7 +28,7 @@ export async function* resumed(
   let first: SaltedLine | null = null;
   for await (const line of lines) {
     // Any other line has no ID, and will be refused.
-    const hasId = line.length > 0 && line.length <= PARAM_RANGES.maxTxBytes[1];
+    const hasId = line.length > 0 && line.length <= PARAMS.maxTxBytes.max;
     if (hasId && line.isFirst) {
       const state = await stateOf(line, line.salt);
       if (state.type === "unknown") throw new FirstLineError(noEarlierRun(state.first));

@@ -2,7 +2,7 @@
 import { present } from "@/lib/base/assert";
 import { isEnvelope } from "@/lib/protocol/chain/envelopeTags";
 import { type ChainConfig, withSet } from "@/lib/protocol/chain/genesis";
-import { DEDUP_WINDOW_RANGE } from "@/lib/protocol/chain/params";
+import { PARAMS } from "@/lib/protocol/chain/params";
 import { setOfStep } from "@/lib/protocol/chain/seatStep";
 import type { Transaction } from "@/lib/protocol/chain/transaction";
 import { answerBytes, answerTo, answerTransaction } from "@/lib/protocol/envelope/answer";
@@ -12,7 +12,7 @@ import { type GrowingChain, growingChain } from "@/lib/protocol/lightClient/test
 import { txOf } from "@/lib/protocol/lightClient/testing/realChain";
 
 export const sealingChain = (genesisTimeMs = Date.now()): Promise<GrowingChain> =>
-  growingChain({ dedupWindow: DEDUP_WINDOW_RANGE[0], sealedMax: 256 }, genesisTimeMs);
+  growingChain({ dedupWindow: PARAMS.dedupWindow.min, sealedMax: 256 }, genesisTimeMs);
 
 function setAt({ table, steps }: GrowingChain, height: number): ChainConfig {
   const step = steps.findLast(({ header }) => header.height < height);

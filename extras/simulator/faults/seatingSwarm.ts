@@ -7,7 +7,7 @@
 import type { SimConfig, Weakness } from "@/extras/simulator/world/config";
 import { calmConfig } from "@/extras/simulator/world/config";
 import { chance, integer, pick, type Random, randomStream, shuffled, unit } from "@/extras/simulator/world/random";
-import { AWAY_RANGE_MS, CHANGE_BYTES_MIN, PRESETS } from "@/lib/protocol/chain/params";
+import { CHANGE_BYTES_MIN, PARAMS, PRESETS } from "@/lib/protocol/chain/params";
 import type { BehaviourName } from "@/lib/validator/faults/catalogue";
 import { BEHAVIOUR_NAMES } from "@/lib/validator/faults/catalogue";
 import { mixedConfig, withOwedAnswers } from "./envelopeMixes";
@@ -160,7 +160,7 @@ export function envelopesOf(seed: number, seats?: number): SimConfig {
 
 /** Draws `awayMs` (P31): either 0, so that every approval needs a user's click, or usually the minimum allowed. */
 const awayOf = (random: Random, share: number): number =>
-  chance(random, share) ? AWAY_RANGE_MS[0] * pick(random, [1, 1, 1, 2]) : 0;
+  chance(random, share) ? PARAMS.awayMs.min * pick(random, [1, 1, 1, 2]) : 0;
 
 export function withPeople(random: Random, config: SimConfig, awayMs: number): SimConfig {
   const { seats, params, weak } = config;

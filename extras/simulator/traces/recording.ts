@@ -8,7 +8,7 @@ import { instantOf } from "@/extras/simulator/world/clock";
 import type { Host, World } from "@/extras/simulator/world/world";
 import { present } from "@/lib/base/assert";
 import { forgetsOldIds } from "@/lib/protocol/chain/features";
-import { DEDUP_WINDOW_RANGE, type Params } from "@/lib/protocol/chain/params";
+import { PARAMS, type Params } from "@/lib/protocol/chain/params";
 import { listenersNeeded } from "@/lib/protocol/consensus/recovery/memory";
 import { ownSize, poolSize } from "@/lib/protocol/mempool/pool";
 import { SUMMARY_TX_IDS_MAX, type TraceEvent, type TraceFact } from "@/lib/trace/trace";
@@ -51,7 +51,7 @@ export function recordBoot(world: World, host: Host): void {
 
 /** The replay page refuses a window below the minimum. The real one is in the dials of the trace's first line. */
 const shownParams = (params: Params): Params =>
-  forgetsOldIds(params) ? { ...params, dedupWindow: Math.max(DEDUP_WINDOW_RANGE[0], params.dedupWindow) } : params;
+  forgetsOldIds(params) ? { ...params, dedupWindow: Math.max(PARAMS.dedupWindow.min, params.dedupWindow) } : params;
 
 function withShownParams(fact: TraceFact): TraceFact {
   if (fact.type !== "seated" || fact.params === undefined) return fact;

@@ -3,19 +3,10 @@
  * not trust the server. What a message does is defined in room.ts. `parse(schema, json)` reads, `toJson(schema, value)`
  * writes.
  */
+
 import * as z from "zod/mini";
-import {
-  AWAY_RANGE_MS,
-  DEDUP_WINDOW_RANGE,
-  PARAM_RANGES,
-  type Params,
-  PRESET_NAMES,
-  SEALED_MAX_RANGE,
-  SUBMITTERS_MAX,
-  UNBOUNDED_LOG_SIZE,
-} from "@/lib/protocol/chain/params";
+import { PRESET_NAMES, UNBOUNDED_LOG_SIZE } from "@/lib/protocol/chain/params";
 import { dialMessageSchema } from "./dialMessage";
-import { evmField } from "./evmField";
 import {
   attemptField,
   countField,
@@ -38,6 +29,7 @@ import {
 } from "./fields";
 import { iceServersSchema } from "./ice";
 import { linkageSchema, linksSchema } from "./links";
+import { paramFields } from "./paramFields";
 import { presenceSchema } from "./presence";
 import { problemSchema } from "./problem";
 
@@ -50,27 +42,10 @@ const ALIVE_ROOMS_MAX = STREAM_SESSIONS_MAX;
 /** Networks listed under one room code: a second one is listed, never merged (P25). */
 export const RECORDS_MAX = 8;
 
-const numberIn = ([min, max]: readonly [number, number]) => z.int().check(z.minimum(min), z.maximum(max));
-
-const paramsShape = {
-  roundMs: numberIn(PARAM_RANGES.roundMs),
-  clearingMs: numberIn(PARAM_RANGES.clearingMs),
-  idleMs: numberIn(PARAM_RANGES.idleMs),
-  maxDriftMs: numberIn(PARAM_RANGES.maxDriftMs),
-  maxTxBytes: numberIn(PARAM_RANGES.maxTxBytes),
-  maxBlockBytes: numberIn(PARAM_RANGES.maxBlockBytes),
-  maxBlockTxs: numberIn(PARAM_RANGES.maxBlockTxs),
-  maxLogSize: numberIn([PARAM_RANGES.maxLogSize[0], UNBOUNDED_LOG_SIZE]),
-  delegation: z.enum(["fair", "whitepaper"]),
-  /** Absent where the set of validators is fixed. */
-  awayMs: z.optional(z.union([z.literal(0), numberIn(AWAY_RANGE_MS)])),
-  /** Only in genesis version 3. */
-  dedupWindow: z.optional(numberIn(DEDUP_WINDOW_RANGE)),
-  submitters: z.optional(z.readonly(z.array(keyField).check(z.maxLength(SUBMITTERS_MAX)))),
-  readers: z.optional(z.readonly(z.array(keyField).check(z.maxLength(SUBMITTERS_MAX)))),
-  evm: z.optional(evmField),
-  sealedMax: z.optional(numberIn(SEALED_MAX_RANGE)),
-} as const satisfies Record<keyof Params, z.core.$ZodType>;
+const paramsShape = paramFields(({ min, max, allowsZero }, name) => {
+  const inRange = z.int().check(z.minimum(min), z.maximum(name === "maxLogSize" ? UNBOUNDED_LOG_SIZE : max));
+  return allowsZero ? z.union([z.literal(0), inRange]) : inRange;
+});
 
 /** `POST /api/rooms`. `params` and `delegation` replace values of the preset. */
 export const createRoomSchema = z.strictObject({

@@ -9,7 +9,7 @@ import { listUpTo, literal, nullable, type Part, struct } from "./codec";
 import { type Evidence, evidencePart } from "./evidence";
 import { type Header, headerPart } from "./header";
 import { type TxId, txIdPart } from "./ids";
-import { PARAM_RANGES } from "./params";
+import { PARAMS } from "./params";
 import { type Status, statusPart } from "./status";
 import { type Commitment, commitmentPart, type Proposal, proposalPart, type Vote, votePart } from "./votes";
 
@@ -52,7 +52,7 @@ export type ConsensusMessage<C extends Commitment = Commitment> =
   | { readonly type: "status"; readonly status: Status }
   | { readonly type: "evidence"; readonly evidence: Evidence };
 
-export const txIdsPart: Part<readonly TxId[]> = listUpTo(PARAM_RANGES.maxBlockTxs[1], txIdPart);
+export const txIdsPart: Part<readonly TxId[]> = listUpTo(PARAMS.maxBlockTxs.max, txIdPart);
 
 type Member<K extends ConsensusMessage["type"]> = Extract<ConsensusMessage, { type: K }>;
 

@@ -1,15 +1,22 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { AWAY_MS, AWAY_RANGE_MS, PARAM_RANGES, type Params, PRESETS, validateParams } from "./params";
-import { paramsCodec } from "./paramsCodec";
+import { defaultEvm } from "./evmParams";
+import type { PublicKey } from "./ids";
+import { pack } from "./packing";
+import { AWAY_MS, mapParams, PARAMS, type Params, PRESETS, unboundedParams, validateParams } from "./params";
+import { paramsCodec, paramsPart, unboundedParamsPart } from "./paramsCodec";
 
 /** Parameters in range everywhere, for tests of one bound at a time. */
 const WIDE: Params = { ...PRESETS.live, roundMs: 600_000, clearingMs: 0, idleMs: 0, maxTxBytes: 1024 };
 
+/** The integer parameters of every genesis version. */
+const RANGES = Object.entries(PARAMS).flatMap(([name, spec]) =>
+  spec.type === "integer" && !("isOptional" in spec) ? [[name, [spec.min, spec.max]] as const] : [],
+);
+
 describe("P1: parameter validation", () => {
-  test.each(Object.entries(PARAM_RANGES))("%s may be anything in %j, and nothing outside", (name, [min, max]) => {
-    const others =
-      name === "roundMs" || name === "maxBlockBytes" ? {} : { maxBlockBytes: PARAM_RANGES.maxBlockBytes[1] };
+  test.each(RANGES)("%s may be anything in %j, and nothing outside", (name, [min, max]) => {
+    const others = name === "roundMs" || name === "maxBlockBytes" ? {} : { maxBlockBytes: PARAMS.maxBlockBytes.max };
     const at = (value: number): Params => ({ ...WIDE, ...others, [name]: value });
     expect(validateParams(at(min), 4)).toBeUndefined();
     expect(validateParams(at(max), 4)).toBeUndefined();
@@ -69,9 +76,9 @@ describe("P1: the presets", () => {
 
 test("P1: any parameters in range round-trip through the codec", () => {
   const anyParams = fc.record({
-    ...Object.fromEntries(Object.entries(PARAM_RANGES).map(([name, [min, max]]) => [name, fc.integer({ min, max })])),
+    ...Object.fromEntries(RANGES.map(([name, [min, max]]) => [name, fc.integer({ min, max })])),
     delegation: fc.constantFrom("fair", "whitepaper"),
-    awayMs: fc.integer({ min: 0, max: AWAY_RANGE_MS[1] }),
+    awayMs: fc.integer({ min: 0, max: PARAMS.awayMs.max }),
   }) as fc.Arbitrary<unknown> as fc.Arbitrary<Params>;
   fc.assert(
     fc.property(anyParams, (params) => {
@@ -84,4 +91,18 @@ test("an unknown delegation mode fails to decode", () => {
   const bytes = paramsCodec.encode({ ...PRESETS.fast, awayMs: AWAY_MS });
   bytes[bytes.length - 5] = 2;
   expect(paramsCodec.decode(bytes)).toMatchObject({ ok: false });
+});
+
+test("P1: every parameter changes the bytes that the founders sign", () => {
+  const base = unboundedParams(PRESETS.live);
+  const key = "ab".repeat(32) as PublicKey;
+  const others = mapParams((spec) =>
+    spec.type === "integer" ? spec.max : { choice: "whitepaper", keys: [key], evm: defaultEvm() }[spec.type],
+  );
+  for (const [name, value] of Object.entries(others)) {
+    // Only genesis versions 1 and 2 have a limit on the log.
+    const part = name === "maxLogSize" ? paramsPart : unboundedParamsPart;
+    const before = name === "maxLogSize" ? { ...base, maxLogSize: 1 } : base;
+    expect(pack(part, { ...before, [name]: value }), name).not.toEqual(pack(part, before));
+  }
 });

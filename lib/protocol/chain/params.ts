@@ -1,4 +1,10 @@
-/** The parameters of a chain (P1): part of the genesis, and so of the network id. */
+/**
+ * The parameters of a chain (P1). They are part of the genesis, and so of the network ID. The JSON schemas, the trace's
+ * shape and the form for a new table are derived from {@link PARAMS}.
+ *
+ * To add a parameter, add an optional field to {@link Params}. The type checker then asks for its row in `PARAMS`, its
+ * encoding in paramsCodec.ts and its text in tableForm.ts. List it in amendment.ts if validators may change it.
+ */
 import { type EvmParams, sortedEvm, validateEvm } from "./evmParams";
 import { hasUnboundedLog, isGenesisVersion3 } from "./features";
 import type { PublicKey } from "./ids";
@@ -58,6 +64,49 @@ const LIMITS = {
   delegation: "fair",
 } as const satisfies Partial<Params>;
 
+/** The type and the range of each parameter. Both ends of a range are inclusive. */
+export const PARAMS = {
+  roundMs: { type: "integer", min: 250, max: 600_000 },
+  clearingMs: { type: "integer", min: 0, max: 450_000 },
+  idleMs: { type: "integer", min: 0, max: 450_000 },
+  maxDriftMs: { type: "integer", min: 500, max: 3_600_000 },
+  maxTxBytes: { type: "integer", min: KIB, max: 256 * KIB },
+  maxBlockBytes: { type: "integer", min: KIB, max: 4 * KIB * KIB },
+  maxBlockTxs: { type: "integer", min: 1, max: 40_000 },
+  maxLogSize: { type: "integer", min: 1, max: 2 ** 26 },
+  delegation: { type: "choice", choices: ["fair", "whitepaper"] },
+  awayMs: { type: "integer", min: 120_000, max: 86_400_000, isOptional: true, allowsZero: true },
+  dedupWindow: { type: "integer", min: 1_024, max: 2 ** 26, isOptional: true },
+  submitters: { type: "keys", isOptional: true },
+  readers: { type: "keys", isOptional: true },
+  evm: { type: "evm", isOptional: true },
+  sealedMax: { type: "integer", min: 0, max: 4_096, isOptional: true },
+} as const satisfies { [K in ParamName]: ParamSpec & (undefined extends Params[K] ? { isOptional: true } : unknown) };
+
+export type ParamName = keyof Params;
+export type IntegerParam = { [K in ParamName]: NonNullable<Params[K]> extends number ? K : never }[ParamName];
+
+export interface IntegerSpec {
+  readonly type: "integer";
+  readonly min: number;
+  readonly max: number;
+  readonly isOptional?: true;
+  /** True if 0 is accepted besides the range, and turns the feature off. */
+  readonly allowsZero?: true;
+}
+
+export type ParamSpec =
+  | IntegerSpec
+  | { readonly type: "choice"; readonly choices: readonly string[]; readonly isOptional?: true }
+  | { readonly type: "keys" | "evm"; readonly isOptional?: true };
+
+const NAMES = Object.keys(PARAMS) as ParamName[];
+const INTEGER_PARAMS = NAMES.filter((name): name is IntegerParam => PARAMS[name].type === "integer");
+
+/** Builds an object with one value for each parameter, such as the fields of a schema. */
+export const mapParams = <T>(build: (spec: ParamSpec, name: ParamName) => T): Record<ParamName, T> =>
+  Object.fromEntries(NAMES.map((name) => [name, build(PARAMS[name], name)])) as Record<ParamName, T>;
+
 export const PRESETS: Readonly<Record<Preset, Params>> = {
   fast: { roundMs: 1_000, clearingMs: 0, idleMs: 250, ...LIMITS },
   live: { roundMs: 2_000, clearingMs: 200, idleMs: 1_000, ...LIMITS },
@@ -75,9 +124,6 @@ export const AWAY_MS = 600_000;
  */
 export const CHANGE_BYTES_MIN = 4_096;
 
-/** Smallest and largest accepted `awayMs` besides 0, both inclusive. */
-export const AWAY_RANGE_MS = [120_000, 86_400_000] as const;
-
 /** The default of `dedupWindow`. It is part of the encoding (paramsCodec.ts), so it can never change. */
 export const DEDUP_WINDOW = 2 ** 22;
 /**
@@ -85,14 +131,10 @@ export const DEDUP_WINDOW = 2 ** 22;
  * snapshot. Nonces already keep an Ethereum transaction from executing twice.
  */
 export const EVM_DEDUP_WINDOW = 2 ** 15;
-/** Smallest and largest accepted `dedupWindow`, both inclusive. */
-export const DEDUP_WINDOW_RANGE = [1_024, 2 ** 26] as const;
 /** Of the submitters, and of the readers. */
 export const SUBMITTERS_MAX = 256;
 /** `sealedMax` of a new table whose creator does not choose it. */
 export const SEALED_MAX_DEFAULT = 256;
-/** Smallest and largest accepted `sealedMax`, both inclusive. */
-export const SEALED_MAX_RANGE = [0, 4_096] as const;
 /** With fewer seats f is 0, so a single validator could read every envelope. */
 export const SEALED_SEATS_MIN = 4;
 /** Larger tables get sealing only on request, because envelopes and answers grow with the number of seats. */
@@ -126,33 +168,16 @@ export function withSealing(params: Params, seats: number): Params {
 export const windowStart = ({ dedupWindow }: Pick<Params, "dedupWindow">, logSize: number): number =>
   dedupWindow === undefined ? 0 : Math.max(0, logSize - dedupWindow);
 
-/** Smallest and largest accepted value of each other numeric parameter, both inclusive. */
-export const PARAM_RANGES = {
-  roundMs: [250, 600_000],
-  clearingMs: [0, 450_000],
-  idleMs: [0, 450_000],
-  maxDriftMs: [500, 3_600_000],
-  maxTxBytes: [KIB, 4 * LIMITS.maxTxBytes],
-  maxBlockBytes: [KIB, 4 * LIMITS.maxBlockBytes],
-  maxBlockTxs: [1, 4 * LIMITS.maxBlockTxs],
-  maxLogSize: [1, 4 * LIMITS.maxLogSize],
-} as const satisfies Record<
-  Exclude<keyof Params, "delegation" | "awayMs" | "dedupWindow" | "submitters" | "readers" | "evm" | "sealedMax">,
-  readonly [number, number]
->;
-
 /** What is wrong with these parameters for `seats` validators, or undefined. */
 export function validateParams(params: Params, seats: number): string | undefined {
-  for (const [name, [min, max]] of Object.entries(PARAM_RANGES)) {
+  for (const name of INTEGER_PARAMS) {
+    const { min, max, isOptional, allowsZero }: IntegerSpec = PARAMS[name];
+    const value = params[name];
+    if ((isOptional && value === undefined) || (allowsZero && value === 0)) continue;
     if (name === "maxLogSize" && hasUnboundedLog(params)) continue;
-    const value = params[name as keyof typeof PARAM_RANGES];
-    if (!Number.isSafeInteger(value) || value < min || value > max)
-      return `got ${name} ${value}, want an integer from ${min} to ${max}`;
+    if (value === undefined || !Number.isSafeInteger(value) || value < min || value > max)
+      return `got ${name} ${value}, want ${allowsZero ? "0 or " : ""}an integer from ${min} to ${max}`;
   }
-  const { awayMs = 0 } = params;
-  const [awayMin, awayMax] = AWAY_RANGE_MS;
-  if (awayMs !== 0 && !(Number.isSafeInteger(awayMs) && awayMs >= awayMin && awayMs <= awayMax))
-    return `got awayMs ${awayMs}, want 0 or an integer from ${awayMin} to ${awayMax}`;
   if (params.awayMs !== undefined && params.maxTxBytes < CHANGE_BYTES_MIN)
     return `got maxTxBytes ${params.maxTxBytes}, want at least ${CHANGE_BYTES_MIN} when the validator set can change`;
   // The last quarter of a round is left for the votes.
@@ -179,9 +204,6 @@ export const sealedTxBytesMin = (seats: number): number => 2 * KIB + 128 * seats
 
 function validateSealing({ sealedMax = 0, maxTxBytes }: Params, seats: number): string | undefined {
   if (sealedMax === 0) return undefined;
-  const [min, max] = SEALED_MAX_RANGE;
-  if (!Number.isSafeInteger(sealedMax) || sealedMax < min || sealedMax > max)
-    return `got sealedMax ${sealedMax}, want an integer from ${min} to ${max}`;
   if (seats < SEALED_SEATS_MIN)
     return `got ${seats} ${seats === 1 ? "seat" : "seats"}, want at least ${SEALED_SEATS_MIN} on a table with sealedMax`;
   return maxTxBytes < sealedTxBytesMin(seats)
@@ -191,17 +213,12 @@ function validateSealing({ sealedMax = 0, maxTxBytes }: Params, seats: number): 
 
 /** Checks the parameters of genesis version 3. */
 function validateUnbounded(params: Params): string | undefined {
-  const { submitters, readers, evm, sealedMax, maxLogSize, awayMs } = params;
+  const { submitters, readers, maxLogSize, awayMs } = params;
   if (!isGenesisVersion3(params)) {
-    if (readers) return "got readers without dedupWindow, want genesis version 3";
-    if (sealedMax) return "got sealedMax without dedupWindow, want genesis version 3";
-    if (evm !== undefined) return "got evm without dedupWindow, want genesis version 3";
-    return submitters === undefined ? undefined : "got submitters without dedupWindow, want genesis version 3";
+    // Earlier versions do not encode these parameters, so the founders would not have signed them.
+    const unsigned = NAMES.find((name) => "isOptional" in PARAMS[name] && name !== "awayMs" && params[name]);
+    return unsigned && `got ${unsigned} without dedupWindow, want genesis version 3`;
   }
-  const { dedupWindow } = params;
-  const [min, max] = DEDUP_WINDOW_RANGE;
-  if (!Number.isSafeInteger(dedupWindow) || dedupWindow < min || dedupWindow > max)
-    return `got dedupWindow ${dedupWindow}, want an integer from ${min} to ${max}`;
   if (maxLogSize !== UNBOUNDED_LOG_SIZE) return `got maxLogSize ${maxLogSize}, want none in genesis version 3`;
   if (awayMs === undefined) return "got no awayMs in genesis version 3, want one";
   return validateList("submitters", submitters) ?? validateList("readers", readers);

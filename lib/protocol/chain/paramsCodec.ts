@@ -49,7 +49,8 @@ export const paramsPart: Part<Params> = struct<Params & { readonly awayMs: numbe
 
 export const paramsCodec = codec("parameters", paramsPart);
 
-type Named = Pick<Params, "dedupWindow" | "evm" | "readers" | "sealedMax" | "submitters"> & {
+/** Every parameter without a fixed field is named, so {@link VALUES} fails to compile unless it encodes a new one. */
+type Named = Omit<Params, keyof typeof boundedFields | "awayMs"> & {
   readonly evmCarriedFrom?: CarriedFrom | undefined;
   readonly evmL1?: L1Params | undefined;
   readonly evmPortal?: 2 | undefined;

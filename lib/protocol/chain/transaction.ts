@@ -7,7 +7,7 @@ import { ascii, sha256Hex } from "@/lib/protocol/crypto/hash";
 import { bytesUpTo, codec, type Part, u8, u32, writeBytes } from "./codec";
 import type { NetworkId, TxId } from "./ids";
 import { packed, type Writer } from "./packing";
-import { PARAM_RANGES, type Params } from "./params";
+import { PARAMS, type Params } from "./params";
 import { type Rejection, reject } from "./rejection";
 
 export const TRANSACTION_VERSION = 1;
@@ -21,7 +21,7 @@ export interface Transaction {
 }
 
 const salt = bytesUpTo(SALT_BYTES_MAX);
-const payload = bytesUpTo(PARAM_RANGES.maxTxBytes[1]);
+const payload = bytesUpTo(PARAMS.maxTxBytes.max);
 
 /** Not a `struct`, whose access to fields by name is slow for thousands of transactions a second. */
 export const transactionPart: Part<Transaction> = {

@@ -12,7 +12,7 @@ import {
   type TxId,
   txIdPart,
 } from "@/lib/protocol/chain/ids";
-import { PARAM_RANGES, type Params } from "@/lib/protocol/chain/params";
+import { PARAMS, type Params } from "@/lib/protocol/chain/params";
 import { encodedTxBytes, TRANSACTION_VERSION, type Transaction } from "@/lib/protocol/chain/transaction";
 import type { SignatureCheck } from "@/lib/protocol/chain/votes";
 import { SIGNATURE_BYTES } from "@/lib/protocol/crypto/ed25519";
@@ -122,7 +122,7 @@ const unsignedFields = {
   height: u64,
   blockId: blockIdPart,
   seat: u8,
-  entries: refine(listUpTo(PARAM_RANGES.maxBlockTxs[1], entryPart), ({ length }) =>
+  entries: refine(listUpTo(PARAMS.maxBlockTxs.max, entryPart), ({ length }) =>
     length === 0 ? "got no entries, want at least 1" : undefined,
   ),
 };

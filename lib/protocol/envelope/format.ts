@@ -3,7 +3,7 @@ import { type Bytes, concatBytes } from "@/lib/base/bytes";
 import { bytesUpTo, codec, fixedBytes, listUpTo, refine, struct, u32 } from "@/lib/protocol/chain/codec";
 import { ENVELOPE_TAG, hasTag } from "@/lib/protocol/chain/envelopeTags";
 import { type NetworkId, networkIdPart, type Seat, type SetHash, setHashPart } from "@/lib/protocol/chain/ids";
-import { PARAM_RANGES } from "@/lib/protocol/chain/params";
+import { PARAMS } from "@/lib/protocol/chain/params";
 import type { Transaction } from "@/lib/protocol/chain/transaction";
 import { SEATS_MAX } from "@/lib/protocol/chain/validatorSet";
 import { AEAD_TAG_BYTES } from "@/lib/protocol/crypto/chacha";
@@ -40,7 +40,7 @@ const unsignedFields = {
   setHash: setHashPart,
   oneTimeKey: fixedBytes(PUBLIC_KEY_BYTES),
   slots: listUpTo(SEATS_MAX, slotPart),
-  ciphertext: refine(bytesUpTo(PARAM_RANGES.maxTxBytes[1]), ({ length }) =>
+  ciphertext: refine(bytesUpTo(PARAMS.maxTxBytes.max), ({ length }) =>
     paddedBytes(length - AEAD_TAG_BYTES) === length - AEAD_TAG_BYTES
       ? undefined
       : `got a ciphertext of ${length} bytes, want a padding step and a tag`,

@@ -1,7 +1,7 @@
 /** Headers, transactions and certificates out of JSON. */
 import type { FinalityCertificate } from "@/lib/protocol/chain/certificate";
 import type { Header } from "@/lib/protocol/chain/header";
-import { PARAM_RANGES } from "@/lib/protocol/chain/params";
+import { PARAMS } from "@/lib/protocol/chain/params";
 import { VRF_PROOF_BYTES } from "@/lib/protocol/chain/seed";
 import type { Transaction } from "@/lib/protocol/chain/transaction";
 import { SEATS_MAX } from "@/lib/protocol/chain/validatorSet";
@@ -40,7 +40,7 @@ export const headerForm: Form<Header> = (value, at, unknownFields) => {
   return absent === 0 ? { version: 3, ...header } : refuseForm(at, value, "a namespaceRoot in version 3");
 };
 
-const anyPayload = bytesUpTo(PARAM_RANGES.maxTxBytes[1]);
+const anyPayload = bytesUpTo(PARAMS.maxTxBytes.max);
 
 /** A transaction with an empty payload has no encoding, and so no ID. */
 export const transactionForm: Form<Transaction> = fields<Transaction>({

@@ -9,7 +9,7 @@ import { err, ok, type Result } from "@/lib/base/result";
 import { isAnswer, isEnvelope } from "@/lib/protocol/chain/envelopeTags";
 import { configOf, withSet } from "@/lib/protocol/chain/genesis";
 import { blockIdOf, type Header } from "@/lib/protocol/chain/header";
-import { PARAM_RANGES } from "@/lib/protocol/chain/params";
+import { PARAMS } from "@/lib/protocol/chain/params";
 import type { Receipt } from "@/lib/protocol/chain/proof";
 import { setOfStep } from "@/lib/protocol/chain/seatStep";
 import { SEATS_MAX } from "@/lib/protocol/chain/validatorSet";
@@ -133,6 +133,6 @@ const answerForm: Form<Receipt> = (value, at) => {
 };
 
 const openingForm = fields<OpenedReceipt["opening"]>({
-  payload: bytesUpTo(PARAM_RANGES.maxTxBytes[1]),
+  payload: bytesUpTo(PARAMS.maxTxBytes.max),
   answers: list(SEATS_MAX, answerForm),
 });

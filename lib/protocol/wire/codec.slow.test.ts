@@ -4,7 +4,7 @@ import { type Bytes, concatBytes, toHex } from "@/lib/base/bytes";
 import type { Evidence } from "@/lib/protocol/chain/evidence";
 import type { TxId } from "@/lib/protocol/chain/ids";
 import { BUNDLED_NULLIFICATIONS_MAX } from "@/lib/protocol/chain/messages";
-import { PARAM_RANGES, PRESETS } from "@/lib/protocol/chain/params";
+import { PARAMS, PRESETS } from "@/lib/protocol/chain/params";
 import { NULLIFIED_BYTES_MAX } from "@/lib/protocol/chain/status";
 import {
   type Draw,
@@ -241,15 +241,15 @@ describe("P23: the message size limits", () => {
   const certificate = sampleFinalized(most, n);
   const header = sampleHeader(most);
   const defaultBlock = PRESETS.live.maxBlockBytes;
-  const txBytes = PARAM_RANGES.maxTxBytes[1];
-  const largestBlock = PARAM_RANGES.maxBlockBytes[1];
+  const txBytes = PARAMS.maxTxBytes.max;
+  const largestBlock = PARAMS.maxBlockBytes.max;
 
   const largest: readonly (readonly [string, WireMessage])[] = [
     [
       "proposal",
       {
         type: "proposal",
-        bundle: { ...sampleBundle(most, n), txIds: ids(PARAM_RANGES.maxBlockTxs[1]), attestation, nullifications },
+        bundle: { ...sampleBundle(most, n), txIds: ids(PARAMS.maxBlockTxs.max), attestation, nullifications },
       },
     ],
     ["certificate", { type: "certificate", certificate: sampleNullified(most, n) }],
@@ -268,10 +268,7 @@ describe("P23: the message size limits", () => {
     ["hello", { type: "hello", sealed: sampleSignedGenesis(most, n) }],
     ["announce", { type: "announce", ids: ids(IDS_PER_MESSAGE_MAX) }],
     ["want", { type: "want", ids: ids(IDS_PER_MESSAGE_MAX) }],
-    [
-      "transactions: one as large as a genesis allows",
-      { type: "transactions", txs: [txOf(PARAM_RANGES.maxTxBytes[1])] },
-    ],
+    ["transactions: one as large as a genesis allows", { type: "transactions", txs: [txOf(PARAMS.maxTxBytes.max)] }],
     [
       "transactions: many small ones",
       {
@@ -279,7 +276,7 @@ describe("P23: the message size limits", () => {
         txs: Array.from({ length: TXS_PER_MESSAGE_MAX }, () => txOf(BODIES_PER_MESSAGE_BYTES / TXS_PER_MESSAGE_MAX)),
       },
     ],
-    ["block", { type: "block", header, txIds: ids(PARAM_RANGES.maxBlockTxs[1]) }],
+    ["block", { type: "block", header, txIds: ids(PARAMS.maxBlockTxs.max) }],
     [
       "range: as many blocks as allowed, with bodies up to the bound",
       {
@@ -322,8 +319,8 @@ describe("P23: the message size limits", () => {
   test.each<readonly [string, WireMessage]>([
     ["ids", { type: "announce", ids: ids(IDS_PER_MESSAGE_MAX + 1) }],
     ["transactions", { type: "transactions", txs: Array.from({ length: TXS_PER_MESSAGE_MAX + 1 }, () => txOf(14)) }],
-    ["ids of a block", { type: "block", header, txIds: ids(PARAM_RANGES.maxBlockTxs[1] + 1) }],
-    ["bytes of a transaction", { type: "transactions", txs: [txOf(PARAM_RANGES.maxTxBytes[1] + 14)] }],
+    ["ids of a block", { type: "block", header, txIds: ids(PARAMS.maxBlockTxs.max + 1) }],
+    ["bytes of a transaction", { type: "transactions", txs: [txOf(PARAMS.maxTxBytes.max + 14)] }],
     [
       "nullifications in a bundle",
       {

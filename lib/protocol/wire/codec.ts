@@ -25,7 +25,7 @@ import { logPartOf } from "@/lib/protocol/chain/logPart";
 import { consensusMembers, txIdsPart } from "@/lib/protocol/chain/messages";
 import { namePart, roomCodePart } from "@/lib/protocol/chain/names";
 import { pack } from "@/lib/protocol/chain/packing";
-import { PARAM_RANGES } from "@/lib/protocol/chain/params";
+import { PARAMS } from "@/lib/protocol/chain/params";
 import { type Rejection, reject } from "@/lib/protocol/chain/rejection";
 import { seatMembers } from "@/lib/protocol/chain/seatChange";
 import { seatStepPart } from "@/lib/protocol/chain/seatStep";
@@ -193,7 +193,7 @@ const transactionMembers = {
 const blockMembers = ({ finality }: CertificateParts) => {
   const rangeBlock = struct<RangeBlock>({
     header: headerPart,
-    body: listUpTo(PARAM_RANGES.maxBlockTxs[1], transactionPart),
+    body: listUpTo(PARAMS.maxBlockTxs.max, transactionPart),
     certificate: nullable(finality),
   });
   const certified = { header: headerPart, certificate: finality };

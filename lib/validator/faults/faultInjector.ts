@@ -16,8 +16,8 @@ import {
   FAULTS_MAX,
   type Fault,
   type FaultFact,
-  validateFault,
   type HealedWhy,
+  validateFault,
 } from "@/lib/trace/fault";
 import type { NodeEffect } from "@/lib/validator/machine/state/effect";
 import type { NodeState } from "@/lib/validator/machine/state/state";

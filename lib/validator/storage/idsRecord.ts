@@ -7,10 +7,10 @@ import { type Bytes, fromHex, toHex } from "@/lib/base/bytes";
 import { bytesUpTo, codec, listUpTo, type Part, struct, u8, u64 } from "@/lib/protocol/chain/codec";
 import type { Height, TxId } from "@/lib/protocol/chain/ids";
 import { cut, type Filled, filledPart, type LogPart } from "@/lib/protocol/chain/logPart";
-import { PARAM_RANGES } from "@/lib/protocol/chain/params";
+import { PARAMS } from "@/lib/protocol/chain/params";
 
 export const TX_ID_BYTES = 32;
-const BLOCK_TXS_MAX = PARAM_RANGES.maxBlockTxs[1];
+const BLOCK_TXS_MAX = PARAMS.maxBlockTxs.max;
 /** With their heights these are less than 64 KiB, above which values are slow in Chromium. */
 const SKIPPED_IDS_MAX = 1_408;
 

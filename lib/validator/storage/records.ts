@@ -22,7 +22,7 @@ import {
   txIdPart,
 } from "@/lib/protocol/chain/ids";
 import { packed } from "@/lib/protocol/chain/packing";
-import { PARAM_RANGES } from "@/lib/protocol/chain/params";
+import { PARAMS } from "@/lib/protocol/chain/params";
 import { unboundedParamsPart } from "@/lib/protocol/chain/paramsCodec";
 import { signedGenesisCodec } from "@/lib/protocol/chain/signedGenesis";
 import { revivalPart } from "@/lib/protocol/chain/standing";
@@ -38,7 +38,7 @@ import { idsPart } from "./idsRecord";
 import { blockKey, numberKey, numberOf } from "./keys";
 import { StorageError } from "./store";
 
-const BLOCK_TXS_MAX = PARAM_RANGES.maxBlockTxs[1];
+const BLOCK_TXS_MAX = PARAMS.maxBlockTxs.max;
 
 /** Submissions in one record of the pool: writer.ts and group commit gather about 20 ms of them (P19). */
 export const POOL_CHUNK_MAX = 4_096;

@@ -7,13 +7,12 @@ import { defaultEvm, EVM_MAX_TX_BYTES } from "@/lib/protocol/chain/evmParams";
 import { validateDrift } from "@/lib/protocol/chain/harm";
 import { tidyName, validateName } from "@/lib/protocol/chain/names";
 import {
-  DEDUP_WINDOW_RANGE,
   type Delegation,
-  PARAM_RANGES,
+  type IntegerParam,
+  PARAMS,
   type Params,
   PRESETS,
   type Preset,
-  SEALED_MAX_RANGE,
   SEALED_SEATS_MIN,
   unboundedParams,
   validateParams,
@@ -22,9 +21,8 @@ import {
 import { faultyMax, quorum } from "@/lib/protocol/chain/quorum";
 import type { UserError } from "@/lib/trace/texts/userError";
 
-/** The form makes tables of genesis version 3, which have a deduplication window and no limit on the log. */
-const RANGES = { ...PARAM_RANGES, dedupWindow: DEDUP_WINDOW_RANGE, sealedMax: SEALED_MAX_RANGE };
-export type ParamName = Exclude<keyof typeof RANGES, "maxLogSize">;
+/** The form makes tables of genesis version 3, which have no limit on the log. Only an amendment sets `awayMs`. */
+export type FormParam = Exclude<IntegerParam, "maxLogSize" | "awayMs">;
 
 /** Programs and wallets wait for blocks, so their tables are faster by default. */
 export const paceOf = ({ preset, api, ethereum }: TableForm): Preset => preset ?? (api || ethereum ? "live" : "steady");
@@ -37,7 +35,7 @@ export interface TableForm {
   readonly preset: Preset | null;
   readonly delegation: Delegation;
   /** Typed values that replace those of the preset. */
-  readonly overrides: Readonly<Partial<Record<ParamName, string>>>;
+  readonly overrides: Readonly<Partial<Record<FormParam, string>>>;
   /** Whether programs can use the table through the HTTP API. */
   readonly api: boolean;
   /** Whether the creator admits each joiner to a seat. */
@@ -100,43 +98,33 @@ export const PRESET_TEXTS: readonly PresetText[] = [
 ];
 
 export interface ParamText {
-  readonly name: ParamName;
+  readonly name: FormParam;
   readonly title: string;
   readonly unit: "ms" | "bytes" | "transactions";
   readonly text: string;
 }
 
-export const PARAM_TEXTS: readonly ParamText[] = [
-  { name: "roundMs", title: "Round", unit: "ms", text: "Timeout after which the validators vote to give up a round." },
-  {
-    name: "clearingMs",
-    title: "Clearing",
-    unit: "ms",
-    text: "Time at the start of a round when only votes are accepted.",
-  },
-  {
-    name: "idleMs",
-    title: "Idle",
-    unit: "ms",
-    text: "Wait before proposing an empty block, outside idle mode.",
-  },
-  { name: "maxDriftMs", title: "Clock drift", unit: "ms", text: "How far in the future a block's timestamp may be." },
-  { name: "maxTxBytes", title: "Transaction", unit: "bytes", text: "Maximum encoded size of one transaction." },
-  { name: "maxBlockBytes", title: "Block", unit: "bytes", text: "Maximum total size of a block's transactions." },
-  { name: "maxBlockTxs", title: "Block", unit: "transactions", text: "Maximum number of transactions in a block." },
-  {
-    name: "dedupWindow",
+const TEXTS: Readonly<Record<FormParam, Omit<ParamText, "name">>> = {
+  roundMs: { title: "Round", unit: "ms", text: "Timeout after which the validators vote to give up a round." },
+  clearingMs: { title: "Clearing", unit: "ms", text: "Time at the start of a round when only votes are accepted." },
+  idleMs: { title: "Idle", unit: "ms", text: "Wait before proposing an empty block, outside idle mode." },
+  maxDriftMs: { title: "Clock drift", unit: "ms", text: "How far in the future a block's timestamp may be." },
+  maxTxBytes: { title: "Transaction", unit: "bytes", text: "Maximum encoded size of one transaction." },
+  maxBlockBytes: { title: "Block", unit: "bytes", text: "Maximum total size of a block's transactions." },
+  maxBlockTxs: { title: "Block", unit: "transactions", text: "Maximum number of transactions in a block." },
+  dedupWindow: {
     title: "Deduplication",
     unit: "transactions",
     text: "A duplicate of one of this many latest transactions is not ordered again.",
   },
-  {
-    name: "sealedMax",
+  sealedMax: {
     title: "Sealed",
     unit: "transactions",
     text: `Maximum number of sealed transactions in a block. 0 turns sealing off. Needs ${SEALED_SEATS_MIN} seats.`,
   },
-];
+};
+
+export const PARAM_TEXTS = Object.entries(TEXTS).map(([name, text]) => ({ name, ...text }) as ParamText);
 
 /** The parameters of the table. A value that is not an integer becomes NaN. */
 export function paramsOf(form: TableForm): Params {
@@ -154,7 +142,7 @@ export function paramsOf(form: TableForm): Params {
 export interface FormErrors {
   readonly name?: string;
   readonly seats?: string;
-  readonly params: Readonly<Partial<Record<ParamName, string>>>;
+  readonly params: Readonly<Partial<Record<FormParam, string>>>;
   /** An error in the combination of parameters. */
   readonly together?: string;
 }
@@ -162,7 +150,7 @@ export interface FormErrors {
 export function errorsOf(form: TableForm): FormErrors {
   const params = paramsOf(form);
   const outOfRange = PARAM_TEXTS.flatMap(({ name, unit }) => {
-    const [min, max] = RANGES[name];
+    const { min, max } = PARAMS[name];
     const value = params[name] ?? 0;
     const isFine = Number.isSafeInteger(value) && value >= min && value <= max;
     return isFine ? [] : [[name, `A whole number from ${min} to ${max} ${unit}.`] as const];

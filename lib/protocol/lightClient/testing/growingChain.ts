@@ -5,7 +5,7 @@ import { type Amendable, type Amendment, sortedAmendment } from "@/lib/protocol/
 import { type ChainConfig, withSet } from "@/lib/protocol/chain/genesis";
 import { blockIdOf } from "@/lib/protocol/chain/header";
 import type { LogRoot, PublicKey } from "@/lib/protocol/chain/ids";
-import { DEDUP_WINDOW_RANGE, type Params } from "@/lib/protocol/chain/params";
+import { PARAMS, type Params } from "@/lib/protocol/chain/params";
 import type { BlockDetail, SeatStep } from "@/lib/protocol/chain/proof";
 import {
   approvalBytes,
@@ -55,7 +55,7 @@ export const growingChain = async (params: Partial<Params> = {}, genesisTimeMs?:
  * log before the first block is the filler of {@link wideLog}.
  */
 export async function lateChain(height: number, logSize: number): Promise<GrowingChain> {
-  const four = await realTable({ dedupWindow: DEDUP_WINDOW_RANGE[0] });
+  const four = await realTable({ dedupWindow: PARAMS.dedupWindow.min });
   return grow(four, [], { ...genesisTip(four.table), height, logSize });
 }
 

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import type { TxId } from "@/lib/protocol/chain/ids";
-import { PARAM_RANGES } from "@/lib/protocol/chain/params";
+import { PARAMS } from "@/lib/protocol/chain/params";
 import { hashOf } from "@/lib/protocol/chain/testing/samples";
 import { encodedTxBytes } from "@/lib/protocol/chain/transaction";
 import { peerOf } from "@/lib/protocol/consensus/testing/testMessages";
@@ -306,7 +306,7 @@ describe("P23: a request for transactions", () => {
     const response = sentTo(node.hear(2, { type: "want", ids }), 2);
     const sizes = response.map((message) => bodiesIn([message]).reduce((sum, tx) => sum + encodedTxBytes(tx), 0));
     expect(Math.max(...sizes)).toBeLessThanOrEqual(BODIES_PER_MESSAGE_BYTES);
-    expect(sizes.reduce((sum, size) => sum + size, 0)).toBe(PARAM_RANGES.maxBlockBytes[1]);
+    expect(sizes.reduce((sum, size) => sum + size, 0)).toBe(PARAMS.maxBlockBytes.max);
   });
 
   test("is also served from the last final block, for a validator that decides slightly later", () => {

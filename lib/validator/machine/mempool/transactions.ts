@@ -8,7 +8,7 @@ import type { PeerId } from "@/lib/base/peer";
 import { roundInEra } from "@/lib/protocol/chain/era";
 import { forgetsOldIds } from "@/lib/protocol/chain/features";
 import type { TxId } from "@/lib/protocol/chain/ids";
-import { PARAM_RANGES } from "@/lib/protocol/chain/params";
+import { PARAMS } from "@/lib/protocol/chain/params";
 import { type Rejection, reject } from "@/lib/protocol/chain/rejection";
 import { encodedTxBytes, type Transaction } from "@/lib/protocol/chain/transaction";
 import { bodyIn } from "@/lib/protocol/gossip/assembly";
@@ -42,7 +42,7 @@ import { forgetExpired } from "./window";
  * The maximum size of a response to a `want` message, equal to the largest possible block. Without a limit, a small
  * request could cause hundreds of megabytes of traffic (P23).
  */
-const RESPONSE_BYTES_MAX = PARAM_RANGES.maxBlockBytes[1];
+const RESPONSE_BYTES_MAX = PARAMS.maxBlockBytes.max;
 
 /**
  * The mempool target: this many blocks of the current size limit (blockSize.ts) for each second of the round timeout,
@@ -57,11 +57,10 @@ const BLOCKS_AHEAD = 6;
  */
 export function roomFor(node: NodeState): number {
   const { pool, table } = node;
-  const blockTxsMax = node.blocks.txsMax;
   const share = shareOf(node);
   // A full log, or a node that may not submit, refuses a submission permanently, so there is nothing to wait for.
   if (share === 0 || !maySubmit(node)) return Number.POSITIVE_INFINITY;
-  const most = BLOCKS_AHEAD * Math.max(1, table.params.roundMs / 1_000) * blockTxsMax;
+  const most = BLOCKS_AHEAD * Math.max(1, table.params.roundMs / 1_000) * node.blocks.txsMax;
   const own = ownSize(pool);
   return Math.min(share - own, Math.max(most - poolSize(pool), most / table.n - own)) - pool.unwritten.size;
 }

@@ -87,7 +87,7 @@ describe("P7: over 200 heights, the adaptive block size limit", () => {
    */
   function sizes(decide: Decide, isBacklogged = true): number[] {
     const { node } = createTestNode({ params: { roundMs: 1_000, maxBlockTxs: 10_000 } });
-    Object.assign(node, { blockTxsMax: 5_000, isBacklogged });
+    Object.assign(node.blocks, { txsMax: 5_000, isBacklogged });
     return Array.from({ length: 200 }, (_, i) => {
       const [height, proposer] = [i + 1, (i + (i >> 2)) % 4];
       const { txCount, tookMs } = decide(node.blocks.txsMax, proposer, committerOf(node.table, height, 0));

@@ -65,8 +65,7 @@ export interface SlowBlock {
 interface Sizing {
   readonly table: ChainConfig;
   readonly core: Pick<State, "current">;
-  readonly isBacklogged: boolean;
-  blockTxsMax: number;
+  readonly blocks: { readonly isBacklogged: boolean; txsMax: number };
   readonly bySeat: { slowBlocks: readonly SlowBlock[]; readonly smallBlockMs: Map<Seat, number> };
 }
 
@@ -82,8 +81,8 @@ export const txsInBlock = ({ params }: ChainConfig, sizeMax: number, round: Roun
   Math.min(params.maxBlockTxs, Math.max(BLOCK_TXS_MIN, Math.floor(sizeMax / 2 ** Math.min(round, 16))));
 
 /** The same for the current round. A round that has failed for lack of a leader says nothing about the size (P44). */
-export const txsNow = ({ table, blockTxsMax, core: { current } }: Sizing): number =>
-  txsInBlock(table, blockTxsMax, roundInEra(current.round) - current.leaderless);
+export const txsNow = ({ table, blocks, core: { current } }: Sizing): number =>
+  txsInBlock(table, blocks.txsMax, roundInEra(current.round) - current.leaderless);
 
 /**
  * The limit on the bytes of a block in the current round. The largest transaction always fits. Each sender has its own uplink, so
@@ -97,7 +96,7 @@ export function bytesNow(node: Sizing & { readonly pool: Pool }): number {
   const failed = roundInEra(core.current.round) - core.current.leaderless;
   // Unless slow blocks have cut the limit below its first value, a longer round is assumed to have time for more bytes.
   const first = firstSize(table);
-  const assumed = node.blockTxsMax < first ? 0 : Math.floor((first * table.params.roundMs) / 1_000 / 2 ** failed);
+  const assumed = node.blocks.txsMax < first ? 0 : Math.floor((first * table.params.roundMs) / 1_000 / 2 ** failed);
   const largest = maxTxBytes + BYTES_PER_TX;
   const shares = [...pool.lanes.values()].reduce((sum, { bytes }) => sum + Math.min(bytes, largest), 0);
   const room = failed > 0 ? 0 : Math.min(shares, table.n * largest);
@@ -134,19 +133,20 @@ export function adaptSize(
   nowMs: number,
   body: readonly Transaction[] = [],
 ): void {
-  const { table, blockTxsMax } = node;
-  const txs = sizeOf(header, body, blockTxsMax);
+  const { table } = node;
+  const { txsMax } = node.blocks;
+  const txs = sizeOf(header, body, txsMax);
   const { current } = node.core;
   const tookMs = nowMs - current.enteredAtMs;
   const proposer = current.rounds.get(round)?.received?.proposal.seat ?? header.proposer;
   // The proposer of an empty block has first waited for transactions.
   if (header.txCount === 0) noteSmallBlock(node, proposer, tookMs - idleMs(table, current));
-  else if (txs <= BLOCK_TXS_MIN && node.isBacklogged) noteSmallBlock(node, proposer, tookMs);
-  const size = sizeAfter(table, blockTxsMax, txs, tookMs - smallBlockMs(node));
-  if (size >= blockTxsMax) {
-    node.blockTxsMax = size;
-    if (txs >= blockTxsMax) node.bySeat.slowBlocks = [];
-  } else if (node.isBacklogged) {
+  else if (txs <= BLOCK_TXS_MIN && node.blocks.isBacklogged) noteSmallBlock(node, proposer, tookMs);
+  const size = sizeAfter(table, txsMax, txs, tookMs - smallBlockMs(node));
+  if (size >= txsMax) {
+    node.blocks.txsMax = size;
+    if (txs >= txsMax) node.bySeat.slowBlocks = [];
+  } else if (node.blocks.isBacklogged) {
     shrink(node, { leaders: [proposer, committerOf(table, header.height, round)], fitting: size });
   }
 }
@@ -165,15 +165,15 @@ const smallBlockMs = ({ table, bySeat }: Sizing): number =>
 function shrink(node: Sizing, slow: SlowBlock): void {
   const blocks = [...node.bySeat.slowBlocks, slow].slice(-SLOW_BLOCKS_MAX);
   const fitting = node.table.f === 0 ? slow.fitting : fittingWithoutAnyOne(blocks);
-  const isConfirmed = fitting < node.blockTxsMax;
-  if (isConfirmed) node.blockTxsMax = fitting;
+  const isConfirmed = fitting < node.blocks.txsMax;
+  if (isConfirmed) node.blocks.txsMax = fitting;
   // The slow blocks may all have been delayed by one faulty leader, and not by their size. So divide the limit by at
   // most `GROWTH`, and only when the first block enters `slowBlocks`.
-  else if (blocks.length === 1) node.blockTxsMax = Math.max(slow.fitting, Math.ceil(node.blockTxsMax / GROWTH));
+  else if (blocks.length === 1) node.blocks.txsMax = Math.max(slow.fitting, Math.ceil(node.blocks.txsMax / GROWTH));
   // After lowering the limit to the measured capacity (`fitting`), keep only the newest entry in `slowBlocks`. If the
   // list were emptied, the next slow block would be its first entry, so one faulty leader could trigger the division by
   // `GROWTH` again.
-  node.bySeat.slowBlocks = isConfirmed ? [{ ...slow, fitting: node.blockTxsMax }] : blocks;
+  node.bySeat.slowBlocks = isConfirmed ? [{ ...slow, fitting: node.blocks.txsMax }] : blocks;
 }
 
 /**
