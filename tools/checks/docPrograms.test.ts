@@ -10,7 +10,7 @@ const RUNNERS = [
   "e2e/program/libraryExamples.spec.ts",
   "e2e/package/ownTests.ts",
   "e2e/package/ownDevnets.ts",
-  "extras/devnet/cli/evm.story.test.ts",
+  "extras/devnet/cli/evm.system.test.ts",
 ];
 /** The runners would miss a program that is marked with one of these languages. */
 const OTHER_NAMES = ["javascript", "mjs", "cjs", "jsx", "ts", "typescript", "mts", "tsx"];

@@ -22,16 +22,15 @@ import type { NetworkId } from "@/lib/protocol/chain/ids";
 import { openIdentity, publicKeysOf } from "@/lib/validator/worker/identity";
 import { type FolderUse, withKeyFile } from "./binding";
 import { createGenesisFile, readGenesisFile } from "./genesisFile";
-import { createKeyFile, encryptKeyFile, generateKeyPair, readKeyFile, readPublicIdentity } from "./keyFile";
+import { createKeyFile, encryptKeyFile, generateKeyPair, readKeyFile } from "./keyFile";
+import { given, IS_WINDOWS, valueOfResult } from "./testing/keyFiles";
 
 const home = suiteFolder();
-const IS_WINDOWS = process.platform === "win32";
 
 let files = 0;
 const newPath = (): string => join(home, `file-${files++}`);
 const sample = (name: string): string => readFileSync(join(import.meta.dirname, "samples", `${name}.json`), "utf8");
 const [PLAIN, ENCRYPTED, GENESIS] = [sample("plainKey"), sample("encryptedKey"), sample("genesis")];
-const given = (passphrase: string) => async () => ok(passphrase);
 const errorOf = (result: Result<unknown, string>): string => (result.ok ? "no error" : result.error);
 
 function fileWith(content: string | Buffer): string {
@@ -40,20 +39,7 @@ function fileWith(content: string | Buffer): string {
   return path;
 }
 
-function valueOfResult<T>(result: Result<T, string>): T {
-  if (!result.ok) throw new Error(result.error);
-  return result.value;
-}
-
 describe("a key file", () => {
-  test.each([null, "secret"])("is read back with the keys that were written (passphrase: %s)", async (passphrase) => {
-    const path = newPath();
-    const keys = valueOfResult(await createKeyFile(path, passphrase));
-    expect(await readKeyFile(path, given("secret"))).toEqual(ok(keys));
-    expect(readPublicIdentity(path)).toEqual(ok({ signingKey: keys.signingKey, vrfKey: keys.vrfKey }));
-    expect(IS_WINDOWS || (statSync(path).mode & 0o777) === 0o600).toBe(true);
-  });
-
   test("opens with its passphrase in either Unicode form, and not with another", async () => {
     const path = fileWith(ENCRYPTED);
     const keys = valueOfResult(await readKeyFile(path, given("sample pa\u0308ssphrase")));
