@@ -1,6 +1,7 @@
 /**
- * Applies a write batch to the tables of any store. Here alone is decided which message keeps a vote slot, which block
- * may follow the tip, and what is dropped with a decided height. A store only reads and writes the tables, atomically.
+ * Applies a write batch to the database tables of any store. Only this module decides which message keeps a vote slot,
+ * which block may follow the tip, and what is deleted once a height is decided. A store only reads and writes the
+ * database tables, atomically.
  */
 
 import { assert } from "@/lib/base/assert";
@@ -22,23 +23,23 @@ import type { PoolEntry, TileWrite, WriteBatch, WriteResult } from "@/lib/valida
 import { isPrunable, keptFrom } from "./kept";
 import { StorageError } from "./store";
 
-/** What the next block depends on of the last final one. */
+/** The parts of the last final block that the next block depends on. */
 export interface TipMark {
   readonly blockId: BlockId;
   readonly header: Header;
 }
 
-/** The tables during one write: reads see what the write has changed so far. */
+/** The database tables during one write. Reads see the changes that the write has made so far. */
 export interface Tables {
   readonly voteFloor: Height;
   readonly promisedAttempt: number;
   readonly signedGenesis: SignedGenesis | null;
   readonly tip: TipMark | null;
-  /** `damaged`: the slot is filled, but its record is not readable. */
+  /** Returns the slot's message, or `damaged` if the slot is filled but its record is unreadable. */
   slot(slot: Slot): SlotMessage | "damaged" | undefined;
 
   fillSlot(message: SlotMessage): void;
-  /** Also deletes the slots below the floor. */
+  /** Raises the vote floor and deletes the slots below it. */
   raiseFloor(voteFloor: Height): void;
   lowerFloor(voteFloor: Height): void;
   markRevival(revival: Revival): void;
@@ -47,20 +48,27 @@ export interface Tables {
   markForgot(forgot: boolean): void;
   promise(attempt: number, network: NetworkId | null): void;
   putGenesis(record: SignedGenesis): void;
-  /** Keeps the first of two certificates with the same statement. */
+  /** Stores the certificate, unless a certificate for the same statement is already stored. */
   keepCertificate(certificate: Certificate): void;
   keepCandidate(candidate: Candidate): void;
   /**
-   * Makes the block the tip and removes its transactions from the pool. Keeps the body if a candidate has it already.
+   * Makes the block the tip and removes its transactions from the pool. If the block's body was stored with a
+   * candidate, that body is kept.
    */
   append(block: FinalBlock): void;
-  /** Appends the log of blocks that are not here: all heights between the tip and `until` are missing from then on. */
+  /**
+   * Appends the transaction IDs of skipped blocks to the log, and marks the heights between the tip and `until` as
+   * missing.
+   */
   skip(part: LogPart, until: Height): void;
-  /** Drops the pool, and the history except the blocks that change the set. The log continues with `part` at `kept`. */
+  /**
+   * Restarts the history at an anchor. Drops the pool and all blocks except those that change the validator set. The
+   * log continues at `kept` with the IDs in `part`.
+   */
   restart(kept: Kept, part: LogPart): void;
   /** See `WriteBatch.pruneBefore`. */
   pruneBefore(height: Height): void;
-  /** Drops candidates and certificates up to this height, and the bodies of candidates that lost. */
+  /** Drops the candidates and certificates up to this height, and the bodies of candidates that were not finalized. */
   forgetThrough(height: Height): void;
   keepSet(set: ValidatorSet): void;
   putTile(tile: TileWrite): void;
@@ -68,9 +76,12 @@ export interface Tables {
   dropFromPool(ids: readonly TxId[]): void;
   markExpired(ids: readonly TxId[]): void;
   markUnconfirmed(height: Height): void;
-  /** Replaces the evidence of the same seat and height. The state machine limits the evidence for each validator (P18). */
+  /**
+   * Stores the evidence, replacing any for the same seat and height. The state machine limits the amount of evidence
+   * for each validator (P18).
+   */
   accuse(evidence: Evidence): void;
-  /** Keeps a change that an anchor skipped, and the set that follows it. */
+  /** Stores a validator set change that an anchor skipped, and the resulting set. */
   keepStep(step: SeatStep): void;
 }
 
@@ -110,7 +121,10 @@ export function applyBatch(tables: Tables, batch: WriteBatch): WriteResult {
   return { slots };
 }
 
-/** P43. A floor that a later block has raised stays, and with it the end of a seat (P32). */
+/**
+ * P43: stores the revival and, if it is open, lowers the vote floor to its height. If the tip has already reached that
+ * height, the floor stays, because a later block may have raised it, for example to end this validator's seat (P32).
+ */
 function revive(tables: Tables, revival: Revival): void {
   tables.markRevival(revival);
   if (!revival.isOpen || tipHeight(tables) >= revival.height) return;
@@ -125,7 +139,10 @@ const anchorOf = ({ header }: FinalBlock, skipped: LogPart = NO_IDS): Kept => ({
   logIndex: keptFrom(header).logIndex - skipped.ids.length,
 });
 
-/** P16: fills the slot if it is empty, and returns what it holds; null below the floor, where no vote may be sent. */
+/**
+ * P16: fills the slot if it is empty, and returns the message that the slot holds. Returns null below the vote floor,
+ * where no vote may be sent.
+ */
 function getOrPut(tables: Tables, message: SlotMessage): SlotMessage | null {
   if (message.height < tables.voteFloor) return null;
   const held = tables.slot(slotOf(message));
@@ -140,13 +157,17 @@ function refuse(tables: Tables, batch: WriteBatch): void {
   if (batch.signedGenesis !== undefined) refuseGenesis(tables, batch.signedGenesis, batch);
   for (const message of batch.slots ?? []) {
     if (message.height < Math.max(tables.voteFloor, batch.voteFloor ?? 0)) continue;
-    // It must not be overwritten, and its message is lost: the seat can vote again above a raised floor (P17).
+    // A damaged slot must not be overwritten, and its message is lost. The validator can vote again once it has raised
+    // its vote floor (P17).
     if (tables.slot(slotOf(message)) === "damaged")
       throw new StorageError("failed", `slot ${JSON.stringify(slotOf(message))} fails its checksum`);
   }
 }
 
-/** P12: final blocks form one chain. The parent is unknown only for an anchor and after skipped blocks. */
+/**
+ * P12: throws unless the final blocks extend the tip as one chain. The parent's ID is unknown, and so not checked, only
+ * for an anchor and after skipped blocks.
+ */
 function refuseBlocks(tip: TipMark | null, { anchor, skipped, blocks }: NonNullable<WriteBatch["final"]>): void {
   let parent: { readonly blockId?: BlockId | undefined; readonly height: Height; readonly logSize: number } = {
     blockId: tip?.blockId,
@@ -183,8 +204,8 @@ function refuseBlocks(tip: TipMark | null, { anchor, skipped, blocks }: NonNulla
 }
 
 /**
- * P25: a store belongs to one network for ever, and a genesis below the promised attempt is refused. P36 excepts a store
- * that is marked as having lost memory in the same write.
+ * P25: throws if the store already belongs to another network, or if the genesis is of an attempt below the promised
+ * one. P36 allows the lower attempt if the same write marks the store as having lost memory.
  */
 function refuseGenesis(tables: Tables, signedGenesis: SignedGenesis, { promisedAttempt, forgot }: WriteBatch): void {
   const { signedGenesis: held } = tables;

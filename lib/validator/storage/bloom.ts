@@ -4,7 +4,10 @@
  */
 import type { Bytes } from "@/lib/base/bytes";
 
-/** Bits set per key: near the optimum for 10 to 16 bits a key, with 0.85 % to 0.06 % false positives. */
+/**
+ * Bits set per key. This is near the optimum for filters of 10 to 16 bits per key, which give 0.85 % to 0.06 % false
+ * positives.
+ */
 const HASHES = 8;
 
 export const emptyFilter = (keys: number, bitsPerKey: number): Bytes => new Uint8Array((keys * bitsPerKey) / 8);

@@ -1,6 +1,7 @@
 /**
- * P17: reads everything that a restart needs. Records that a vote may rest on are checked; if one is damaged it is left
- * out and the image is not `intact`, so that the validator does not vote again where its vote may be lost.
+ * P17: reads the boot image, which is everything that a restart needs. The records that a vote may depend on are
+ * checked. A damaged record is left out and the image is marked as not `intact`, so that the validator does not vote
+ * again at a height where its earlier vote may be lost.
  */
 import type { Codec } from "@/lib/protocol/chain/codec";
 import type { Height } from "@/lib/protocol/chain/ids";
@@ -46,7 +47,7 @@ import { type BootImage, type Identity, StorageError } from "./store";
 
 export interface Birth {
   readonly identity: Identity;
-  /** False: the identity is not the one this store was created with, or creation was never finished. */
+  /** False if the identity is not the one that this store was created with, or if the creation never finished. */
   readonly whole: boolean;
 }
 
@@ -83,7 +84,7 @@ export async function readBootImage(engine: Engine, { identity, whole }: Birth, 
     const expired = open("marks", "expired", expiredRecord, await reader.get("marks", "expired"));
     const heights = await readAnchorMarks(reader, records.kept);
     const revival = open("marks", "revival", revivalRecord, await reader.get("marks", "revival"));
-    // P24: with this record damaged the store does not open, because its validator must not vote.
+    // P24: if the fork record is damaged, the store does not open, because a validator that saw a fork must not vote.
     const fork = openWhole("marks", "fork", forkRecord, await reader.get("marks", "fork"));
     const marks = { heights, expired, revival, fork, requests: await readRequests(reader) };
     return { ...records, ...marks, slots, certificates, candidates, evidence, submitted, decided };
@@ -111,7 +112,8 @@ export async function readBootImage(engine: Engine, { identity, whole }: Birth, 
     sets: image.sets,
     pool: image.submitted.values.flat().filter(({ id }) => pool.has(id)),
     ...(image.submitted.damaged > 0 && { isPoolDamaged: true }),
-    // A damaged list is dropped: its transactions have left the pool, so the list serves only to report them.
+    // A damaged list of expired transactions is dropped. They have left the pool, so the list only serves to report
+    // them.
     ...(typeof image.expired === "object" && image.expired.length > 0 && { expired: image.expired }),
     ...(typeof image.revival === "object" && { revival: image.revival }),
     ...(image.requests && { requests: image.requests }),
@@ -134,7 +136,10 @@ async function readAll<T>(reader: Reader, table: TableName, record: Codec<T>): P
   return { values, damaged: entries.length - values.length };
 }
 
-/** A candidate without a readable body counts as damaged: a vote may rest on both. */
+/**
+ * Reads the candidates of undecided heights. A candidate without a readable body counts as damaged, because a vote may
+ * depend on both the candidate and its body.
+ */
 async function readCandidates(reader: Reader, decided: Height): Promise<Read<Candidate>> {
   const records = await readAll(reader, "candidates", candidateRecord);
   const undecided = records.values.filter(({ header }) => header.height > decided);
@@ -155,7 +160,10 @@ async function withBody(reader: Reader, { blockId, header, ids }: CandidateRecor
   }
 }
 
-/** Neither height is above the first kept block, so that block's height is a safe value for a damaged record. */
+/**
+ * Reads the marks `anchor` and `unconfirmed`. Neither height is above the first kept block, so that block's height is a
+ * safe substitute for a damaged record.
+ */
 async function readAnchorMarks(reader: Reader, kept: BootImage["kept"]) {
   const marks: { anchor?: Height; unconfirmed?: Height } = {};
   for (const key of ["anchor", "unconfirmed"] as const) {
@@ -165,7 +173,10 @@ async function readAnchorMarks(reader: Reader, kept: BootImage["kept"]) {
   return marks;
 }
 
-/** Damaged requests are dropped. The list of requests then shows the operator that they are gone. */
+/**
+ * Reads the operator's requests. A damaged record is dropped, and the operator sees in the list of requests that they
+ * are gone.
+ */
 async function readRequests(reader: Reader): Promise<StoredRequests | null> {
   const requests = open("marks", "requests", requestsRecord, await reader.get("marks", "requests"));
   if (typeof requests !== "object") return null;

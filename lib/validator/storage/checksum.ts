@@ -1,7 +1,8 @@
 /**
- * CRC-32 (ISO/IEC 8802-3, as in gzip) behind every durable record, so that a damaged record is noticed and not used
- * (P17). It guards against accidents, not against forgery: whoever can write to the disk has the key anyway. The sum
- * covers the record's key too, so that a record under a wrong key does not pass.
+ * The CRC-32 (ISO/IEC 8802-3, as in gzip) that is appended to every durable record, so that a damaged record is
+ * detected and not used (P17). It guards against accidents, not forgery: an attacker who can write to the disk has the
+ * signing key anyway. The checksum also covers the record's key, so a record stored under the wrong key fails the
+ * check.
  */
 import CRC32 from "crc-32";
 import { nodeZlib } from "@/lib/base/builtins";
@@ -10,7 +11,7 @@ import { readU32, writeU32 } from "@/lib/protocol/chain/packing";
 
 const SUM_BYTES = 4;
 
-/** `bytes` with the checksum of its place and itself at the end. */
+/** Returns `bytes` followed by the checksum of `place` (the record's database table and key) and `bytes`. */
 export function guard(place: string, bytes: Uint8Array): Bytes {
   const guarded = new Uint8Array(bytes.length + SUM_BYTES);
   guarded.set(bytes);
@@ -18,7 +19,10 @@ export function guard(place: string, bytes: Uint8Array): Bytes {
   return guarded;
 }
 
-/** The bytes without their checksum, or undefined if they are damaged. A view on `guarded`, not a copy. */
+/**
+ * Returns the bytes without their checksum, or undefined if they are damaged. The result is a view of `guarded`, not a
+ * copy.
+ */
 export function unguard(place: string, guarded: Bytes): Bytes | undefined {
   const length = guarded.length - SUM_BYTES;
   if (length < 0) return undefined;
@@ -29,14 +33,16 @@ export function unguard(place: string, guarded: Bytes): Bytes | undefined {
 const POLYNOMIAL = 0xedb88320;
 
 /**
- * The bytes without their checksum, and with the one bit flipped back that explains a wrong sum; undefined if none does.
- * Heavier damage can look the same, so the caller must confirm the result with a hash or a signature.
+ * Corrects a single flipped bit, and returns the bytes without their checksum. Returns undefined if no single bit
+ * explains the checksum mismatch. Heavier damage can look like one flipped bit, so the caller must confirm the result
+ * with a hash or a signature.
  */
 export function unflip(place: string, guarded: Bytes): Bytes | undefined {
   const length = guarded.length - SUM_BYTES;
   if (length < 0) return undefined;
   const bytes = guarded.slice(0, length);
-  // The sum is linear: its difference depends only on the distance of the flipped bit from the end.
+  // A CRC is linear, so the difference between the two checksums depends only on the flipped bit's distance from the
+  // end.
   const difference = sum(place, bytes) ^ readU32({ bytes: guarded, at: length });
   const isInSum = (difference & (difference - 1)) === 0;
   if (isInSum) return bytes;
@@ -48,17 +54,20 @@ export function unflip(place: string, guarded: Bytes): Bytes | undefined {
   return undefined;
 }
 
-/** The register after one more zero bit. */
+/** Returns the CRC register after one more zero bit. */
 const shifted = (crc: number): number => (crc & 1 ? (crc >>> 1) ^ POLYNOMIAL : crc >>> 1);
 
-/** Below this length, a call of zlib costs more than it saves. zlib also returns 0, whatever came before, for an empty array. */
+/**
+ * The minimum length for which zlib's CRC is used. Below it, the native call costs more than it saves. Also, for an
+ * empty array zlib returns 0 whatever the initial value is.
+ */
 const NATIVE_BYTES_MIN = 256;
 
-/** @param place ASCII */
+/** @param place must be ASCII */
 function sum(place: string, bytes: Uint8Array): number {
   const fastest = bytes.length < NATIVE_BYTES_MIN ? crc32 : (nodeZlib?.crc32 ?? crc32);
   return fastest(bytes, CRC32.bstr(place) >>> 0);
 }
 
-/** The CRC-32 of `bytes`; `before` continues the sum of what came before them. */
+/** Returns the CRC-32 of `bytes`. To continue a checksum, pass the CRC-32 of the preceding bytes as `before`. */
 export const crc32 = (bytes: Uint8Array, before = 0): number => CRC32.buf(bytes, before) >>> 0;

@@ -1,7 +1,8 @@
 /**
- * Corrects one flipped bit in a record. Its checksum could mistake heavier damage for one bit (checksum.ts), so the result
- * counts only if hashes or signatures confirm it. Votes and their marks are never corrected: their loss is safe (P17).
- * Downloading a record again is not always possible, because no peer has a validator's keys or unsent submissions.
+ * Corrects one flipped bit in a record. The checksum could mistake heavier damage for one flipped bit (checksum.ts), so
+ * a correction is accepted only if hashes or signatures confirm it. Votes and their marks are never corrected, because
+ * a validator recovers safely from their loss (P17). Downloading a record again is not always possible, because no peer
+ * has a validator's keys or unsent submissions.
  */
 
 import { type Bytes, equalBytes, fromHex } from "@/lib/base/bytes";
@@ -27,7 +28,7 @@ import { blockRecord, open, openBody, plainRecord, poolRecord, put, setRecord, s
 import { stepKey } from "./steps";
 import { StorageError } from "./store";
 
-/** The record as it was written; undefined if that is not certain. */
+/** Returns the record as it was originally written, or undefined if no correction can be confirmed. */
 export async function corrected(reader: Reader, table: TableName, key: string): Promise<Put | undefined> {
   const guarded = await reader.get(table, key);
   const bytes = guarded && unflip(`${table}/${key}`, guarded);
@@ -66,8 +67,9 @@ async function isConfirmed(reader: Reader, record: Put, bytes: Bytes): Promise<b
 }
 
 /**
- * Whether the tile's upper rows follow from its entries, and the log's right edge leads to the root in the newest header.
- * That root confirms the entries that have no parent yet. A pruned store lacks the IDs to rebuild such a tile from.
+ * Whether the tile's upper rows follow from its entries, and the log's right edge hashes to the root in the newest
+ * header. That root confirms the entries that have no parent node yet. Tiles need correction because a pruned store may
+ * lack the IDs from which to rebuild them.
  */
 async function isTileOfLog(reader: Reader, key: string, bytes: Bytes): Promise<boolean> {
   const entries = Array.from({ length: TILE_ENTRIES_MAX }, (_, index) => readNode(bytes, { level: 0, index }) ?? []);
@@ -94,7 +96,7 @@ function isSignedGenesis(bytes: Bytes): boolean {
   return opened.ok && opened.value.toVerify.every((it) => verifyZip215(it.signature, it.bytes, it.key));
 }
 
-/** Whether the block before the set, or the newest block, has its hash. */
+/** Whether the header of the block before the validator set, or of the newest block, contains the set's hash. */
 async function isNamedSet(reader: Reader, bytes: Bytes): Promise<boolean> {
   const [set, signedGenesis] = [setRecord.decode(bytes), await readSignedGenesis(reader)];
   if (!set.ok || signedGenesis === null) return false;
@@ -106,14 +108,15 @@ async function isNamedSet(reader: Reader, bytes: Bytes): Promise<boolean> {
     ["blocks", (await reader.lastKey("blocks", EVERYTHING)) ?? ""],
   ] as const) {
     const block = open(table, key, blockRecord, await reader.get(table, key));
-    // P40: the hash leaves the parameters out. Only the block that changes the set stamps them.
+    // P40: the set's hash does not cover the parameters. Only the block that changes the set commits to them, in its
+    // seed.
     if (typeof block === "object" && block.header.seatsAfter === hash && provesParams(block.header.seedAfter, params))
       return true;
   }
   return false;
 }
 
-/** Whether the header has its ID, and every signature of its certificate verifies. */
+/** Whether the header hashes to the stored block ID, and every signature of the block's certificate verifies. */
 async function isSignedBlock(reader: Reader, bytes: Bytes): Promise<boolean> {
   const [decoded, signedGenesis] = [blockRecord.decode(bytes), await readSignedGenesis(reader)];
   if (!decoded.ok || signedGenesis === null) return false;
@@ -128,7 +131,7 @@ async function isSignedBlock(reader: Reader, bytes: Bytes): Promise<boolean> {
   });
 }
 
-/** Whether the body with this piece has the transactions of the final block of its height. */
+/** Whether the body, with this corrected piece in it, contains the transactions of the final block at its height. */
 async function isFinalBody(reader: Reader, piece: Put): Promise<boolean> {
   const heightKey = numberKey(numberOf(piece.key));
   const block = open("blocks", heightKey, blockRecord, await reader.get("blocks", heightKey));
@@ -144,13 +147,13 @@ async function isFinalBody(reader: Reader, piece: Put): Promise<boolean> {
   }
 }
 
-/** None in a store that has no genesis. */
+/** Returns the IDs of the transactions, or an empty list if the store has no genesis. */
 async function hashesOf(reader: Reader, txs: readonly Transaction[]): Promise<readonly TxId[]> {
   const signedGenesis = await readSignedGenesis(reader);
   return signedGenesis === null ? [] : txIdsOf(networkIdOf(signedGenesis.genesis), txs);
 }
 
-/** Whether the tiles have the hashes of these IDs from this log position on. */
+/** Whether the log's tiles hold the leaf hashes of these IDs, starting at log position `first`. */
 async function areInLog(reader: Reader, first: number, ids: readonly TxId[]): Promise<boolean> {
   const tiles = new Map<number, Bytes | "damaged" | undefined>();
   for (const [i, id] of ids.entries()) {

@@ -1,6 +1,6 @@
 /**
- * The store on any engine (engine.ts): group commit in front of it, the index of transaction ids and that of the pool
- * beside it. apply.ts decides what a batch does; the engine makes bytes durable.
+ * Implements `Store` on any engine (engine.ts), and adds group commit, the index of transaction IDs and the index of
+ * the pool. apply.ts decides what a batch changes, and the engine makes the bytes durable.
  */
 import type { Height, TxId } from "@/lib/protocol/chain/ids";
 import type { SignedGenesis } from "@/lib/protocol/chain/signedGenesis";
@@ -32,9 +32,9 @@ import { type Committed, commitVotes, type Known } from "./voteCommit";
 import { createWriteSet, type WriteSet } from "./writeSet";
 
 export interface DurableOptions {
-  /** Sizes of the id index; smaller ones for tests. */
+  /** The sizes of the ID index. Tests pass smaller ones. */
   readonly shape?: Shape;
-  /** Between the pieces of the room that is kept free; shorter for tests. */
+  /** The mean pause between writing two pieces of the disk reserve (reserve.ts). Tests pass a shorter one. */
   readonly reservePauseMs?: number;
 }
 
@@ -75,7 +75,7 @@ export async function openDurableStore(
   return {
     async boot() {
       const image = await rebuilt(() => readBootImage(engine, birth, pool));
-      // Submissions that were final already when they were written are removed here.
+      // Remove the submissions that were already final when they were written to the pool.
       const final = await finalAmong(memory, image.pool);
       if (final.length > 0 && isPrunable(memory.tip?.header)) await writes.submit({ dropFromPool: final });
       else pool.remove(final);
@@ -91,7 +91,7 @@ export async function openDurableStore(
     tile: (tier, column) => rebuilt(() => readTile(engine, tier, column)),
     kept: () => rebuilt(() => engine.read(["marks"], readKept)),
     prune(height) {
-      // Bodies above the tip are those of candidates, and votes rest on them.
+      // Bodies above the tip are never pruned, because they belong to candidates that votes depend on.
       const until = Math.min(height, (memory.tip?.header.height ?? 0) + 1);
       const prune: Change = { type: "remove", table: "bodies", range: below(until) };
       return engine.write(["bodies"], "strict", async () => ({ changes: [prune], value: undefined }));
@@ -101,7 +101,7 @@ export async function openDurableStore(
     fill: async (blocks, whole) => indexAgain(index, await fillBlocks(engine, blocks, whole)),
     async usage() {
       const { usedBytes, quotaBytes } = await engine.usage();
-      // The first question comes while a validator starts, which should not wait for a large write.
+      // The first call skips allocating the reserve, because a starting validator should not wait for a large write.
       if (!wasAsked) {
         wasAsked = true;
         return { usedBytes, quotaBytes };
@@ -116,7 +116,10 @@ export async function openDurableStore(
   };
 }
 
-/** On a full disk votes and blocks take the room that is kept for them; submissions do not. */
+/**
+ * Runs `write`. If the disk is full, a write of votes and blocks frees the reserve and is retried. A write that
+ * contains submissions fails instead.
+ */
 async function withReserve<T>(reserve: Reserve, batches: readonly WriteBatch[], write: () => Promise<T>): Promise<T> {
   const isSubmitted = batches.some(({ pool }) => pool !== undefined);
   if (isSubmitted && reserve.isFull()) throw new StorageError("quota", "the disk is almost full");
@@ -130,7 +133,7 @@ async function withReserve<T>(reserve: Reserve, batches: readonly WriteBatch[], 
   }
 }
 
-/** What is kept in memory; it changes when a write is durable. */
+/** The store's in-memory state. It is updated only after a write is durable. */
 interface Memory extends Known {
   readonly index: IdIndex;
   readonly pool: PoolIndex;
@@ -142,7 +145,7 @@ interface Memory extends Known {
 
 const NOTHING_SUBMITTED: Submitted = { places: new Map(), signedGenesis: null };
 
-/** All batches in one transaction, in their order. */
+/** Commits all batches in one transaction, in order. */
 async function commit(
   engine: Engine,
   memory: Memory,
@@ -162,7 +165,9 @@ async function commit(
   return responses;
 }
 
-/** Reads all that the batches depend on before it writes. */
+/**
+ * The full commit, which reads everything that the batches depend on before it writes. voteCommit.ts has the fast path.
+ */
 const commitFully = (
   engine: Engine,
   memory: Memory,
@@ -182,7 +187,7 @@ const commitFully = (
     return { changes: [...writes.changes, ...removals, ...pool.puts(), ...tidied], value: { writes, responses } };
   });
 
-/** Refuses blocks after another store has appended some to the same data: this store's index lacks them. */
+/** Throws if another store object has appended blocks to the same database, because this store's index lacks them. */
 function refuseOvertaken({ tip }: Memory, height: number): void {
   const known = tip?.header.height ?? 0;
   if (known !== height)
@@ -200,7 +205,10 @@ function remember(memory: Memory, { tables, pool, logged, anchors, prunes }: Wri
   for (const height of prunes) memory.pruner.request(height);
 }
 
-/** In version 3 a submission that became final while it waited for its write must not be stored (poolWrites.ts). */
+/**
+ * Looks up the batches' submissions in the log. In version 3, a submission that became final while it waited for its
+ * write must not be stored (poolWrites.ts).
+ */
 async function lookUpSubmitted(memory: Memory, batches: readonly WriteBatch[]): Promise<Submitted> {
   const ids = batches.flatMap(({ pool = [] }) => pool.map(({ id }) => id));
   const found = isPrunable(memory.tip?.header) ? await memory.index.find(ids) : [];
@@ -209,7 +217,7 @@ async function lookUpSubmitted(memory: Memory, batches: readonly WriteBatch[]): 
   return { places, signedGenesis: isNeeded ? await memory.signedGenesis() : null };
 }
 
-/** The end of the log is in memory, with the heights that these records had before. */
+/** Adds rewritten ID records to the index again, because its in-memory tail still has their old heights. */
 function indexAgain(index: IdIndex, records: readonly Placed[]): void {
   for (const { first, record } of records) index.add(first, { filled: record.filled, ids: unpackIds(record.ids) });
 }
@@ -228,7 +236,10 @@ async function openPoolIndex(engine: Engine): Promise<PoolIndex> {
   return pool;
 }
 
-/** No vote rests on the pool, so a record that stays damaged is dropped like an empty one. The boot image reports it. */
+/**
+ * Tries to correct a damaged pool record. If that fails, the record is dropped like an empty one, because no vote
+ * depends on the pool. The boot image reports the loss.
+ */
 async function rebuiltPool(engine: Engine, key: string): Promise<readonly PoolEntry[] | undefined> {
   const read = () =>
     engine.read(["pool"], async (reader) => openWhole("pool", key, poolRecord, await reader.get("pool", key)));
@@ -238,7 +249,10 @@ async function rebuiltPool(engine: Engine, key: string): Promise<readonly PoolEn
   });
 }
 
-/** The entries that are final within the window. Below the window, an ID in the pool was submitted again. */
+/**
+ * Returns the IDs of the entries that are final within the deduplication window. A pool entry whose ID lies below the
+ * window is a resubmission, so it stays.
+ */
 async function finalAmong(
   { index, tip, signedGenesis }: Memory,
   entries: readonly PoolEntry[],

@@ -1,27 +1,30 @@
 /**
- * The key-value engine below durable.ts: ordered tables of bytes, and atomic transactions that first read and then
- * write. There are two: IndexedDB (indexeddb.ts) and SQLite (extras/headless). An engine knows nothing of votes and
- * blocks; encodings and checksums are the caller's.
+ * The key-value engine below durable.ts: ordered database tables of bytes, and atomic transactions that first read and
+ * then write. There are two engines, IndexedDB (indexeddb.ts) and SQLite (extras/headless). An engine knows nothing of
+ * votes and blocks, and leaves encodings and checksums to its caller.
  */
 import type { Bytes } from "@/lib/base/bytes";
 import type { KeyRange } from "./keys";
 
-/** A new one goes to the end: journals name a table by its place here. */
+/** The database tables. Add a new one at the end, because journal records identify each by its index in this list. */
 export const TABLES = [
-  /** The vote floor, the promised attempt, the signed genesis. */
+  /** Named metadata records, such as the vote floor, the promised attempt and the signed genesis. */
   "marks",
   "slots",
   "certificates",
   "candidates",
-  /** By height and block, for final blocks and candidates alike: a decided block's body stays where it is. */
+  /**
+   * The bodies of final blocks and of candidates, keyed by height and block ID. A body therefore need not move when its
+   * block becomes final.
+   */
   "bodies",
   "blocks",
-  /** By the log position of its first id: the ids of one block. */
+  /** The log's transaction IDs. A record usually holds one block's IDs, and its key is the first ID's log position. */
   "ids",
   "tiles",
   "pool",
   "evidence",
-  /** The index from ids to log positions (idIndex.ts). */
+  /** `runs` and `buckets` hold the index from IDs to log positions (idIndex.ts). */
   "runs",
   "buckets",
 ] as const;
@@ -33,11 +36,12 @@ export interface Entry {
 }
 
 /**
- * Reads of one transaction. Nothing else may be awaited in it: IndexedDB commits a transaction without open requests.
+ * The reads of one transaction. The caller must await nothing else during the transaction, because IndexedDB commits a
+ * transaction as soon as it has no pending requests.
  */
 export interface Reader {
   get(table: TableName, key: string): Promise<Bytes | undefined>;
-  /** In the order of keys, the first `countMax` of the range. */
+  /** Returns the first `countMax` entries of the range, in key order. */
   entries(table: TableName, range: KeyRange, countMax?: number): Promise<readonly Entry[]>;
   keys(table: TableName, range: KeyRange): Promise<readonly string[]>;
   lastKey(table: TableName, range: KeyRange): Promise<string | undefined>;
@@ -64,19 +68,20 @@ export interface Planned<T> {
 }
 
 /**
- * `strict`: on the disk when the promise resolves. `relaxed`: may be lost in a crash, for data that can be derived
- * again.
+ * A `strict` write is on disk when its promise resolves. A `relaxed` write may be lost in a crash, and is for data that
+ * can be derived again.
  */
 export type Durability = "strict" | "relaxed";
 
-/** Every promise rejects with a StorageError. */
+/** A method that fails rejects with a StorageError. */
 export interface Engine {
-  /** Set if nobody else can write to the same data. */
+  /** Set if no other tab or process can write to the same data. */
   readonly isAlone?: true;
   read<T>(tables: readonly TableName[], body: (reader: Reader) => Promise<T>): Promise<T>;
   /**
-   * Reads, then makes the changes in their order: all of them or, if it rejects, none; after `failed` it is unknown.
-   * No other transaction on these tables runs in between. If `body` throws, nothing is changed.
+   * Runs `body`, which reads, and then applies the changes that `body` returns, in order and atomically. If the promise
+   * rejects, nothing was changed, except after the error `failed`, when the outcome is unknown. No other transaction on
+   * these database tables runs in between. If `body` throws, nothing is changed.
    */
   write<T>(
     tables: readonly TableName[],
@@ -84,9 +89,11 @@ export interface Engine {
     body: (reader: Reader) => Promise<Planned<T>>,
   ): Promise<T>;
   /**
-   * Writes strictly without reading first: half the way where every request is a message to another process. Absent where
-   * it would gain nothing. @returns the record that was there just before; undefined, and nothing is changed, if one of
-   * `fresh` is there already
+   * Writes `fresh` and `changes` with `strict` durability, without waiting for a read first. This halves the round
+   * trips in an engine whose every request is a message to another process. An engine that would gain nothing omits the
+   * method.
+   * @returns the value that the record `seen` had just before the write. If a key of `fresh` already exists, returns
+   * undefined and changes nothing.
    */
   add?(
     tables: readonly TableName[],

@@ -1,7 +1,8 @@
 /**
- * The version of a store, which keeps a release from opening records that it would misread or wrongly ignore. Such a record is
- * written in one transaction with {@link needsFormat}, and {@link STORE_FORMAT} rises with it. Opening a store therefore writes
- * no version, and works on a full disk. sqliteEngine.ts copies the version to SQLite's `user_version`.
+ * The format version of a store, which keeps a release from opening records that it would misread or wrongly ignore. A
+ * new kind of such record raises {@link STORE_FORMAT}, and is written in one transaction with {@link needsFormat}.
+ * Opening a store therefore writes no version, and works on a full disk. extras/headless/seats/sqliteEngine.ts copies
+ * the version to SQLite's `user_version`.
  */
 import type { Change, Put, Reader } from "./engine";
 import { numberKey, numberOf, within } from "./keys";
@@ -13,14 +14,14 @@ export const STORE_FORMAT = 1;
 /** The version of a store that records a fork (P24). */
 export const FORK_FORMAT = 1;
 
-/** Each version has a mark of its own, so that no write can lower the version. */
+/** The key prefix of the version marks. Each version has its own mark, so that no write can lower the version. */
 const MARKS = "format";
 
 export const needsFormat = (version: number): Put => put("marks", `${MARKS}/${numberKey(version)}`, flagRecord, true);
 
 const versionIn = (key = ""): number => (key.startsWith(`${MARKS}/`) ? numberOf(key.slice(MARKS.length + 1)) : 0);
 
-/** The version that a store has at least after these changes. */
+/** Returns the highest version that these changes require, or 0. */
 export const formatAfter = (changes: readonly Change[]): number =>
   changes.reduce(
     (most, one) => (one.type === "put" && one.table === "marks" ? Math.max(most, versionIn(one.key)) : most),

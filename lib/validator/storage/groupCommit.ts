@@ -1,14 +1,18 @@
 /**
- * Group commit: writes that arrive during a transaction share the next one. A durable commit takes milliseconds
- * whatever its size, so under load many writes cost one. Their order is kept, and each gets its own result.
+ * Group commit: the writes that arrive during a transaction share the next transaction. A durable commit takes
+ * milliseconds whatever its size, so under load many writes cost only one commit. Writes keep their order, and each
+ * gets its own result.
  */
 import { assert } from "@/lib/base/assert";
 import { err, ok, type Result } from "@/lib/base/result";
 import { StorageError } from "./store";
 
-/** Writes that wait. Every caller awaits its write before the next one, so more of them are a bug. */
+/** Maximum number of queued writes. Every caller awaits its write before the next, so a longer queue is a bug. */
 const WAITING_MAX = 4_096;
-/** Writes of one transaction: enough for any burst, few enough that the first one does not wait long for the others. */
+/**
+ * Maximum number of writes in one transaction: enough for any burst, and few enough that the first write does not wait
+ * long for the others.
+ */
 const GROUP_MAX = 256;
 
 export type JobResult<T> = Result<T, StorageError>;
@@ -20,7 +24,8 @@ export interface GroupCommit<Job, T> {
 }
 
 /**
- * @param commit does all jobs in one transaction, with a result for each; rejects if the transaction as a whole fails
+ * @param commit runs all jobs in one transaction and returns a result for each. It rejects if the whole transaction
+ * fails.
  */
 export function createGroupCommit<Job, T>(
   commit: (jobs: readonly Job[]) => Promise<readonly JobResult<T>[]>,
@@ -51,7 +56,8 @@ export function createGroupCommit<Job, T>(
     try {
       return await commit(jobs);
     } catch (error) {
-      // A vote must not fail because it shared a transaction with something large.
+      // On a full disk, retry each job alone, so that a vote does not fail because it shared a transaction with a large
+      // write.
       if (jobs.length > 1 && error instanceof StorageError && error.code === "quota") return oneByOne(jobs);
       return jobs.map(() => ({ ok: false, error }));
     }

@@ -1,8 +1,8 @@
 /**
- * The index from transaction ids to log positions, a log-structured merge tree. Nearly every id that is looked up is
- * not in the log, and that result comes from memory: a map for the end of the log, a Bloom filter for each run before
- * it. A possible hit costs one read of a bucket, and is confirmed by the block's own ids. There is no record per
- * transaction.
+ * The index from transaction IDs to log positions, a log-structured merge tree. Nearly every ID that is looked up is
+ * not in the log, and the index answers that from memory: it has a map for the end of the log (the tail), and a Bloom
+ * filter for each run before the tail. A possible hit costs one bucket read, and is then confirmed against the block's
+ * stored IDs. The index has no record per transaction.
  */
 import type { Bytes } from "@/lib/base/bytes";
 import { createSerialQueue } from "@/lib/base/serialQueue";
@@ -21,24 +21,24 @@ import { addEntry, bucketOf, endOf, FANOUT, idsOf, keyMaker, type Run, SHAPE } f
 import { StorageError } from "./store";
 
 export interface IdIndex {
-  /** The newest place of each ID. */
+  /** Returns the newest place of each ID, or null for an ID that is not in the log. */
   find(ids: readonly TxId[]): Promise<(TxPlace | null)[]>;
-  /** A record of the log was written, at its end or in place of another one: `first` is its key. */
+  /** Indexes an ID record that was appended to the log or that replaced another. `first` is its first log position. */
   add(first: number, part: LogPart): void;
-  /** The store has dropped the log below this position. */
+  /** Drops the entries below this log position. Call this after the store has dropped that part of the log. */
   dropBelow(logIndex: number): void;
   /** Resolves when the runs that are due are written. */
   settled(): Promise<void>;
 }
 
-/** Damaged runs that one look-up may meet and rebuild before it fails. */
+/** Maximum number of damaged runs that one look-up may meet and rebuild before it fails. */
 const ATTEMPTS_MAX = 8;
-/** Blocks read in one go when the end of the log is loaded: at most 80 MiB of ids, usually far less. */
+/** ID records per read when the tail is loaded. They hold at most 80 MiB of IDs, and usually far less. */
 const BLOCKS_AT_ONCE = 64;
 
 /**
- * The index is read when it is first needed: unlike all else that a start reads, it grows with the log.
- * @param secret keys the buckets: see {@link keyMaker}.
+ * Opens the index, which is loaded on first use because, unlike everything else read at startup, it grows with the log.
+ * @param secret randomizes which bucket an ID goes to. See {@link keyMaker}.
  */
 export function openIdIndex(engine: Engine, secret: Bytes, shape = SHAPE): IdIndex {
   const index: Index = {
@@ -51,7 +51,7 @@ export function openIdIndex(engine: Engine, secret: Bytes, shape = SHAPE): IdInd
     end: 0,
     isLoaded: false,
   };
-  /** Changes of runs, one after the other. */
+  /** Serializes all changes to the runs. */
   const serially = createSerialQueue();
   let growing = false;
   let reloading: Promise<void> | undefined;
@@ -60,7 +60,9 @@ export function openIdIndex(engine: Engine, secret: Bytes, shape = SHAPE): IdInd
     return reloading ?? begin(() => reload(index));
   }
 
-  /** The look-ups that wait for a failed load get its error. The next look-up loads again. */
+  /**
+   * Starts a load. If the load fails, the look-ups that wait for it get its error, and the next look-up loads again.
+   */
   function begin(task: () => Promise<void>): Promise<void> {
     const begun = serially(task);
     reloading = begun;
@@ -71,7 +73,7 @@ export function openIdIndex(engine: Engine, secret: Bytes, shape = SHAPE): IdInd
     return begun;
   }
 
-  /** Writes full runs. If that fails, their ids stay in memory until the next block. */
+  /** Writes the tail's full runs to disk. If that fails, their IDs stay in memory, and the next block retries. */
   async function growSoon(): Promise<void> {
     if (growing || !hasFullRun(index)) return;
     growing = true;
@@ -103,7 +105,7 @@ export function openIdIndex(engine: Engine, secret: Bytes, shape = SHAPE): IdInd
     dropBelow(logIndex) {
       const isRunGone = Math.floor(logIndex / shape.runIds) > Math.floor(index.from / shape.runIds);
       forgetBelow(index, logIndex);
-      // Runs that a failure or a crash leaves on the disk go with the next run.
+      // If a failure or a crash leaves these runs on disk, they are deleted when the next run is dropped.
       if (isRunGone) serially(() => dropRunsBelow(engine, shape, logIndex)).catch(ignoreError);
     },
     async settled() {
@@ -122,13 +124,13 @@ interface Index extends Runs {
   isLoaded: boolean;
 }
 
-/** One object for each id: there may be millions of them a minute. */
+/** An entry of the tail. It is a single flat object, because there may be millions of IDs a minute. */
 interface Placed extends TxPlace {
-  /** The key of its record. */
+  /** The key of the ID record that holds this ID, which is the record's first log position. */
   readonly first: number;
 }
 
-/** Where the next run begins. */
+/** Returns the log position at which the next run begins. */
 function covered({ runs, shape, from }: Index): number {
   const last = runs.at(-1);
   return last === undefined ? from - (from % shape.runIds) : endOf(shape, last);
@@ -157,7 +159,7 @@ function setRuns(index: Index, runs: readonly Run[]): void {
   index.runs = runs.filter((run) => endOf(index.shape, run) > index.from);
 }
 
-/** Forgets in memory what lies below this log position. */
+/** Drops the in-memory entries and runs below this log position. */
 function forgetBelow(index: Index, from: number): void {
   if (from <= index.from) return;
   if (from > covered(index)) cutTail(index, from);
@@ -165,7 +167,7 @@ function forgetBelow(index: Index, from: number): void {
   setRuns(index, index.runs);
 }
 
-/** Loads runs and tail from the disk, and replaces both at once: a look-up in between would miss ids. */
+/** Loads the runs and the tail from disk, and swaps both in at once, because a look-up in between would miss IDs. */
 async function reload(index: Index): Promise<void> {
   const { engine, shape } = index;
   const { logIndex: from } = await engine.read(["marks"], readKept);
@@ -175,14 +177,14 @@ async function reload(index: Index): Promise<void> {
     at = await loadTail(fresh, at);
     await grow(fresh);
   }
-  // What was pruned and added during the load.
+  // Apply the pruning and the additions that happened during the load.
   forgetBelow(fresh, index.from);
   const begin = Math.max(covered(fresh), fresh.from);
   for (const [id, placed] of index.tail) if (placed.index >= begin) place(fresh, id, placed);
   Object.assign(index, fresh, { end: Math.max(index.end, fresh.end) });
 }
 
-/** Moves the tail's full runs to the disk, and merges the last four runs when they have one level. */
+/** Moves the tail's full runs to disk, and merges the last four runs whenever they have the same level. */
 async function grow(index: Index): Promise<void> {
   const { engine, shape, keyOf, tail } = index;
   while (hasFullRun(index)) {
@@ -202,8 +204,8 @@ async function grow(index: Index): Promise<void> {
 }
 
 /**
- * The last four runs, if they are of one level and fill a run of the next. A run can only be dropped as a whole, so a
- * store that prunes makes no run that is larger than a quarter of the kept log.
+ * Returns the last four runs if they have the same level and together form one run of the next level. A run can only be
+ * dropped as a whole, so a store that prunes never merges into a run larger than a quarter of the kept log.
  */
 function dueForMerge({ runs, shape, from, end }: Index): readonly Run[] | undefined {
   const last = runs.slice(-FANOUT);
@@ -220,7 +222,10 @@ async function replace(index: Index, { run, key }: Suspect): Promise<void> {
   await reload(index);
 }
 
-/** Adds the ids of some blocks from this log position on; returns where to continue, or undefined at the end. */
+/**
+ * Adds one batch of ID records to the tail, starting at this log position. Returns the position at which to continue,
+ * or undefined at the end of the log.
+ */
 async function loadTail(index: Index, from: number): Promise<number | undefined> {
   const entries = await index.engine.read(["ids", "marks"], async (reader) => {
     forgetBelow(index, (await readKept(reader)).logIndex);
@@ -239,7 +244,7 @@ async function loadTail(index: Index, from: number): Promise<number | undefined>
   return entries.length < BLOCKS_AT_ONCE ? undefined : end;
 }
 
-/** Storage errors are harmless here, because the ids are still in memory. All other errors are bugs. */
+/** Ignores storage errors, which are harmless because the IDs are still in memory. Any other error is a bug. */
 function ignoreError(error: unknown): void {
   if (!(error instanceof StorageError)) throw error;
 }

@@ -13,21 +13,21 @@ import { open } from "./records";
 import { bucketKey, bucketOf, firstOf, type Key, type Run, type Shape, type Spot, spotsIn } from "./runs";
 import { StorageError } from "./store";
 
-/** Ids looked up in one go: their buckets are 16 MiB at the very most. */
+/** Maximum number of possible hits to check in one transaction. Their buckets take at most 16 MiB. */
 const SUSPECTS_AT_ONCE = 512;
 
 export interface Runs {
   readonly engine: Engine;
   readonly shape: Shape;
   readonly keyOf: (id: TxId) => Key;
-  /** They cover the log without gaps, from the run that contains `from`. */
+  /** The runs, which cover the log without gaps, starting with the run that contains `from`. */
   runs: readonly Run[];
   /** The first log position that the store keeps. */
   from: number;
 }
 
 export interface Suspect {
-  /** Its place among the ids looked up. */
+  /** The ID's index in the list that is being looked up. */
   readonly at: number;
   readonly id: TxId;
   readonly key: Key;
@@ -48,7 +48,10 @@ export function suspectsOf(
   return suspects;
 }
 
-/** Writes the newest confirmed place of each ID into `places`; returns the first suspect whose bucket cannot be read. */
+/**
+ * Writes the newest confirmed place of each ID into `places`. A suspect is an ID that a run's Bloom filter may contain.
+ * Returns the first suspect whose bucket cannot be read, if there is one.
+ */
 export async function confirm(
   index: Runs,
   suspects: readonly Suspect[],
@@ -70,8 +73,8 @@ export async function confirm(
 }
 
 /**
- * Each bucket and each block's ids are read once, however many of the suspects they hold.
- * @param lost gets the log positions that a bucket names and no record holds
+ * Checks one batch of suspects. Each bucket and each ID record is read once, however many suspects it holds.
+ * @param lost collects the log positions that a bucket points to but that no record holds
  */
 async function lookUp(
   reader: Reader,
@@ -98,7 +101,8 @@ async function lookUp(
   );
   for (const { suspect, spot } of hits) {
     const index = spot.first + spot.offset;
-    // Blocks have records of their own where one that was damaged held the ids of several (restore.ts).
+    // The bucket may point to a record of several blocks that was damaged, and replaced with one record per block
+    // (restore.ts). In that case, search by log position.
     const found = spotIn(records.get(spot.first), spot) ?? (await recordsAt(reader, index, index + 1))[0];
     if (found === undefined) lost.push(index);
     else if (index > (places[suspect.at]?.index ?? -1) && idIn(found.record.ids, index - found.first) === suspect.id)

@@ -1,6 +1,6 @@
 /**
- * The runs of the id index on the disk: loading, writing, merging four into one, dropping a damaged one. Runs are
- * derived from the log and never change, so their writes may be lost, and a lost or damaged run is rebuilt.
+ * Stores the runs of the ID index: loads them, writes them, merges four into one, and drops a damaged run. Runs are
+ * derived from the log and never change, so their writes need not survive a crash. A lost or damaged run is rebuilt.
  */
 import type { Bytes } from "@/lib/base/bytes";
 import { addTo, emptyFilter } from "./bloom";
@@ -27,11 +27,11 @@ import {
   type Shape,
 } from "./runs";
 
-/** The runs that cover the log from position `from` without gaps; those after a gap are not used. */
+/** Loads the runs that cover the log without gaps from position `from`. Runs after a gap are ignored. */
 export async function loadRuns(engine: Engine, shape: Shape, from: number): Promise<Run[]> {
   const entries = await engine.read(["runs"], (reader) => reader.entries("runs", EVERYTHING));
   const byFirst = new Map<number, Run>();
-  // Keys begin with the level, so of two runs with the same beginning the larger one is kept.
+  // Keys sort by level, so if two runs begin at the same position, the larger run is read last and is kept.
   for (const { key, value } of entries) {
     const filter = open("runs", key, plainRecord, value);
     const run = runOfKey(key);
@@ -56,8 +56,8 @@ export async function writeRun(engine: Engine, shape: Shape, number: number, all
 }
 
 /**
- * Merges four runs into one of the next level. It works bucket by bucket, to need little memory and to block the disk
- * only briefly; the last transaction replaces the runs. Undefined if a bucket is damaged.
+ * Merges four runs into one run of the next level. It works bucket by bucket, so that it needs little memory and blocks
+ * other writes only briefly. The last transaction replaces the old runs. Returns undefined if a bucket is damaged.
  */
 export async function mergeRuns(engine: Engine, shape: Shape, from: readonly Run[]): Promise<Run | undefined> {
   const [eldest] = from as [Run, ...Run[]];
@@ -102,7 +102,7 @@ export const dropRun = (engine: Engine, run: RunId, bucket: number): Promise<voi
     return { changes: whole ? [] : [remove], value: undefined };
   });
 
-/** Undefined if it is missing or damaged. */
+/** Returns the bucket, or undefined if it is missing or damaged. */
 export async function readBucket(reader: Reader, run: RunId, bucket: number): Promise<Bucket | undefined> {
   const key = bucketKey(run, bucket);
   const bytes = open("buckets", key, plainRecord, await reader.get("buckets", key));

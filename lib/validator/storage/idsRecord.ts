@@ -1,7 +1,7 @@
 /**
- * The log's transaction ids on the disk. A record has those of one block or, of blocks that were skipped (P22), those of
- * several; its key is the log position of the first id. The first byte tells the two forms apart: with one block the record
- * begins with its height, whose first byte is 0.
+ * The encoding of the log's transaction IDs on disk. An ID record holds the IDs of one block, or of several blocks if
+ * those were skipped (P22). Its key is the log position of its first ID. The first byte tells the two forms apart: the
+ * record of a single block begins with the block's height, whose first byte is 0.
  */
 import { type Bytes, fromHex, toHex } from "@/lib/base/bytes";
 import { bytesUpTo, codec, listUpTo, type Part, struct, u8, u64 } from "@/lib/protocol/chain/codec";
@@ -11,12 +11,15 @@ import { PARAMS } from "@/lib/protocol/chain/params";
 
 export const TX_ID_BYTES = 32;
 const BLOCK_TXS_MAX = PARAMS.maxBlockTxs.max;
-/** With their heights these are less than 64 KiB, above which values are slow in Chromium. */
+/**
+ * Maximum number of IDs in a record of skipped blocks. With their heights, they take less than 64 KiB. Larger values
+ * are slow in Chromium.
+ */
 const SKIPPED_IDS_MAX = 1_408;
 
 export interface IdsRecord {
   readonly filled: readonly Filled[];
-  /** 32 bytes each. */
+  /** The concatenated IDs, 32 bytes each. */
   readonly ids: Bytes;
 }
 
@@ -56,7 +59,7 @@ export const unpackIds = (packed: Bytes): TxId[] =>
 
 export const recordOf = ({ filled, ids }: LogPart): IdsRecord => ({ filled, ids: packIds(ids) });
 
-/** A part of the log that begins at `first`, as it is divided into records. */
+/** Splits a part of the log, which begins at position `first`, into pieces that each fit one record. */
 export function pieces(part: LogPart, first: number): { readonly first: number; readonly part: LogPart }[] {
   const count = Math.ceil(part.ids.length / SKIPPED_IDS_MAX);
   return Array.from({ length: count }, (_, i) => {

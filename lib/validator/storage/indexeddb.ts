@@ -1,6 +1,6 @@
 /**
- * The engine on IndexedDB. One transaction of the engine is one of the database; `strict` writes wait for the disk. If
- * the browser closes the connection, or another tab wants to delete the database, this engine is of no use any more.
+ * The engine on IndexedDB. Each engine transaction is one IndexedDB transaction, and `strict` writes wait for the disk.
+ * If the browser closes the connection, or another tab asks to delete the database, the engine becomes unusable.
  * seats.ts names and creates the databases.
  */
 import { type DBSchema, type IDBPDatabase, type IDBPTransaction, unwrap } from "idb";
@@ -10,12 +10,15 @@ import type { KeyRange } from "./keys";
 import { type Identity, StorageError } from "./store";
 
 export interface Schema extends DBSchema, Record<TableName, { key: string; value: Bytes }> {
-  /** The identity as an object, because a CryptoKey can be cloned but not serialized, and its birth mark. */
+  /**
+   * The identity and its birth mark. The identity is stored as an object, because a CryptoKey can be cloned but not
+   * serialized.
+   */
   seat: { key: "identity" | "born"; value: Identity | Bytes };
 }
 
 export interface IndexedDbEngine extends Engine {
-  /** Called once, when the connection is closed for whatever reason. */
+  /** Registers a listener that is called once, when the connection closes for any reason. */
   onClosed(listener: (error: StorageError) => void): void;
   /** Closes the connection; all further calls reject with `lost`. */
   lose(why: string): void;
@@ -73,7 +76,8 @@ export function createIndexedDbEngine(database: IDBPDatabase<Schema>): IndexedDb
         await finish(transaction, changes, fresh);
         return { seen: await record };
       } catch (error) {
-        // Chromium does not always say why it has undone a transaction that was being committed.
+        // Any abort is treated like an existing key, because Chromium does not always say why it aborted a transaction
+        // during its commit.
         if (lost === undefined && error instanceof DOMException && UNDONE.includes(error.name)) return undefined;
         throw explain(error);
       }
@@ -127,11 +131,14 @@ async function carryOut<T>(
   }
 }
 
-/** @param fresh records that must not be there yet */
+/**
+ * Applies the changes and commits.
+ * @param fresh records whose keys must not exist yet
+ */
 async function finish(transaction: Writing, changes: readonly Change[], fresh: readonly Put[] = []): Promise<void> {
   const errors: unknown[] = [];
   transaction.done.catch(ignore);
-  // Without a promise for each of them: a range of blocks has a thousand.
+  // Use the raw transaction to avoid a promise for each change. A range of blocks makes a thousand changes.
   const raw = unwrap(transaction);
   raw.addEventListener("error", ({ target }) => errors.push((target as IDBRequest).error));
   try {
@@ -156,16 +163,16 @@ function abort(transaction: Writing): void {
   try {
     transaction.abort();
   } catch {
-    // It has ended by itself.
+    // The transaction has already ended.
   }
 }
 
 const UNDONE: readonly string[] = ["ConstraintError", "AbortError"];
 const TELLING: readonly string[] = ["QuotaExceededError", "ConstraintError"];
 const isTelling = (error: unknown): boolean => error instanceof DOMException && TELLING.includes(error.name);
-// A range that ends where it begins is an error to IndexedDB.
+// IndexedDB throws on an empty range, so callers check for one first.
 const isEmpty = ({ from, until }: KeyRange): boolean => from >= until;
 const bound = ({ from, until }: KeyRange): IDBKeyRange => IDBKeyRange.bound(from, until, false, true);
 
-/** The error is handled where the transaction is awaited; this avoids an `unhandledrejection` event besides. */
+/** Prevents an additional `unhandledrejection` event. The error is handled where the transaction is awaited. */
 function ignore(): void {}

@@ -1,4 +1,4 @@
-/** P22: reads what a durable store keeps: where its history begins, and the earlier blocks that stay for good. */
+/** P22: reads where a durable store's history begins, and which earlier blocks are never pruned. */
 import type { Height } from "@/lib/protocol/chain/ids";
 import { ALL_KEPT, type Kept } from "@/lib/validator/records/blocks";
 import type { Reader } from "./engine";
@@ -6,14 +6,14 @@ import { keptFrom } from "./kept";
 import { numberKey, numberOf, SETS, within } from "./keys";
 import { blockRecord, keptRecord, open, openWhole } from "./records";
 
-/** A store that has dropped nothing has no mark. */
+/** Reads where the history begins. A store that has pruned nothing has no `kept` mark. */
 export const readKept = async (reader: Reader): Promise<Kept> =>
   openWhole("marks", "kept", keptRecord, await reader.get("marks", "kept")) ?? ALL_KEPT;
 
-/** A block that changes the validator set. It stays for good, with its body and its record of IDs. */
+/** A block that changes the validator set. The block, its body and its ID record are never pruned. */
 export interface SetChange {
   readonly height: Height;
-  /** The key of the record of IDs; null if the block is damaged. */
+  /** The key of the block's ID record, or null if the block is damaged. */
   readonly logIndex: number | null;
 }
 

@@ -1,6 +1,6 @@
 /** Safari creates CryptoKeys in private windows and in Lockdown Mode, but refuses to store them. */
 import { StorageError } from "./store";
 
-/** True if a seat could not be created for this reason; with a key of raw bytes it can. */
+/** True if creating a seat failed because the browser refused to store its CryptoKey. A raw key can still be stored. */
 export const isKeyRefused = (error: unknown): boolean =>
   error instanceof StorageError && error.cause instanceof DOMException && error.cause.name === "DataCloneError";

@@ -1,6 +1,6 @@
 /**
- * The keys of records: text that sorts like the numbers in it, so that every engine can use the same keys. Parts are
- * joined by "/"; the range of a prefix ends at "0", the character after "/".
+ * The keys of records. A key is a string that sorts like the numbers in it, so that every engine can use the same keys.
+ * The parts of a key are joined by "/". The range of a prefix ends at "0", the character after "/".
  */
 import { type Certificate, certificateKey } from "@/lib/protocol/chain/certificate";
 import type { BlockId, Height, Seat } from "@/lib/protocol/chain/ids";
@@ -12,7 +12,7 @@ export interface KeyRange {
   readonly until: string;
 }
 
-/** No key begins with a character above "~". */
+/** The range of all keys. No key begins with a character above "~". */
 export const EVERYTHING: KeyRange = { from: "", until: "~" };
 
 /** 14 hexadecimal digits hold every safe integer. */
@@ -29,13 +29,16 @@ export const only = (key: string): KeyRange => ({ from: key, until: `${key}\0` }
 
 export const slotKey = ({ height, round, kind }: Slot): string => `${numberKey(height)}/${numberKey(round)}/${kind}`;
 
-/** Certificates of one slot for different blocks have different keys: together they prove a fork. */
+/**
+ * The key of a certificate. It includes the block ID, so that certificates of one slot for different blocks are both
+ * stored. Together they prove a fork.
+ */
 export const certificateRecordKey = (certificate: Certificate): string =>
   `${numberKey(certificate.height)}/${certificateKey(certificate)}/${certificate.type === "nullify" ? "" : certificate.blockId}`;
 
 export const blockKey = (height: Height, blockId: BlockId): string => `${numberKey(height)}/${blockId}`;
 export const tileRecordKey = (tier: number, column: number): string => `${numberKey(tier)}/${numberKey(column)}`;
-/** Of a set of validators, by the first height that it decides. */
+/** The key of a validator set. `from` is the first height that the set decides. */
 export const setKey = (from: Height): string => `${SETS}/${numberKey(from)}`;
 export const SETS = "set";
 export const evidenceKey = (seat: Seat, height: Height): string => `${numberKey(seat)}/${numberKey(height)}`;

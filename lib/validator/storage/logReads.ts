@@ -1,4 +1,4 @@
-/** Reads of the log by position: the ids there, in whichever records they lie. */
+/** Reads the log's transaction IDs by position, whichever ID records hold them. */
 import type { Bytes } from "@/lib/base/bytes";
 import type { TxId } from "@/lib/protocol/chain/ids";
 import { cutFilled, type LogPart } from "@/lib/protocol/chain/logPart";
@@ -9,7 +9,7 @@ import { below, between, numberKey, numberOf } from "./keys";
 import { DamagedRecord, open } from "./records";
 
 export interface Placed {
-  /** The log position of its first id. */
+  /** The log position of the record's first ID. */
   readonly first: number;
   readonly record: IdsRecord;
 }
@@ -20,11 +20,14 @@ interface Found {
   readonly damaged: readonly string[];
 }
 
-/** The records with the ids at log positions [from, until), in order. The first may begin before, the last end after. */
+/**
+ * Returns the ID records that cover log positions [from, until), in order. The first record may begin before `from`,
+ * and the last may end after `until`.
+ */
 export async function findRecords(reader: Reader, from: number, until: number): Promise<Found> {
   if (from >= until) return { records: [], damaged: [] };
   const entries = await reader.entries("ids", between(from, until));
-  // Usually a block is asked for, and a record begins with it.
+  // The range usually starts at a block, where a record begins too, so the preceding record is rarely needed.
   const before = entries[0]?.key === numberKey(from) ? undefined : await reader.lastKey("ids", below(from));
   const value = before === undefined ? undefined : await reader.get("ids", before);
   const all = before === undefined || value === undefined ? entries : [{ key: before, value }, ...entries];
@@ -38,7 +41,7 @@ export async function findRecords(reader: Reader, from: number, until: number): 
   };
 }
 
-/** The same where none of them is damaged. @throws StorageError `failed` if one is */
+/** Like {@link findRecords}, but returns only the records. @throws StorageError `failed` if a record is damaged */
 export async function recordsAt(reader: Reader, from: number, until: number): Promise<readonly Placed[]> {
   const { records, damaged } = await findRecords(reader, from, until);
   if (damaged[0] !== undefined) throw new DamagedRecord("ids", damaged[0]);
@@ -49,14 +52,15 @@ export const countOf = ({ ids }: { readonly ids: Bytes }): number => ids.length 
 
 interface Piece {
   readonly record: IdsRecord;
-  /** Which of its ids. */
+  /** The piece consists of the record's IDs at offsets [begin, end). */
   readonly begin: number;
   readonly end: number;
 }
 
 /**
- * The log positions [from, until) in these records, each once, up to the first that none has. A block that took the place
- * of a damaged record (restore.ts) may reach into the next one.
+ * Returns the pieces of these records that cover log positions [from, until), without overlap, up to the first position
+ * that no record holds. Records can overlap, because the record of a block that replaced a damaged record (restore.ts)
+ * may extend into the next record.
  */
 function piecesOf(records: readonly Placed[], from: number, until: number): Piece[] {
   const found: Piece[] = [];
@@ -71,13 +75,13 @@ function piecesOf(records: readonly Placed[], from: number, until: number): Piec
   return found;
 }
 
-/** The ids at log positions [from, until), up to the first that these records lack. */
+/** Returns the IDs at log positions [from, until), up to the first position that these records lack. */
 export const idsIn = (records: readonly Placed[], from: number, until: number): TxId[] =>
   piecesOf(records, from, until).flatMap(({ record, begin, end }) =>
     unpackIds(record.ids.subarray(begin * TX_ID_BYTES, end * TX_ID_BYTES)),
   );
 
-/** The ids at log positions [from, until) with their blocks, up to the first that is not there. */
+/** Reads the IDs at log positions [from, until) and their blocks' heights, up to the first ID that is not stored. */
 export const readLogPart = (engine: Engine, from: number, until: number): Promise<LogPart> =>
   engine.read(["ids", "marks"], async (reader) => {
     if (from < (await readKept(reader)).logIndex) return { filled: [], ids: [] };
@@ -88,7 +92,7 @@ export const readLogPart = (engine: Engine, from: number, until: number): Promis
     return { filled: joined(filled), ids: idsIn(records, from, until) };
   });
 
-/** A block whose ids lie in two records is one block. */
+/** Merges adjacent entries of the same height, which occur when a block's IDs are split across two records. */
 function joined(filled: LogPart["filled"]): LogPart["filled"] {
   const blocks: { height: number; count: number }[] = [];
   for (const { height, count } of filled) {

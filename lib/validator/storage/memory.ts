@@ -1,6 +1,6 @@
 /**
- * The store in memory, for tests and for seats that are not kept: tables.ts behind promises. Two stores on the same
- * tables act like two tabs on one database. Tests simulate a restart by `copyTables`.
+ * The in-memory store, for tests and for seats that are not persisted. It wraps tables.ts in promises. Two stores on
+ * the same `MemoryTables` act like two tabs on one database. Tests simulate a restart with `copyTables`.
  */
 import { StorageError, type Store } from "./store";
 import {
@@ -48,7 +48,7 @@ export function createMemoryStore(tables: MemoryTables): Store {
   };
 }
 
-/** An estimate: bodies, ids and tiles make up nearly all of the data. */
+/** Estimates the store's size from its bodies, IDs and tiles, which make up nearly all of the data. */
 function usedBytes({ blocks, tiles, ids }: MemoryTables): number {
   let bytes = 32 * ids.length;
   for (const { body } of held(blocks)) for (const tx of body ?? []) bytes += tx.payload.length + tx.salt.length;

@@ -1,14 +1,19 @@
-/** P22: the heights among which blocks were skipped and are missing, as one span. */
+/**
+ * P22: tracks the blocks that were skipped and are not backfilled yet, as one span of heights that contains them all.
+ */
 import type { Height } from "@/lib/protocol/chain/ids";
 import type { Span } from "@/lib/validator/records/blocks";
 
-/** After the blocks between the tip and `until` were skipped. */
+/** Returns the missing span after the blocks between the tip and `until` were skipped. */
 export const withSkipped = (missing: Span | null, tipHeight: Height, until: Height): Span => ({
   from: missing?.from ?? tipHeight + 1,
   until,
 });
 
-/** After all blocks of `whole` have come. Only its end becomes nearer: more may have been skipped meanwhile. */
+/**
+ * Returns the missing span after all blocks of `whole` were backfilled. The span shrinks only from its upper end, and
+ * only if `whole` reaches that end, because more blocks may have been skipped in the meantime.
+ */
 export function withoutWhole(missing: Span | null, whole: Span | null): Span | null {
   if (missing === null || whole === null || whole.until < missing.until) return missing;
   const until = Math.min(missing.until, whole.from);

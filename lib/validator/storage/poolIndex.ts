@@ -1,7 +1,7 @@
 /**
- * Which record of the `pool` table holds which own submissions. There is one record for each write, because a record
- * for each of thousands of transactions a second would be too slow. It is deleted when all of its transactions are
- * final.
+ * An in-memory index of which `pool` record holds each transaction that was submitted to this node. There is one record
+ * per write, because one record per transaction would be too slow at thousands of transactions a second. A record is
+ * deleted when all of its transactions are final.
  */
 import type { TxId } from "@/lib/protocol/chain/ids";
 import { numberKey } from "./keys";
@@ -11,14 +11,14 @@ export interface PoolIndex {
   ids(): Iterable<TxId>;
   /** For each record that holds one of these IDs, how many of its other transactions are pending. */
   countsWithout(ids: Iterable<TxId>): ReadonlyMap<string, number>;
-  /** A key that sorts after all others, for a record whose first transaction is this one. */
+  /** Returns the key for a new record whose first transaction is `first`. The key sorts after all existing keys. */
   nextKey(first: TxId): string;
   add(key: string, ids: readonly TxId[]): void;
   /** Removes transactions that are final. */
   remove(ids: readonly TxId[]): void;
   /** Keys of records whose transactions are all final. */
   emptied(): readonly string[];
-  /** Call when these records are deleted. */
+  /** Removes these records from the index. Call this after they have been deleted from the database. */
   forget(keys: readonly string[]): void;
 }
 

@@ -1,7 +1,8 @@
 /**
- * What one transaction does to the stored pool (P19). Before version 3 a record may keep entries that are final, because
- * a restart finds their IDs in the log. In version 3 the log forgets IDs, so an entry must leave its record in the
- * transaction that makes the entry final. Otherwise a later restart would propose the entry again.
+ * The changes that one database transaction makes to the stored pool (P19). Before version 3, a record may keep entries
+ * that are final, because a restart finds their IDs in the log. In version 3 old IDs are pruned from the log, so an
+ * entry must leave its record in the database transaction that makes the entry final. Otherwise the validator would
+ * propose the entry again after a later restart.
  */
 import type { Header } from "@/lib/protocol/chain/header";
 import type { TxId } from "@/lib/protocol/chain/ids";
@@ -16,22 +17,22 @@ import { only } from "./keys";
 import type { PoolIndex } from "./poolIndex";
 import { open, POOL_CHUNK_MAX, poolRecord, putPool } from "./records";
 
-/** What the store knows about the submissions of a transaction before the transaction begins. */
+/** What the store has looked up about the submissions in a database transaction, before that transaction begins. */
 export interface Submitted {
-  /** Has the ID of every submission. Before version 3 the log is not searched, so every place is null. */
+  /** The log place of every submission, by ID. Before version 3 the log is not searched, so every place is null. */
   readonly places: ReadonlyMap<TxId, TxPlace | null>;
-  /** For the deduplication window; null if no submission can have a place. */
+  /** The genesis, which defines the deduplication window. Null if no submission can have a place in the log. */
   readonly signedGenesis: SignedGenesis | null;
 }
 
 export interface PoolWrites {
-  /** Ignores entries that are in the pool already, or final within the window. */
+  /** Adds entries to the pool, except those that are already in it or are final within the deduplication window. */
   keep(entries: readonly PoolEntry[], tip: Header | undefined): void;
-  /** These IDs enter the log from position `first` on. */
+  /** Removes these IDs from the pool, and notes that they enter the log from position `first` on. */
   settle(first: number, part: LogPart): void;
   drop(ids: Iterable<TxId>): void;
   clear(): void;
-  /** The new records. Call this once, after the last batch. */
+  /** Returns the writes of the new records. Call this once, after the last batch. */
   puts(): readonly Change[];
   /** Rewrites or deletes the stored records that lose entries. */
   removals(reader: Reader): Promise<readonly Change[]>;

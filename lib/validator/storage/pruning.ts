@@ -1,7 +1,7 @@
 /**
- * P22: drops old history from a durable store. Pruning runs in steps beside the validator's writes. Each step is one
- * transaction that deletes records and moves the mark `kept`, so a crash between two steps leaves a consistent store.
- * One long deletion would delay votes.
+ * P22: drops old history from a durable store. Pruning runs in steps between the validator's writes, because one long
+ * deletion would delay votes. Each step is one transaction that deletes records and advances the mark `kept`, so a
+ * crash between two steps leaves a consistent store.
  */
 import type { Height } from "@/lib/protocol/chain/ids";
 import type { Kept, Span } from "@/lib/validator/records/blocks";
@@ -14,9 +14,9 @@ import { rebuilding } from "./rebuild";
 import { blockRecord, bodyBytes, keptRecord, missingRecord, open, put } from "./records";
 import { StorageError } from "./store";
 
-/** A vote may have to wait for one step, so a step drops at most this many blocks. */
+/** Maximum number of blocks that one step drops. It is small because a vote may have to wait for a step. */
 const STEP_BLOCKS_MAX = 128;
-/** A step ends with the block that brings its bodies to this size. */
+/** A step also ends once the bodies that it drops reach this size. */
 const STEP_BYTES = 2 * 2 ** 20;
 /** A log of 2⁵³ entries has this many tiers of tiles. */
 const TIERS = 7;
@@ -56,13 +56,13 @@ export function createPruner(engine: Engine, onPruned: (kept: Kept) => void): Pr
   };
 }
 
-/** Resolves to the new start of the history, or to null if there is nothing to drop. */
+/** Runs one pruning step. Resolves to the new start of the history, or to null if there is nothing to drop. */
 const step = (engine: Engine, height: Height): Promise<Kept | null> =>
   engine.write(["marks", "blocks", "bodies", "ids", "tiles"], "relaxed", async (reader) => {
     const before = await readKept(reader);
     const kept = height > before.height ? await nextKept(reader, before, height) : null;
     if (kept === null) return { changes: [], value: null };
-    // A record of skipped IDs may begin before the first kept block. Such a record goes with a later step.
+    // An ID record of skipped blocks may begin before the first kept block. A later step deletes such a record.
     const recordAt = async (at: number) => numberOf((await reader.lastKey("ids", below(at + 1))) ?? numberKey(0));
     const records = { from: await recordAt(before.logIndex), until: await recordAt(kept.logIndex) };
     const changes = [
@@ -91,9 +91,9 @@ async function nextKept(reader: Reader, before: Kept, height: Height): Promise<K
 }
 
 /**
- * Deletes the history from `before` up to `kept`. The ranges begin at `before` and not at 0, because LevelDB, on which
- * browsers build IndexedDB, walks over every deleted key of a range until it compacts its files.
- * @param records the keys of the records of IDs to delete
+ * Returns the changes that delete the history from `before` up to `kept`. The ranges begin at `before` and not at 0,
+ * because LevelDB, on which browsers build IndexedDB, scans every deleted key of a range until it compacts its files.
+ * @param records the key range of the ID records to delete
  */
 export function removals(before: Kept, kept: Kept, records: Span, changes: readonly SetChange[]): Change[] {
   const heights = without(
@@ -114,7 +114,7 @@ export function removals(before: Kept, kept: Kept, records: Span, changes: reado
   return [...remove("blocks", heights), ...remove("bodies", heights), ...remove("ids", ids), ...tiles.flat()];
 }
 
-/** The marks of a history that begins at `kept`. */
+/** Returns the changes to the marks `kept` and `missing` for a history that begins at `kept`. */
 export function marksOf(kept: Kept, missing: Span | null): Change[] {
   const left = missingFrom(missing, kept);
   const mark: Change =

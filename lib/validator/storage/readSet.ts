@@ -1,6 +1,6 @@
 /**
- * The read set of a transaction: everything its batches depend on, read in one round before any change. A damaged mark
- * is read as the value that allows least.
+ * The read set of a transaction: everything that its batches depend on, read in one round trip before any change. A
+ * damaged mark is read as its most restrictive value.
  */
 import type { Bytes } from "@/lib/base/bytes";
 import type { Height } from "@/lib/protocol/chain/ids";
@@ -37,13 +37,19 @@ export interface ReadSet {
   readonly candidates: readonly string[];
   readonly tipHeight: Height;
   readonly missing: Span | null;
-  /** Read only for an anchor. */
+  /** The stored blocks that change the validator set. They are read only if a batch adopts an anchor. */
   readonly setChanges: readonly SetChange[];
-  /** Replace the damaged promises of a genesis and of a revival. Read only for the mark of lost memory. */
+  /**
+   * The changes that replace a damaged promise of a genesis, and remove a damaged promise of a revival. They are
+   * computed only if a batch sets `forgot`, the mark of lost memory.
+   */
   readonly mends: readonly Change[];
 }
 
-/** Above every attempt: no genesis may start while it is unknown which attempt was promised. */
+/**
+ * The substitute for a damaged promise. It is above every attempt, because no genesis may start while the promised
+ * attempt is unknown.
+ */
 const DAMAGED_PROMISE = Number.MAX_SAFE_INTEGER - 1;
 
 export const floorIn = (record: Bytes | undefined): Height | "damaged" =>
@@ -52,7 +58,7 @@ export const floorIn = (record: Bytes | undefined): Height | "damaged" =>
 export const readFloor = async (reader: Reader): Promise<Height | "damaged"> =>
   floorIn(await reader.get("marks", "floor"));
 
-/** P17: only whether the mark is there counts, so a damaged one counts too. */
+/** P17: whether the mark of lost memory is set. Only its presence matters, so a damaged mark counts as set. */
 export const readForgot = async (reader: Reader): Promise<boolean> =>
   (await reader.get("marks", "forgot")) !== undefined;
 
@@ -61,7 +67,10 @@ export async function readPromise(reader: Reader): Promise<number | "damaged"> {
   return record === undefined || record === "damaged" ? "damaged" : record - 1;
 }
 
-/** Null if unknown: then no genesis of that attempt is acknowledged any more. */
+/**
+ * Reads the network that was acknowledged with the promised attempt. Returns null if it is unknown, in which case the
+ * validator acknowledges no further genesis of that attempt.
+ */
 export async function readPromisedNetwork(reader: Reader): Promise<PromisedNetwork | null> {
   const key = "promisedNetwork";
   const record = open("marks", key, promisedNetworkRecord, await reader.get("marks", key));
@@ -74,13 +83,16 @@ export const usablePromise = (promise: number | "damaged"): number =>
 export const readSignedGenesis = async (reader: Reader): Promise<SignedGenesis | null> =>
   openWhole("marks", "sealed", signedGenesisRecord, await reader.get("marks", "sealed")) ?? null;
 
-/** @throws StorageError `failed` if one is damaged: without it nothing after it can be verified */
+/**
+ * Reads the stored validator sets.
+ * @throws StorageError `failed` if a set is damaged, because nothing after it can be verified without it
+ */
 export const readSets = async (reader: Reader): Promise<readonly ValidatorSet[]> =>
   (await reader.entries("marks", within(SETS))).map(
     ({ key, value }) => openWhole("marks", key, setRecord, value) as ValidatorSet,
   );
 
-/** The tables that a transaction of these batches needs. */
+/** Returns the database tables that a transaction of these batches needs. */
 export function scopeOf(batches: readonly WriteBatch[], collects: boolean): TableName[] {
   const scope: TableName[] = ["marks"];
   for (const { slots, certificates, candidates, final, voteFloor, pool, dropFromPool, evidence } of batches) {
@@ -96,9 +108,11 @@ export function scopeOf(batches: readonly WriteBatch[], collects: boolean): Tabl
 }
 
 /**
- * @param decided the height of the tip that this store knows. Working data below it is gone, and its keys are not looked
- * for: LevelDB, on which browsers build IndexedDB, walks over every deleted one until it tidies up.
- * @param isAlone nobody else can have added blocks
+ * Reads the read set of these batches.
+ * @param decided the height of the tip that this store knows. Certificates and candidates below it are already deleted,
+ * and their keys are not scanned, because LevelDB, on which browsers build IndexedDB, visits every deleted key of a
+ * range until it compacts its files.
+ * @param isAlone true if no other tab or process can have appended blocks
  */
 export async function loadReadSet(
   reader: Reader,
@@ -136,7 +150,10 @@ export async function loadReadSet(
   };
 }
 
-/** P17: the mark of lost memory takes over from these records, which would otherwise demand a recovery at every start. */
+/**
+ * P17: returns the changes that mend damaged `revival` and `promised` marks. The mark of lost memory takes over from
+ * them. If they stayed damaged, they would force a recovery at every start.
+ */
 async function readMends(reader: Reader): Promise<Change[]> {
   const revival = open("marks", "revival", revivalRecord, await reader.get("marks", "revival"));
   const promise = await readPromise(reader);

@@ -60,7 +60,7 @@ export async function readTip(reader: Reader): Promise<FinalBlock | null> {
   return tip ?? null;
 }
 
-/** As many of these blocks, from the first, as fit with their bodies into `bytesMax`; one in any case. */
+/** Returns the longest prefix of these blocks whose bodies fit into `bytesMax`, but always at least one block. */
 function fitting(records: readonly BlockRecord[], pieceKeys: readonly string[], bytesMax: number): BlockRecord[] {
   const keysAt = groupBy(pieceKeys, numberOf);
   const fits: BlockRecord[] = [];
@@ -74,7 +74,7 @@ function fitting(records: readonly BlockRecord[], pieceKeys: readonly string[], 
   return fits;
 }
 
-/** The records with the ids of consecutive blocks, at least one. */
+/** Reads the ID records of these consecutive blocks. `records` must not be empty. */
 function idsOf(reader: Reader, records: readonly BlockRecord[]): Promise<readonly Placed[]> {
   const [first, last] = [present(records[0], "a block").header, present(records.at(-1), "a block").header];
   return recordsAt(reader, first.logSize - first.txCount, last.logSize);
@@ -93,13 +93,13 @@ function assemble(records: readonly BlockRecord[], ids: readonly Placed[], piece
   });
 }
 
-/** The last block of this span that is stored and whose log is no longer than that. */
+/** Returns the last stored block of this span whose log has at most `logSizeMax` entries. */
 export const readLastBlock = (engine: Engine, { from, until }: Span, logSizeMax: number): Promise<FinalBlock | null> =>
   engine.read(["blocks", "ids", "bodies"], async (reader) => {
     let found: BlockRecord | null = null;
-    // The log grows with the height, so half of the heights left are ruled out by each block read.
+    // This is a binary search, which works because the log size never decreases with the height.
     for (let [low, high] = [from, until - 1]; low <= high; ) {
-      // The last one fits where nothing is large.
+      // Try the highest block first, because it is the result unless the blocks are large.
       const middle = found === null && high === until - 1 ? high : Math.ceil((low + high) / 2);
       const key = await reader.lastKey("blocks", between(low, middle + 1));
       const value = key && (await reader.get("blocks", key));
@@ -121,7 +121,7 @@ export const readLastBlock = (engine: Engine, { from, until }: Span, logSizeMax:
     return assemble([found], ids, pieces)[0] ?? null;
   });
 
-/** Null if no block was skipped. */
+/** Reads the span of missing heights. Returns null if no skipped block is missing. */
 export async function readMissing(reader: Reader): Promise<Span | null> {
   return openWhole("marks", "missing", missingRecord, await reader.get("marks", "missing")) ?? null;
 }

@@ -1,6 +1,7 @@
 /**
- * Rebuilds damaged records that are derived from other records: the IDs of blocks from their bodies, and the tiles of the
- * log from the IDs or from the tiles below. A validator cannot vote without them, so it does not wait for a peer.
+ * Rebuilds damaged records that are derived from other records: a block's IDs from its body, and the log's tiles from
+ * the IDs or from the tiles below. A validator cannot vote without these records, so it rebuilds them itself instead of
+ * waiting for a peer.
  */
 import { present } from "@/lib/base/assert";
 import { type Bytes, fromHex } from "@/lib/base/bytes";
@@ -30,13 +31,16 @@ import {
   put,
 } from "./records";
 
-/** Runs `read`, and again after each damaged record that it met has been rebuilt. @throws what `read` throws otherwise */
+/**
+ * Runs `read`. Whenever `read` meets a damaged record, rebuilds that record and retries.
+ * @throws the error of `read`, if rebuilding cannot fix it
+ */
 export async function rebuilding<T>(engine: Engine, read: () => Promise<T>): Promise<T> {
   for (const rebuilt = new Set<string>(); ; ) {
     try {
       return await read();
     } catch (error) {
-      // A record that is damaged again right after it was written lies on a broken disk.
+      // If a record is damaged again right after it was rebuilt, the disk is broken, so do not retry.
       if (!(error instanceof DamagedRecord) || rebuilt.has(error.message)) throw error;
       if (!(await rebuild(engine, error))) throw error;
       rebuilt.add(error.message);
@@ -46,7 +50,9 @@ export async function rebuilding<T>(engine: Engine, read: () => Promise<T>): Pro
 
 const REBUILT: readonly TableName[] = ["ids", "tiles", "bodies", "pool", "blocks", "marks"];
 
-/** False if neither a correction (corrections.ts) nor other records give the record back. */
+/**
+ * Rebuilds one record. Returns false if it can be neither corrected (corrections.ts) nor derived from other records.
+ */
 async function rebuild(engine: Engine, { table, key }: DamagedRecord): Promise<boolean> {
   if (!REBUILT.includes(table)) return false;
   return rebuilding(engine, () =>
@@ -67,8 +73,9 @@ const derived = (reader: Reader, table: TableName, key: string): Promise<Put | u
         : undefined;
 
 /**
- * The history begins at the first stored block that does not change the set, or else at the tip. The blocks just before it
- * may change the set and have been kept too; they stay in any case.
+ * Rebuilds the mark `kept`. The history is taken to begin at the first stored block that does not change the validator
+ * set, or else at the tip. It may really have begun with set changes just before that block, but those are never pruned
+ * anyway.
  */
 async function keptAnew(reader: Reader): Promise<Put | undefined> {
   const changes = new Set((await readSetChanges(reader)).map(({ height }) => height));
@@ -79,7 +86,10 @@ async function keptAnew(reader: Reader): Promise<Put | undefined> {
   return put("marks", "kept", keptRecord, { height, logIndex: await firstLogged(reader, logIndex) });
 }
 
-/** The position from which the stored IDs reach up to `until` without a gap. The window may begin among them. */
+/**
+ * Returns the lowest log position from which the stored IDs reach `until` without a gap. These IDs are needed because
+ * the deduplication window may begin among them.
+ */
 async function firstLogged(reader: Reader, until: number): Promise<number> {
   for (let at = until; ; ) {
     const [before] = at === 0 ? [] : await recordsAt(reader, at - 1, at);
@@ -88,10 +98,13 @@ async function firstLogged(reader: Reader, until: number): Promise<number> {
   }
 }
 
-/** Block records read at once. */
+/** The number of block records per read. */
 const BLOCKS_AT_ONCE = 256;
 
-/** The record reaches up to the next one. It may hold several blocks, and begin or end within a block (idsRecord.ts). */
+/**
+ * Rebuilds an ID record from block bodies. The record extends to the start of the next record. It may hold several
+ * blocks, and may begin or end within a block (idsRecord.ts).
+ */
 async function idsAnew(reader: Reader, key: string): Promise<Put | undefined> {
   const first = numberOf(key);
   const signedGenesis = await readSignedGenesis(reader);
@@ -100,7 +113,7 @@ async function idsAnew(reader: Reader, key: string): Promise<Put | undefined> {
   const networkId = networkIdOf(signedGenesis.genesis);
   const [next] = await reader.entries("ids", onwards(first + 1), 1);
   let from = await heightOfPosition(reader, first, tip.header.height);
-  // Pruning leaves a gap after a block that changes the set.
+  // Pruning leaves a gap after a block that changes the validator set, so that block's record ends with the block.
   const alone = from < (await readKept(reader)).height ? await lastBlockIn(reader, below(from + 1)) : undefined;
   const until = alone?.header.logSize ?? (next === undefined ? tip.header.logSize : numberOf(next.key));
   const filled: Filled[] = [];
@@ -146,7 +159,10 @@ async function lastBlockIn(reader: Reader, range: KeyRange): Promise<BlockRecord
 const openBlock = (key: string, value: Bytes | undefined): BlockRecord =>
   present(openWhole("blocks", key, blockRecord, value), "a block under its key");
 
-/** Every tile has the format of the first tile of a log whose leaves are its entries. */
+/**
+ * Rebuilds a tile from its entries. Any tile has the same bytes as the first tile of a log with those entries as
+ * leaves.
+ */
 async function tileAnew(reader: Reader, key: string): Promise<Put | undefined> {
   const [tier = 0, column = 0] = key.split("/").map(numberOf);
   const logSize = (await lastBlockIn(reader, EVERYTHING))?.header.logSize ?? 0;
@@ -161,7 +177,7 @@ async function tileAnew(reader: Reader, key: string): Promise<Put | undefined> {
 const leavesAt = async (reader: Reader, from: number, until: number): Promise<readonly Bytes[]> =>
   idsIn(await recordsAt(reader, from, until), from, until).map((id) => leafHash(fromHex(id)));
 
-/** The roots above the full tiles of these columns, up to the first tile that is missing. */
+/** Returns the root hashes of the full tiles in these columns, up to the first tile that is missing. */
 async function rootsAt(reader: Reader, tier: number, from: number, until: number): Promise<readonly Bytes[]> {
   const topRow = Math.log2(TILE_ENTRIES_MAX) - 1;
   const roots: Bytes[] = [];

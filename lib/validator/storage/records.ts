@@ -1,6 +1,7 @@
 /**
- * The encoding of all records but the identity: the canonical one of lib/protocol/chain, with a checksum. Certificates
- * are encoded as for a network of the largest size, so that a record can be read before its network is known.
+ * The encoding of all records except the identity: the canonical encoding of lib/protocol/chain, plus a checksum.
+ * Certificates are encoded as if the validator set had the maximum size, so that a record can be read before its
+ * network is known.
  */
 import { type Bytes, concatBytes } from "@/lib/base/bytes";
 import {
@@ -40,7 +41,10 @@ import { StorageError } from "./store";
 
 const BLOCK_TXS_MAX = PARAMS.maxBlockTxs.max;
 
-/** Submissions in one record of the pool: writer.ts and group commit gather about 20 ms of them (P19). */
+/**
+ * Maximum number of submissions in one pool record. The state machine and group commit batch up to about 20 ms of
+ * submissions into one write (P19).
+ */
 export const POOL_CHUNK_MAX = 4_096;
 
 export interface BlockRecord {
@@ -53,18 +57,18 @@ export interface BlockRecord {
 export interface CandidateRecord {
   readonly blockId: BlockId;
   readonly header: Header;
-  /** 32 bytes each. */
+  /** The concatenated transaction IDs, 32 bytes each. */
   readonly ids: Bytes;
 }
 
-/** The network that was acknowledged with the promised attempt. One of another attempt does not count. */
+/** The network that was acknowledged with the promised attempt. It is ignored if `attempt` is not the promised one. */
 export interface PromisedNetwork {
   readonly attempt: number;
   readonly network: NetworkId;
 }
 
 export const heightRecord: Codec<Height> = codec("height", u64);
-/** The attempt plus one, because −1 stands for none. */
+/** Holds the promised attempt plus one, because the encoding is unsigned and attempt −1 means no promise. */
 export const attemptRecord: Codec<number> = codec("attempt", u64);
 export const promisedNetworkRecord = codec(
   "promised network",
@@ -76,7 +80,7 @@ export const flagRecord: Codec<boolean> = codec("flag", flag);
 export const signedGenesisRecord = signedGenesisCodec;
 export const slotRecord = codec("slot", slotMessagePart);
 export const certificateRecord = certificateCodec(SEATS_MAX);
-/** The parameters of an amended table follow the set. */
+/** A validator set, followed by the table's parameters if they were amended. */
 export const setRecord = codec<ValidatorSet>("validator set", {
   write(writer, set) {
     validatorSetPart.write(writer, set);
@@ -129,11 +133,11 @@ export const put = <T>(table: TableName, key: string, record: Codec<T>, value: T
   value: guard(`${table}/${key}`, record.encode(value)),
 });
 
-/** {@link put} of a {@link poolRecord}, with one copy fewer of its transactions. */
+/** Like {@link put} with a {@link poolRecord}, but copies the transactions one time fewer. */
 export const putPool = (key: string, entries: readonly PoolEntry[]): Put =>
   packed(poolPart, entries, (bytes) => put("pool", key, plainRecord, bytes));
 
-/** A record that a read needs fails its checksum. rebuild.ts rebuilds some kinds. */
+/** Thrown when a record that a read needs fails its checksum. rebuild.ts can rebuild some kinds of record. */
 export class DamagedRecord extends StorageError {
   readonly table: TableName;
   readonly key: string;
@@ -144,7 +148,7 @@ export class DamagedRecord extends StorageError {
   }
 }
 
-/** The value of a record, `damaged` if its checksum or form is wrong, undefined if there is none. */
+/** Decodes a record. Returns `damaged` if its checksum or encoding is wrong, and undefined if there is no record. */
 export function open<T>(
   table: TableName,
   key: string,
@@ -157,7 +161,11 @@ export function open<T>(
   return opened?.ok ? opened.value : "damaged";
 }
 
-/** Like {@link open} for what no vote depends on. @throws StorageError `failed` if it is damaged. */
+/**
+ * Like {@link open}, but throws if the record is damaged. It is for records that no vote depends on, and for those
+ * without which the store must not open.
+ * @throws StorageError `failed`
+ */
 export function openWhole<T>(
   table: TableName,
   key: string,
@@ -170,8 +178,9 @@ export function openWhole<T>(
 }
 
 /**
- * Chromium stores values above 64 KiB in a file of their own, which costs as much as a second commit (4.1 ms instead of
- * 2.4 ms for 120 KB). So a body is cut into pieces of less, but only up to four: beyond that one file is cheaper.
+ * The size of the pieces in which a body is stored. Chromium stores a value above 64 KiB in a separate file, which
+ * costs as much as a second commit (4.1 ms instead of 2.4 ms for 120 KB). A body that would need more than four pieces
+ * is stored whole, because one file is then cheaper.
  */
 const PIECE_BYTES = 60 * 1024;
 const PIECES_MAX = 4;
@@ -181,20 +190,23 @@ export const putBody = (height: Height, blockId: BlockId, body: readonly Transac
     const size = bytes.length > PIECES_MAX * PIECE_BYTES ? bytes.length : PIECE_BYTES;
     return Array.from({ length: Math.ceil(bytes.length / size) }, (_, number) => {
       const piece = bytes.subarray(number * size, (number + 1) * size);
-      // The size is part of the key, so that the size of a range is known without reading the bodies.
+      // The key includes the piece's size, so that a range of bodies can be measured without reading them.
       const key = `${blockKey(height, blockId)}/${number}/${numberKey(piece.length)}`;
       return put("bodies", key, plainRecord, piece);
     });
   });
 
-/** Bytes of the transactions in the body whose pieces have these keys. */
+/** Returns the size in bytes of a body's transactions, given the keys of the body's pieces. */
 export const bodyBytes = (pieceKeys: readonly string[]): number =>
   pieceKeys.reduce((sum, key) => sum + numberOf(key.slice(key.lastIndexOf("/") + 1)), -BODY_COUNT_BYTES);
 
 /** A body begins with the number of its transactions. */
 const BODY_COUNT_BYTES = 4;
 
-/** The body with these pieces, in the order of their keys. @throws StorageError `failed` if one is damaged or lost. */
+/**
+ * Decodes a body from its pieces, which must be in key order.
+ * @throws StorageError `failed` if a piece is damaged or missing
+ */
 export function openBody(pieces: readonly Entry[]): readonly Transaction[] {
   const bytes = pieces.map(({ key, value }) => {
     const piece = unguard(`bodies/${key}`, value);

@@ -1,49 +1,58 @@
 /**
- * Room that is kept free for votes and blocks (P22): records without content. They are deleted when a vote or a block finds
- * the disk full, and then goes through. From a full disk on the store takes no submissions, until as much room is free
- * again. A browser may not say how much room a disk has; this notices all the same, before a vote is refused.
+ * The reserve: disk space that filler records hold back for votes and blocks (P22). If the write of a vote or a block
+ * finds the disk full, the filler is deleted and the write is retried. Once the disk is full, the store rejects
+ * submissions until as much space as the reserve is free again. A browser may not report the free disk space, and the
+ * reserve detects a full disk anyway, before a vote fails.
  */
 import { sleep } from "@/lib/base/sleep";
 import type { Change, Engine } from "./engine";
 import { only, within } from "./keys";
 import { StorageError } from "./store";
 
-/** Votes and empty blocks of a day. */
+/** The size of the reserve, which is enough for a day of votes and empty blocks. */
 const BYTES = 4 * 2 ** 20;
-/** Written in some milliseconds. */
+/** The size of one filler record, which takes a few milliseconds to write. */
 const PIECE_BYTES = 2 ** 18;
-/** The mean pause after a piece, which takes a browser 18 ms of CPU time. It is random, so that the validators do not write together. */
+/**
+ * The mean pause after writing a piece, which costs a browser 18 ms of CPU time. The pause is random, so that the
+ * validators do not all write at the same time.
+ */
 const PAUSE_MS = 4_000;
-/** Of a small quota, less. */
+/** The reserve takes at most this fraction of the storage quota. */
 const QUOTA_FRACTION = 0.05;
 const KEY = "reserve";
-/** Earlier releases wrote one record in place of the pieces. */
+/**
+ * Matches a key that shows the reserve is complete: the piece at offset 0, or the single record of earlier releases.
+ */
 const WHOLE = /^reserve\/[ab](\/0)?$/;
-/** All keys that begin with that word. */
+/** The key range of all filler records. */
 export const RESERVE_KEYS = { from: KEY, until: `${KEY}~` };
-/** What one call of getRandomValues fills. */
+/** The most bytes that one call of `getRandomValues` can fill. */
 const RANDOM_BYTES = 2 ** 16;
 
 export interface Reserve {
-  /** True since a write found no room, until there is some again. */
+  /** True from the moment a write finds the disk full until there is free space again. */
   isFull(): boolean;
-  /** A submission found no room. */
+  /** Records that the write of a submission found the disk full. */
   noteFull(): void;
-  /** Keeps the room, if it is not kept, or looks whether there is as much again. Resolves to whether it is kept. */
+  /**
+   * Allocates the reserve if it does not exist. After the disk was full, checks whether as much space as the reserve is
+   * free again. Resolves to true if the reserve exists and the disk no longer counts as full.
+   */
   keep(): Promise<boolean>;
-  /** Gives the room to a write that found none; false if it was spent before. */
+  /** Deletes the reserve to make space for a write that found the disk full. Returns false if it was already spent. */
   spend(): Promise<boolean>;
 }
 
 export function createReserve(engine: Engine, pauseMs = PAUSE_MS): Reserve {
-  /** `full`: the room is still kept, and there is no other. */
+  /** In the state `full`, the reserve still exists, but the disk has no other free space. */
   let state: "unknown" | "kept" | "full" | "spent" = "unknown";
 
   const isSpent = (): boolean => state === "spent";
 
   /**
-   * Written beside the old records before those go, so that it fits only where there is room besides. In pieces: a vote
-   * waits for the write before it.
+   * Writes a new reserve before it deletes the old one, so that it succeeds only if the disk has that much space to
+   * spare. It writes in pieces, because a vote has to wait for the write ahead of it.
    */
   async function write(): Promise<void> {
     const { quotaBytes } = await engine.usage();
@@ -51,12 +60,12 @@ export function createReserve(engine: Engine, pauseMs = PAUSE_MS): Reserve {
     const old = await engine.read(["marks"], (reader) => reader.keys("marks", RESERVE_KEYS));
     const side = old.some((key) => key.startsWith(`${KEY}/a`)) ? `${KEY}/b` : `${KEY}/a`;
     try {
-      // The first one last: where it is, all are.
+      // Write the piece at offset 0 last, so that its presence shows that all pieces exist.
       for (let at = bytes - (bytes % PIECE_BYTES || PIECE_BYTES); at >= 0; at -= PIECE_BYTES) {
-        // Nobody reads it, so it has no checksum.
+        // Filler is never read, so it has no checksum.
         const value = incompressible(Math.min(PIECE_BYTES, bytes - at));
         await change({ type: "put", table: "marks", key: `${side}/${at}`, value });
-        // Submissions are refused until a room that was spent is there again, so that one is made at once.
+        // After a full disk, write without pauses, because submissions are rejected until the reserve is back.
         if (state !== "unknown") continue;
         await sleep(pauseMs * (0.5 + Math.random()));
         if (isSpent())
@@ -103,7 +112,7 @@ export function createReserve(engine: Engine, pauseMs = PAUSE_MS): Reserve {
 
 export const isQuota = (error: unknown): boolean => error instanceof StorageError && error.code === "quota";
 
-/** A file system may compress what it stores. */
+/** Returns random bytes, because a file system may compress what it stores. */
 function incompressible(length: number): Uint8Array<ArrayBuffer> {
   const bytes = new Uint8Array(length);
   for (let at = 0; at < length; at += RANDOM_BYTES) crypto.getRandomValues(bytes.subarray(at, at + RANDOM_BYTES));

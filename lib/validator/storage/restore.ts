@@ -1,4 +1,6 @@
-/** Writes final blocks below the tip: one whose records were damaged, or those that were skipped (P22). */
+/**
+ * Writes final blocks below the tip: restores a block whose records were damaged, or backfills skipped blocks (P22).
+ */
 import { cutFilled, type Filled } from "@/lib/protocol/chain/logPart";
 import type { FinalBlock, Span } from "@/lib/validator/records/blocks";
 import type { Change, Engine, Reader, TableName } from "./engine";
@@ -10,7 +12,7 @@ import { withoutWhole } from "./missing";
 import { readMissing } from "./reads";
 import { blockRecord, missingRecord, put, putBody } from "./records";
 
-/** Resolves to the records of ids that were written. */
+/** Rewrites the records of a damaged block. Resolves to the ID records that were written. */
 export const restoreBlock = (engine: Engine, block: FinalBlock): Promise<readonly Placed[]> =>
   engine.write(["blocks", "ids", "bodies", "marks"], "strict", async (reader) => {
     const { height } = block.header;
@@ -20,7 +22,10 @@ export const restoreBlock = (engine: Engine, block: FinalBlock): Promise<readonl
     return { changes: [...recordsOf(block), ...changes], value: written };
   });
 
-/** Blocks that get lost in a crash are fetched again. Resolves to the records of ids that were written. */
+/**
+ * Stores backfilled blocks, and resolves to the ID records that were written. The write is `relaxed`, because blocks
+ * that are lost in a crash are fetched again.
+ */
 export const fillBlocks = (
   engine: Engine,
   fetched: readonly FinalBlock[],
@@ -40,8 +45,8 @@ export const fillBlocks = (
   });
 
 /**
- * What makes the log say rightly which ids are these consecutive blocks'. They are there already, unless a record of them
- * was damaged: then a block gets its own.
+ * Returns the changes that make the log attribute the right IDs to these consecutive blocks. The IDs are normally
+ * stored already. If their record was damaged, each affected block gets a new record of its own.
  */
 async function idsOf(
   reader: Reader,
@@ -66,8 +71,8 @@ async function idsOf(
 const remove = (table: TableName, key: string): Change => ({ type: "remove", table, range: only(key) });
 
 /**
- * The record of ids, if it does not say rightly which of them are these blocks'. Until the blocks came, that was a
- * neighbour's word.
+ * Returns the ID record with corrected heights, or nothing if its heights already agree with these blocks. Until the
+ * blocks arrived, these heights were as a peer reported them, and unverified.
  */
 function withHeights({ first, record }: Placed, blocks: readonly FinalBlock[]): Placed[] {
   const filled: Filled[] = [];

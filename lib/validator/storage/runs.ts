@@ -1,7 +1,7 @@
 /**
- * The format of the id index (idIndex.ts). A run covers a stretch of the log with runIds · 4^level ids. Runs follow
- * each other without gaps, larger ones first, like the digits of a number, and never change. On the disk a run is a
- * hash table with unordered buckets of (key, position); in memory it is a Bloom filter.
+ * The format of the ID index (idIndex.ts). A run covers a range of runIds · 4^level log positions. Runs never change,
+ * and follow each other without gaps, larger runs first, like the digits of a number. On disk, a run is a hash table
+ * with unordered buckets of (key, position). In memory, it is a Bloom filter.
  */
 import type { Bytes } from "@/lib/base/bytes";
 import type { TxId } from "@/lib/protocol/chain/ids";
@@ -9,23 +9,26 @@ import { taggedHash } from "@/lib/protocol/crypto/hash";
 import { numberKey } from "./keys";
 
 export interface Shape {
-  /** Ids of a run of level 0; up to as many are kept in memory without a run. */
+  /** The number of IDs in a run of level 0. Up to this many of the newest IDs are kept in memory, outside any run. */
   readonly runIds: number;
-  /** Ids of a bucket, on average. runIds / bucketIds is a power of two. */
+  /** The average number of IDs in a bucket. runIds / bucketIds must be a power of two. */
   readonly bucketIds: number;
-  /** Runs of the last level are not merged further. */
+  /** The number of levels. Runs of the last level are not merged further. */
   readonly levels: number;
 }
 
-/** 2¹⁴ ids in memory (about 4 MB), buckets of 32 KiB (values above 64 KiB are slow in Chromium), runs up to 2²² ids. */
+/**
+ * The default sizes: 2¹⁴ IDs in memory (about 4 MB), buckets of 32 KiB (values above 64 KiB are slow in Chromium), and
+ * runs of up to 2²² IDs.
+ */
 export const SHAPE: Shape = { runIds: 2 ** 14, bucketIds: 2 ** 11, levels: 5 };
 
-/** Runs of one level that are merged into one of the next. */
+/** The number of runs of one level that are merged into one run of the next level. */
 export const FANOUT = 4;
 
 export interface RunId {
   readonly level: number;
-  /** Counted in runs of this level from the beginning of the log. */
+  /** The run's index among the runs of its level, counted from the beginning of the log. */
   readonly number: number;
 }
 
@@ -41,8 +44,9 @@ export const bucketOf = (shape: Shape, run: Pick<RunId, "level">, a: number): nu
   Math.floor((a / 2 ** 32) * bucketsOf(shape, run));
 
 /**
- * Filter bits per id. The last level has nearly all ids of a large log, and with 10 bits 2²⁴ ids take less than 24 MiB.
- * The levels below have at most 4.2 million ids together, and with 16 bits unknown ids hardly ever cost a read.
+ * Returns the number of Bloom filter bits per ID. The last level holds nearly all IDs of a large log, so it gets 10
+ * bits, with which 2²⁴ IDs take less than 24 MiB. The lower levels hold at most 4.2 million IDs together, so they get
+ * 16 bits, with which an unknown ID hardly ever costs a read.
  */
 export const filterBits = ({ levels }: Shape, { level }: Pick<RunId, "level">): number =>
   level < levels - 1 ? 16 : 10;
@@ -59,8 +63,9 @@ export function runOfKey(key: string): RunId {
 export type Key = readonly [a: number, b: number];
 
 /**
- * The first 64 bits of the id, encrypted by four rounds of a Feistel network. Ids are hashes, but an attacker can
- * search for transactions whose ids begin alike; without the secret key these do not meet in one bucket.
+ * Returns the function that maps an ID to its key: the ID's first 64 bits, encrypted with a four-round Feistel network.
+ * IDs are hashes, but an attacker can search for transactions whose IDs share a prefix. The secret keeps such IDs from
+ * landing in the same bucket.
  */
 export function keyMaker(secret: Bytes): (id: TxId) => Key {
   const words = new DataView(taggedHash("rt/index/v1", secret).buffer);
@@ -76,7 +81,10 @@ export function keyMaker(secret: Bytes): (id: TxId) => Key {
   };
 }
 
-/** Eight hexadecimal digits. A joining node reads every ID of the window twice, for which `parseInt` is too slow. */
+/**
+ * Parses eight hexadecimal digits of an ID. `parseInt` is too slow here, because a joining node reads every ID of the
+ * deduplication window twice.
+ */
 function wordAt(id: TxId, from: number): number {
   let word = 0;
   for (let at = from; at < from + 8; at++) {
@@ -93,15 +101,15 @@ function scramble(word: number): number {
   return hash ^ (hash >>> 16);
 }
 
-/** The position of an id: the log position of its block's first id, and its offset in the block. */
+/** The position of an ID: the log position at which its ID record begins, and its offset in that record. */
 export interface Spot {
   readonly first: number;
   readonly offset: number;
 }
 
 /**
- * The entries of a bucket, four words each: the key and the spot, in the byte order of this machine. Of `first` a bucket
- * holds the low 32 bits; the position of the run gives the others.
+ * The entries of a bucket, in this machine's byte order. Each entry has four words: two for the key, and two for the
+ * spot. An entry holds only the low 32 bits of the spot's `first`, and the run's position supplies the rest.
  */
 export type Bucket = Uint32Array<ArrayBuffer>;
 const ENTRY_WORDS = 4;
@@ -115,8 +123,9 @@ export function addEntry(words: number[], key: Key, first: number, offset: numbe
 }
 
 /**
- * The positions of IDs with this key, in a run that begins at `runFirst`. Usually there is one, but an ID may occur again
- * after the window, and two IDs with the same 64 bits can be found in 2³² trials.
+ * Returns the positions of the IDs with this key, in a run that begins at `runFirst`. Usually there is one. There can
+ * be more, because an ID may recur after the deduplication window, and two IDs with the same first 64 bits can be found
+ * in 2³² trials.
  */
 export function spotsIn(bucket: Bucket, [a, b]: Key, runFirst: number): Spot[] {
   const spots: Spot[] = [];
@@ -133,7 +142,10 @@ export function forEachKey(bucket: Bucket, visit: (a: number, b: number) => void
   for (let at = 0; at < bucket.length; at += ENTRY_WORDS) visit(bucket[at] as number, bucket[at + 1] as number);
 }
 
-/** Distributes the entries of `from` to `count` adjacent buckets of a run that has `total`, as {@link bucketOf} does. */
+/**
+ * Distributes the entries of `from` over `count` adjacent buckets of a run that has `total` buckets, by the same rule
+ * as {@link bucketOf}.
+ */
 export function redistribute(from: readonly Bucket[], count: number, total: number): Bucket[] {
   const into = Array.from({ length: count }, (): number[] => []);
   for (const bucket of from)

@@ -1,6 +1,6 @@
 /**
- * Opens the database of a seat, and translates the browser's events and errors into StorageErrors. seats.ts decides on
- * names and on what a new seat contains.
+ * Opens the database of a seat, and translates the browser's events and errors into StorageErrors. seats.ts decides the
+ * database's name and the contents of a new seat.
  */
 import { type IDBPDatabase, type IDBPTransaction, openDB, type StoreNames } from "idb";
 import type { Bytes } from "@/lib/base/bytes";
@@ -12,9 +12,9 @@ import { openJournaled } from "./journal/journaled";
 import { type Identity, StorageError } from "./store";
 
 export interface SeatOptions extends DurableOptions {
-  /** Opens the files of the seat's journal; null where there are none. */
+  /** Opens the files of the seat's journal. Resolves to null if the browser does not support them. */
   readonly openFiles?: (seat: string) => Promise<JournalFiles | null>;
-  /** The browser took the database away, or another tab claimed it: every call from now on rejects with `lost`. */
+  /** Called if the browser closes the database, or another tab claims it. Every later call rejects with `lost`. */
   readonly onLost?: (why: string) => void;
 }
 
@@ -24,7 +24,8 @@ export type Upgrade = IDBPTransaction<Schema, StoreNames<Schema>[], "versionchan
 const VERSION = 1;
 
 /**
- * The engine on this database. @param whenNew fills a database that did not exist, or aborts.
+ * Opens the database, and returns it with an engine on it.
+ * @param whenNew called if the database does not exist yet. It must initialize the database or abort the upgrade.
  * @throws StorageError `blocked`, `quota`, `failed`, or `lost` if `whenNew` aborted.
  */
 export function connect(
@@ -63,7 +64,7 @@ export function connect(
   });
 }
 
-/** The store of a seat on its connected database. @throws StorageError `lost` if the key is gone. */
+/** Opens a seat's store on its connected database. @throws StorageError `lost` if the signing key is gone. */
 export async function openConnected(
   { engine, database }: { readonly engine: IndexedDbEngine; readonly database: IDBPDatabase<Schema> },
   options: SeatOptions,
@@ -88,5 +89,5 @@ function openingError(name: string, cause: unknown): StorageError {
   return new StorageError("failed", `${name} cannot be opened: ${String(cause)}`, { cause });
 }
 
-/** The opening request reports the error; this avoids an `unhandledrejection` event besides. */
+/** Prevents an additional `unhandledrejection` event. The open request reports the error. */
 function ignore(): void {}

@@ -1,7 +1,7 @@
 /**
- * The seats of this browser: a database for each, named after schema, room and signing key. Its tables, key and marks
- * are created in one transaction (P17). Another schema means another name, so no database is upgraded while a tab uses
- * it.
+ * The seats that are stored in this browser. Each seat has its own database, named after the schema, the room and the
+ * signing key. Its database tables, key and marks are created in one transaction (P17). A new schema gives a new name,
+ * so no database is upgraded while a tab uses it.
  */
 
 import { deleteDB, type IDBPDatabase } from "idb";
@@ -21,7 +21,7 @@ import { type Identity, StorageError } from "./store";
 const NAME = new RegExp(`^${STORE_PREFIX}([^/]+)/([0-9a-f]{64})$`);
 
 export interface SeatName {
-  /** Of the database. */
+  /** The name of the seat's database. */
   readonly name: string;
   readonly roomCode: string;
   readonly signingKey: PublicKey;
@@ -33,9 +33,10 @@ export function seatName(roomCode: string, publicKey: Bytes): string {
 }
 
 /**
- * Creates a seat. @param publicKey of the identity's signing key.
- * @throws StorageError `conflict` if there is one already, `blocked`, `quota`, `failed`; `isKeyRefused` (keyRefusal.ts)
- * where the browser stores no such key.
+ * Creates a seat.
+ * @param publicKey the public key of the identity's signing key
+ * @throws StorageError `conflict` if the seat already exists, or `blocked`, `quota`, `failed`. If the browser cannot
+ * store this kind of key, `isKeyRefused` (keyRefusal.ts) is true for the error.
  */
 export async function createSeat(
   identity: Identity,
@@ -63,7 +64,7 @@ export async function createSeat(
 
 /**
  * Opens an existing seat.
- * @throws StorageError `lost` if there is none of this name or its key is gone, `blocked`, `quota`, `failed`.
+ * @throws StorageError `lost` if no seat has this name or its key is gone, or `blocked`, `quota`, `failed`.
  */
 export async function openSeat(name: string, options: SeatOptions = {}): Promise<DurableStore> {
   const connected = await connect(name, options, (_, upgrade) => upgrade.abort());
@@ -78,15 +79,15 @@ export async function listSeats(roomCode?: string): Promise<readonly SeatName[]>
     .filter((seat) => roomCode === undefined || seat.roomCode === roomCode);
 }
 
-/** Null if the name is not that of a seat's database. */
+/** Parses the name of a seat's database. Returns null for any other name. */
 export function readSeatName(name: string): SeatName | null {
   const [, roomCode, signingKey] = NAME.exec(name) ?? [];
   return roomCode === undefined ? null : { name, roomCode, signingKey: signingKey as PublicKey };
 }
 
 /**
- * P32: replaces the signing key of a seat that somebody else has by now with one that nobody knows, and makes its store an
- * observer's. The VRF secret stays: it keys the index of transactions.
+ * P32: retires a seat that has passed to another validator. Replaces its signing key with a random key, and turns its
+ * store into an observer's store. The VRF secret stays, because the ID index is keyed with it.
  */
 export async function retireSeat(name: string): Promise<void> {
   const { database } = await connect(name, {}, (_, upgrade) => upgrade.abort());
@@ -105,8 +106,10 @@ export async function retireSeat(name: string): Promise<void> {
 }
 
 /**
- * Deletes the database of a seat, with its key, votes and chain. The caller then deletes the journal. Tabs that have it open lose it.
- * @throws StorageError `blocked` if a tab does not close its connection; the browser deletes the seat once it does.
+ * Deletes the database of a seat, with its key, votes and chain. The caller then deletes the journal. Tabs that have
+ * the database open lose their connection.
+ * @throws StorageError `blocked` if a tab does not close its connection. The browser deletes the seat once the tab
+ * does.
  */
 export async function deleteSeat(name: string): Promise<void> {
   let timeout: ReturnType<typeof setTimeout> | undefined;
@@ -120,12 +123,15 @@ export async function deleteSeat(name: string): Promise<void> {
   }).finally(() => clearTimeout(timeout));
 }
 
-/** A write takes milliseconds, on a busy disk a few hundred; a tab that needs longer than this is stuck. */
+/**
+ * How long a deletion waits for other tabs to close the database. A write takes milliseconds, or a few hundred on a
+ * busy disk, so a tab that needs longer than this is stuck.
+ */
 const TIMEOUT_MS = 2_000;
 
 /**
- * P17: creates tables, identity and marks, all or none.
- * @param onRefused called with the cause if a write fails; the opening request only says that it was aborted
+ * P17: creates the database tables, the identity and the marks atomically.
+ * @param onRefused called with the cause if a write fails, because the open request only reports that it was aborted
  */
 function fill(
   database: IDBPDatabase<Schema>,

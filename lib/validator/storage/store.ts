@@ -1,11 +1,13 @@
 /**
- * The durable store of a validator: IndexedDB in a browser, memory in tests and the simulator, SQLite in a process. All
- * pass the same contract tests (contract/).
+ * The durable store of a validator: IndexedDB in a browser, memory in tests and the simulator, and SQLite in a Node.js
+ * process. All of them pass the same contract tests (testing/contract.ts).
  *
- * The protocol depends on two guarantees. A write is one transaction: when the promise resolves all of the batch is
- * durable, and if it rejects nothing is, except after `failed`. And a vote slot keeps its first message for ever (P16);
- * a second writer gets that one back. Reads see all earlier writes of the same store object. Those of a second object
- * on the same data are seen at once in slots, vote floor and promised attempt, elsewhere only after opening again.
+ * The protocol depends on two guarantees. First, a write is one transaction. When its promise resolves, the whole batch
+ * is durable. If it rejects, nothing was written, except after the error `failed`. Second, a vote slot keeps its first
+ * message for ever (P16), and a second writer gets that message back.
+ *
+ * Reads see all earlier writes of the same store object. If a second store object writes to the same data, its changes
+ * to the slots, the vote floor and the promised attempt are seen at once, and its other changes only after reopening.
  */
 import type { Bytes } from "@/lib/base/bytes";
 import type { Header } from "@/lib/protocol/chain/header";
@@ -16,13 +18,18 @@ import type { FinalBlock, Kept, Span, TxPlace } from "@/lib/validator/records/bl
 import type { ChainImage } from "@/lib/validator/records/image";
 import type { WriteBatch, WriteResult } from "@/lib/validator/records/writes";
 
-/** Created in one transaction with the empty chain, so that the key cannot outlive the votes it signed (P17). */
+/**
+ * A node's keys and role. The identity is created in the same transaction as the empty chain, so that the key cannot
+ * outlive the votes that it signed (P17).
+ */
 export interface Identity {
   readonly roomCode: string;
   readonly signingKey: StoredSigningKey;
-  /** 32 bytes; never leaves the worker. */
+  /** The VRF secret key, 32 bytes. It never leaves the worker. */
   readonly vrfSecret: Bytes;
-  /** Fixed at creation. Only a `practice` seat may sign twice for one slot, to show such faults. */
+  /**
+   * The node's role, fixed at creation. Only a `practice` seat may sign twice for one slot, to demonstrate such faults.
+   */
   readonly purpose: "seat" | "practice" | "observer";
   readonly createdAtMs: number;
 }
@@ -35,27 +42,35 @@ export interface BootImage extends ChainImage {
 export interface Store {
   boot(): Promise<BootImage>;
   /**
-   * @throws StorageError `quota` (the disk is full; nothing was written), `lost` (the database is gone or was closed
-   * by the browser), `conflict` (blocks that do not follow the tip, or a signed genesis that may not begin here; nothing
-   * was written), `failed` (anything else; whether it was written is not known: reopen and read back).
+   * Writes the batch atomically and durably.
+   * @throws StorageError with one of these codes:
+   * - `quota`: the disk is full. Nothing was written.
+   * - `lost`: the database is gone, or the browser closed it.
+   * - `conflict`: the blocks do not follow the tip, or this store may not accept the genesis. Nothing was written.
+   * - `failed`: any other error. The batch may or may not have been written, so reopen the store and read it back.
    */
   write(batch: WriteBatch): Promise<WriteResult>;
   block(height: Height): Promise<FinalBlock | null>;
   /**
-   * Consecutive blocks from `from` up to the first that is missing, at most `countMax` and about `bytesMax` of bodies, at
-   * least one if it is here.
+   * Returns consecutive blocks from `from`, up to the first missing block. Returns at most `countMax` blocks and about
+   * `bytesMax` bytes of bodies, but always the first block if it is stored.
    */
   blocks(from: Height, countMax: number, bytesMax: number): Promise<readonly FinalBlock[]>;
-  /** The consecutive headers at the upper end of the span, down to the first that is missing or damaged. Lowest first. */
+  /**
+   * Returns the consecutive headers at the upper end of the span, down to the first header that is missing or damaged.
+   * The result is in ascending order.
+   */
   headers(span: Span): Promise<readonly Header[]>;
   /**
    * The newest place of each ID in the kept log, in the order of `ids`. A place may lie below the deduplication window,
    * so the caller compares it with `windowStart`.
    */
   find(ids: readonly TxId[]): Promise<readonly (TxPlace | null)[]>;
-  /** The last block of this span that is here and whose log has at most `logSizeMax` entries. */
+  /** Returns the last stored block of this span whose log has at most `logSizeMax` entries. */
   lastBlock(span: Span, logSizeMax: number): Promise<FinalBlock | null>;
-  /** Ids at log positions [from, until), up to the first that is not there, and their blocks. */
+  /**
+   * Returns the IDs at log positions [from, until) and their blocks' heights, up to the first ID that is not stored.
+   */
   log(from: number, until: number): Promise<LogPart>;
   tile(tier: number, column: number): Promise<Bytes | null>;
   kept(): Promise<Kept>;
@@ -63,14 +78,16 @@ export interface Store {
   prune(height: Height): Promise<void>;
   /** Writes the records of a final block again, after one of them was damaged. */
   restore(block: FinalBlock): Promise<void>;
-  /** The heights among which blocks were skipped and are missing; null if all blocks are here. */
+  /** Returns the span of heights that contains all skipped blocks that are still missing, or null if there are none. */
   missing(): Promise<Span | null>;
   /**
-   * Writes consecutive blocks that were skipped, except those that were pruned meanwhile. Unless `whole` is null, none of
-   * its heights is missing then.
+   * Backfills consecutive blocks that were skipped, except those that were pruned in the meantime. `whole`, if not
+   * null, is a span in which no block is missing after this write.
    */
   fill(blocks: readonly FinalBlock[], whole: Span | null): Promise<void>;
-  /** Bytes used where the store lies, by others too, and how many there may be, where that is known. */
+  /**
+   * Returns the bytes used in the storage that holds this store, including other data, and the quota if it is known.
+   */
   usage(): Promise<{ readonly usedBytes: number; readonly quotaBytes: number | null }>;
   close(): void;
 }

@@ -1,4 +1,7 @@
-/** Reads what a seat's database is for, and how large it is. Takes no lock and writes nothing, so the seat may be running. */
+/**
+ * Reads the purpose and the size of a seat's database. It takes no lock and writes nothing, so the seat's validator may
+ * be running.
+ */
 import type { Bytes } from "@/lib/base/bytes";
 import { type Genesis, networkIdOf } from "@/lib/protocol/chain/genesis";
 import type { PublicKey } from "@/lib/protocol/chain/ids";
@@ -14,10 +17,11 @@ import type { SeatName } from "./seats";
 import type { Identity } from "./store";
 
 export interface SeatSurvey extends Pick<Identity, "purpose" | "createdAtMs"> {
-  /** Null until the store has the genesis. */
+  /** The table's name and network ID, or null until the store has the genesis. */
   readonly table: { readonly name: string; readonly networkId: string } | null;
   /**
-   * What the key is good for. `purpose` does not say that, because a tab makes a key before it knows whether a seat is free.
+   * The rights that the key has. `purpose` does not tell, because a tab creates a key before it knows whether a seat is
+   * free.
    * - `seat`: the key has or had a seat, or the store cannot rule that out.
    * - `lobby`: the key has acknowledged no genesis, so it has no seat at a table that has started (P25).
    * - `access`: the table lists the key as a reader or submitter (P42).
@@ -28,7 +32,7 @@ export interface SeatSurvey extends Pick<Identity, "purpose" | "createdAtMs"> {
 /** Reads the contents of a seat's journal files. */
 export type JournalContents = () => Promise<readonly Bytes[]>;
 
-/** Null if the database has no identity. @throws StorageError as `openSeat` does */
+/** Describes a stored seat. Returns null if the database has no identity. @throws StorageError as `openSeat` does */
 export const surveySeat = ({ name, signingKey }: SeatName, journal: JournalContents): Promise<SeatSurvey | null> =>
   within(name, async ({ database, engine }) => {
     const identity = (await database.get("seat", "identity")) as Identity | undefined;
@@ -43,7 +47,10 @@ export const surveySeat = ({ name, signingKey }: SeatName, journal: JournalConte
 
 const NO_PROMISE = -1;
 
-/** The promise, the genesis and the validator sets never wait in the journal, but a submission does. */
+/**
+ * Determines {@link SeatSurvey.holds}. The journal is read only for submissions, because the promise, the genesis and
+ * the validator sets are always written directly to the database.
+ */
 async function holdingOf(
   key: PublicKey,
   genesis: Genesis | undefined,
@@ -77,7 +84,10 @@ async function submissionsIn(engine: Engine, journal: JournalContents): Promise<
   ];
 }
 
-/** P31: a newcomer stores the change that seats it before it sends it. The change can become final after the tab has closed. */
+/**
+ * P31: whether this pool record may hold a change that gives the key a seat. A newcomer stores that change before
+ * sending it, and the change can become final after the tab has closed.
+ */
 function maySeat(signingKey: PublicKey, { key, value }: Entry): boolean {
   const entries = open("pool", key, poolRecord, value);
   if (typeof entries !== "object") return true;
@@ -87,10 +97,13 @@ function maySeat(signingKey: PublicKey, { key, value }: Entry): boolean {
   });
 }
 
-/** Of one transaction. Few, because a running validator's writes wait for it, and a record can be a whole block. */
+/**
+ * Maximum number of records to read in one transaction. It is small because a running validator's writes wait for the
+ * transaction, and a record can be a whole block.
+ */
 const RECORDS_MAX = 64;
 
-/** The bytes of all keys and values. No browser reports the size of one database. */
+/** Adds up the bytes of all keys and values, because no browser reports the size of a single database. */
 export const measureSeat = (name: string, signal: AbortSignal): Promise<number> =>
   within(name, async ({ engine }) => {
     let bytes = 0;

@@ -1,7 +1,7 @@
 /**
- * A store as plain data, and the operations of store.ts as synchronous functions on it; each call is one transaction.
- * The simulator uses them directly, because its time is virtual; memory.ts wraps them in promises. The data can be
- * structured-cloned. Values are never changed in place, so a copy of the maps is a snapshot.
+ * A store as plain data, with the operations of store.ts as synchronous functions. Each call is one transaction. The
+ * simulator calls the functions directly, because its time is virtual, and memory.ts wraps them in promises. The data
+ * can be structured-cloned. Values are never changed in place, so a copy of the maps is a snapshot.
  */
 
 import { assert } from "@/lib/base/assert";
@@ -46,7 +46,7 @@ export interface MemoryTables {
   readonly damaged: Set<string>;
   readonly certificates: Map<string, Certificate>;
   readonly candidates: Map<string, Candidate>;
-  /** blocks[i] is the block of height i + 1; one that was skipped or pruned leaves a hole. */
+  /** blocks[i] is the block at height i + 1. A skipped or pruned block leaves a hole in the array. */
   readonly blocks: FinalBlock[];
   missing: Span | null;
   kept: Kept;
@@ -54,9 +54,9 @@ export interface MemoryTables {
   unconfirmed?: Height;
   /** ids[i] is the ID at log position `kept.logIndex` + i. */
   readonly ids: TxId[];
-  /** The blocks of these transactions. */
+  /** heights[i] is the height of the block that contains ids[i]. */
   readonly heights: Height[];
-  /** The newest place of each of these IDs. */
+  /** The newest place of each ID in `ids`. */
   readonly places: Map<TxId, TxPlace>;
   readonly tiles: Map<string, Bytes>;
   readonly sets: ValidatorSet[];
@@ -92,7 +92,7 @@ export const emptyTables = (identity: Identity): MemoryTables => ({
   evidence: new Map(),
 });
 
-/** A snapshot: later writes to one are not seen in the other. */
+/** Returns a snapshot. Later writes to the copy or to the original do not affect the other. */
 export const copyTables = (tables: MemoryTables): MemoryTables => ({
   ...tables,
   slots: new Map(tables.slots),
@@ -119,7 +119,7 @@ export function damageSlot(tables: MemoryTables, slot: Slot): void {
   tables.damaged.add(key);
 }
 
-/** P17. */
+/** P17: returns everything that a restart needs. */
 export const bootImageOf = (tables: MemoryTables): BootImage => ({
   identity: tables.identity,
   intact: tables.damaged.size === 0 && !tables.forgot,
@@ -167,7 +167,7 @@ export function blocksIn(tables: MemoryTables, from: Height, countMax: number, b
   return found;
 }
 
-/** Encoded bytes of a body's transactions, as P1 bounds them. */
+/** Returns the encoded size of a body's transactions, which is the size that P1 limits. */
 const bodyBytes = (body: readonly Transaction[]): number => body.reduce((sum, tx) => sum + encodedTxBytes(tx), 0);
 
 export const findIn = (tables: MemoryTables, ids: readonly TxId[]): (TxPlace | null)[] =>
@@ -195,7 +195,7 @@ export function fillIn(tables: MemoryTables, blocks: readonly FinalBlock[], whol
     const { height, logSize } = block.header;
     if (height < tables.kept.height) continue;
     tables.blocks[height - 1] = block;
-    // Of a skipped block only the word of a neighbour said which transactions are its own.
+    // Until this block arrived, the heights of its transactions were as a peer reported them, and unverified.
     for (const [i, id] of block.txIds.entries()) {
       const index = logSize - block.txIds.length + i;
       if (tables.places.get(id)?.index === index) tables.places.set(id, { height, index });
@@ -241,7 +241,7 @@ export function pruneIn({ blocks }: MemoryTables, height: Height): void {
     if (block.body !== null && block.body.length > 0) blocks[block.header.height - 1] = { ...block, body: null };
 }
 
-/** The tables as apply.ts sees them. */
+/** Adapts the in-memory data to the `Tables` interface of apply.ts. */
 function actOn(tables: MemoryTables): Tables {
   const { slots, damaged, certificates, candidates, blocks, places, tiles, sets, pool, evidence } = tables;
   return {
@@ -323,7 +323,7 @@ function actOn(tables: MemoryTables): Tables {
   };
 }
 
-/** The IDs of the blocks before `until`, which leave holes. */
+/** Appends the IDs of the skipped blocks before `until` to the log. The blocks themselves leave holes in `blocks`. */
 function enterSkipped(tables: MemoryTables, part: LogPart, until: Height): void {
   let at = 0;
   for (const { height, count } of part.filled)
@@ -331,7 +331,7 @@ function enterSkipped(tables: MemoryTables, part: LogPart, until: Height): void 
   tables.blocks.length = until - 1;
 }
 
-/** The next entry of the log. */
+/** Appends an ID to the log, and removes its transaction from the pool. */
 function enter({ ids, heights, places, pool, kept }: MemoryTables, id: TxId, height: Height): void {
   places.set(id, { height, index: kept.logIndex + ids.length });
   ids.push(id);

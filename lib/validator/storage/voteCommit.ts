@@ -1,7 +1,11 @@
 /**
- * The quick commit of votes, with what they rest on and submissions that share their transaction. A vote waits for it, and
- * all other votes for this one. Other batches read what another tab may have written before they write. A vote depends on
- * two records of these: its slot is filled by adding the record, which fails if there is one, and the floor is read beside.
+ * The fast path for committing votes, together with the records that they depend on and any submissions in the same
+ * transaction. Its latency matters because a vote is sent only after this commit, and the other validators' next votes
+ * wait for that vote.
+ *
+ * The full commit (durable.ts) first reads what another tab may have written. A vote depends on only two such records,
+ * its slot and the vote floor, so this path skips that read. It fills the slot with an insert that fails if the record
+ * exists, and it reads the floor in the same round trip.
  */
 import type { Height } from "@/lib/protocol/chain/ids";
 import type { WriteBatch, WriteResult } from "@/lib/validator/records/writes";
@@ -17,16 +21,17 @@ export interface Committed {
   readonly responses: readonly JobResult<WriteResult>[];
 }
 
-/** What this store knows without reading. */
+/** The state that this store has in memory, without reading the database. */
 export interface Known {
   readonly tip: TipMark | null;
-  /** Nothing is signed below this height; another tab may have raised it further. */
+  /** The vote floor, below which nothing is signed. Another tab may have raised the stored floor further. */
   readonly voteFloor: Height;
 }
 
 /**
- * Null if the batches need the full commit. That may be known only afterwards, if another tab has raised the floor: the
- * vote is then stored, but the full commit refuses it, so it is never sent.
+ * Commits the batches on the fast path, or returns null if they need the full commit. If another tab has raised the
+ * vote floor, that is known only after the write. The vote is then stored, but the full commit refuses it, so it is
+ * never sent.
  */
 export async function commitVotes(
   engine: Engine,

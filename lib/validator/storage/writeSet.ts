@@ -1,6 +1,6 @@
 /**
- * The write set of a transaction: apply.ts applies batches to it, and it collects the changes for the engine. So a
- * group of batches costs one round of reads (readSet.ts) and one commit.
+ * The write set of a transaction. apply.ts applies batches to the write set, which collects the changes for the engine.
+ * A group of batches therefore costs one round trip of reads (readSet.ts) and one commit.
  */
 import type { Height } from "@/lib/protocol/chain/ids";
 import type { LogPart } from "@/lib/protocol/chain/logPart";
@@ -56,14 +56,14 @@ import { putStep } from "./steps";
 /** What a transaction changes. */
 export interface WriteSet {
   readonly tables: Tables;
-  /** Without the changes of the pool. */
+  /** All changes except those to the pool. */
   readonly changes: readonly Change[];
   readonly pool: PoolWrites;
   /** The new records of IDs, by their first log position. */
   readonly logged: readonly { readonly first: number; readonly part: LogPart }[];
   /** Where the history restarts, for each anchor. */
   readonly anchors: readonly Kept[];
-  /** The requests to prune, which follow the transaction. */
+  /** The heights of the prune requests. Pruning starts after the transaction. */
   readonly prunes: readonly Height[];
 }
 
@@ -92,7 +92,7 @@ interface OpenWriteSet {
   readonly setChanges: SetChange[];
   readonly pool: PoolWrites;
   readonly slots: Map<string, SlotMessage | "damaged">;
-  /** Keys of records. */
+  /** The record keys of the stored certificates and, below, of the stored candidates. */
   readonly certificates: Set<string>;
   readonly candidates: Set<string>;
   missing: Span | null;
@@ -111,7 +111,7 @@ function tablesOf(writes: OpenWriteSet, reads: ReadSet, tip: TipMark | null): Ta
     promisedAttempt: reads.promisedAttempt,
     signedGenesis: reads.signedGenesis,
     tip,
-    // Without the floor it is unknown which slots were filled before and deleted since.
+    // If the vote floor is damaged, every slot counts as damaged, because any slot may have been filled and deleted.
     slot: (slot: Slot) => (hasFloor ? writes.slots.get(slotKey(slot)) : "damaged"),
     fillSlot(message) {
       const key = slotKey(slotOf(message));
@@ -120,7 +120,7 @@ function tablesOf(writes: OpenWriteSet, reads: ReadSet, tip: TipMark | null): Ta
     },
     lowerFloor: setFloor,
     markRevival: (revival) => changes.push(put("marks", "revival", revivalRecord, revival)),
-    // A program that ignored the record would vote.
+    // The fork record raises the format version, because an older release would ignore the record and vote.
     markFork: (fork) => changes.push(put("marks", "fork", forkRecord, fork), needsFormat(FORK_FORMAT)),
     markRequests({ setFrom, items, ignoringOlder, corrections }) {
       changes.push(put("marks", "requests", requestsRecord, { setFrom, items }));
@@ -128,12 +128,12 @@ function tablesOf(writes: OpenWriteSet, reads: ReadSet, tip: TipMark | null): Ta
       if (corrections) changes.push(put("marks", "corrections", correctionsRecord, corrections));
     },
     raiseFloor(height) {
-      // Slots below the floor are gone already.
+      // The slots below the old floor are already deleted.
       const from = tables.voteFloor;
       setFloor(height);
       changes.push(remove("slots", between(from, height)));
     },
-    // Only whether the mark is there counts.
+    // Only the presence of the mark matters, so clearing it means deleting it.
     markForgot: (forgot) =>
       changes.push(forgot ? put("marks", "forgot", flagRecord, true) : remove("marks", only("forgot"))),
     promise(attempt, network) {
@@ -194,14 +194,14 @@ function append(writes: OpenWriteSet, block: FinalBlock): void {
   const { height, logSize } = header;
   changes.push(put("blocks", numberKey(height), blockRecord, { blockId, header, certificate, certified }));
   if (txIds.length > 0) log(writes, logSize - txIds.length, { filled: [{ height, count: txIds.length }], ids: txIds });
-  // The body of a candidate is durable already, and stays where it is.
+  // If the block was a candidate, its body is already durable under the same key.
   const durable = candidates.has(blockKey(height, blockId));
   if (!durable && body !== null && body.length > 0) changes.push(...putBody(height, blockId, body));
   for (const key of candidates)
     if (numberOf(key) === height && key !== blockKey(height, blockId)) changes.push(remove("bodies", within(key)));
 }
 
-/** P22: the ids are there from then on, and the blocks that are missing form one span with those that were before. */
+/** P22: stores the IDs of skipped blocks, and extends the span of missing heights to include those blocks. */
 function skip(writes: OpenWriteSet, tip: TipMark | null, part: LogPart, until: Height): void {
   const { changes, missing } = writes;
   for (const piece of pieces(part, tip?.header.logSize ?? 0)) log(writes, piece.first, piece.part);
@@ -209,7 +209,10 @@ function skip(writes: OpenWriteSet, tip: TipMark | null, part: LogPart, until: H
   changes.push(put("marks", "missing", missingRecord, writes.missing));
 }
 
-/** The validator does not vote while it adopts an anchor, so one transaction may drop the whole history. */
+/**
+ * Restarts the history at an anchor. One transaction may drop the whole history, because the validator does not vote
+ * while it adopts an anchor, so no vote is delayed.
+ */
 function restart(writes: OpenWriteSet, kept: Kept, part: LogPart): void {
   const { changes, setChanges, missing } = writes;
   changes.push(...removals(ALL_KEPT, kept, { from: 0, until: kept.logIndex }, setChanges), ...marksOf(kept, missing));

@@ -1,6 +1,6 @@
 /**
- * The journal's two files in the browser's private file system. Only a worker on https, or on the machine itself, can write
- * there and wait for the disk; elsewhere a seat has no journal.
+ * The journal's two files in the browser's origin private file system (OPFS). Only a worker in a secure context (HTTPS
+ * or localhost) can write there and flush to disk. In any other context, a seat has no journal.
  */
 import { assert } from "@/lib/base/assert";
 import { sleep } from "@/lib/base/sleep";
@@ -8,13 +8,19 @@ import { StorageError } from "@/lib/validator/storage/store";
 import type { JournalFile, JournalFiles } from "./journal";
 
 export const JOURNAL_FOLDER = "roundtable";
-/** The worker of a page that was reloaded needs a moment to let go of them. */
+/** How long to wait for a file that is open elsewhere. After a reload, the old worker needs a moment to close it. */
 const WAIT_MS = 2_000;
 const ASK_MS = 20;
-/** The standard's error for a file that is open, and WebKit's (`FileSystemStorageHandle::createSyncAccessHandle`). */
+/**
+ * The errors for a file that is already open: the standard one, and the one that WebKit throws
+ * (`FileSystemStorageHandle::createSyncAccessHandle`).
+ */
 const STILL_OPEN: readonly string[] = ["NoModificationAllowedError", "InvalidStateError"];
 
-/** Null where the browser has no such files. @throws StorageError `blocked`, `quota`, `failed` */
+/**
+ * Opens a seat's journal files. Returns null if the browser does not support such files.
+ * @throws StorageError `blocked`, `quota`, `failed`
+ */
 export async function openBrowserFiles(seat: string): Promise<JournalFiles | null> {
   const folder = await openFolder();
   if (folder === null) return null;
@@ -31,8 +37,9 @@ export async function openBrowserFiles(seat: string): Promise<JournalFiles | nul
 }
 
 /**
- * Outside Apple's systems, WebKit can have the method without its implementation (`IPC::SharedFileHandle::create`). Only a new
- * file shows that, because a file that WebKitGTK 2.50 has refused once counts as open from then on.
+ * Whether the browser cannot open any file. Outside Apple's systems, WebKit can expose `createSyncAccessHandle` without
+ * implementing it (`IPC::SharedFileHandle::create`). The probe needs a new file, because once WebKitGTK 2.50 has
+ * refused to open a file, it reports that file as already open.
  */
 async function opensNoFile(folder: FileSystemDirectoryHandle): Promise<boolean> {
   const name = `probe-${crypto.randomUUID()}`;
@@ -56,7 +63,7 @@ export async function removeWhenFree(folder: FileSystemDirectoryHandle, name: st
 /** The inverse of {@link namesOf}. */
 export const seatOfFile = (file: string): string => file.replace(/-[01]$/, "").replaceAll("-", "/");
 
-/** A seat's name has slashes, and a file's has none. */
+/** Returns the names of a seat's two files. A seat's name contains slashes, which a file name must not. */
 const namesOf = (seat: string): readonly [string, string] => {
   const name = seat.replaceAll("/", "-");
   return [`${name}-0`, `${name}-1`];
@@ -71,7 +78,7 @@ async function openFolder(): Promise<FileSystemDirectoryHandle | null> {
   }
 }
 
-/** The types of a page lack what only workers have. */
+/** Declares a method that only workers have, and that TypeScript's DOM types therefore lack. */
 interface Writable {
   createSyncAccessHandle(): Promise<JournalFile>;
 }

@@ -1,11 +1,14 @@
 /**
- * A journal: changes that are on the disk before the database has them. A record is written in place and flushed, which
- * takes a third of the time of the smallest durable transaction of IndexedDB, and no other process.
+ * The journal, a write-ahead log that makes changes durable before the database has them. A record is written in place
+ * and flushed. That takes a third of the time of the smallest durable IndexedDB transaction, and involves no other
+ * process.
  *
- * There are two files. Records are numbered from one file to the other, and go to the end of one until the database has
- * all of the other; that one is then written again from its beginning. What it held before stays behind the new records,
- * with lower numbers. A record is: the length of its changes (32 bits), its number (64 bits), a CRC-32 of these two, the
- * changes, and a CRC-32 of all that; the next begins at a multiple of 64 bytes.
+ * The journal has two files, and record numbers continue from one file to the other. Records are appended to one file
+ * until the database has everything in the other file, which is then overwritten from its beginning. Leftover old
+ * records stay after the new records, and have lower numbers.
+ *
+ * A record consists of the length of its changes (32 bits), its number (64 bits), a CRC-32 of these two, the changes,
+ * and a CRC-32 of all of the above. The next record begins at a multiple of 64 bytes.
  */
 import { present } from "@/lib/base/assert";
 import type { Bytes } from "@/lib/base/bytes";
@@ -26,7 +29,7 @@ import { type Change, type Put, type Removal, TABLES, type TableName } from "@/l
 import type { KeyRange } from "@/lib/validator/storage/keys";
 import { StorageError } from "@/lib/validator/storage/store";
 
-/** What a journal needs of a FileSystemSyncAccessHandle. */
+/** The methods of a FileSystemSyncAccessHandle that the journal uses. */
 export interface JournalFile {
   getSize(): number;
   read(into: Uint8Array<ArrayBuffer>, options: { readonly at: number }): number;
@@ -37,7 +40,7 @@ export interface JournalFile {
 
 export type JournalFiles = readonly [JournalFile, JournalFile];
 
-/** More than the largest block. */
+/** The size limit of a record, which is more than the largest block. */
 export const RECORD_BYTES_MAX = 2 ** 23;
 const CHANGES_MAX = 2 ** 16;
 const KEY_BYTES_MAX = 1_024;
@@ -46,32 +49,35 @@ const NUMBER_AT = 4;
 const HEADER_SUM_AT = 12;
 const HEADER_BYTES = 16;
 const SUM_BYTES = 4;
-/** Behind a damaged record the next one is looked for in these steps. */
+/** The alignment of records. After a damaged record, the reader searches for the next record in steps of this size. */
 const STEP_BYTES = 64;
 
 export interface JournalRecord {
   readonly number: number;
   readonly changes: readonly Change[];
-  /** Which of the two it is in. */
+  /** The index of the file that holds the record, 0 or 1. */
   readonly file: number;
 }
 
 export interface Journal {
   /** The number of the last record. */
   last(): number;
-  /** The changes are durable when this returns. @throws StorageError `quota`, `failed` */
+  /** Appends a record, which is durable when the call returns. @throws StorageError `quota`, `failed` */
   append(changes: readonly Change[]): void;
-  /** To be called when the database has all that was in the journal at some moment since the last call. */
+  /**
+   * Switches to the other file, and overwrites it from its beginning. Call this only when the database has every record
+   * that was in the journal at some moment since the last call.
+   */
   turn(): void;
-  /** Bytes since the last turn. */
+  /** The number of bytes appended since the last `turn`. */
   size(): number;
   close(): void;
 }
 
 /**
- * Goes on after a record that the database has, and all before it.
- * @param secret the sums begin with it. Records hold what others have written, and nobody who does not know the secret
- * can write something that passes for a record.
+ * Continues the journal after the record `newest`. The database must already have that record and all earlier ones.
+ * @param secret the initial value of the checksums. Records contain bytes that peers and clients chose, and without the
+ * secret they cannot craft bytes that pass for a record.
  */
 export function continueJournal(
   files: JournalFiles,
@@ -79,7 +85,7 @@ export function continueJournal(
   newest: Pick<JournalRecord, "number" | "file">,
 ): Journal {
   let last = newest.number;
-  // The newest record stays for now: it shows that nothing is missing.
+  // Start in the other file, so that the newest record survives for now. It shows that no record is missing.
   let current = 1 - newest.file;
   let at = 0;
   return {
@@ -91,7 +97,7 @@ export function continueJournal(
       at += bytes.length;
     },
     turn() {
-      // All of the other file is older than what is in this one.
+      // Switch only if the current file has a record, which is then newer than everything in the other file.
       if (at === 0) return;
       current = 1 - current;
       at = 0;
@@ -105,7 +111,7 @@ export function continueJournal(
 
 type Readable = Pick<JournalFile, "getSize" | "read">;
 
-/** All records above `after` that are whole, in the order of their numbers. */
+/** Returns all undamaged records with a number above `after`, in ascending order. */
 export function readJournal(files: readonly Readable[], secret: number, after: number): readonly JournalRecord[] {
   const found = files.flatMap((file, i) => readFile(file, i, secret, after));
   return found.toSorted((a, b) => a.number - b.number);
@@ -126,7 +132,8 @@ function readFile(file: Readable, index: number, secret: number, after: number):
 
 function readRecord(bytes: Bytes, secret: number) {
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
-  // Without this sum, others' bytes could name great lengths all over the file, each to be summed up in vain.
+  // The header has its own checksum. Otherwise untrusted bytes all over the file could pose as headers with huge
+  // lengths, and each would cost a long checksum computation.
   if (view.getUint32(HEADER_SUM_AT) !== crc32(bytes.subarray(0, HEADER_SUM_AT), secret)) return undefined;
   const end = HEADER_BYTES + view.getUint32(0);
   if (end + SUM_BYTES > bytes.length || view.getUint32(end) !== crc32(bytes.subarray(0, end), secret)) return undefined;
@@ -159,7 +166,7 @@ function store(file: JournalFile, bytes: Bytes, at: number): void {
     const isFull = cause instanceof DOMException && cause.name === "QuotaExceededError";
     throw new StorageError(isFull ? "quota" : "failed", `the journal cannot be written: ${String(cause)}`, { cause });
   }
-  // In a private window, Chromium reports a full disk as an error code of almost 2³², in place of the count.
+  // In a private window, Chromium reports a full disk by returning an error code near 2³² instead of the byte count.
   if (written !== bytes.length) throw new StorageError("quota", "the disk is full");
 }
 

@@ -1,7 +1,8 @@
 /**
- * An engine with a journal (journal.ts) in front of its database. A small write is durable once the journal has it, and lies
- * in memory until the database gets it, together with many others. What votes depend on is in memory as a whole, so that a
- * vote waits for the journal alone. Nobody else may write to the database meanwhile.
+ * An engine with a journal (journal.ts) in front of its database. A small write is durable once it is in the journal.
+ * It stays in memory until it is moved to the database, together with many other writes. All records that votes depend
+ * on are cached in memory, so that a vote waits only for the journal. No other tab or process may write to the database
+ * while this engine is open.
  */
 import { createSerialQueue } from "@/lib/base/serialQueue";
 import type { Change, Engine, Reader, TableName } from "@/lib/validator/storage/engine";
@@ -20,18 +21,23 @@ import type { Told } from "./mark";
 import { isUntouched, type JournalMark, markAfter, marked, readTold, TOLD_IN } from "./mark";
 import { createPatch, type Patch } from "./patch";
 
-/** How long changes wait for others before the database gets them. */
+/** How long changes accumulate before they are moved to the database. */
 const MOVE_AFTER_MS = 2_000;
-/** While changes keep coming, they wait up to this many times as long, because each move is a durable transaction. */
+/**
+ * While the journal is busy, changes wait up to this many times as long, because each move is a durable transaction.
+ */
 const BUSY_WAITS = 4;
-/** A journal that has fewer new records after a wait is not busy. A block takes about three. */
+/** The journal is busy if it gains at least this many records during one wait. A block takes about three records. */
 const BUSY_RECORDS = 6;
-/** Changes also move at 1 to 2 MiB. The size is random, because the journals of all validators grow at the same pace. */
+/**
+ * Draws the journal size that also triggers a move, 1 to 2 MiB. The size is random, because the journals of all
+ * validators grow at the same pace and would otherwise move at the same time.
+ */
 const drawMoveBytes = (): number => 2 ** 20 * (1 + Math.random());
-/** A journal of this size waits for the database. */
+/** Above this journal size, a write waits until the pending changes have moved to the database (backpressure). */
 const JOURNAL_BYTES_MAX = 2 ** 24;
 
-/** A database that tells when its connection is closed, for whatever reason. */
+/** A database that reports when its connection closes, for any reason. */
 export interface Closable extends Engine {
   onClosed(listener: (error: StorageError) => void): void;
 }
@@ -39,21 +45,21 @@ export interface Closable extends Engine {
 interface State {
   readonly database: Engine;
   readonly journal: Journal;
-  /** As it is in the database. */
+  /** The journal mark, as currently stored in the database. */
   mark: JournalMark;
-  /** The database says that the journal may be ahead of it, and is not about to say otherwise. */
+  /** True if the stored mark has `ahead` set, and no write that clears it has been queued. */
   isAhead: boolean;
-  /** What the database has of the tables and marks that votes depend on. */
+  /** A cache of the database tables and marks that votes depend on, as the database has them. */
   readonly known: Patch;
-  /** What the database is being given. */
+  /** The changes that are being moved to the database. */
   moving: Patch | null;
-  /** What came since. */
+  /** The changes that were journaled since the last move began. */
   fresh: Patch;
-  /** Writes to the database that change the mark: one after the other. */
+  /** Serializes the database writes that change the mark. */
   readonly inTurn: ReturnType<typeof createSerialQueue>;
-  /** The database had no room. */
+  /** True if the last move failed because the disk was full. */
   isFull: boolean;
-  /** What every call is answered from now on. */
+  /** Once set, every read and write rejects with this error. */
   error: StorageError | null;
 }
 
@@ -80,10 +86,10 @@ export async function openJournaled(database: Closable, files: JournalFiles): Pr
     journal.close();
   });
 
-  /** Gives the database what came, now and then, until nothing comes any more. */
+  /** Moves the pending changes to the database, and reschedules itself until no more changes arrive. */
   function tidy(): void {
     clearTimeout(timer);
-    // Whoever writes next is told.
+    // An error is ignored here, because the next write reports it.
     settleOrRest(state).catch(() => undefined);
     timer = undefined;
     moveBytes = drawMoveBytes();
@@ -92,7 +98,8 @@ export async function openJournaled(database: Closable, files: JournalFiles): Pr
 
   function wait(left = BUSY_WAITS): void {
     const busyFrom = journal.last() + BUSY_RECORDS;
-    // All validators begin to write at the same block. If their moves coincided, the table would lack a quorum meanwhile.
+    // The last wait is random, because all validators begin to write at the same block. If their moves coincided, the
+    // table would lack a quorum during the move.
     const delayMs = left > 1 ? MOVE_AFTER_MS : MOVE_AFTER_MS * Math.random();
     timer = setTimeout(() => (left > 1 && journal.last() >= busyFrom ? wait(left - 1) : tidy()), delayMs);
   }
@@ -129,12 +136,15 @@ export async function openJournaled(database: Closable, files: JournalFiles): Pr
   };
 }
 
-/** The database's tables with everything that it has not got yet. */
+/** Returns a function that overlays a database reader with the cache and with the changes that have not moved yet. */
 function layers({ known, moving, fresh }: State): (database: Reader) => Reader {
   return (database) => fresh.over(moving?.over(known.over(database)) ?? known.over(database));
 }
 
-/** Reads outside a transaction: nobody else writes, and writes of one table wait for each other. */
+/**
+ * A reader that uses a separate transaction for each read. This is safe because the database has no other writer, and
+ * writes to the same database table are serialized.
+ */
 const readerOf = (database: Engine): Reader => ({
   get: (table, key) => database.read([table], (reader) => reader.get(table, key)),
   entries: (table, range, countMax) => database.read([table], (reader) => reader.entries(table, range, countMax)),
@@ -142,20 +152,20 @@ const readerOf = (database: Engine): Reader => ({
   lastKey: (table, range) => database.read([table], (reader) => reader.lastKey(table, range)),
 });
 
-/** Has the database say that the journal may be ahead of it. */
+/** Sets `ahead` in the stored mark, which records that the journal may be ahead of the database. */
 const goAhead = (state: State): Promise<void> =>
   state.inTurn(async () => {
     if (state.isAhead) return;
-    // Without any record nobody could tell an empty journal from a lost one.
+    // Append an empty record first. Otherwise recovery could not tell an empty journal from a lost one.
     state.journal.append([]);
     await give(state, [], { ahead: true, applied: state.journal.last() });
     state.isAhead = true;
   });
 
-/** Gives the database all that is in the journal now or, if it has that, has it say so. */
+/** Moves all pending changes to the database. If there are none, clears `ahead` in the stored mark. */
 async function settleOrRest(state: State): Promise<void> {
   if (!state.fresh.isEmpty() || state.moving !== null || !state.isAhead) return settle(state);
-  // Whoever writes from here on waits until the database has said the contrary again.
+  // From here on, a journaled write first waits until `ahead` is set in the database again.
   state.isAhead = false;
   await state.inTurn(() => give(state, [], { ahead: false }));
 }
@@ -185,13 +195,19 @@ async function move(state: State): Promise<void> {
   }
 }
 
-/** Changes that are too large for the journal, or marks that an opener without the journal must see. */
+/**
+ * Writes directly to the database. This is for changes that are too large for the journal, and for marks that must be
+ * visible when the database is opened without its journal.
+ */
 async function writeThrough(state: State, changes: readonly Change[]): Promise<void> {
   if (state.fresh.meets(changes) || state.moving?.meets(changes)) await settle(state);
   await state.inTurn(() => give(state, changes, {}));
 }
 
-/** @throws StorageError `conflict` if somebody else has written to the database, and else as that does */
+/**
+ * Writes the changes and the updated mark to the database in one transaction.
+ * @throws StorageError `conflict` if another tab or process has written to the database, or the database's own error
+ */
 async function give(
   state: State,
   changes: readonly Change[],
@@ -211,7 +227,7 @@ const scopeOf = (changes: readonly Change[]): TableName[] => [
   ...new Set([...changes.map(({ table }) => table), ...TOLD_IN]),
 ];
 
-/** Tables with nothing but the work of the undecided heights. */
+/** The database tables that hold only the consensus data of undecided heights. */
 const WORKING: readonly TableName[] = ["slots", "certificates", "candidates"];
 /** The marks that change with votes and blocks. */
 const MARKS: readonly string[] = ["floor", "forgot"];
@@ -241,12 +257,12 @@ async function readKnown(database: Engine, { forgot }: JournalMark): Promise<Pat
 
 type InScope = <T>(tables: readonly TableName[], task: () => Promise<T>) => Promise<T>;
 
-/** Lets a task run when none that was handed in before it still works on one of its tables. */
+/** Creates a scheduler that runs a task once all earlier tasks that share a database table with it have ended. */
 function createScopes(): InScope {
   const last = new Map<TableName, Promise<unknown>>();
   return (tables, task) => {
     const done = Promise.all(tables.map((table) => last.get(table))).then(task);
-    // A promise that was rejected stays so: the tasks behind it would never begin.
+    // Later tasks wait for a promise that never rejects. Otherwise they would never start after a failed task.
     const ended = done.catch(() => undefined);
     for (const table of tables) last.set(table, ended);
     return done;
@@ -255,11 +271,13 @@ function createScopes(): InScope {
 
 interface Recovered {
   readonly journal: Journal;
-  /** The database has everything. It gets the new secret before the journal is ahead of it. */
+  /**
+   * The mark of a database that is up to date. Its new secret is stored before the journal gets ahead of the database.
+   */
   readonly mark: JournalMark;
 }
 
-/** P17: brings the database up to its journal when a seat is opened, and says whether votes are missing. */
+/** P17: replays the journal into the database when a seat is opened, and records whether votes may be missing. */
 async function recover(database: Engine, files: JournalFiles): Promise<Recovered> {
   const told = await database.read(TOLD_IN, readTold);
   const { mark } = told;
@@ -275,22 +293,24 @@ async function recover(database: Engine, files: JournalFiles): Promise<Recovered
 }
 
 /**
- * Starts an empty journal for a database that has everything. The files may hold records that the database never counted,
- * such as the first record of a run that crashed. With a new secret they are not read beside new records of their numbers.
+ * Starts an empty journal for a database that is up to date. The files may hold records that the database never
+ * counted, such as the first record of a process that crashed. The new secret invalidates those records, so that they
+ * are not read alongside new records with the same numbers.
  */
 function anew(files: JournalFiles, mark: Omit<JournalMark, "secret">): Recovered {
   const secret = crypto.getRandomValues(new Uint32Array(1))[0] as number;
   return { journal: continueJournal(files, secret, { number: mark.applied, file: 1 }), mark: { ...mark, secret } };
 }
 
-/** What the database lacks of the journal. */
+/** Returns the journal's changes that the database lacks, and whether votes may be lost even with those changes. */
 function missingFrom(
   told: Told,
   mark: JournalMark,
   records: readonly JournalRecord[],
 ): { readonly changes: readonly Change[]; readonly forgot: boolean } {
   const changes = records.filter(({ number }) => number > mark.applied).flatMap((record) => record.changes);
-  // Whoever wrote there votes above all that is in the journal, or will. Only submissions may still be missing.
+  // The database was written without the journal. The validator that did so votes, or will vote, only above all heights
+  // in the journal, so the database can only lack submissions.
   if (!isUntouched(told, mark)) return { changes: changes.filter(isSubmission), forgot: told.forgot };
   // Release 1.0.0 may have left an empty record whose number it used again.
   const numbers = [...new Set(records.map(({ number }) => number))];

@@ -1,7 +1,8 @@
 /**
- * What the database says of the journal beside it. Whoever opens the database without its journal, as a browser without
- * file access does, may lack the newest votes. The mark `forgot` tells them so (P17): they vote again once that is safe, and clear it. So
- * it is set as long as the journal may be ahead of the database, and what this seat has really forgotten is said here.
+ * The journal mark: the database's record of the state of its journal. A validator that opens the database without the
+ * journal, as in a browser without file access, may lack its newest votes. The mark `forgot` tells it so (P17): it
+ * votes again once that is safe, and then clears `forgot`. So `forgot` is set for as long as the journal may be ahead
+ * of the database, and the journal mark records whether votes were really lost.
  */
 import { codec, flag, struct, u32, u64 } from "@/lib/protocol/chain/codec";
 import type { Height } from "@/lib/protocol/chain/ids";
@@ -11,13 +12,13 @@ import { readForgot } from "@/lib/validator/storage/readSet";
 import { flagRecord, open, put } from "@/lib/validator/storage/records";
 
 export interface JournalMark {
-  /** See journal.ts. */
+  /** The initial value of the journal's checksums. See `continueJournal` in journal.ts. */
   readonly secret: number;
-  /** The database has all records up to this one. */
+  /** The number of the journal record up to which the database has all changes. */
   readonly applied: number;
-  /** There may be later ones. */
+  /** True if the journal may hold records after `applied`. */
   readonly ahead: boolean;
-  /** P17: own votes may be missing, with the journal too. */
+  /** P17: true if this validator's votes may be missing even after the journal is replayed. */
   readonly forgot: boolean;
   /** The height of the last block in the database. */
   readonly tip: Height;
@@ -30,7 +31,7 @@ const record = codec(
 );
 
 export interface Told {
-  /** Undefined if there was never a journal. */
+  /** The stored journal mark, or undefined if the database never had a journal. */
   readonly mark: JournalMark | "damaged" | undefined;
   readonly forgot: boolean;
   readonly tip: Height;
@@ -47,11 +48,11 @@ export async function readTold(reader: Reader): Promise<Told> {
   return { mark: open("marks", KEY, record, mark), forgot, tip: last === undefined ? 0 : numberOf(last) };
 }
 
-/** Whether nobody has written blocks to the database, or begun to vote again, without the journal. */
+/** True unless a validator that ran without the journal has written blocks to the database or resumed voting. */
 export const isUntouched = ({ forgot, tip }: Told, mark: JournalMark): boolean =>
   forgot === isSaidForgotten(mark) && tip === mark.tip;
 
-/** The mark once the database has these changes too. */
+/** Returns the mark as it will be once these changes are applied to the database. */
 export function markAfter(mark: JournalMark, changes: readonly Change[]): JournalMark {
   let { forgot, tip } = mark;
   for (const change of changes) {
@@ -61,7 +62,7 @@ export function markAfter(mark: JournalMark, changes: readonly Change[]): Journa
   return { ...mark, forgot, tip };
 }
 
-/** The changes as the database gets them, with the mark. */
+/** Returns the changes to write to the database: these changes, the journal mark, and `forgot` as that mark implies. */
 export const marked = (changes: readonly Change[], mark: JournalMark): readonly Change[] => [
   ...changes.filter((change) => !isForgot(change)),
   isSaidForgotten(mark)

@@ -1,6 +1,7 @@
 /**
- * Changes that lie over an engine's tables, in memory: what was put, and the ranges that were removed below it. Reads look
- * here first, and further down only for what no change covers.
+ * A patch is an in-memory overlay on an engine's database tables. It holds the records that were put, and the key
+ * ranges that were removed from the layer below. A read checks the patch first, and goes to the layer below only for
+ * keys that no change covers.
  */
 import type { Bytes } from "@/lib/base/bytes";
 import type { Change, Entry, Reader, TableName } from "@/lib/validator/storage/engine";
@@ -12,15 +13,15 @@ export interface Patch {
   touches(tables: readonly TableName[]): boolean;
   /** Whether one of these changes concerns a key that this patch changes. */
   meets(changes: readonly Change[]): boolean;
-  /** What is left of all changes: a record that came and went again is only removed. */
+  /** Returns the net changes. For a record that was put and then removed, only the removal remains. */
   changes(): readonly Change[];
-  /** The tables as they are with the patch over those of `below`. */
+  /** Returns a reader that sees the patch applied on top of `below`. */
   over(below: Reader): Reader;
 }
 
 interface Sheet {
   readonly puts: Map<string, Bytes>;
-  /** Apart from each other. */
+  /** The removed key ranges, which neither overlap nor touch. */
   removed: readonly KeyRange[];
 }
 
@@ -78,7 +79,7 @@ function readerOver(sheets: ReadonlyMap<TableName, Sheet>, below: Reader): Reade
       .map(([key, value]) => ({ key, value }))
       .sort((a, b) => (a.key < b.key ? -1 : 1));
 
-  /** Those below that no change covers; at least `countMax` of them, if there are as many. */
+  /** Returns the lower layer's entries that no change covers: at least `countMax` of them, if that many exist. */
   async function entriesBelow(
     table: TableName,
     sheet: Sheet,
