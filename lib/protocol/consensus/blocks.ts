@@ -1,4 +1,4 @@
-/** The blocks of the current height: asking the host to fetch and check them, and its verdicts (P8, P9, P12, P20). */
+/** Asks the host to fetch and check the blocks of the current height, and records its verdicts (P8, P9, P12, P20). */
 import type { BlockId } from "@/lib/protocol/chain/ids";
 import type { CheckBlock } from "./effect";
 import type { Input } from "./input";
@@ -7,7 +7,7 @@ import { editHeight, emit, note, type StepContext } from "./stepContext";
 
 type Wanted = Pick<CheckBlock, "blockId" | "header" | "txIds" | "holders">;
 
-/** Asks the host to fetch and check a block, and once more when its header becomes known. */
+/** Asks the host to fetch and check a block. If only the ID was known at first, asks again once the header is known. */
 export function wantBlock(context: StepContext, { blockId, header, txIds, holders }: Wanted): void {
   const { current, tip } = context.state;
   const known = current.blocks.get(blockId);
@@ -16,7 +16,7 @@ export function wantBlock(context: StepContext, { blockId, header, txIds, holder
   emit(context, { type: "checkBlock", blockId, height: current.height, parentId: tip.id, header, txIds, holders });
 }
 
-/** The host has checked the block. A verdict about another parent than the present tip is dropped (P20). */
+/** Records the host's verdict on a block, unless the block was checked against a parent other than the tip (P20). */
 export function onBlockChecked(
   context: StepContext,
   { blockId, parentId, header, txIds, fault: error }: Extract<Input, { type: "blockChecked" }>,

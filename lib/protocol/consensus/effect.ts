@@ -1,6 +1,7 @@
 /**
- * All effects of the core, which the host carries out in the order given (step.ts lists its duties). Responses come back
- * as inputs. The validator may crash between an effect and its response; the simulator makes it do so.
+ * All effects of the core. The host carries them out in the order given (step.ts lists its duties), and its responses
+ * come back as inputs. The validator may crash between an effect and its response, and the simulator tests such
+ * crashes.
  */
 
 import type { PeerId } from "@/lib/base/peer";
@@ -14,12 +15,12 @@ import type { NullifyReason, Slot, SlotMessage, Unsigned } from "@/lib/protocol/
 export type Effect =
   | Persist
   | { readonly type: "send"; readonly to: PeerId; readonly message: ConsensusMessage }
-  /** To every peer. */
+  /** Send to every peer, except silent validators that follow by sync (P44). */
   | { readonly type: "broadcast"; readonly message: ConsensusMessage }
   | { readonly type: "schedule"; readonly timer: Timer }
   /** Prove the VRF of (height, round) with the seed before that height, and sign the commitment (P5). */
   | { readonly type: "prove"; readonly height: Height; readonly round: Round; readonly seed: Seed }
-  /** Build a fresh block from the pool (P7). */
+  /** Build a fresh block from the mempool (P7). */
   | {
       readonly type: "build";
       readonly height: Height;
@@ -28,19 +29,19 @@ export type Effect =
       readonly wallMs: number;
     }
   | CheckBlock
-  /** Store a final block with its proof, in one transaction (P12). */
+  /** Store a final block with its certificate, in one transaction (P12). */
   | { readonly type: "decide"; readonly blockId: BlockId; readonly certificate: FinalityCertificate }
-  /** A peer has this final height, which is missing here: catch up (P22). `round` is that of its certificate. */
+  /** Catch up, because a peer has finalized this height and this node has not (P22). `round` is the certificate's. */
   | { readonly type: "behind"; readonly peer: PeerId; readonly height: Height; readonly round: Round }
-  /** A peer is still at this earlier height: send it the finality certificate (P13). */
+  /** Send the finality certificate of this earlier height to a peer that needs it (P13). */
   | { readonly type: "serveDecision"; readonly peer: PeerId; readonly height: Height }
   | { readonly type: "evidence"; readonly evidence: Evidence }
   /** Store the vote floor, below which this seat never votes again, and clear the mark that `forgot` set (P17). */
   | { readonly type: "raiseFloor"; readonly voteFloor: Height }
-  /** Store a mark that own votes may have been lost; it holds until the vote floor is above them (P17). */
+  /** Store a mark that this validator may have lost its votes. The mark stays until the vote floor is raised (P17). */
   | { readonly type: "forgot" }
   | { readonly type: "standDown"; readonly reason: StandDownReason }
-  /** Store both certificates, broadcast them, and stop for good (P24). */
+  /** Broadcast and store both certificates of a fork, and stop permanently (P24). */
   | { readonly type: "halt"; readonly certificates: readonly [FinalityCertificate, FinalityCertificate] }
   /** A round has begun, so a busy validator may forward transactions again (P19). */
   | { readonly type: "roundBegan" }
@@ -49,8 +50,8 @@ export type Effect =
   | { readonly type: "note"; readonly note: Note };
 
 /**
- * P16: sign the vote, write it to its slot together with the certificates and blocks that justify it, in one
- * transaction, then answer `stored` with what the slot holds.
+ * P16: sign the vote, and write it to its slot in one transaction with the certificates and blocks that justify it.
+ * Then respond with `stored` and the message that the slot holds.
  */
 export interface Persist {
   readonly type: "persist";
@@ -61,7 +62,7 @@ export interface Persist {
   readonly blocks: readonly BlockId[];
 }
 
-/** P20: fetch what is missing of a block, check it against its parent, and answer `blockChecked`. */
+/** P20: fetch the missing parts of a block, check the block against its parent, and respond with `blockChecked`. */
 export interface CheckBlock {
   readonly type: "checkBlock";
   readonly blockId: BlockId;
@@ -70,7 +71,7 @@ export interface CheckBlock {
   /** Null when only the id is known, from a certificate. */
   readonly header: Header | null;
   readonly txIds: readonly TxId[] | null;
-  /** Seats that should have it: its proposer, or those who attested it. */
+  /** The seats that should have the block: its proposer, or the signers of its certificate. */
   readonly holders: readonly Seat[];
 }
 
@@ -89,12 +90,14 @@ export interface Timer {
 export type TimerKind = "clearing" | "idle" | "half" | "deadline" | "grace" | "hold" | "status" | "listen" | "collect";
 
 /**
- * P16: the slot holds a message of another signer. P17: memory was lost, and the table is too small to recover. P32: the
- * seat was given to somebody else.
+ * Why a validator stops voting and becomes an observer:
+ * - `another-signer`: another process signs for its seat (P16).
+ * - `memory-lost`: it has lost memory, and the table is too small for a recovery (P17).
+ * - `replaced`: a change of the validator set has taken its seat away (P32).
  */
 export type StandDownReason = "another-signer" | "memory-lost" | "replaced";
 
-/** What happened, for the trace and the page. No decision depends on a note. */
+/** An event for the trace and the web UI. No decision depends on a note. */
 export type Note =
   | ({ readonly height: Height; readonly round: Round } & RoundNote)
   | { readonly type: "certified"; readonly certificate: Certificate }
@@ -107,7 +110,7 @@ type RoundNote =
   | {
       readonly type: "entered";
       readonly cause: EntryCause;
-      /** From now until the clearing phase ends, an empty block is due, and the round may be nullified. */
+      /** The delays from now until the clearing phase ends, until an empty block is due, and until the deadline. */
       readonly clearingMs: number;
       readonly idleMs: number;
       readonly deadlineMs: number;
@@ -130,8 +133,8 @@ type RoundNote =
   | { readonly type: "refused"; readonly blockId: BlockId; readonly code: string; readonly detail: string }
   /** P44: this seat did not vote in this failed round, and is skipped from now on. */
   | { readonly type: "silent"; readonly seat: Seat }
-  /** P44: the nullification certificate that follows ends this silent leader's round early. */
+  /** P44: this silent leader's round was skipped. The next note reports the round's nullify certificate. */
   | { readonly type: "skipped"; readonly seat: Seat };
 
-/** Why a round was entered. `roused`: the same round again, because it left idle mode (P14). */
+/** Why a round was entered. `idleEnded` means that the same round was entered again when idle mode ended (P14). */
 export type EntryCause = "start" | "restart" | "decided" | "nullified" | "attested" | "grace" | "idleEnded";

@@ -1,6 +1,7 @@
 /**
- * The host is the code that performs the rules' effects. These are its responses: a vote was stored, a commitment proved, a block
- * built. A slot holds one vote of this validator for a height, a round and a kind. Finality and nullify votes share one slot.
+ * Handles the responses of the host, which is the code that performs the rules' effects: a vote was stored, a
+ * commitment was proved, or a block was built. A slot holds one vote or proposal of this validator for a height, a
+ * round and a kind. Finality and nullify votes share one slot.
  */
 import { proposerOf } from "@/lib/protocol/chain/delegation";
 import type { CheckedCommitment } from "@/lib/protocol/chain/messages";
@@ -15,12 +16,13 @@ import { publishVote } from "./speed/collect";
 import { editHeight, editRound, emit, note, roundOf, type StepContext } from "./stepContext";
 import { countVote } from "./tally";
 
-/** P16: the slot is durable, so its message is sent, in the form in which the store has it. */
+/** P16: the host has stored a vote or proposal durably, so the validator sends the message exactly as it is stored. */
 export function onStored(context: StepContext, asked: Unsigned<SlotMessage>, message: SlotMessage): void {
   const { current, seat, mode } = context.state;
   if (!sameValue(asked, message)) return standDown(context); // Another signer filled the slot.
   if (message.height !== current.height) return;
-  // After a second signer or lost memory was found, not even votes that were being stored are sent (P16, P17).
+  // Once the validator has detected a second signer or lost memory, it does not even send the votes that were already
+  // being stored (P16, P17).
   if (seat === null || mode.type !== "active") return;
   editHeight(context).own = [...current.own, message];
   if (message.type === "propose") return broadcastProposal(context, message);
@@ -44,7 +46,7 @@ function broadcastProposal(context: StepContext, proposal: Extract<SlotMessage, 
   recordProposal(context, null, { ...bundle, commitment: at.commitment });
 }
 
-/** P5: a commitment is sent without being stored, since there is only one that the seat can make. */
+/** P5: broadcasts the commitment that the host has proved. It is not stored, because a committer cannot equivocate. */
 export function onProved(context: StepContext, commitment: CheckedCommitment): void {
   if (commitment.height < context.state.current.height) return;
   const isStillValid = settleEarlyCommitment(context, commitment);

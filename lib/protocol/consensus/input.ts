@@ -1,6 +1,6 @@
 /**
- * All inputs of the core: verified messages, timers, and the responses to its effects. Recordings contain them, so their
- * names stay as they are.
+ * All inputs of the core: verified messages, timers, and the responses to its effects. Recordings contain these inputs,
+ * so do not rename them.
  */
 
 import type { PeerId } from "@/lib/base/peer";
@@ -23,59 +23,68 @@ export interface Instant {
 
 export type Input =
   | { readonly type: "message"; readonly from: PeerId; readonly message: VerifiedMessage }
-  /** A Status that the node answers (P13) but does not believe, because the node is below its checkpoint (P34). */
+  /** A Status that the node responds to (P13) but does not trust, because the node is below its checkpoint (P34). */
   | { readonly type: "untrustedStatus"; readonly from: PeerId; readonly status: Status }
-  | { readonly type: "peerUp"; readonly peer: PeerId /** Null for an observer. */; readonly seat: Seat | null }
+  /** A peer has connected. `seat` is null for an observer. */
+  | { readonly type: "peerUp"; readonly peer: PeerId; readonly seat: Seat | null }
   | { readonly type: "peerDown"; readonly peer: PeerId }
-  /** Messages reach this neighbour in little time (P35). */
+  /** The link to this peer has low latency (P35). */
   | { readonly type: "near"; readonly peer: PeerId }
-  /** This observer says that it has links to all validators (P13). */
+  /** This observer reports that it has links to all validators (P13). */
   | { readonly type: "linked"; readonly peer: PeerId }
   /** `lateMs`: how long after its due time the timer was delivered. */
   | { readonly type: "timer"; readonly timer: Timer; readonly lateMs: number }
-  /** Answers `persist`: what the slot holds durably, which is not necessarily what was `asked` (P16). */
+  /** The response to `persist`. `message` is what the slot holds durably, and may differ from `asked` (P16). */
   | { readonly type: "stored"; readonly asked: Unsigned<SlotMessage>; readonly message: SlotMessage }
-  /** Answers `prove`. */
+  /** The response to `prove`. */
   | { readonly type: "proved"; readonly commitment: CheckedCommitment }
-  /** Answers `build`. */
+  /** The response to `build`. */
   | { readonly type: "built"; readonly height: Height; readonly round: Round; readonly block: BuiltBlock }
-  /** Answers `checkBlock`, once all transactions of the block are here. */
+  /** The response to `checkBlock`, once the host has all transactions of the block. */
   | ({ readonly type: "blockChecked"; readonly parentId: BlockId; readonly fault: Rejection | null } & BuiltBlock)
-  /** P38: this validator is far enough with its answers to attest this valid block. */
+  /** P38: this validator's answers to sealed transactions now allow it to attest this valid block. */
   | { readonly type: "answered"; readonly blockId: BlockId }
-  /** Sends a Status: to all peers if this node asks for a seat (P31), or to a peer that may read from now on (P42). */
+  /**
+   * Makes the core send a Status. Without `peer` it goes to all peers, because this node is requesting a seat (P31).
+   * Otherwise it goes to one peer that has just been allowed to read (P42).
+   */
   | { readonly type: "tellHeight"; readonly peer?: PeerId }
-  /** This block is final and stored: the response to `decide`, or the result of a sync. */
+  /**
+   * A block is final, and is stored or being stored (P12). This is the response to `decide`, or the result of a sync.
+   */
   | {
       readonly type: "decided";
       readonly tip: Tip;
       readonly certificate: FinalityCertificate | null;
-      /** Present if the next height is decided by another set of validators, whose configuration comes with this input. */
+      /** Present if another validator set decides the next height. `step` gets that set's `table` with this input. */
       readonly seating?: Seating;
     }
-  /** Answers `raiseFloor`. */
+  /** The response to `raiseFloor`. */
   | { readonly type: "floorRaised"; readonly voteFloor: Height }
-  /** How many transactions wait in the pool. */
+  /** The number of transactions that are waiting in the mempool. */
   | { readonly type: "pool"; readonly waiting: number }
-  /** The validator goes on after a pause, or after a fault that may have dropped its messages. Ends idle mode. */
+  /** The validator resumes after a pause, or after a fault that may have dropped its messages. Ends idle mode. */
   | { readonly type: "woke" }
   /** A user asks to end idle mode (P14). */
   | { readonly type: "exitIdle" }
   /** The store is damaged: a record fails its checksum, or the mark of its creation is missing (P17). */
   | { readonly type: "forgot" }
-  /** P43: this seat promises a revival, or opens it. The host has begun to store that. */
+  /** P43: this validator promises or opens a revival. The host has begun to store the revival. */
   | { readonly type: "revival"; readonly revival: Revival; readonly seat: Seat }
   /** Two finality certificates of one height for different blocks (P24). */
   | { readonly type: "forked"; readonly certificates: readonly [FinalityCertificate, FinalityCertificate] };
 
-/** Who has which seat from the next height on (P28). */
+/** The seats of this node and its peers from the next height on (P28). */
 export interface Seating {
-  /** The own seat; null for an observer. */
+  /** This node's seat, or null for an observer. */
   readonly seat: Seat | null;
-  /** The own seat in the set that decided the new tip. An anchor can skip changes that have renumbered the seats (P22). */
+  /**
+   * This node's seat in the set that decided the new tip. It may differ from the seat that the core knows, because an
+   * anchor can skip changes that have renumbered the seats (P22).
+   */
   readonly seatAtTip: Seat | null;
   readonly peers: ReadonlyMap<PeerId, Seat | null>;
-  /** P36: true if a newcomer that gets its seat here may have voted with another store. */
+  /** P36: true if this node is a newcomer whose key may have voted before, with another store. */
   readonly mayHaveVoted?: boolean | undefined;
 }
 

@@ -1,4 +1,4 @@
-/** Why a seat does not attest a block that is valid (P8, P15, P38), in words for the log and the page. */
+/** The reasons why a validator does not attest a valid block (P8, P15, P38), as text for the log and the web UI. */
 import type { BlockId } from "@/lib/protocol/chain/ids";
 import { awaitsDecryptionAnswers } from "./blocks";
 import type { StepContext } from "./stepContext";
@@ -8,7 +8,7 @@ export const UNJUSTIFIED = {
   detail: "the certificates of earlier rounds that justify it have not arrived",
 };
 
-/** The objection to a fresh block, or null. */
+/** The reason not to attest this fresh block, or null if there is none. */
 export function objectionTo(context: StepContext, blockId: BlockId): typeof UNJUSTIFIED | null {
   if (earlyMs(context, blockId) > 0) {
     const aheadMs = Math.round(timestampOf(context, blockId) - context.now.wallMs);
@@ -20,7 +20,7 @@ export function objectionTo(context: StepContext, blockId: BlockId): typeof UNJU
     : null;
 }
 
-/** P15: the time until the block's timestamp is acceptable. */
+/** P15: the time until the block's timestamp becomes acceptable. Zero or negative if it already is. */
 export function earlyMs(context: StepContext, blockId: BlockId): number {
   const { state, table, now } = context;
   return timestampOf(context, blockId) - Math.max(state.tip.timestampMs + 1, now.wallMs + table.params.maxDriftMs);

@@ -1,4 +1,4 @@
-/** Receiving and checking proposals, and bundling one with what its receiver needs to check it (P7, P8). */
+/** Receives and checks proposals, and bundles a proposal with the data that a peer needs to check it (P7, P8). */
 
 import type { PeerId } from "@/lib/base/peer";
 import { proposerOf } from "@/lib/protocol/chain/delegation";
@@ -14,7 +14,7 @@ import { FUTURE_ROUNDS_MAX, withSeat } from "./state";
 import { editRound, note, roundOf, type StepContext } from "./stepContext";
 import { accuse, recordPeerCertificate } from "./tally";
 
-/** All commitments of a round have the same β (P5), so the first one is kept. */
+/** Records a round's first commitment. Later ones are ignored, because all of them have the same VRF output β (P5). */
 export function recordCommitment(context: StepContext, commitment: CheckedCommitment): void {
   const { current } = context.state;
   const { height, round, seat } = commitment;
@@ -60,8 +60,8 @@ function countProposal(context: StepContext, proposal: Proposal): void {
 }
 
 /**
- * Why no correct seat may attest this proposal, whatever certificates it knows; undefined if there is no such reason.
- * The reason names the seat, because such a proposal does not become the round's.
+ * The reason why no honest validator may attest this proposal, whatever certificates it knows, or undefined if there is
+ * none. The reason names the signer's seat, because a refused proposal is not recorded as the round's proposal.
  */
 function validateProposal(
   context: StepContext,
@@ -80,12 +80,12 @@ function validateProposal(
   if (header.round !== proposal.round)
     return `${got} of a fresh block of round ${header.round}, want ${proposal.round}`;
   if (header.proposer !== proposal.seat) return `${got} of a fresh block by seat ${header.proposer}`;
-  // The proof in the header may differ from the commitment: β is unique, its proofs are not (RFC 9381 §3.4). P20 checks
-  // it.
+  // The VRF proof in the header may differ from the commitment's, because β is unique but its proofs are not (RFC 9381
+  // §3.4). Block validation checks the header's proof (P20).
   return undefined;
 }
 
-/** The proposal of a round with everything a peer needs to check it, or null if some of that is missing here. */
+/** A round's proposal with everything that a peer needs to check it, or null if this node lacks a required part. */
 export function bundleOf(context: StepContext, round: Round): ProposalBundle | null {
   const { received, commitment } = roundOf(context, round);
   if (received === null || commitment === null) return null;

@@ -24,7 +24,7 @@ export function onMessage(context: StepContext, from: PeerId, message: VerifiedM
       failsDoubleSignCheck(context, message.proposal);
       return;
     case "vote":
-      // A vote of our own for a later height cannot be counted, but it proves lost memory (P17).
+      // A vote for a later height cannot be counted. If the vote is our own, it proves lost memory (P17).
       if (message.vote.height > context.state.current.height) failsDoubleSignCheck(context, message.vote);
       else countVote(context, message.vote);
       return;
@@ -37,7 +37,7 @@ export function onMessage(context: StepContext, from: PeerId, message: VerifiedM
   }
 }
 
-/** P43: true if the message speaks of a height above the tip on a branch that a revival has given up. */
+/** P43: true if the message is for a height above the tip, on a branch that a revival has given up. */
 export function isOfLostBranch(state: State, message: ConsensusMessage): boolean {
   switch (message.type) {
     case "commitment":
@@ -50,7 +50,7 @@ export function isOfLostBranch(state: State, message: ConsensusMessage): boolean
       return isCertificateGivenUp(state, message.certificate);
     case "status":
       return message.status.tipCertificate !== null && isGivenUp(state, message.status.tipCertificate);
-    case "evidence": // It convicts its signer on every branch.
+    case "evidence": // Evidence proves equivocation, whichever branch it is from.
       return false;
   }
 }
@@ -63,7 +63,7 @@ function onCertificate(context: StepContext, from: PeerId, certificate: Certific
     emit(context, { type: "behind", peer: from, height: certificate.height, round: certificate.round });
 }
 
-/** P18: evidence from a peer. Evidence against our own seat means a second signer or lost memory. */
+/** P18: handles evidence from a peer. Evidence against our own seat means a second signer or lost memory. */
 function onEvidence(context: StepContext, evidence: Evidence): void {
   const { seat, voteFloor } = context.state;
   if (evidence.first.seat === seat && evidence.first.height >= voteFloor)

@@ -1,27 +1,38 @@
 /**
- * The voting rules (P12). A validator decides one height at a time, in numbered rounds. A certificate is a quorum of
- * matching votes. Each rule below is the function that the right column names.
+ * The voting rules (P5, P7 to P12). A validator decides one height at a time, in numbered rounds. A certificate is a
+ * quorum of matching votes of one round. The right column names the function that implements each rule.
  *
- *   Upon entering a round as its committer:                                                      commit (P5)
- *     broadcast a VRF proof, the commitment. Its output draws the round's proposer.
- *   Upon a commitment that draws this validator:                                                 propose (P7)
- *     propose the latest block that has an attest certificate, or else build a new block.
- *   Upon a valid proposal that the certificates of the earlier rounds justify:                   attest (P8)
- *     vote to attest it, unless this validator has voted to nullify the round.
- *   Upon an attest certificate for the round:                                                    voteForFinality (P9)
+ *   Upon entering a round as its committer:                                                 commit (P5)
+ *     broadcast a VRF proof, the commitment, unless it was sent early. Its output draws the round's proposer.
+ *   Upon a commitment that draws this validator:                                            propose (P7)
+ *     propose the block of the latest attest certificate again, or a fresh block if there is no such certificate.
+ *     Every round after the attested one (for a fresh block, every earlier round) must have a nullify certificate.
+ *   Upon the round's first proposal, if it is valid and those certificates justify it:      attest (P8)
+ *     vote to attest it, unless this validator has already voted in the round or knows its attest certificate.
+ *   Upon an attest certificate for the current round, and its valid block:                  voteForFinality (P9)
  *     vote for finality, unless this validator has voted to nullify the round.
- *   Upon a finality certificate for any round:                                                   decide (P12)
- *     the block is final, and the next height begins.
- *   Upon the deadline, a leader that is known to be silent, or f + 1 votes to nullify:           nullify (P10, P44)
+ *   Upon a finality certificate for any round of the height:                                decide (P12)
+ *     the block is final. The next height begins once this validator has the whole block.
+ *   Upon the deadline, a silent leader that is skipped, or f + 1 votes to nullify:          nullify (P10, P44)
  *     vote to nullify the round, unless this validator has voted for finality in it.
- *   Upon a nullify certificate, or an attest certificate whose finality votes do not come:       enterByCertificate (P11)
- *     enter the next round. An attest certificate for a later round leads into that round.
+ *   Upon a nullify certificate for the current or a later round:                            enterByCertificate (P11)
+ *     enter the round after the nullified one.
+ *   Upon an attest certificate for a later round:                                           enterByCertificate (P11)
+ *     enter that round.
+ *   Upon an attest certificate for the current round, and no decision in time:              enterByCertificate (P11)
+ *     enter the next round.
  *
- * No validator votes both for finality and to nullify in one round, so no round has both certificates. A proposal may
- * skip only nullified rounds, so every later round proposes a final block again.
+ * `commit`, `propose` and `attest` wait for the end of the round's clearing phase (P14). `commit` and `propose` do not
+ * fire after the deadline. Two further rules enter a round without a certificate: `enterRoundAgreedByRevival` (P43) and
+ * `restartRoundAfterIdle` (P14).
  *
- * A rule whose condition holds changes the state and emits effects. `settle` then tries all rules again, until none
- * applies. A rule only requests a proof, a block or a write: hostReplies.ts broadcasts the result.
+ * Safety: no honest validator votes both for finality and to nullify in one round, so no round has both a finality and
+ * a nullify certificate. A proposal may skip only nullified rounds, so once a block is final, no later round can attest
+ * a different block.
+ *
+ * A rule whose condition holds changes the state and emits effects. `settle` then tries all rules again, in the order
+ * of `fireOne`, until none applies. A rule does not send this validator's commitment, proposal or vote itself. The rule
+ * asks the host for a proof, a block or a write, and hostReplies.ts sends the message once the host has responded.
  */
 
 import { assert } from "@/lib/base/assert";
@@ -53,7 +64,7 @@ import {
 } from "./stepContext";
 import { votesOf } from "./tally";
 
-/** Each rule fires a few times per input at most; more than this is an endless loop, which is a bug. */
+/** The limit on rule firings per input. Each rule fires a few times at most, so more firings mean an endless loop. */
 const FIRINGS_MAX = 2 * ROUNDS_MAX;
 
 export function settle(context: StepContext): void {
@@ -62,8 +73,8 @@ export function settle(context: StepContext): void {
 }
 
 /**
- * Each rule returns true if its condition held; then it has changed the context. They are called by their names, since the
- * compiler can then inline them, which it cannot with a list of functions.
+ * Fires the first rule whose condition holds, and returns false if there is none. A rule that returns true has changed
+ * the context. The rules are called by name, because the compiler cannot inline calls through a list of functions.
  */
 function fireOne(context: StepContext): boolean {
   if (decide(context) || enterRoundAgreedByRevival(context)) return true;
@@ -86,7 +97,7 @@ function commit(context: StepContext, seat: Seat, { commitment, mine }: RoundSta
   const { height, round, phase } = current;
   if (phase.clearing || phase.deadlinePassed || mine.hasProved) return false;
   if (committerOf(context.table, height, round) !== seat || commitment !== null) return false;
-  if (roundInEra(round) === 0 && ahead?.height === height) return false; // It is being proved.
+  if (roundInEra(round) === 0 && ahead?.height === height) return false; // The early commitment is being proved.
   editOwnRound(context, round).hasProved = true;
   emit(context, { type: "prove", height, round, seed: tip.seed });
   return true;
@@ -114,7 +125,7 @@ function propose(context: StepContext, seat: Seat, at: RoundState): boolean {
   return true;
 }
 
-/** P8: a validator signs the round's proposal, if the block is valid. */
+/** P8: a validator attests the round's proposal, if the proposal is justified and its block is valid. */
 function attest(context: StepContext, seat: Seat, at: RoundState): boolean {
   const { received, mine, attestCertificate } = at;
   const { current } = context.state;
@@ -148,7 +159,9 @@ function voteForFinality(context: StepContext, seat: Seat, { attestCertificate, 
   return true;
 }
 
-/** P12: on a finality certificate of any round. The block is stored once its transactions are here. */
+/**
+ * P12: a finality certificate of any round decides the height. The host stores the block once it has the transactions.
+ */
 function decide(context: StepContext): boolean {
   const { current } = context.state;
   if (current.decision === null) {
@@ -159,8 +172,8 @@ function decide(context: StepContext): boolean {
   }
   const { certificate, decideEmitted } = current.decision;
   const verdict = current.blocks.get(certificate.blockId)?.verdict;
-  // A final block that does not build on our tip means a fork below it, which a peer will prove with certificates
-  // (P24).
+  // A final block that does not build on our tip means that the chain has forked at a lower height. A peer will prove
+  // that fork with certificates (P24).
   const isForked = typeof verdict === "object" && verdict.code === "wrong-parent";
   assert(isForked || typeof verdict !== "object", "a block that a quorum made final is valid here");
   if (decideEmitted || !isValid(context, certificate.blockId)) return false;
@@ -193,7 +206,7 @@ function reasonOf(context: StepContext): NullifyReason {
   return commitment === null ? REASON.noCommitment : REASON.noProposal;
 }
 
-/** P11: the highest round that a certificate leads to. */
+/** P11: enters the highest round that a known certificate leads to, or starts the grace period of an attested round. */
 function enterByCertificate(context: StepContext): boolean {
   const { current } = context.state;
   if (current.decision !== null) return false;
@@ -222,7 +235,10 @@ function enterByCertificate(context: StepContext): boolean {
   return true;
 }
 
-/** P14: enters the round again, so that its clock restarts and no seat is nullified for having waited in idle mode. */
+/**
+ * P14: when idle mode ends, enters the same round again to restart its clock. Otherwise the time spent waiting in idle
+ * mode could get the round nullified.
+ */
 function restartRoundAfterIdle(context: StepContext): boolean {
   const { current, idleFrom } = context.state;
   if (!current.phase.inIdleMode || current.decision !== null || current.height >= idleFrom) return false;
@@ -230,7 +246,9 @@ function restartRoundAfterIdle(context: StepContext): boolean {
   return true;
 }
 
-/** P43: after lost disks, the operators agree on a round in which no validator can have voted. */
+/**
+ * P43: enters the round that a revival has agreed on after disks were lost. No validator can have voted in that round.
+ */
 function enterRoundAgreedByRevival(context: StepContext): boolean {
   const { current } = context.state;
   const revival = revivalAt(context.state, current.height);
@@ -267,8 +285,8 @@ function isJustified(context: StepContext, carriedFrom: Round | null, blockId: B
 }
 
 /**
- * True when every round between these two has a nullification certificate, or a revival has passed over it.
- * @param after null for all earlier rounds that can have decided the height
+ * True if every round after `after` and before `until` has a nullify certificate, or was skipped by a revival.
+ * @param after null to check all earlier rounds that can have decided the height
  */
 function allNullified(state: State, after: Round | null, until: Round): boolean {
   const { height, rounds } = state.current;
@@ -282,7 +300,10 @@ function allNullified(state: State, after: Round | null, until: Round): boolean 
   return true;
 }
 
-/** P15: whether the timestamp is acceptable. If it will be before the deadline, a timer checks it again then. */
+/**
+ * P15: true if the block's timestamp is acceptable now. If the timestamp will become acceptable before the deadline,
+ * schedules a timer so that the rules check it again at that time.
+ */
 function hasTimelyTimestamp(context: StepContext, blockId: BlockId): boolean {
   const { current } = context.state;
   const { table, now } = context;
@@ -296,11 +317,13 @@ function hasTimelyTimestamp(context: StepContext, blockId: BlockId): boolean {
   return false;
 }
 
-/** Whether a correct seat has nullified the round. */
+/** True if f + 1 validators have voted to nullify the round, so that at least one of them is honest. */
 const hasHonestNullifyVote = ({ table }: StepContext, { nullifications }: RoundState): boolean =>
   nullifications.filter(Boolean).length > table.f;
 
-/** Says why this seat has not attested a valid block. The verdict on an invalid block has its own note. */
+/**
+ * Emits a note on why this validator has not attested a valid block. For an invalid block, blocks.ts emits the note.
+ */
 function reportWhyNotAttested(context: StepContext, { received, mine, attestCertificate }: RoundState): void {
   if (
     received === null ||
@@ -316,7 +339,10 @@ function reportWhyNotAttested(context: StepContext, { received, mine, attestCert
   if (objection) note(context, { type: "refused", height, round, blockId, ...objection });
 }
 
-/** P44: the next round's commitment travels beside the nullify votes, and not after them. */
+/**
+ * P44: if this validator is the next round's committer, it commits at once. The commitment then travels at the same
+ * time as the nullify votes, and not after them.
+ */
 function commitEarlyForNextRound(context: StepContext, seat: Seat): void {
   const { tip, current } = context.state;
   const [height, round] = [current.height, current.round + 1];
@@ -330,7 +356,7 @@ export function persistProposal(context: StepContext, seat: Seat, blockId: Block
   persist(context, { type: "propose", height, round, seat, blockId, carriedFrom }, [blockId]);
 }
 
-/** P16: the certificates up to the round of the vote are stored with it, unless they are stored already. */
+/** P16: asks the host to store a vote or proposal, with all certificates up to its round that are not yet stored. */
 function persist(context: StepContext, vote: Unsigned<SlotMessage>, blocks: readonly BlockId[]): void {
   const { current } = context.state;
   const basis: Certificate[] = [];

@@ -1,6 +1,6 @@
 /**
- * P28: another set of validators decides the next height. Seats are numbers, so the core forgets whatever it knows by seat, and
- * gets the new numbers of its peers from the host, which knows their keys.
+ * P28: handles a change of the validator set. The change may renumber the seats, so the core forgets its per-seat
+ * state. The core gets its peers' new seat numbers from the host, which knows their keys.
  */
 
 import type { PeerId } from "@/lib/base/peer";
@@ -11,19 +11,22 @@ import { checkOwnVotes } from "./rounds";
 import { NOTHING_BY_SEAT, type PeerState } from "./state";
 import { editState, emit, note, type StepContext } from "./stepContext";
 
-/** P17: also checks the new tip's certificate for a forgotten vote. A validator that stands down for it takes no new seat. */
+/**
+ * Applies the new seating, and checks the new tip's certificate for a vote that this validator has forgotten (P17). A
+ * validator that stands down because of that check takes no seat in the new set.
+ */
 export function changeSeats(context: StepContext, seating: Seating, certificate: FinalityCertificate | null): void {
   if (context.state.seat === null) {
     renumber(context, seating);
     return checkOwnVotes(context, certificate, seating.seatAtTip);
   }
-  // The check needs the revival that `renumber` ends (P43).
+  // The check comes first, because it needs `state.revival`, which `renumber` clears (P43).
   checkOwnVotes(context, certificate, seating.seatAtTip);
   renumber(context, context.state.seat === null ? { ...seating, seat: null } : seating);
 }
 
 function renumber(context: StepContext, { seat, peers, mayHaveVoted }: Seating): void {
-  const state = { ...context.state }; // A copy, because `context.state` may already be the draft.
+  const state = { ...context.state }; // A snapshot, because the edits below may mutate `context.state`.
   const mustRecover = isAwaitingFloor(state, context.table);
   const renumbered = new Map<PeerId, PeerState>();
   for (const [id, peer] of state.peers) renumbered.set(id, { ...peer, seat: peers.get(id) ?? null });

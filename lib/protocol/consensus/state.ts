@@ -29,43 +29,52 @@ export interface State {
   readonly tip: Tip;
   readonly tipCertificate: FinalityCertificate | null;
   readonly current: HeightState;
-  /** The own commitment of a height that had not begun when it was made (P5). */
+  /** This validator's early commitment, which it made before the commitment's height began (P5). */
   readonly ahead: CommitmentAhead | null;
   readonly poolWaiting: number;
-  /** P14: idle mode is possible from this height on; the highest value heard from any peer in Status (P13). */
+  /** P14: the first height at which idle mode is allowed. Activity raises it, and so can a peer's Status (P13). */
   readonly idleFrom: Height;
   readonly peers: ReadonlyMap<PeerId, PeerState>;
-  /** When this seat last sent a vote to everybody (P35). */
+  /** When this validator last broadcast a vote (P35). */
   readonly heardMs: number;
   readonly bySeat: BySeat;
-  /** P44: the host wants silent leaders skipped in round 0 also at a table with a clearing phase. */
+  /** P44: true if this validator skips silent leaders in round 0 even at a table with a clearing phase. */
   readonly alwaysSkips: boolean;
-  /** P43: the newest revival that this seat has promised under the present set. */
+  /** P43: the newest revival that this validator has promised under the current validator set. */
   readonly revival?: Revival | undefined;
-  /** P17: `seat` is null only because this validator has lost memory at a table that is too small to recover. */
+  /** P17: true if `seat` is null only because this validator lost memory at a table too small for a recovery. */
   readonly hasLostSeat?: boolean | undefined;
-  /** P16: another process has signed for this seat. Status then tells the others not to wait for it (P44). */
+  /**
+   * P16: true if another process has signed for this seat. This validator's Status then tells its peers not to wait for
+   * it (P44).
+   */
   readonly hasSecondSigner?: boolean | undefined;
 }
 
-/** What the core knows by seat number beyond one height. A change of the validator set replaces this object (P28). */
+/** Per-seat state that outlives a height. A change of the validator set resets this object (P28). */
 export interface BySeat {
-  /** P44: the validators that did not vote in a round that timed out, and have not been heard since. */
+  /** P44: the silent validators, which did not vote in a round that timed out and have not been heard from since. */
   readonly silent: readonly SilentMark[];
-  /** P44: the tick in which each seat last lost its mark while it still had many blocks to fetch. */
+  /**
+   * P44: for each seat, the last tick (half of `roundMs`) in which its silent mark was cleared while that validator
+   * still had many blocks to fetch.
+   */
   readonly returned?: ReadonlyMap<Seat, number> | undefined;
   /** P14: how long each proposer's recent blocks have taken from the proposal to the decision. */
   readonly voteMs?: ReadonlyMap<Seat, number> | undefined;
-  /** P17: the final heights that the others have reported since this validator began to listen or to recover. */
+  /** P17: the final heights that other validators have reported since this one entered `listening` or `amnesiac`. */
   readonly reported: ReadonlyMap<Seat, Height>;
 }
 
 export const NOTHING_BY_SEAT: BySeat = { silent: [], reported: new Map() };
 
 /**
- * `listening`: after a restart, waits for the Status of others before it votes (P17). `amnesiac`: own votes may have
- * been lost; collects the final heights of others to find one from which voting is safe (P17). `stopped`: saw a fork
- * (P24).
+ * Whether the validator may vote:
+ * - `active`: normal operation.
+ * - `listening`: after a restart, the validator waits for the Status of other validators before it votes (P17).
+ * - `amnesiac`: the validator may have lost its own votes. It collects the final heights of other validators, to find
+ *   a height from which voting is safe (P17). `raising` is true while the new vote floor is being stored.
+ * - `stopped`: the validator has seen a fork (P24).
  */
 export type Mode =
   | { readonly type: "active" }
@@ -78,16 +87,16 @@ export const forkIn = ({ mode }: State): Fork | undefined => (mode.type === "sto
 
 export interface CommitmentAhead {
   readonly height: Height;
-  /** It holds if this is the seed before that height. */
+  /** The seed that the commitment was made with. The commitment is valid only if the preceding block has this seed. */
   readonly seed: Seed;
-  /** Null while it is being proved. */
+  /** Null while the host is computing the proof. */
   readonly commitment: CheckedCommitment | null;
 }
 
 export interface HeightState {
   readonly height: Height;
   readonly round: Round;
-  /** Counts entries into rounds since the process started; identifies timers (P14). */
+  /** How many times this process has entered a round. Timers carry this number, so stale ones can be ignored (P14). */
   readonly entry: number;
   readonly enteredAtMs: number;
   /** P14: the exponent with which the deadlines of this height start. */
@@ -101,30 +110,36 @@ export interface HeightState {
   readonly blocks: ReadonlyMap<BlockId, BlockState>;
   /** Votes for rounds too far ahead to tally: the one with the highest round per seat and kind (P23). */
   readonly far: ReadonlyMap<string, Vote>;
-  /** Keys of certificates that are stored, or are being stored with a vote (P16). */
+  /** The keys of the certificates that are stored, or are being stored with a vote (P16). */
   readonly durable: ReadonlySet<string>;
   /** The stored votes and proposals of this seat at this height. */
   readonly own: readonly SlotMessage[];
   readonly decision: { readonly certificate: FinalityCertificate; readonly decideEmitted: boolean } | null;
-  /** Delay until the next Status while the round makes no progress (P13). */
+  /** The delay until the next Status while the round makes no progress (P13). */
   readonly statusMs: number;
 }
 
-/** How far the clock of the current round has come (P14). */
+/** Which timers of the current round have been scheduled or have fired (P14). */
 export interface RoundPhase {
-  /** A pause at the start of a round, in which late votes arrive. The validator does not commit, propose or attest during it. */
+  /**
+   * True during the clearing phase, a pause at the start of a round in which late votes arrive. The validator does not
+   * commit, propose or attest during that phase.
+   */
   readonly clearing: boolean;
-  /** Idle mode: the proposer of an empty block waits a minute, and the deadline is that much later. */
+  /** True in idle mode, where the proposer waits a minute before an empty block, and the deadline is extended too. */
   readonly inIdleMode: boolean;
   readonly idleOver: boolean;
-  /** The deadline timer was so late that the tab must have been suspended. The next one counts, late or not. */
+  /**
+   * True if the deadline timer fired so late that the tab must have been suspended. The deadline was then extended, and
+   * the next deadline timer counts even if it is late too.
+   */
   readonly slept: boolean;
   readonly deadlinePassed: boolean;
   readonly graceOver: boolean;
   readonly graceScheduled: boolean;
   readonly holdScheduled: boolean;
   readonly collectScheduled: boolean;
-  /** Its proposer has not collected the votes in time (P35). */
+  /** True if the round's proposer has not collected the votes in time, so this validator broadcasts its votes (P35). */
   readonly isUncollected: boolean;
 }
 
@@ -144,7 +159,7 @@ export const freshPhase = (clearing: boolean, inIdleMode: boolean): RoundPhase =
 export interface RoundState {
   readonly commitment: CheckedCommitment | null;
   readonly received: ReceivedProposal | null;
-  /** Per seat, the first proposal seen, also if it was refused: a different second one is evidence (P18). */
+  /** Per seat, the first proposal seen, even if it was refused. A different second proposal is evidence (P18). */
   readonly proposals: readonly (Proposal | null)[];
   /** Per seat, the first vote seen of each kind. */
   readonly attestations: readonly (Attestation | null)[];
@@ -158,15 +173,15 @@ export interface RoundState {
 
 export interface ReceivedProposal {
   readonly proposal: Proposal;
-  /** Null for our own. */
+  /** The peer that sent the proposal, or null if the proposal is this validator's own. */
   readonly from: PeerId | null;
-  /** Status was sent to its sender to get the certificates that justify it. */
+  /** True once this validator has sent a Status to `from`, to get the certificates that justify the proposal. */
   readonly statusSent: boolean;
-  /** P14: when it arrived, or was stored. Absent after a restart. */
+  /** P14: when the proposal arrived or, if it is our own, when it was stored. Absent after a restart. */
   readonly atMs?: number;
 }
 
-/** What this seat did in a round. Set when the effect is emitted, so that none is emitted twice. */
+/** What this validator has done in a round. Each field is set when its effect is emitted, to prevent a second one. */
 export interface OwnRound {
   readonly hasProved: boolean;
   readonly hasProposed: boolean;
@@ -178,30 +193,33 @@ export interface BlockState {
   readonly header: Header | null;
   readonly txIds: readonly TxId[] | null;
   readonly verdict: "checking" | "valid" | Rejection;
-  /** P38: set once this validator is far enough with its answers to attest the block. */
+  /** P38: set once this validator's answers to sealed transactions allow it to attest the block. */
   readonly isAnswered?: true;
 }
 
 export interface PeerState {
   readonly seat: Seat | null;
-  /** A message takes little time on its way there, and costs more at both ends (P35). */
+  /** True if the link has such low latency that processing a message takes longer than delivering it (P35). */
   readonly isNear: boolean;
-  /** The last height at which this observer has said that it has links to all validators (P13). */
+  /** If the peer is an observer, the last height at which it reported links to all validators (P13). */
   readonly linkedAt?: Height;
-  /** So many rounds in a row it has proposed and not collected the votes (P35). */
+  /** The number of consecutive times that this peer, as the proposer, has failed to collect the votes (P35). */
   readonly uncollected: number;
-  /** When that number last changed, on the monotonic clock. */
+  /** When `uncollected` last changed, on the monotonic clock. */
   readonly uncollectedMs: number;
-  /** When its last Status messages were answered, newest last: those for a lower height, and those for the current one. */
+  /**
+   * When this validator responded to the peer's recent Status messages, newest last. `behind` is for messages of a
+   * lower height, and `level` is for messages of the current height.
+   */
   readonly answeredAtMs: Readonly<Record<"behind" | "level", readonly number[]>>;
 }
 
-/** P13: how many Status messages of one peer and one kind are answered in full within a second. */
+/** P13: how many Status messages per second get a full response, for each peer and each list in `answeredAtMs`. */
 export const STATUS_RESPONSES_PER_SECOND_MAX = 2;
 /** P23: votes are tallied up to this many rounds ahead, which bounds the memory that a height takes. */
 export const FUTURE_ROUNDS_MAX = 16;
 
-/** A round of which nothing is known. Immutable, so there is one for each table. */
+/** The state of a round about which nothing is known yet. The value is immutable, so it is cached per table. */
 export function emptyRound(table: ChainConfig): RoundState {
   let round = EMPTY_ROUNDS.get(table);
   if (round === undefined) {
@@ -225,14 +243,14 @@ export function emptyRound(table: ChainConfig): RoundState {
 
 const EMPTY_ROUNDS = new WeakMap<ChainConfig, RoundState>();
 
-/** A list by seats with another value for one seat. `list.with(seat, value)` takes twice as long. */
+/** Copies a per-seat list and replaces one seat's value. `list.with(seat, value)` takes twice as long. */
 export function withSeat<T>(list: readonly T[], seat: Seat, value: T): readonly T[] {
   const changed = list.slice();
   changed[seat] = value;
   return changed;
 }
 
-/** The attestation certificate of the highest round that counts (P7). */
+/** The attest certificate with the highest round, among the rounds that `counts` accepts (P7). */
 export function highestAttested(
   { rounds }: HeightState,
   counts = (_round: Round) => true,
@@ -243,7 +261,7 @@ export function highestAttested(
   return best;
 }
 
-/** The finality certificate of this height, of whichever round. */
+/** The finality certificate of this height, from any round. */
 export function finalityIn({ rounds }: HeightState): FinalityCertificate | null {
   for (const { finalityCertificate } of rounds.values()) if (finalityCertificate !== null) return finalityCertificate;
   return null;
@@ -260,13 +278,13 @@ export const heldCertificate = (state: State, { type, height, round }: Certifica
 export const certificateIn = (at: RoundState, type: Certificate["type"]): Certificate | null =>
   type === "attest" ? at.attestCertificate : type === "nullify" ? at.nullifyCertificate : at.finalityCertificate;
 
-/** P44: a leader that has let a round of this height time out. */
+/** P44: the mark of a silent validator, which did not vote in a round that timed out at `height`. */
 export interface SilentMark {
   readonly seat: Seat;
   readonly height: Height;
   readonly markedMs: number;
-  /** When the seat was marked, or last got a Status while it followed by sync. */
+  /** When the seat was marked, or when this validator last sent it a Status while it followed by sync. */
   readonly toldMs: number;
-  /** The first height that this validator has left in each recent tick since it made the mark, oldest first. */
+  /** For each recent tick since the mark was made, the first height that this validator completed. Oldest first. */
   readonly passed?: readonly { readonly tick: number; readonly height: Height }[];
 }

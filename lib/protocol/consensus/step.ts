@@ -1,18 +1,18 @@
 /**
  * The consensus core: a pure function from a state and one input to the next state and a list of effects. It has no
- * clock, randomness, promises or I/O. docs/specification defines it; rules.ts holds the decisions.
+ * clock, randomness, promises or I/O. docs/specification defines it; rules.ts holds the voting rules.
  *
- * The host (lib/validator/machine, and the tests) does the rest:
+ * The host (lib/validator/machine, or a test) does everything else:
  *
  * 1. It starts with `restore` (recovery/restore.ts), from what its store holds.
  * 2. It passes in only messages whose signatures and proofs it has checked (lib/protocol/chain/checks.ts).
  * 3. It carries out the effects in the order given. For `persist` it signs the vote, writes it and everything listed
- *    with it in one transaction, and answers `stored` with the message that the slot now holds. The core sends a vote
- *    only after that response (P16).
- * 4. It answers `prove`, `build`, `checkBlock`, `decide` and `raiseFloor` with `proved`, `built`, `blockChecked`,
+ *    with it in one transaction, and responds with `stored` and the message that the slot now holds. The core sends
+ *    a vote only after that response (P16).
+ * 4. It responds to `prove`, `build`, `checkBlock`, `decide` and `raiseFloor` with `proved`, `built`, `blockChecked`,
  *    `decided` and `floorRaised`. A response may be late, and after a crash it may never come.
- * 5. It returns every scheduled timer after its delay and says how late it is. It need not cancel any: the core ignores
- *    timers of rounds it has left (P14).
+ * 5. It passes every scheduled timer back in after its delay, and reports how late the timer fired. It need not cancel
+ *    timers, because the core ignores the timers of rounds that it has left (P14).
  *
  *     let { state, effects } = restore(durable, now(), table);
  *     for (;;) {
@@ -48,7 +48,8 @@ export function step(state: State, input: Input, now: Instant, table: ChainConfi
   if (state.mode.type === "stopped") return { state, effects: [] };
   const context = beginStep(state, now, table);
   apply(context, input);
-  // Most messages are votes before the quorum. The rules had settled before, and such a message changes nothing for them.
+  // Skips the rules for a message that changed nothing that they depend on, because they settled in the previous step.
+  // Most messages are of that kind: votes that do not yet complete a quorum.
   if (input.type !== "message" || context.isDecisive) settle(context);
   return { state: context.state, effects: context.effects };
 }

@@ -1,7 +1,8 @@
 /**
- * The working copy of one `step`: the state and the effects so far, and the time. A rule that changes a part of the state
- * asks for an editable copy, and assigns to that: `editHeight(context).decision = …`. The step copies the state, its height and the map of
- * rounds once, and all else with each edit. No copy outlives the call, so `step` is pure to its callers.
+ * The working data of one `step`: the state, the effects so far, and the time. To change a part of the state, a rule
+ * asks for an editable copy and assigns to it: `editHeight(context).decision = …`. A step copies the state, the
+ * height's state and the map of rounds at most once, and copies every other part on each edit. No copy is mutated after
+ * the step returns, so `step` is pure to its callers.
  */
 import type { PeerId } from "@/lib/base/peer";
 import type { ChainConfig } from "@/lib/protocol/chain/genesis";
@@ -28,14 +29,14 @@ export interface StepContext {
   stateCopy: Draft<State> | null;
   heightCopy: Draft<HeightState> | null;
   roundsCopy: Map<Round, RoundState> | null;
-  /** Whether anything changed that a rule depends on (rules.ts). */
+  /** True if the step has changed anything that a rule depends on (rules.ts). */
   isDecisive: boolean;
 }
 
 export type Draft<T> = { -readonly [K in keyof T]: T[K] };
 
 export function beginStep(state: State, now: Instant, table: ChainConfig): StepContext {
-  const effects: Effect[] = []; // V8 creates a literal within a literal much more slowly.
+  const effects: Effect[] = []; // A separate variable, because V8 creates nested literals much more slowly.
   return { state, effects, now, table, stateCopy: null, heightCopy: null, roundsCopy: null, isDecisive: false };
 }
 
@@ -87,12 +88,15 @@ export function editOwnRound(context: StepContext, round: Round): Draft<OwnRound
   return mine;
 }
 
-/** Only a timer reads this time, so no rule needs to run. */
+/** Records when a vote was last counted. Only a timer reads this time, so the rules need not run. */
 export function noteLastVoteTime(context: StepContext): void {
   copiedHeight(context).heardMs = context.now.monotonicMs;
 }
 
-/** For votes that are no certificate yet: no rule depends on how many attestations or finality votes there are. */
+/**
+ * Edits a round's attestations or finality votes without making the rules run. No rule depends on these votes until
+ * they form a certificate.
+ */
 export const editVotes = (context: StepContext, round: Round): Pick<Draft<RoundState>, "attestations" | "finalities"> =>
   copiedRound(context, round);
 
@@ -104,7 +108,7 @@ function copiedState(context: StepContext): Draft<State> {
   return context.stateCopy;
 }
 
-/** A new height replaces the copy of the one before. */
+/** Returns the step's copy of the current height. If the step has entered a new height, that height is copied anew. */
 function copiedHeight(context: StepContext): Draft<HeightState> {
   const { current } = context.state;
   if (context.heightCopy !== null && context.heightCopy === current) return context.heightCopy;
@@ -113,7 +117,7 @@ function copiedHeight(context: StepContext): Draft<HeightState> {
   return context.heightCopy;
 }
 
-/** A new copy each time, since callers compare what a round was before with what it is after. */
+/** Returns a new copy of the round on every call, because callers compare the round before and after an edit. */
 function copiedRound(context: StepContext, round: Round): Draft<RoundState> {
   const height = copiedHeight(context);
   if (context.roundsCopy === null || context.roundsCopy !== height.rounds) {
@@ -125,8 +129,8 @@ function copiedRound(context: StepContext, round: Round): Draft<RoundState> {
   return copy;
 }
 
-// The copies are written out. Node 20 gives each spread of a copy a hidden class of its own, and every function that then
-// reads states of many classes takes several times as long.
+// The copy functions list every field instead of using a spread. Node 20 gives each spread of a copy its own hidden
+// class, and a function that reads states of many hidden classes takes several times as long.
 
 const copyOfState = (state: State): Draft<State> => ({
   seat: state.seat,

@@ -1,6 +1,6 @@
 /**
- * Counts votes and makes certificates of them. Of each seat, round and kind the first vote counts; a different second
- * one is evidence (P18).
+ * Counts votes and builds certificates from them. For each seat, round and kind, only the first vote counts. A
+ * different second vote is evidence of equivocation (P18).
  */
 
 import { assert } from "@/lib/base/assert";
@@ -49,7 +49,7 @@ function tally(context: StepContext, vote: Vote): void {
   if (certificateIn(at, vote.type) === null) certify(context, vote, votes);
 }
 
-// Switches, because a property whose name is computed takes several times as long to read.
+// The next two functions use a switch, because reading a property by a computed name takes several times as long.
 
 function votesBySeat(at: RoundState, type: Vote["type"]): readonly (Vote | null)[] {
   switch (type) {
@@ -70,12 +70,12 @@ function keepVotes(context: StepContext, { type, round }: Vote, votes: readonly 
     case "finality":
       editVotes(context, round).finalities = votes as RoundState["finalities"];
       return;
-    case "nullify": // P10: nullifications count before they make a certificate.
+    case "nullify": // P10: the rules react to nullify votes even before they form a certificate.
       editRound(context, round).nullifications = votes as RoundState["nullifications"];
   }
 }
 
-/** P2: q distinct seats make a certificate. There is one array element for each seat, so none counts twice. */
+/** P2: builds a certificate once q seats agree. `votes` has one element per seat, so no seat counts twice. */
 function certify(context: StepContext, vote: Vote, votes: readonly (Vote | null)[]): void {
   let agreeing = 0;
   for (const other of votes) if (other !== null && sameValue(other, vote)) agreeing++;
@@ -93,14 +93,17 @@ export function countedVote({ current }: State, { type, height, round, seat }: V
   return at === undefined ? null : (votesBySeat(at, type)[seat] ?? null);
 }
 
-/** Takes over a certificate of the current height from a peer or from the store. */
+/** Records a certificate of the current height that came from a peer or from the store, and counts its votes. */
 export function recordPeerCertificate(context: StepContext, certificate: Certificate): void {
   if (!recordCertificate(context, certificate)) return;
-  // Votes that were not seen before are shown on the page and may be evidence.
+  // The certificate's votes are counted too, because the web UI shows them, and they may be evidence of equivocation.
   for (const vote of votesIn(certificate)) if (!failsDoubleSignCheck(context, vote)) tally(context, vote);
 }
 
-/** Returns false if one like it is held, if it is of a lost branch, or if it proves a fork. */
+/**
+ * Records a certificate. Returns false instead if the round already has a certificate of this kind, if the certificate
+ * is of a branch that a revival has given up, or if it proves a fork.
+ */
 function recordCertificate(context: StepContext, certificate: Certificate): boolean {
   const { current } = context.state;
   assert(certificate.height === current.height, "a certificate is taken over at its own height");
@@ -129,12 +132,10 @@ function setCertificate(round: Draft<RoundState>, certificate: Certificate): voi
   }
 }
 
-/** P18: the host keeps and forwards evidence, because only the host knows the validators of earlier heights. */
+/** P18: passes evidence to the host to store and forward. Only the host knows the validators of earlier heights. */
 export const accuse = (context: StepContext, evidence: Evidence): void => emit(context, { type: "evidence", evidence });
 
-/**
- * The counted vote in the same slot that this one contradicts, if any; nullify and finality votes share a slot (P16).
- */
+/** The counted vote of the same slot that `vote` contradicts, if any. Nullify and finality votes share a slot (P16). */
 function conflictOf(at: RoundState, vote: Vote): SlotMessage | null {
   const same = votesBySeat(at, vote.type)[vote.seat];
   if (same && !sameValue(same, vote)) return same;
@@ -143,14 +144,14 @@ function conflictOf(at: RoundState, vote: Vote): SlotMessage | null {
   return null;
 }
 
-/** P23: of the votes for rounds too far ahead, only the one with the highest round is kept per seat and kind. */
+/** P23: buffers a vote whose round is too far ahead. The buffer holds only the highest round per seat and kind. */
 function putAside(context: StepContext, vote: Vote): void {
   const { far } = context.state.current;
   const key = `${vote.seat}/${vote.type}`;
   if ((far.get(key)?.round ?? -1) < vote.round) editHeight(context).far = new Map(far).set(key, vote);
 }
 
-/** Counts the votes set aside whose round is now within reach. */
+/** Counts the votes that `putAside` has buffered, if their round is no longer too far ahead. */
 export function countSetAsideVotes(context: StepContext, round: Round): void {
   const { far } = context.state.current;
   if (far.size === 0) return;

@@ -1,7 +1,8 @@
 /**
- * P34: the IDs of the blocks that lead to the checkpoint. Below the checkpoint a certificate proves nothing, because former
- * validators can sign any block at their old heights. Only the parent IDs do, so the node reads the headers from the
- * checkpoint downwards. This file holds the IDs and chooses the peer to ask. The state is plain data.
+ * P34: the IDs of the checkpoint's ancestors. Below the checkpoint a certificate proves nothing, because former
+ * validators can sign any block at their old heights. Only the chain of parent IDs proves a block there, so the node
+ * reads the headers from the checkpoint downwards. This file holds the IDs and chooses the peer to ask. The state is
+ * plain data.
  */
 
 import { type Bytes, fromHex, toHex } from "@/lib/base/bytes";
@@ -16,7 +17,10 @@ export interface Ancestry {
   readonly checkpoint: Checkpoint;
   /** The lowest block whose ID is known. The node reads the header of this block next. */
   lowest: Checkpoint;
-  /** The IDs above `lowest`, highest page first. A block takes 32 bytes, and no peer can add a block of another chain. */
+  /**
+   * The IDs of the blocks above `lowest`, one page per response, highest page first. Each block takes 32 bytes, and no
+   * peer can add a block of another chain.
+   */
   readonly pages: { readonly from: Height; readonly ids: Bytes }[];
   /** The validator set that follows the checkpoint; null until the checkpoint's header has arrived. */
   seatsAfter: SetHash | null;
@@ -24,9 +28,12 @@ export interface Ancestry {
 }
 
 export interface Source {
-  /** The open request: the first height of the response, and the height of the header that the node needed. */
+  /** The open request, if any: the first height requested, and the height of the header that the node needed then. */
   request: { readonly from: Height; readonly needed: Height } | null;
-  /** The peer with the earliest time goes first. A new peer starts at the present, so reconnecting gains a peer nothing. */
+  /**
+   * When the peer was last asked. The peer with the earliest time is asked first. A new peer starts with the current
+   * time, so a peer gains nothing by reconnecting.
+   */
   askedAtMs: number;
   /** True if the peer's last response did not help, or never came. */
   hasFailed: boolean;
@@ -69,7 +76,7 @@ export function validateAncestry(ancestry: Ancestry | null, height: Height, bloc
 }
 
 /**
- * Learns the IDs of the headers that lead to the lowest known block.
+ * Extends the known IDs downwards, with headers that end in the lowest known block.
  * @param headers consecutive headers, lowest first; those above the lowest known block are ignored
  * @returns how many headers were new, or a rejection if the headers are of another chain
  */
@@ -115,11 +122,12 @@ export function nextSource(
   const free = [...sources].filter(
     ([, source]) => !isWaiting(source) && (!source.hasFailed || nowMs - source.askedAtMs >= PAUSE_MS),
   );
-  // On thin links the page is probably on its way, so a peer is asked only when it could itself have sent the page twice.
+  // On a slow link, a late page is probably still in transit. So a further peer is asked only after twice the time that
+  // this peer itself needs for a page.
   const quicker = free.filter(([, { pageMs }]) => nowMs - lastAskedMs >= 2 * pageMs);
   return quicker.sort(([, a], [, b]) => a.askedAtMs - b.askedAtMs)[0] ?? null;
 }
 
-/** True if there are peers, and none of them has the next header. */
+/** True if there are peers, and every one of them has failed to deliver the next header. */
 export const isAncestryUnserved = ({ sources }: Ancestry): boolean =>
   sources.size > 0 && [...sources.values()].every(({ hasFailed }) => hasFailed);

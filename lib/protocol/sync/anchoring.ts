@@ -9,23 +9,25 @@ import type { Height } from "@/lib/protocol/chain/ids";
 import { OUTLINE_IDS_MAX, RANGE_BLOCKS_MAX, RANGE_BYTES } from "@/lib/protocol/wire/limits";
 
 export interface Anchoring {
-  /** The first height that a peer still has, as the peer reported it. Unverified. */
+  /** For each peer, the first height that the peer reports it has not pruned. Unverified. */
   readonly prunedBelow: Map<PeerId, Height>;
   readonly turns: Map<PeerId, Turn>;
-  /** The time that ordinary sync gets to make progress before the node gives up its history for an anchor. */
+  /**
+   * The running trial, in which ordinary sync must make progress before the node gives up its history for an anchor.
+   */
   trial: Trial | null;
 }
 
-/** Begins when a verified anchor has proven that the node is more than a window behind. */
+/** A trial of ordinary sync. It begins when a verified anchor proves that the node is more than a window behind. */
 interface Trial {
   /** The tip when the trial began. */
   readonly tip: Position;
   /** The height of the newest verified anchor. */
   anchorHeight: Height;
   readonly untilMs: number;
-  /** The bytes of the transactions that ordinary sync has delivered since then. */
+  /** The bytes of the transactions that ordinary sync has delivered since the trial began. */
   bytes: number;
-  /** The headers below the checkpoint that the node has read since then (P34). */
+  /** The number of headers below the checkpoint that the node has read since the trial began (P34). */
   headers: number;
 }
 

@@ -27,11 +27,11 @@ import { bodyBytes, expectedMs, type Transfer, transferOf } from "./transfer";
 export interface Sync extends Reach, Coverage {
   /** Each peer's last request that timed out. A late response to that request is still accepted. */
   readonly overdue: Map<PeerId, Request>;
-  /** Peers whose overdue response may still be on its way, and the time from which that response counts as lost. */
+  /** Peers whose overdue response may still be in transit, and the time at which that response counts as lost. */
   readonly sending: Map<PeerId, number>;
   /** Each peer's last large response. */
   readonly transfers: Map<PeerId, Transfer>;
-  /** The last block whose request was postponed because its transactions were arriving, and since when. */
+  /** The last block whose request was postponed because its transactions were arriving, and when the delay began. */
   postponed: { readonly height: Height; readonly sinceMs: number } | null;
   readonly banned: Set<PeerId>;
   /**
@@ -43,7 +43,7 @@ export interface Sync extends Reach, Coverage {
    * A height whose full block no peer could serve, or 0. The blocks from this height on are requested as an outline.
    */
   lacked: Height;
-  /** The next block, and since when a peer has lacked it. */
+  /** The next block that this node needs, and when the node first noticed that a peer lacks it. See `noteLack`. */
   refused?: { readonly height: Height; readonly sinceMs: number };
   /** Expected response time of each peer in milliseconds; the quickest free peer is asked first. */
   readonly paces: Map<PeerId, number>;
@@ -51,7 +51,7 @@ export interface Sync extends Reach, Coverage {
   goal: Height;
   /** The number of validator set changes since the certificate of `goal` was verified. */
   goalAge: number;
-  /** P43: the newest era that a certificate or a revival has shown. Only its certificates prove a `goal`. */
+  /** P43: the newest era known from a certificate or a revival. Only certificates of this era can prove a `goal`. */
   era: number;
   /** How long a response may take before another peer is asked. */
   timeoutMs: number;
@@ -78,17 +78,23 @@ const TIMEOUT_MIN_MS = 5_000;
 const TIMEOUT_MAX_MS = 80_000;
 /** The minimum wait before a second peer is asked for the blocks right after the tip. */
 const SECOND_ASKED_MIN_MS = 1_000;
-/** A second peer that may be no quicker is asked for late blocks in parts, because they may be copies. The parts double. */
+/**
+ * How many late blocks to request from a second peer that may be no quicker than the first. The requests are small
+ * because they may duplicate a response that is in transit. Their size doubles from `first` up to `most`.
+ */
 const SAMPLE_BLOCKS = { first: 4, most: 64 };
-/** A large response that took longer shows a thin link, which copies would slow down further. */
+/**
+ * If a peer's last large response took longer than this, its link has low bandwidth, and duplicate requests would slow
+ * the link down further.
+ */
 const LATENCY_MAX_MS = 2_000;
 /**
- * Links are reliable, so a response is lost only by a restart or a full buffer. A request is repeated to the same peer
- * after this time at the earliest, in which a full range crosses a link of 0.7 Mbit/s.
+ * The minimum time before a response counts as lost, and its peer may be asked again. Links are reliable, so only a
+ * restart or a full buffer loses a response. In this time a full range crosses a link of 0.7 Mbit/s.
  */
 const LOST_MIN_MS = 20_000;
 
-/** @param reach default: every block is fetched, in order */
+/** Creates the sync state. With the default `reach`, every block is fetched in full and in order. */
 export const createSync = (reach: Reach = { landmark: 0, wholeUntil: IN_ORDER }): Sync => ({
   ...reach,
   heads: new Map(),
@@ -109,7 +115,10 @@ export const createSync = (reach: Reach = { landmark: 0, wholeUntil: IN_ORDER })
   newest: null,
 });
 
-/** P43: a later era voids the heights that peers have proven so far, because a revival may have given those blocks up. */
+/**
+ * P43: records a later era, and discards the heights that peers have proven so far, because a revival may have given up
+ * those blocks.
+ */
 export function noteEra(sync: Sync, era: number, tipHeight: Height): void {
   if (era <= sync.era) return;
   sync.era = era;
@@ -117,15 +126,16 @@ export function noteEra(sync: Sync, era: number, tipHeight: Height): void {
   sync.heads.clear();
 }
 
-/** A peer has proven that this height is final. */
+/** Records that a peer has proven this height to be final. */
 export function noteHead(sync: Sync, peer: PeerId, height: Height): void {
   if (height >= sync.goal) [sync.goal, sync.goalAge] = [height, 0];
   if (!sync.banned.has(peer)) setHead(sync, peer, Math.max(height, sync.heads.get(peer) ?? 0));
 }
 
 /**
- * P34: the validator set has changed. After `changesMax` changes the certificate of the goal may be by former validators
- * and faulty ones alone, so the goal and its era are dropped until a peer proves them again. True if that has lowered the goal.
+ * P34: records changes of the validator set. After `changesMax` changes, every signer of the goal's certificate may be
+ * a former or a faulty validator. The goal and its era are then dropped until a peer proves them again. Returns true if
+ * the goal was lowered.
  * @param tip the certificate of the newest final block
  */
 export function ageGoal(
@@ -156,7 +166,7 @@ function setHead(sync: Sync, peer: PeerId, height: Height): void {
   sync.heads.set(peer, height);
 }
 
-/** The link is closed. Peer ids are never reused, so everything about the peer is forgotten. */
+/** Forgets everything about a peer whose link has closed. Peer IDs are never reused. */
 export function dropPeer(sync: Sync, peer: PeerId): void {
   sync.heads.delete(peer);
   sync.requests.delete(peer);
@@ -169,8 +179,9 @@ export function dropPeer(sync: Sync, peer: PeerId): void {
 }
 
 /**
- * The request to this peer may be lost, because the peer has restarted or this node was cut off. A late response is still
- * accepted. The peer is ranked last, or a faulty peer could keep the next blocks to itself by feigning restarts.
+ * Stops waiting for a request that may be lost, because the peer has restarted or this node was cut off. A late
+ * response is still accepted. The peer is ranked last, because a faulty peer could otherwise withhold the next blocks
+ * by feigning restarts.
  */
 export function forgetRequest(sync: Sync, peer: PeerId, nowMs: number): void {
   const request = sync.requests.get(peer);
@@ -330,8 +341,9 @@ function askPeer(sync: Sync, to: PeerId, { from, count: wanted, least = 1 }: Gap
 }
 
 /**
- * Asks a further peer for the blocks right after the tip, if their request is late. Every range that has arrived waits for
- * these blocks. Each peer is judged by its own bandwidth, so a faulty peer cannot postpone the request to an honest one.
+ * Asks a further peer for the blocks right after the tip, if their request is late, because all ranges that have
+ * arrived wait for these blocks. The wait before a peer is asked depends on that peer's own bandwidth, so a faulty peer
+ * cannot postpone the request to an honest one.
  */
 function askSecond(sync: Sync, next: Height, nowMs: number): Due | null {
   const { requests, ranges, paces, transfers, timeoutMs } = sync;
@@ -367,7 +379,7 @@ function askSecond(sync: Sync, next: Height, nowMs: number): Due | null {
 const allowedMs = (transfer: Transfer, { count }: Request): number =>
   Math.min(TIMEOUT_MAX_MS, 2 * expectedMs(transfer, count));
 
-/** A request does not time out before the quickest measured peer could have responded twice. */
+/** The timeout of a request. It is at least twice the time that the quickest measured peer would need to respond. */
 function timeoutOf({ timeoutMs, transfers }: Sync, request: Request): number {
   const allowed = [...transfers.values()].map((transfer) => allowedMs(transfer, request));
   return allowed.length === 0 ? timeoutMs : Math.max(timeoutMs, Math.min(...allowed));
@@ -388,7 +400,7 @@ function giveUpLate(sync: Sync, nowMs: number): void {
   }
 }
 
-/** A peer may be asked again once its overdue response has arrived, is no longer needed, or counts as lost. */
+/** Lets a peer be asked again once its overdue response has arrived, is no longer needed, or counts as lost. */
 function releaseSenders({ sending, overdue }: Sync, tipHeight: Height, nowMs: number): void {
   for (const [peer, lostAtMs] of sending) {
     const request = overdue.get(peer);

@@ -1,30 +1,34 @@
 /**
- * P22: estimates how long a peer needs to send blocks. A node sees only whole messages, so a large response on a thin link
- * looks like silence. The estimate keeps the node from requesting blocks that are still on their way.
+ * P22: estimates how long a peer needs to send blocks. A node sees only whole messages, so while a large response
+ * crosses a slow link, the peer seems to be silent. The estimate prevents the node from requesting blocks again that
+ * are still in transit.
  */
 import { encodedTxBytes, type Transaction } from "@/lib/protocol/chain/transaction";
 import { RANGE_BYTES } from "@/lib/protocol/wire/limits";
 import type { Outline, Range } from "@/lib/protocol/wire/message";
 import { blocksOf, countIn } from "./gaps";
 
-/** One response of a peer. */
+/** The size and duration of one response. */
 export interface Transfer {
   readonly blocks: number;
   readonly bytes: number;
   readonly tookMs: number;
 }
 
-/** A smaller response shows the latency of a link, and not its bandwidth. */
+/** The smallest response that is measured. A smaller one shows the latency of a link, and not its bandwidth. */
 const MEASURED_BYTES_MIN = 24 * 1024;
 const ID_BYTES = 32;
-/** The duration of a response includes latency, which does not grow with its size. */
+/**
+ * The cap on an estimate, as a multiple of the measured duration. That duration includes latency, which does not grow
+ * with the size of a response.
+ */
 const FACTOR_MAX = 8;
 
-/** The time that the same peer would need for a request of `count` similar blocks. */
+/** The time that the peer of this transfer would need to send `count` similar blocks. */
 export const expectedMs = ({ blocks, bytes, tookMs }: Transfer, count: number): number =>
   tookMs * Math.min(FACTOR_MAX, count / blocks, Math.max(1, RANGE_BYTES / bytes));
 
-/** Returns null if the response is too small for an estimate. */
+/** Measures a response. Returns null if the response is too small for an estimate. */
 export function transferOf(response: Range | Outline, tookMs: number): Transfer | null {
   const ids = response.type === "outline" ? response.skipped.ids.length : 0;
   const bytes = ID_BYTES * ids + bodyBytes(blocksOf(response));

@@ -1,6 +1,7 @@
 /**
- * P24: two finality certificates of one height and era for different blocks prove that at least 2q − n seats are faulty.
- * The second one can come as a message, in the Status of a peer, or from votes that were tallied here.
+ * P24: two finality certificates for different blocks at one height and in one era prove that at least 2q − n
+ * validators are faulty. The second certificate can arrive as a message or in a peer's Status, or this node can build
+ * it from votes.
  */
 
 import type { FinalityCertificate, Fork } from "@/lib/protocol/chain/certificate";
@@ -9,7 +10,7 @@ import { finalityIn, type State } from "@/lib/protocol/consensus/state";
 import { editState, emit, type StepContext } from "@/lib/protocol/consensus/stepContext";
 import { dropEarlierDecision, firstRoundOf } from "./revival";
 
-/** Stops the validator and returns true if the certificate contradicts what is final here. */
+/** Stops the validator and returns true if the certificate contradicts a block that this node knows to be final. */
 export function haltIfForked(context: StepContext, certificate: FinalityCertificate): boolean {
   const { tip, tipCertificate, current } = context.state;
   if (certificate.height !== tip.height && certificate.height !== current.height) return false;
@@ -22,13 +23,13 @@ export function haltIfForked(context: StepContext, certificate: FinalityCertific
 }
 
 /**
- * P43: true if a revival explains the conflict, and this node has followed that revival. A node that has not followed it halts,
- * because its own block is the lost one.
+ * P43: true if a revival explains the conflict between two certificates, and this node has followed that revival. A
+ * node that has not followed the revival halts, because its own block is the one that was given up.
  */
 export const isOverruled = (state: State, held: FinalityCertificate, theirs: FinalityCertificate): boolean =>
   eraOf(theirs.round) !== eraOf(held.round) && theirs.round < firstRoundOf(state);
 
-/** Stops the core: no further vote could be safe. */
+/** Stops the core, because no vote is safe after a fork. */
 export function onForked(context: StepContext, certificates: Fork): void {
   if (context.state.mode.type === "stopped") return;
   editState(context).mode = { type: "stopped", fork: certificates };

@@ -1,8 +1,8 @@
 /**
- * P17: restart and lost memory. A restarted seat waits for the Status of others before it votes. A seat that receives a
- * vote of its own which is not in its store has lost memory: it does not vote until a height that is above every vote
- * it may have cast. A seat that receives a vote which contradicts its store has a second signer, and stops voting
- * (P16).
+ * P17: restart and lost memory. A restarted validator waits for the Status of other validators before it votes. A
+ * validator that receives one of its own votes and cannot find that vote in its store has lost memory. It then does not
+ * vote until it reaches a height above every vote that it may have cast. A validator that receives an own vote which
+ * contradicts its store has a second signer, and stops voting (P16).
  */
 
 import type { Height, Seat } from "@/lib/protocol/chain/ids";
@@ -17,12 +17,13 @@ import { broadcastStatus } from "./status";
 const FORGOTTEN_HEIGHTS = 3;
 
 /**
- * True if a vote of our seat is missing in our store or contradicts it: `enterAmnesia` or `standDown` was then called.
+ * Checks a vote or proposal of our own seat against our store. Calls `enterAmnesia` if the store lacks the message, or
+ * `standDown` if the store contradicts it, and returns true in both cases.
  */
 export function failsDoubleSignCheck(context: StepContext, vote: SlotMessage): boolean {
   const { seat, voteFloor, current } = context.state;
   if (vote.seat !== seat || vote.height < voteFloor) return false;
-  // P43: a revival has passed over the rounds whose votes this seat may have forgotten.
+  // P43: votes of the rounds that a revival has skipped are exempt, because this validator may have forgotten them.
   if (vote.round < (revivalAt(context.state, vote.height)?.round ?? 0) || isGivenUp(context.state, vote)) return false;
   const remembered = vote.height === current.height ? ownIn(context, vote) : undefined;
   if (remembered === undefined) enterAmnesia(context);
@@ -36,7 +37,7 @@ function ownIn(context: StepContext, vote: SlotMessage): SlotMessage | undefined
   return context.state.current.own.find((mine) => mine.round === round && slotOf(mine).kind === kind);
 }
 
-/** P16: somebody else signs for this seat, so this validator becomes an observer and never votes again. */
+/** P16: another process signs for this seat, so this validator becomes an observer and never votes again. */
 export function standDown(context: StepContext): void {
   if (context.state.seat === null) return;
   observe(context);
@@ -50,20 +51,23 @@ function observe(context: StepContext): void {
   state.mode = { type: "active" };
 }
 
-/** P17: false for a table of at most three seats, where there are not q others to recover from. */
+/** P17: true if a validator can recover from lost memory. That needs q other validators, and so more than 3 seats. */
 export const canRecover = (n: number): boolean => n > 3;
 
 /**
- * P17: true if the seat has raised its floor and is still well below it. The floor covers only the set that reported the
- * heights, because a later set can decide without those validators. If the set changes now, the seat must recover again.
- * The same holds for a revival whose block may have been final before (P43).
+ * P17: true if the validator has raised its vote floor and is still two or more heights below it. If the validator set
+ * changes in that state, the validator must recover again. The floor covers only the set that reported the heights,
+ * because a later set can decide without those validators. Also true for a validator that lost memory before a revival,
+ * up to the revival's height, if the block at that height may already have been final (P43).
  */
 export function isAwaitingFloor({ seat, voteFloor, current, revival }: State, table: StepContext["table"]): boolean {
   const isRevived = !!revival?.wasLost && revival.finalRound !== null && current.height <= revival.height;
   return seat !== null && (isRevived || (voteFloor > current.height + 1 && canRecover(table.n)));
 }
 
-/** P17: own votes may have been lost. A seat that cannot recover only observes. */
+/**
+ * P17: starts the recovery of a validator that may have lost its votes. If it cannot recover, it becomes an observer.
+ */
 export function enterAmnesia(context: StepContext): void {
   const { n, q } = context.table;
   if (context.state.mode.type === "amnesiac" || context.state.seat === null) return;
@@ -80,10 +84,13 @@ export function enterAmnesia(context: StepContext): void {
   broadcastStatus(context);
 }
 
-/** P17, P36: a validator that has lost memory may be far behind its forgotten votes, so its height proves nothing. */
+/**
+ * P17, P36: true if the sender of this Status may not vote at its own height. A validator that has lost memory may be
+ * far behind its forgotten votes, so the height that it reports proves nothing.
+ */
 export const isRecovering = ({ height, voteFloor }: Status): boolean => voteFloor > height;
 
-/** The Status of a seat: counts towards the end of listening, or towards the recovery from lost memory. */
+/** Counts another validator's Status towards the end of `listening`, or towards the recovery from lost memory. */
 export function noteFinalHeight(context: StepContext, seat: Seat, status: Status): void {
   const { mode, bySeat } = context.state;
   const isCollecting = mode.type === "amnesiac" && !mode.raising && !isRecovering(status);
@@ -94,7 +101,7 @@ export function noteFinalHeight(context: StepContext, seat: Seat, status: Status
   else countListened(context, reported.size);
 }
 
-/** Among f + 1 others is a correct one, whose Status can be relied on. */
+/** How many other validators must send a Status before `listening` ends. Any f + 1 of them include an honest one. */
 export const listenersNeeded = ({ n, f }: StepContext["table"]): number => Math.min(f + 1, n - 1);
 
 function countListened(context: StepContext, heard: number): void {
@@ -103,7 +110,7 @@ function countListened(context: StepContext, heard: number): void {
   note(context, { type: "listening", heard, needed });
 }
 
-/** Starts to vote, and repeats the own votes of this height. */
+/** Ends `listening`: the validator may vote again, and rebroadcasts its stored votes of this height. */
 export function endListening(context: StepContext): void {
   if (context.state.mode.type !== "listening") return;
   editState(context).mode = { type: "active" };
@@ -112,7 +119,10 @@ export function endListening(context: StepContext): void {
     if (vote.type !== "propose") emit(context, { type: "broadcast", message: { type: "vote", vote } });
 }
 
-/** q others include a correct member of every quorum that a lost vote of ours could have been part of. */
+/**
+ * Raises the vote floor once q other validators have reported their final heights. Those q include an honest member of
+ * every quorum that one of this validator's lost votes could have been part of.
+ */
 function collectFinalHeight(context: StepContext, heights: ReadonlyMap<Seat, Height>): void {
   const { q } = context.table;
   const raising = heights.size >= q;
@@ -120,14 +130,15 @@ function collectFinalHeight(context: StepContext, heights: ReadonlyMap<Seat, Hei
   note(context, { type: "amnesia", heard: heights.size, needed: q });
   if (!raising) return;
   const voteFloor = Math.max(context.state.voteFloor, ...heights.values()) + FORGOTTEN_HEIGHTS;
-  // Set before the write completes, so that `isAwaitingFloor` holds for a change of the set that is written meanwhile.
+  // The floor is set before its write completes, so that `isAwaitingFloor` is true if the validator set changes during
+  // the write.
   editState(context).voteFloor = voteFloor;
   emit(context, { type: "raiseFloor", voteFloor });
 }
 
 export function onFloorRaised(context: StepContext, voteFloor: Height): void {
   const { mode } = context.state;
-  // During the write, the set may have changed, so that the seat collects heights again, or a revival may have opened.
+  // The mode may have changed during the write: a new validator set restarts the recovery, and an open revival ends it.
   if (mode.type !== "amnesiac" || !mode.raising) return;
   editState(context).voteFloor = Math.max(voteFloor, context.state.voteFloor);
   editState(context).mode = { type: "active" };

@@ -1,6 +1,6 @@
 /**
- * P13: learns from the Status of a peer and answers with what the peer lacks. A seat that has decided goes on
- * answering, so that slower peers can decide too.
+ * P13: learns from a peer's Status, and responds with the messages that the peer lacks. A validator continues to
+ * respond after it has decided a height, so that slower peers can decide too.
  */
 
 import type { PeerId } from "@/lib/base/peer";
@@ -32,38 +32,42 @@ export function onStatus(context: StepContext, from: PeerId, status: Status): vo
   const peer = context.state.peers.get(from);
   if (peer === undefined) return;
   if (peer.seat !== null && !isRecovering(status)) noteLag(context, peer.seat, status.height);
-  // A height counts only with its certificate; height 1 needs none.
+  // A reported height counts only if the Status has the tip's certificate. Height 1 needs none.
   if (peer.seat !== null && (status.tipCertificate !== null || status.height === 1))
     noteFinalHeight(context, peer.seat, status);
   respondToStatus(context, from, status);
 }
 
-/** Sends what the peer lacks, and learns nothing from its Status. */
+/** Sends the messages that the peer lacks. Unlike `onStatus`, this function learns nothing from the Status. */
 export function respondToStatus(context: StepContext, from: PeerId, status: Status): void {
   const { current, peers } = context.state;
   const peer = peers.get(from);
   if (peer === undefined || status.height > current.height) return;
   const isLevel = status.height === current.height;
   if (mayRespond(context, from, peer, isLevel ? "level" : "behind")) respond(context, from, status);
-  // No proposal can be made without the commitment, and a commitment is about as short as the Status that asks for it.
+  // The commitment is sent even beyond the rate limit, because the proposer cannot propose without it, and it is about
+  // as short as the Status that asks for it.
   else if (isLevel && !status.seen.commitment) sendCommitment(context, from, status.round);
 }
 
 /**
- * P14: takes over the highest `idleFrom` of all peers, but no more than activity at the present height would set. A
- * lying peer can thus prevent idle mode, and nothing else.
+ * P14: adopts the peer's `idleFrom` if it is higher, up to the value that activity would set at this node's or the
+ * peer's height, whichever is higher. A lying peer can therefore prevent idle mode, but can do no other harm.
  */
 function learnIdleFrom(context: StepContext, { height, idleFrom }: Status): void {
   const { current } = context.state;
   const heights = heightsUntilIdle(context.table);
-  // A peer has come back from so far behind that the `idleFrom` it could set itself is below this height.
+  // A peer that is far behind counts as activity, because the `idleFrom` that it could set itself has already passed.
   if (height + heights <= current.height) postponeIdle(context, current.height);
   const believed = Math.min(idleFrom, Math.max(height, current.height) + heights);
-  // The limit can make it lower than an earlier value.
+  // The capped value can be lower than this node's `idleFrom`, which must not decrease.
   if (believed > context.state.idleFrom) editState(context).idleFrom = believed;
 }
 
-/** The two kinds are counted separately, so that a peer that has just caught up still gets what it missed of this height. */
+/**
+ * Applies the rate limit for responses to a peer's Status. `behind` and `level` have separate limits, so that a peer
+ * that has just caught up still gets the messages that it missed at the current height.
+ */
 function mayRespond(context: StepContext, id: PeerId, peer: PeerState, kind: keyof PeerState["answeredAtMs"]): boolean {
   const { monotonicMs } = context.now;
   const recent = peer.answeredAtMs[kind].filter((at) => monotonicMs - at < 1_000);
@@ -74,11 +78,11 @@ function mayRespond(context: StepContext, id: PeerId, peer: PeerState, kind: key
 
 function respond(context: StepContext, to: PeerId, status: Status): void {
   const { current, tipCertificate } = context.state;
-  // P43: the peer's tip may be a lost block. If so, the certificate of this chain at that height proves it.
+  // P43: a peer's tip of an earlier era may be a lost block. If so, this chain's certificate for that height proves it.
   if (status.tipCertificate !== null && status.tipCertificate.round < eraStart(tipCertificate?.round ?? 0))
     emit(context, { type: "serveDecision", peer: to, height: status.height - 1 });
   if (status.height < current.height) return emit(context, { type: "serveDecision", peer: to, height: status.height });
-  // The block is final, though its transactions are not here yet: the peer may have them (P12).
+  // The block is final, but this node may still lack its transactions. The peer may have them (P12).
   if (current.decision !== null)
     emit(context, { type: "send", to, message: { type: "certificate", certificate: current.decision.certificate } });
   const attested = latestAttested(context.state);
@@ -88,9 +92,10 @@ function respond(context: StepContext, to: PeerId, status: Status): void {
     if (at.nullifyCertificate !== null && !bitmapHas(status.nullified, roundInEra(round)))
       emit(context, { type: "send", to, message: { type: "certificate", certificate: at.nullifyCertificate } });
   sendRound(context, to, status.round, status.seen);
-  // These certificates lead the peer into our round, and its next Status may come too soon to be answered.
+  // The certificates above lead the peer into our round, so that round's proposal is sent too. The peer's next Status
+  // might exceed the rate limit and get no response.
   if (status.round < current.round) sendRound(context, to, current.round, NOTHING_SEEN);
-  // P5: the peer may not have been there when it was sent.
+  // P5: the early commitment is sent again, because the peer may not have been connected when it was broadcast.
   const ahead = context.state.ahead?.commitment ?? null;
   if (ahead !== null) emit(context, { type: "send", to, message: { type: "commitment", commitment: ahead } });
   sendVotes(context, to, status);
@@ -116,8 +121,9 @@ function sendCommitment(context: StepContext, to: PeerId, round: Round): void {
 }
 
 /**
- * Sends our own votes of all rounds that are not nullified for the peer. Votes of others in the peer's round follow
- * once its deadline has passed here: two seats without a link get each other's votes only in this way (P26).
+ * Sends this validator's own votes of all rounds that the peer does not know to be nullified. Also forwards other
+ * validators' votes of the peer's round, once this validator is in a later round or past its deadline. Two validators
+ * without a link get each other's votes only in this way (P26).
  */
 function sendVotes(context: StepContext, to: PeerId, { round, nullified, seen }: Status): void {
   const { current } = context.state;

@@ -1,4 +1,4 @@
-/** P17: makes the first state from what the store holds, at the start of a chain and after every restart. */
+/** P17: builds the core's initial state from the store, at the start of a chain and after every restart. */
 
 import { type Certificate, certificateKey, type FinalityCertificate } from "@/lib/protocol/chain/certificate";
 import { eraStart } from "@/lib/protocol/chain/era";
@@ -34,12 +34,15 @@ export interface Durable {
   readonly certificates: readonly Certificate[];
   readonly blocks: readonly BuiltBlock[];
   readonly poolWaiting: number;
-  /** False if the chain was started by this process: then the seat votes at once, without listening first. */
+  /** False if this process started the chain. The validator then votes at once, unless `mustHearOthers` is set. */
   readonly restarted: boolean;
-  /** P36: the seat listens first, without a time limit, so that it votes only after an honest validator has started. */
+  /**
+   * P36: if true, the validator waits for the Status of other validators without a time limit, so that it votes only
+   * after an honest validator has started.
+   */
   readonly mustHearOthers?: boolean;
   readonly revival?: Revival | undefined;
-  /** P44: skip silent leaders also at a table with a clearing phase. */
+  /** P44: if true, the validator skips silent leaders in round 0 even at a table with a clearing phase. */
   readonly alwaysSkips?: boolean;
 }
 
@@ -54,7 +57,7 @@ export function restore(durable: Durable, now: Instant, table: ChainConfig): Ste
     voteFloor: Math.max(durable.voteFloor, height),
     tip: durable.tip,
     tipCertificate: durable.tipCertificate,
-    // The round limits which votes are tallied (P23), and the seat's own votes must all be.
+    // The round starts high enough for all of this validator's stored votes to be tallied, despite the limit of P23.
     current: {
       ...emptyHeight(height, 0),
       round: Math.max(eraStart(durable.tipCertificate?.round ?? 0), highestRound(own)),
@@ -98,7 +101,10 @@ function recall(context: StepContext, message: SlotMessage): void {
   countVote(context, message);
 }
 
-/** The highest of: the era's first round, after the highest nullified round, the highest attested or voted round. */
+/**
+ * The round to enter after a restart. It is the highest of the era's first round, the round after the highest nullified
+ * round, the highest attested round, and the highest round in which this validator has voted or proposed.
+ */
 function roundToReenter({ current }: State): Round {
   let { round } = current;
   for (const [at, { nullifyCertificate, attestCertificate }] of current.rounds) {

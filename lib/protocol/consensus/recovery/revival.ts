@@ -1,6 +1,7 @@
 /**
- * P43: what a revival changes in the rules. The participants jump to a round in which no validator can have voted, so those
- * that have lost memory may vote again. lib/validator/machine/requests/reviving.ts agrees on that round.
+ * P43: how a revival changes the voting rules. The participants jump to a round in which no validator can have voted,
+ * so that validators that have lost memory may vote again. The protocol for agreeing on that round is in
+ * lib/validator/machine/requests/reviving.ts.
  */
 
 import type { AttestationCertificate, Certificate } from "@/lib/protocol/chain/certificate";
@@ -10,7 +11,10 @@ import type { Revival } from "@/lib/protocol/chain/standing";
 import { highestAttested, type State } from "@/lib/protocol/consensus/state";
 import { editHeight, editRound, editState, note, type StepContext } from "@/lib/protocol/consensus/stepContext";
 
-/** If the revival's height may have been decided before, the next one may have forgotten votes too. */
+/**
+ * The revival that applies at this height, if any. If the revival's own height may already have been decided, the
+ * revival also applies at the next height, because validators may have forgotten votes there too.
+ */
 export function revivalAt({ revival }: Pick<State, "revival">, height: Height): Revival | undefined {
   if (revival === undefined) return undefined;
   return height === revival.height || (height === revival.height + 1 && revival.finalRound !== null)
@@ -25,15 +29,21 @@ export function firstRoundOf(state: State): Round {
   return eraStart(Math.max(round, revival?.isOpen ? revival.round : 0, decision?.certificate.round ?? 0));
 }
 
-/** True if a message for a height above the tip is of an earlier era. It belongs to a branch that a revival has given up. */
+/** True if a message is for a height above the tip, but of an earlier era. A revival has given up that branch. */
 export const isGivenUp = (state: State, { height, round }: { readonly height: Height; readonly round: Round }) =>
   height >= state.current.height && round < firstRoundOf(state);
 
-/** The same for a certificate. The block that a revival keeps was attested in the era before. */
+/**
+ * Like `isGivenUp`, for a certificate. An attest certificate at the revival's height is exempt, because the block that
+ * a revival preserves was attested in the previous era.
+ */
 export const isCertificateGivenUp = (state: State, certificate: Certificate): boolean =>
   isGivenUp(state, certificate) && !(certificate.type === "attest" && certificate.height === state.revival?.height);
 
-/** Forgets a decision of an era before this round's, unless its block is being stored. No peer may have that block any more. */
+/**
+ * Forgets a decision from an era before that of `round`, because the decided block may be lost at every peer. If the
+ * block is already being stored, the decision stays.
+ */
 export function dropEarlierDecision(context: StepContext, round: Round): void {
   const { decision, rounds } = context.state.current;
   if (decision === null || decision.decideEmitted || decision.certificate.round >= eraStart(round)) return;
@@ -42,7 +52,7 @@ export function dropEarlierDecision(context: StepContext, round: Round): void {
     if (finalityCertificate !== null) editRound(context, at).finalityCertificate = null;
 }
 
-/** Whether this round of the current height counts as nullified without a certificate. */
+/** True if a revival has skipped this round of the current height, so it counts as nullified without a certificate. */
 export function isSkipped(state: State, round: Round): boolean {
   const { height } = state.current;
   const revival = revivalAt(state, height);
@@ -50,11 +60,17 @@ export function isSkipped(state: State, round: Round): boolean {
   return height > revival.height || round > (revival.finalRound ?? -1);
 }
 
-/** The highest attestation certificate below a round, except in rounds that a revival has passed over, whose blocks may be lost. */
+/**
+ * The attest certificate with the highest round below `below`. Rounds that a revival has skipped are ignored, because
+ * their blocks may be lost.
+ */
 export const latestAttested = (state: State, below = Number.POSITIVE_INFINITY): AttestationCertificate | null =>
   highestAttested(state.current, (round) => round < below && !isSkipped(state, round));
 
-/** @param seat a validator of a small table has given up its seat when it lost memory (P17) */
+/**
+ * Records a promised or open revival. Once the revival is open, the validator may vote again.
+ * @param seat this validator's seat. At a small table, `state.seat` became null when the validator lost memory (P17).
+ */
 export function onRevival(context: StepContext, revival: Revival, seat: Seat): void {
   const state = editState(context);
   state.revival = revival;

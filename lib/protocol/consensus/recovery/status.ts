@@ -1,4 +1,4 @@
-/** P13: making and sending Status. The reaction to the Status of a peer is in respondToStatus.ts. */
+/** P13: builds and sends this node's Status. respondToStatus.ts handles the Status of peers. */
 
 import type { PeerId } from "@/lib/base/peer";
 import { eraOf, roundInEra } from "@/lib/protocol/chain/era";
@@ -15,13 +15,16 @@ export function broadcastStatus(context: StepContext): void {
   notifySilent(context);
 }
 
-/** To the seats whose turn it is. */
+/** Sends a Status to the peers that `shareWithPeers` selects. At a large table, the validators among them rotate. */
 export function spreadStatus(context: StepContext, occasion: Occasion): void {
   shareWithPeers(context, { type: "status", status: statusOf(context) }, context.state.current.round, occasion);
   notifySilent(context);
 }
 
-/** P44: a validator that follows by sync gets no broadcast, but one Status in each half of `roundMs`. */
+/**
+ * P44: sends a Status to each silent validator that follows by sync, at most once per half of `roundMs`. Such a
+ * validator gets no broadcasts.
+ */
 export function notifySilent(context: StepContext): void {
   const { table, state, now } = context;
   for (const mark of state.bySeat.silent) {

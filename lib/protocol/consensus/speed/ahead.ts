@@ -1,7 +1,7 @@
 /**
- * P5: the first commitment of a height is made ahead, while the block before is becoming final. So it travels beside the
- * finality votes, and not after them. It holds only if the next height begins with the seed that it was made for: else a
- * new one is made then.
+ * P5: the early commitment. The committer of a height's first round commits while the previous block is still becoming
+ * final. The commitment then travels at the same time as the finality votes, and not after them. It is valid only if
+ * the height begins with the seed that it was made with. Otherwise the committer makes a new commitment at that point.
  */
 
 import { committerOf } from "@/lib/protocol/chain/delegation";
@@ -12,11 +12,14 @@ import type { FinalityVote } from "@/lib/protocol/chain/votes";
 import { recordCommitment } from "@/lib/protocol/consensus/proposal";
 import { editState, emit, type StepContext } from "@/lib/protocol/consensus/stepContext";
 
-/** This seat has voted for a block to be final, and hardly another one will be. */
+/**
+ * Starts the early commitment, if this validator is the next height's first committer. Called after its finality vote,
+ * because at that point another block is unlikely to become final.
+ */
 export function commitEarlyForNextHeight(context: StepContext, { height, round, seat, blockId }: FinalityVote): void {
   const { table, state } = context;
   const header = state.current.blocks.get(blockId)?.header;
-  // Other validators may decide the next height, with another committer (P28).
+  // If the block changes the validator set, the next height may have another committer (P28).
   if (!header || header.seatsAfter !== table.setHash || committerOf(table, height + 1, 0) !== seat) return;
   const { ahead } = state;
   const isProving = ahead?.height === height + 1 && ahead.commitment === null;
@@ -25,7 +28,7 @@ export function commitEarlyForNextHeight(context: StepContext, { height, round, 
   emit(context, { type: "prove", height: height + 1, round: eraStart(round), seed: header.seedAfter });
 }
 
-/** The height has begun that a commitment was made for. */
+/** Called when a height begins. Records the early commitment for that height, if it is proved and still valid. */
 export function takeAhead(context: StepContext): void {
   const { ahead, current } = context.state;
   if (ahead?.height !== current.height || ahead.commitment === null) return;
@@ -33,11 +36,17 @@ export function takeAhead(context: StepContext): void {
   if (holds(context, ahead.seed, ahead.commitment)) recordCommitment(context, ahead.commitment);
 }
 
-/** P28: another block of the same round has the same seed, but may have changed the set, and so the committer or its number. */
+/**
+ * True if an early commitment is still valid. Comparing seeds is not enough: another block of the same round has the
+ * same seed, but may have changed the validator set, and with it the committer or its seat number (P28).
+ */
 const holds = ({ state, table }: StepContext, seed: Seed, { height, seat }: CheckedCommitment): boolean =>
   seed === state.tip.seed && seat === state.seat && seat === committerOf(table, height, 0);
 
-/** Returns false if the commitment that was proved is not to be sent, because another block became final meanwhile. */
+/**
+ * Completes `state.ahead` if the host has just proved the early commitment. Returns false if the commitment must not be
+ * sent, because another block became final in the meantime.
+ */
 export function settleEarlyCommitment(context: StepContext, commitment: CheckedCommitment): boolean {
   const { ahead, current } = context.state;
   if (ahead?.height !== commitment.height || ahead.commitment !== null || roundInEra(commitment.round) !== 0)

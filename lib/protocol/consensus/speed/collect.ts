@@ -54,7 +54,7 @@ export function publishVote(context: StepContext, vote: Vote): void {
   emit(context, { type: "schedule", timer: timerFor(current, "collect", collectMs(context.table, current)) });
 }
 
-/** True if this validator has kept a vote of the current round for a collector, and that round has none any more. */
+/** True if this validator has left a vote of the current round to a collector, and the round no longer has one. */
 export const hasLostCollector = (context: StepContext): boolean =>
   context.state.current.phase.collectScheduled && !isCollected(context, currentRound(context));
 
@@ -64,7 +64,7 @@ export const hasLostCollector = (context: StepContext): boolean =>
  */
 export function voteToAll(context: StepContext): void {
   const { current } = context.state;
-  // P23: once in a round, however often the proposer connects and disconnects.
+  // P23: the votes are broadcast at most once per round, however often the proposer connects and disconnects.
   if (current.decision !== null || current.phase.isUncollected) return;
   editPhase(context).isUncollected = true;
   for (const vote of current.own)
@@ -89,8 +89,8 @@ export function judgeCollector(context: StepContext): void {
 }
 
 /**
- * Broadcasts a certificate that this validator has built from votes, if it is the round's proposer and may have been the only
- * one to get some of them. One near validator is enough for that, because it may see a near quorum.
+ * Broadcasts a certificate that this validator has built from votes, if it is the round's proposer and may have been
+ * the only recipient of some votes. That is possible with even one near validator, which may itself be near a quorum.
  */
 export function sendCertificate(context: StepContext, certificate: Certificate): void {
   const { state, table } = context;

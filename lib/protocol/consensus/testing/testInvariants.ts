@@ -1,6 +1,7 @@
 /**
- * Test support: the invariants of a seat, checked after every input, whatever the other seats do. The checks keep their
- * own record of inputs and effects; of the state they only use height, round and mode.
+ * Test support: the invariants of one validator, which must hold after every input, whatever the other validators do.
+ * The checks have their own record of inputs and effects. From the state they read only the seat, the vote floor, the
+ * height, the round, the entry count and whether the round is in idle mode.
  */
 import { assert } from "@/lib/base/assert";
 import { type Certificate, certificateKey } from "@/lib/protocol/chain/certificate";
@@ -41,10 +42,10 @@ export function createWatch(table: ChainConfig, { seat, slots, certificates }: D
 interface Books {
   readonly table: ChainConfig;
   readonly seat: Seat | null;
-  /** Slot → the one value asked for. */
+  /** For each slot, the one value that the core has asked the host to store. */
   readonly asked: Map<string, string>;
   readonly stored: Set<string>;
-  /** Certificates that are durable, or asked to be with a vote. */
+  /** The certificates that are stored, or that the core has asked to store with a vote. */
   readonly durable: Set<string>;
   readonly certificates: Map<string, Certificate>;
   readonly decided: Set<number>;
@@ -97,7 +98,7 @@ function checkEffect(books: Books, before: State, after: State, effect: Effect):
       books.decided.add(effect.certificate.height);
       return;
     case "prove": {
-      // One that is made ahead is made for a block, and another may become final (P5).
+      // An early commitment is exempt. It is made for one block, and is made again if another becomes final (P5).
       if (effect.height > after.current.height) return;
       const name = `${effect.height}/${effect.round}`;
       assert(!books.proved.has(name), "a round is proved once");
@@ -111,7 +112,7 @@ function checkEffect(books: Books, before: State, after: State, effect: Effect):
   }
 }
 
-/** A slot gets one value, and what justifies a vote is stored with it or before (P10, P16). */
+/** Checks that a slot gets only one value, and that a vote's justification is stored with it or earlier (P10, P16). */
 function checkPersist(books: Books, { seat, current, voteFloor }: State, persist: Persist): void {
   const { vote, certificates, blocks } = persist;
   assert(seat !== null && seat === books.seat && vote.seat === seat, "a seat votes for itself alone");
@@ -138,7 +139,8 @@ function checkPersist(books: Books, { seat, current, voteFloor }: State, persist
 }
 
 /**
- * Some durable certificate opens the round: the round before is nullified or attested, or the round itself is attested.
+ * True if a stored certificate leads into the round: the previous round is nullified or attested, or the round itself
+ * is attested.
  */
 function isLedTo({ durable }: Books, height: number, round: Round): boolean {
   const attestedIn = (at: Round) => [...durable].some((name) => name.startsWith(`attest/${height}/${at} `));

@@ -1,6 +1,6 @@
 /**
- * Test support: messages as they reach the core. Their signatures are placeholders, since the host checks signatures;
- * all that the core looks at is real.
+ * Test support: messages as they reach the core. Their signatures are placeholders, because only the host checks
+ * signatures. Every field that the core reads is real.
  */
 import type { PeerId } from "@/lib/base/peer";
 import type {
@@ -26,7 +26,7 @@ export const peerOf = (seat: Seat): PeerId => `seat ${seat}` as PeerId;
 
 const signatureOf = (seat: Seat) => new Uint8Array(64).fill(seat + 1);
 
-/** Where votes are cast; height 1 unless a test goes further. */
+/** The round and height of a message. The default height is 1. */
 interface At {
   readonly round: Round;
   readonly height?: Height;
@@ -83,14 +83,14 @@ export const commitment = (table: ChainConfig, proposer: Seat, { height = 1, rou
 
 export const proofOf = (height: Height, round: Round) => new Uint8Array(VRF_PROOF_BYTES).fill(16 * height + round);
 
-/** A number that draws this seat, under either delegation. */
+/** A VRF output that draws this seat as the proposer, under either delegation rule. */
 export function betaOf(proposer: Seat) {
   const beta = new Uint8Array(BETA_BYTES);
   beta[BETA_BYTES - 1] = proposer;
   return beta;
 }
 
-/** A block made in (height, round) by `proposer`; blocks of different names are different. */
+/** A block that `proposer` built in (height, round). Blocks with a different `name` have different IDs. */
 export function block(
   table: ChainConfig,
   proposer: Seat,
@@ -140,7 +140,7 @@ export function proposal(
   };
 }
 
-/** A Status of a seat that has seen nothing but what is given. */
+/** The Status of a validator at height 1 that has seen nothing, with the given fields replaced. */
 export const status = (change: Partial<Status> & { readonly nullifiedRounds?: readonly Round[] } = {}): Status => {
   const { nullifiedRounds = [], ...given } = change;
   return {

@@ -1,6 +1,6 @@
 /**
- * Test support: one seat, with the test as its host. The test passes in inputs one at a time and decides when the disk,
- * the block checks and the timers answer. The invariants are checked after every input.
+ * Test support: one validator's core, with the test as its host. The test passes in inputs one at a time, and decides
+ * when writes and block checks complete and when timers fire. The invariants are checked after every input.
  */
 import { present } from "@/lib/base/assert";
 import type { ChainConfig } from "@/lib/protocol/chain/genesis";
@@ -22,39 +22,39 @@ import { carrying, peerOf } from "./testMessages";
 export interface TestSeat {
   readonly table: ChainConfig;
   readonly state: State;
-  /** Monotonic milliseconds since the seat began; the wall clock runs along from the genesis time. */
+  /** The monotonic clock in milliseconds. The wall clock is the genesis time plus this value. */
   readonly nowMs: number;
   /** Effects of the start or restart. */
   readonly began: readonly Effect[];
   dispatch(input: Input): readonly Effect[];
   hear(from: Seat, what: Parameters<typeof carrying>[0]): readonly Effect[];
-  /** A message counts as verified here. */
+  /** Delivers a message, and treats it as verified. */
   hearMessage(from: Seat, message: ConsensusMessage | OwnProposal): readonly Effect[];
-  /** Time passes; timers that come due wait for {@link fire}. */
+  /** Advances the clock. Timers that become due do not fire until {@link fire} is called. */
   wait(ms: number): void;
-  /** The last timer of this kind expires, `lateMs` after its due time. */
+  /** Fires the newest timer of this kind, at least `lateMs` after its due time. */
   fire(kind: TimerKind, lateMs?: number): readonly Effect[];
   pending(kind: TimerKind): Timer | undefined;
-  /** The disk answers everything that was asked of it, in order. */
+  /** Completes all pending writes, in order. */
   store(): readonly Effect[];
-  /** The disk answers the next question with this message instead. */
+  /** Completes the next pending write as if its slot already held this message. */
   storeInstead(message: SlotMessage): readonly Effect[];
-  /** Votes and proposals asked of the disk and not answered yet. */
+  /** The pending writes of votes and proposals. */
   readonly asked: readonly Persist[];
-  /** The host has checked the block; without a fault it is valid. */
+  /** Delivers the host's verdict on a block. Without `error`, the block is valid. */
   check(block: BuiltBlock, error?: Rejection | null): readonly Effect[];
 }
 
 export interface TestSeatOptions extends Partial<Durable> {
   readonly n?: number;
   readonly params?: Partial<Params>;
-  /** Links at the start; all other seats unless said otherwise. */
+  /** The seats that are connected at the start. Default: all other seats. */
   readonly links?: readonly Seat[];
   /** The first height that these validators decide. */
   readonly from?: Height;
 }
 
-/** Seat 0 of 4, at the start of a chain, linked to the others. */
+/** Creates a test validator. By default it has seat 0 of 4, starts a new chain, and is connected to all other seats. */
 export function createTestSeat(options: TestSeatOptions = {}): TestSeat {
   const { n = 4, params = {}, links, from = 1, ...given } = options;
   const table = { ...sampleTable(n, { clearingMs: 0, ...params }), from };
@@ -163,7 +163,7 @@ const freshStart = (table: ChainConfig): Durable => ({
   restarted: false,
 });
 
-/** The votes and proposals among the effects that are said to everybody. */
+/** The votes and proposals that these effects broadcast. */
 export const said = (effects: readonly Effect[]): SlotMessage[] =>
   broadcasts(effects).flatMap((message): SlotMessage[] => {
     if (message.type === "vote") return [message.vote];
@@ -173,11 +173,11 @@ export const said = (effects: readonly Effect[]): SlotMessage[] =>
 export const broadcasts = (effects: readonly Effect[]): ConsensusMessage[] =>
   effects.flatMap((effect) => (effect.type === "broadcast" ? [effect.message] : []));
 
-/** What is sent to one peer. */
+/** The messages that these effects send to one peer, without broadcasts. */
 export const sentTo = (effects: readonly Effect[], seat: Seat): ConsensusMessage[] =>
   effects.flatMap((effect) => (effect.type === "send" && effect.to === peerOf(seat) ? [effect.message] : []));
 
-/** What is asked of the disk, by kind. */
+/** The types of the votes and proposals that these effects ask the host to store. */
 export const votesAsked = (effects: readonly Effect[]): string[] =>
   effects.flatMap((effect) => (effect.type === "persist" ? [effect.vote.type] : []));
 

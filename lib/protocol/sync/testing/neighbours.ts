@@ -9,7 +9,7 @@ const header = sampleHeader(seededDraw(1));
 
 export const peer = (name: string): PeerId => name as PeerId;
 
-/** Blocks from this height on, each with this body. */
+/** A range of `count` blocks from this height on, each with this body. */
 export const rangeOf = (from: Height, count: number, body: RangeBlock["body"] = []): Range => ({
   type: "range",
   from,
@@ -28,7 +28,7 @@ export const written = (requests: readonly Due[]): string[] =>
 /** The requests that are due now. */
 export const due = (sync: Sync, tip: Height, nowMs = 0): string[] => written(requestsDue(sync, tip, nowMs));
 
-/** @param heads the last height that each neighbour has */
+/** Creates a sync state in which each named peer has proven the given height. */
 export function syncWith(heads: Readonly<Record<string, Height>>): Sync {
   const sync = createSync();
   for (const [name, height] of Object.entries(heads)) noteHead(sync, peer(name), height);
