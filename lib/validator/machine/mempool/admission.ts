@@ -1,7 +1,8 @@
 /**
- * P19: the admission queue, the only place where a submission waits. A request is looked up in the log when it arrives.
- * Whenever no write is in progress, the clients take turns, one transaction each, until the mempool has no more room. The
- * transactions that were taken share one write. When that write is durable, they are forwarded and their requests answered.
+ * P19: the admission queue, the only place where a submission waits. When a request arrives, the node looks up its
+ * transactions in the log. Whenever no write is in progress, the clients take turns moving one transaction each into
+ * the mempool, until the mempool has no more room. The node stores the moved transactions in one write. When that write
+ * is durable, the node forwards the transactions and responds to their requests.
  */
 
 import { present } from "@/lib/base/assert";
@@ -26,11 +27,11 @@ import { expireReserved, isInStoredWindow, isStale, withinWindow } from "./windo
 /** How long submissions wait while the local lane is full. If no block frees room in this time, the table has stalled. */
 const FULL_WAIT_MS = 15_000;
 /**
- * P23: as much of the own user's submissions may wait as the local lane holds. A gateway limits the memory of its
- * clients' requests itself, before it reads them.
+ * P23: the limits on the waiting submissions of this node's own user, which equal the capacity of the local lane. They
+ * do not apply to a gateway's clients, because a gateway limits the memory of their requests before it reads them.
  */
 const { txs: TXS_MAX, bytes: BYTES_MAX } = LANE_LIMITS.own;
-/** The request of a validator set change that this node submits itself. No client awaits the response. */
+/** The request ID for a validator set change that this node submits itself. No client awaits the response. */
 const NO_REQUEST = -1;
 
 const BUSY = reject(
@@ -63,7 +64,7 @@ export function onSubmit(context: Context, input: Extract<NodeInput, { type: "su
     const error = refusal ?? validateSubmission(tx, table.params) ?? ofNode;
     if (error !== undefined) return { ok: false, id: null, rejection: error };
     const id = txIdOf(table.networkId, tx);
-    // The rest of the request shares this refusal, so that nothing overtakes the refused envelope.
+    // If the quota refuses an envelope, the rest of the request is refused too, so that nothing overtakes the envelope.
     refusal = quota?.(id, tx);
     if (refusal !== undefined) return { ok: false, id: null, rejection: refusal };
     entries.push({ at, id, tx, oldIndex: -1, isFinal: false });
@@ -81,12 +82,16 @@ export function onSubmit(context: Context, input: Extract<NodeInput, { type: "su
 
 function lookUp({ node, out }: Context, request: RequestId, entries: readonly Entry[]): void {
   const ids = entries.map(({ id }) => id);
-  // The store may lack the newest blocks, and they may have left the node's memory when a slow lookup ends.
+  // Check the final blocks that are not stored yet right away. The store's lookup may miss these blocks, and they may
+  // have left the node's memory by the time that a slow lookup ends.
   notePlaces(node, entries, withUnstored(node.finalized.unstored, ids, Array(ids.length).fill(null)));
   out.push({ type: "lookUp", ids, purpose: { type: "submit", request, tip: node.core.tip.height } });
 }
 
-/** New blocks do not repeat the lookup, which would never end if it took longer than a block. See {@link settleSubmissions}. */
+/**
+ * Handles the result of a request's lookup. A block that became final meanwhile does not restart the lookup, because
+ * lookups that take longer than a block would then never end. {@link settleSubmissions} covers such blocks instead.
+ */
 export function onSubmitLookedUp(
   context: Context,
   { request: id, tip }: Extract<LookUpPurpose, { type: "submit" }>,
@@ -102,7 +107,8 @@ export function onSubmitLookedUp(
   request.isLookedUp = true;
   request.isCovered = request.retryFrom === null || !isStale(node, request.retryFrom);
   notePlaces(node, request.entries, places);
-  // Transactions that are final or already accepted need no room in the mempool, and cannot overtake others.
+  // If every transaction is final or already accepted, respond at once. Such transactions need no room in the mempool,
+  // and cannot overtake other transactions.
   if (request.entries.every(({ id, isFinal }) => isFinal || (isOwn(node.pool, id) && !node.pool.unwritten.has(id))))
     for (const entry of removeRest(node, id))
       respond(context, id, entry.at, { ok: true, id: entry.id, duplicate: true });
@@ -116,7 +122,10 @@ function notePlaces(node: NodeState, entries: readonly Entry[], places: readonly
   });
 }
 
-/** Marks the waiting transactions that a block has made final, so that their lookups stay valid however long they wait. */
+/**
+ * Marks the waiting transactions that a block has made final, so that their lookup results stay valid however long the
+ * transactions wait.
+ */
 export function settleSubmissions({ admission }: NodeState, ids: readonly TxId[]): void {
   if (admission.turns.size === 0 || ids.length === 0) return;
   const final = new Set(ids);
@@ -124,12 +133,18 @@ export function settleSubmissions({ admission }: NodeState, ids: readonly TxId[]
     for (const entry of entries) entry.isFinal ||= final.has(entry.id);
 }
 
-/** The client has disconnected, or its waiting time is over. */
+/**
+ * Marks a request as withdrawn, because its client has disconnected or its waiting time is over. The queue refuses a
+ * withdrawn request as soon as the request would have to wait for room.
+ */
 export function onWithdraw({ node: { admission } }: Context, request: RequestId): void {
   if (admission.requests.has(request)) admission.withdrawn.add(request);
 }
 
-/** Runs after every input, because a block, a lookup, a write or the end of the hold (hold.ts) can each let the queue move. */
+/**
+ * Moves waiting submissions into the mempool. Runs after every input, because a block, a lookup, a write or the end of
+ * the hold (hold.ts) can each unblock the queue.
+ */
 export function admitWaiting(context: Context): void {
   const { node, now } = context;
   const { admission } = node;
@@ -146,7 +161,10 @@ export function admitWaiting(context: Context): void {
   if (admission.turns.size === 0) admission.fullSinceMs = null;
 }
 
-/** Moves transactions into the mempool while it has room. A client whose next transaction is not ready keeps its turn. */
+/**
+ * Moves transactions into the mempool while there is room. A client whose next transaction is not ready keeps its place
+ * in the queue.
+ */
 function takeTurns(context: Context): Storing[] {
   const { node } = context;
   const { requests, turns } = node.admission;
@@ -156,9 +174,10 @@ function takeTurns(context: Context): Storing[] {
     const id = present(queue[0], "a request of a client that waits");
     const request = present(requests.get(id), "a request that waits");
     const entry = present(request.entries[request.next], "a transaction that waits");
-    // A store ignores a submission that is final within the store's own window, so the store must catch up first.
+    // The transaction waits for its lookup. It also waits while its old log entry has left the node's window but may
+    // still be in the store's window, because the store ignores a submission that is final within its own window.
     if (!request.isLookedUp || (!entry.isFinal && isInStoredWindow(node, entry.oldIndex))) continue;
-    // No smaller transaction goes first, or a large one could wait forever.
+    // Stop at the first transaction that does not fit. If smaller transactions overtook it, it could wait forever.
     if (room <= 0 || isLaneFull(node, entry.tx)) break;
     turns.delete(client);
     if (++request.next === request.entries.length) queue.shift();
@@ -171,7 +190,7 @@ function takeTurns(context: Context): Storing[] {
   return taken;
 }
 
-/** Adds a transaction to the mempool, or answers it and returns null. */
+/** Adds a transaction to the mempool. If the transaction is final or refused, responds instead and returns null. */
 function take(context: Context, request: RequestId, { retryFrom, isCovered }: Request, entry: Entry): Storing | null {
   const { node } = context;
   const { at, id, tx, isFinal } = entry;
@@ -188,9 +207,9 @@ function take(context: Context, request: RequestId, { retryFrom, isCovered }: Re
 }
 
 /**
- * Submits a validator set change of this node, and returns the transaction's ID. A change that was final without taking effect
- * needs another ID, so the salt comes from the tip.
- * @param saltBytes from a node that may not submit, peers take only one (P19)
+ * Submits a validator set change of this node, and returns the transaction's ID. The salt comes from the tip's ID,
+ * because a change that became final without taking effect must be submitted again under another transaction ID.
+ * @param saltBytes the length of the salt. From a node that may not submit, peers accept at most one byte (P19).
  */
 export function submitChange({ node, out }: Context, approved: ApprovedChange, saltBytes = 1): TxId {
   const { tip } = node.core;
@@ -205,8 +224,10 @@ export const isChangePending = ({ admission, pool }: NodeState, id: TxId | null)
   id !== null && (admission.changes.has(id) || pooledTx(pool, id) !== undefined);
 
 /**
- * Anyone can put a copy of a change into a block, and a final transaction in the mempool would make every proposal of this
- * validator invalid. A change does not wait in the queue, and may use the end of the log (P29).
+ * Adds this node's own validator set change to the mempool, unless the lookup has found the transaction final. The
+ * lookup is needed because anyone can put a copy of a change into a block, and a final transaction in the mempool would
+ * make every proposal of this validator invalid. A change bypasses the admission queue, and may use the last entries of
+ * an almost full log (P29).
  */
 export function onChangeLookedUp(context: Context, id: TxId, tx: Transaction, isFinal: boolean): void {
   const { node } = context;
@@ -241,7 +262,7 @@ export function onNotWritten(context: Context, { taken }: Submitted): void {
   for (const { request, at, id } of taken) respond(context, request, at, { ok: false, id, rejection: NOT_WRITTEN });
 }
 
-/** True if the queue waits for more than a lookup or a write. */
+/** True if the queue waits for the end of the hold or for room in the mempool, not just for a lookup or a write. */
 const isBlocked = (node: NodeState): boolean =>
   node.mempool.holdUntilMs !== null || roomFor(node) <= 0 || isNextTooLarge(node);
 
@@ -252,7 +273,10 @@ function isNextTooLarge(node: NodeState): boolean {
   return next !== undefined && isLaneFull(node, next.tx);
 }
 
-/** Refuses all waiting submissions together, so that none overtakes an earlier one that was refused. */
+/**
+ * Refuses all waiting submissions once the local lane has been full for `FULL_WAIT_MS`. They are refused together, so
+ * that no submission overtakes an earlier one that was refused.
+ */
 function watchFullLane(context: Context): void {
   const { node, now } = context;
   const { admission } = node;

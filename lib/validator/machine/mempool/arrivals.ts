@@ -73,7 +73,8 @@ export function onTransactions(context: Context, from: PeerId, message: Transact
       return;
     }
     const id = txIdOf(node.table.networkId, tx);
-    // With `unknown`, any peer may only be serving a proposed block, whose transactions it has not verified.
+    // The predecessor `unknown` counts even from a peer that may not submit, because that peer may just be serving the
+    // transactions of a proposed block, which it has not verified.
     const claimed = message.after?.[i] ?? "unknown";
     const predecessor = isAllowed || claimed === "unknown" ? claimed : "none";
     const isWanted = node.mempool.wants.wants.has(id);
@@ -115,7 +116,10 @@ export function onTransactions(context: Context, from: PeerId, message: Transact
   out.push({ type: "lookUp", ids: asked, purpose });
 }
 
-/** More than a validator signs for one block. The sender repeats the rest. */
+/**
+ * The maximum number of answers that this node takes from one message. The limit exceeds what a validator signs for one
+ * block, and the sender resends the remaining answers later.
+ */
 const ANSWERS_PER_MESSAGE_MAX = 128;
 
 function verifyAnswers({ node, out }: Context, from: PeerId, answers: readonly Candidate[], pendingAt: number): void {
@@ -123,7 +127,8 @@ function verifyAnswers({ node, out }: Context, from: PeerId, answers: readonly C
   const ids = answers.map(({ id }) => id);
   const txs = answers.map(({ tx }) => tx);
   const signers = answers.map(({ signer }) => signer);
-  // P38: a validator's answers get in even if its other transactions have used up its lookups.
+  // P38: answers have a higher lookup limit, so they get in even if the sender's other transactions have used up the
+  // normal limit.
   if (!mayLookUp(node, from, loadOf(ids, txs), 2 * LOOK_UPS_PER_PEER_MAX)) return;
   const purpose = { type: "deliver", from, txs, after: [], signers, pendingAt, tip: node.core.tip.height } as const;
   out.push({ type: "verifyAnswers", delivery: { ids, purpose }, checks: answers.map(({ check }) => check) });
@@ -137,7 +142,10 @@ export function onAnswersVerified(context: Context, { ids, purpose }: Delivery, 
   onForgedAnswer(context, purpose.from);
 }
 
-/** Handles the changes from peers that may not submit again, once the signatures of those changes are verified. */
+/**
+ * Resumes the delivery of the validator set changes that came from peers that may not submit, once the signatures of
+ * those changes have been checked.
+ */
 export function deliverChanges(context: Context): void {
   for (const [from, peer] of context.node.peers) {
     if (peer.change === null || context.node.blocks.changes.get(peer.change.id) === "checking") continue;
@@ -179,7 +187,8 @@ export function onDelivered(
   let isFull = false;
   // The window may have moved during the lookup.
   const isTooOld = isStale(node, pendingAt) || !hasWindow(node);
-  // Another copy of a change, with another salt, may have entered the mempool during the lookup.
+  // If the peer may not submit, its transaction is a validator set change. The loop checks that change again, because a
+  // copy with another salt may have entered the mempool during the lookup.
   const isAllowed = mayDeliver(node, node.peers.get(from));
   for (let i = 0; i < txs.length; i++) {
     const tx = txs[i] as Transaction;
@@ -197,7 +206,8 @@ export function onDelivered(
     if (signer !== undefined || isTooOld || (!isAllowed && isChangePooled(node, tx))) continue;
     // P40: an amendment may have turned sealing on during the lookup.
     if (isReserved(node.table.params, tx)) continue;
-    // A peer that names the same final predecessor again is behind, and is asked only after the next block.
+    // An orphan is a held transaction whose predecessor is final. This node requests a new orphan again at once. If the
+    // peer names the same final predecessor again, the peer is behind, so the request waits for the next block.
     const isNewOrphan = isAfterFinal && awaitedBy(node.mempool.early, from, id) !== predecessor;
     const outcome = offer(node.pool, node.mempool.early, from, lane, arrival);
     if (outcome === "held" && isNewOrphan) orphans.push(id);
@@ -233,10 +243,17 @@ export function releaseEarly(context: Context): void {
   for (const from of early.keys()) requestGaps(context, from);
 }
 
-/** P23: leaves most of this node's allowance at the peer for other requests. */
+/**
+ * P23: the rate limit of {@link requestGaps} for one peer. The peer limits this node's messages, and this rate leaves
+ * most of that allowance for other requests.
+ */
 const GAP_RATE = { burst: 16, perSecond: 4 } as const;
 
-/** Asks a peer for its own copies of pending transactions, if a transaction has no other way into a block. */
+/**
+ * Asks a peer for its own copies of the gaps: predecessors that the peer's held transactions wait for, and that only
+ * other peers have delivered. Asks only if a held transaction is neither in the mempool nor in a proposed block, and so
+ * has no other way into a block.
+ */
 function requestGaps(context: Context, from: PeerId): void {
   const { pool, peers } = context.node;
   const { early } = context.node.mempool;
@@ -248,17 +265,26 @@ function requestGaps(context: Context, from: PeerId): void {
     requestAgain(context, from, takeGaps(pool, early, from, laneOf(peer)));
 }
 
-/** Runs after a block is final: requests the held transactions whose predecessors are final, to learn their current ones. */
+/**
+ * Runs after a block is final. Requests the orphans (held transactions whose predecessors are final) again, to learn
+ * their current predecessors.
+ */
 export function requestOrphans(context: Context): void {
   for (const [from, ids] of takeOrphans(context.node.mempool.early)) requestAgain(context, from, ids);
 }
 
-/** An honest peer has one orphan for each of its lanes, so one message is enough. */
+/**
+ * Requests transactions again, in a single message. That is enough, because an honest peer has at most one orphan for
+ * each of its lanes.
+ */
 function requestAgain(context: Context, from: PeerId, ids: readonly TxId[]): void {
   if (ids.length > 0) sendTo(context, [from], { type: "want", ids: ids.slice(0, IDS_PER_MESSAGE_MAX) });
 }
 
-/** @param unspread those of the transactions that the sender has not sent to every validator */
+/**
+ * Runs when a peer's transactions have entered the mempool.
+ * @param unspread those of the transactions that the sender has not sent to every validator
+ */
 function onPooled(context: Context, from: PeerId, ids: readonly TxId[], unspread: readonly TxId[]): void {
   const { node } = context;
   if (node.mempool.wants.wants.size > 0) for (const id of ids) got(node.mempool.wants, id);
@@ -273,7 +299,7 @@ export function onAnnounce(context: Context, from: PeerId, ids: readonly TxId[])
   const { node, out } = context;
   if (!mayDeliver(node, node.peers.get(from)) || !hasWindow(node)) return;
   const announced = new Set(ids);
-  // An earlier request for a gap, or its response, may have been lost.
+  // Note the gaps again, because an earlier request for a gap, or the response, may have been lost.
   for (const id of announced) noteGap(node.pool, node.mempool.early, from, id);
   requestGaps(context, from);
   // The predecessor of a held transaction may be final or expired at the peer, and will then never arrive. If the peer no

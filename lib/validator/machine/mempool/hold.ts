@@ -1,18 +1,19 @@
 /**
- * P19: on a table with a deduplication window, a node that has just started holds submissions without answering them.
- * The node may be about to adopt an anchor, which would expire them. It could not keep accepted transactions across the
- * anchor either: a client may have submitted the same transaction to another node, and the anchor may skip its entry.
+ * P19: on a table with a deduplication window, a node that has just started holds submissions without responding to
+ * them. The node may be about to adopt an anchor, which would expire any transactions that it had accepted. Accepted
+ * transactions cannot outlast an anchor: a client may have submitted the same transaction to another node, and the
+ * anchor may skip that transaction's log entry.
  */
 import { isSyncing } from "@/lib/protocol/sync/sync";
 import { type Context, towardsSeats } from "@/lib/validator/machine/state/context";
 import { hasWindow } from "@/lib/validator/machine/state/joinState";
 
-/** A lag of this many blocks is normal for a node that follows the table. */
+/** A node counts as level with a peer that is at most this many blocks ahead. Such a lag is normal. */
 const LEVEL_BLOCKS = 2;
 
 /**
- * Runs after every input. Ends the hold when the node is level with a peer, has caught up, or has waited long enough. A
- * node that has adopted an anchor first completes its window.
+ * Runs after every input. Ends the hold when the node is level with a peer, has caught up, or has waited long enough.
+ * If the node has adopted an anchor, the hold lasts until the node has downloaded the whole deduplication window.
  */
 export function endHoldIfDue(context: Context, hasAdvanced: boolean): void {
   const { node, now } = context;

@@ -1,6 +1,7 @@
 /**
- * P19: at a large table whose validators are near each other and short of CPU time, a few small transactions travel through the
- * proposer. If each of n validators broadcast them, a round would take n / 4 times as many messages as its votes do.
+ * P19: sends a few small transactions through the round's proposer instead of broadcasting them. A validator does so at
+ * a large table whose validators are near each other and short of CPU time. If each of n validators broadcast its
+ * transactions, they would take n / 4 times as many messages as the round's votes do.
  */
 import { proposerOf } from "@/lib/protocol/chain/delegation";
 import type { TxId } from "@/lib/protocol/chain/ids";
@@ -9,8 +10,8 @@ import { goesThroughProposer, isSmall, mayOffer, OFFERED_TXS_MAX } from "@/lib/v
 import { forward, pooledAmong, sendBodies } from "./spreading";
 
 /**
- * Runs after every input. Sends the outbox to the round's proposer, once that is known and has not yet proposed. The
- * transactions stay in the outbox until they are final or broadcast.
+ * Runs after every input. Sends the transactions in the outbox to the round's proposer, if the proposer is known and
+ * has not yet proposed. The transactions stay in the outbox until they are final or broadcast.
  */
 export function offerToProposer(context: Context): void {
   const { node } = context;

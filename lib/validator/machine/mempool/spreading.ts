@@ -45,8 +45,9 @@ import { storeExpired } from "./window";
  */
 export const FORWARD_DELAY_MS = 5;
 /**
- * P23: a batch costs up to three messages on each link: the small transactions, the IDs of the large ones, and the response to the
- * request for those. At one batch every 5 ms, observers could use up this node's allowance at the other validators.
+ * P23: the rate limit for batches of observers' transactions. A batch costs up to three messages on each link: the
+ * small transactions, the IDs of the large transactions, and the response to the request for the large transactions. At
+ * one batch every 5 ms, observers could use up the message allowance that the other validators give this node.
  */
 export const FORWARD_RATE = { burst: 200, perSecond: 50 } as const;
 const REMIND_MS = 5_000;
@@ -58,7 +59,10 @@ export function scheduleFlush({ node, out }: Context, delayMs: number): void {
   out.push({ type: "schedule", timer: { type: "flush" }, delayMs });
 }
 
-/** Schedules a flush for what observers have delivered. Only a lasting stream of batches lengthens the delay. */
+/**
+ * Schedules a flush for the transactions that observers have delivered. The delay grows only if a sustained stream of
+ * batches exceeds `FORWARD_RATE`.
+ */
 export function scheduleForward(context: Context): void {
   const { node, now } = context;
   if (node.mempool.flushScheduled || node.mempool.outbox.length === 0) return;
@@ -73,7 +77,10 @@ export function onFlush(context: Context): void {
   if (!waitsForNextRound(node) && !mayOffer(node)) forward(context);
 }
 
-/** Sends the transactions in the outbox. One whose predecessor this node cannot name yet stays there. */
+/**
+ * Sends the transactions in the outbox. If this node cannot name a transaction's predecessor yet, that transaction
+ * stays in the outbox.
+ */
 export function forward(context: Context): void {
   const { node } = context;
   const small = new Map<TxId, Transaction>();
@@ -103,8 +110,9 @@ export function forward(context: Context): void {
 }
 
 /**
- * The peers that get this node's transactions without the flag `toAll`, and so forward them if this node is an observer. An
- * observer that reaches a quorum asks only one validator to do so, and none if the seats that it misses are silent (P44).
+ * Returns the peers that get this node's transactions without the flag `toAll`. If this node is an observer, these
+ * peers forward the transactions to the validators. An observer that is connected to a quorum picks only one validator
+ * to forward, and picks none if all the validators that it cannot reach are silent (P44).
  */
 export function forwardersAmong({ core, peers, table }: NodeState, to: readonly PeerId[]): readonly PeerId[] {
   const reached = new Set(to.flatMap((peer) => peers.get(peer)?.seat ?? []));
@@ -114,9 +122,11 @@ export function forwardersAmong({ core, peers, table }: NodeState, to: readonly 
 }
 
 /**
- * An observer whose oldest transaction has been pending for a whole deadline may have an overloaded uplink. It then announces large
- * transactions to only f + 1 distant validators, which include a correct one, and these forward them on their own uplinks.
- * @returns null if the node announces to all
+ * Returns the distant validators to which an observer announces its large transactions when its uplink may be
+ * overloaded. The observer assumes an overload if its oldest transaction has been pending for a whole round timeout. It
+ * then picks only f + 1 distant validators, so that at least one is honest, and they forward the transactions on their
+ * own uplinks.
+ * @returns null if the node announces to all validators
  */
 export function spreadersAmong({ node, now }: Context, to: readonly PeerId[]): readonly PeerId[] | null {
   const { core, pool, peers, table } = node;
@@ -135,7 +145,10 @@ export function spreadersAmong({ node, now }: Context, to: readonly PeerId[]): r
 const waitsForNextRound = ({ table, latenessMs, mempool }: NodeState): boolean =>
   mempool.hasForwarded && isLarge(table.n) && gatherMs(table, latenessMs) > 0;
 
-/** Releases what has waited for this round. It uses no timer, which would fire too late for the round's proposal. */
+/**
+ * Releases the submissions and the outbox transactions that have waited for this round. This function uses no timer,
+ * because a timer would fire too late for the round's proposal.
+ */
 export function onRoundBegan(context: Context): void {
   const { node } = context;
   node.mempool.hasForwarded = false;
@@ -175,9 +188,9 @@ export function onRemind(context: Context): void {
   const late = (node.mempool.toRemind ?? []).filter((id) => pooledTx(node.pool, id) !== undefined);
   node.mempool.toRemind = null;
   const to = towardsSeats(context);
-  // A peer that has missed the proof ignores the announcement.
+  // Resend the submitter proof first, because a peer that has missed the proof ignores the announcement.
   if (late.length > 0) for (const peer of to) proveSubmitter(context, peer);
-  // An announcement queues behind the transactions, so only a peer that has lost one requests it.
+  // On each link, the announcement arrives after the transactions, so a peer requests only those that it has lost.
   announce(context, to, late);
 }
 
@@ -191,7 +204,7 @@ function announce(context: Context, to: readonly PeerId[], ids: readonly TxId[])
 
 const isChange = (tx: Transaction): boolean => tx.namespace === CHANGES_NAMESPACE;
 
-/** Those of these transactions that are in the mempool and pass the test. */
+/** Returns the given transactions that are in the mempool and satisfy `isWanted`. */
 export function pooledAmong(pool: Pool, ids: readonly TxId[], isWanted: (tx: Transaction) => boolean) {
   const bodies = new Map<TxId, Transaction>();
   for (const id of ids) {
@@ -258,8 +271,9 @@ function* batchesOf(bodies: Iterable<Body>): Generator<readonly Body[]> {
 }
 
 /**
- * P19: the greeting tells a peer to forget what it has sent to this node, and the order of what it has got from this node. It is
- * the first message on every link, and a node greets again when it has lost its mempool (S16).
+ * P19: sends the greeting, an empty `hello`. It tells the peer to forget which transactions the peer has sent to this
+ * node, and the order of the transactions that the peer has received from this node. The greeting is the first message
+ * on every link, and a node greets again when it has lost its mempool (S16).
  */
 export const greet = (context: Context, to: PeerId): void => sendTo(context, [to], { type: "hello", sealed: null });
 

@@ -22,15 +22,17 @@ const LEAVING = reject(
   "got a transaction while this validator is losing its seat, want it submitted to another validator",
 );
 /**
- * P23: how long a node ignores a peer's changes after a forged one. The peer is not blamed, because an honest node passes on
- * unverified transactions, such as those of a listed observer. The pause is shorter than the interval of the peer's reminders.
+ * P23: how long a node ignores a peer's validator set changes after the peer has delivered a forged change. The node
+ * does not blame the peer, because an honest node also forwards transactions that it has not verified, such as those of
+ * a listed observer. The pause is shorter than the interval at which the peer resends its pending transactions.
  */
 export const FORGED_PAUSE_MS = 2_000;
 
 /**
- * Returns the reason why this node refuses all submissions, or undefined. A validator stops accepting shortly before it
- * loses its seat, so that the other validators still take everything that it has accepted. It waits for its own
- * decision or for more than f approvals, so that faulty validators cannot make it refuse.
+ * Returns the reason why the parameter `submitters` makes this node refuse all submissions, or undefined. A validator
+ * stops accepting submissions shortly before it loses its seat, so that the other validators still take every
+ * transaction that it has accepted. The validator stops only once it is willing to approve the change itself, or the
+ * change has more than f approvals, so that faulty validators cannot make it refuse submissions.
  */
 export function submitterRefusal(node: NodeState): Rejection | undefined {
   const { table, core, bySeat } = node;
@@ -49,13 +51,19 @@ export function proveSubmitter(context: Context, to: PeerId): void {
   if (submitter !== null) sendTo(context, [to], submitter);
 }
 
-/** Handles a proof that admit.ts has matched to the link, and whose signature the runtime has verified. */
+/**
+ * Records the key of a peer's submitter proof. admit.ts has matched the proof to the link, and the runtime has verified
+ * its signature.
+ */
 export function onSubmitterProved({ node }: Context, from: PeerId, key: PublicKey): void {
   const peer = node.peers.get(from);
   if (peer !== undefined) peer.provenKey ??= key;
 }
 
-/** Reports the accepted transactions that this node can no longer send. Call at the start and when the set changes. */
+/**
+ * Reports the accepted transactions that this node can no longer send. Call at startup and when the validator set
+ * changes.
+ */
 export function reportUnsendable(context: Context): void {
   const { node } = context;
   const ids = maySubmit(node) ? [] : ownIds(node.pool).filter((id) => isUnsendable(node, id));
@@ -69,7 +77,8 @@ export function reportUnsendable(context: Context): void {
 export function isNewChange(context: Context, from: PeerId, id: TxId, tx: Transaction, pendingAt: number): boolean {
   const { node, now } = context;
   const peer = node.peers.get(from);
-  // No signature covers the salt, so a longer salt than a newcomer uses would carry the peer's own data into the log.
+  // Accept only the one-byte salt that a newcomer uses. No signature covers the salt, so a longer salt could carry the
+  // peer's own data into the log.
   if (tx.namespace !== CHANGES_NAMESPACE || tx.salt.length > 1 || peer?.change !== null) return false;
   if (peer.forgedAtMs !== undefined && now.monotonicMs - peer.forgedAtMs < FORGED_PAUSE_MS) return false;
   if (isChangePooled(node, tx)) return false;

@@ -1,6 +1,7 @@
 /**
- * P19: the local lane of the mempool, which the admission queue (admission.ts) fills. A submission is accepted once it is
- * stored durably on this node. spreading.ts forwards it, and arrivals.ts handles transactions from peers.
+ * P19: manages the local lane of the mempool, which holds the transactions that clients submit to this node. The
+ * admission queue (admission.ts) fills the lane. A submission is accepted once it is stored durably on this node.
+ * spreading.ts then forwards the transaction, and arrivals.ts handles transactions from peers.
  */
 
 import { present } from "@/lib/base/assert";
@@ -45,20 +46,21 @@ import { forgetExpired } from "./window";
 const RESPONSE_BYTES_MAX = PARAMS.maxBlockBytes.max;
 
 /**
- * The mempool target: this many blocks of the current size limit (blockSize.ts) for each second of the round timeout,
- * because slow rounds leave time to accept more. A transaction costs every validator work as soon as it is in a mempool,
- * so a table that accepts far more than it can finalize has less and less time for consensus.
+ * The target size of the mempool, in blocks of the current size limit (blockSize.ts) for each second of the round
+ * timeout. The target grows with the timeout, because slow rounds leave time to accept more transactions. A transaction
+ * costs every validator work as soon as it is in a mempool, so a table that accepts far more than it can finalize has
+ * less and less time for consensus.
  */
 const BLOCKS_AHEAD = 6;
 
 /**
- * How many more submissions the mempool takes. All pending transactions count, since the validators share the blocks,
- * but each node may always fill its own share.
+ * Returns how many more submissions the mempool has room for. The pending transactions of all nodes count against the
+ * target size, because the validators share the blocks. However, each node may always fill its own share.
  */
 export function roomFor(node: NodeState): number {
   const { pool, table } = node;
   const share = shareOf(node);
-  // A full log, or a node that may not submit, refuses a submission permanently, so there is nothing to wait for.
+  // If the log is full or this node may not submit, the refusal is permanent, so a submission need not wait for room.
   if (share === 0 || !maySubmit(node)) return Number.POSITIVE_INFINITY;
   const most = BLOCKS_AHEAD * Math.max(1, table.params.roundMs / 1_000) * node.blocks.txsMax;
   const own = ownSize(pool);
@@ -71,18 +73,22 @@ export const isLaneFull = ({ pool }: NodeState, tx: Transaction): boolean =>
 
 const DISK_FULL = reject("storage-full", "got a transaction while the disk is almost full, want room for votes first");
 
-/** Why this node takes no submission at present, or undefined. */
+/** Returns the reason why this node refuses all submissions at present, or undefined. */
 export const nodeRefusal = (node: NodeState): Rejection | undefined =>
   submitterRefusal(node) ?? (node.storageFull ? DISK_FULL : undefined);
 
-/** Adds a submission that is not final to the mempool, where it is not proposed before {@link confirmStored}. */
+/**
+ * Adds a submission that is not final to the mempool. This node does not propose the transaction until
+ * {@link confirmStored} has run.
+ */
 export const addSubmission = (node: NodeState, id: TxId, tx: Transaction, isChange = false): Added =>
   logRefusal(node, id, isChange) ?? submitToPool(node.pool, id, tx);
 
 /**
- * Includes a transaction that the mempool already held, because its first write may not have finished. If that write has
- * finished and the log has a window, omits the transaction: a block or an anchor can overtake this write, which would
- * then store the entry again.
+ * Builds the write that stores these submissions. The write includes a transaction that the mempool already held,
+ * because that transaction's first write may not have finished. If the first write has finished and the table has a
+ * deduplication window, the transaction is omitted: a block or an anchor could overtake this write and remove the
+ * stored entry, and this write would then store the entry again.
  */
 export const batchOf = ({ pool, table }: NodeState, taken: readonly Storing[]): WriteBatch => ({
   pool: taken
@@ -113,11 +119,11 @@ function logRefusal(node: NodeState, id: TxId, isChange: boolean): Rejection | u
   return ownSize(pool) + pool.unwritten.size < share ? undefined : SHARE_USED;
 }
 
-/** The submissions are durable: forwards them at once, and lets this node propose them. */
+/** Runs when the submissions are durable. Forwards them at once, and lets this node propose them. */
 export function confirmStored(context: Context, all: readonly TxId[]): void {
   const { node, out } = context;
-  // A transaction became final before this write finished, so the store may have missed the reason to remove it. After
-  // the window has passed, a restart could no longer find out that the transaction is final (P20).
+  // If a transaction became final before this write finished, the store may still list it as pending, so drop it here.
+  // Once the transaction has left the deduplication window, a restarted node could not tell that it is final (P20).
   const gone = forgetsOldIds(node.table.params) ? all.filter((id) => !node.pool.laneOf.has(id)) : [];
   if (gone.length > 0)
     out.push({ type: "write", batch: { dropFromPool: gone }, vote: null, purpose: { type: "nothing" } });
@@ -130,7 +136,10 @@ export function confirmStored(context: Context, all: readonly TxId[]): void {
   poolChanged(context);
 }
 
-/** The disk is full. The node refuses all later submissions until the disk has space again. */
+/**
+ * Removes the submissions that could not be stored because the disk is full. The node refuses all later submissions
+ * until the disk has space again.
+ */
 export function dropUnstored(context: Context, taken: readonly Storing[]): void {
   const { node } = context;
   node.storageFull = true;
@@ -147,11 +156,11 @@ export function poolChanged(context: Context): void {
 }
 
 /**
- * Sends a peer the requested transactions that this node has in memory, up to a size limit, except those that may be on
- * their way. The peer gets any remaining transactions from other peers or through sync.
+ * Sends a peer the requested transactions that this node has in memory, up to a size limit. Skips transactions that may
+ * already be on their way to the peer. The peer gets any remaining transactions from other peers or through sync.
  *
- * S40: an observer gets only the transactions of a block, unless it forwards for this node. An ID is no secret, because each
- * response names a predecessor.
+ * S40: an observer gets only the transactions that a proposed or final block lists, unless the observer forwards
+ * transactions for this node. Knowing an ID is not enough, because each response reveals the ID of a predecessor.
  */
 export function onWant(context: Context, from: PeerId, ids: readonly TxId[]): void {
   const { node } = context;
@@ -165,7 +174,8 @@ export function onWant(context: Context, from: PeerId, ids: readonly TxId[]): vo
     const tx = (getsPending ? pooledTx(node.pool, id) : undefined) ?? bodyIn(node.blocks.assembly, id) ?? final.get(id);
     const isNews = (named: TxId | null | undefined) => ![named, undefined].includes(predecessorToSend(node.pool, id));
     if (tx === undefined) continue;
-    // A needless copy of a large transaction would delay the next round, which would then need a copy too.
+    // A large transaction is worth a second copy only after a round has failed. A needless copy would delay the next
+    // round, which would then need a copy too.
     const isWorthIt = hasRoundFailed || encodedTxBytes(tx) <= PUSHED_TX_BYTES_MAX;
     const isUrgent = isWorthIt && node.core.seat !== null && bodyIn(node.blocks.assembly, id) !== undefined;
     if (sent !== undefined && !takeRequest(sent, id, context.now.monotonicMs, isNews, isUrgent)) continue;
@@ -173,7 +183,8 @@ export function onWant(context: Context, from: PeerId, ids: readonly TxId[]): vo
     if (bytes > RESPONSE_BYTES_MAX) break;
     bodies.set(id, tx);
   }
-  // An observer has announced its own transactions to the same validators that get its small ones.
+  // An observer announces its own large transactions to the same validators that get its small transactions. The
+  // response therefore has the flag `toAll`, unless the requesting validator is one that must forward them.
   const to = node.core.seat === null ? towardsSeats(context) : [];
   const isAnnounced = to.includes(from) && [...bodies.keys()].every((id) => isOwn(node.pool, id));
   const forwarders = spreadersAmong(context, to) ?? forwardersAmong(node, to);

@@ -19,7 +19,10 @@ import { storedLogSize } from "@/lib/validator/machine/state/unstored";
 import type { TxPlace } from "@/lib/validator/records/blocks";
 import { EXPIRED_MAX } from "@/lib/validator/records/expired";
 
-/** Discards the places below the window. A store may still know such places, but no verdict on a peer's transaction may depend on them. */
+/**
+ * Replaces with null each lookup result that lies below the deduplication window. The store may still know such old
+ * entries, but the verdict on a peer's transaction must not depend on them.
+ */
 export function withinWindow(
   { table, log }: NodeState,
   places: readonly (TxPlace | null)[],
@@ -28,7 +31,10 @@ export function withinWindow(
   return start === 0 ? places : places.map((place) => (place !== null && place.index >= start ? place : null));
 }
 
-/** True if the store's window, which lags by the final blocks that are not stored yet, may include this log position. */
+/**
+ * True if the store's deduplication window may include this log position. The store's window lags behind the node's
+ * window by the final blocks that are not stored yet.
+ */
 export const isInStoredWindow = ({ table, log, finalized }: NodeState, index: number): boolean =>
   index >= windowStart(table.params, storedLogSize(finalized.unstored, log.range.size));
 
@@ -42,16 +48,18 @@ export function isStale({ table, log, finalized }: NodeState, pendingAt: number)
 }
 
 /**
- * The list of expired transactions to store together with an anchor. That write empties the stored pool, so the list
- * names every own transaction, in case the node crashes before {@link expirePending} has stored the exceptions.
+ * Returns the list of expired transactions to store together with an anchor. The anchor's write empties the stored
+ * mempool, so the list names every transaction of the local lane, in case the node crashes before {@link expirePending}
+ * has stored the submissions that do not expire.
  */
 export const expiredAtAnchor = ({ pool, mempool }: NodeState): TxId[] =>
   [...new Set([...mempool.expired, ...(pool.lanes.get("own")?.queue.keys() ?? [])])].slice(-EXPIRED_MAX);
 
 /**
  * Empties the mempool after the node has stored an anchor, because any pending transaction may be among the skipped log
- * entries. Transactions from peers are dropped: their origins announce them again. Own transactions become `expired`,
- * except the submissions that are still being written, and so have no response yet. Those are stored again.
+ * entries. Transactions from peers are dropped, and their origins announce them again. This node's own transactions
+ * become `expired`. The exceptions are the submissions that are still being written, and so have no response yet: the
+ * node stores those submissions again.
  */
 export function expirePending(context: Context): void {
   const { node, out } = context;
@@ -61,7 +69,7 @@ export function expirePending(context: Context): void {
   noteDroppedAnswers(node);
   emptyPool(pool);
   node.mempool.early.clear();
-  // S16: the peers must not continue the order of the dropped transactions (spreading.ts).
+  // S16: an empty `hello` tells the peers not to continue the order of the dropped transactions (spreading.ts).
   sendTo(context, neighbours(context), { type: "hello", sealed: null });
   for (const request of node.admission.requests.values()) request.isCovered = false;
   for (const id of [...node.mempool.wants.wants.keys()]) got(node.mempool.wants, id);
@@ -74,8 +82,10 @@ export function expirePending(context: Context): void {
 }
 
 /**
- * Reports the stored list again after a restart, because the node may have stopped before the first report.
- * @param reserved what release 1.1.0 has accepted in the answers' namespace. No peer takes it any more, so it expires too.
+ * Restores the list of expired transactions after a restart. Reports the list again, because the node may have stopped
+ * before the first report.
+ * @param reserved the transactions that release 1.1.0 accepted in the namespace reserved for answers. No peer takes
+ * these transactions any more, so they expire too.
  */
 export function restoreExpired(context: Context, stored: readonly TxId[], reserved: readonly TxId[]): void {
   const { node, out } = context;
@@ -89,8 +99,9 @@ export function restoreExpired(context: Context, stored: readonly TxId[], reserv
 }
 
 /**
- * P40: from the amendment that turns sealing on, only validators write the answers' namespace (P38). Drops those of these
- * transactions that clients have submitted to it before. One that is being stored stays until the write has finished.
+ * P40: drops those of the given transactions that clients submitted to the namespace reserved for answers. Once an
+ * amendment has turned sealing on, only validators may write to that namespace (P38). A transaction that is being
+ * stored stays until its write has finished.
  */
 export function expireReserved(context: Context, ids: readonly TxId[]): void {
   const { pool, table } = context.node;

@@ -1,4 +1,7 @@
-/** P29: signs, repeats and submits the approvals of a change, whether a seat request (P31) or a motion (P41) has opened it. */
+/**
+ * P29: signs and resends the approvals of a change, and submits the approved change. Seat requests (P31) and motions
+ * (P41) share these functions.
+ */
 import type { PeerId } from "@/lib/base/peer";
 import type { Seat, TxId } from "@/lib/protocol/chain/ids";
 import { approvalBytes, vouchersNeeded } from "@/lib/protocol/chain/seatChange";

@@ -44,8 +44,8 @@ const isLinked = ({ peers }: NodeState, { signingKey }: Validator): boolean =>
   [...peers.values()].some(({ key }) => key === signingKey);
 
 /**
- * Returns the priority of a seat request, which decides which requests are kept when there are too many. A request that
- * is harder to fake ranks higher. For example, a request ranks higher if its newcomer is connected to this node.
+ * Returns the priority of a seat request, which decides which request is evicted when there are too many. A request
+ * that is harder to fake ranks higher. For example, a request ranks higher if its newcomer is connected to this node.
  * Forwarding many fake requests is cheap, but opening a connection for each of them is not.
  */
 function priorityOf(node: NodeState, { id, change, approvals }: SeatRequest): number {

@@ -12,7 +12,10 @@ import type { NodeState } from "@/lib/validator/machine/state/state";
 import type { Request } from "@/lib/validator/records/requests";
 import { retractRevival } from "./reviving";
 
-/** An approval that this validator has already signed stays valid, and so does the promise of a revival. */
+/**
+ * Ends the operator's request with this ID. An approval that this validator has already signed stays valid, and so does
+ * its promise of a revival.
+ */
 export function retract(node: NodeState, id: string): void {
   const { seating } = node;
   const request = requestsOf(seating).find((each) => requestIdOf(each) === id);
@@ -39,7 +42,10 @@ export function isFulfilled({ table }: NodeState, motion: Motion): boolean {
   return !amended.ok && amended.error === NO_CHANGE;
 }
 
-/** Call after a restart or a change of the set. @param since the `from` of the set that the requests were last checked against */
+/**
+ * Ends the requests that final changes have fulfilled or overtaken. Call after a restart or a validator set change.
+ * @param since the `from` height of the set that the requests were last checked against
+ */
 export function endOvertaken(node: NodeState, since: Height): void {
   const { table, seating, signingKey, sets } = node;
   const hasLeft = !hasKey(table.validators, signingKey) && sets.some(({ seats }) => hasKey(seats, signingKey));
@@ -51,10 +57,12 @@ export function endOvertaken(node: NodeState, since: Height): void {
     if (request.type !== "motion") return false;
     const { motion } = request;
     const corrects = seating.requests.motions.get(requestIdOf(request))?.corrects ?? [];
-    // A correction may ask for the present values until the set changes.
+    // A motion for the current values ends, unless it corrects an amendment that this validator has signed. Such a
+    // correction lasts until the set changes.
     if (isFulfilled(node, motion)) return corrects.length === 0 || newer.length > 0;
     if (motion.type === "remove") return newer.some(({ seats }) => !hasKey(seats, motion.key));
-    // The parameters do not show all that an unseen amendment has decided, such as the revocation of a key that was not listed yet.
+    // If this node has not seen the change, and the table has been amended, the motion ends. The parameters do not show
+    // all that an amendment has decided, such as the revocation of a key that was not listed yet.
     if (seen === null) return newer.length > 0 && table.isAmended === true;
     if (corrects.includes(changeIdOf(table.networkId, seen))) return false;
     return seen.type === "amend" && sharesSubject(seen.amendment, motion.amendment);
@@ -62,7 +70,10 @@ export function endOvertaken(node: NodeState, since: Height): void {
   for (const request of requestsOf(seating)) if (hasLeft || isOver(request)) retract(node, requestIdOf(request));
 }
 
-/** The change that has led from that set to the present one; null if there were several, or if this node lacks the block. */
+/**
+ * Returns the change that has led from the set at height `since` to the current set. Returns null if there were several
+ * changes, or if this node lacks the change's block.
+ */
 function soleChangeSince(node: NodeState, since: Height): TableChange | null {
   const { table } = node;
   const lastFinal = node.finalized.last;
@@ -71,8 +82,8 @@ function soleChangeSince(node: NodeState, since: Height): TableChange | null {
 }
 
 /**
- * Release 1.2.0 let a request outlast a final amendment, and its record does not tell which came first. Such a request therefore
- * ends if any amendment has changed one of its parameters or lists.
+ * Ends each amendment request from release 1.2.0 if any final amendment has changed one of the request's parameters or
+ * lists. That release let a request outlast a final amendment, and its record does not tell which came first.
  */
 export function endAmendedSubjects(node: NodeState): void {
   const history = node.sets.map(({ from }) => finalTableAt(node, from).params);

@@ -1,4 +1,7 @@
-/** P31, P41: requests for a change of the set, as two features: those that ask for a seat, and those of the operator. */
+/**
+ * P31, P41: the two features that handle requests for a validator set change. `SEAT_REQUESTS` handles the requests for
+ * a seat, and `OPERATOR_REQUESTS` handles the requests of this validator's operator.
+ */
 
 import { countOf } from "@/lib/base/format";
 import { isOwn } from "@/lib/protocol/mempool/pool";
@@ -28,7 +31,10 @@ export const SEAT_REQUESTS: Feature = {
   },
 };
 
-/** A newcomer must wait several blocks for approval, and that wait may be over. */
+/**
+ * Reviews the seat requests after each new block, because a newcomer must wait several blocks for approval, and that
+ * wait may now be over.
+ */
 function reviewAfterBlock(context: Context, { height }: Handled): void {
   if (context.node.core.tip.height <= height) return;
   reviewAsks(context);
@@ -39,7 +45,8 @@ export const OPERATOR_REQUESTS: Feature = { onHandled: [reviewRequests] };
 
 function reviewRequests(context: Context, { input, height, table }: Handled): void {
   const { node } = context;
-  // This is no `onSetChanged`, because the peers must be told the height that the consensus core has entered since.
+  // A change of the set is handled here and not in `onSetChanged`, because the peers must be told the height that the
+  // consensus core enters only after that hook.
   if (node.table !== table) {
     reportUnsendable(context);
     endOvertaken(node, table.from);

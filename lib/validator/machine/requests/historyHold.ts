@@ -1,7 +1,8 @@
 /**
- * P32: a validator that leaves may have the only copy of the blocks that other nodes have skipped (P22). A node that is
- * still backfilling therefore delays the change. It does not wait for a validator that is gone, or that has failed to
- * serve the blocks. Only a request that the leaver has approved waits, so a faulty validator cannot delay a motion to remove it.
+ * P32: a node that is still backfilling delays a change in which a validator leaves, because that validator may have
+ * the only copy of the blocks that other nodes have skipped (P22). The node does not wait for a validator that is
+ * disconnected, or that has failed to serve the blocks. The node delays only a request that the leaving validator has
+ * approved, so a faulty validator cannot delay a motion for its own removal.
  */
 import type { Seat } from "@/lib/protocol/chain/ids";
 import type { Obstacle } from "@/lib/validator/machine/state/context";
@@ -14,7 +15,7 @@ export function awaitsHistory({ history, peers }: NodeState, { change, approvals
   return [...peers.values()].some(({ seat, key }) => seat === change.seat && key !== null && !lackedBy.includes(key));
 }
 
-/** Explains the wait to the operator. */
+/** Returns the explanation for the operator if backfill delays the departure of `leaver`; otherwise undefined. */
 export function historyObstacle(node: NodeState, leaver: Seat | null): Obstacle | undefined {
   if (![...node.bySeat.asks.values()].some((ask) => ask.change.seat === leaver && awaitsHistory(node, ask)))
     return undefined;

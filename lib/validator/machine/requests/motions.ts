@@ -1,4 +1,7 @@
-/** P41: signs a motion once a quorum of operators has asked for it, and submits the approved change. */
+/**
+ * P41: signs a motion (an amendment or a removal) once a quorum of operators has asked for it, and submits the approved
+ * change.
+ */
 
 import { amendedParams } from "@/lib/protocol/chain/amendment";
 import { type ChainConfig, isChanging, seatOf } from "@/lib/protocol/chain/genesis";
@@ -25,7 +28,7 @@ import { SIGNED_MAX } from "@/lib/validator/records/requests";
 import { votingSeats } from "./absence";
 import { signApproval, submitIfApproved } from "./approvals";
 
-/** Call when a standing, an approval, a peer or the tip has changed. */
+/** Signs and submits the motions that are ready. Call when a standing, an approval, a peer or the tip has changed. */
 export function pumpMotions(context: Context): void {
   const { node } = context;
   const { seat, mode } = node.core;
@@ -48,7 +51,10 @@ function noteSigned(node: NodeState, { id, change }: MotionChange): void {
   noteRequests(node.seating);
 }
 
-/** The amendments on the motion's subject that this validator has signed, and that can still become final. */
+/**
+ * Returns the amendments that the motion corrects: those on the same subject that this validator has signed, and that
+ * can still become final.
+ */
 export const correctedBy = (node: NodeState, motion: Motion): ChangeId[] =>
   signedAndValid(node).flatMap(({ id, change }) =>
     change.type === "amend" && motion.type === "amend" && sharesSubject(change.amendment, motion.amendment) ? [id] : [],
@@ -57,14 +63,17 @@ export const correctedBy = (node: NodeState, motion: Motion): ChangeId[] =>
 export const signedAndValid = ({ seating, table, core }: NodeState) =>
   seating.requests.signed.filter(({ change }) => change.before === table.setHash && change.until > core.tip.height);
 
-/** The seats whose operators have this motion, as far as this node knows. */
+/** Returns the seats whose operators have asked for this motion, as far as this node knows. */
 export function requestersOf({ core, seating, peers }: NodeState, motionId: string): Seat[] {
   const seats = new Set(core.seat !== null && seating.requests.motions.has(motionId) ? [core.seat] : []);
   for (const { seat, motionIds } of peers.values()) if (seat !== null && motionIds?.includes(motionId)) seats.add(seat);
   return [...seats].sort((a, b) => a - b);
 }
 
-/** All validators get the same value, except while their tips lie on both sides of a multiple. */
+/**
+ * Returns the expiry height of a motion's change. All validators compute the same height, except while their tips lie
+ * on different sides of a multiple of `UNTIL_STEP`.
+ */
 const untilOf = (tip: Height): Height => (Math.floor(tip / UNTIL_STEP) + 2) * UNTIL_STEP;
 const UNTIL_STEP = ASK_HEIGHTS_MAX / 2;
 
@@ -85,7 +94,7 @@ function renewChange({ table, core: { tip } }: NodeState, held: HeldMotion): Mot
   return held.open;
 }
 
-/** Why this validator refuses its operator's motion, or undefined. */
+/** Returns the reason why this validator refuses its operator's motion, or undefined. */
 export function validateMotion(node: NodeState, motion: Motion): string | undefined {
   const { table, core } = node;
   if (!isChanging(table)) return "got a table with a fixed validator set, want genesis version 2 or 3";
@@ -104,7 +113,10 @@ export function validateMotion(node: NodeState, motion: Motion): string | undefi
   return undefined;
 }
 
-/** Why this validator would not sign the motion now, however many operators have it. */
+/**
+ * Returns the reason why this validator would not sign the motion now, however many operators have asked for it, or
+ * undefined.
+ */
 export function obstacleOf(context: Pick<Context, "node" | "features">, motion: Motion): string | undefined {
   const { node } = context;
   const { table } = node;
@@ -119,8 +131,9 @@ export function obstacleOf(context: Pick<Context, "node" | "features">, motion: 
 }
 
 /**
- * The seats take turns, one for each height, so that the log normally gets one copy of the change. The turns must not depend on
- * standings, which faulty validators control. A change that was final without taking effect is submitted again.
+ * Submits the approved change if it is this validator's turn. The turn passes to the next seat at each height, so that
+ * the log normally gets only one copy of the change. The turns must not depend on standings, which faulty validators
+ * control. A change that became final without taking effect is submitted again.
  */
 function submitInTurn(context: Context, open: MotionChange): void {
   const { node } = context;
@@ -128,11 +141,14 @@ function submitInTurn(context: Context, open: MotionChange): void {
   const { height } = core.tip;
   if (open.approvals.size < table.q || open.lookedAt === height) return;
   open.lookedAt = height;
-  // P14: an idle table would pass the turn on only once a minute.
+  // P14: in idle mode, the turn would pass to the next seat only once a minute.
   leaveIdleMode(context);
   if (height % table.n !== core.seat || isChangePending(node, open.txId)) return;
   if (!hasApprovedChange(node)) open.txId = submitIfApproved(context, open, SALT_BYTES);
 }
 
-/** So many that a proposer who opposes a motion cannot make all its transactions final without effect. */
+/**
+ * The length of the salt in a motion's transaction. With so many possible salts, a proposer that opposes the motion
+ * cannot use up its transaction IDs by making them all final without effect.
+ */
 const SALT_BYTES = 16;

@@ -1,4 +1,7 @@
-/** P41: takes, stores and expires the operator's requests, and exchanges standings with the peers. */
+/**
+ * P41: accepts, stores and expires the operator's requests, and exchanges standings with the peers. A standing is the
+ * message in which a node reports its release and its operator's requests.
+ */
 
 import type { PeerId } from "@/lib/base/peer";
 import { takeToken } from "@/lib/base/tokenBucket";
@@ -25,7 +28,7 @@ import { correctedBy, pumpMotions, signedAndValid, validateMotion } from "./moti
 import { boundOf, extendReach, heldSeat, lostUntilOf, pumpRevival, requestRevival, validateRevival } from "./reviving";
 import { reportStandIns, reviewAsks } from "./seating";
 
-/** Why this node refuses its operator's request, or undefined. */
+/** Returns the reason why this node refuses its operator's request, or undefined. */
 export function validateRequest(node: NodeState, request: OperatorRequest): string | undefined {
   if (node.core.mode.type === "stopped") return "this validator has halted at a fork for good: create a new table";
   if (heldSeat(node) === null) return "got a node without a seat, want a validator";
@@ -38,7 +41,8 @@ function validateMotionRequest(node: NodeState, motion: Motion): string | undefi
   const replaced = replacedBy(node, { type: "motion", motion });
   const isPresent = isFulfilled(node, motion);
   const isReversal = isPresent && correctedBy(node, motion).length > 0;
-  // An operator who asks for the present values still takes back the requests that would change them.
+  // Accept a motion for the current values if it replaces earlier requests, because it withdraws the requests that
+  // would change those values.
   if (isPresent && !isReversal && replaced.length > 0) return undefined;
   const { motions } = node.seating.requests;
   const error = isReversal ? undefined : validateMotion(node, motion);
@@ -65,7 +69,10 @@ function addMotion(node: NodeState, motion: Motion): void {
   noteRequests(node.seating, request);
 }
 
-/** Runs after every input. @param hasMoved true if the tip has changed, or the seating timer has fired */
+/**
+ * Runs after every input. Expires requests, advances the revival and the motions, and stores and announces any changes.
+ * @param hasMoved true if the tip has changed, or the seating timer has fired
+ */
 export function pumpRequests(context: Context, hasMoved: boolean): void {
   const { node, now } = context;
   const { requests } = node.seating;
@@ -81,13 +88,17 @@ export function pumpRequests(context: Context, hasMoved: boolean): void {
   reportStandIns(context);
 }
 
-/** Sends a changed standing. If only its vouches have changed, and too often, a later input sends it. */
+/**
+ * Sends this node's standing to the peers if it has changed. If only the vouches have changed, and more often than
+ * `VOUCH_NEWS_RATE` allows, the standing is held back until a later input.
+ */
 function announceStanding(context: Context): void {
   const { node, now } = context;
   const { requests } = node.seating;
   const { told, vouchNews } = requests;
   const standing = standingOf(node);
-  // A peer that has linked meanwhile knows the held vouches, so even a return to the earlier ones is news.
+  // While a standing is held back, even a return to the earlier vouches must be sent, because a peer that has connected
+  // meanwhile has received the held vouches.
   if (!requests.isVouchHeld && (told === null ? isBlank(standing) : isSame(standing, told))) return;
   requests.isVouchHeld = false;
   if (told !== null && isSame({ ...standing, vouched: told.vouched }, told)) {
@@ -100,7 +111,11 @@ function announceStanding(context: Context): void {
 
 const isSame = (a: Standing, b: Standing | undefined): boolean => JSON.stringify(a) === JSON.stringify(b);
 
-/** @param promise shares the write, so that no restart finds a revival beside the report of another one */
+/**
+ * Writes the operator's requests to the store.
+ * @param promise the data of a promised or opened revival. It shares the write, so that a restarted node never finds
+ * one revival together with the report of another.
+ */
 function store({ node, now, out }: Context, promise: WriteBatch | undefined): void {
   const { requests } = node.seating;
   const items = requestsOf(node.seating).map((request) => ({
@@ -124,7 +139,10 @@ export function onRequestsStored({ seating: { requests } }: NodeState): void {
   requests.needsReview = true;
 }
 
-/** The store may be ahead of the requests by one change of the set, or by an anchor. */
+/**
+ * Restores the operator's requests after a restart. The stored chain may be ahead of the stored requests by one
+ * validator set change, or by an anchor.
+ */
 export function restoreRequests(node: NodeState, { setFrom, items, ignoringOlder, corrections }: StoredRequests): void {
   const { seating, table, sets } = node;
   const before = { validators: sets.find(({ from }) => from === setFrom)?.seats ?? [] };
@@ -147,12 +165,15 @@ export function restoreRequests(node: NodeState, { setFrom, items, ignoringOlder
     corrections?.signed.map((change) => ({ id: changeIdOf(table.networkId, change), change })) ?? [];
   if (ignoringOlder === undefined) migrate(node);
   endOvertaken(node, setFrom);
-  // The requests must not be checked against the same changes again after the next restart.
+  // Store the requests again, so that the next restart does not check them against the same changes.
   if (setFrom !== table.from && items.length > 0) noteRequests(seating);
   seating.requests.needsReview = true;
 }
 
-/** Release 1.2.0 has kept requests that a later one replaces. All such requests last equally long, so the later one expires later. */
+/**
+ * Ends the outdated requests in a record of release 1.2.0, which did not drop a request that a later one replaced. All
+ * such requests have the same lifetime, so their expiry times show which request came later.
+ */
 function migrate(node: NodeState): void {
   const { seating, table } = node;
   const expiryOf = (request: Request) => seating.requests.expiries.get(requestIdOf(request)) ?? 0;
@@ -183,12 +204,18 @@ export function sendStanding(context: Context, peers: readonly PeerId[]): void {
   sendTo(context, peers, standingOf(context.node));
 }
 
-/** A peer may have missed the standing, for example while it could not read (P42). */
+/**
+ * Resends this node's standing, because a peer may have missed it, for example while the peer was not allowed to read
+ * (P42).
+ */
 export function repeatStanding(context: Context): void {
   if (context.node.seating.requests.told !== null) sendStanding(context, neighbours(context));
 }
 
-/** Keeps an observer's standing too, because this node may learn later that the sender has a seat. */
+/**
+ * Records a peer's standing. Records an observer's standing too, because this node may learn later that the sender has
+ * a seat.
+ */
 export function onStanding(context: Context, from: PeerId, standing: Standing): void {
   const { node } = context;
   const peer = node.peers.get(from);
@@ -207,15 +234,19 @@ export const nonReaders = (context: Context): readonly PeerId[] =>
   neighbours(context).filter((id) => !mayRead(context.node, context.node.peers.get(id)));
 
 /**
- * Tells this node's height to the peers that its operator has just admitted. `announceStanding` sends them the standing.
- * @param shutOut the peers that could not read before the operator's request
+ * Sends this node's height to the peers that the operator's request has just allowed to read. `announceStanding` sends
+ * the standing to those peers.
+ * @param shutOut the peers that were not allowed to read before the operator's request
  */
 export function greetAdmitted(context: Context, shutOut: readonly PeerId[]): void {
   const { node } = context;
   for (const peer of shutOut) if (mayRead(node, node.peers.get(peer))) feed(context, { type: "tellHeight", peer });
 }
 
-/** P23: true at most once for each peer and height, because a validator can withdraw and repeat a vouch at will. */
+/**
+ * P23: true if the peer may now read and should be told this node's height. Returns true at most once for each peer and
+ * height, because a validator can withdraw and repeat a vouch at will.
+ */
 function isNewReader(node: NodeState, peer: Neighbour | undefined): boolean {
   const { height } = node.core.current;
   if (peer === undefined || peer.greetedAt === height || !mayRead(node, peer)) return false;
@@ -224,8 +255,9 @@ function isNewReader(node: NodeState, peer: Neighbour | undefined): boolean {
 }
 
 /**
- * P42: a peer that may read only from now on has not been told this node's height.
- * @param peers P23: after a peer's message, only those whose access that message can have changed
+ * P42: sends this node's height and standing to the peers, because a peer that has only just been allowed to read has
+ * not been told the height.
+ * @param peers P23: after a peer's message, pass only the peers whose read access that message can have changed
  */
 export function greetReaders(context: Context, peers: readonly PeerId[] = neighbours(context)): void {
   if (context.node.table.params.readers === undefined) return;

@@ -1,4 +1,8 @@
-/** P43: finds that a table is stuck, and agrees with the other participants on the round in which it continues. */
+/**
+ * P43: revives a stuck table. A validator detects that the table is stuck, and agrees with the other participants on
+ * the round in which the table continues. Each participant publishes a report, and the reports together form a plan. A
+ * participant first promises the plan durably, and opens it (resumes voting) once all participants have promised it.
+ */
 
 import { type Bytes, fromHex } from "@/lib/base/bytes";
 import { u32, u64 } from "@/lib/protocol/chain/codec";
@@ -25,7 +29,7 @@ import { noteRequests } from "@/lib/validator/machine/state/requestState";
 import type { NodeState } from "@/lib/validator/machine/state/state";
 import type { WriteBatch } from "@/lib/validator/records/writes";
 
-/** This node's seat, also if it has stopped voting at a small table because it has lost memory. */
+/** Returns this node's seat, even if the node has stopped voting at a small table because it has lost memory. */
 export const heldSeat = ({ core, table, signingKey }: NodeState): Seat | null =>
   core.seat ?? (core.hasLostSeat && signingKey !== null ? seatOf(table, signingKey) : null);
 
@@ -36,21 +40,33 @@ export function lostUntilOf(node: NodeState): Height {
   return node.core.voteFloor > node.core.current.height ? node.core.voteFloor : 0;
 }
 
-/** A peer that is a height behind still needs to know this validator's revival. */
+/**
+ * Returns the revival that this validator has promised or opened, or null. The validator reports the revival until its
+ * tip is two blocks above the revival's height, because a peer that is one height behind still needs to know of it.
+ */
 export const boundOf = ({ core: { revival, tip } }: NodeState): Revival | null =>
   revival !== undefined && tip.height <= revival.height + 1 ? revival : null;
 
 /**
- * Null unless lost memory or an earlier revival keeps the linked validators from being a quorum.
- * @param without count as absent even if they are linked, because a liar can claim that it votes, and so hide that the table is stuck
+ * Returns the validators that make the table stuck. Returns null unless lost memory or an earlier revival keeps the
+ * linked validators from forming a quorum.
+ * @param without the keys of validators that count as absent even if they are linked. A faulty validator can claim that
+ * it votes, and so hide that the table is stuck.
  */
 export const stuckOf = (node: NodeState, without: readonly PublicKey[] = []): Stuck | null =>
   lackOf(node, without, node.table.n - node.table.q);
 
-/** Null unless some validator has lost memory or is apart. Operators may then find the table stuck without another one. */
+/**
+ * Like {@link stuckOf}, but returns null only if no validator has lost memory or is apart (unable to vote with the
+ * others because of a revival). Operators may then find that the table is stuck once they name another validator as
+ * absent.
+ */
 export const weakenedOf = (node: NodeState): Stuck | null => lackOf(node, [], 0);
 
-/** Null if at most `tolerated` validators cannot vote, or if all of those are only absent. */
+/**
+ * Returns the validators that cannot vote, grouped by cause. Returns null if there are at most `tolerated` of them, or
+ * if all of them are merely absent.
+ */
 function lackOf(node: NodeState, without: readonly PublicKey[], tolerated: number): Stuck | null {
   const { table, core, peers } = node;
   if (expectsBlocks(node) || isBelowCheckpoint(node) || !hasWindow(node)) return null;
@@ -74,7 +90,8 @@ function lackOf(node: NodeState, without: readonly PublicKey[], tolerated: numbe
   const apart = others.filter((_, at) => starts[at] !== common);
   const [unable, spare] = [lost.length + apart.length, table.n - table.q];
   if (unable === 0 || unable + absent.length <= tolerated) return null;
-  // A revived validator may vote again, but it is no survivor of the next revival at this height.
+  // A validator that had lost memory may vote again after a revival, but it does not count as a survivor in the next
+  // revival at this height.
   const isLost = (seat: Seat): boolean => lost.includes(seat) || revivalOf(seat)?.wasLost === true;
   return {
     lost: seats.filter(isLost),
@@ -84,20 +101,29 @@ function lackOf(node: NodeState, without: readonly PublicKey[], tolerated: numbe
   };
 }
 
-/** A certificate alone does not count. Every old receipt has one, and its blocks may be lost. */
+/**
+ * True if this node is behind and can expect to receive blocks. A certificate for a higher block is not enough: every
+ * old receipt contains a certificate, and the blocks that lead to it may be lost.
+ */
 function expectsBlocks({ sync, core, joining, catchUp, finalized }: NodeState): boolean {
   if (sync.goal <= core.tip.height) return false;
   return hasSource(sync) || catchUp.applying !== null || finalized.writing !== null || joining.attempt !== null;
 }
 
-/** The plan's finality vote was false, or its voter has gone. Without that vote's certificate and block, no round can succeed. */
+/**
+ * True if the revival's round has failed, and this node still lacks the attestation certificate or the block of the
+ * plan's finality vote. The vote was then false, or its voter has gone. Without that certificate and block, no round
+ * can succeed.
+ */
 function lacksKeptBlock({ core: { revival, current } }: NodeState): boolean {
   if (revival?.height !== current.height || revival.finalRound === null || current.round <= revival.round) return false;
   const attested = current.rounds.get(revival.finalRound)?.attestCertificate;
   return !attested || current.blocks.get(attested.blockId)?.verdict !== "valid";
 }
 
-/** Why this validator refuses its operator's request for a revival after this block, or undefined. */
+/**
+ * Returns the reason why this validator refuses its operator's request for a revival after block `tipId`, or undefined.
+ */
 export function validateRevival(node: NodeState, tipId: BlockId, without: readonly PublicKey[]): string | undefined {
   const { table, core, signingKey } = node;
   const stuck = stuckOf(node, without);
@@ -113,7 +139,10 @@ export function validateRevival(node: NodeState, tipId: BlockId, without: readon
   return survivors.length > spare ? undefined : validateReleases(node, without);
 }
 
-/** Releases before 3.0.0 can vote only in era 0. A revival must not stay there for them, because a liar can claim any release. */
+/**
+ * Refuses a revival that may lose blocks while a participant runs a release before 3.0.0, which can vote only in era 0.
+ * The revival must not stay in era 0 for such a participant, because a faulty validator can claim any release.
+ */
 function validateReleases({ table, peers }: NodeState, without: readonly PublicKey[]): string | undefined {
   for (const { seat, standing } of peers.values()) {
     if (seat === null || without.some((key) => seatOf(table, key) === seat)) continue;
@@ -135,9 +164,11 @@ export function requestRevival({ node, now }: Context, without: readonly PublicK
 }
 
 /**
- * A promised round is never taken back, and a height has a last round. So each request allows only this many more, and as many
- * stay reserved for each validator that may still be named as absent. Otherwise a liar could rule out a revival without it.
- * A request allows as many eras, counted from the validator's own era or clock.
+ * How many rounds further each request of its operator lets a validator promise. A limit is needed because a validator
+ * never takes back a promised round, and a height has a last round. The same number of rounds stays reserved for each
+ * validator that may still be named as absent. Otherwise a faulty validator could use up the rounds, and so rule out a
+ * revival that excludes it.
+ * Each request also allows the same number of eras, counted from the validator's own era or clock.
  */
 const ROUNDS_PER_REQUEST = 256;
 
@@ -163,7 +194,10 @@ function reportOf(node: NodeState, { nonce, without }: Pick<RevivalReport, "nonc
 const isOpened = ({ core, seating }: NodeState): boolean =>
   (seating.requests.revival?.promised ?? null) !== null && core.revival?.isOpen === true;
 
-/** The standing of each participant in seat order; null for one that has not asked for the same revival. */
+/**
+ * Returns the revival standing of each participant, in seat order. The standing is null for a participant that has not
+ * asked for the same revival.
+ */
 export function participantsOf(node: NodeState, own: RevivalStanding): ReadonlyMap<Seat, RevivalStanding | null> {
   const { tipId, without } = own.report;
   const participants = new Map<Seat, RevivalStanding | null>();
@@ -203,18 +237,27 @@ export function planOf(node: NodeState, standings: readonly RevivalStanding[]): 
   };
 }
 
-/** An earlier revival may be lost with every store that knew its era, so the clocks choose the era too. A nonce is a time. */
+/**
+ * Returns the era of the participants' median clock. Each report's nonce is the time of its request. The clocks take
+ * part in choosing the era, because an earlier revival may have been lost together with every store that knew its era.
+ */
 function eraByClocks(reports: readonly RevivalReport[]): number {
   const times = reports.map(({ nonce }) => nonce).sort((a, b) => a - b);
   return eraAt(times[(times.length - 1) >> 1] ?? 0);
 }
 
-/** The hexadecimal digits of each half of a plan's ID. The first half names the requests, and the second the reports. */
+/**
+ * The number of hexadecimal digits in each half of a plan's ID. The first half identifies the operators' requests, and
+ * the second half identifies the participants' reports.
+ */
 const HALF = 32;
 const hasOtherRequests = ({ promised }: RevivalStanding, { id }: Plan): boolean =>
   promised !== null && !promised.startsWith(id.slice(0, HALF));
 
-/** Runs after every input. Returns what must be stored with the requests, and so before every vote that it allows. */
+/**
+ * Runs after every input, and promises or opens the plan when that is due. Returns the data that the caller must store
+ * together with the requests, so that the data is durable before any vote that the revival allows.
+ */
 export function pumpRevival(context: Context): WriteBatch | undefined {
   const { node } = context;
   const { requests } = node.seating;
@@ -227,7 +270,8 @@ export function pumpRevival(context: Context): WriteBatch | undefined {
   const standings = [...participantsOf(node, own).values()];
   if (!standings.every((each) => each !== null)) return;
   const plan = planOf(node, standings);
-  // Only a plan of other requests can have been opened. If every new plan changed the reports, they could change for ever.
+  // Report again only if this validator has promised a plan of other requests, because only such a plan can have been
+  // opened. If every new plan changed the reports, the reports could keep changing forever.
   if (hasOtherRequests(own, plan)) return refresh(node, own);
   if (!isPossible(node, plan, standings.length) || !isEraPossible(context, own.report, plan, standings)) return;
   if (standings.some((each) => hasOtherRequests(each, plan))) return;
@@ -240,21 +284,29 @@ export function pumpRevival(context: Context): WriteBatch | undefined {
   if (isOpen) noteEra(node.sync, eraOf(plan.round), node.core.tip.height);
   else Object.assign(requests, { revival: { report: own.report, promised: plan.id }, isPromising: true });
   noteRequests(node.seating);
-  // A finality vote is stored without its block, and the plan may rely on this copy.
+  // Store the block of this validator's finality vote too. The vote was stored without the block, and the plan may rely
+  // on this validator's copy.
   const block =
     vote?.hasBlock && !node.blocks.durable.has(vote.blockId) ? assembled(node.blocks.assembly, vote.blockId) : null;
   if (block !== null) node.blocks.durable.add(block.blockId);
   return { revival, ...(block && { candidates: [block] }) };
 }
 
-/** A finality vote follows an attestation certificate, which its voter passes on. Without one, no block could follow the vote. */
+/**
+ * True if this validator may promise the plan. The plan's round must be within the limits of `ROUNDS_PER_REQUEST`. If
+ * the plan has a finality vote, this validator also needs an attestation certificate of that round or a later one,
+ * because otherwise no block could follow the vote. An honest voter has such a certificate and passes it on.
+ */
 function isPossible({ core: { current }, seating, table }: NodeState, { round, vote }: Plan, seats: number): boolean {
   const reach = Math.max(seating.requests.reach, roundInEra(current.round) + ROUNDS_PER_REQUEST);
   const isInReach = roundInEra(round) < Math.min(reach, ROUNDS_MAX - ROUNDS_PER_REQUEST * (seats - table.q));
   return isInReach && (vote === null || vote.round <= (highestAttested(current)?.round ?? -1));
 }
 
-/** With enough survivors, only an earlier revival leads to another era, so an honest participant must have reported that era. */
+/**
+ * True if this validator may follow the plan into the plan's era. With enough survivors, only an earlier revival can
+ * lead to a later era, so more than f participants, and thus an honest one, must have reported that era.
+ */
 function isEraPossible(
   { node, now }: Context,
   own: RevivalReport,
@@ -266,7 +318,8 @@ function isEraPossible(
   if (era <= eraOf(own.round)) return true;
   if (plan.survivors > table.n - table.q)
     return all.filter(({ report }) => eraOf(report.round) === era).length > table.f;
-  // A promised era does not count, or a liar could move the limit with every new report.
+  // The limit counts from the era that this validator has entered, or from its clock. If it counted from a promised
+  // era, a faulty validator could raise the limit with every new report.
   return era < Math.min(Math.max(eraOf(core.current.round), eraAt(now.wallMs)) + seating.requests.reach, ERAS_MAX);
 }
 
@@ -275,7 +328,10 @@ export function retractRevival({ seating }: NodeState): undefined {
   noteRequests(seating);
 }
 
-/** Until its promise, a participant still votes, so its report can change. A new report covers the round of an earlier promise. */
+/**
+ * Rebuilds this validator's report. A participant still votes until it has promised a plan, so its report can change.
+ * The round in a new report is at least the round of any earlier promise.
+ */
 function refresh(node: NodeState, held: RevivalStanding): undefined {
   const report = reportOf(node, held.report);
   if (held.promised === null && JSON.stringify(report) === JSON.stringify(held.report)) return;

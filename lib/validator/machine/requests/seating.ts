@@ -80,12 +80,14 @@ export function onAsk(context: Context, from: PeerId | null, message: Extract<Se
   if (!isFirstHand && earlier.some(([, ask]) => isKept(ask.change))) return;
   for (const [other] of earlier) asks.delete(other);
   if (earlier.length === 0) inviteAgain(context, change);
-  // P23: a newcomer does not depend on the relay, because it repeats its request to every validator that can approve it.
+  // P23: a request above the rate limit is "quiet": this node stores it but does not forward it. A newcomer does not
+  // depend on forwarding, because it resends its request to every validator that can approve it.
   const isQuiet = from !== null && !takeToken(node.seating.relayed, ASK_FORWARD_RATE, context.now.monotonicMs);
   keepAsk(node, { id, change, consent, approvals: new Map(), ...(isQuiet && { isQuiet }) });
   if (!isQuiet) {
     sendTo(context, othersThan(context, from), message);
-    // A newcomer is approved only after several more blocks. Leaving idle mode sends a Status to every peer.
+    // Leave idle mode, because a newcomer is approved only after several more blocks. Do so only if needed, because
+    // leaving idle mode sends a Status to every peer.
     if (node.core.idleFrom < node.core.current.height + heightsUntilIdle(node.table)) leaveIdleMode(context);
   }
   reportStandIns(context);
@@ -103,7 +105,8 @@ const isOfSame = (a: SeatChange, b: SeatChange): boolean =>
 export function onApproval(context: Context, from: PeerId | null, id: ChangeId, approval: Approval): void {
   const { seating, bySeat } = context.node;
   const [ask, ofMotion] = [bySeat.asks.get(id), motionChangeOf(seating, id)];
-  // P41: the validators that have a motion are linked to each other, so they pass on none of its approvals.
+  // P41: a validator sends only its own approval of a motion, and forwards no others, because the validators that have
+  // the motion are linked to each other.
   if (ofMotion !== undefined && approval.vouched && isNewApproval(ofMotion, approval)) {
     ofMotion.approvals.set(approval.seat, approval);
     if (from === null) repeatApproval(context, ofMotion, seatedPeers(context));
@@ -111,7 +114,7 @@ export function onApproval(context: Context, from: PeerId | null, id: ChangeId, 
   }
   if (ask === undefined || !isNewApproval(ask, approval)) return;
   ask.approvals.set(approval.seat, approval);
-  // `repeatAsks` sends this validator's own approval of a quiet request.
+  // Approvals of a quiet request are not forwarded. `repeatAsks` still sends this validator's own approval.
   if (!ask.isQuiet) sendTo(context, othersThan(context, from), { type: "approval", id, approval });
   reportStandIns(context);
   reviewAsks(context);
@@ -155,7 +158,10 @@ export function repeatAsks(context: Context): void {
   for (const open of motionChangesOf(seating)) repeatApproval(context, open, seatedPeers(context));
 }
 
-/** P41: the operator's request to leave outlasts restarts, other changes of the set, and the expiry of the change. */
+/**
+ * P41: requests the removal of this validator's seat again if the earlier seat request is no longer valid. The
+ * operator's request to leave outlasts restarts, other changes of the set, and the expiry of the change.
+ */
 function renewRemoval(context: Context): void {
   const { node } = context;
   const { seating, table, core } = node;
@@ -264,7 +270,7 @@ export function onLeave(context: Context, successor: PublicKey | null): void {
   seating.leaving = { successor };
   noteRequests(seating, { type: "leave", successor });
   for (const [key, scope] of seating.vouches) if (scope === seat && key !== successor) seating.vouches.delete(key);
-  // Without its own request, this node does not submit a removal that the user asked for earlier.
+  // Drop this node's own seat request, so that the node does not submit a removal that the user asked for earlier.
   seating.own = null;
   if (successor !== null) invite(context, successor, seat);
   const ask = successor === null ? askForRemoval(node, seat) : null;
@@ -295,8 +301,8 @@ function inviteAgain(context: Context, change: SeatChange): void {
 }
 
 /**
- * Call after a validator set change. A vouch for one seat follows that seat's validator to its new number, and ends when that
- * validator has left.
+ * Updates the absence tracking and the vouches. Call after a validator set change. A vouch for a specific seat follows
+ * that seat's validator to its new seat number, and ends when that validator has left.
  */
 export function renewSeating({ node, now }: Context, before: ChainConfig): void {
   const { seating, table } = node;

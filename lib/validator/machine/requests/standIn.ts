@@ -59,8 +59,9 @@ const isStandingIn = ({ newcomer, core, table, sets }: NodeState): boolean =>
 const isBehind = ({ sync, core }: NodeState): boolean => sync.goal > core.tip.height + LAG_MAX;
 
 /**
- * Validators approve only a newcomer that is at most `LAG_MAX` blocks behind, and an observer sends them no Status while
- * rounds succeed (P13). So a newcomer with an open request sends Status after each block.
+ * Sends Status after each block while this node is a newcomer with an open seat request. Validators approve only a
+ * newcomer that is at most `LAG_MAX` blocks behind, and an observer otherwise sends them no Status while rounds succeed
+ * (P13).
  */
 export function announceHeight(context: Context): void {
   if (context.node.seating.own !== null && isStandingIn(context.node)) feed(context, { type: "tellHeight" });
@@ -156,7 +157,7 @@ export function askForRemoval(node: NodeState, seat: Seat): AskMessage | null {
   return { type: "ask", change, consent: NO_CONSENT };
 }
 
-/** Submits the change of this node's own seat request, once it has its approvals. */
+/** Submits the change that this node's own seat request asks for, once the change has enough approvals. */
 export function submitOwn(context: Context, ask: SeatRequest): void {
   const { own } = context.node.seating;
   if (own?.id !== ask.id || isChangePending(context.node, own.txId)) return;
@@ -165,15 +166,17 @@ export function submitOwn(context: Context, ask: SeatRequest): void {
 }
 
 /**
- * P36: whether this key cannot have voted with an earlier store. A change of the present set that was final before this run has
- * an honest voter among any q validators, so it lies at or below the highest height that they report. A later change is new.
- * Any q reports will do, so a validator that reports a false height cannot keep the newcomer out.
+ * P36: true if this node's key cannot have voted with an earlier store. The node knows that once its tip has reached
+ * the heights that q validators have reported in this run. Any q validators include an honest voter of every change of
+ * the current set that was final before this run, so such a change lies at or below the highest of those heights. A
+ * later change is new. Any q reports are enough, so a validator that reports a false height cannot keep the newcomer
+ * out.
  */
 function provesUnseated({ node, out }: Context): boolean {
   const { seating, table, core } = node;
   if (!seating.mayHaveVoted) return true;
   if ([...node.bySeat.reported.values()].filter((height) => height <= core.tip.height).length < table.q) return false;
-  // A change that is being written may seat this key.
+  // Wait for the write in progress, because it may contain a change that gives this key a seat.
   if (node.finalized.writing !== null) return false;
   seating.mayHaveVoted = false;
   out.push({ type: "write", batch: { forgot: false }, vote: null, purpose: { type: "nothing" } });

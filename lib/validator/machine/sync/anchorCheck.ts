@@ -1,7 +1,8 @@
 /**
- * P22: checks a peer's response to `wantAnchor`, except for the signatures, which it lists. A response has either
- * validator set changes, or the anchor: a block, the right edge of the log before that block, and a certified header
- * that proves that the block is at least a whole window old.
+ * P22: checks a peer's response to `wantAnchor`. The functions here do not verify signatures, but return the signature
+ * checks for the runtime to perform. A response contains either validator set changes or the anchor. The anchor
+ * consists of a block, the right edge of the log before that block, and a certified header that proves that the block
+ * is at least a whole deduplication window old.
  */
 import { validateCertificate, votesIn } from "@/lib/protocol/chain/certificate";
 import { signatureChecks } from "@/lib/protocol/chain/checks";
@@ -29,7 +30,10 @@ export interface Checked {
   readonly opened: OpenedAnchor | null;
 }
 
-/** The configuration that decides `height`, according to the node's own sets and then to the peer's `steps`. */
+/**
+ * Returns the configuration that decides `height`. It comes from the last of the peer's `steps` below that height, or
+ * from the node's own validator sets if there is no such step.
+ */
 function tableWith(node: NodeState, steps: readonly SeatStep[], height: Height): ChainConfig {
   const step = steps.findLast(({ header }) => header.height < height);
   return step === undefined ? finalTableAt(node, height) : withSet(node.table, setOfStep(step));
@@ -81,7 +85,8 @@ export function checkAnchor(
   if (error !== undefined) return error;
   if (header.seatsAfter !== tableWith(node, steps, header.height + 1).setHash)
     return reject("wrong-set", `got block ${header.height} as an anchor, without the change that it makes`);
-  // Such a header names only the next set, and the same validators may have signed a change that the peer has omitted.
+  // If the anchor block changes the set, its change must start from the set that `steps` lead to. The header does not
+  // show that: it names only the next set, and the same validators may have signed a change that the peer has omitted.
   if (header.seatsAfter !== table.setHash && changeIn(body[0])?.change.before !== table.setHash)
     return reject("wrong-set", `got block ${header.height} as an anchor, without the change before it`);
   // The window of every height that is still undecided must lie after the anchor, or the node could not vote there.
@@ -120,7 +125,8 @@ export function judgeAnchor(
 ): "ours" | "unconfirmed" | "unknown" | Rejection {
   const { core } = node;
   const { ancestry } = node.catchUp;
-  // The attempt began under the node's present set, which has not changed up to the tip.
+  // The attempt began under the node's current set, which has not changed up to the tip. A change at or below the tip
+  // is therefore false.
   const first = steps[0]?.header.height ?? Number.POSITIVE_INFINITY;
   if (first <= core.tip.height) return reject("wrong-chain", `got a set change at height ${first}, which has none`);
   if (ancestry === null || !isBelowCheckpoint(node)) return "ours";
@@ -142,8 +148,9 @@ export function judgeAnchor(
 }
 
 /**
- * P34: true if a set change of an anchor that is on the node's chain is the final block of its height. Below the checkpoint,
- * former validators can sign another block that seats the same set.
+ * P34: true if the block of this set change is known to be the final block of its height. The change must belong to an
+ * anchor that is on the node's chain. Below the checkpoint, the ancestry must confirm the block, because former
+ * validators can sign another block that leads to the same set.
  */
 export const isConfirmed = ({ checkpoint, catchUp }: NodeState, { certificate }: SeatStep): boolean =>
   certificate.height >= (checkpoint?.height ?? 0) ||

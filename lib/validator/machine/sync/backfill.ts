@@ -22,7 +22,10 @@ import { pruneLostBlocks } from "./prune";
 export const BACKGROUND_DELAY_MS = 2_000;
 /** The delay before backfill asks again for blocks that no peer had. */
 const RETRY_MS = 30_000;
-/** The intended size of a response. It leaves room for larger blocks, because a response that was cut short is useless. */
+/**
+ * The intended size of a response. The value leaves room for blocks that are larger than expected, because backfill
+ * cannot use a response that was cut short.
+ */
 const RESPONSE_BYTES = RANGE_BYTES / 2;
 
 /**
@@ -60,8 +63,9 @@ export function onMissingRead(context: Context, { read, missing }: HistoryResult
 const sizeOf = (span: Span | null): number => (span === null ? 0 : span.until - span.from);
 
 /**
- * True while backfill would compete with the download of a snapshot. A validator does not wait, because it may owe answers
- * for skipped blocks (P38). A failed read ends the wait: only backfill authenticates the blocks of former validators (P34).
+ * True while backfill must wait, because it would compete with the executor's download of a snapshot. A validator does
+ * not wait, because it may owe answers for skipped blocks (P38). A failed read of a block ends the wait, because only
+ * backfill can authenticate the blocks of former validators (P34).
  */
 export function yieldsToExecutor({ node: { execution, core, history }, now }: Context): boolean {
   if (execution === undefined || execution.isReady || core.seat !== null) return false;
@@ -128,7 +132,8 @@ export function onBackfilled(context: Context, job: Job, got: number | null): vo
     else if (got > 0) backfill.count = got;
     else if (wanted > 1) backfill.count = 1;
     else {
-      // Counted from the end of the pause, which silent peers can make longer than `RETRY_MS`.
+      // No peer had the newest block, so download the oldest blocks for a while. That period starts at the end of the
+      // pause, because silent peers can make the pause longer than `RETRY_MS`.
       backfill.upwardsUntilMs = backfill.dueMs + RETRY_MS;
       backfill.refusedBy = job.asked.filter((peer) => !job.awaited.has(peer));
       backfill.lackedBy = candidates.flatMap((peer) => node.peers.get(peer)?.key ?? []);
@@ -136,17 +141,22 @@ export function onBackfilled(context: Context, job: Job, got: number | null): vo
   }
 }
 
-// P22: decides that the blocks which backfill cannot get are lost. The node reports that, and may prune past them.
-
-/** Time for a peer that lacks the blocks to backfill them, and for a peer that has them to connect after a restart. */
+/**
+ * How long all peers must lack the missing blocks before the blocks count as lost. In this time, a peer that lacks the
+ * blocks can backfill them, and a peer that has them can reconnect after a restart.
+ */
 const TIMEOUT_MS = 60_000;
 /**
- * The same while a peer has not responded. Anyone can link as an observer, and a validator may be faulty, so the wait must end.
- * It spans several attempts, in which a slow peer can deliver.
+ * Replaces `TIMEOUT_MS` while some peer has not responded. The wait must end, because anyone can connect as an
+ * observer, and a validator may be faulty. The wait spans several attempts, so that a slow peer can still deliver the
+ * blocks.
  */
 const MUTE_TIMEOUT_MS = 300_000;
 
-/** Runs after every peer has failed to serve both ends of the missing range. */
+/**
+ * P22: decides whether the blocks that backfill cannot get are lost. If they are, the node reports the loss, and may
+ * prune past the blocks. Runs after every peer has failed to serve both ends of the missing range.
+ */
 function onMissingUnserved(context: Context, { awaited }: Job): void {
   const { history, joining, table, core } = context.node;
   const { backfill } = history;
@@ -155,7 +165,8 @@ function onMissingUnserved(context: Context, { awaited }: Job): void {
   const nowMs = context.now.monotonicMs;
   const [peers, validators] = [neighbours(context), seatedPeers(context)];
   const hasPrunedAll = (peer: PeerId): boolean => hasPruned(joining, peer, missing.until - 1);
-  // A peer may have skipped the same blocks. The two nodes must not wait for each other.
+  // A peer that responded without the blocks also counts as lacking them. It may have skipped the same blocks, and the
+  // two nodes must not wait for each other.
   const lacks = (peer: PeerId): boolean => hasPrunedAll(peer) || (refusedBy.includes(peer) && !awaited.has(peer));
   const seemsLost = peers.some(hasPrunedAll) && (validators.every(lacks) || validators.filter(lacks).length > table.f);
   backfill.lackedSinceMs = seemsLost ? (backfill.lackedSinceMs ?? nowMs) : null;
@@ -164,7 +175,8 @@ function onMissingUnserved(context: Context, { awaited }: Job): void {
     nowMs - (backfill.lackedByAllSinceMs ?? nowMs) >= TIMEOUT_MS ||
     nowMs - (backfill.lackedSinceMs ?? nowMs) >= MUTE_TIMEOUT_MS;
   const isLacked = hasWaited || (peers.length > 0 && peers.every(hasPrunedAll));
-  // More than f validators include an honest one. The only validator of a table has none to ask.
+  // A loss requires links to more than f validators, so that at least one of them is honest. The only validator of a
+  // table is exempt, because it has no other validator to ask.
   const isOnlyValidator = core.seat !== null && table.validators.length === 1;
   const isLost = isOnlyValidator ? hasWaited : isLacked && validators.length > table.f;
   // A node without a seat may have fewer links, so one validator among its peers suffices for the report.

@@ -58,12 +58,20 @@ export function pumpSync(context: Context): void {
   if (next !== null) begin(context, next.peer, next.range);
 }
 
-/** Transactions count as arriving for this long after a delivery. One full message takes that time at 1 Mbit/s. */
+/**
+ * How long transactions count as still arriving after the last delivery. One full message takes this long at 1 Mbit/s.
+ */
 const ARRIVING_MS = 2_000;
-/** A faulty peer can keep delivering other transactions, so the wait for one block has a limit. */
+/**
+ * The maximum time for which sync waits for the transactions of one block. The wait needs a limit, because a faulty
+ * peer can keep delivering other transactions.
+ */
 const POSTPONED_MAX_MS = 10_000;
 
-/** True while the node lacks only the transactions of one final block, and is receiving some. A range would copy them. */
+/**
+ * True while the node lacks only the transactions of one final block, and transactions are still arriving. Sync then
+ * requests no range, because the range would contain the same transactions again.
+ */
 function awaitsTransactions({ node: { core, sync, blocks, mempool }, now }: Context): boolean {
   const { decision, height } = core.current;
   if (decision === null || !blocks.assembly.blocks.get(decision.certificate.blockId)?.header) return false;
@@ -74,8 +82,9 @@ function awaitsTransactions({ node: { core, sync, blocks, mempool }, now }: Cont
 }
 
 /**
- * P42: the final block that this validator still lacks may have removed it. Its peers then serve that block only as a range.
- * Call when a request for the block or its transactions is repeated.
+ * P42: makes sync request the decided block that this validator still lacks, if that block may have removed the
+ * validator from the set. The peers serve such a block to a former validator only as a range. Call when a request for
+ * the block or its transactions is repeated.
  */
 export function syncLastBlock({ core, table, peers, sync, blocks }: NodeState): void {
   const { decision, height } = core.current;
@@ -262,7 +271,7 @@ export function onRangeVerified(context: Context, about: RangeId, valid: boolean
   if (applying === null) return;
   if (!valid)
     return refuse(context, applying.peer, reject("bad-signature", "got a range whose certificate does not verify"));
-  // `pumpSync` stores the range once all checks have passed. `handle` in validator.ts calls it after this function.
+  // `pumpSync` stores the range once all checks have passed. It runs after every input (features.ts).
   applying.verified = true;
 }
 
@@ -290,7 +299,8 @@ function finish(context: Context, applying: Applying): void {
   const { node } = context;
   if (!applying.verified || !applying.unrepeated) return;
   node.catchUp.applying = null;
-  // Consensus may have finalized the range's first block while the range was being validated. The rest is still of use.
+  // Consensus may have finalized the range's first block while the range was being validated. The remaining blocks are
+  // still useful, so hand the range back to sync.
   const { peer, range } = applying;
   if (range.from !== node.core.tip.height + 1) {
     node.sync.ranges.set(range.from, { peer, range });
@@ -303,7 +313,8 @@ function finish(context: Context, applying: Applying): void {
     certificate?.blockId === blocks[i]?.blockId ? certificate : null,
   );
   const last = present(certificates.at(-1), "the certificate of a verified range");
-  // P43: the peer is on a lost branch. It is not blamed, because it needs its link to find that out.
+  // P43: the peer is on a lost branch, which a revival has given up. This node does not blame the peer, because the
+  // peer needs the link to find out that its branch is lost.
   if (isGivenUp(node.core, last)) {
     ban(node.sync, peer);
     return pumpSync(context);

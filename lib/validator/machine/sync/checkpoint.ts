@@ -1,7 +1,8 @@
 /**
- * P34: the first phase of sync for a node whose checkpoint lies above its tip. The node reads the headers from the checkpoint
- * down to its tip, and only then requests blocks. Until it has passed the checkpoint, the node takes no block because of a
- * certificate alone, and ignores consensus messages, which former validators may have signed.
+ * P34: the first phase of sync for a node whose checkpoint lies above its tip. The node downloads the headers from the
+ * checkpoint down to its tip, and only then requests blocks. The IDs of these headers form the ancestry. Until the node
+ * has passed the checkpoint, it accepts no block on a certificate alone, and it ignores consensus messages, because
+ * former validators may have signed them.
  */
 import type { PeerId } from "@/lib/base/peer";
 import { type Ancestry, extendAncestry, nextSource, validateAncestry } from "@/lib/protocol/sync/ancestry";
@@ -12,11 +13,11 @@ import { type Context, neighbours, sendTo } from "@/lib/validator/machine/state/
 import { isBelowCheckpoint } from "@/lib/validator/machine/state/joinState";
 import type { NodeState } from "@/lib/validator/machine/state/state";
 
-/** Returns the ancestry while it does not reach down to the tip; otherwise null. */
+/** Returns the ancestry if it is incomplete, meaning that it does not yet reach down to the tip; otherwise null. */
 export const openAncestry = ({ core, catchUp }: NodeState): Ancestry | null =>
   catchUp.ancestry !== null && catchUp.ancestry.lowest.height > core.tip.height ? catchUp.ancestry : null;
 
-/** Runs after every input: requests the next headers, and frees the IDs when backfill no longer needs them. */
+/** Runs after every input. Requests the next headers, and frees the ancestry once backfill no longer needs its IDs. */
 export function pumpAncestry(context: Context): void {
   const { node, now } = context;
   if (node.catchUp.ancestry === null) return;
@@ -54,7 +55,7 @@ export function onAncestryResponse(context: Context, peer: PeerId, response: Hea
     out.push({ type: "blame", peer, rejection: learned });
     return;
   }
-  // Another peer may have been quicker with the needed header.
+  // A response with the needed header counts as useful even if another peer delivered that header first.
   const hasHelped = learned > 0 || (needed > ancestry.lowest.height && headers.some(({ height }) => height === needed));
   source.hasFailed = !hasHelped;
   // A peer that has sent a full page keeps its turn, so silent peers delay only the first page.

@@ -44,7 +44,8 @@ export function decideBlock(context: Context, blockId: BlockId, certificate: Fin
   // If sync is already writing blocks, there is nothing to do: those blocks start at this height, so they include the
   // decided block.
   if (node.finalized.writing !== null) return;
-  // P34: this height was decided long ago, perhaps by votes that this node has forgotten. Sync brings its block.
+  // P34: a height below the checkpoint was decided long ago, perhaps by votes that this node has forgotten. The node
+  // gets that height's block through sync instead.
   if (isBelowCheckpoint(node)) return;
   const block = present(assembled(node.blocks.assembly, blockId), "the body of a block that is decided");
   const grown = present(node.blocks.examined.get(blockId)?.grown, "the log after a block that is decided");
@@ -80,7 +81,8 @@ export function writeFinal(
     "P34: a known ancestor",
   );
   node.finalized.writing = writing;
-  // From here on `hasWindow` is false, until sync has downloaded the IDs that follow the anchor.
+  // The block is an anchor. From here on `hasWindow` is false, until sync has downloaded the IDs that follow the
+  // anchor.
   if (writing.steps !== undefined)
     node.kept = { height: last.header.height, logIndex: last.header.logSize - last.header.txCount };
   push(context, writing, certificate, { type: "final", tip: tipOf(last.header, last.blockId), certificate }, beside);
@@ -100,9 +102,10 @@ function push(
     return Object.assign({}, block, { certificate: certified ? certificate : (beside[i] ?? null), certified });
   });
   const { skipped, steps, grown, set } = writing;
-  // The store takes a change that the anchor itself makes in the same way as from any other final block.
+  // List only the set changes before the anchor. If the anchor block itself changes the set, the store records that
+  // change as it does for any other final block.
   const earlier = steps?.filter(({ header }) => header.height < last.header.height);
-  // P34: former validators may have forged a skipped change below the checkpoint.
+  // P34: a skipped change below the checkpoint must not disable voting, because former validators may have forged it.
   const proven = steps?.filter(({ header }) => header.height >= (node.checkpoint?.height ?? 0)) ?? [];
   const newest = steps?.at(-1);
   const isReplacedByAny = [set, ...proven].some((next) => isReplaced(node, next));
@@ -118,7 +121,7 @@ function push(
         ...(set?.from === last.header.height + 1 ? { set } : {}),
       },
       ...(steps === undefined ? {} : { expired: expiredAtAnchor(node) }),
-      // P17: in the same write as the change, so that a crash cannot skip the second recovery.
+      // P17: the marker for lost memory shares the change's write, so that a crash cannot skip the second recovery.
       ...(set !== null && isAwaitingFloor(node.core, node.table) ? { forgot: true } : {}),
       voteFloor: isReplacedByAny ? NEVER : last.header.height + 1,
     },
@@ -205,7 +208,8 @@ function settleSet(context: Context, before: ChainConfig, steps: Writing["steps"
   for (const { onSetChanged } of features) onSetChanged?.(context, before);
   trace(context, { type: "seated", from: node.table.from });
   const step = steps?.at(-1);
-  // P34: links must not name a change that former validators may have forged.
+  // P34: the table's link (its URL) names a checkpoint, which must not be a change that former validators may have
+  // forged. If the newest change is unconfirmed, report the node's own checkpoint instead.
   const given = step !== undefined && !isConfirmed(node, step) ? node.checkpoint : null;
   const { height, blockId } = given ?? step?.certificate ?? last;
   if (isPrunable(node.table.params)) trace(context, { type: "checkpoint", height, blockId });

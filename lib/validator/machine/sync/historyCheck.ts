@@ -70,7 +70,8 @@ function isAuthentic(node: NodeState, block: FinalBlock): boolean {
   const { blockId, header, certificate } = block;
   const known = ancestorAt(node.catchUp.ancestry, header.height);
   if (known !== null) return known === blockId;
-  // Below the kept blocks only the set changes remain. Such a block serves only to lead a client to the next set.
+  // Below the first kept block, the node stores only the blocks that change the validator set. Such a block serves only
+  // to lead a client to the next set, so it is enough that the block names that set.
   if (header.height < node.kept.height) return header.seatsAfter === finalTableAt(node, header.height + 1).setHash;
   return certificate !== null && certificateChecks(block, node) !== null && hasHonestSigner(node, certificate);
 }

@@ -21,7 +21,10 @@ import { onReviewed, reviewLater } from "./review";
 
 /** How long a peer may take to respond before the next peer is asked. */
 export const RESPONSE_TIMEOUT_MS = 10_000;
-/** The timeout grows up to this value after a slow response. A peer that may be the last source always gets this much time. */
+/**
+ * The maximum response timeout. The timeout grows up to this value after a slow response. A peer that may be the last
+ * source of the blocks always gets this much time.
+ */
 const SLOW_TIMEOUT_MS = 30_000;
 /**
  * The response time per block that this node assumes for a peer that it has not measured yet. The node also adds this
@@ -164,7 +167,8 @@ function onUnserved(context: Context, job: Job): void {
 function giveUpOn(context: Context, job: Job, peer: PeerId): void {
   const { node } = context;
   if (node.peers.has(peer)) node.history.costs.set(peer, costOf(node, peer) + RESPONSE_TIMEOUT_MS);
-  // A useless late response must not end the turn of the peer that was asked last.
+  // If this peer was asked earlier and has responded late, resume waiting for the peer that was asked last. A useless
+  // late response must not end that peer's turn.
   const { turn, held } = job;
   if (turn === null || turn.peer === peer) return askNextPeer(context, job);
   [job.stage, job.held] = [turn, null];

@@ -31,11 +31,15 @@ import { writeFinal } from "./finalize";
 
 /** The `from` of the `verifyRange` effect for a response to `wantAnchor`. No range of blocks starts at height 0. */
 export const ANCHOR_CHECK: Height = 0;
-/** How long a newcomer waits for its first anchor before it also requests blocks, which the anchor would discard. */
+/**
+ * How long a new node waits for its first anchor before it also requests blocks. Adopting the anchor would discard
+ * those blocks.
+ */
 const HOLD_MS = 2_000;
 /**
- * A trial lasts this much longer if only faulty peers may have reported pruned blocks. That is twice the longest request
- * timeout, so a slow validator can still deliver the blocks. A silent validator delays the node by no more than this.
+ * The extra length of a trial (see {@link wantedFrom}) if only faulty peers may have reported pruned blocks. The value
+ * is twice the longest request timeout, so that a slow validator can still deliver the blocks. A silent validator
+ * delays the node by no more than this time.
  */
 const UNCONFIRMED_MS = 160_000;
 
@@ -71,7 +75,8 @@ function pumpAttempt(context: Context, attempt: Attempt): void {
   const { node, now } = context;
   const { stage, peer } = attempt;
   if (stage.type === "verifying") return;
-  // P34: the peer's set changes start at a set that has been replaced meanwhile, so former validators may have signed them.
+  // P34: if the node's set has changed since the attempt began, the peer's set changes start at a replaced set, so
+  // former validators may have signed them.
   if (attempt.setFrom !== node.table.from) return endAttempt(context, attempt, false);
   if (stage.type === "verified") {
     const verdict = judgeAnchor(node, attempt.steps, stage.opened);
@@ -81,20 +86,21 @@ function pumpAttempt(context: Context, attempt: Attempt): void {
   if (now.monotonicMs >= attempt.deadlineMs || !node.peers.has(peer)) endAttempt(context, attempt, true);
 }
 
-/** True while a newcomer should request no blocks, because an anchor is probably about to arrive. */
+/** True while a new node should request no blocks, because an anchor is probably about to arrive. */
 export const awaitsAnchor = ({ node: { joining, core }, now }: Context): boolean =>
   joining.attempt !== null && core.tip.height === 0 && now.monotonicMs < (joining.holdUntilMs ?? 0);
 
 /**
- * An anchor discards the node's history and expires its pending transactions. If the node has little to lose, returns the
- * smallest log size of an anchor that the node adopts at once. Otherwise returns null.
- * @param atMs the time from which the age of the node's tip is measured
+ * Returns the smallest log size of an anchor that the node adopts at once, without a trial. Returns null if the node
+ * has too much to lose, because an anchor discards the node's history and expires its pending transactions.
+ * @param atMs the time at which the age of the node's tip is measured
  */
 function eagerFrom({ sync, core, table, pool, retention, kept, execution }: NodeState, atMs: number): number | null {
   const { logSize, timestampMs } = core.tip;
   const window = table.params.dedupWindow ?? 0;
   if (!retention.maySkip || needsAllBlocks(table) || sync.wholeUntil === IN_ORDER || ownSize(pool) > 0) return null;
-  // E19: the next certificate may need this validator, which could not execute across the gap without one.
+  // E19: the next state certificate may need this validator's signature, and the validator could not execute across the
+  // skipped blocks without such a certificate.
   if (execution !== undefined && core.seat !== null) return null;
   if (logSize === 0) return 1;
   if (retention.ageMs > 0 && atMs - timestampMs < retention.ageMs) return null;
@@ -105,8 +111,9 @@ function eagerFrom({ sync, core, table, pool, retention, kept, execution }: Node
 }
 
 /**
- * Returns the smallest log size of an anchor that is worth requesting, or null if none is. A peer's report that it has
- * pruned the next block proves nothing, so an anchor that the node requests for that reason first only starts a trial.
+ * Returns the smallest log size of an anchor that is worth requesting, or null if no anchor is. A peer's report that it
+ * has pruned the next block proves nothing. If the node requests an anchor for that reason, the first anchor therefore
+ * only starts a trial: a period in which ordinary sync can still deliver the blocks.
  */
 function wantedFrom(context: Context): number | null {
   const { node, now } = context;
@@ -122,7 +129,8 @@ function wantedFrom(context: Context): number | null {
 function isPruningConfirmed(context: Context): boolean {
   const { joining, core, table, sync } = context.node;
   const hasReported = (peer: PeerId): boolean => hasPruned(joining, peer, core.tip.height + 1);
-  // P34: below the checkpoint the node knows only former validators, so every peer that has passed it must agree.
+  // P34: below the checkpoint, the node knows only former validators. It therefore needs the report of every peer that
+  // has passed the checkpoint.
   if (isBelowCheckpoint(context.node))
     return [...sync.heads].every(([peer, head]) => head < sync.landmark || hasReported(peer));
   const validators = seatedPeers(context);
@@ -130,16 +138,22 @@ function isPruningConfirmed(context: Context): boolean {
   return reports === validators.length || reports > table.f;
 }
 
-/** An archive may begin late if no peer has the oldest blocks, but must not have a gap. */
+/**
+ * True if the node feeds a gateway's archive and already has blocks, so that it must not adopt an anchor. An archive
+ * may begin late if no peer has the oldest blocks, but must not have a gap.
+ */
 const needsEveryBlock = ({ sync, core }: NodeState): boolean => sync.wholeUntil === IN_ORDER && core.tip.height > 0;
 
-/** Tells a node that must fetch every block that it cannot. The event is emitted once for each tip. */
+/**
+ * For a node that must fetch every block: emits a trace event if all peers that are ahead have pruned the next block.
+ * The event is emitted once for each tip.
+ */
 function reportIfPruned(context: Context): void {
   const { joining, sync, core } = context.node;
   const next = core.tip.height + 1;
   const peers = [...sync.heads.keys()];
   if (joining.toldPruned === next || !peers.every((peer) => hasPruned(joining, peer, next))) return;
-  // If the node is level with the table, the only peers that seem to be ahead are faulty.
+  // Require a confirmation, because if the node has caught up, the only peers that seem to be ahead are faulty.
   if (!isPruningConfirmed(context)) return;
   joining.toldPruned = next;
   const firstKept = Math.min(...peers.map((peer) => joining.prunedBelow.get(peer) ?? next));
@@ -182,8 +196,9 @@ export function onAnchorVerified(context: Context, valid: boolean): void {
 }
 
 /**
- * Restarts the log at the anchor, if the node still wants that.
- * @param needsHeaders true if further headers could expose a forged set change (P34), so that the node first tries to get them
+ * Restarts the log at the anchor, if the node still wants to adopt it.
+ * @param needsHeaders true if further headers could expose a forged set change (P34). The node then first tries to
+ * download those headers.
  */
 function adopt(context: Context, attempt: Attempt, opened: OpenedAnchor, needsHeaders: boolean): void {
   const { block, certificate, grown, head } = opened;
@@ -193,7 +208,8 @@ function adopt(context: Context, attempt: Attempt, opened: OpenedAnchor, needsHe
   const { tip } = node.core;
   if (isGivenUp(node.core, certificate)) return ban(node.sync, attempt.peer); // P43
   if (needsEveryBlock(node) || height <= tip.height + 1 || logSize - block.txIds.length < tip.logSize) return;
-  // The node's own clock may be wrong, so only a certified timestamp can make its history old enough to drop.
+  // Measure the age of the node's history against the anchor's certified timestamp, because the node's own clock may be
+  // wrong.
   const isEager = logSize >= (eagerFrom(node, timestampMs) ?? Number.POSITIVE_INFINITY);
   if (!isEager || needsHeaders || mayOweAnswers(node, head.height)) {
     const untilMs = now.monotonicMs + 2 * node.sync.timeoutMs;
@@ -201,7 +217,8 @@ function adopt(context: Context, attempt: Attempt, opened: OpenedAnchor, needsHe
     const { trial } = node.joining;
     trial.anchorHeight = Math.max(trial.anchorHeight, height);
     if (now.monotonicMs < trial.untilMs + (isPruningConfirmed(context) ? 0 : UNCONFIRMED_MS)) return;
-    // A gateway adopts only one anchor. After an old anchor, only the faulty peer that sent it may have the next block.
+    // A gateway adopts only one anchor, so it skips an anchor that is older than another one of the trial. After an old
+    // anchor, the faulty peer that sent it may be the only peer that has the next block.
     if (node.sync.wholeUntil === IN_ORDER && height < trial.anchorHeight) return;
   }
   const steps = attempt.steps.filter(({ header }) => header.height <= height);

@@ -1,4 +1,7 @@
-/** P22: passes a peer's request for blocks to the runtime, and a peer's response to the part of sync that has requested it. */
+/**
+ * P22: routes sync messages. A peer's request for blocks goes to the runtime, and a peer's response goes to the part of
+ * sync that has requested it.
+ */
 import type { PeerId } from "@/lib/base/peer";
 import { isPrunable } from "@/lib/protocol/chain/features";
 import { isAwaited } from "@/lib/protocol/sync/sync";

@@ -24,7 +24,7 @@ export function examineNewest({ node, out }: Context, peer: PeerId, { from, bloc
     ({ header }, i) => header.height === from + i && (i === 0 || header.parentId === headers[i - 1]?.blockId),
   );
   if (!last || !certificate || !isChain || certificate.blockId !== last.blockId) return;
-  // P33: these validators have decided the blocks only if the last header still names their set.
+  // P33: the current validators have decided these blocks only if the last header still names the current set.
   if (last.header.seatsAfter !== node.table.setHash) return;
   if (certificate.height !== last.header.height || validateCertificate(certificate, node.table) !== undefined) return;
   node.catchUp.newest = { peer, from, headers, certificate };

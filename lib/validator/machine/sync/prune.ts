@@ -14,17 +14,23 @@ import type { Span } from "@/lib/validator/records/blocks";
 import { PROOF_BLOCKS_MAX } from "./proof";
 
 /**
- * The part of the window that a node keeps in addition. A peer that has just adopted an anchor still needs the IDs after
- * that anchor, while the window moves on.
+ * The fraction of the deduplication window that a node keeps in addition to the window. A peer that has just adopted an
+ * anchor still needs the IDs after that anchor, while the window moves on.
  */
 const SLACK = 1 / 4;
-/** The node prunes each time the log has grown by this part of the window, or this part of the minimum age has passed. */
+/**
+ * The pruning step. The node prunes each time the log has grown by this fraction of the window, or this fraction of the
+ * minimum age has passed.
+ */
 const STEP = 1 / 16;
 
-/** If a feature keeps a block for more heights than this, the node tries again after as many, even if the log has not grown. */
+/**
+ * The retry interval of pruning, in heights, while a feature keeps a block that is more than this many heights below
+ * the tip. The node retries even if the log has not grown.
+ */
 const HELD_HEIGHTS = 16;
 
-/** Runs after every input. */
+/** Runs after every input. If pruning is due, asks the store for the block that will become the first kept block. */
 export function pumpPruning(context: Context): void {
   const { node } = context;
   const { retention, kept, joining } = node;
@@ -58,11 +64,17 @@ const keptEntries = (entries: number, window: number): number => Math.max(entrie
 const holdsOf = ({ node, features }: Pick<Context, "node" | "features">, isShort: boolean): Hold[] =>
   features.flatMap(({ keepFrom }) => keepFrom?.(node, isShort) ?? []);
 
-/** The first height that these holds keep; infinite if there is none. @param isReported counts only holds of that kind */
+/**
+ * Returns the lowest height that these holds keep from being pruned, or infinity if there is no hold.
+ * @param isReported if given, only the holds whose `isReported` has this value count
+ */
 const lowest = (holds: readonly Hold[], isReported?: boolean): Height =>
   Math.min(...holds.filter((hold) => hold.isReported === (isReported ?? hold.isReported)).map(({ from }) => from));
 
-/** Why the node keeps more than two steps of history beyond its retention. A hold counts once pruning has come up to it. */
+/**
+ * Returns the reasons why the node keeps more than two pruning steps of history beyond its retention. A feature's hold
+ * counts as a reason only once pruning has reached the held block.
+ */
 export function whyNotPruning(context: Pick<Context, "node" | "features">): string[] {
   const { retention, kept, joining, table, core } = context.node;
   if (retention.entries === null || !isPrunable(table.params)) return [];
@@ -75,8 +87,9 @@ export function whyNotPruning(context: Pick<Context, "node" | "features">): stri
 }
 
 /**
- * Runs when the missing blocks are lost. An anchor at a peer's `keepFrom` has no slack, so the peers may prune the blocks
- * that the node has just skipped. The node then gives up its anchor too, and its history begins after the gap.
+ * Prunes up to the end of a gap whose blocks no peer has any more. An anchor at a peer's `keepFrom` has no slack (see
+ * `SLACK`), so the peers may prune the blocks that this node has just skipped. The node then drops its anchor too, and
+ * its history begins after the gap.
  */
 export function pruneLostBlocks(context: Context, { from, until }: Span): void {
   const { retention, kept, table, core } = context.node;
@@ -85,7 +98,7 @@ export function pruneLostBlocks(context: Context, { from, until }: Span): void {
   findAnchor(context, until, until + 1, windowStart(table.params, core.tip.logSize));
 }
 
-/** Storage is short, so the node keeps only the window until it restarts. */
+/** Runs when storage is short. The node then keeps only the deduplication window, until it restarts. */
 export function keepOnlyWindow({ node }: Context): void {
   if (node.joining.isShort || needsAllBlocks(node.table)) return;
   node.joining.isShort = true;
@@ -97,7 +110,7 @@ export function keepOnlyWindow({ node }: Context): void {
 export function onAnchorFound(context: Context, { header }: HistoryResult & { type: "anchorFound" }): void {
   const { node, out } = context;
   if (header === null || header.logSize - header.txCount <= node.kept.logIndex) return;
-  // An executor that has lost its state may have lowered `keepFrom` during the search.
+  // Check the holds again, because an executor that has lost its state may have lowered `keepFrom` during the search.
   if (header.height > lowest(holdsOf(context, node.joining.isShort), true)) return;
   node.kept = { height: header.height, logIndex: header.logSize - header.txCount };
   trace(context, { type: "kept", height: header.height });
