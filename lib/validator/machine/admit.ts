@@ -46,13 +46,16 @@ const UNWANTED = ignore("unwanted", "got blocks that were not asked for");
 /** The message is for the next height, and was buffered in `Neighbour.ahead`. */
 export const WAITS = ignore("future", "got a message of the next height");
 const UNWANTED_APPROVAL = ignore("unwanted", "got an approval of a change that is not known here");
-/** Not a fault of the sender, which may only have forwarded the request. */
+/** The sender is not blamed for this rejection, because it may only have forwarded the request. */
 const NO_SUCH_SEAT = ignore("unwanted", "got a request for a seat that cannot exist");
 const TOO_MANY = ignore("rate-limited", "got more requests for a seat than one neighbour may pass on");
 const NOT_SUBMITTER = ignore("not-submitter", "got a proof for another session");
 const UNKNOWN_PEER = ignore("wrong-network", "got a message before a hello of this network");
 
-/** @param nowMs the time on the monotonic clock */
+/**
+ * Decides what to do with a received message, before any of its signatures is verified.
+ * @param nowMs the time on the monotonic clock
+ */
 export function admit(node: NodeState, from: PeerId, message: WireMessage, nowMs: number): Admission {
   const peer = node.peers.get(from);
   if (message.type === "hello") return admitHello(node, from, message.sealed);
@@ -99,7 +102,8 @@ function admitHello(node: NodeState, from: PeerId, signedGenesis: SignedGenesis 
   const peer = node.peers.get(from);
   if (peer === undefined) return UNKNOWN_PEER;
   if (signedGenesis === null) return "deliver";
-  // P23: a peer that has left this network returns only on a new link, or it could get the welcome of a new peer for every hello.
+  // P23: a peer that has switched to another network can return to this one only on a new link. Otherwise each of its
+  // hellos could make this node send everything that it sends to a newly connected peer.
   if (peer.network === "other" && node.core.peers.has(from)) return UNKNOWN_PEER;
   // Skip hashing the genesis if both peers run in one process and share the genesis object, as in the sandbox. With 64
   // validators, hashing once per pair of peers would take seconds.
@@ -133,14 +137,18 @@ function admitApproval(
   return isNewApproval(open, approval) ? "verify" : KNOWN;
 }
 
-/** P18: a node that is behind keeps evidence until it knows who had that seat, because no peer sends the evidence again. */
+/**
+ * P18: admits evidence of equivocation. A node that is behind buffers the evidence until it knows which validator had
+ * the accused seat at that height, because no peer sends the evidence again.
+ */
 function admitEvidence(node: NodeState, peer: Neighbour, message: WireMessage & { type: "evidence" }): Admission {
   const { seat, height } = message.evidence.first;
   const table = tableAt(node, height);
   if (table !== "unknown") return isAccused(node, table.validators[seat]?.signingKey, height) ? KNOWN : "verify";
-  // The checks refuse it as malformed.
+  // Evidence for a height below 1 goes on to the checks, which reject it as malformed.
   if (height < 1) return "verify";
-  // Its height may never come, so it leaves room for the peer's messages of the next height.
+  // The chain may never reach the evidence's height, so evidence is buffered only while the peer's buffer is less than
+  // half full. That leaves room for the peer's messages for the next height.
   if (peer.ahead.length >= AHEAD_PER_PEER_MAX / 2) return EARLY;
   peer.ahead.push(message);
   return WAITS;

@@ -50,17 +50,20 @@ export interface Boot {
   readonly inOrder?: boolean;
   /** P19: this observer's proof of its submitter key. */
   readonly submitter?: SubmitterProof | null;
-  /** Genesis version 3: which history the node may drop (P22). Default: none. */
+  /** Which history the node may prune (P22). Applies only to genesis version 3. Default: the node prunes nothing. */
   readonly retention?: Retention;
   /** True if the node has run before. False only for the first start, directly after the genesis was signed. */
   readonly restarted: boolean;
   /** P36: true if the keys come from a key file, and so may outlive the store. */
   readonly isOfKeyFile?: boolean;
-  /** P44: skip silent leaders also at a table with a clearing phase. */
+  /** P44: if true, the validator skips the rounds of silent leaders even at a table with a clearing phase. */
   readonly alwaysSkips?: boolean;
-  /** P18: the image's evidence with its verified signers. Default: each signer had the seat at the evidence's height. */
+  /**
+   * P18: the evidence in `image`, with the verified signer of each piece. By default, the node assumes that the signer
+   * is the validator that had the accused seat at the evidence's height.
+   */
   readonly evidence?: readonly Accusation[];
-  /** P24: the fork that the run before this one saw. That run may have failed to store it. */
+  /** P24: the fork that the node's previous run detected. That run may have failed to store the fork. */
   readonly fork?: Fork | undefined;
 }
 
@@ -143,7 +146,10 @@ function startHalted(node: NodeState, fork: Fork, image: ChainImage): NodeEffect
   return [image.fork === undefined ? forkWrite(fork) : { type: "halt", certificates: fork }];
 }
 
-/** Takes up the work of the last run. @param reserved the stored submissions that the mempool no longer takes */
+/**
+ * Resumes the work of the node's previous run, and returns the first effects.
+ * @param reserved the IDs of the stored submissions that the mempool no longer accepts
+ */
 function resume(
   node: NodeState,
   image: ChainImage,

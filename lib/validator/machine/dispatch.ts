@@ -154,9 +154,9 @@ function onMessage(context: Context, from: PeerId, message: WireMessage): void {
       return onHello(context, from);
     case "level":
     case "upgrade":
-      return; // Every peer has the level that this node needs.
+      return; // Ignored, because every peer's wire level is high enough for this node.
     case "executor":
-      return; // The runtime passes it to the executor.
+      return; // The runtime passes this message to the executor.
     case "announce":
       return onAnnounce(context, from, message.ids);
     case "want":
@@ -271,7 +271,7 @@ function onLookedUp(context: Context, { purpose, ids, places: stored }: NodeInpu
     case "change":
       return onChangeLookedUp(context, ids[0] as TxId, purpose.tx, places[0] !== null);
     case "answers":
-      // No client resubmits an answer, so an entry below the window counts too.
+      // A log entry below the deduplication window also counts as final here, because no client resubmits an answer.
       return onAnswersLookedUp(context, ids, places);
     case "block":
       return onRepeatsFound(context, purpose.blockId, ids, places);

@@ -67,7 +67,8 @@ export function translate(context: Context, effect: Effect): void {
       return onEvidence(context, effect.evidence);
     case "raiseFloor": {
       const { voteFloor } = effect;
-      // P17: the mark stays if a change of the set is being written, because the recovery starts again in the new set.
+      // P17: raising the vote floor normally clears the stored `forgot` flag. The flag stays set if a validator set
+      // change is being written, because the recovery starts again in the new set.
       const batch = { voteFloor, forgot: (node.finalized.writing?.set ?? null) !== null };
       out.push({ type: "write", batch, vote: null, purpose: { type: "floor", voteFloor } });
       return;
@@ -78,7 +79,8 @@ export function translate(context: Context, effect: Effect): void {
     case "roundBegan":
       return onRoundBegan(context);
     case "halt":
-      // P24: the peers are told first, because the write may fail.
+      // P24: the validator sends the conflicting certificates to its peers before it stores them, because the write may
+      // fail.
       for (const certificate of effect.certificates)
         sendTo(context, livePeers(context), { type: "certificate", certificate });
       out.push(forkWrite(effect.certificates));

@@ -1,6 +1,6 @@
 /**
- * P18: keeps, reports and forwards evidence. A seat number passes to other validators, so evidence counts against the signing key
- * that had the seat at the evidence's height.
+ * P18: stores, reports and forwards evidence of equivocation. A seat number can pass to another validator, so evidence
+ * counts against the signing key that had the seat at the evidence's height.
  */
 import { present } from "@/lib/base/assert";
 import { type Accusation, EVIDENCE_PER_KEY_MAX, type Evidence } from "@/lib/protocol/chain/evidence";
@@ -10,21 +10,26 @@ import { type Context, neighbours, sendTo, trace } from "@/lib/validator/machine
 import { finalTableAt } from "@/lib/validator/machine/state/sets";
 import type { NodeState } from "@/lib/validator/machine/state/state";
 
-/** Stores and broadcasts the first verified evidence for each validator and height. */
+/**
+ * Stores and broadcasts the first verified evidence for each validator and height. Once the node has stored
+ * `EVIDENCE_PER_KEY_MAX` pieces against a validator, it only reports further evidence in the trace.
+ */
 export function onEvidence(context: Context, evidence: Evidence): void {
   const { node, out } = context;
   const { height, round } = evidence.first;
   const { signingKey } = present(finalTableAt(node, height).validators[evidence.first.seat], "the accused validator");
   const accused = accusedOf(node, signingKey);
   const isKept = accused.heights.size < EVIDENCE_PER_KEY_MAX;
-  // Heights mostly rise, so the last one is enough to count each height once.
+  // Evidence mostly arrives in order of height, so remembering the last counted height (`countedAt`) is enough to avoid
+  // counting a height twice.
   if (accused.heights.has(height) || (!isKept && height <= accused.countedAt)) return;
   if (isKept) {
     accused.heights.add(height);
     out.push({ type: "write", batch: { evidence: [evidence] }, vote: null, purpose: { type: "nothing" } });
     sendTo(context, neighbours(context), { type: "evidence", evidence });
   } else accused.countedAt = height;
-  // P34: as in every event, the seat is of the present set, so a former validator gets no event.
+  // P34: every trace event uses the seat numbers of the current validator set, so the node emits no event about a
+  // former validator.
   const seat = seatOf(node.table, signingKey);
   if (seat !== null) trace(context, { type: "accused", seat, signingKey, height, round });
 }
@@ -44,8 +49,9 @@ export function restoreEvidence(node: NodeState, stored: readonly Accusation[]):
 }
 
 /**
- * The keys that can have signed stored evidence, the most likely first. Release 1.4.0 and earlier also stored evidence for a
- * future height, by whichever validator had the seat at the time.
+ * Returns the keys that may have signed a piece of stored evidence, the most likely key first. There can be several,
+ * because release 1.4.0 and earlier also stored evidence for a future height, signed by the validator that had the seat
+ * when the evidence arrived.
  */
 export function suspectsOf({ sets }: Pick<NodeState, "sets">, { first }: Evidence): PublicKey[] {
   const owners = sets.flatMap(({ from, seats }) => (from <= first.height && seats[first.seat]?.signingKey) || []);

@@ -1,6 +1,7 @@
 /**
- * P24: what a validator does once its consensus core has seen a fork. It broadcasts both certificates, then stores them and
- * halts. It ignores every other input, so that it signs nothing while it waits for the write.
+ * P24: halts a validator whose consensus core has detected a fork. The validator broadcasts both conflicting
+ * certificates, then stores them and halts. It ignores every input except the result of that write, so that it signs
+ * nothing while it waits.
  */
 import type { Fork } from "@/lib/protocol/chain/certificate";
 import type { NodeEffect, NodeInput } from "@/lib/validator/machine/state/effect";
@@ -12,7 +13,7 @@ export const forkWrite = (fork: Fork): NodeEffect => ({
   purpose: { type: "fork" },
 });
 
-/** The effects of the input that has revealed the fork, without those that follow its write. */
+/** Takes the effects of the input that revealed a fork, and drops all effects after the write that stores the fork. */
 export const untilFork = (effects: readonly NodeEffect[]): NodeEffect[] =>
   effects.slice(0, effects.findIndex((it) => it.type === "write" && it.purpose.type === "fork") + 1);
 

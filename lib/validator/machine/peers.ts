@@ -32,7 +32,8 @@ function neighbourOf(
   { seat, key, session = null }: Extract<NodeInput, { type: "peerUp" }>,
 ): Neighbour {
   const own = key ?? (seat === null ? null : (table.validators[seat]?.signingKey ?? null));
-  // P31: the peer may have returned with an empty store.
+  // P31: the peer no longer counts as a voter until it votes again, because it may have reconnected with an empty
+  // store.
   if (own !== null) seating.voters.delete(own);
   return {
     seat: own === null ? null : seatOf(table, own),
@@ -78,7 +79,10 @@ export function onNear(context: Context, peer: PeerId): void {
   if (neighbour.network === "ours") feed(context, { type: "near", peer });
 }
 
-/** The last release takes a peer that sends no greeting and no level for too old. */
+/**
+ * Sends a peer the greeting (a `hello` without a genesis) and this node's wire level. The previous release treats a
+ * peer that sends neither message as too old.
+ */
 function introduce(context: Context, to: PeerId): void {
   greet(context, to);
   sendTo(context, [to], { type: "level", level: WIRE_LEVEL });
@@ -95,7 +99,7 @@ export function heardStatus({ node, now }: Context, from: PeerId, status: Status
     reported.set(peer.seat, status.height);
 }
 
-/** P33: the peer claims that this height is final, and the node cannot verify that yet. */
+/** P33: records a peer's claim that `height` is final. This node cannot verify the claim yet. */
 export function heardClaim({ peers, sync }: NodeState, from: PeerId, height: Height): void {
   const peer = peers.get(from);
   if (peer !== undefined) peer.claimedHeight = height + 1;
@@ -108,7 +112,8 @@ export function heardClaim({ peers, sync }: NodeState, from: PeerId, height: Hei
  */
 export function onHello(context: Context, from: PeerId): void {
   const peer = context.node.peers.get(from);
-  // A peer also sends a `hello` when it restarts while the link stays open, and has then forgotten this introduction.
+  // Repeat the introduction, because a peer also sends a `hello` when it restarts while the link stays open. Such a
+  // peer has forgotten the first introduction.
   if (peer !== undefined) introduce(context, from);
   proveSubmitter(context, from);
   sendStanding(context, [from]);
@@ -118,6 +123,8 @@ export function onHello(context: Context, from: PeerId): void {
   updateAbsenceWatch(context.node, context.now.monotonicMs);
   feed(context, { type: "peerUp", peer: from, seat: peer.seat });
   if (peer.isNear) feed(context, { type: "near", peer: from });
-  // P19: an observer's hello may merely be faster than a validator's. If no validator follows, the reminder reaches the observer.
+  // P19: the node announces its own pending transactions here only to a validator, because an observer's hello may
+  // simply have arrived before a validator's. If no validator connects, the `remind` timer announces them to the
+  // observer.
   if (peer.seat !== null) announceOwn(context, [from]);
 }

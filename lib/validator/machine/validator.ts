@@ -32,21 +32,22 @@ export function handle(node: NodeState, input: NodeInput, now: Instant): NodeEff
   const queue: Input[] = [];
   const context: Context = { node, now, out, queue, features: FEATURES };
   const handled = { input, height: node.core.tip.height, table: node.table };
-  // First everything that can move the consensus core.
+  // First, run every step that can advance the consensus core.
   apply(context, input);
   drive(context);
   for (let i = 0; i < STEPS.length; i++) {
     STEPS[i]?.(context, handled);
     if (queue.length > 0) drive(context);
   }
-  // The tip no longer moves, and the features know which blocks they need.
+  // Pruning and the history fetcher run next, because the tip is now fixed for this input, and the features know which
+  // blocks they need.
   pumpPruning(context);
   pumpHistory(context);
-  // The end of the hold lets waiting submissions in.
+  // The hold on submissions after a start ends first, so that the waiting submissions can be admitted in the same call.
   endHoldIfDue(context, node.core.tip.height > handled.height);
   admitWaiting(context);
   offerToProposer(context);
-  // Last the requests and timers for whatever is still open.
+  // Finally, send the requests and set the timers for the work that is still pending.
   if (node.wantsChanged) askAgain(context);
   scheduleRetry(context);
   scheduleRemind(context);
@@ -71,7 +72,8 @@ function askAgain(context: Context): void {
 }
 
 function scheduleRetry({ node, out }: Context): void {
-  // The timer also wakes a node that holds submissions, so that its wait ends without any other input.
+  // The retry timer also runs while the node holds submissions, so that the hold can end even if no other input
+  // arrives.
   const isHolding = node.mempool.holdUntilMs !== null && node.admission.turns.size > 0;
   const isFetching = isSyncing(node.sync) || (openAncestry(node)?.sources.size ?? 0) > 0;
   const waiting = node.mempool.wants.wants.size > 0 || node.blocks.wants.wants.size > 0 || isFetching || isHolding;

@@ -20,7 +20,9 @@ export interface Verdict {
   readonly ahead?: Height;
 }
 
-/** Why a message failed: `checksOf` refused it, a signature is invalid, or only its VRF proof is invalid. */
+/**
+ * Why a message failed its checks: `checksOf` rejected it, a signature is invalid, or only its VRF proof is invalid.
+ */
 export type FailedCheck = Rejection | "signature" | "proof";
 
 /**
@@ -31,12 +33,16 @@ export const MADE_FOR_ANOTHER = ignore("stale", "got a commitment that follows a
 const BAD_SIGNATURE = reject("bad-signature", "got a message whose signature or proof does not verify");
 const FORMER_SET = ignore("stale", "got a message that its sender may have checked by a former validator set");
 
-/** Call before the message's checks begin, because the node may advance while they run. */
+/**
+ * Returns a function that gives the verdict on this message if one of its checks fails. Call `verdictsOn` before the
+ * checks begin, because the node may advance while they run.
+ */
 export function verdictsOn(node: NodeState, message: WireMessage): (failed: FailedCheck) => Verdict {
   const ahead = claimedHeight(node, message);
   const isExcused = mayBeOfFormerSet(node, message);
   return (failed) => {
-    // P33: an unknown later validator set may have signed the message, but no set makes a malformed message valid.
+    // P33: a message for a later height may be signed by a validator set that this node does not know yet, so its
+    // sender is not blamed. A malformed message is the exception, because it is invalid under every set.
     const isMalformed = typeof failed === "object" && failed.code === "malformed";
     if (ahead !== null && !isMalformed) return { rejection: UNKNOWN_SET, verified: null, ahead };
     if (isExcused) return { rejection: FORMER_SET, verified: null };
@@ -48,7 +54,10 @@ export function verdictsOn(node: NodeState, message: WireMessage): (failed: Fail
   };
 }
 
-/** The verdict on a message that `admit` has turned away. A duplicate repeats a message that was verified. */
+/**
+ * Returns the verdict on a message that `admit` did not let through. A duplicate counts as valid, because it repeats a
+ * message that was verified.
+ */
 export const unadmitted = (rejection: Rejection): Verdict => ({
   rejection,
   verified: rejection.code === "duplicate" ? true : null,
@@ -90,9 +99,10 @@ export const isMadeAhead = (message: WireMessage): boolean =>
   message.type === "commitment" && roundInEra(message.commitment.round) === 0;
 
 /**
- * P33: true if an honest peer can have sent this message by a former validator set, so that a failed check is no fault. An early
- * commitment may follow a block that kept the set, and did not become final. A peer may have checked evidence for a
- * future height with the set that was in effect at that time.
+ * P33: true if an honest peer may have based this message on a former validator set, so that the peer is not blamed for
+ * a failed check. There are two cases:
+ * 1. A commitment that was sent early may follow a block that left the set unchanged, but that did not become final.
+ * 2. A peer may have checked evidence for a future height against the set that was in effect during that check.
  */
 export function mayBeOfFormerSet(node: NodeState, message: WireMessage): boolean {
   const { from } = node.table;

@@ -50,9 +50,9 @@ import type { TxPlace } from "@/lib/validator/records/blocks";
 import { awaitsVerdicts } from "./changes";
 
 /**
- * P7: under CPU load, the proposer waits briefly for more transactions. state/pacing.ts computes this batching delay.
- * Builds the block after the batching delay, which is measured from the start of the round. Builds it immediately if
- * the mempool already holds enough transactions for a full block.
+ * P7: builds a block after the batching delay, or immediately if the mempool already holds enough transactions for a
+ * full block. Under CPU load, the delay lets the proposer wait briefly for more transactions. state/pacing.ts computes
+ * the delay, which is measured from the start of the round.
  */
 export function gatherBlock(context: Context, build: Build): void {
   const { node, now, out } = context;
@@ -137,8 +137,8 @@ function withChange(context: Context, taken: readonly Pooled[], height: Height) 
   for (const [id, verdict] of hasRoom ? node.blocks.changes : []) {
     const change = verdict === "valid" ? pendingChange(node.table, height, pooledTx(node.pool, id)) : null;
     if (change === null) continue;
-    // The block may already be full. If the change was not among the selected transactions, drop the last of them until
-    // both the number and the bytes leave room for it.
+    // The block may already be full. If the change was not among the selected transactions, drop selected transactions
+    // from the end until the change fits both the limit on transactions and the limit on bytes.
     const kept = taken.filter((other) => other.id !== id);
     if (kept.length === taken.length) kept.pop();
     const changeBytes = encodedTxBytes(present(pooledTx(node.pool, id), "a pending change"));
@@ -160,7 +160,10 @@ export function fetchBlock(context: Context, { blockId, header, txIds, holders }
   node.wantsChanged = true;
 }
 
-/** Sends a block's header and transaction IDs, unless they may be on their way to this peer. */
+/**
+ * Responds to `wantBlock` with the block's header and transaction IDs, unless an earlier response may still be in
+ * transit to this peer.
+ */
 export function onWantBlock(context: Context, from: PeerId, blockId: BlockId): void {
   const { node, now } = context;
   const [block, peer] = [node.blocks.assembly.blocks.get(blockId) ?? node.finalized.last, node.peers.get(from)];
@@ -241,7 +244,8 @@ function proceed(context: Context, blockId: BlockId): void {
   const block = node.blocks.assembly.blocks.get(blockId);
   const examination = node.blocks.examined.get(blockId);
   if (block === undefined || block.header === null || examination === undefined) return;
-  // If the node has adopted an anchor meanwhile, the duplicate check may have run on the store after the anchor.
+  // Stop if the node lacks part of the deduplication window. The node has then adopted an anchor since the validation
+  // began, and the duplicate check may have searched a store that already starts at that anchor.
   if (!hasWindow(node)) return;
   const { draw, repeats, parentId } = examination;
   if (draw === undefined || (draw === null && repeats === undefined)) return;
@@ -326,7 +330,10 @@ export function onDrawVerified(context: Context, blockId: BlockId, beta: Bytes |
   proceed(context, blockId);
 }
 
-/** P20: rejects a block that contains a transaction which is among the last `dedupWindow` log entries before it. */
+/**
+ * P20: handles the result of the duplicate check. Rejects the block if one of its transactions is among the last
+ * `dedupWindow` log entries before the block.
+ */
 export function onRepeatsFound(
   context: Context,
   blockId: BlockId,

@@ -30,7 +30,8 @@ export function awaitsVerdicts(context: Context, taken: readonly Pooled[], heigh
   // changes. When only reserved capacity remains, `taken` is empty, so search the whole mempool for a change.
   const { node } = context;
   const changes = taken.length > 0 ? changesAmong(taken) : pooledChanges(node, height);
-  // If blocks are small, or take few envelopes (P38), a change at the end of a long lane could expire before its turn.
+  // Search the whole mempool for a change that a quorum has approved. If blocks are small, or take few envelopes (P38),
+  // a change at the end of a long lane could otherwise expire before the proposer selects it.
   const approved = (hasQuorumForChange(node) ? pooledChanges(node, height) : changes).find((pooled) =>
     isApprovedHere(node, pooled),
   );

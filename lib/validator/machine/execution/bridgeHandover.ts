@@ -1,12 +1,15 @@
 /**
- * B2: holds a change of the seats back if the bridge's committee could not follow it. Only the old committee can name the new one,
- * so the portal would freeze if too many of its members were gone.
+ * B2: delays a validator set change if the bridge's committee could not follow that change. Only the old committee can
+ * name the new committee, so the bridge's portal would freeze if too many members of the old committee were gone.
  */
 import type { PublicKey, Seat } from "@/lib/protocol/chain/ids";
 import { votingSeats } from "@/lib/validator/machine/requests/absence";
 import type { NodeState } from "@/lib/validator/machine/state/state";
 
-/** Why this validator approves no change that takes the seat `leaver` away, or that adds a seat; undefined if it may. */
+/**
+ * Returns the reason why this validator must not approve a change now, or undefined if it may approve the change.
+ * @param leaver the seat whose validator the change removes or replaces; null if the change adds a seat
+ */
 export function handoverObstacle(node: NodeState, leaver: Seat | null): string | undefined {
   const { table, execution } = node;
   if (table.params.evm?.l1 === undefined) return undefined;
@@ -22,6 +25,9 @@ export function handoverObstacle(node: NodeState, leaver: Seat | null): string |
     : undefined;
 }
 
-/** Whether a validator can still read and submit after it has lost its seat (P19, P42). A submitter may also read. */
+/**
+ * True if the validator with this key can still read and submit after it has lost its seat (P19, P42). A key that is
+ * listed in `submitters` may also read.
+ */
 export const canVoteUnseated = ({ table: { params } }: NodeState, key: PublicKey): boolean =>
   (params.submitters ?? params.readers)?.includes(key) ?? true;

@@ -1,4 +1,4 @@
-/** E19: the executor of an Ethereum chain with state certificates, as a feature. */
+/** E19: the feature that connects the state machine to the executor of an Ethereum chain with state certificates. */
 
 import type { Height } from "@/lib/protocol/chain/ids";
 import { hasStateCertificates } from "@/lib/protocol/chain/stateBinding";
@@ -11,20 +11,27 @@ import { LAG_MAX } from "@/lib/validator/machine/state/seatingState";
 import type { Neighbour, NodeState } from "@/lib/validator/machine/state/state";
 import { handoverObstacle } from "./bridgeHandover";
 
-/** The wait if too few validators have reported their height, so that further links can open. */
+/**
+ * How long the node waits before it counts as caught up, if too few validators have reported their height. The wait
+ * gives further links time to open.
+ */
 const FEW_REPORTS_MS = 1_000;
-/** The wait if a peer claims a later height and delivers nothing, or if no peer has reported. It spans two sync timeouts. */
+/**
+ * How long the node waits before it counts as caught up, if a peer claims a later height but delivers no blocks, or if
+ * no peer has reported its height. The wait covers two sync timeouts.
+ */
 const DOUBT_MS = 15_000;
 /**
- * P34: decides when a node on a table with state certificates has caught up for the first time. Until then its validator
- * set may be a former one, so its executor must believe no votes. No node can prove that it has the newest block, so the
- * node waits the longer, the less its peers agree.
+ * P34: decides when a node on a table with state certificates has caught up for the first time. Until then the node's
+ * validator set may be outdated, so its executor must not trust any votes. No node can prove that it has the newest
+ * block, so the node waits instead. The less its peers agree, the longer it waits.
  */
 function noteCaughtUp({ node, now }: Context, { height: before }: Handled): void {
   const { execution, core, table } = node;
   if (execution === undefined || execution.hasCaughtUp) return;
   const waitMs = isProvenBehind(node) ? null : waitMsOf(node);
-  // While sync follows set changes, its progress is the only proof that the peers' claims are true (P33).
+  // The wait restarts if this input has advanced the tip by many blocks or past a validator set change. While sync
+  // follows set changes, its progress is the only proof that the heights which the peers claim are true (P33).
   const hasLeapt = core.tip.height > before + LAG_MAX || table.from > before + 1;
   if (waitMs === null || hasLeapt) execution.quietSinceMs = null;
   if (waitMs === null) return;
@@ -42,7 +49,10 @@ const isProvenBehind = (node: NodeState): boolean =>
   node.joining.trial !== null ||
   node.sync.goal > node.core.tip.height + LAG_MAX;
 
-/** Returns null if the node knows too little for any wait to be enough. */
+/**
+ * Returns how long the node must go without proof that it is behind, before it counts as caught up. Returns null if the
+ * node knows too little for any wait to be enough.
+ */
 function waitMsOf({ peers, core, table }: NodeState): number | null {
   const otherSeats = table.n - (core.seat === null ? 0 : 1);
   if (otherSeats === 0) return 0;
@@ -76,7 +86,10 @@ export const EXECUTION: Feature = {
   },
 };
 
-/** Records a report of the executor. Returns true if the bridge's committee has moved, after which changes may be approved. */
+/**
+ * Records a progress report from the executor. Returns true if the bridge's committee has changed (`settledFrom`),
+ * because the validator may then be able to approve validator set changes again.
+ */
 export function onExecuted(
   { execution, joining, seating }: NodeState,
   report: NodeInput & { type: "executed" },

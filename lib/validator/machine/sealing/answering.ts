@@ -1,9 +1,9 @@
 /**
- * P38: decides which envelopes this validator answers, and follows each answer until it is final. A block enters here
- * only when it is final. The runtime decrypts and signs (runtime/answering.ts).
+ * P38: decides which envelopes this validator answers, and tracks each answer until the answer is final. This file
+ * handles only final blocks. The runtime decrypts the shares and signs the answers (runtime/answering.ts).
  *
- * Nothing is stored for this. After a restart the validator reads its recent blocks, which hold both the envelopes and
- * its answers that are final.
+ * The state of answering is not stored. After a restart the validator reads its recent blocks, which hold both the
+ * envelopes and those of its answers that are final.
  */
 
 import { present } from "@/lib/base/assert";
@@ -27,14 +27,17 @@ import type { NodeState } from "@/lib/validator/machine/state/state";
 import { UNSTORED_MAX } from "@/lib/validator/machine/state/unstored";
 import type { TxPlace } from "@/lib/validator/records/blocks";
 
-/** An answer that is not final is sent again after this many heights, and then each time its age has doubled. */
+/**
+ * The validator resends an answer that is not final after this many heights, and then each time the answer's age has
+ * doubled.
+ */
 const RESEND_HEIGHTS = 4;
 
 const mayAnswer = ({ table, signingKey }: NodeState): boolean => !!table.params.sealedMax && signingKey !== null;
 
 const ownKey = ({ signingKey }: NodeState): PublicKey => present(signingKey, "the key that signed an answer");
 
-/** Starts the search for answers that this validator still owes from before its start. */
+/** Starts a search of the store for answers that this validator still owes from before it started. */
 export function restoreAnswering({ node, out }: Context): void {
   if (!mayAnswer(node)) return;
   const tip = node.core.tip.height;
@@ -42,7 +45,10 @@ export function restoreAnswering({ node, out }: Context): void {
   if (seats.length > 0) out.push({ type: "findUnanswered", seats, tip });
 }
 
-/** Notes the answers that this validator may owe below an anchor. Call after the node has entered the sets up to the anchor. */
+/**
+ * Records the newest height below an anchor for which this validator may owe answers (`lostHeight`). Call this function
+ * after the node has applied the validator set changes up to the anchor.
+ */
 export function oweBelowAnchor({ node }: Pick<Context, "node">, anchor: Height, tip: Height): void {
   if (!mayAnswer(node)) return;
   for (let height = firstAnswerable(tip); height < anchor; height++)
@@ -61,7 +67,7 @@ function markUnseen(node: NodeState, from: Height, until: Height) {
   return seats;
 }
 
-/** Notes the envelopes of consecutive blocks that have just become final here. */
+/** Records the envelopes that this validator must answer in consecutive blocks that this node has just finalized. */
 export function oweFinal({ node }: Context, blocks: readonly StoredBlock[]): void {
   const tip = present(blocks.at(-1), "a final block").header.height;
   const from = firstAnswerable(tip);
@@ -69,11 +75,15 @@ export function oweFinal({ node }: Context, blocks: readonly StoredBlock[]): voi
   if (!mayAnswer(node)) return;
   markUnseen(node, Math.max(from, node.core.tip.height + 1), tip + 1 - blocks.length);
   for (const block of blocks) if (block.header.height >= from) owe(node, block);
-  // Older blocks are in the store, so a backlog costs only the memory of its IDs (P23).
+  // Release the envelopes of older blocks from memory, because those blocks are in the store. A backlog then needs
+  // memory only for its IDs (P23).
   for (const [height, owed] of node.answering.owed) if (height <= tip - UNSTORED_MAX) owed.envelopes = null;
 }
 
-/** Must run before this validator builds its next block, in which these answers would no longer count. */
+/**
+ * Forgets the answers to blocks below height `from`, and removes them from the mempool. This must happen before this
+ * validator builds its next block, because these answers would no longer count in that block.
+ */
 function dropAnswersBelow({ answering: { recent, dropped }, pool }: NodeState, from: Height): void {
   for (const [id, height] of dropped) if (height < from) dropped.delete(id);
   for (const [height, { answers }] of recent) {
@@ -102,7 +112,10 @@ function owe(node: NodeState, { blockId, header, txIds: all, body }: StoredBlock
   if (seat !== null && txIds.length > 0) node.answering.owed.set(header.height, { blockId, seat, txIds, envelopes });
 }
 
-/** Forgets this validator's answers, and the dropped answers, among these final transactions. */
+/**
+ * Takes the IDs of final transactions, and stops tracking those that are this validator's own answers (`signed`) or
+ * answers that an anchor removed from the mempool (`dropped`).
+ */
 export function settleAnswers(node: NodeState, ids: readonly TxId[]): void {
   const { signed, dropped } = node.answering;
   if (signed.size + dropped.size === 0) return;
@@ -114,7 +127,10 @@ export function settleAnswers(node: NodeState, ids: readonly TxId[]): void {
   }
 }
 
-/** @returns the heights whose stored blocks could not be read */
+/**
+ * Handles the result of an `answerEnvelopes` or `findUnanswered` effect.
+ * @returns the heights whose stored blocks could not be read
+ */
 export function onAnswering(context: Context, input: AnsweringInput): readonly Height[] {
   const { node } = context;
   const { answering } = node;
@@ -129,12 +145,13 @@ export function onAnswering(context: Context, input: AnsweringInput): readonly H
   }
   const { height, answers } = input;
   answering.isWorking = false;
-  // The height may have become too old meanwhile.
+  // The block may have become too old to answer while the runtime was signing the answers.
   const owed = answering.owed.get(height);
   if (owed === undefined) return [];
   answering.owed.delete(height);
   if (answers === null) return markUnseen(node, height, height + 1).map((unread) => unread.height);
-  // After a restart, the validator signs only those answers that are not final yet.
+  // Record the number of answers only if they cover all envelopes of the block. After a restart, the validator signs
+  // only those answers that are not final yet.
   const block = recentBlock(node, height);
   if (owed.txIds.length === block.envelopes) block.answersEach = answers.length;
   const ids = answers.map((tx) => {
@@ -146,12 +163,18 @@ export function onAnswering(context: Context, input: AnsweringInput): readonly H
   return [];
 }
 
-/** The same answer may be final already, if this validator signed it before a crash. A block must not repeat it (P20). */
+/**
+ * Asks the store whether these answers are already final. An answer may be final if this validator also signed it
+ * before a crash, and a block must not repeat a final transaction (P20).
+ */
 function lookUp({ node, out }: Context, ids: readonly TxId[]): void {
   if (ids.length > 0) out.push({ type: "lookUp", ids, purpose: { type: "answers", tip: node.core.tip.height } });
 }
 
-/** Adds the answers that are not final to this validator's answer lane, and sends them in full at once. */
+/**
+ * Adds the answers that are not final to this validator's answer lane. Sends the whole transactions to the other
+ * validators immediately, instead of announcing their IDs.
+ */
 export function onAnswersLookedUp(context: Context, ids: readonly TxId[], places: readonly (TxPlace | null)[]): void {
   const { node } = context;
   const { signed } = node.answering;
@@ -172,7 +195,10 @@ export function onAnswersLookedUp(context: Context, ids: readonly TxId[], places
   poolChanged(context);
 }
 
-/** Runs after every input: drops what is too old, sends late answers again, and starts on the oldest owed block. */
+/**
+ * Runs after every input. Drops the work for blocks that are too old to answer, resends late answers, and starts to
+ * answer the oldest block that still needs this validator's answers.
+ */
 export function pumpAnswering(context: Context, hasAdvanced: boolean): void {
   const { node, out } = context;
   const { answering } = node;
@@ -195,7 +221,7 @@ function age(context: Context): void {
   for (const height of owed.keys()) if (height < from) owed.delete(height);
   for (const height of unseen) if (height < Math.max(from, node.kept.height)) unseen.delete(height);
   if ((node.answering.lostHeight ?? from) < from) node.answering.lostHeight = null;
-  // `oweFinal` may have dropped answers.
+  // Report the mempool's size again, because `oweFinal` may have removed answers from the mempool.
   poolChanged(context);
   const late: TxId[] = [];
   for (const [id, answer] of signed) {

@@ -1,4 +1,4 @@
-/** P38: sealed transactions as a feature. What they add to the rules for blocks and the mempool is in rules/. */
+/** P38: the feature for sealed transactions. The rules that sealing adds for blocks and the mempool are in rules/. */
 import { isReserved } from "@/lib/protocol/chain/reserved";
 import { resolve } from "@/lib/protocol/mempool/early";
 import { resumeBuild } from "@/lib/validator/machine/blocks/blocks";
@@ -44,7 +44,8 @@ function respond(context: Context, { input: { type }, height }: Handled): void {
   const { node } = context;
   if (!node.table.params.sealedMax) return;
   pumpAnswering(context, node.core.tip.height > height);
-  // Only these inputs add to the mempool or end the work on an answer.
+  // Only these inputs can end a proposer's wait for answers, because only they add to the mempool or finish the work on
+  // an answer.
   const mayEndWait = type === "lookedUp" || type === "written" || type === "envelopesAnswered";
   if (node.answering.isAwaited && mayEndWait) resumeBuild(context);
 }

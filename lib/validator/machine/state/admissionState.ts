@@ -6,7 +6,7 @@ import type { Transaction } from "@/lib/protocol/chain/transaction";
 
 export type RequestId = number | string;
 
-/** A gateway's client. It is a number, so that no address or key name can end up in a recording. */
+/** Identifies a gateway's client. The ID is a number, so that no address or key name can end up in a recording. */
 export type ClientId = number;
 
 /** `ok` means that the transaction is stored durably on this node. It does not mean that the transaction is final. */
@@ -16,30 +16,39 @@ export type SubmitResponse =
 
 export interface Admission {
   readonly requests: Map<RequestId, Request>;
-  /** Each client's waiting requests, oldest first. The first client has the turn. Null is the node's own user. */
+  /**
+   * Each client's waiting requests, oldest first. The first client in the map is served next. The key null stands for
+   * the node's own user.
+   */
   readonly turns: Map<ClientId | null, RequestId[]>;
-  /** The requests that are refused as soon as they would have to wait for room. */
+  /**
+   * The requests that their clients have withdrawn. The node refuses such a request as soon as the request would have
+   * to wait for room in the mempool.
+   */
   readonly withdrawn: Set<RequestId>;
-  /** This node's own changes of the validator set whose lookup is in progress. */
+  /** The IDs of this node's own validator set changes whose store lookup is in progress. */
   readonly changes: Set<TxId>;
-  /** The size of the own user's requests. */
+  /** The total size of the requests from the node's own user. */
   readonly own: { txs: number; bytes: number };
-  /** The lookups in progress. */
+  /** The number of store lookups in progress. */
   lookUps: number;
   /** How many of those lookups the next write waits for, so that requests that arrive together share one write. */
   awaited: number;
   /** The height at which this node last skipped blocks (P22). A lookup that began below this height is repeated. */
   skippedTo: Height;
-  /** The writes in progress. */
+  /** The number of store writes in progress. */
   writes: number;
   readonly writeRate: TokenBucket;
-  /** When the next write may begin (pacing.ts); null means at once. */
+  /** The earliest time at which the next write may begin (pacing.ts); null if the write may begin immediately. */
   nextWriteMs: number | null;
-  /** Since when the local lane has been too full for the next transaction; otherwise null. */
+  /** The time since which the local lane has been too full for the next transaction; null if the lane has room. */
   fullSinceMs: number | null;
-  /** When the timer `admission` is due; null if it is not running. */
+  /** The time at which the `admission` timer is due; null if that timer is not running. */
   wakeMs: number | null;
-  /** The clients' pending envelopes, and some that have left since the last count; null before the first count. */
+  /**
+   * The clients' pending envelopes as of the last count (sealing/rules/envelopeQuota.ts), so some of them may no longer
+   * be pending. Null before the first count.
+   */
   envelopes: PendingEnvelope[] | null;
 }
 
@@ -48,28 +57,34 @@ export interface Request {
   readonly bytes: number;
   /** For a retry of a submission that got no response: the log size before the first attempt. */
   readonly retryFrom: number | null;
-  /** The transactions that were not refused on arrival. Those from `next` on are waiting. */
+  /** The transactions that were not refused on arrival. The entries from index `next` on are still waiting. */
   readonly entries: readonly Entry[];
   next: number;
-  /** One for each transaction; `open` of them are still null. */
+  /** One response for each transaction. `open` is the number of responses that are still null. */
   readonly responses: (SubmitResponse | null)[];
   open: number;
   isLookedUp: boolean;
-  /** True while the lookup and the blocks since then cover the whole log from `retryFrom` on. */
+  /**
+   * True while the request's lookup and the blocks finalized since that lookup together cover the whole log from
+   * `retryFrom` on. The node can then tell whether the first attempt became final.
+   */
   isCovered: boolean;
 }
 
 export interface Entry {
-  /** The position in the request. */
+  /** The index of the transaction in its request. */
   readonly at: number;
   readonly id: TxId;
   readonly tx: Transaction;
-  /** The position of the transaction's newest log entry if that entry is below the window; otherwise -1. */
+  /** The index of the transaction's newest log entry if that entry is below the deduplication window; otherwise -1. */
   oldIndex: number;
   isFinal: boolean;
 }
 
-/** After a restart, an envelope's request and client are unknown. */
+/**
+ * An envelope that counts against the quota. `request` and `client` are null after a restart, because they are not
+ * stored.
+ */
 export interface PendingEnvelope {
   readonly id: TxId;
   readonly namespace: number;

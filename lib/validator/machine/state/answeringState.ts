@@ -1,30 +1,45 @@
-/** P38: the state, effects and inputs of answering (sealing/answering.ts). None of them holds a secret or an early share. */
+/**
+ * P38: the state, effects and inputs of answering (sealing/answering.ts). None of them holds a secret, or a decrypted
+ * share of an envelope that is not final yet.
+ */
 import type { BlockId, Height, PublicKey, Seat, TxId } from "@/lib/protocol/chain/ids";
 import type { Transaction } from "@/lib/protocol/chain/transaction";
 
 export interface Answering {
-  /** The final blocks for whose envelopes this validator has not signed its answers yet. */
+  /** The final blocks with envelopes that this validator has not signed answers to yet. */
   readonly owed: Map<Height, Owed>;
   /** The signed answers that are not final yet, by transaction ID. */
   readonly signed: Map<TxId, Signed>;
-  /** The heights for which this validator may owe answers, because it has not seen their blocks since its start. */
+  /**
+   * The heights for which this validator cannot tell whether it owes answers, because it has not seen their blocks
+   * since it started.
+   */
   readonly unseen: Set<Height>;
-  /** The newest height below its anchor for which this validator may owe answers. It can never get that block (P22). */
+  /**
+   * The newest height below this validator's anchor for which it may owe answers; null if there is none. The validator
+   * can never get that block (P22).
+   */
   lostHeight: Height | null;
-  /** What this node knows about the blocks whose answers it takes (answerLanes.ts). */
+  /** What this node knows about the recent blocks for which it still accepts answers (sealing/rules/answerLanes.ts). */
   readonly recent: Map<Height, RecentBlock>;
-  /** The answers in `recent` that an anchor has removed from the mempool and that are not final yet, with their heights. */
+  /**
+   * The answers in `recent` that left the mempool when the node adopted an anchor, and that are not final yet. Maps
+   * each answer's ID to the height of the answered block.
+   */
   readonly dropped: Map<TxId, Height>;
   /** True while an `answerEnvelopes` effect runs. Only one runs at a time. */
   isWorking: boolean;
   /** True if this validator's proposal waits for answers (sealing/rules/proposing.ts). */
   isAwaited: boolean;
-  /** The first height at which this validator proposes a change of the set again, and the pause after that attempt. */
+  /**
+   * After an attempt to change the validator set: the first height at which this validator may propose a change again,
+   * and the pause in heights that will follow that next attempt.
+   */
   retry: { readonly from: Height; readonly pause: number } | null;
 }
 
 export interface RecentBlock {
-  /** The number of envelopes; null if this node has not seen the block since its start. */
+  /** The number of envelopes in the block; null if this node has not seen the block since it started. */
   envelopes: number | null;
   /** How many answers each honest validator signs for the block; null until this validator has signed its own. */
   answersEach: number | null;
@@ -46,14 +61,17 @@ interface Signed {
   /** The height of the answered block. */
   readonly height: Height;
   readonly tx: Transaction;
-  /** The answer is sent again if it is not final at this height. */
+  /** The validator resends the answer if the answer is not final at this height. */
   resendAt: Height;
 }
 
 export type AnsweringEffect =
   /** Decrypt this seat's shares of a final block's envelopes, and sign the answers. */
   | ({ readonly type: "answerEnvelopes"; readonly height: Height } & Readonly<Owed>)
-  /** Find the envelopes at these ascending heights that no stored block up to `tip` answers for the given seat. */
+  /**
+   * Search the blocks at the heights in `seats`, which are in ascending order, for envelopes that the given seat has
+   * not answered in any stored block up to `tip`.
+   */
   | { readonly type: "findUnanswered"; readonly seats: readonly SeatAt[]; readonly tip: Height };
 
 export interface SeatAt {
@@ -66,7 +84,10 @@ export type AnsweringInput =
   | { readonly type: "envelopesAnswered"; readonly height: Height; readonly answers: readonly Transaction[] | null }
   | {
       readonly type: "unansweredFound";
-      /** The blocks that the store has. `txIds` is empty if nothing is owed. */
+      /**
+       * The requested blocks that the store has. `txIds` lists a block's unanswered envelopes, and is empty if the
+       * validator owes no answer.
+       */
       readonly blocks: readonly {
         readonly height: Height;
         readonly blockId: BlockId;
@@ -97,8 +118,9 @@ export const hasAnswered = ({ owed, signed, unseen, lostHeight }: Answering, pro
   [...signed.keys()].every((id) => proposed.includes(id));
 
 /**
- * The lowest height whose block this validator may still have to read; infinite if there is none. A signed answer is only in
- * memory, so after a restart the validator signs it again from the block.
+ * Returns the lowest height whose block this validator may still have to read, or infinity if there is no such height.
+ * Blocks with signed answers count too: a signed answer is only in memory, so after a restart the validator signs it
+ * again from the block.
  */
 export const firstNeeded = ({ owed, unseen, signed }: Answering): Height =>
   Math.min(...owed.keys(), ...unseen, ...[...signed.values()].map(({ height }) => height));

@@ -1,10 +1,11 @@
 /**
  * Adapts the maximum number of transactions per proposal (P7) to what the table has recently finalized in time, because
  * an oversized block makes its round fail.
- * Size is not the only cause of a slow round. Every block takes three network delays, so only the time beyond that of a small
- * block counts. Either of a round's two leaders can delay it on purpose: the proposer, or
- * the sender of the VRF commitment (the message that selects the proposer). So the node cuts the limit sharply only if
- * no single validator was a leader in all the slow rounds.
+ *
+ * Size is not the only cause of a slow round. Every block takes three network delays, so only the time beyond that of a
+ * small block counts. Either of a round's two leaders can also delay the round on purpose: the proposer, or the sender
+ * of the VRF commitment (the message that selects the proposer). So the node cuts the limit sharply only if no single
+ * validator was a leader in all the slow rounds.
  */
 
 import { committerOf } from "@/lib/protocol/chain/delegation";
@@ -27,8 +28,8 @@ const BLOCK_TXS_FIRST = 4 * BLOCK_TXS_MIN;
  */
 const FIRST_SEATS = 4;
 /**
- * The time that a full block may take beyond that of a small block, as a fraction of `roundMs`. The rest of the round is a
- * safety margin, because under load one block in ten takes twice the usual time.
+ * The time that a full block may take beyond that of a small block, as a fraction of `roundMs`. The remainder of the
+ * round is a safety margin, because under load one block in ten takes twice the usual time.
  */
 const ROUND_SHARE = 0.4;
 /**
@@ -42,10 +43,15 @@ const GROWTH = 1.2;
  * very likely includes a block that no faulty validator could have delayed.
  */
 const SLOW_BLOCKS_MAX = 8;
-/** The weight of a small block that was slower than its proposer's earlier ones, because its committer may have delayed it. */
+/**
+ * The weight of a new sample in `smallBlockMs` if the small block was slower than its proposer's earlier small blocks.
+ * The weight is low, because the round's committer may have delayed the block.
+ */
 const SLOWER = 1 / 4;
 
-/** On a thin link a block's bytes take the time, so this many bytes count as one transaction. */
+/**
+ * This many bytes count as one transaction, because on a slow link a block's bytes determine how long the block takes.
+ */
 const BYTES_PER_TX = 320;
 
 export interface SlowBlock {
@@ -80,13 +86,16 @@ export const txsInBlock = ({ params }: ChainConfig, sizeMax: number, round: Roun
   // Halve the limit for each failed round at this height, in case the proposed block was too large.
   Math.min(params.maxBlockTxs, Math.max(BLOCK_TXS_MIN, Math.floor(sizeMax / 2 ** Math.min(round, 16))));
 
-/** The same for the current round. A round that has failed for lack of a leader says nothing about the size (P44). */
+/**
+ * Returns the maximum number of transactions in a block of the current round. Rounds that failed for lack of a leader
+ * do not lower the limit, because they say nothing about the block size (P44).
+ */
 export const txsNow = ({ table, blocks, core: { current } }: Sizing): number =>
   txsInBlock(table, blocks.txsMax, roundInEra(current.round) - current.leaderless);
 
 /**
- * The limit on the bytes of a block in the current round. The largest transaction always fits. Each sender has its own uplink, so
- * until a round fails there is room for one from each sender.
+ * Returns the limit on the bytes of a block in the current round. A transaction of the maximum size always fits. Until
+ * a round fails, the block has room for one such transaction from each sender, because each sender has its own uplink.
  */
 export function bytesNow(node: Sizing & { readonly pool: Pool }): number {
   const { table, core, pool } = node;
@@ -94,7 +103,8 @@ export function bytesNow(node: Sizing & { readonly pool: Pool }): number {
   const txs = txsNow(node);
   if (txs >= maxBlockTxs) return maxBlockBytes;
   const failed = roundInEra(core.current.round) - core.current.leaderless;
-  // Unless slow blocks have cut the limit below its first value, a longer round is assumed to have time for more bytes.
+  // The node assumes that a longer `roundMs` leaves time for more bytes, unless slow blocks have cut the limit below
+  // its initial value.
   const first = firstSize(table);
   const assumed = node.blocks.txsMax < first ? 0 : Math.floor((first * table.params.roundMs) / 1_000 / 2 ** failed);
   const largest = maxTxBytes + BYTES_PER_TX;
@@ -103,7 +113,10 @@ export function bytesNow(node: Sizing & { readonly pool: Pool }): number {
   return Math.min(maxBlockBytes, Math.max(Math.max(txs, assumed) * BYTES_PER_TX, largest, room));
 }
 
-/** A block's size in transactions. A block without room for another one like its largest counts as full. */
+/**
+ * Returns a block's size, measured in transactions. A block counts as full if it has no room for another transaction as
+ * large as its largest one.
+ */
 function sizeOf({ txCount }: Header, body: readonly Transaction[], sizeMax: number): number {
   let [bytes, largest] = [0, 0];
   for (const tx of body) {
@@ -139,7 +152,7 @@ export function adaptSize(
   const { current } = node.core;
   const tookMs = nowMs - current.enteredAtMs;
   const proposer = current.rounds.get(round)?.received?.proposal.seat ?? header.proposer;
-  // The proposer of an empty block has first waited for transactions.
+  // The proposer of an empty block first waited for transactions, so that wait is subtracted.
   if (header.txCount === 0) noteSmallBlock(node, proposer, tookMs - idleMs(table, current));
   else if (txs <= BLOCK_TXS_MIN && node.blocks.isBacklogged) noteSmallBlock(node, proposer, tookMs);
   const size = sizeAfter(table, txsMax, txs, tookMs - smallBlockMs(node));
@@ -151,14 +164,20 @@ export function adaptSize(
   }
 }
 
-/** A time above `roundMs` comes from a pause, or from a leader that has delayed its round. */
+/**
+ * Records how long a proposer's small block took. The sample is capped at `roundMs`, because a longer time comes from a
+ * pause, or from a leader that delayed its round.
+ */
 function noteSmallBlock({ table, bySeat }: Sizing, proposer: Seat, tookMs: number): void {
   const sampleMs = Math.min(Math.max(0, tookMs), table.params.roundMs);
   const knownMs = bySeat.smallBlockMs.get(proposer) ?? sampleMs;
   bySeat.smallBlockMs.set(proposer, Math.min(sampleMs, knownMs + (sampleMs - knownMs) * SLOWER));
 }
 
-/** The time that the small blocks of more than f proposers take. Under load, only faulty proposers make small blocks. */
+/**
+ * Returns the longest time that the small blocks of more than f proposers take. The f slowest proposers are ignored,
+ * because under load only faulty proposers make small blocks.
+ */
 const smallBlockMs = ({ table, bySeat }: Sizing): number =>
   [...bySeat.smallBlockMs.values()].sort((a, b) => b - a)[table.f] ?? 0;
 

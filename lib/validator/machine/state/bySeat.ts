@@ -1,6 +1,6 @@
 /**
- * P28: what the state machine knows by seat number. A change of the validator set replaces this object (sets.ts). Whatever must
- * outlive a set names a signing key or the set's hash instead.
+ * P28: the state that refers to validators by seat number. A validator set change replaces this object (sets.ts). State
+ * that must outlive a validator set refers to a signing key or to the set's hash instead.
  */
 import type { ChangeId, Height, Seat } from "@/lib/protocol/chain/ids";
 import type { SlowBlock } from "./blockSize";
@@ -11,9 +11,15 @@ export interface BySeat {
   readonly asks: Map<ChangeId, SeatRequest>;
   /** P31: the latest invitation from each validator: maps the inviter's seat to the seat that it offers. */
   readonly invitations: Map<Seat, Seat>;
-  /** P36: while `mayHaveVoted` is set, the height that each validator has first reported in this run. */
+  /**
+   * P36: the first height that each validator has reported in this run. The node records these heights only while
+   * `seating.mayHaveVoted` is set.
+   */
   readonly reported: Map<Seat, Height>;
-  /** The blocks that took too long to finalize, oldest first, since a full block was finalized in time (blockSize.ts). */
+  /**
+   * The blocks that took too long to finalize, oldest first. The list is cleared when a full block is finalized in time
+   * (blockSize.ts).
+   */
   slowBlocks: readonly SlowBlock[];
   /** The time that each proposer's recent small blocks have taken, which is mostly network delay (blockSize.ts). */
   readonly smallBlockMs: Map<Seat, number>;

@@ -1,4 +1,6 @@
-/** What a handler of an input gets, and the interface through which handlers reach the optional features. */
+/**
+ * The context that every input handler receives, and the interface through which handlers call the optional features.
+ */
 
 import type { PeerId } from "@/lib/base/peer";
 import type { FinalityCertificate } from "@/lib/protocol/chain/certificate";
@@ -20,27 +22,41 @@ export interface Context {
   readonly features: readonly Feature[];
 }
 
-/** The questions that an optional feature answers. features.ts lists the features in the order in which they are asked. */
+/**
+ * The hooks that an optional feature can implement. features.ts lists the features in the order in which they are
+ * called.
+ */
 export interface Feature {
-  /** Blocks are final. The node has entered the set that follows them, but the consensus core is still at its height. */
+  /**
+   * Called when blocks have become final. The node has already switched to the validator set that follows these blocks,
+   * but the consensus core has not advanced to the next height yet.
+   */
   readonly onFinal?: (context: Context, final: Writing, certificate: FinalityCertificate) => void;
-  /** The node has stored final blocks that it had skipped, or that were damaged (P22). */
+  /** Called when the node has stored final blocks that it had skipped, or that were damaged (P22). */
   readonly onFetched?: (node: NodeState, blocks: readonly StoredBlock[]) => void;
-  /** The validators or the parameters have changed. Follows `onFinal`. */
+  /** Called after `onFinal` if the validators or the parameters have changed. */
   readonly onSetChanged?: (context: Context, before: ChainConfig) => void;
-  /** An input has been handled. The consensus core runs after each of these steps. */
+  /** The steps to run after every input. The consensus core processes its queued inputs after each step. */
   readonly onHandled?: readonly ((context: Context, handled: Handled) => void)[];
   /** True while the feature waits for time to pass, so that the retry timer must run. */
   readonly isWaiting?: (node: NodeState) => boolean;
-  /** From which height must blocks be kept? With `isShort`, storage is short, and only blocks that this node needs count. */
+  /**
+   * Returns the height from which pruning must keep blocks for this feature. If `isShort` is true, storage is running
+   * out, and the feature counts only the blocks that this node itself needs.
+   */
   readonly keepFrom?: (node: NodeState, isShort: boolean) => Hold | undefined;
-  /** What stands in the way of a change that takes the seat `leaver` away, or that adds a seat? */
+  /**
+   * Returns the feature's reason, if any, to delay a validator set change. `leaver` is the seat whose validator the
+   * change removes or replaces, or null if the change adds a seat.
+   */
   readonly obstacleTo?: (node: NodeState, leaver: Seat | null) => Obstacle | undefined;
 }
 
 export type StoredBlock = Pick<FinalBlock, "blockId" | "header" | "txIds" | "body">;
 
-/** An input, with the height of the tip and the table as they were before it. */
+/**
+ * An input that has been handled, with the tip's height and the table's configuration as they were before that input.
+ */
 export interface Handled {
   readonly input: NodeInput;
   readonly height: Height;
@@ -50,17 +66,23 @@ export interface Handled {
 export interface Hold {
   readonly from: Height;
   readonly reason: string;
-  /** True if the feature sets `mayPruneMore` when the hold moves. Pruning asks again about any other hold. */
+  /** True if the feature sets `joining.mayPruneMore` when this hold moves. If false, pruning must poll the hold. */
   readonly isReported: boolean;
 }
 
 export interface Obstacle {
   readonly reason: string;
-  /** True if the validator approves no such change meanwhile. Otherwise the feature itself delays the change. */
+  /**
+   * True if the validator must not approve the change while the obstacle lasts. If false, the feature itself delays the
+   * change.
+   */
   readonly stopsApproval: boolean;
 }
 
-/** Why this validator approves no change that takes the seat `leaver` away, or that adds a seat; undefined if it may. */
+/**
+ * Returns the reason why this validator must not approve a change now, or undefined if it may approve the change.
+ * @param leaver the seat whose validator the change removes or replaces; null if the change adds a seat
+ */
 export const approvalObstacle = ({ node, features }: Pick<Context, "node" | "features">, leaver: Seat | null) =>
   features.map(({ obstacleTo }) => obstacleTo?.(node, leaver)).find((it) => it?.stopsApproval)?.reason;
 
@@ -69,7 +91,7 @@ export const feed = (context: Context, input: Input): void => {
   context.queue.push(input);
 };
 
-/** P14: an idle table makes only one block a minute. The input `exitIdle` ends idle mode. */
+/** P14: tells the consensus core to leave idle mode, in which the table makes only one block a minute. */
 export const leaveIdleMode = (context: Context): void => feed(context, { type: "exitIdle" });
 
 export const trace = ({ out }: Context, note: NodeNote): void => {
@@ -83,13 +105,17 @@ export function sendTo({ out }: Context, to: readonly PeerId[], message: WireMes
 /** All connected validators and observers whose hello has shown that they are on this node's chain. */
 export const neighbours = ({ node }: Context): PeerId[] => peersWhere(node, () => true);
 
-/** P44: the peers that get live traffic, which are all but the silent validators that follow by sync. */
+/**
+ * P44: returns the peers that get live consensus traffic. These are all peers except the silent validators, which
+ * follow the chain by sync instead.
+ */
 export const livePeers = ({ node }: Pick<Context, "node">): PeerId[] =>
   peersWhere(node, (seat) => !followsBySync(node.table, node.core, seat));
 
 /**
- * P19: the peers that may get pending transactions: the validators that get live traffic, or else the other validators. An observer
- * could resubmit them in another order (S40), so it gets them only from another observer that has no link to a validator.
+ * P19: returns the peers to which this node may send pending transactions. These are the validators that get live
+ * traffic or, if there are none, the other connected validators. An observer could resubmit the transactions in another
+ * order (S40), so an observer gets them only from another observer that has no link to a validator.
  */
 export function towardsSeats(context: Context): PeerId[] {
   const { table, core } = context.node;

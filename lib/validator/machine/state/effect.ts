@@ -58,11 +58,12 @@ export type NodeEffect =
   | { readonly type: "verifyAnswers"; readonly delivery: Delivery; readonly checks: readonly SignatureCheck[] }
   /** Sign a seat request or an approval with this node's signing key (P31). */
   | { readonly type: "signSeating"; readonly bytes: Bytes; readonly purpose: SeatingPurpose }
-  /** Send a peer stored blocks, their headers or an anchor (P22), or the finality certificate of one height (P13). */
+  /** Send stored blocks, their headers or an anchor to a peer (P22). */
   | ({ readonly type: "serveRange"; readonly to: PeerId; readonly from: Height } & (
       | { readonly count: number; readonly headersOnly?: true }
       | { readonly logSizeMin: number; readonly tipHeight: Height }
     ))
+  /** Send the finality certificate of one height to a peer (P13). */
   | { readonly type: "serveCertificate"; readonly to: PeerId; readonly height: Height }
   /** Process a message that was buffered because it arrived before its height began. */
   | { readonly type: "reconsider"; readonly from: PeerId; readonly message: WireMessage }
@@ -70,7 +71,7 @@ export type NodeEffect =
   | { readonly type: "historyIo"; readonly io: HistoryIo }
   /** Answer a client that is waiting for old blocks to be downloaded. `blocks` is empty if nothing was downloaded. */
   | { readonly type: "answerReader"; readonly reader: number; readonly blocks: readonly FinalBlock[] }
-  /** One response for each transaction of the request. */
+  /** Respond to a submission, with one response for each transaction of the request. */
   | { readonly type: "respond"; readonly request: RequestId; readonly responses: readonly SubmitResponse[] }
   | { readonly type: "blame"; readonly peer: PeerId; readonly rejection: Rejection }
   | { readonly type: "trace"; readonly note: NodeNote }
@@ -132,7 +133,7 @@ export type LookUpPurpose =
       readonly type: "deliver";
       readonly from: PeerId;
       readonly txs: readonly Transaction[];
-      /** The sender's lane, in case its link closes during the lookup. */
+      /** The sender's mempool lane, recorded here in case the sender's link closes during the lookup. */
       readonly lane?: LaneId;
       /** For each transaction, the ID of the transaction that must be ordered before it, if any (P19). */
       readonly after: readonly (TxId | null)[];
@@ -144,7 +145,7 @@ export type LookUpPurpose =
       readonly signers?: readonly PublicKey[];
       readonly tip: Height;
     }
-  /** A change that this node submits itself (P29). */
+  /** A validator set change that this node submits itself (P29). */
   | { readonly type: "change"; readonly tx: Transaction; readonly tip: Height }
   /** This validator's own answers to envelopes (P38). */
   | { readonly type: "answers"; readonly tip: Height }
@@ -158,7 +159,7 @@ export interface Delivery {
   readonly purpose: Extract<LookUpPurpose, { type: "deliver" }>;
 }
 
-/** P41, P43: what an operator asks for, besides vouches and handovers. */
+/** P41, P43: an operator's request for a motion or a revival. Vouches and handovers have their own inputs. */
 export type OperatorRequest =
   | Motion
   | { readonly type: "revive"; readonly tipId: BlockId; readonly without: readonly PublicKey[] };
@@ -177,7 +178,10 @@ export type NodeInput =
   | { readonly type: "peerDown"; readonly peer: PeerId }
   /** The measured round-trip time to this peer is short (P35). */
   | { readonly type: "near"; readonly peer: PeerId }
-  /** P42: a known validator has turned this node away, at this Unix time or else just now. */
+  /**
+   * P42: a known validator has refused to let this node read the chain. `atMs` is the Unix time of the refusal.
+   * Default: now.
+   */
   | { readonly type: "turnedAway"; readonly atMs?: number | undefined }
   /**
    * A message from a peer. The runtime has already verified the signatures and proofs of consensus messages, seat
@@ -189,12 +193,15 @@ export type NodeInput =
       readonly type: "submit";
       readonly request: RequestId;
       readonly txs: readonly Transaction[];
-      /** Absent for the node's own user, whose envelopes are not limited: a page could lose a payload after a refusal. */
+      /**
+       * The gateway's client that submits. Absent for the node's own user, whose envelopes have no quota, because a
+       * page could lose a payload after a refusal.
+       */
       readonly client?: ClientId | undefined;
       /** For a retry of a submission that got no response: the log size before the first attempt (P19). */
       readonly retryFrom?: number | undefined;
     }
-  /** The request waits no longer for room in the mempool. */
+  /** The client no longer wants this request to wait for room in the mempool. */
   | { readonly type: "withdraw"; readonly request: RequestId }
   | { readonly type: "written"; readonly purpose: WritePurpose; readonly slot: SlotMessage | null }
   /** A submission could not be written, because the disk is full. */
@@ -211,7 +218,10 @@ export type NodeInput =
   | { readonly type: "seatingSigned"; readonly purpose: SeatingPurpose; readonly signature: Bytes }
   /** The user vouches for (trusts) a newcomer (P31). */
   | { readonly type: "vouch"; readonly key: PublicKey; readonly seat: VouchScope }
-  /** The user gives up this validator's seat permanently: to this newcomer, or for removal if `successor` is null. */
+  /**
+   * The user gives up this validator's seat permanently. The seat goes to the newcomer `successor`, or is removed if
+   * `successor` is null.
+   */
   | { readonly type: "leave"; readonly successor: PublicKey | null }
   | { readonly type: "operatorRequest"; readonly request: OperatorRequest }
   /** The user withdraws the request with this ID. */
@@ -252,11 +262,19 @@ export type NodeNote =
       readonly skipped: LogPart | null;
     }
   | { readonly type: "pooled"; readonly ids: readonly TxId[]; readonly own: boolean }
-  /** These own transactions left the mempool, because the node cannot tell whether they are final (P19). */
+  /**
+   * These transactions, which were submitted to this node, have left the mempool, because the node cannot tell whether
+   * they are final (P19).
+   */
   | { readonly type: "expired"; readonly ids: readonly TxId[] }
-  /** The peers no longer take these accepted transactions, because this node may not submit any more (P19). */
+  /**
+   * The peers refuse these transactions, which this node had accepted, because this node may no longer submit (P19).
+   */
   | { readonly type: "unsendable"; readonly ids: readonly TxId[] }
-  /** P18: this validator has signed twice. `seat` is its number in the present set. */
+  /**
+   * P18: the validator with `signingKey` has signed two conflicting messages. `seat` is its seat in the current
+   * validator set.
+   */
   | {
       readonly type: "accused";
       readonly seat: Seat;
@@ -279,9 +297,15 @@ export type NodeNote =
   | { readonly type: "unserved"; readonly by: number }
   /** The node has dropped the blocks before this height, except for the validator set changes (P22). */
   | { readonly type: "kept"; readonly height: Height }
-  /** Genesis version 3: the newest block that changed the validator set. Links name it as their checkpoint (P34). */
+  /**
+   * The newest block that changed the validator set. The table's join URLs name this block as their checkpoint (P34).
+   * Reported only in genesis version 3.
+   */
   | { readonly type: "checkpoint"; readonly height: Height; readonly blockId: BlockId }
   /** Every peer that is ahead has pruned the next block, and this node cannot skip it. `firstKept` is unverified (P22). */
   | { readonly type: "pruned"; readonly by: number; readonly firstKept: Height }
-  /** The number of blocks that sync skipped and that still have to be downloaded; `pruned` if the peers have pruned them (P22). */
+  /**
+   * The number of blocks that sync skipped and that still have to be downloaded. `pruned` is set if the peers have
+   * pruned those blocks (P22).
+   */
   | { readonly type: "missing"; readonly blocks: number; readonly pruned?: true };

@@ -1,4 +1,7 @@
-/** E19: what the state machine knows about the executor of its Ethereum chain. Only tables with state certificates have it. */
+/**
+ * E19: what the state machine knows about the executor of its Ethereum chain. This state exists only on tables with
+ * state certificates.
+ */
 
 import type { Height } from "@/lib/protocol/chain/ids";
 import type { State } from "@/lib/protocol/consensus/state";
@@ -7,11 +10,20 @@ import type { Sync } from "@/lib/protocol/sync/sync";
 import type { Outline, Range } from "@/lib/protocol/wire/message";
 
 export interface Execution {
-  /** The executor's last report. The node prunes no block from this height on. */
+  /**
+   * The height from which the executor needs blocks, according to its last report. The node prunes no block from this
+   * height on.
+   */
   keepFrom: Height;
-  /** The executor's last report; null before the first one. */
+  /**
+   * True if the executor last reported that it has caught up, or that no peer has the chain; null before its first
+   * report.
+   */
   isReady: boolean | null;
-  /** B2: from the executor's last report; absent if that had none. */
+  /**
+   * B2: the first height of the newest validator set that needs no further handover of the bridge, according to the
+   * executor's last report. Absent if that report named none.
+   */
   settledFrom?: Height | undefined;
   /** From this time on, the node no longer waits for an executor that has never reported, and backfills in any case. */
   readonly awaitedUntilMs: number;
@@ -19,11 +31,17 @@ export interface Execution {
   readonly isNew: boolean;
   /** True once the node has caught up with the table in this run (execution/feature.ts). */
   hasCaughtUp: boolean;
-  /** Since when the node has had no proof that it is behind; null while it has one, and once it has caught up. */
+  /**
+   * The time since which the node has had no proof that it is behind. Null while the node has such proof, and once it
+   * has caught up.
+   */
   quietSinceMs: number | null;
 }
 
-/** Long enough to download and start the executor on a slow link. */
+/**
+ * How long the node waits for its executor (`awaitedUntilMs`). This is long enough to download and start the executor
+ * on a slow link.
+ */
 const AWAITED_MS = 120_000;
 
 export const createExecution = ({ tip, seat }: State, nowMs: number): Execution => ({
@@ -35,18 +53,25 @@ export const createExecution = ({ tip, seat }: State, nowMs: number): Execution 
   quietSinceMs: null,
 });
 
-/** P31: a newcomer that cannot sign states yet would weaken the quorum of the state certificates. */
+/**
+ * P31: true if the node's executor is ready enough for the node to request a seat. A newcomer that cannot sign states
+ * yet would weaken the quorum of the state certificates.
+ */
 export const isReadyForSeat = (execution: Execution | undefined, nowMs: number): boolean =>
   execution === undefined || (execution.isReady ?? nowMs >= execution.awaitedUntilMs);
 
-/** With more log entries, a new executor loads a snapshot (E18). */
+/** If the log has more entries than this, a new executor loads a snapshot (E18). */
 const LONG_LOG_ENTRIES = 2_048;
-/** Fewer blocks are not worth an outline, because the executor reads those after the certified state anyway. */
+/**
+ * The lag in blocks beyond which a new node syncs a long log by outlines, which omit the bodies of all blocks but the
+ * last. Fewer blocks are not worth an outline, because the executor reads the blocks after the certified state anyway.
+ */
 export const SKIPPING_BLOCKS = 16;
 
 /**
- * P22: once a response shows that the log is long, a new node catches up by outlines, because its executor will load a
- * snapshot. The size is unverified, but a false one only postpones some bodies.
+ * P22: makes a new node catch up by outlines once a response shows that the log is long, because the node's executor
+ * will then load a snapshot. The log size in the response is unverified, but a false size only postpones the download
+ * of some block bodies.
  */
 export function skipIfLong(execution: Execution | undefined, sync: Sync, response: Range | Outline): void {
   if (!execution?.isNew || execution.hasCaughtUp) return;

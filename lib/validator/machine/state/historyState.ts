@@ -29,7 +29,7 @@ export interface History {
   readonly failures: (Span & { readonly type: Task["type"]; readonly atMs: number })[];
   /** The time at which the fetcher's timer is due; null if no timer is set. */
   timerMs: number | null;
-  /** How long the last useful response took. */
+  /** The time that the last useful response from a peer took to arrive. */
   tookMs: number;
   readonly backfill: Backfill;
   readonly review: Review;
@@ -42,15 +42,21 @@ export interface Backfill {
   missing: Span | null;
   /** True if the store may have changed since `missing` was read. */
   isStale: boolean;
-  /** True if the trace says that the peers have pruned `missing`. No decision depends on it. */
+  /**
+   * True if the node has reported in the trace that its peers have pruned the missing blocks. No decision depends on
+   * this flag.
+   */
   isReportedPruned: boolean;
-  /** If no peer had the newest block of `missing`, the signing keys of the peers at that time. */
+  /** The signing keys of the peers that were connected when no peer could serve the newest missing block. */
   lackedBy: readonly PublicKey[];
-  /** The peers that responded to that request, and did not merely time out. */
+  /** The peers that responded to that failed request, as opposed to those that timed out. */
   refusedBy: readonly PeerId[];
-  /** Since when every attempt has found the missing blocks pruned, and at no linked validator; otherwise null. */
+  /**
+   * The time since which every attempt has found that the missing blocks are pruned, and that the connected validators
+   * lack them (all of these validators, or more than f). Otherwise null.
+   */
   lackedSinceMs: number | null;
-  /** The same, while every observer lacks them too. */
+  /** Like `lackedSinceMs`, but set only while every peer, including the observers, lacks the missing blocks. */
   lackedByAllSinceMs: number | null;
   /**
    * The sequence number of the latest store read that refreshes `missing`. A result that carries an older number is
@@ -113,7 +119,10 @@ export interface Job {
   readonly awaited: Map<PeerId, number>;
   /** The mean size of the blocks in the accepted response; 0 before that. */
   blockBytes: number;
-  /** The wait for the peer that was asked last, and its response if that came during the check of a late response. */
+  /**
+   * `turn` is the wait for the peer that was asked last. `held` is that peer's response, if the response arrived while
+   * the job was checking a late response from an earlier peer.
+   */
   turn: Extract<Stage, { type: "peer" }> | null;
   held: Range | null;
   stage: Stage;
@@ -196,7 +205,10 @@ export type HistoryInput =
   /** A read has found that the stored record of this block is damaged. */
   | { readonly type: "damaged"; readonly height: Height };
 
-/** Backfill cannot use a response that was cut short, so it starts with few blocks until it knows their size. */
+/**
+ * The number of blocks in the first backfill request. Backfill cannot use a response that was cut short, so it requests
+ * few blocks until it knows their size.
+ */
 const FIRST_BACKFILL_BLOCKS = 32;
 
 export const createHistory = (): History => ({

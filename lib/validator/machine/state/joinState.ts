@@ -17,18 +17,24 @@ export interface Joining extends Anchoring {
   attempt: Attempt | null;
   /** Until this time, a newcomer that waits for its first anchor requests no blocks. Null before the first request. */
   holdUntilMs: number | null;
-  /** The height for which the node last reported that every peer has pruned the block. */
+  /** The height of the block that the node last reported in the trace as pruned by every peer. */
   toldPruned: Height;
   /** The log size at which the node next looks for blocks to prune. */
   pruneAtSize: number;
   /** The timestamp of the tip at which the node next looks for blocks that have become old enough to prune. */
   pruneAtMs: number;
-  /** The height at which the node looks again, because a feature has kept an old block; null if none has. */
+  /**
+   * The height at which the node next looks for blocks to prune, set because a feature made it keep an old block. Null
+   * if no feature did.
+   */
   pruneAtHeight: Height | null;
-  /** The tip at the last pruning step, and whether a feature has since released blocks below that tip. */
+  /**
+   * `prunedAtHeight` is the tip's height at the last pruning step. `mayPruneMore` is true if a feature has since
+   * released blocks below that height.
+   */
   prunedAtHeight: Height;
   mayPruneMore: boolean;
-  /** True once storage has been short. */
+  /** True once storage has run short in this run. The node then keeps only the deduplication window. */
   isShort: boolean;
 }
 
@@ -42,20 +48,26 @@ export interface Retention {
   readonly maySkip: boolean;
 }
 
-/** Without state certificates, a new Ethereum node needs every block, so no node drops any. */
+/**
+ * True if no node of this table may prune. That applies to an Ethereum chain without state certificates, where a new
+ * node needs every block.
+ */
 export const needsAllBlocks = ({ params: { evm } }: Pick<ChainConfig, "params">): boolean =>
   evm !== undefined && !hasStateCertificates(evm);
 
 export const KEEP_EVERYTHING: Retention = { entries: null, ageMs: 0, maySkip: false };
-/** A node always keeps a little more than the deduplication window. */
+/** The smallest retention. Even with this setting, a node keeps a little more than the deduplication window. */
 export const KEEP_WINDOW: Retention = { entries: 0, ageMs: 0, maySkip: true };
 
-/** The exchange with the peer whose turn it is. */
+/** An attempt to get an anchor from one peer. The node asks its peers in turn. */
 export interface Attempt {
   readonly peer: PeerId;
-  /** The `from` of the node's validator set when the attempt began. The peer's set changes start at that set. */
+  /**
+   * The first height of the validator set that the node had when the attempt began. The validator set changes that the
+   * peer sends start at that set.
+   */
   readonly setFrom: Height;
-  /** The first height of the open request. */
+  /** The first height of the request that is in progress. */
   from: Height;
   readonly timeoutMs: number;
   deadlineMs: number;
@@ -64,7 +76,10 @@ export interface Attempt {
   stage: Stage;
 }
 
-/** `opened` is null while the signatures of a page of validator set changes are verified. */
+/**
+ * The progress of an attempt. In the stage `verifying`, `opened` is null if the signatures being verified are those of
+ * a page of validator set changes.
+ */
 type Stage =
   | { readonly type: "asked" }
   | { readonly type: "verifying"; readonly opened: OpenedAnchor | null }
@@ -75,7 +90,7 @@ export interface OpenedAnchor {
   /** The log after the block, with every tile of its right edge. */
   readonly grown: Grown;
   readonly certificate: SeatStep["certificate"];
-  /** The peer's tip, which proves that the block is a whole window old. */
+  /** The peer's tip, which proves that a whole deduplication window of log entries follows the anchor block. */
   readonly head: Checkpoint;
 }
 
@@ -92,7 +107,10 @@ export const createJoining = (): Joining => ({
   isShort: false,
 });
 
-/** P34: true while the node's validator set may be a former one, whose signatures prove nothing. */
+/**
+ * P34: true while the node's tip is below its trusted checkpoint. The node's validator set may then be a former one,
+ * whose signatures prove nothing.
+ */
 export const isBelowCheckpoint = ({ checkpoint, core }: { checkpoint: Checkpoint | null; core: State }): boolean =>
   checkpoint !== null && core.tip.height < checkpoint.height;
 

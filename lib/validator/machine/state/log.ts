@@ -1,6 +1,6 @@
 /**
  * P21: appends to the log, which is the Merkle tree of all finalized transaction IDs. Appending needs only the right
- * edge of the tree, so only that edge is kept in memory.
+ * edge of the tree, so only that edge is held in memory.
  */
 
 import { type Bytes, equalBytes, toHex } from "@/lib/base/bytes";
@@ -41,7 +41,8 @@ export interface Grown {
 }
 
 /**
- * The latest results, by the list of IDs. A gateway's archive appends each list that its observer has just appended. Logs with
+ * A cache of the latest results of {@link growLog}, keyed by the list of IDs. The cache helps because a gateway's
+ * archive appends each list that the gateway's observer has just appended. Comparing the ranges is enough: logs with
  * the same range have the same edge, because both follow from the log's entries.
  */
 const lastGrown = new Map<readonly TxId[], { readonly from: CompactRange; readonly grown: Grown }>();

@@ -1,7 +1,8 @@
 /**
- * P19: spaces the writes of submissions, because each write costs every validator a message. Where the CPUs are saturated and
- * the validators are near each other, the rounds set the pace: each validator forwards one batch when a round begins, and the
- * proposer waits for these batches. Slower rounds thus produce fewer and larger messages.
+ * P19: paces the store writes of submissions, because each write causes a message to every validator. If the CPUs are
+ * saturated and the validators have low-latency links to each other, the rounds set the pace: each validator forwards
+ * one batch when a round begins, and the proposer waits for these batches. Slower rounds thus produce fewer and larger
+ * messages.
  */
 
 import { spend, type TokenRate } from "@/lib/base/tokenBucket";
@@ -13,19 +14,40 @@ import { OWN_PUSHED_TX_BYTES_MAX, PUSHED_TX_BYTES_MAX } from "@/lib/protocol/wir
 import { gatherMs } from "./gatherTime";
 import type { NodeState } from "./state";
 
-/** The delay for each transaction of a write beyond its first, so that only a stream of over 200 per second is batched. */
+/**
+ * The delay before the next write: `perTx` for each transaction of a write beyond its first, up to `most`. As a result,
+ * only a stream of over 200 transactions per second is batched.
+ */
 const GAP_MS = { perTx: 5, most: 20 };
-/** P23: a fast disk writes each transaction of a stream alone, but a peer takes only 400 messages a second, votes included. */
+/**
+ * P23: the rate limit on writes. With a fast disk, each transaction of a stream would get its own write and its own
+ * message, but a peer accepts only 400 messages a second, votes included.
+ */
 const WRITE_RATE: TokenRate = { burst: 100, perSecond: 1_000 / GAP_MS.perTx };
-/** The messages of a write with a large transaction: the announcement, the peer's request, the response, and the small transactions. */
+/**
+ * The number of messages that a write with a large transaction causes: the announcement, the peer's request, the
+ * response, and the message with the small transactions.
+ */
 const ANNOUNCED_COST = 4;
-/** Below this timer lag the CPUs have time left, and a transaction would wait for the next round in vain. */
+/**
+ * The timer lag from which the CPUs count as saturated. Below this lag the CPUs have spare time, so nothing is gained
+ * if a transaction waits for the next round.
+ */
 const SATURATED_MS = 3;
-/** The proposer waits one batching delay for the batches of this many validators. */
+/**
+ * The number of validators whose batches the proposer expects to receive in one batching delay. At a smaller table, the
+ * proposer waits for a proportional part of the delay.
+ */
 const BATCHES_PER_DELAY = 10;
-/** The longest wait of a submission for the next round, in batching delays. A stalled table must still accept submissions. */
+/**
+ * The longest time that a submission waits for the next round, in batching delays. The wait is bounded, because a
+ * stalled table must still accept submissions.
+ */
 const WRITE_DELAYS_MAX = 4;
-/** Above this many transactions in a batch, the fixed cost of a broadcast's messages no longer matters. */
+/**
+ * The largest batch that a validator sends to the proposer alone. A larger batch is broadcast, because the fixed cost
+ * of the broadcast's messages then no longer matters.
+ */
 export const OFFERED_TXS_MAX = 8;
 /** A transaction that is not final after this many whole rounds is broadcast. */
 const ROUNDS_HELD_MAX = 2;
@@ -37,12 +59,16 @@ export function proposalDelayMs(node: NodeState): number {
 }
 
 /**
- * True if this validator writes its submissions, and so forwards them, when a round begins. A round of a large table is too
- * long for that: there, submissions are written sooner, and only their forwarding waits (mempool/spreading.ts).
+ * True if this validator writes its submissions, and so forwards them, when a round begins. At a large table a round is
+ * too long for that, so the validator writes submissions sooner, and only their forwarding waits
+ * (mempool/spreading.ts).
  */
 export const writesByRounds = (node: NodeState): boolean => !isLarge(node.table.n) && isPaced(node);
 
-/** True if transactions travel through the proposer, because the table is large, its validators near, and the CPUs busy. */
+/**
+ * True if this validator's transactions reach the other validators through the proposer. That is the case if the table
+ * is large, most validators have low-latency links to this one, and the CPUs are busy.
+ */
 export const goesThroughProposer = (node: NodeState): boolean =>
   isLarge(node.table.n) && node.core.seat !== null && gatherMs(node.table, node.latenessMs) > 0 && isNearMost(node);
 
@@ -59,14 +85,22 @@ export function mayOffer(node: NodeState): boolean {
 
 export const isSmall = (tx: Transaction): boolean => encodedTxBytes(tx) <= PUSHED_TX_BYTES_MAX;
 
-/** With a longer backlog, an announcement costs no latency, and lets each peer fetch at the pace of its link. */
+/**
+ * The largest backlog of own transactions at which the node still sends its larger transactions in full. With a longer
+ * backlog, announcing their IDs adds no latency, and lets each peer fetch them at the pace of its own link.
+ */
 const PUSHED_BACKLOG_BYTES_MAX = 1_048_576;
 
-/** The size up to which this node sends its own transactions in full. */
+/**
+ * Returns the size in bytes up to which this node sends its own transactions in full, instead of announcing their IDs.
+ */
 export const ownPushedBytesMax = ({ pool }: NodeState, unwrittenBytes = 0): number =>
   ownBytes(pool) + unwrittenBytes <= PUSHED_BACKLOG_BYTES_MAX ? OWN_PUSHED_TX_BYTES_MAX : PUSHED_TX_BYTES_MAX;
 
-/** Call when a write of submissions begins. The next write waits for the longer of two delays: the stream's and the CPU load's. */
+/**
+ * Sets the earliest time of the next write. Call this function when a write of submissions begins. The next write waits
+ * for the longer of two delays: the delay for the rate of submissions, and the delay for the CPU load.
+ */
 export function delayNextWrite(node: NodeState, txs: readonly Transaction[], nowMs: number): void {
   const sizes = txs.map(encodedTxBytes);
   const bytesMax = ownPushedBytesMax(
@@ -76,7 +110,8 @@ export function delayNextWrite(node: NodeState, txs: readonly Transaction[], now
   const cost = sizes.some((size) => size > bytesMax) ? ANNOUNCED_COST : 1;
   const isTooFast = spend(node.admission.writeRate, WRITE_RATE, cost, nowMs) < cost;
   const streamMs = Math.min(GAP_MS.most, GAP_MS.perTx * (txs.length - 1 + (isTooFast ? cost : 0)));
-  // After a write of one transaction, the next round would hardly find a second one to share the write with.
+  // After a write of a single transaction, the next write does not wait for a round to begin. A second transaction to
+  // share that write would probably not arrive in time.
   const delays = writesByRounds(node) && txs.length > 1 ? WRITE_DELAYS_MAX : 1;
   const busyMs = delays * gatherMs(node.table, node.latenessMs);
   node.admission.nextWriteMs = nowMs + Math.max(streamMs, busyMs);

@@ -1,4 +1,7 @@
-/** P29: finds the changes of the validator set in the mempool, and those among them whose approvals this node has verified. */
+/**
+ * P29: finds the validator set changes in the mempool, and tells which of them have approvals that this node has
+ * verified.
+ */
 import { equalBytes } from "@/lib/base/bytes";
 import type { Height } from "@/lib/protocol/chain/ids";
 import { CHANGES_NAMESPACE, changeIdOf, changeIn, isQuorum, pendingChange } from "@/lib/protocol/chain/seatChange";

@@ -1,4 +1,4 @@
-/** P42: which peers may read the chain, and what a node still sends to the others. */
+/** P42: decides which peers may read the chain, and what a node still sends to the peers that may not. */
 import type { PeerId } from "@/lib/base/peer";
 import type { Height, PublicKey } from "@/lib/protocol/chain/ids";
 import type { WireMessage } from "@/lib/protocol/wire/message";
@@ -7,14 +7,22 @@ import { vouchedKeys } from "./requestState";
 import { hasKey } from "./sets";
 import type { Neighbour, NodeState } from "./state";
 
-/** A validator ignores a refusal, because one faulty peer could otherwise cut its observers off. @param atMs by default now */
+/**
+ * Records that a validator has refused to let this node read. If this node is a validator itself, it ignores the
+ * refusal, because one faulty peer could otherwise make it cut off its observers.
+ * @param atMs the Unix time of the refusal. Default: now.
+ */
 export function onTurnedAway(node: NodeState, nowMs: number, atMs?: number): void {
   if (node.core.seat !== null) return;
-  // This machine's clock may be behind the table's.
+  // The default time is at least the tip's timestamp, because this machine's clock may be behind the table's clock.
   node.turnedAwayMs = Math.max(node.turnedAwayMs ?? 0, atMs ?? Math.max(nowMs, node.core.tip.timestampMs));
 }
 
-/** A node that is turned away may never get the block that adds the list, so until a newer block it assumes an empty one. */
+/**
+ * Returns the keys that may read the chain, or undefined if every peer may read. A node that was refused may never get
+ * the block that adds the `readers` list, so the node assumes an empty list until it has a block that is newer than the
+ * refusal.
+ */
 const readersOf = ({ table, core, turnedAwayMs = -1 }: NodeState): readonly PublicKey[] | undefined =>
   table.params.readers ?? (turnedAwayMs >= core.tip.timestampMs ? [] : undefined);
 
@@ -34,7 +42,10 @@ export const vouchedByAny = ({ seating, peers }: NodeState): PublicKey[] => [
   ...[...peers.values()].flatMap(({ seat, standing }) => (seat === null ? [] : (standing?.vouched ?? []))),
 ];
 
-/** These reveal nothing, and a node that is behind needs them to reach validators that it does not know yet. */
+/**
+ * The types of messages that a node sends even to peers that may not read. These messages reveal nothing, and a node
+ * that is behind needs them to reach validators that it does not know yet.
+ */
 const FOR_ANY_PEER: readonly WireMessage["type"][] = [
   "hello",
   "level",
@@ -46,7 +57,7 @@ const FOR_ANY_PEER: readonly WireMessage["type"][] = [
   "wantHeaders",
 ];
 
-/** The effects of one input, without what they would reveal to a peer that may not read. */
+/** Returns the effects of one input, after removing whatever they would reveal to a peer that may not read. */
 export function withheld(node: NodeState, effects: NodeEffect[]): NodeEffect[] {
   if (readersOf(node) === undefined) return effects;
   const isReader = (peer: PeerId): boolean => mayRead(node, node.peers.get(peer));
@@ -58,7 +69,8 @@ export function withheld(node: NodeState, effects: NodeEffect[]): NodeEffect[] {
     if (effect.type !== "serveRange" && effect.type !== "serveCertificate") return [effect];
     if (isReader(effect.to)) return [effect];
     const until = seatedUntil(node, node.peers.get(effect.to));
-    // A former validator gets no Status, so only the certificate of its last block tells it how far to sync.
+    // A former validator gets no Status messages, so the node sends it the certificate of the last block that it helped
+    // to decide. Only that certificate tells the former validator how far to sync.
     if (effect.type === "serveCertificate") return effect.height < until ? [{ ...effect, height: until - 1 }] : [];
     return "count" in effect && effect.from < until
       ? [{ ...effect, count: Math.min(effect.count, until - effect.from) }]
@@ -66,7 +78,10 @@ export function withheld(node: NodeState, effects: NodeEffect[]): NodeEffect[] {
   });
 }
 
-/** The first height that a former validator has not decided; 0 for any other peer. */
+/**
+ * If the peer is a former validator, returns the first height at which it no longer had a seat. Returns 0 for any other
+ * peer.
+ */
 export function seatedUntil(node: NodeState, peer: Neighbour | undefined): Height {
   if (peer === undefined) return 0;
   const last = node.sets.findLastIndex(({ seats }) => hasKey(seats, peer.key));

@@ -1,4 +1,8 @@
-/** P41, P43: the operator's motions and revival, and what all requests share: their expiry and their record in the store. */
+/**
+ * P41, P43: the state of the operator's motions and revival request, and the parts that all of an operator's requests
+ * share: their expiry and their record in the store. A node tells its peers about these requests in a message called
+ * its standing.
+ */
 import type { Bytes } from "@/lib/base/bytes";
 import { fullBucket, type TokenBucket, type TokenRate } from "@/lib/base/tokenBucket";
 import { type ChainConfig, seatOf } from "@/lib/protocol/chain/genesis";
@@ -9,26 +13,38 @@ import type { Request } from "@/lib/validator/records/requests";
 
 export interface Requests {
   readonly release: string;
-  /** By the motion's ID. */
+  /** The motions that this node's operator has requested, by motion ID. */
   readonly motions: Map<string, HeldMotion>;
-  /** The amendments that this validator has signed. They can become final even after a withdrawal. */
+  /**
+   * The amendments that this validator has signed. They can become final even after the operator has withdrawn the
+   * motion.
+   */
   signed: readonly Pick<OpenChange, "id" | "change">[];
   revival: RevivalStanding | null;
-  /** True while the promise is being written. The peers must not learn of it yet. */
+  /**
+   * True while this validator's promise to follow a revival plan is being written to the store. The peers must not
+   * learn of the promise before the write ends.
+   */
   isPromising: boolean;
-  /** The round below which the requests of its operator let this validator follow a plan. */
+  /**
+   * The validator follows a revival plan only if the plan's round is below a limit. Each revival request from the
+   * operator raises this value, which extends that limit (requests/reviving.ts).
+   */
   reach: number;
   /** The wall-clock time at which each request ends, by {@link requestIdOf}. */
   readonly expiries: Map<string, number>;
   /** True if the requests differ from those of the last write. */
   isChanged: boolean;
-  /** The writes of requests that are not durable yet. */
+  /** The number of writes of requests that are not durable yet. */
   writes: number;
-  /** What the peers were told last. */
+  /** The standing that this node last announced to its peers; null if it has announced none. */
   told: Standing | null;
-  /** Limits the standings that differ only in their vouches to {@link VOUCH_NEWS_RATE}. */
+  /**
+   * The rate limiter for announcing standings that differ from the previous standing only in their vouches
+   * ({@link VOUCH_NEWS_RATE}).
+   */
   readonly vouchNews: TokenBucket;
-  /** True while such a standing waits for that limit. */
+  /** True while `vouchNews` delays the announcement of a standing. */
   isVouchHeld: boolean;
   /** True if a request, a peer or a peer's standing has changed during this input. */
   needsReview: boolean;
@@ -43,9 +59,12 @@ interface SeatingState {
 
 export interface HeldMotion {
   readonly motion: Motion;
-  /** The amendments on the same subject that this validator had signed when its operator asked. They do not end this motion. */
+  /**
+   * The amendments on the same subject that this validator had already signed when its operator requested this motion.
+   * The motion corrects those amendments, so it does not end when they become final.
+   */
   readonly corrects: readonly ChangeId[];
-  /** The change that carries out the motion at present; null while the motion is no valid change. */
+  /** The change that would carry out the motion now; null while the motion does not amount to a valid change. */
   open: MotionChange | null;
 }
 
@@ -60,11 +79,14 @@ export interface OpenChange<Change extends TableChange = TableChange> {
 export interface MotionChange extends OpenChange {
   isSigning: boolean;
   txId: TxId | null;
-  /** The tip at which this validator last decided whether to submit the change. */
+  /** The tip's height when this validator last decided whether to submit the change. */
   lookedAt: Height | null;
 }
 
-/** P23: a changed standing costs 51 messages at each peer, so a script that vouches in a loop would delay this validator's votes. */
+/**
+ * P23: the rate limit for announcing changed vouches. Each peer counts a changed standing as 51 messages against this
+ * node's allowance, so without this limit a script that vouches in a loop would delay this validator's votes.
+ */
 export const VOUCH_NEWS_RATE: TokenRate = { burst: 8, perSecond: 1 };
 
 export const createRequests = (release: string): Requests => ({
@@ -83,7 +105,7 @@ export const createRequests = (release: string): Requests => ({
   needsReview: false,
 });
 
-/** An operator withdraws a request by this ID. */
+/** Returns the ID with which an operator can withdraw this request. */
 export function requestIdOf(request: Request): string {
   if (request.type === "vouch") return `vouch-${request.key}`;
   if (request.type === "motion") return motionIdOf(request.motion);
@@ -92,7 +114,10 @@ export function requestIdOf(request: Request): string {
 
 const DAY_MS = 86_400_000;
 
-/** A standby validator waits for a failure, which may take long. */
+/**
+ * Returns how long a request lasts. A vouch for any seat lasts much longer than other requests, because it is for a
+ * standby validator, which may wait a long time for a failure.
+ */
 export const lifetimeMsOf = (request: Request): number =>
   (request.type === "vouch" && request.scope === "any" ? 365 : 7) * DAY_MS;
 
@@ -103,7 +128,11 @@ export const requestsOf = ({ vouches, leaving, requests }: SeatingState): Reques
   ...(requests.revival === null ? [] : [{ type: "revive" as const, ...requests.revival }]),
 ];
 
-/** Call after any change of a request. @param renewed the operator has just made this request */
+/**
+ * Marks the requests as changed, so that the node stores and reviews them. Call this function after any change of a
+ * request.
+ * @param renewed a request that the operator has just made, and whose lifetime therefore starts again
+ */
 export function noteRequests({ requests }: SeatingState, renewed?: Request): void {
   if (renewed !== undefined) requests.expiries.delete(requestIdOf(renewed));
   requests.isChanged = true;
@@ -116,15 +145,19 @@ export const motionChangesOf = ({ requests }: SeatingState): MotionChange[] =>
 export const motionChangeOf = (seating: SeatingState, id: ChangeId): MotionChange | undefined =>
   motionChangesOf(seating).find((open) => open.id === id);
 
-/** A node keeps one approval for each validator: the first one, unless a manual approval (`vouched`) follows an automatic one. */
+/**
+ * True if the node should record this approval. A node holds one approval from each validator: the first one, unless a
+ * manual approval (`vouched`) follows an automatic one.
+ */
 export function isNewApproval({ approvals }: OpenChange, { seat, vouched }: Omit<Approval, "signature">): boolean {
   const held = approvals.get(seat);
   return held === undefined || (vouched && !held.vouched);
 }
 
 /**
- * A vouch for one seat follows that seat's validator to its new number. Returns null if that validator has left, or if the vouch
- * was for an additional seat and the number of seats has changed.
+ * Returns the scope of a vouch after a validator set change. A vouch for one seat follows that seat's validator to its
+ * new seat number. Returns null if that validator has left, or if the vouch was for an additional seat and the number
+ * of seats has changed.
  */
 export function scopeAfter(
   scope: VouchScope,

@@ -14,7 +14,10 @@ export interface SeatingState {
   readonly knownSince: Map<string, Height>;
   /** The newcomers that this node's user has vouched for, by signing key, each with the scope of its latest vouch. */
   readonly vouches: Map<PublicKey, VouchScope>;
-  /** Set if this validator's user has given up the seat: to this newcomer, or for removal if `successor` is null. */
+  /**
+   * Set if this validator's user has given up the seat. The seat goes to the newcomer `successor`, or is removed if
+   * `successor` is null.
+   */
   leaving: { readonly successor: PublicKey | null } | null;
   /** The monotonic time at which each validator's last vote or Status message arrived, keyed by signing key. */
   readonly heardMs: Map<PublicKey, number>;
@@ -35,13 +38,19 @@ export interface SeatingState {
   /** The rate limiter for the seat requests that this node passes on, from all peers together. */
   readonly relayed: TokenBucket;
   timerScheduled: boolean;
-  /** P36: set if this node's keys may have voted with another store, so that a seat it gets may not be new to them. */
+  /**
+   * P36: set if this node's keys may have voted while the node used another store. If the node gets a seat, its keys
+   * may then already have signed votes in that seat.
+   */
   mayHaveVoted?: boolean;
   readonly requests: Requests;
 }
 
 export interface SeatRequest extends OpenChange<SeatChange> {
-  /** Set if the request came in above {@link ASK_FORWARD_RATE}. The node then passes on neither the request nor its approvals. */
+  /**
+   * Set if the request arrived while the node was over {@link ASK_FORWARD_RATE}. The node then forwards neither the
+   * request nor its approvals.
+   */
   readonly isQuiet?: true;
   /**
    * The IDs of the transactions that this validator accepted from clients and that are not final yet. If `change`
@@ -57,7 +66,7 @@ export interface OwnAsk extends Pick<SeatChange, "seat" | "before" | "until"> {
   txId: TxId | null;
 }
 
-/** P23: the maximum number of seat requests that a node keeps at one time. */
+/** P23: the maximum number of seat requests that a node holds at one time. */
 export const ASKS_MAX = 8;
 /**
  * P23: the rate limit for seat requests from one peer. A validator set change invalidates all requests, and every
@@ -65,7 +74,10 @@ export const ASKS_MAX = 8;
  * change and one after it.
  */
 export const ASK_RATE = { burst: 2 * ASKS_MAX, perSecond: 0.2 } as const;
-/** P23: a peer gets a new {@link ASK_RATE} with each link, so the node also limits what it passes on for all peers together. */
+/**
+ * P23: the rate limit for the seat requests that this node forwards, from all peers together. {@link ASK_RATE} alone is
+ * not enough, because a peer gets a fresh allowance with each new link.
+ */
 export const ASK_FORWARD_RATE = { burst: 4 * ASKS_MAX, perSecond: 1 } as const;
 /**
  * P31: how many blocks a newcomer may lag behind the tip and still be approved. Some lag must be allowed, because a

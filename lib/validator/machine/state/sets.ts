@@ -17,9 +17,9 @@ import type { Context } from "./context";
 import type { NodeState } from "./state";
 
 /**
- * Returns the configuration with the validator set that decides a height. Use this function for every height that a peer names.
- * The set is unknown until the block before that height is final here, because any block can change the set. No set decides
- * height 0.
+ * Returns the configuration with the validator set that decides a height. Use this function for every height that a
+ * peer names. The result is `unknown` until this node has finalized the block before that height, because any block can
+ * change the set. It is also `unknown` for height 0, which no set decides.
  */
 export function tableAt(node: NodeState, height: Height): ChainConfig | "unknown" {
   if (height < 1) return "unknown";
@@ -27,7 +27,10 @@ export function tableAt(node: NodeState, height: Height): ChainConfig | "unknown
   return isKnown ? finalTableAt(node, height) : "unknown";
 }
 
-/** The same for a height whose block, or whose parent, the caller holds as final. */
+/**
+ * Like {@link tableAt}, but for a height whose set is certain to be known, because the caller knows that the block at
+ * that height, or its parent, is final.
+ */
 export function finalTableAt({ table, sets }: Pick<NodeState, "table" | "sets">, height: Height): ChainConfig {
   if (height >= table.from) return table;
   const set = present(

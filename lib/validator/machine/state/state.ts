@@ -67,7 +67,10 @@ export interface NodeState {
   readonly finalized: FinalizedState;
   readonly sync: Sync;
   readonly joining: Joining;
-  /** Where the stored history begins. This moves before the store does, when the node prunes or adopts an anchor (P22). */
+  /**
+   * Where the stored history begins. When the node prunes or adopts an anchor, this field changes before the store does
+   * (P22).
+   */
   kept: Kept;
   retention: Retention;
   /**
@@ -76,17 +79,20 @@ export interface NodeState {
   readonly history: History;
   readonly peers: Map<PeerId, Neighbour>;
   retryScheduled: boolean;
-  /** P42: the Unix time at which a validator last turned this node away. */
+  /** P42: the Unix time at which a validator last refused to let this node read the chain. */
   turnedAwayMs?: number;
   wantsChanged: boolean;
   storageFull: boolean;
   /** The moving average of the timer lag, which is the time by which timers fire late (gatherTime.ts). */
   latenessMs: number;
-  /** P18: by signing key, the heights of the stored evidence, and the last height whose evidence was only counted. */
+  /**
+   * P18: the evidence against each signing key. `heights` are the heights of the stored evidence. `countedAt` is the
+   * last height whose evidence was only counted, because the limit on stored evidence was reached.
+   */
   readonly accused: Map<PublicKey, { readonly heights: Set<Height>; countedAt: Height }>;
   readonly seating: SeatingState;
   readonly answering: Answering;
-  /** Present on a table with state certificates. */
+  /** The state of the execution feature. Present only on a table with state certificates. */
   execution?: Execution;
 }
 
@@ -116,7 +122,7 @@ export interface BlocksState {
   readonly changes: Map<TxId, "checking" | "valid" | "invalid">;
 }
 
-/** The transactions on their way into and out of the mempool. Owned by `mempool/`. */
+/** The state of the transactions that are entering or leaving the mempool. Owned by `mempool/`. */
 export interface MempoolState {
   /** This observer's proof of its submitter key (P19); null if it has no such key. */
   submitter: SubmitterProof | null;
@@ -130,7 +136,7 @@ export interface MempoolState {
    * ended, and on tables without a deduplication window.
    */
   holdUntilMs: number | null;
-  /** The newest own transactions that expired, oldest first (P19). */
+  /** The most recently expired of the transactions that were submitted to this node, oldest first (P19). */
   readonly expired: Set<TxId>;
   /** True if IDs have left `expired` since the list was last stored. */
   isExpiredChanged: boolean;
@@ -151,7 +157,10 @@ export interface MempoolState {
 
 /** The finalized blocks that the node is downloading. Owned by `sync/`. */
 export interface CatchUpState {
-  /** The blocks that lead to a checkpoint above the tip at the start; null once the node has stored all of them. */
+  /**
+   * The blocks that lead to the checkpoint, if the checkpoint was above the tip when the node started. Null otherwise,
+   * and once the node has stored all of these blocks.
+   */
   ancestry: Ancestry | null;
   /** The synced range of blocks that is being verified and stored. Only one range is processed at a time. */
   applying: Applying | null;
@@ -163,11 +172,11 @@ export interface CatchUpState {
   isUnserved: boolean;
 }
 
-/** The latest finalized blocks, and their way to the store. Owned by `sync/finalize.ts`. */
+/** The latest finalized blocks, and the state of their writes to the store. Owned by `sync/finalize.ts`. */
 export interface FinalizedState {
   /**
-   * At or below this height, the node keeps its own block even if former validators certify a conflicting one (P34).
-   * This height advances with the tip, except during catch-up sync.
+   * At or below this height, the node stays with its own block even if former validators certify a conflicting one
+   * (P34). This height advances with the tip, except during catch-up sync.
    */
   settledHeight: Height;
   /**
@@ -178,7 +187,7 @@ export interface FinalizedState {
   writing: Writing | null;
   /** Finalized blocks that are being written in the background. */
   readonly unstored: Unstored;
-  /** The last finalized block, kept in memory for peers that are still downloading its transactions. */
+  /** The last finalized block, held in memory for peers that are still downloading its transactions. */
   last: Assembled | null;
   /** The IDs of the latest finalized blocks, to detect a fork without reading the store (P24). */
   readonly recentIds: Map<Height, BlockId>;
@@ -190,14 +199,23 @@ export interface Neighbour {
   seat: Seat | null;
   /** The peer's signing key; null for an observer. */
   readonly key: PublicKey | null;
-  /** The session key that the link handshake has proved; null if the host has not named it. */
+  /** The peer's session key, as proved in the link's handshake; null if the host has not reported that key. */
   readonly session: string | null;
-  /** The key that the peer has proved on this link. It counts while the parameters list it (P19, P42). */
+  /**
+   * The key that the peer has proved to own on this link. The key lets the peer submit or read only while the table's
+   * parameters list it (P19, P42).
+   */
   provenKey: PublicKey | null;
-  /** The peer's last standing, and the IDs of its motions (P41). */
+  /**
+   * The peer's last standing (the message that announces its operator's requests), and the IDs of the motions in that
+   * standing (P41).
+   */
   standing?: Standing;
   motionIds?: readonly string[];
-  /** The height at which a vouch has last let this peer read, and this node has greeted it (P42). */
+  /**
+   * The last height at which this node greeted the peer as a new reader, because a vouch had allowed the peer to read
+   * (P42).
+   */
   greetedAt?: Height;
   /** A validator set change from a peer that may not submit, while the change's signatures are being verified. */
   change: { readonly id: TxId; readonly tx: Transaction; readonly pendingAt: number } | null;
@@ -215,15 +233,21 @@ export interface Neighbour {
   ahead: WireMessage[];
   /** The height that the peer is deciding, according to its last Status message. */
   height: Height;
-  /** The same according to the last message that this node could not verify (P33). */
+  /** The height that the peer is deciding, according to its last message that this node could not verify (P33). */
   claimedHeight?: Height;
   /** The rate limiter for the seat requests that this peer forwards on behalf of other nodes (P31). */
   readonly asks: TokenBucket;
   /** The rate limiter for this peer's own seat requests. */
   readonly ownAsks: TokenBucket;
-  /** Limits the requests to this peer for transactions that other links have delivered (P19). */
+  /**
+   * The rate limiter for asking this peer for its own copies of pending transactions that other links have already
+   * delivered (P19).
+   */
   readonly gapAsks: TokenBucket;
-  /** The transactions that may still be on their way to this peer. Absent before the first, and after the peer has restarted. */
+  /**
+   * The transactions and blocks that this node has sent and that may still be in transit to this peer. Absent until the
+   * node sends the first of them, and after the peer has restarted.
+   */
   sent?: SentLog | undefined;
   /** The number of store lookups in progress for this peer. A large lookup counts as several lookups. */
   lookUps: number;
@@ -237,11 +261,12 @@ export const AHEAD_PER_PEER_MAX = 64;
 /**
  * The maximum number of store lookups in progress for one peer (P23). This node looks up each new transaction from a
  * peer to check whether it is already finalized. At the limit, further transactions from that peer are not added to the
- * mempool. They are not lost, because pending transactions are announced again periodically. The limit admits 16 MiB, which
- * is the backlog that an origin can hold, and that a returning validator requests at once.
+ * mempool. They are not lost, because pending transactions are announced again periodically. The limit allows 16 MiB of
+ * transactions. That is the backlog that one submitting node can hold, and that a validator requests all at once when
+ * it reconnects.
  */
 export const LOOK_UPS_PER_PEER_MAX = 512;
-/** How many IDs of finalized blocks are kept in memory. */
+/** How many IDs of finalized blocks are held in memory (`recentIds`). */
 export const RECENT_IDS_MAX = 256;
 
 export interface Examination {
@@ -262,7 +287,10 @@ export interface Examination {
 }
 
 export interface Writing {
-  /** Present if the log restarts at the only block, an anchor: the validator set changes up to that block (P22). */
+  /**
+   * The validator set changes up to an anchor. Present only if `blocks` holds just that anchor, at which the stored log
+   * restarts (P22).
+   */
   readonly steps?: readonly SeatStep[];
   /** The transaction IDs of the older blocks that sync skipped. Null if sync skipped no block (P22). */
   readonly skipped: LogPart | null;
@@ -304,7 +332,10 @@ export interface NewestBlocks extends RangeId {
 export const proposable = ({ pool, log, table }: NodeState): number =>
   Math.min(poolSize(pool), Math.max(0, proposalLimit(table) - log.range.size));
 
-/** Long enough for a starting node to connect to a peer and to get an anchor. */
+/**
+ * How long a starting node holds submissions at most (`holdUntilMs`). This is long enough to connect to a peer and to
+ * get an anchor.
+ */
 const HOLD_MS = 10_000;
 
 export function createNodeState(

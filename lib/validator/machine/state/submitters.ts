@@ -1,4 +1,4 @@
-/** P19: who may submit transactions to a table with the parameter `submitters`. */
+/** P19: decides which nodes may submit transactions to a table that has the parameter `submitters`. */
 import { seatOf } from "@/lib/protocol/chain/genesis";
 import type { PublicKey, TxId } from "@/lib/protocol/chain/ids";
 import { CHANGES_NAMESPACE } from "@/lib/protocol/chain/seatChange";
@@ -23,11 +23,17 @@ export function maySubmit(node: NodeState): boolean {
 export const hasListedKey = (node: NodeState): boolean =>
   isListed(node, node.mempool.submitter?.key) || isListed(node, node.signingKey);
 
-/** True for an accepted transaction that the peers no longer take from this node. */
+/**
+ * True if this node has accepted the transaction, but the peers no longer take it, because this node may no longer
+ * submit.
+ */
 export const isUnsendable = (node: NodeState, id: TxId): boolean =>
   !maySubmit(node) && isOwn(node.pool, id) && pooledTx(node.pool, id)?.namespace !== CHANGES_NAMESPACE;
 
-/** The status of such a transaction. It stays in the store, and becomes final if a validator has received it before. */
+/**
+ * The status reported for an unsendable transaction. The transaction stays in the store, and still becomes final if a
+ * validator received it earlier.
+ */
 export const UNSENDABLE = {
   type: "refused",
   code: "not-submitter",

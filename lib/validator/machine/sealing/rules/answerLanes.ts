@@ -1,4 +1,7 @@
-/** P38: which seat answers a block, which answers the mempool takes, and how long a block stays for late validators. */
+/**
+ * P38: decides which seat answers a block, which answers the mempool accepts, and how long pruning keeps a block for
+ * validators that are behind.
+ */
 import { ANSWER_HEIGHTS_MAX } from "@/lib/protocol/chain/envelopeTags";
 import type { Height, PublicKey, TxId } from "@/lib/protocol/chain/ids";
 import type { Transaction } from "@/lib/protocol/chain/transaction";
@@ -9,15 +12,19 @@ import { finalTableAt, seatAt } from "@/lib/validator/machine/state/sets";
 import type { NodeState } from "@/lib/validator/machine/state/state";
 import { UNSTORED_MAX } from "@/lib/validator/machine/state/unstored";
 
-/** A validator may sign its answers again after a restart, and some browsers randomize signatures. */
+/**
+ * How many copies of each answer the mempool accepts from one signer. Copies can have different IDs, because a
+ * validator may sign its answers again after a restart, and some browsers randomize signatures.
+ */
 const COPIES_MAX = 2;
 
 /** The lowest height whose answers still count in the block after `tip`. */
 export const firstAnswerable = (tip: Height): Height => Math.max(1, tip + 1 - ANSWER_HEIGHTS_MAX);
 
 /**
- * True if this validator may have voted after a block whose answers still count at the table's height `head`. It may then be
- * one of the f + 1 honest validators on whom the block's envelopes rely, and an anchor would discard that block.
+ * True if this validator may have voted after a block whose answers still count when the table is at height `head`. The
+ * validator may then be one of the f + 1 honest validators on which that block's envelopes rely, and adopting an anchor
+ * would discard the block.
  */
 export function mayOweAnswers(node: NodeState, head: Height): boolean {
   const tip = node.core.tip.height;
@@ -32,8 +39,9 @@ export function recentBlock({ answering: { recent } }: NodeState, height: Height
 }
 
 /**
- * True if an honest validator could have a reason to send this answer. A faulty or former validator can sign anything, so
- * only this limit bounds what it gets ordered (P23).
+ * True if the answer is within its signer's limit, which allows every answer that an honest validator could have a
+ * reason to send. A faulty or former validator can sign anything, so only this limit bounds how many of its answers
+ * enter the log (P23).
  */
 export function hasRoomFor(node: NodeState, signer: PublicKey, id: TxId, { height, entries }: Answer): boolean {
   const { params } = node.table;
@@ -61,7 +69,10 @@ export function poolAnswer(node: NodeState, signer: PublicKey, id: TxId, tx: Tra
   return added;
 }
 
-/** An anchor is about to empty the mempool. Its answers must not count as final before a block contains them. */
+/**
+ * Records the answers in the mempool as dropped, just before the node adopts an anchor and empties the mempool. These
+ * answers must not count as final until a block contains them.
+ */
 export function noteDroppedAnswers({ answering, pool }: NodeState): void {
   for (const [height, { answers }] of answering.recent)
     for (const ids of answers.values())
@@ -69,8 +80,8 @@ export function noteDroppedAnswers({ answering, pool }: NodeState): void {
 }
 
 /**
- * The lowest height whose envelopes may still need the answer of a validator that is behind; infinite if there is none.
- * That validator can answer only if its peers still have the block.
+ * Returns the lowest height whose envelopes may still need the answer of a validator that is behind, or infinity if
+ * there is no such height. That validator can answer only if its peers still have the block.
  */
 export function firstUnresolved(node: NodeState): Height {
   const isFinal = (id: TxId): boolean => !node.pool.laneOf.has(id) && !node.answering.dropped.has(id);

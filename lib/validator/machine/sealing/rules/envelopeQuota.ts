@@ -1,6 +1,7 @@
 /**
- * P19, P38: limits the envelopes that are pending at a gateway. The local lane keeps its order and a block takes at
- * most `sealedMax` envelopes, so without this limit a flood would hold up all other clients.
+ * P19, P38: limits the number of envelopes that are pending at a gateway. The local lane is first in, first out, and a
+ * block takes at most `sealedMax` envelopes. Without this limit, a flood of envelopes would therefore delay all other
+ * clients.
  */
 import { isEnvelope } from "@/lib/protocol/chain/envelopeTags";
 import type { TxId } from "@/lib/protocol/chain/ids";
@@ -10,18 +11,20 @@ import { isOwn } from "@/lib/protocol/mempool/pool";
 import type { ClientId, PendingEnvelope, RequestId } from "@/lib/validator/machine/state/admissionState";
 import type { NodeState } from "@/lib/validator/machine/state/state";
 
-/** All namespaces together may have this many times `sealedMax` envelopes pending. */
+/** The limit on the pending envelopes of all namespaces together, as a multiple of `sealedMax`. */
 const BLOCKS_PENDING = 2;
 /**
- * A client may have this many times as many envelopes pending as there is room left. It is more than a namespace gets, so
- * that a client which serves several namespaces, such as an application's backend, survives a flood in one of them.
+ * The limit on one client's pending envelopes, as a multiple of the room that is left under the total limit. A client
+ * gets more than a namespace, so that a client that serves several namespaces, such as an application's backend, can
+ * still submit during a flood in one of them.
  */
 const CLIENT_SHARE = 3;
 
 /**
- * Returns a check for the transactions of one request, in their order. A namespace may have fewer envelopes pending than
- * there is room left. One namespace alone thus gets `sealedMax`, the limit of a block, and leaves room for the others.
- * A client that floods many namespaces gets three quarters of the room.
+ * Returns a function that checks the transactions of one request against the quota. Call it for each transaction in
+ * order. An envelope is accepted only if its namespace has fewer envelopes pending than there is room left under the
+ * total limit. A single busy namespace thus gets `sealedMax` envelopes, the limit of one block, and leaves room for the
+ * other namespaces. A client that floods many namespaces gets three quarters of the total limit.
  */
 export function envelopeQuota(node: NodeState, request: RequestId, client: ClientId) {
   const { table, pool, admission } = node;
@@ -48,7 +51,10 @@ export function envelopeQuota(node: NodeState, request: RequestId, client: Clien
 const tooMany = (held: string, total: number): Rejection =>
   reject("pool-full", `got an envelope while ${held} and ${total} in all are pending, want some of them final first`);
 
-/** An envelope waits in the admission queue, and then in the local lane. */
+/**
+ * Returns the envelopes that are still pending. A pending envelope waits first in the admission queue, and then in the
+ * local lane of the mempool.
+ */
 function pendingEnvelopes({ admission: { envelopes, requests }, pool, table }: NodeState): PendingEnvelope[] {
   if (envelopes !== null)
     return envelopes.filter(({ id, request }) => isOwn(pool, id) || (request !== null && requests.has(request)));

@@ -1,6 +1,7 @@
 /**
- * P38: guards the answers' namespace against peers. The mempool takes from it only answers with a valid signature, from a
- * validator, and within the limit of sealing/rules/answerLanes.ts. arrivals.ts looks them up and adds them.
+ * P38: filters the transactions that peers send in the namespace that is reserved for answers. The mempool accepts only
+ * answers that have a valid signature, come from a validator, and are within the limit of sealing/rules/answerLanes.ts.
+ * mempool/arrivals.ts looks the answers up in the store and adds them to the mempool.
  */
 import type { PeerId } from "@/lib/base/peer";
 import type { PublicKey, TxId } from "@/lib/protocol/chain/ids";
@@ -24,15 +25,16 @@ export interface Candidate {
 const FORGED = reject("bad-signature", "got an answer whose signature does not verify");
 
 /**
- * Judges a peer's transaction in the answers' namespace; null if the mempool does not take it. A validator may forward the
- * answers of others, and a former validator may deliver only its own. That also holds on a table with `submitters`.
+ * Returns a peer's transaction in the answers' namespace as a candidate for a signature check, or null if the mempool
+ * would not accept it. A validator may forward the answers of other validators, and a former validator may deliver only
+ * its own answers. The same rules apply on a table with `submitters`.
  */
 export function candidateOf(node: NodeState, from: PeerId, id: TxId, tx: Transaction): Candidate | null {
   const peer = node.peers.get(from);
   if (peer === undefined || node.pool.laneOf.has(id)) return null;
   const answer = answerIn(tx);
   if (answer === null) return null;
-  // The sender repeats an answer that comes too early.
+  // An answer is dropped if the validator set of its height is still unknown. The sender will resend the answer.
   const table = tableAt(node, answer.height);
   const signer = table === "unknown" ? undefined : table.validators[answer.seat]?.signingKey;
   if (signer === undefined || (peer.seat === null && peer.key !== signer)) return null;
@@ -40,12 +42,18 @@ export function candidateOf(node: NodeState, from: PeerId, id: TxId, tx: Transac
   return { id, tx, signer, check: answerCheck(node.table.networkId, signer, answer) };
 }
 
-/** A validator is not blamed, because a ban would cost the table its votes. Its limit on lookups bounds the work. */
+/**
+ * Blames the sender of a forged answer, unless the sender is a validator. Banning a validator would cost the table that
+ * validator's votes, and the limit on lookups per peer already bounds the work that it can cause.
+ */
 export function onForgedAnswer({ node, out }: Context, from: PeerId): void {
   if (node.peers.get(from)?.seat === null) out.push({ type: "blame", peer: from, rejection: FORGED });
 }
 
-/** Takes a verified answer, unless others have used up its signer's limit meanwhile. True if the mempool has grown. */
+/**
+ * Accepts a verified answer, unless other answers have used up its signer's limit in the meantime. Returns true if the
+ * answer was added to the mempool.
+ */
 export function takeAnswer(node: NodeState, signer: PublicKey, id: TxId, tx: Transaction, isFinal: boolean): boolean {
   const answer = answerIn(tx);
   if (answer === null || !hasRoomFor(node, signer, id, answer)) return false;

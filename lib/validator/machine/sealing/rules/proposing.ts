@@ -1,6 +1,7 @@
 /**
- * P7, P8, P38: what sealed transactions add to proposing and attesting: how many envelopes a proposer takes, when it waits
- * for answers, when it proposes a change of the set, and when a validator withholds its attestation.
+ * P7, P8, P38: the rules that sealed transactions add to proposing and attesting. They decide how many envelopes a
+ * proposer takes, when the proposer waits for answers, when it proposes a validator set change, and when a validator
+ * withholds its attestation.
  */
 
 import { doubled } from "@/lib/base/doubled";
@@ -15,21 +16,29 @@ import { hasAnswered } from "@/lib/validator/machine/state/answeringState";
 import { type Context, feed } from "@/lib/validator/machine/state/context";
 import type { Build, NodeState } from "@/lib/validator/machine/state/state";
 
-/** A proposer with an answer that is this many heights late takes no envelopes, so that answers catch up. */
+/**
+ * If one of a proposer's own answers is more than this many heights late, the proposer takes no envelopes, so that its
+ * answers can catch up.
+ */
 const LATE_HEIGHTS = 32;
 /**
- * A validator attests no new block while it has not signed an answer that is more than this many heights late. The chain
- * thus cannot outrun the f + 1 honest validators of a quorum, and their answers have the remaining heights to become final.
+ * A validator attests no new block while it still has to sign an answer that is more than this many heights late. The
+ * chain thus cannot outrun the f + 1 honest validators of a quorum, and their answers can become final in the remaining
+ * heights of `ANSWER_HEIGHTS_MAX`.
  */
 const OVERDUE_HEIGHTS = ANSWER_HEIGHTS_MAX / 2;
-/** The longest wait for answers, as a part of `roundMs`. */
+/** The longest time that a proposer waits for answers, as a fraction of `roundMs`. */
 const WAIT_SHARE = 1 / 8;
-/** The heights that a proposer lets pass after its first failed attempt to change the set, and after later ones at most. */
+/**
+ * How many heights a proposer waits after a failed attempt to change the validator set. The pause starts at `first`,
+ * and doubles with each attempt up to `max`.
+ */
 const PAUSE_HEIGHTS = { first: 4, max: 64 } as const;
 
 /**
- * How many envelopes a proposer takes. It takes none while a change of the set is pending, and fewer while it is behind
- * with its own answers. A flood then waits in the mempool, where it does not use up the heights for answering.
+ * Returns how many envelopes the proposer may put into its block. The proposer takes none while a validator set change
+ * is pending, and fewer while it is behind with its own answers. A flood of envelopes then waits in the mempool, where
+ * the limited number of heights for answering them has not started to run out.
  */
 export function envelopesInBlock(node: NodeState, height: Height): number {
   const { sealedMax = 0 } = node.table.params;
@@ -47,9 +56,10 @@ export const isChangePending = ({ table, pool, blocks }: NodeState, height: Heig
   );
 
 /**
- * True if the proposer waits briefly for the answers that open the previous block, which saves their readers a whole
- * height. It never waits if the block has a transaction that is neither an envelope nor an answer, and never for longer
- * than it would with an empty mempool.
+ * Returns true, and sets the `gather` timer, if the proposer should wait briefly for the answers that open the previous
+ * block's envelopes. Including those answers saves the envelopes' readers a whole height. The proposer never waits if
+ * its block has a transaction that is neither an envelope nor an answer, and never waits longer than it would with an
+ * empty mempool.
  */
 export function awaitsAnswers({ node, now, out }: Context, build: Build, taken: readonly Pooled[]): boolean {
   const { table, answering, core } = node;
@@ -57,10 +67,12 @@ export function awaitsAnswers({ node, now, out }: Context, build: Build, taken: 
   if (roundInEra(build.round) > 0 || (answering.owed.size === 0 && answering.signed.size === 0)) return false;
   const waitMs = params.clearingMs + Math.min(params.idleMs, WAIT_SHARE * params.roundMs);
   const leftMs = Math.ceil(core.current.enteredAtMs + waitMs - now.monotonicMs);
-  // A pending change of the set is no reason to hurry: it must wait for this validator's answers anyway.
+  // A pending validator set change does not end the wait, because the change must wait for this validator's answers
+  // anyway.
   const others = withoutChanges(node, taken, build.height);
   if (leftMs <= 0 || !others.every(({ tx }) => isEnvelope(params, tx) || isAnswer(params, tx))) return false;
-  // Empty blocks in quick succession would use up the heights in which the owed answers count.
+  // The proposer also waits if its block would be empty while it is signing answers. Empty blocks in quick succession
+  // would use up the heights in which those answers still count.
   if (!lacksAnswers(node) && !(others.length === 0 && answering.isWorking)) return false;
   node.blocks.gathering = build;
   answering.isAwaited = true;
@@ -68,7 +80,7 @@ export function awaitsAnswers({ node, now, out }: Context, build: Build, taken: 
   return true;
 }
 
-/** True if the tip needs answers, and the mempool holds those of at most f validators. */
+/** True if the newest final block needs answers, and the mempool holds answers to it from at most f validators. */
 function lacksAnswers({ answering: { owed, signed }, core: { tip }, pool, table }: NodeState): boolean {
   if (!owed.has(tip.height) && ![...signed.values()].some(({ height }) => height === tip.height)) return false;
   const answered = answerQueues(pool).filter((queue) => {
@@ -79,9 +91,10 @@ function lacksAnswers({ answering: { owed, signed }, core: { tip }, pool, table 
 }
 
 /**
- * True if the proposer must keep a pending change of the set for a later block. Once its own answers are final, those of
- * the other validators have probably arrived too. If they have not, the round fails. Later rounds of that height then
- * leave the change out, and this proposer doubles its pause before the next attempt.
+ * True if the proposer must postpone a pending validator set change to a later block. The proposer tries the change
+ * once its own answers are final, because the other validators' answers have then probably arrived too. If they have
+ * not, the round fails. Later rounds of that height then leave the change out, and this proposer doubles its pause
+ * before the next attempt.
  */
 export function defersChange(node: NodeState, height: Height): boolean {
   const { table, answering, core } = node;
@@ -99,11 +112,17 @@ export function defersChange(node: NodeState, height: Height): boolean {
   return false;
 }
 
-/** Leaves out every change that may be valid, because it would take effect in the first place, and be lost in any other. */
+/**
+ * Returns `taken` without the validator set changes that may be valid. Such a change would take effect as the block's
+ * first transaction, and would be lost in any other position.
+ */
 export const withoutChanges = ({ table, blocks }: NodeState, taken: readonly Pooled[], height: Height): Pooled[] =>
   taken.filter(({ id, tx }) => blocks.changes.get(id) === "invalid" || pendingChange(table, height, tx) === null);
 
-/** Runs after every input: tells the consensus core which valid blocks this validator's answers allow it to attest. */
+/**
+ * Runs after every input. Tells the consensus core which valid blocks this validator may attest, given the state of its
+ * own answers.
+ */
 export function clearBlocks(context: Context): void {
   const { node } = context;
   if (!node.table.params.sealedMax) return;
@@ -113,12 +132,16 @@ export function clearBlocks(context: Context): void {
   }
 }
 
-/** A faulty proposer ignores {@link envelopesInBlock}, so the attesters enforce what that limit is for. */
+/**
+ * True if the rules of sealing allow this validator to attest the block. A faulty proposer can ignore
+ * {@link envelopesInBlock}, so the attesting validators enforce the purpose of that limit.
+ */
 function mayAttest(node: NodeState, { header, txIds, body }: Assembled): boolean {
   const { table, answering } = node;
   if (header.seatsAfter !== table.setHash) return hasAnswered(answering, txIds);
   if (header.height - Math.min(...answering.owed.keys()) > OVERDUE_HEIGHTS) return false;
-  // Later rounds are exempt, because their honest proposers may not know the change.
+  // While a validator set change is pending, the validator attests no block with envelopes in round 0. Later rounds are
+  // exempt, because their honest proposers may not know about the change.
   return (
     roundInEra(header.round) > 0 ||
     !isChangePending(node, header.height) ||
