@@ -10,7 +10,10 @@ import { pack } from "./packing";
 import { DEDUP_WINDOW, type Params, validateParams } from "./params";
 import { unboundedParamsPart } from "./paramsCodec";
 
-/** Both lists ascend, so that equal amendments have equal bytes. {@link sortedAmendment} puts them in order. */
+/**
+ * A change of a table's parameters: new values, and keys to add to or remove from a key list. Both lists are sorted, so
+ * that equal amendments have equal bytes. {@link sortedAmendment} sorts them.
+ */
 export interface Amendment {
   readonly values: readonly { readonly name: string; readonly value: number }[];
   readonly keys: readonly { readonly list: KeyList; readonly key: PublicKey; readonly isListed: boolean }[];
@@ -31,10 +34,10 @@ const NUMBERS = [
   "sealedMax",
 ] as const;
 const OF_RULES = ["evm.workPerSecond", "evm.idleSeconds", "evm.keyless"] as const;
-/** `evm.rules` precedes the names that need it. */
+/** The names that an amendment can set, in the order of application. `evm.rules` precedes the names that need it. */
 export const AMENDABLE = [...NUMBERS, ...KEY_LISTS, "evm.gasLimit", "evm.faucet", "evm.rules", ...OF_RULES] as const;
 export type Amendable = (typeof AMENDABLE)[number];
-/** These take 0 or 1. */
+/** The amendable names whose value is 0 (off) or 1 (on). */
 export const SWITCHES: readonly Amendable[] = [...KEY_LISTS, "evm.faucet", "evm.keyless"];
 
 export const AMENDED_KEYS_MAX = 32;
@@ -64,7 +67,8 @@ export function appliedParams(before: Params, seats: number, { values, keys }: A
     if (isListed) params = { ...params, [list]: [...(others ?? []), key].toSorted() };
     else if (others !== undefined) params = { ...params, [list]: others };
   }
-  // No amendment changes the window, and the simulator has windows that a genesis could not have.
+  // The check uses the default deduplication window, because no amendment changes the window, and the simulator uses
+  // windows that would be invalid in a genesis.
   const error = validateParams({ ...params, dedupWindow: DEDUP_WINDOW }, seats) ?? validateLowering(before, params);
   if (error !== undefined) return err(error);
   return equalBytes(pack(unboundedParamsPart, before), pack(unboundedParamsPart, params)) ? err(NO_CHANGE) : ok(params);
@@ -88,7 +92,10 @@ function withValue(params: Params, name: Amendable, value: number): Result<Param
   return evm.ok ? ok({ ...params, evm: evm.value }) : evm;
 }
 
-/** Every node derives the stamped parameters from these values, so they cannot follow the defaults of new tables. */
+/**
+ * The values with which an amendment starts the second rules. Every node must derive the same stamped parameters from
+ * them, so they must not change when the defaults of new tables do.
+ */
 const INITIAL_RULES = { chainId: 0, workPerSecond: 25_000_000, idleSeconds: 10, development: false } as const;
 
 function withEvmValue(evm: EvmParams, name: Amendable, value: number): Result<EvmParams, string> {

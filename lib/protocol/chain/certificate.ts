@@ -52,13 +52,14 @@ export type Fork = readonly [FinalityCertificate, FinalityCertificate];
 
 export type Certificate = AttestationCertificate | FinalityCertificate | NullificationCertificate;
 
-/** Certificates with equal keys are interchangeable, whoever signed them. */
+/** A map key for a certificate. Certificates with equal keys are interchangeable, even if their signers differ. */
 export const certificateKey = (certificate: Pick<Certificate, "type" | "height" | "round">): string =>
   `${certificate.type}/${certificate.height}/${certificate.round}`;
 
-/** Makes a certificate of a quorum of votes of one kind, round and value, given in any order. */
+/** Builds a certificate from a quorum of votes that have the same kind, round and value. They may be in any order. */
 export function certificateFrom(votes: readonly Vote[]): Certificate {
-  // A seat counts votes in this order already, and copying and sorting them takes longer than all the rest.
+  // A validator already holds its counted votes in seat order. Sorting is skipped then, because copying and sorting
+  // take longer than everything else in this function.
   const sorted = isAscending(votes) ? votes : [...votes].sort((a, b) => a.seat - b.seat);
   const first = sorted[0] as Vote;
   const { height, round } = first;
@@ -99,7 +100,7 @@ export function validateCertificate(certificate: Certificate, { n, q }: ChainCon
   return undefined;
 }
 
-/** Seats, ascending, as an n-bit map, seat 0 in the lowest bit of the first byte; spare bits must be 0. */
+/** Encodes ascending seats as an n-bit map. Seat 0 is the lowest bit of the first byte, and spare bits must be 0. */
 const signersPart = (n: number): Part<readonly Seat[]> =>
   mapped<Bytes, readonly Seat[]>(
     fixedBytes(Math.ceil(n / 8)),
@@ -136,7 +137,7 @@ export interface CertificateParts {
   readonly seats: Part<readonly Seat[]>;
 }
 
-/** The schemas for n seats, since the signer map is n bits wide. */
+/** The certificate schemas for a set of n seats. They depend on n, because the signer map is n bits wide. */
 export function certificateParts(n: number): CertificateParts {
   const seats = signersPart(n);
   const common = { height: u64, round: u32, signers: seats, signatures: signaturesPart };

@@ -1,6 +1,7 @@
 /**
- * P34: a block that a chain is known to have, from somebody at the table. Keys of former validators could sign another
- * chain for a newcomer, who has no other way to tell which of two came first.
+ * P34: a checkpoint is a block that a joining peer trusts, because a participant of the table has named it. Former
+ * validators could sign a second chain with their old keys, and a joining peer has no other way to tell which of the
+ * two chains came first.
  */
 import type { BlockId, Height, NetworkId } from "./ids";
 import { type Rejection, reject } from "./rejection";
@@ -10,7 +11,7 @@ export interface Checkpoint {
   readonly blockId: BlockId;
 }
 
-/** Why this block is not of the chain that the checkpoint names; undefined if it may be. */
+/** Rejects a block that has the checkpoint's height but another ID. Returns undefined for every other block. */
 export const validateCheckpoint = (
   checkpoint: Checkpoint | null,
   height: Height,
@@ -20,18 +21,18 @@ export const validateCheckpoint = (
     ? undefined
     : reject("wrong-chain", `got block ${blockId} at height ${height}, the invitation names ${checkpoint.blockId}`);
 
-/** What a link says after `#`. */
+/** The part of a table's URL after `#`, which identifies the chain. */
 export interface LinkIdentity {
   readonly networkId: NetworkId;
-  /** Null where the founders still sit, as then their genesis says enough. */
+  /** Null while the founders are still the validator set, because the genesis then suffices to identify the chain. */
   readonly checkpoint: Checkpoint | null;
 }
 
-/** `networkId` or `networkId.height.blockId`. */
+/** Formats the identity as `networkId` or `networkId.height.blockId`. */
 export const identityText = ({ networkId, checkpoint }: LinkIdentity): string =>
   checkpoint === null ? networkId : `${networkId}.${checkpoint.height}.${checkpoint.blockId}`;
 
-/** The reverse; null if it is neither. */
+/** Parses the output of {@link identityText}. Returns null if the text has neither of its two forms. */
 export function readIdentity(text: string): LinkIdentity | null {
   const [, networkId, height, blockId] = /^([0-9a-f]{64})(?:\.([1-9]\d{0,14})\.([0-9a-f]{64}))?$/.exec(text) ?? [];
   if (networkId === undefined) return null;

@@ -28,7 +28,7 @@ export interface VrfCheck {
 export interface Checks {
   readonly signatures: readonly SignatureCheck[];
   readonly vrf: VrfCheck | null;
-  /** A commitment of this message that was already checked, so that `vrf` is null. */
+  /** The message's commitment, if it was verified earlier. `vrf` is then null. */
   readonly known: CheckedCommitment | null;
 }
 
@@ -43,13 +43,16 @@ export interface CheckContext {
   readonly table: ChainConfig;
   /** The configuration with the set that decides a height (P30). */
   tableAt(height: Height): ChainConfig | "unknown";
-  /** The current height. Commitments and proposals can only be checked here, where the seed is known. */
+  /** The current height. Commitments and proposals can be checked only at this height, because its seed is known. */
   readonly height: Height;
   readonly seed: Seed;
   commitment(round: Round): CheckedCommitment | undefined;
   /** True if an equal certificate is known, so that the signatures of this one need no check. */
   holds(certificate: Certificate): boolean;
-  /** The vote that was counted of the same seat, height, round and kind: an own one, or one that was verified. */
+  /**
+   * The counted vote with the same seat, height, round and kind as `like`, or null. A counted vote is either this
+   * validator's own or was verified earlier.
+   */
   counted(like: Vote): Vote | null;
 }
 
@@ -93,9 +96,10 @@ export function checksOf(
 }
 
 /**
- * P33: lets the present set stand in for an unknown one. A check that passes then shows only that these keys have signed at a
- * later height. That starts a sync, or proves that this validator has lost memory if the key is its own (P17). The core neither
- * counts nor forwards such a message, and a check that fails is no fault.
+ * P33: returns a context that uses the current validator set for heights whose set is unknown. A check that passes then
+ * shows only that these keys have signed at a later height. That starts a sync or, if the key is this validator's own,
+ * proves that the validator has lost memory (P17). The core neither counts nor forwards such a message, and the sender
+ * is not blamed if the check fails.
  */
 function withGuess(context: CheckContext, height: Height): CheckContext {
   const { table, tableAt } = context;
@@ -103,7 +107,10 @@ function withGuess(context: CheckContext, height: Height): CheckContext {
   return { ...context, tableAt: (at) => (tableAt(at) === "unknown" ? table : tableAt(at)) };
 }
 
-/** Call only after all `checks` have passed. `beta` is the VRF output, or null if `checks.vrf` is null. */
+/**
+ * Marks a message as verified. Call it only after all `checks` have passed. `beta` is the VRF output, or null if
+ * `checks.vrf` is null.
+ */
 export function mintVerified(
   message: Parameters<typeof checksOf>[0],
   checks: Checks,
@@ -113,7 +120,7 @@ export function mintVerified(
     checks.known ?? Object.assign({}, commitment, { beta: beta as Bytes });
   if (message.type === "commitment") return { ...message, commitment: withBeta(message.commitment) } as VerifiedMessage;
   if (message.type !== "proposal") return message as VerifiedMessage;
-  // Without β: bundleChecks could only ask for the signature (P17).
+  // A proposal without β is for a later height, where `bundleChecks` could only ask for the signature (P17).
   if (beta === null && checks.known === null)
     return { type: "ownProposal", proposal: message.bundle.proposal } as VerifiedMessage;
   return {
@@ -125,7 +132,7 @@ export function mintVerified(
 function commitmentChecks(commitment: Commitment, context: CheckContext): Result<Checks, Rejection> {
   const { table, height, seed } = context;
   const { round, seat, proof } = commitment;
-  // Without the seed of that height it cannot be checked, so the sender is not blamed.
+  // A commitment of another height cannot be checked without that height's seed, so the sender is not blamed.
   if (commitment.height !== height)
     return err(ignore("stale", `got a commitment of height ${commitment.height}, at ${height}`));
   const committer = committerOf(table, height, round);
@@ -149,8 +156,8 @@ function bundleChecks(bundle: ProposalBundle, context: CheckContext): Result<Che
     return err(reject("malformed", "got a header that is not the proposed block's"));
   if (commitment.height !== height || commitment.round !== round)
     return err(reject("malformed", "got the commitment of another round"));
-  // Of later heights the host only admits proposals signed by our own seat. The signature alone proves lost memory
-  // (P17).
+  // For a later height, the node admits only proposals that claim to be from its own seat. The signature alone then
+  // proves that this validator has lost memory (P17).
   if (height > context.height) return signatures([proposal], withGuess(context, height));
   const ids = validateIds(header, bundle.txIds);
   if (ids !== undefined) return err(ids);
@@ -190,7 +197,10 @@ function certificateChecks(certificates: readonly Certificate[], context: CheckC
   return signatures(votes, context);
 }
 
-/** Byte for byte: a certificate is passed on, so each signature in it must hold, and not only say what is known. */
+/**
+ * True if the votes are equal byte for byte. An equal value is not enough, because this node forwards the certificate,
+ * so every signature in it must be valid.
+ */
 const isSameVote = (known: Vote | null, vote: Vote): boolean =>
   known !== null &&
   sameValue(known, vote) &&
@@ -210,7 +220,7 @@ function signatures(messages: readonly SignedMessage[], { tableAt }: CheckContex
   return ok({ signatures: checks, vrf: null, known: null });
 }
 
-/** The signatures to verify of messages whose seats are below n. */
+/** The signature checks for these messages. Each message's seat must be below n. */
 export const signatureChecks = (messages: readonly SignedMessage[], table: ChainConfig): SignatureCheck[] =>
   messages.map((message) => signatureCheck(message, table));
 
@@ -230,7 +240,7 @@ function merge(...parts: readonly Result<Checks, Rejection>[]): Result<Checks, R
   return ok(all);
 }
 
-/** The keys of each chain as bytes, decoded once, since every signature check needs one. */
+/** Caches the validators' keys of each configuration as bytes, because every signature check needs a decoded key. */
 const keysOf = new WeakMap<ChainConfig, Readonly<Record<"signingKey" | "vrfKey", readonly Bytes[]>>>();
 
 function keyOf(table: ChainConfig, seat: Seat, purpose: "signingKey" | "vrfKey"): Bytes {

@@ -96,10 +96,10 @@ export function writeBytes(writer: Writer, value: Uint8Array): void {
   writer.bytes.set(value, at);
 }
 
-/** Most transactions have no salt. */
+/** One shared empty array, which saves an allocation for each empty field. Most transactions have an empty salt. */
 const NO_BYTES: Bytes = new Uint8Array(0);
 
-/** A copy: as a view, a small transaction would keep its whole message in memory (P23). */
+/** Returns a copy of the bytes. With a view, a small transaction would hold its whole message in memory (P23). */
 function readBytes(reader: Reader, length: number): Bytes {
   if (length === 0) return NO_BYTES;
   const at = advance(reader, length);
@@ -161,7 +161,8 @@ export const textUpTo = (maxBytes: number): Part<string> =>
 
 /** The fields, encoded in the order written. */
 export function struct<T extends object>(fields: { readonly [K in keyof T]: Part<T[K]> }): Part<T> {
-  // Two lists and a counter: a list of pairs makes an object for each field that is written or read.
+  // The loops index two parallel lists, because iterating over pairs would allocate an object for each field that is
+  // written or read.
   const keys = Object.keys(fields) as (keyof T)[];
   const parts = keys.map((key) => fields[key]);
   return {
@@ -193,7 +194,7 @@ export const nullable = <T>(part: Part<T>): Part<T | null> => ({
   read: (reader) => (flag.read(reader) ? part.read(reader) : null),
 });
 
-/** Refuses values for which `fault` returns what is wrong, when encoding as well as decoding. */
+/** Refuses every value for which `error` returns a message, both when encoding and when decoding. */
 export function refine<T>(part: Part<T>, error: (value: T) => string | undefined): Part<T> {
   const checked = (value: T): T => {
     const why = error(value);

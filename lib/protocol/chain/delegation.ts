@@ -10,7 +10,10 @@ import { roundInEra } from "./era";
 import type { ChainConfig } from "./genesis";
 import type { Height, Round, Seat } from "./ids";
 
-/** P4. It rotates with the height too, so that one absent seat does not fail the first round of every height. */
+/**
+ * P4: the committer of a round. Under the `fair` rule the committer rotates with the height as well as the round, so
+ * that one absent validator does not fail the first round of every height.
+ */
 export function committerOf({ params, n }: Pick<ChainConfig, "params" | "n">, height: Height, round: Round): Seat {
   switch (params.delegation) {
     case "fair":
@@ -22,21 +25,27 @@ export function committerOf({ params, n }: Pick<ChainConfig, "params" | "n">, he
   }
 }
 
-/** P6. β is a 64-byte big-endian integer, so the bias of the remainder is below 2⁻⁵⁰⁰. */
+/**
+ * P6: the proposer that the VRF output β selects. β is read as a 64-byte big-endian integer, so the modulo bias is
+ * below 2⁻⁵⁰⁰.
+ */
 export function proposerOf({ params, n }: ChainConfig, beta: Bytes): Seat {
   const modulus = drawModulus({ params, n });
   if (last.beta !== beta || last.modulus !== modulus) last = { beta, modulus, seat: modBytes(beta, modulus) };
   return last.seat;
 }
 
-/** The last result, since a round asks for its proposer with nearly every step. The bytes of a random value never change. */
+/**
+ * Caches the last result of `proposerOf`, because nearly every consensus step asks for the round's proposer. Comparing
+ * β by reference is safe, because its bytes are never modified.
+ */
 let last: { readonly beta: Bytes | null; readonly modulus: number; readonly seat: Seat } = {
   beta: null,
   modulus: 0,
   seat: 0,
 };
 
-/** The modulus for β: n, or n − 1 for the rule as printed. */
+/** The modulus that reduces β to a seat: n, or n − 1 under the whitepaper's rule. */
 export function drawModulus({ params, n }: Pick<ChainConfig, "params" | "n">): number {
   switch (params.delegation) {
     case "fair":

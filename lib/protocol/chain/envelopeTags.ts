@@ -6,13 +6,15 @@ import { ascii } from "@/lib/protocol/crypto/hash";
 import type { Params } from "./params";
 import type { Transaction } from "./transaction";
 
-/** The namespace of answers, just below that of changes of the validator set. */
+/** The namespace of answers. It is directly below the namespace of validator set changes. */
 export const ANSWERS_NAMESPACE = 0xffff_fffe;
 
 /** An answer counts only if it is final at most this many heights after the block that it answers (P39). */
 export const ANSWER_HEIGHTS_MAX = 256;
 
-/** A tag has 16 bytes. The first is 0xff, with which no UTF-8 text and no Ethereum transaction begins. */
+/**
+ * Builds a 16-byte tag. Its first byte is 0xff, because no UTF-8 text or Ethereum transaction starts with that byte.
+ */
 const tagOf = (name: string) => Uint8Array.of(0xff, ...ascii(name));
 
 export const ENVELOPE_TAG = tagOf("rt/sealed-tx/v1");
@@ -21,7 +23,10 @@ export const ANSWER_TAG = tagOf("rt/sealed-an/v1");
 type Sealing = Pick<Params, "sealedMax">;
 type Tagged = Pick<Transaction, "namespace" | "payload">;
 
-/** Whether the transaction counts as an envelope, well-formed or not. The two reserved namespaces have none. */
+/**
+ * Whether the transaction counts as an envelope, well-formed or not. A transaction in one of the two reserved
+ * namespaces (answers and changes) never does.
+ */
 export const isEnvelope = (params: Sealing, tx: Tagged): boolean =>
   allowsSealing(params) && tx.namespace < ANSWERS_NAMESPACE && hasTag(tx.payload, ENVELOPE_TAG);
 

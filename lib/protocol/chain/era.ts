@@ -7,19 +7,24 @@ import { ROUNDS_MAX } from "./status";
 
 export const eraOf = (round: Round): number => Math.floor(round / ROUNDS_MAX);
 
-/** The number of a round within its era. Timeouts, the committer and everything that a person reads count rounds this way. */
+/**
+ * The number of a round within its era. Timeouts, the choice of the committer and all output for users use this number.
+ */
 export const roundInEra = (round: Round): Round => round % ROUNDS_MAX;
 
 /** The first round of this round's era. */
 export const eraStart = (round: Round): Round => round - roundInEra(round);
 
-/** A round is a 32-bit number. */
+/** The number of eras. It is limited because a round is encoded as a 32-bit number. */
 export const ERAS_MAX = 2 ** 32 / ROUNDS_MAX;
 
-/** The start of 2025. */
+/** The time from which `eraAt` counts hours: the start of 2025 (UTC). */
 const CLOCK_START_MS = 1_735_689_600_000;
 const HOUR_MS = 3_600_000;
 
-/** The era that a clock suggests, one for each hour. A wrong clock leaves half of all eras for later revivals. */
+/**
+ * The era that a wall-clock time suggests: one era for each hour. The result is capped, so that even a wrong clock
+ * leaves half of all eras for later revivals.
+ */
 export const eraAt = (wallMs: number): number =>
   Math.min(Math.floor((wallMs - CLOCK_START_MS) / HOUR_MS), ERAS_MAX / 2);

@@ -1,7 +1,7 @@
 /**
- * P18: equivocation, that is two different signed values by one seat in one slot. Evidence contains both messages, so
- * anyone who knows the validator set can check it. A correct seat never produces any, because its store refuses the second
- * write (P16).
+ * P18: evidence of equivocation, which means that one seat has signed two different values for one slot. Evidence
+ * contains both messages, so anyone who knows the validator set can check it. An honest validator never equivocates,
+ * because its store refuses the second write (P16).
  */
 
 import { refine, struct } from "./codec";
@@ -14,11 +14,11 @@ export interface Evidence {
 }
 
 export interface Accusation extends Evidence {
-  /** The key that has signed both messages; null if no validator that had the seat has signed them. */
+  /** The key that signed both messages. Null if they were not signed by any validator that has held the seat. */
   readonly signingKey: PublicKey | null;
 }
 
-/** Why two messages are no evidence, or undefined if they are. Signatures are checked elsewhere. */
+/** Why the two messages are not evidence, or undefined if they are. Signatures are checked elsewhere. */
 export function validateEvidence({ first, second }: Evidence): string | undefined {
   const [a, b] = [slotOf(first), slotOf(second)];
   if (first.seat !== second.seat) return `got seats ${first.seat} and ${second.seat}, want one seat`;
@@ -27,7 +27,7 @@ export function validateEvidence({ first, second }: Evidence): string | undefine
   return undefined;
 }
 
-/** Evidence of two messages in either order: both orders give the same value. */
+/** Builds evidence from two messages. The result is the same for either order of the arguments. */
 export function evidenceOf(a: SlotMessage, b: SlotMessage): Evidence {
   return valueKey(a) <= valueKey(b) ? { first: a, second: b } : { first: b, second: a };
 }
@@ -42,5 +42,5 @@ export const evidencePart = refine(
   validateEvidence,
 );
 
-/** P23: further evidence against one validator is only counted. */
+/** P23: the most pieces of evidence that a node stores against one validator. Further evidence is only counted. */
 export const EVIDENCE_PER_KEY_MAX = 16;

@@ -8,7 +8,7 @@ import { sha256 } from "@/lib/protocol/crypto/hash";
 import { bytesUpTo, codec, hexOf, listUpTo, refine, struct, u64 } from "./codec";
 import { ALLOC_PIECE_BYTES, ALLOC_PIECES_MAX } from "./evmParams";
 
-/** All texts are lower-case hexadecimal digits without `0x`. */
+/** One account of the first state. All strings are lower-case hexadecimal digits without `0x`. */
 export interface AllocAccount {
   /** 20 bytes. */
   readonly address: string;
@@ -20,14 +20,17 @@ export interface AllocAccount {
   readonly storage: readonly { readonly slot: string; readonly value: string }[];
 }
 
-/** In ascending order of the addresses. */
+/** The accounts, in ascending order of their addresses. */
 export type Alloc = readonly AllocAccount[];
 
 const BYTES_MAX = ALLOC_PIECES_MAX * ALLOC_PIECE_BYTES;
 /** The first byte of a piece, so that no piece looks like an envelope or an Ethereum transaction. */
 const PIECE_TAG = 0x7c;
 const CODE_BYTES_MAX = 64 * 1024;
-/** With the funded accounts and the faucet's grants, the sum of all balances then stays below 2²⁵⁶. */
+/**
+ * The limit on the sum of these accounts' balances. Even with the funded accounts and the faucet's grants, the total
+ * supply then stays below 2²⁵⁶.
+ */
 const SUPPLY_MAX = 2n ** 255n;
 
 export const supplyOf = (alloc: Alloc): bigint => alloc.reduce((sum, { balance }) => sum + BigInt(`0x${balance}`), 0n);
@@ -37,7 +40,8 @@ function validateAlloc(alloc: Alloc): string | undefined {
     if (address <= (alloc[at - 1]?.address ?? "")) return `got the account 0x${address} twice or out of order`;
     if (code.length > CODE_BYTES_MAX)
       return `got ${code.length} bytes of code for 0x${address}, want at most ${CODE_BYTES_MAX}`;
-    // A contract could be created at that address and destroyed, and the engine never deletes storage.
+    // Storage without code is refused, because a contract could be created at that address and then destroyed, and the
+    // engine never deletes storage.
     if (code.length === 0 && storage.length > 0)
       return `got storage without code for 0x${address}, want both or only code`;
     const repeated = storage.find(({ slot }, place) => slot <= (storage[place - 1]?.slot ?? ""));
@@ -73,7 +77,7 @@ export const isPiece = (payload: Bytes): boolean => payload[0] === PIECE_TAG && 
 
 export const pieceHash = (piece: Bytes): string => toHex(sha256(piece));
 
-/** Pieces that are no valid encoding give no accounts. */
+/** Decodes the accounts in these pieces. Returns no accounts if the pieces are not a valid encoding. */
 export function allocIn(pieces: readonly Bytes[]): Alloc {
   const decoded = allocCodec.decode(concatBytes(...pieces.map((piece) => piece.subarray(1))));
   return decoded.ok ? decoded.value : [];

@@ -1,11 +1,14 @@
-/** The parameter `evm` of a genesis (P1). Consensus only carries it; extras/ethereum derives an Ethereum chain by it. */
+/**
+ * The parameter `evm` of a genesis (P1). Consensus does not interpret it; extras/ethereum uses it to derive an Ethereum
+ * chain.
+ */
 import { flag, hexOf, listUpTo, mapped, type Part, struct, u8, u32, u64 } from "./codec";
 
 export interface EvmParams {
   /** The namespace whose payloads are Ethereum transactions. */
   readonly namespace: number;
   readonly fork: "osaka";
-  /** Of one EVM block. */
+  /** The gas limit of one EVM block. */
   readonly gasLimit: number;
   /** 1: at most one EVM block a second, with ascending timestamps. 0: an EVM block whenever there are transactions. */
   readonly blockSeconds: 0 | 1;
@@ -25,7 +28,7 @@ export interface L1Params {
   readonly chainId: number;
   /** How long a deposit may stay unexecuted before the portal freezes. */
   readonly deadlineSeconds: number;
-  /** The version of the portal's contract (B5). Absent for the first. */
+  /** The version of the portal's contract (B5). Absent for version 1. */
   readonly portal?: 2 | undefined;
 }
 
@@ -35,13 +38,13 @@ export const PORTAL_VERSION = 2;
 /** Smallest and largest accepted values, both inclusive. */
 export const L1_RANGES = { chainId: [2, Number.MAX_SAFE_INTEGER], deadlineSeconds: [10, 30 * 86_400] } as const;
 
-/** All hashes are 64 hexadecimal digits without `0x`. */
+/** The state of another table that a chain continues. All hashes are 64 hexadecimal digits without `0x`. */
 export interface CarriedFrom {
-  /** The old table, and its last block that the state includes. */
+  /** `networkId` identifies the old table. `height` and `logRoot` are of its last block that the state includes. */
   readonly networkId: string;
   readonly height: number;
   readonly logRoot: string;
-  /** The state with which the new table begins. */
+  /** This field and the three hashes below identify the state with which the new table begins. */
   readonly blockNumber: number;
   readonly blockHash: string;
   readonly stateRoot: string;
@@ -49,7 +52,7 @@ export interface CarriedFrom {
 }
 
 export interface EvmRules {
-  /** 0 derives the chain ID from the network ID (E1). */
+  /** The chain ID. If it is 0, the chain ID is derived from the network ID (E1). */
   readonly chainId: number;
   /** The allowance of work for each second (E11). */
   readonly workPerSecond: number;
@@ -66,7 +69,7 @@ export interface EvmRules {
 export const ALLOC_PIECES_MAX = 64;
 export const ALLOC_PIECE_BYTES = 128 * 1024;
 
-/** The default allowance takes less than half of a CPU. */
+/** The rules of a new table. Executing the default allowance of work takes less than half of a CPU. */
 export const defaultRules = (): EvmRules => ({
   chainId: 0,
   workPerSecond: 25_000_000,
@@ -75,7 +78,10 @@ export const defaultRules = (): EvmRules => ({
   development: false,
 });
 
-/** Smallest and largest accepted values, both inclusive. Indexers keep a chain ID in a signed 32-bit column. */
+/**
+ * Smallest and largest accepted values, both inclusive. The chain ID is limited because indexers store it in a signed
+ * 32-bit column.
+ */
 export const EVM_RULES_RANGES = {
   chainId: [0, 2 ** 31 - 1],
   workPerSecond: [10_000_000, 4_000_000_000],
@@ -89,7 +95,7 @@ export interface FundedAccount {
   readonly balance: string;
 }
 
-/** The parameter of a table that is created without further choices. Such a table also needs `EVM_MAX_TX_BYTES`. */
+/** The default `evm` parameter of a new table. Such a table also needs `maxTxBytes` set to `EVM_MAX_TX_BYTES`. */
 export const defaultEvm = (): EvmParams => ({
   // "evm" in ASCII. Namespace 0 stays free for the page and for curl.
   namespace: 0x65_76_6d,
@@ -101,7 +107,10 @@ export const defaultEvm = (): EvmParams => ({
   rules: defaultRules(),
 });
 
-/** The table's `maxTxBytes`. geth accepts transactions of 128 KiB, and the table adds a few bytes to each. */
+/**
+ * The `maxTxBytes` of a table with an Ethereum chain. geth accepts transactions of 128 KiB, and the table's encoding
+ * adds a few bytes to each.
+ */
 export const EVM_MAX_TX_BYTES = 129 * 1024;
 
 /**
@@ -109,10 +118,12 @@ export const EVM_MAX_TX_BYTES = 129 * 1024;
  * must fit into the 4 GiB of the engine's WebAssembly memory.
  */
 const GAS_LIMIT_RANGE = [1_000_000, 100_000_000] as const;
-/** The last namespace is reserved for changes of the validator set (P29). */
+/** The highest allowed `evm.namespace`. The namespace above it is reserved for changes of the validator set (P29). */
 const NAMESPACE_MAX = 0xffff_fffe;
 export const EVM_ACCOUNTS_MAX = 128;
-/** The sum of all balances is then far below 2²⁵⁶, so no transfer can overflow. */
+/**
+ * The size of a funded account's balance. The sum of all balances stays far below 2²⁵⁶, so no transfer can overflow.
+ */
 const BALANCE_BYTES = 16;
 
 export const isEvmAddress = (value: unknown): value is FundedAccount["address"] =>
@@ -162,7 +173,10 @@ function validateL1(evm: EvmParams, l1: L1Params, maxTxBytes: number): string | 
   return undefined;
 }
 
-/** A chain that began with the first rules has an ID of 32 bits. */
+/**
+ * Checks a chain that continues another table's. Its chain ID may exceed the usual range, because a chain that began
+ * with the first rules has an ID of 32 bits.
+ */
 function validateCarried({ accounts, rules }: EvmParams, { height, blockNumber }: CarriedFrom): string | undefined {
   if (rules === undefined || rules.alloc !== undefined || accounts.length > 0)
     return "got evm.carriedFrom, want it only with evm.rules, and without first accounts";
@@ -195,13 +209,13 @@ function validateRules(rules: EvmRules): string | undefined {
     : undefined;
 }
 
-/** The same parameter with its accounts in order. */
+/** Returns `evm` with its accounts sorted by address. */
 export const sortedEvm = (evm: EvmParams): EvmParams => ({
   ...evm,
   accounts: evm.accounts.toSorted((a, b) => (a.address < b.address ? -1 : 1)),
 });
 
-/** One byte: the index of the value among the choices. */
+/** Encodes a value as one byte: its index in `choices`. */
 const choiceOf = <const T>(name: string, choices: readonly T[]): Part<T> =>
   mapped(
     u8,
@@ -258,7 +272,9 @@ export const l1Part: Part<L1Params> = struct<Omit<L1Params, "portal">>({ chainId
 
 export const portalVersionPart: Part<2> = choiceOf("evm.l1.portal", [2] as const);
 
-/** `rules`, `carriedFrom` and `l1` are named parameters of their own. */
+/**
+ * The encoding of `evm` without `rules`, `carriedFrom` and `l1`, which are separate named parameters (paramsCodec.ts).
+ */
 export const evmPart: Part<EvmParams> = struct<Omit<EvmParams, "rules" | "carriedFrom" | "l1">>({
   namespace: u32,
   fork: choiceOf("evm.fork", ["osaka"]),

@@ -1,23 +1,29 @@
-/** What depends on a table's genesis version. Parameters do not hold the version, but only version 3 has `dedupWindow`. */
+/**
+ * The features that depend on a table's genesis version. The parameters do not contain the version, so these functions
+ * test for `dedupWindow`, which only version 3 has.
+ */
 
 interface Versioned {
   readonly dedupWindow?: number | undefined;
 }
 
-/** For formats, and for rules that tables of versions 1 and 2 lack. Prefer one of the names below if it fits. */
+/**
+ * True for genesis version 3. Use it for formats, and for rules that tables of versions 1 and 2 lack. If one of the
+ * more specific predicates below fits, prefer that predicate.
+ */
 export const isGenesisVersion3 = (params: Versioned): params is { readonly dedupWindow: number } =>
   params.dedupWindow !== undefined;
 
 type Feature = typeof isGenesisVersion3;
 
-/** The log never fills up, so its positions need 64 bits. */
+/** True if the log never fills up. Its positions then need 64 bits. */
 export const hasUnboundedLog = (params: Versioned): boolean => isGenesisVersion3(params);
 
-/** P20: an ID that has left the deduplication window is no longer known to be final. */
+/** P20: true if a node no longer knows that a transaction ID is final once the ID has left the deduplication window. */
 export const forgetsOldIds: Feature = (params) => isGenesisVersion3(params);
 
-/** A node may drop old blocks, and may join at an anchor without them. */
+/** True if a node may prune old blocks, and may join at an anchor without downloading them. */
 export const isPrunable: Feature = (params) => isGenesisVersion3(params);
 
-/** P40, P42: operators can change the parameters and remove members. */
+/** P40, P42: true if operators can change the parameters and remove members. */
 export const isAmendable = (params: Versioned): boolean => isGenesisVersion3(params);

@@ -14,11 +14,11 @@ import { faultyMax, quorum } from "./quorum";
 import { type Rejection, reject } from "./rejection";
 import { SEATS_MAX, setHashOf, type Validator, type ValidatorSet, validateSeats, validatorPart } from "./validatorSet";
 
-/** The validator set is fixed. */
+/** The genesis version in which the validator set is fixed. */
 export const FIXED_SET_VERSION = 1;
-/** The validator set can change, and the log ends at `maxLogSize`. */
+/** The genesis version in which the validator set can change, and the log ends at `maxLogSize`. */
 export const CHANGING_SET_VERSION = 2;
-/** The validator set can change, and the log has no end. */
+/** The genesis version in which the validator set can change, and the log is unbounded. */
 export const UNBOUNDED_LOG_VERSION = 3;
 
 /** The genesis version that has exactly these parameters. */
@@ -38,21 +38,21 @@ export interface Genesis {
 }
 
 /**
- * A checked genesis, the set of validators that decides at present, and what follows from both: the configuration that
- * all parts of a validator share. There is one for each set.
+ * The configuration that all parts of a validator share: a validated genesis, one validator set, and the values derived
+ * from both. Each validator set has its own `ChainConfig`.
  */
 export interface ChainConfig {
   readonly genesis: Genesis;
   readonly networkId: NetworkId;
-  /** Those of the genesis, unless `isAmended` (P40). */
+  /** The parameters in effect. They are those of the genesis, unless `isAmended` is set (P40). */
   readonly params: Params;
   readonly isAmended?: true;
   /** The validators in seat order, and the first height that they decide (P28). */
   readonly validators: readonly Validator[];
   readonly from: Height;
-  /** Names this set in headers; null where the set is fixed. */
+  /** The hash that identifies this set in headers. Null if the table's set is fixed. */
   readonly setHash: SetHash | null;
-  /** Seats, faults tolerated, quorum (P2). */
+  /** n is the number of seats, f the number of faulty validators tolerated, and q the quorum (P2). */
   readonly n: number;
   readonly f: number;
   readonly q: number;
@@ -83,7 +83,7 @@ function partOf(version: number | undefined): Part<Genesis> {
   return part;
 }
 
-/** The first byte is the version, which says what follows. */
+/** The encoding of a genesis. Its first byte is the version, which determines how the parameters are encoded. */
 export const genesisPart: Part<Genesis> = {
   write: (writer, genesis) => partOf(genesis.version).write(writer, genesis),
   read: (reader) => partOf(reader.bytes[reader.at]).read(reader),
@@ -95,19 +95,22 @@ export const genesisCodec = codec("genesis", genesisPart);
 export const networkIdOf = (genesis: Genesis): NetworkId =>
   idOf<NetworkId>("rt/genesis/v1", genesisCodec.encode(genesis));
 
-/** Checks a genesis and derives its configuration, with its own validators. */
+/** Validates a genesis, and returns the configuration for the validator set in that genesis. */
 export function openChainConfig(genesis: Genesis): Result<ChainConfig, Rejection> {
   const error = validateGenesis(genesis);
   return error === undefined ? ok(configOf(genesis)) : err(reject("bad-genesis", error));
 }
 
-/** The configuration at height 1. @param genesis a checked one */
+/**
+ * The configuration at height 1.
+ * @param genesis must have been validated
+ */
 export const configOf = (genesis: Genesis): ChainConfig => {
   const chain = { genesis, networkId: networkIdOf(genesis) };
   return withSet(chain, { from: 1, seats: genesis.validators });
 };
 
-/** The configuration of the same chain from the first height of another set on (P28). */
+/** The configuration of the same chain with another validator set. It applies from that set's first height (P28). */
 export function withSet(
   { genesis, networkId }: Pick<ChainConfig, "genesis" | "networkId">,
   set: ValidatorSet,
@@ -146,7 +149,10 @@ export function validateGenesis(genesis: Genesis): string | undefined {
   );
 }
 
-/** Exactly the tables whose set can change have `awayMs`, and exactly those of version 3 have `dedupWindow`. */
+/**
+ * Checks that the parameters fit the version: `awayMs` must be present exactly in versions 2 and 3, whose set can
+ * change, and `dedupWindow` exactly in version 3.
+ */
 function validateVersion(version: number, { awayMs, dedupWindow }: Params): string | undefined {
   if ((version === UNBOUNDED_LOG_VERSION) !== (dedupWindow !== undefined))
     return `got ${dedupWindow === undefined ? "no" : "a"} dedupWindow in genesis version ${version}, want it only in version 3`;

@@ -1,26 +1,41 @@
 /**
- * P40: values that are valid in a block, but that no validator asks for or signs, because they can do lasting harm. They stay
- * valid because existing chains may contain them. A table that has such a value may keep it, or
- * move toward the limit.
+ * P40: parameter values that can do lasting harm. A validator neither requests nor signs an amendment that sets such a
+ * value. The values are still valid in a block, because existing chains may contain them. A table that already has such
+ * a value may leave it unchanged, or move it toward the limit.
  */
 import type { Params } from "./params";
 
-/** The Ethereum chain's clock bridges a standstill of the table's time for this long (E12). */
+/**
+ * The highest harmless `maxDriftMs` on a table with an Ethereum chain. If the table's time stands still, the Ethereum
+ * chain's clock continues to advance for at most this long (E12).
+ */
 export const EVM_DRIFT_MS_MAX = 60_000;
-/** With smaller blocks, a few busy clients fill the mempool faster than the table empties it. */
+/**
+ * The lowest harmless `maxBlockTxs`. With smaller blocks, a few busy clients fill the mempool faster than the table
+ * empties it.
+ */
 export const BLOCK_TXS_LOW = 100;
-/** A deposit is reported, executed and voted on in separate blocks, and each may need several rounds. */
+/**
+ * The fewest rounds that must fit into the portal's deadline. A deposit is reported, executed and voted on in separate
+ * blocks, and each of these blocks may need several rounds.
+ */
 const DEADLINE_ROUNDS_MIN = 10;
-/** B3: with less, the chain falls behind a flood of deposits. */
+/** B3: the lowest harmless `evm.workPerSecond` with a portal. With less, the chain falls behind a flood of deposits. */
 const DEPOSIT_WORK_MIN = 17_000_000;
 
-/** A new table is refused only for this, because its founders may want a short deadline to try an escape. */
+/**
+ * Checks `maxDriftMs`. It is the only harmful value for which a new table is refused. The portal's limits are not
+ * enforced on a new table, because its founders may want a short deadline to try out an escape.
+ */
 export const validateDrift = ({ evm, maxDriftMs }: Params): string | undefined =>
   evm !== undefined && maxDriftMs > EVM_DRIFT_MS_MAX
     ? `got maxDriftMs ${maxDriftMs}, want at most ${EVM_DRIFT_MS_MAX}, because one proposer with a fast clock could stop the Ethereum chain's time`
     : undefined;
 
-/** The first value of a genesis or a running table that no amendment could have set. */
+/**
+ * Describes the first harmful value in the parameters of a genesis or a running table, or returns undefined. No
+ * amendment could have set such a value.
+ */
 export const harmIn = (params: Params): string | undefined => validateDrift(params) ?? validatePortal(params);
 
 export function validateHarm(before: Params, after: Params): string | undefined {
@@ -29,7 +44,10 @@ export function validateHarm(before: Params, after: Params): string | undefined 
   return drift ?? validatePortal(after, before);
 }
 
-/** @param before values that the table may keep */
+/**
+ * Checks the values that could make a deposit miss the portal's deadline.
+ * @param before the parameters before an amendment; a harmful value among them may stay
+ */
 function validatePortal({ evm, roundMs, maxBlockTxs }: Params, before?: Params): string | undefined {
   if (evm?.l1 === undefined) return undefined;
   const freezes = "because a deposit could miss its deadline, which freezes the portal permanently";

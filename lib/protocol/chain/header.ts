@@ -38,20 +38,20 @@ export interface Header {
   readonly commitmentProof: Bytes;
   readonly seedAfter: Seed;
   readonly txCount: number;
-  /** Transactions in the log after this block, and the log's root then (P21). */
+  /** The number of transactions in the log after this block, and the log's root at that size (P21). */
   readonly logSize: number;
   readonly logRoot: LogRoot;
-  /** How many namespaces the block has transactions of, and the root over them (P27); null in version 1. */
+  /** The number of namespaces with transactions in this block, and their Merkle root (P27). Null in version 1. */
   readonly namespaceCount: number | null;
   readonly namespaceRoot: NamespaceRoot | null;
-  /** The set that decides the next height (P28); null in version 1. */
+  /** The hash of the validator set that decides the next height (P28). Null in version 1. */
   readonly seatsAfter: SetHash | null;
 }
 
-/** The fields of a header that version 1 has not. */
+/** The header fields that version 1 lacks. */
 type Extension = { readonly [K in "namespaceCount" | "namespaceRoot" | "seatsAfter"]: NonNullable<Header[K]> };
 
-/** What the headers of version 1 have in place of them. */
+/** The values of the {@link Extension} fields in a header of version 1. */
 export const NO_EXTENSION = { namespaceCount: null, namespaceRoot: null, seatsAfter: null } as const;
 
 const baseOf = (logSize: Part<number>) =>

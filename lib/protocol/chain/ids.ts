@@ -20,9 +20,9 @@ export type Seed = Brand<Hash, "Seed">;
 export type LogRoot = Brand<Hash, "LogRoot">;
 /** RFC 9162 root over the namespaces of a block (P27). */
 export type NamespaceRoot = Brand<Hash, "NamespaceRoot">;
-/** Names a set of validators and the height from which it decides (P28). */
+/** Identifies a validator set, together with the first height that the set decides (P28). */
 export type SetHash = Brand<Hash, "SetHash">;
-/** Names a change of the set (P29). */
+/** Identifies a change of the validator set (P29). */
 export type ChangeId = Brand<Hash, "ChangeId">;
 /** An Ed25519 or VRF public key, 32 bytes. */
 export type PublicKey = Brand<string, "PublicKey">;

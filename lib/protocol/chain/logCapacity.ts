@@ -1,20 +1,23 @@
 /**
- * P19: how validators use the end of the log. A block is valid up to `maxLogSize` (P20); these limits are lower, and each
- * validator applies them only to its own blocks and submissions.
+ * P19: the limits that apply when a bounded log is nearly full. A block is valid up to `maxLogSize` (P20). These limits
+ * are lower, and each validator applies them only to its own proposals and submissions.
  */
 import type { Params } from "./params";
 
-/** What a validator's configuration and a page's view both know of a table. */
+/** The fields of a table that both a validator's configuration and the page's view have. */
 interface Table {
   readonly n: number;
   readonly params: Pick<Params, "maxLogSize" | "awayMs">;
 }
 
-/** The reserve and the margin are each this fraction of a small log. */
+/** The reserve and the margin each take this fraction of `maxLogSize`, up to their maximums below. */
 const FRACTION = 1 / 32;
-/** Places that only changes of the validator set may use. */
+/** The maximum size of the reserve: the last log entries, which only changes of the validator set may use. */
 const RESERVE_MAX = 256;
-/** Places for transactions whose origin was offline while the log filled up: one own lane. */
+/**
+ * The maximum size of the margin: log entries for transactions whose origin was offline while the log filled up. It
+ * equals the capacity of the mempool's lane for local submissions.
+ */
 const MARGIN_MAX = 32_768;
 const WARNING_FRACTION = 0.8;
 
@@ -25,8 +28,8 @@ export function proposalLimit({ params: { maxLogSize, awayMs } }: Table): number
 }
 
 /**
- * How many own transactions may be pending. Origins accept transactions at the same time without knowing of each other,
- * so each gets a share of the free places: one share for each seat, and one for an observer.
+ * How many locally submitted transactions may be pending. Origins accept transactions concurrently and without
+ * coordination, so each gets a share of the free log entries: one share for each seat, and one for an observer.
  * @param used the size of the log, plus the pending transactions of other origins
  */
 export function ownShare(table: Table, used: number): number {
@@ -34,7 +37,9 @@ export function ownShare(table: Table, used: number): number {
   return Math.max(0, Math.floor((limit - used) / Math.min(limit, table.n + 1)));
 }
 
-/** `full`: submissions are refused. `closed`: pending transactions are not proposed any more either. */
+/**
+ * How full the log is. `full`: submissions are refused. `closed`: pending transactions are no longer proposed either.
+ */
 export type LogLevel = "room" | "nearly-full" | "full" | "closed";
 
 export function logLevel(table: Table, size: number): LogLevel {

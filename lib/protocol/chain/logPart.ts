@@ -1,6 +1,6 @@
 /**
- * A part of the log: transaction ids in order, and the blocks that they are from (P22). Whoever knows all ids can tell a
- * repeated transaction, and so can vote without the blocks themselves.
+ * A part of the log: consecutive transaction ids, and the heights of their blocks (P22). A validator that knows all ids
+ * can detect a repeated transaction, so it can vote before it has downloaded the blocks.
  */
 import { listUpTo, type Part, struct, u32, u64 } from "./codec";
 import { type Height, type TxId, txIdPart } from "./ids";
@@ -14,7 +14,7 @@ export interface LogPart {
 
 export interface Filled {
   readonly height: Height;
-  /** How many of its transactions lie in this part; at least one. */
+  /** How many of the block's transactions are in this part; at least one. */
   readonly count: number;
 }
 
@@ -23,7 +23,7 @@ export const filledPart: Part<Filled> = struct<Filled>({ height: u64, count: u32
 export const logPartOf = (idsMax: number): Part<LogPart> =>
   struct<LogPart>({ filled: listUpTo(idsMax, filledPart), ids: listUpTo(idsMax, txIdPart) });
 
-/** What is wrong with a part that should be of blocks from `from` up to, not including, `until`. */
+/** What is wrong with the part, or undefined. Its blocks must have heights in [from, until). */
 export function validateLogPart({ filled, ids }: LogPart, from: Height, until: Height): Rejection | undefined {
   let next = from;
   let count = 0;
@@ -40,8 +40,9 @@ export function validateLogPart({ filled, ids }: LogPart, from: Height, until: H
 }
 
 /**
- * The same blocks in order, and within [from, until). Before a block has come, only the word of a neighbour says which
- * transactions are its own, and whoever passes that on should not be blamed for it.
+ * Adjusts the heights so that they ascend and lie in [from, until). Until a block is backfilled, the heights of its
+ * transactions are as reported by a peer, and unverified. A node that forwards wrong heights must not be blamed for
+ * them, so it first makes them well-formed.
  */
 export function inOrder(filled: readonly Filled[], from: Height, until: Height): Filled[] {
   const ordered: { height: Height; count: number }[] = [];
@@ -70,7 +71,7 @@ export function cutFilled(filled: readonly Filled[], begin: number, end: number)
   return inside;
 }
 
-/** The block of the id at this place in the part. */
+/** The height of the block that contains the id at index `place` of the part. */
 export function heightAt(filled: readonly Filled[], place: number): Height {
   let end = 0;
   for (const { height, count } of filled) {

@@ -27,21 +27,30 @@ export interface ProposalBundle<C extends Commitment = Commitment> {
   readonly txIds: readonly TxId[];
   /** The commitment of the proposal's round, which selected its proposer. */
   readonly commitment: C;
-  /** For a carried block: the certificate of `carriedFrom`. */
+  /** For a carried block, the attestation certificate of round `carriedFrom`. */
   readonly attestation: AttestationCertificate | null;
-  /** Of the rounds after `carriedFrom`, or all earlier rounds; only the latest ones if there are too many. */
+  /**
+   * The nullification certificates of the rounds after `carriedFrom`, or of all earlier rounds for a fresh block. If
+   * there are too many, the bundle has only the latest ones.
+   */
   readonly nullifications: readonly NullificationCertificate[];
 }
 
 export type VerifiedMessage = Verified<ConsensusMessage<CheckedCommitment> | OwnProposal>;
 
-/** A proposal of our own seat for a later height. Only its signature was checked, which proves lost memory (P17). */
+/**
+ * A proposal for a later height, signed by this validator's own seat. Only its signature was checked, which is enough
+ * to prove that the validator has lost memory (P17).
+ */
 export interface OwnProposal {
   readonly type: "ownProposal";
   readonly proposal: Proposal;
 }
 
-/** Further ones are fetched through Status (P13). 16 certificates of 64 seats are about 70 KiB. */
+/**
+ * The most nullification certificates in one bundle. The receiver fetches any others through Status (P13). With 64
+ * seats, 16 certificates take about 70 KiB.
+ */
 export const BUNDLED_NULLIFICATIONS_MAX = 16;
 
 export type ConsensusMessage<C extends Commitment = Commitment> =
@@ -56,7 +65,7 @@ export const txIdsPart: Part<readonly TxId[]> = listUpTo(PARAMS.maxBlockTxs.max,
 
 type Member<K extends ConsensusMessage["type"]> = Extract<ConsensusMessage, { type: K }>;
 
-/** The encodings of these messages, which lib/protocol/wire joins with those of its own. */
+/** The encodings of the consensus messages. lib/protocol/wire joins them with its own messages in one union. */
 export function consensusMembers(parts: CertificateParts) {
   const bundle = struct<ProposalBundle>({
     proposal: proposalPart,

@@ -1,6 +1,6 @@
 /**
- * A move of `replicate`: JSON that a seat has signed (docs/specification/moves.md). To the validators it is an ordinary payload.
- * It is text, so that the dashboard shows it.
+ * A move of `replicate`: JSON that a seat has signed (docs/specification/moves.md). Validators treat a move as an
+ * ordinary payload. The payload is text, so that the dashboard can display it.
  */
 import { type Bytes, concatBytes, fromHex, toHex } from "@/lib/base/bytes";
 import { ascii } from "@/lib/protocol/crypto/hash";
@@ -8,13 +8,16 @@ import type { NetworkId, PublicKey } from "./ids";
 
 const MOVE_FORMAT = "roundtable-move/1";
 export const NONCE_BYTES = 16;
-/** Part of the format: every engine must accept the same moves, whatever its stack allows. */
+/**
+ * The limits on a move's JSON. They are part of the format, because every JavaScript engine must accept the same moves,
+ * whatever its stack size.
+ */
 export const MOVE_JSON_LIMITS = { depthMax: 64, valuesMax: Number.POSITIVE_INFINITY };
 
 export interface UnsignedMove {
   readonly namespace: number;
   readonly nonce: Bytes;
-  /** In UTF-8. */
+  /** The move's JSON text in UTF-8. */
   readonly json: Uint8Array;
 }
 
@@ -37,7 +40,7 @@ export function moveBytes(networkId: NetworkId, { namespace, nonce, json }: Unsi
 export const movePayload = ({ json, author, nonce, signature }: SignedMove): Bytes =>
   concatBytes(json, ascii(`\n${MOVE_FORMAT} ${author} ${toHex(nonce)} ${toHex(signature)}`));
 
-/** Null if the payload is no move of this version. It checks neither the signature nor the JSON. */
+/** Parses a payload, or returns null if it is not a move of this version. Checks neither the signature nor the JSON. */
 export function moveIn(namespace: number, payload: Uint8Array): SignedMove | null {
   const jsonBytes = payload.length - TRAILER_BYTES;
   const [, author, nonce, signature] = TRAILER.exec(String.fromCharCode(...payload.subarray(-TRAILER_BYTES))) ?? [];

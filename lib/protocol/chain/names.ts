@@ -2,18 +2,19 @@
 import { CODE } from "@/lib/base/pasted";
 import { type Part, refine, textUpTo } from "./codec";
 
-/** In characters as users see them: accents, vowel signs and the parts of an emoji do not count. */
+/** The longest name, in characters as users see them: accents, vowel signs and the parts of an emoji do not count. */
 const NAME_CHARS_MAX = 40;
 /**
- * 40 characters of 4 bytes take 160; the remainder is for vowel signs, accents and joined emoji. A genesis and a room
- * snapshot contain many names and are bounded too, so it cannot be much more.
+ * The longest name in bytes. 40 characters of 4 bytes take 160; the remainder is for vowel signs, accents and joined
+ * emoji. The limit cannot be much higher, because a genesis and a room snapshot contain many names and are bounded too.
  */
 const NAME_BYTES_MAX = 256;
 /** Control characters, line breaks, and direction marks, which can make one name look like another. */
 const FORBIDDEN = /[\p{Cc}\p{Cs}\p{Zl}\p{Zp}\u061C\u200E\u200F\u202A-\u202E\u2066-\u2069]/u;
 /**
- * Invisible characters that no script needs between letters: every direction control, zero-width spaces, the soft hyphen,
- * and the placeholder for a picture in copied text. Joiners, variation selectors and the tags of flags stay.
+ * The invisible characters that `tidyName` removes, because no script needs them between letters: every direction
+ * control, zero-width spaces, the soft hyphen, and the placeholder for a picture in copied text. Joiners, variation
+ * selectors and the tag characters of flag emoji stay.
  */
 const UNSEEN = /[\u00AD\u061C\u200B\u200E\u200F\u202A-\u202E\u2060-\u206F\uFEFF\uFFF9-\uFFFC]/g;
 const BLANK = /^[\p{Z}\p{Cc}\p{Cf}\p{Default_Ignorable_Code_Point}\u2800]*$/u;
@@ -51,7 +52,7 @@ export function validateRecordedName(name: string): string | undefined {
   return undefined;
 }
 
-/** 8 characters of Crockford's base32, about 10¹² rooms. */
+/** The pattern of a room code: 8 characters of Crockford's base32, which allow about 10¹² rooms. */
 export const ROOM_CODE = CODE;
 
 export const namePart: Part<string> = refine(textUpTo(NAME_BYTES_MAX), validateRecordedName);
@@ -61,7 +62,8 @@ export const roomCodePart: Part<string> = refine(textUpTo(8), (code) =>
 );
 
 /**
- * Counts characters alike in every browser, which Intl.Segmenter does not: all must agree on whether a record is valid.
+ * Counts the characters of a name with the same result in every browser. Intl.Segmenter differs between browsers, and
+ * all nodes must agree on whether a record is valid.
  */
 const characters = (name: string): number =>
   name.length <= NAME_CHARS_MAX

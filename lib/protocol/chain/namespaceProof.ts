@@ -1,7 +1,7 @@
 /**
- * P27: proves to the reader of one namespace that a block has these transactions of it and no others, from the block's
- * header alone. The leaves of a block's tree ascend by namespace, so two that are next to each other show that nothing
- * lies between them.
+ * P27: a namespace proof shows that a list of transactions is exactly what a block contains in one namespace. The
+ * reader needs only the block's header to verify the proof. The leaves of a block's tree are sorted by namespace, so
+ * two adjacent leaves prove that the block has no namespace between them.
  */
 import { present } from "@/lib/base/assert";
 import { type Bytes, fromHex } from "@/lib/base/bytes";
@@ -19,15 +19,19 @@ export interface ProvenEntry extends NamespaceEntry {
 }
 
 export type NamespaceProof =
-  /** The entry made of the given ids is this leaf. */
+  /** The block has the namespace. The entry built from the given ids is the leaf at `index`. */
   | { readonly type: "present"; readonly index: number; readonly path: readonly Bytes[] }
   /**
-   * The leaves on either side of where the namespace would be: two next to each other, the first alone if it is greater,
-   * the last alone if it is smaller, and none in an empty block.
+   * The block lacks the namespace. `neighbours` holds the two adjacent leaves between which the namespace would be. It
+   * holds only the first leaf if the namespace is below all others, only the last leaf if the namespace is above all
+   * others, and no leaf for an empty block.
    */
   | { readonly type: "absent"; readonly neighbours: readonly ProvenEntry[] };
 
-/** @param entries of the block, in ascending order */
+/**
+ * Builds the proof for one namespace.
+ * @param entries all entries of the block, in ascending order of their namespaces
+ */
 export function proveNamespace(namespace: number, entries: readonly NamespaceEntry[]): NamespaceProof {
   const pathTo = pathsIn(entries);
   const index = entries.findIndex((entry) => entry.namespace >= namespace);
@@ -51,9 +55,9 @@ function pathsIn(entries: readonly NamespaceEntry[]): (index: number) => readonl
 }
 
 /**
- * Why the proof does not show that these are all transactions of the namespace in the block of this header; undefined if
- * it does.
- * @param txIds of the namespace, in the block's order
+ * Checks that `txIds` are all transactions of the namespace in this header's block. Returns what is wrong with the
+ * proof, or undefined.
+ * @param txIds the ids of the namespace's transactions, in the block's order
  */
 export function validateNamespaceProof(
   header: Pick<Header, "namespaceCount" | "namespaceRoot">,
@@ -80,7 +84,7 @@ export function validateNamespaceProof(
   );
 }
 
-/** Whether these entries leave no room for the namespace in a tree of `size` leaves. */
+/** Checks that the neighbours leave no room for the namespace in a tree of `size` leaves. */
 function validateGap(neighbours: readonly ProvenEntry[], namespace: number, size: number): string | undefined {
   const [first, second, ...more] = neighbours;
   if (more.length > 0) return `got ${neighbours.length} neighbours, want at most 2`;

@@ -1,6 +1,7 @@
 /**
- * P27: what a block has of each namespace. Headers of version 2 commit to it, so that the reader of one namespace can
- * verify that it was given all of its transactions, or that there are none, without the rest of the block.
+ * P27: the Merkle tree over a block's namespaces. Headers of version 2 and later commit to its root. The reader of one
+ * namespace can therefore verify, without the whole block, that it has received all transactions of that namespace, or
+ * that there are none.
  */
 import { assert } from "@/lib/base/assert";
 import { type Bytes, concatBytes, toHex } from "@/lib/base/bytes";
@@ -18,9 +19,9 @@ import type { Transaction } from "./transaction";
 /** A leaf of the tree over the namespaces of a block. */
 export interface NamespaceEntry {
   readonly namespace: number;
-  /** Transactions of it in the block, at least one. */
+  /** The number of the namespace's transactions in the block; at least one. */
   readonly count: number;
-  /** MTH of their ids in the order of the block (RFC 9162 §2.1.1). */
+  /** The Merkle tree hash of those transactions' ids, in the block's order (RFC 9162 §2.1.1). */
   readonly root: Bytes;
 }
 
@@ -35,7 +36,10 @@ export const namespaceEntry = (namespace: number, ids: readonly TxId[]): Namespa
 export const entryHash = ({ namespace, count, root }: NamespaceEntry): Bytes =>
   leafHash(concatBytes(pack(u32, namespace), pack(u32, count), root));
 
-/** The entries of a block in ascending order. @param txIds ids of `body`, in its order */
+/**
+ * The entries of a block, in ascending order of their namespaces.
+ * @param txIds the ids of `body`, in the same order
+ */
 export function namespaceEntries(
   txIds: readonly TxId[],
   body: readonly Pick<Transaction, "namespace">[],
@@ -52,7 +56,7 @@ export function namespaceEntries(
   return [...ids].sort(([a], [b]) => a - b).map(([namespace, of]) => namespaceEntry(namespace, of));
 }
 
-/** What the header of a block with these transactions says of its namespaces. */
+/** The namespace fields for the header of a block with these transactions. */
 export function namespacesOf(
   txIds: readonly TxId[],
   body: readonly Transaction[],
@@ -62,7 +66,10 @@ export function namespacesOf(
   return { namespaceCount: entries.length, namespaceRoot: toHex(root) as NamespaceRoot };
 }
 
-/** What the headers of a chain say beyond those of version 1. @param seatsAfter the next set, if it changes */
+/**
+ * The header fields that versions 2 and 3 add to version 1, for a block with these transactions.
+ * @param seatsAfter the hash of the next validator set, if the block changes the set
+ */
 export const extensionOf = (
   { setHash, params }: Pick<ChainConfig, "setHash" | "params">,
   txIds: readonly TxId[],
@@ -74,7 +81,9 @@ export const extensionOf = (
   return isGenesisVersion3(params) ? { version: 3, ...extension } : extension;
 };
 
-/** Checks what a header says of the namespaces in its block; nothing in version 1. */
+/**
+ * Checks a header's namespace count and root against its block. A header of version 1 has neither, and always passes.
+ */
 export function validateNamespaces(
   header: Pick<Header, "namespaceCount" | "namespaceRoot">,
   txIds: readonly TxId[],

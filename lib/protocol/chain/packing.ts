@@ -1,12 +1,13 @@
 /**
- * Writing and reading the bytes of a value, without a copy for each part of it: what codec.ts builds its schemas from.
- * The bounds are checked here, so a schema can neither read past the end nor write a number that does not fit.
+ * The writer and reader from which codec.ts builds its schemas. All parts of a value share one buffer, so no part needs
+ * its own copy. The bounds are checked here, so a schema can neither read past the end nor write a number that does not
+ * fit.
  */
 import type { Bytes } from "@/lib/base/bytes";
 
 export interface Writer {
   bytes: Uint8Array;
-  /** Written so far. */
+  /** The number of bytes written so far. */
   at: number;
 }
 
@@ -15,24 +16,29 @@ export interface Reader {
   at: number;
 }
 
-/** One part of a schema: the same value always gives the same bytes, and no other bytes give it. */
+/**
+ * One part of a schema. Its encoding is canonical: a value always encodes to the same bytes, and no other bytes decode
+ * to that value.
+ */
 export interface Part<T> {
   /** @throws RangeError if the value breaks a bound */
   write(writer: Writer, value: T): void;
-  /** @throws RangeError if the bytes are not one */
+  /** @throws RangeError if the bytes do not encode a value of this part */
   read(reader: Reader): T;
 }
 
-/** Most messages fit; a larger one makes the buffer grow. */
+/** The initial size of the write buffer. Most messages fit, and a larger message makes the buffer grow. */
 const SCRATCH_BYTES = 16 * 1024;
-/** A grown buffer is used again, up to this size. */
+/** A write buffer that has grown is reused only up to this size. */
 const KEPT_BYTES_MAX = 1024 * 1024;
-/** Null while a value is being written: one that is written meanwhile gets a buffer of its own. */
+/** The shared write buffer. It is null while in use, so that a nested call of `packed` allocates its own buffer. */
 let scratch: Uint8Array | null = new Uint8Array(SCRATCH_BYTES);
 
 export const pack = <T>(part: Part<T>, value: T): Bytes => packed(part, value, (bytes) => bytes.slice());
 
-/** What `use` makes of the value's bytes, which are there only while it runs. */
+/**
+ * Encodes the value, and returns the result of calling `use` on the bytes. The bytes are valid only during that call.
+ */
 export function packed<T, R>(part: Pick<Part<T>, "write">, value: T, use: (bytes: Bytes) => R): R {
   const own = scratch ?? new Uint8Array(SCRATCH_BYTES);
   scratch = null;
@@ -45,7 +51,7 @@ export function packed<T, R>(part: Pick<Part<T>, "write">, value: T, use: (bytes
   }
 }
 
-/** @throws RangeError if the bytes are not one value of this kind, and nothing else */
+/** @throws RangeError unless the bytes encode exactly one value of this part, with no trailing bytes */
 export function unpack<T>(part: Part<T>, bytes: Uint8Array): T {
   const reader: Reader = { bytes, at: 0 };
   const value = part.read(reader);
@@ -53,7 +59,7 @@ export function unpack<T>(part: Part<T>, bytes: Uint8Array): T {
   return value;
 }
 
-/** Room for so many more bytes. @returns where they begin */
+/** Reserves the next `length` bytes of the writer, and returns their offset. Grows the buffer if necessary. */
 export function claim(writer: Writer, length: number): number {
   const { at } = writer;
   const end = at + length;
@@ -66,7 +72,7 @@ export function claim(writer: Writer, length: number): number {
   return at;
 }
 
-/** The next so many bytes are read. @returns where they begin */
+/** Consumes the next `length` bytes of the reader, and returns their offset. */
 export function advance(reader: Reader, length: number): number {
   const { at } = reader;
   if (length > reader.bytes.length - at)

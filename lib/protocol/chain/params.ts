@@ -13,25 +13,28 @@ export interface Params {
   readonly roundMs: number;
   /** At the start of a round nothing is committed or proposed for this long, so that late votes still arrive. */
   readonly clearingMs: number;
-  /** With an empty pool a proposer waits this long after entering the round before it proposes an empty block. */
+  /** If its mempool is empty, a proposer waits this long after entering the round before it proposes an empty block. */
   readonly idleMs: number;
   readonly maxDriftMs: number;
-  /** Encoded size of one transaction. */
+  /** The maximum encoded size of one transaction. */
   readonly maxTxBytes: number;
-  /** Sum of the encoded transactions of one block. */
+  /** The maximum total size of the encoded transactions in one block. */
   readonly maxBlockBytes: number;
   readonly maxBlockTxs: number;
-  /** Transactions the log may ever hold. Always {@link UNBOUNDED_LOG_SIZE} in genesis version 3. */
+  /** The most transactions that the log may ever hold. Always {@link UNBOUNDED_LOG_SIZE} in genesis version 3. */
   readonly maxLogSize: number;
-  /** `whitepaper` is the rule as printed, `% (n − 1)`, which never selects the last seat (P4, P6). */
+  /**
+   * The rule for leader election (P4, P6). `whitepaper` is the rule as printed in the whitepaper, `% (n − 1)`, which
+   * never selects the last seat.
+   */
   readonly delegation: Delegation;
   /**
-   * How long a validator may be silent before the others approve by themselves that another one takes its seat (P31); 0:
-   * never by themselves. Absent in genesis version 1, whose set of validators is fixed.
+   * How long a validator may be silent before the other validators automatically approve that a newcomer takes its seat
+   * (P31). With 0, they never approve automatically. Absent in genesis version 1, whose validator set is fixed.
    */
   readonly awayMs?: number | undefined;
   /**
-   * A block must not repeat any of this many log entries before it (P20). Present exactly in genesis version 3. In
+   * The number of newest log entries that a block must not repeat (P20). Present exactly in genesis version 3. In
    * earlier versions a block must not repeat any entry of the log.
    */
   readonly dedupWindow?: number | undefined;
@@ -115,34 +118,38 @@ export const PRESETS: Readonly<Record<Preset, Params>> = {
   whitepaper: { roundMs: 120_000, clearingMs: 10_000, idleMs: 60_000, ...LIMITS },
 };
 
-/** `awayMs` of a table whose maker does not choose it. */
+/** `awayMs` of a new table whose creator does not choose it. */
 export const AWAY_MS = 600_000;
 
 /**
- * The least `maxTxBytes` of a table whose set can change: every change must fit into a transaction, and one that 64 seats
- * decide takes up to 4 600 bytes (P29).
+ * The minimum `maxTxBytes` of a table whose validator set can change. Every change of a seat must fit into one
+ * transaction, and with the 43 approvals of a table of 64 seats it takes up to about 3,300 bytes (P29).
  */
 export const CHANGE_BYTES_MIN = 4_096;
 
 /** The default of `dedupWindow`. It is part of the encoding (paramsCodec.ts), so it can never change. */
 export const DEDUP_WINDOW = 2 ** 22;
 /**
- * `dedupWindow` of a new table with state certificates. A joining node downloads the whole window, which would take longer than the
- * snapshot. Nonces already keep an Ethereum transaction from executing twice.
+ * `dedupWindow` of a new table with state certificates. A joining node downloads the whole window, and the default
+ * window would take longer to download than the snapshot. A small window is safe, because nonces already prevent an
+ * Ethereum transaction from executing twice.
  */
 export const EVM_DEDUP_WINDOW = 2 ** 15;
-/** Of the submitters, and of the readers. */
+/** The most keys in `submitters`, and also the most keys in `readers`. */
 export const SUBMITTERS_MAX = 256;
 /** `sealedMax` of a new table whose creator does not choose it. */
 export const SEALED_MAX_DEFAULT = 256;
-/** With fewer seats f is 0, so a single validator could read every envelope. */
+/** The fewest seats of a table with sealing. With fewer, f is 0, so a single validator could read every envelope. */
 export const SEALED_SEATS_MIN = 4;
-/** Larger tables get sealing only on request, because envelopes and answers grow with the number of seats. */
+/**
+ * The most seats of a table that gets sealing by default. Larger tables get it only on request, because envelopes and
+ * answers grow with the number of seats.
+ */
 export const SEALED_SEATS_DEFAULT_MAX = 16;
 /** The largest log position that a JavaScript number holds exactly. */
 export const UNBOUNDED_LOG_SIZE = Number.MAX_SAFE_INTEGER;
 
-/** The same parameters for genesis version 3, with the defaults of that version and its lists in order. */
+/** Converts parameters to genesis version 3: fills in the defaults of that version, and sorts the lists. */
 export const unboundedParams = ({ submitters, readers, evm, sealedMax, ...params }: Params): Params => ({
   ...params,
   maxLogSize: UNBOUNDED_LOG_SIZE,
@@ -155,8 +162,8 @@ export const unboundedParams = ({ submitters, readers, evm, sealedMax, ...params
 });
 
 /**
- * Adds the default `sealedMax` to the parameters of a new table of genesis version 3 with 4 to 16 seats. A value that is
- * given stays, so call it before {@link unboundedParams} removes a 0.
+ * Adds the default `sealedMax` to the parameters of a new table of genesis version 3 with 4 to 16 seats. An explicit
+ * value is left unchanged, even 0. Call this function before {@link unboundedParams}, which removes a 0.
  */
 export function withSealing(params: Params, seats: number): Params {
   if (params.sealedMax !== undefined || seats > SEALED_SEATS_DEFAULT_MAX) return params;
@@ -199,7 +206,10 @@ export const validateSeatCount = (params: Params, seats: number): string | undef
 const validateDelegation = ({ delegation }: Params, seats: number): string | undefined =>
   delegation === "whitepaper" && seats < 2 ? "got whitepaper delegation for 1 seat, want at least 2 seats" : undefined;
 
-/** The least `maxTxBytes` with `sealedMax`: room for an envelope's slot for each seat, its other fields and a payload. */
+/**
+ * The minimum `maxTxBytes` of a table with `sealedMax`. It leaves room for an envelope with one slot for each seat, the
+ * envelope's other fields and a payload.
+ */
 export const sealedTxBytesMin = (seats: number): number => 2 * KIB + 128 * seats;
 
 function validateSealing({ sealedMax = 0, maxTxBytes }: Params, seats: number): string | undefined {

@@ -49,7 +49,10 @@ export const paramsPart: Part<Params> = struct<Params & { readonly awayMs: numbe
 
 export const paramsCodec = codec("parameters", paramsPart);
 
-/** Every parameter without a fixed field is named, so {@link VALUES} fails to compile unless it encodes a new one. */
+/**
+ * The named parameters: all parameters without a fixed field. The type is derived from `Params`, so that {@link VALUES}
+ * fails to compile until it has an encoding for a new parameter.
+ */
 type Named = Omit<Params, keyof typeof boundedFields | "awayMs"> & {
   readonly evmCarriedFrom?: CarriedFrom | undefined;
   readonly evmL1?: L1Params | undefined;
@@ -72,7 +75,7 @@ const VALUES: { readonly [K in Name]: Part<Values[K]> } = {
   submitters: listUpTo(SUBMITTERS_MAX, hexOf<PublicKey>(32)),
 };
 const NAMES = (Object.keys(VALUES) as Name[]).toSorted();
-/** A parameter without a default is absent unless the genesis lists it. */
+/** The defaults of the named parameters. A parameter without a default is absent unless the genesis lists it. */
 const DEFAULTS: Partial<Values> = { dedupWindow: DEDUP_WINDOW };
 
 interface Entry {

@@ -1,6 +1,7 @@
 /**
  * P36: a pinned genesis is fixed in advance by a genesis file. All attempts to sign it have the same network ID, so the
- * attempt number carries the freshness instead: it is a time, in seconds after the genesis time.
+ * ID cannot show that an attempt is recent. The attempt number shows that instead: it is a time, in seconds after the
+ * genesis time.
  */
 import type { Genesis } from "./genesis";
 
@@ -10,7 +11,10 @@ export interface PinnedGenesis {
   readonly api: boolean;
 }
 
-/** The attempts of a table that is open to programs start here (P25). 2³⁰ seconds are 34 years. */
+/**
+ * The first attempt number of a table that is open to programs (P25), and the size of each range of attempts. 2³⁰
+ * seconds are 34 years.
+ */
 const ATTEMPTS = 2 ** 30;
 
 /** The first attempt whose time is later than `timeMs`. */

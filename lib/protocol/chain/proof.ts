@@ -13,10 +13,10 @@ export interface BlockDetail {
   readonly header: Header;
   readonly blockId: BlockId;
   readonly txIds: readonly TxId[];
-  /** Null when pruned here. */
+  /** The block's transactions. Null if this node has pruned them. */
   readonly body: readonly Transaction[] | null;
   readonly certificate: FinalityCertificate | null;
-  /** The block before it; null at height 1, where the genesis is, and if that block is pruned. */
+  /** The parent's header. Null at height 1, whose parent is the genesis, and if the parent is pruned. */
   readonly parent: Header | null;
   /** The compact range of the log before this block (merkle/range.ts), from which the new root is computed (P21). */
   readonly rangeBefore: readonly Bytes[];
@@ -24,7 +24,7 @@ export interface BlockDetail {
 
 /** A final block as a validator has stored it. */
 export interface StoredBlock extends Omit<BlockDetail, "parent" | "rangeBefore"> {
-  /** Whether the certificate was checked: one that came with a synced block may be worthless. */
+  /** Whether the certificate was verified. An unverified certificate that came with a synced block may be invalid. */
   readonly certified: boolean;
 }
 
@@ -33,7 +33,7 @@ export interface InclusionBundle {
   readonly sealed: SignedGenesis;
   readonly tx: Transaction;
   readonly txId: TxId;
-  /** Its index in the log, from 0. */
+  /** The transaction's index in the log, from 0. */
   readonly index: number;
   /** RFC 9162 §2.1.3 path to the log root of `header`. */
   readonly path: readonly Bytes[];
@@ -41,24 +41,27 @@ export interface InclusionBundle {
   readonly certificate: FinalityCertificate;
 }
 
-/** P30: a final block that changed the set of validators, certified by the set before it, and the set that follows. */
+/**
+ * P30: one change of the validator set. It holds the header of the final block that made the change, the previous set's
+ * certificate for that block, and the new seats.
+ */
 export interface SeatStep {
   readonly header: Header;
   readonly certificate: FinalityCertificate;
   readonly seats: readonly Validator[];
-  /** All parameters, from the first amendment on (P40). */
+  /** All parameters that apply after this step. Present only from the table's first amendment on (P40). */
   readonly params?: Params;
 }
 
-/** The exact place of a transaction in the order, provable offline to whoever knows the network id. */
+/** A proof of a transaction's exact position in the log. It can be verified offline, given only the network id. */
 export interface Receipt extends Pick<InclusionBundle, "sealed" | "tx" | "txId" | "index" | "path"> {
   readonly networkId: NetworkId;
   readonly height: Height;
-  /** The place in the block; `index` is that in the whole log. */
+  /** The transaction's index in its block. `index` is its index in the whole log. */
   readonly position: number;
   /** Changes of the set of validators up to the certificate, oldest first. */
   readonly steps: readonly SeatStep[];
-  /** From the certified block down to the transaction's own, each the parent of the one before. */
+  /** The headers from the certified block down to the transaction's block. Each is the parent of the one before it. */
   readonly headers: readonly Header[];
   readonly certificate: FinalityCertificate;
 }
@@ -66,7 +69,7 @@ export interface Receipt extends Pick<InclusionBundle, "sealed" | "tx" | "txId" 
 /** The first block of a history that lacks older blocks, with what is needed to continue from that block (P22). */
 export interface KeptStart {
   readonly block: StoredBlock;
-  /** The partially filled tiles of the log before the block. They may have grown since. */
+  /** The Merkle tiles of the log that were partially filled before the block. They may have grown since then. */
   readonly tiles: readonly { readonly tier: number; readonly column: number; readonly bytes: Bytes }[];
   /** Every change of the validator set below the block, verified. */
   readonly steps: readonly SeatStep[];

@@ -1,7 +1,7 @@
 /**
- * Why a message or value was refused. `ignore`: a correct peer may send this too (late, duplicate, not for us).
- * `reject`: a provable fault of whoever sent or signed it, for which the link to the peer is closed
- * (lib/network/links).
+ * Why a message or value was refused. The action `ignore` means that an honest peer could have sent it too, for example
+ * because it is late, a duplicate or not meant for this node. The action `reject` means a provable fault of the sender
+ * or signer, for which the node closes its link to the peer (lib/network/links).
  */
 export interface Rejection {
   readonly code: RejectionCode;

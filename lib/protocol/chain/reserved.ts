@@ -1,4 +1,7 @@
-/** P38: on a table with `sealedMax`, only validators write the answers' namespace. This is no rule of validity (P20). */
+/**
+ * P38: on a table with `sealedMax`, only validators may submit to the answers' namespace. This is an admission rule,
+ * and not a rule of block validity (P20).
+ */
 import { ANSWERS_NAMESPACE, isAnswer } from "./envelopeTags";
 import type { Params } from "./params";
 import { type Rejection, reject } from "./rejection";
@@ -8,7 +11,10 @@ import { type Transaction, validateTransaction } from "./transaction";
 export const validateSubmission = (tx: Transaction, params: Params): Rejection | undefined =>
   validateTransaction(tx, params) ?? (isReserved(params, tx) ? RESERVED : undefined);
 
-/** If a genesis has put its Ethereum chain into the answers' namespace, only the tag of an answer is reserved. */
+/**
+ * True if clients may not submit this transaction, because it is in the answers' namespace. If a genesis has put its
+ * Ethereum chain into that namespace, only payloads with the tag of an answer are reserved.
+ */
 export const isReserved = (params: Params, tx: Transaction): boolean =>
   params.evm?.namespace === ANSWERS_NAMESPACE
     ? isAnswer(params, tx)

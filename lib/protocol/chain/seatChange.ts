@@ -1,7 +1,7 @@
 /**
- * P29: a change of the set of validators is a transaction in a namespace of its own. It takes effect after its block if
- * it is the first one there and exactly a quorum of the present set approves it; else it is data like any other, so no
- * block is refused for it.
+ * P29: a change of the validator set is a transaction in a reserved namespace. The change takes effect after its block
+ * if it is the block's first transaction and has the approvals of exactly a quorum of the current set. Otherwise it is
+ * an ordinary transaction, so an invalid change never makes a block invalid.
  */
 import { assert } from "@/lib/base/assert";
 import { type Bytes, concatBytes, equalBytes, fromHex } from "@/lib/base/bytes";
@@ -25,7 +25,7 @@ import { TRANSACTION_VERSION, type Transaction } from "./transaction";
 import { SEATS_MAX, type Validator, type ValidatorSet, validateSeats, validatorPart } from "./validatorSet";
 import type { SignatureCheck } from "./votes";
 
-/** The namespace of changes: the last one. */
+/** The namespace of changes. It is the highest namespace. */
 export const CHANGES_NAMESPACE = 0xffff_ffff;
 
 export type SeatChange =
@@ -33,10 +33,13 @@ export type SeatChange =
   | (Change & { readonly type: "replace"; readonly newcomer: Validator })
   /** The newcomer gets the new last seat. */
   | (Change & { readonly type: "add"; readonly newcomer: Validator })
-  /** `seat` is given up, and the last seat takes its number. */
+  /** `seat` is removed, and the validator in the last seat moves to the freed number. */
   | (Change & { readonly type: "remove" });
 
-/** P40. Validators derive it from their operators' requests, so no peer asks for it. */
+/**
+ * P40: a change that amends the parameters. Validators derive it from their operators' requests, so it never appears in
+ * an `ask` message.
+ */
 export interface AmendChange extends Omit<Change, "seat"> {
   readonly type: "amend";
   readonly amendment: Amendment;
@@ -45,16 +48,20 @@ export interface AmendChange extends Omit<Change, "seat"> {
 export type TableChange = SeatChange | AmendChange;
 
 interface Change {
-  /** The set that it changes: a decision about one set is never valid for another. */
+  /** The hash of the set that the change applies to, so that an approval for one set is never valid for another. */
   readonly before: SetHash;
-  /** The last height it may stand in. */
+  /** The last height at which a block may include the change for it to take effect. */
   readonly until: Height;
   readonly seat: Seat;
 }
 
 export interface Approval {
   readonly seat: Seat;
-  /** A person gave their word for the newcomer's keys; otherwise the seat approves only because the old owner is away. */
+  /**
+   * True if the approving validator's operator has vouched for the newcomer's keys (P31). Otherwise the validator
+   * approves a replacement only because the seat's current validator is absent or hands the seat over. Approvals of
+   * removals and amendments are always marked as vouched.
+   */
   readonly vouched: boolean;
   readonly signature: Bytes;
 }
@@ -64,7 +71,7 @@ export interface ApprovedChange {
   readonly change: TableChange;
   /** The newcomer's signature, or {@link NO_CONSENT}. */
   readonly consent: Bytes;
-  /** Of exactly a quorum, by ascending seat. */
+  /** The approvals of exactly a quorum, in ascending order of their seats. */
   readonly approvals: readonly Approval[];
 }
 
@@ -90,7 +97,7 @@ export const tableChangePart = union<TableChange>({
 });
 
 const CONSENT_BYTES = 64;
-/** The consent to a change without a newcomer. */
+/** The all-zero placeholder for `consent` in a change that has no newcomer. */
 export const NO_CONSENT: Bytes = new Uint8Array(CONSENT_BYTES);
 
 const approvalPart = struct<Approval>({ seat: u8, vouched: flag, signature: fixedBytes(64) });
@@ -110,20 +117,23 @@ export const changeIdOf = (networkId: NetworkId, change: TableChange): ChangeId 
 /** What the newcomer signs. */
 export const consentBytes = (id: ChangeId): Bytes => concatBytes(ascii("rt/consent/v1"), fromHex(id));
 
-/** What a seat signs that approves. */
+/** What an approving validator signs. */
 export const approvalBytes = (id: ChangeId, { seat, vouched }: Omit<Approval, "signature">): Bytes =>
   concatBytes(ascii("rt/approve/v1"), fromHex(id), Uint8Array.of(seat, vouched ? 1 : 0));
 
 /**
- * P31: the seat for which an operator vouches for a newcomer. `handover` covers a seat whose validator hands it to that
- * newcomer. `any` also covers the seat of an absent validator. A number gives the newcomer that seat, and covers no other.
+ * P31: the seats for which an operator vouches for a newcomer. `handover` covers a seat whose validator hands it to
+ * that newcomer. `any` also covers the seat of an absent validator. A number covers only that seat.
  */
 export type VouchScope = Seat | "handover" | "any";
 
-/** How many of the approving seats must vouch: as many as could fork the chain (P2). */
+/** How many approvals must be marked as vouched: the smallest number of validators that could fork the chain (P2). */
 export const vouchersNeeded = ({ n, q }: Pick<ChainConfig, "n" | "q">): number => 2 * q - n;
 
-/** The set after a change that is final at this height. @param change has no {@link validateChange} */
+/**
+ * The validator set after a change that is final at this height.
+ * @param change must have passed {@link validateChange}
+ */
 export function changedSet(table: ChainConfig, change: TableChange, height: Height): ValidatorSet {
   const { validators, params, n, isAmended } = table;
   const from = height + 1;
@@ -146,7 +156,7 @@ function changedSeats({ validators }: ChainConfig, change: SeatChange): readonly
   }
 }
 
-/** Why a change cannot take effect in a block of this height, whoever approves it; undefined if it can. */
+/** Why a change cannot take effect in a block of this height, regardless of its approvals; undefined if it can. */
 export function validateChange(table: ChainConfig, change: TableChange, height: Height): string | undefined {
   const { n, setHash, params } = table;
   if (change.before !== setHash) return `got a change of set ${change.before}, want ${setHash}`;
@@ -162,8 +172,9 @@ export function validateChange(table: ChainConfig, change: TableChange, height: 
 }
 
 /**
- * P31: what validators say to each other about changes. `ask`: the newcomer consents to this change. `approval`: a seat
- * approves it. `invite`: a seat would approve if its addressee asked for this seat.
+ * P31: the messages that peers exchange about changes. `ask` requests approvals for a change, and carries the
+ * newcomer's consent. `approval` is one validator's approval of a change. `invite` tells a newcomer that the sender
+ * would approve a request for this seat.
  */
 export type SeatMessage =
   | { readonly type: "ask"; readonly change: SeatChange; readonly consent: Bytes }
@@ -181,15 +192,18 @@ export const seatMembers = {
   invite: [66, struct<Member<"invite">>({ type: literal("invite"), seat: u8 })],
 } as const;
 
-/** The set that a block leads to if the signatures of its first transaction hold. */
+/**
+ * The validator set that follows a block, provided that the signatures in its first transaction (`checks`) are valid.
+ */
 export interface PendingChange {
   readonly set: ValidatorSet;
   readonly checks: readonly SignatureCheck[];
 }
 
 /**
- * The change that the first transaction of a block makes, or null if it makes none whatever its signatures are.
- * @param height of the block
+ * The change that a block's first transaction makes if its signatures are valid. Null if the transaction makes no
+ * change even with valid signatures.
+ * @param height the block's height
  */
 export function pendingChange(
   table: ChainConfig,
@@ -214,7 +228,7 @@ export function changeIn(tx: Transaction | undefined): ApprovedChange | null {
   return decoded.ok ? decoded.value : null;
 }
 
-/** Exactly q seats, each once, ascending, and enough of them vouch. */
+/** True if the approvals are from exactly q distinct seats in ascending order, and enough are marked as vouched. */
 export function isQuorum(table: ChainConfig, approvals: readonly Approval[]): boolean {
   const { n, q } = table;
   if (approvals.length !== q) return false;
@@ -223,7 +237,7 @@ export function isQuorum(table: ChainConfig, approvals: readonly Approval[]): bo
   return approvals.filter(({ vouched }) => vouched).length >= vouchersNeeded(table);
 }
 
-/** @param approval of a seat below n */
+/** The signature check for an approval. The approval's seat must be below n. */
 export const approvalCheck = ({ validators }: ChainConfig, id: ChangeId, approval: Approval): SignatureCheck => ({
   key: fromHex((validators[approval.seat] as Validator).signingKey),
   bytes: approvalBytes(id, approval),
@@ -236,7 +250,10 @@ export const consentCheck = ({ signingKey }: Validator, id: ChangeId, signature:
   signature,
 });
 
-/** The transaction of an approved change. @param salt another one sends it again after a block had it too late */
+/**
+ * The transaction of an approved change.
+ * @param salt a new salt lets a node submit the change again, after a block has included it too late to take effect
+ */
 export const changeTransaction = (approved: ApprovedChange, salt: Bytes = new Uint8Array(0)): Transaction => ({
   version: TRANSACTION_VERSION,
   namespace: CHANGES_NAMESPACE,

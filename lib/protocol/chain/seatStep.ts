@@ -1,4 +1,4 @@
-/** P30, P40: the set that a step leads to, and the encoding of a step. */
+/** P30, P40: a step proves one change of the validator set. This file derives a step's new set, and encodes steps. */
 import type { FinalityCertificate } from "./certificate";
 import { certificateParts } from "./certificate";
 import { listUpTo, type Part, struct } from "./codec";
@@ -26,11 +26,14 @@ export const stepOf = (
   ...(params && { params }),
 });
 
-/** Whether the header of a block that changes the set names these seats and parameters. */
+/** Whether the header of a block that changes the validator set commits to the seats and parameters of `set`. */
 export const namesSet = (networkId: NetworkId, header: Header, set: ValidatorSet): boolean =>
   header.seatsAfter === setHashOf(networkId, set) && provesParams(header.seedAfter, set.params);
 
-/** The parameters follow exactly if the header is stamped, so a step of an unamended table has none. */
+/**
+ * The encoding of a step. It ends with the parameters if and only if the header is stamped (stamp.ts), so a step of a
+ * table that was never amended has none.
+ */
 export function seatStepPart(certificate: Part<FinalityCertificate>): Part<SeatStep> {
   const plain = struct<Omit<SeatStep, "params">>({
     header: headerPart,
@@ -51,7 +54,7 @@ export function seatStepPart(certificate: Part<FinalityCertificate>): Part<SeatS
   };
 }
 
-/** The most that the length of a list can encode. */
+/** The most steps in a list. The only limit is the list's 32-bit length field. */
 const STEPS_MAX = 2 ** 32 - 1;
 
 export const seatStepsPart = listUpTo(STEPS_MAX, seatStepPart(certificateParts(SEATS_MAX).finality));

@@ -21,6 +21,6 @@ export const nextSeed = (seed: Seed, beta: Bytes): Seed => idOf<Seed>("rt/seed/v
 
 const TAG = ascii("rt/vrf/v1");
 
-/** The VRF input of (height, round); `seed` is that after height − 1. */
+/** The VRF input of (height, round). `seed` is the seed after the block at height − 1. */
 export const vrfAlpha = (networkId: NetworkId, height: Height, round: Round, seed: Seed): Bytes =>
   concatBytes(TAG, fromHex(networkId), pack(u64, height), pack(u32, round), fromHex(seed));

@@ -1,7 +1,7 @@
 /**
  * Lets the validators of one thread share the results of identical checks. A devnet's validators all receive the same
- * certificates, commitments and envelopes, and would spend a quarter of their thread on repeating each other's checks.
- * Failures are not kept, because libsodium rejects some signatures that are valid under ZIP-215.
+ * certificates, commitments and envelopes, and would spend a quarter of their thread's time on repeating each other's
+ * checks. Failures are not cached, because libsodium rejects some signatures that are valid under ZIP-215.
  */
 import { type Bytes, concatBytes, toHex } from "@/lib/base/bytes";
 import { remember } from "@/lib/base/recent";
@@ -12,14 +12,14 @@ import type { SignatureCheck } from "./votes";
 /** Each function calls `verify`, unless a call with the same bytes has succeeded recently. */
 export interface SharedChecks {
   signatures(checks: readonly SignatureCheck[], verify: () => boolean): boolean;
-  /** β, or null if the proof does not verify. */
+  /** Returns the VRF output β, or null if the proof does not verify. */
   proof(check: VrfCheck, verify: () => Bytes | null): Bytes | null;
 }
 
-/** For a validator that has its thread to itself. */
+/** An implementation without a cache, for a validator that has its thread to itself. */
 export const UNSHARED: SharedChecks = { signatures: (_, verify) => verify(), proof: (_, verify) => verify() };
 
-/** More than ten heights of the largest devnet. */
+/** The most successful checks in each of the two caches. That covers more than ten heights of the largest devnet. */
 export const SUCCESSES_MAX = 1_024;
 
 export function createSharedChecks(): SharedChecks {

@@ -40,7 +40,7 @@ export interface Acknowledgement {
   readonly signature: Bytes;
 }
 
-/** The configuration of a signed genesis, and the n signatures that the caller must verify before it uses it. */
+/** Returns the configuration of a signed genesis, and the n signatures that the caller must verify before using it. */
 export function openSignedGenesis(
   record: SignedGenesis,
 ): Result<{ table: ChainConfig; toVerify: Acknowledgement[] }, Rejection> {

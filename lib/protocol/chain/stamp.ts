@@ -1,6 +1,7 @@
 /**
- * P40: on an amended table, the seed of a block that changes the set commits to the parameters after that block. A header has no
- * field for them, and its version is fixed by the genesis.
+ * P40: on an amended table, the seed of a block that changes the validator set commits to the parameters that apply
+ * after that block. Such a seed is "stamped". The seed is used because a header has no field for the parameters, and
+ * the genesis fixes the header's version.
  */
 import { fromHex } from "@/lib/base/bytes";
 import { idOf, type Seed } from "./ids";
@@ -8,10 +9,13 @@ import { pack } from "./packing";
 import type { Params } from "./params";
 import { unboundedParamsPart } from "./paramsCodec";
 
-/** Hexadecimal digits of the three parts. */
+/**
+ * The lengths in hexadecimal digits of a stamped seed's three parts: the start of the original seed, a mark that
+ * identifies the seed as stamped, and a hash of the parameters.
+ */
 const DIGITS = { seed: 24, mark: 16, params: 24 };
 
-/** The part of a seed that a stamp keeps. */
+/** The start of a seed, which stamping leaves unchanged. */
 export const stemOf = (seed: Seed): string => seed.slice(0, DIGITS.seed);
 
 const marked = (seed: Seed): string =>
@@ -19,13 +23,16 @@ const marked = (seed: Seed): string =>
 
 export const isStamped = (seed: Seed): boolean => seed.startsWith(marked(seed));
 
-/** @param params undefined leaves the seed as it is */
+/** The seed stamped with these parameters, or the unchanged seed if `params` is undefined. */
 export function stamped(seed: Seed, params: Params | undefined): Seed {
   if (params === undefined) return seed;
   const hash = idOf("rt/stamp/v1", fromHex(stemOf(seed)), pack(unboundedParamsPart, params));
   return (marked(seed) + hash.slice(0, DIGITS.params)) as Seed;
 }
 
-/** Whether the seed of a block that changes the set proves these amended parameters, or that there are none. */
+/**
+ * Whether the seed of a block that changes the set is stamped with these parameters. If `params` is undefined, the seed
+ * must not be stamped, which proves that the table was never amended.
+ */
 export const provesParams = (seed: Seed, params: Params | undefined): boolean =>
   params === undefined ? !isStamped(seed) : stamped(seed, params) === seed;

@@ -1,4 +1,7 @@
-/** P41, P43: what a node tells its peers about its release and its operator's requests. The link authenticates the message. */
+/**
+ * P41, P43: the Standing message, in which a node tells its peers about its release and its operator's requests. The
+ * message has no signature, because the link authenticates it.
+ */
 import { type Amendment, amendmentPart } from "./amendment";
 import { flag, hexOf, listUpTo, literal, nullable, refine, struct, textUpTo, u32, u64, union } from "./codec";
 import {
@@ -27,7 +30,9 @@ export interface Standing {
   readonly vouched: readonly PublicKey[];
   readonly motions: readonly Motion[];
   readonly revival: RevivalStanding | null;
-  /** The revival that the sender has promised or opened, until the table has passed it. */
+  /**
+   * The revival that the sender has promised or opened. It is reported until the chain is past the revival's heights.
+   */
   readonly bound: Revival | null;
 }
 
@@ -38,10 +43,10 @@ export interface RevivalStanding {
 }
 
 export interface RevivalReport {
-  /** Tells this request from the operator's earlier ones. */
+  /** Distinguishes this request from the operator's earlier requests. It is the request's time in milliseconds. */
   readonly nonce: number;
   readonly tipId: BlockId;
-  /** The validators that take no part, in ascending order. */
+  /** The validators that do not take part in the revival, in ascending order. */
   readonly without: readonly PublicKey[];
   /** The highest round of the next height that the sender has entered or promised. */
   readonly round: Round;
@@ -50,21 +55,21 @@ export interface RevivalReport {
   readonly isLost: boolean;
 }
 
-/** What a participant has promised, as the consensus core and the store know it. */
+/** The revival that a participant has promised, in the form that the consensus core and the store use. */
 export interface Revival {
   readonly height: Height;
-  /** This seat votes in no earlier round. */
+  /** The round in which voting resumes. This validator votes in no earlier round. */
   readonly round: Round;
   /** The highest round in which a participant has voted for finality at that height. */
   readonly finalRound: Round | null;
-  /** False while this seat has only promised, and does not vote. */
+  /** False while this validator has only promised the plan. It does not vote until it has opened the plan. */
   readonly isOpen: boolean;
-  /** This seat had lost memory. */
+  /** True if this validator had lost memory before the revival. */
   readonly wasLost: boolean;
 }
 
 export const MOTIONS_MAX = 8;
-/** The newcomers that one operator can vouch for at a time. */
+/** The most newcomers that one operator can vouch for at a time. */
 export const VOUCHES_MAX = 16;
 
 export const motionPart = union<Motion>({
@@ -72,7 +77,7 @@ export const motionPart = union<Motion>({
   remove: [2, struct<Motion & { type: "remove" }>({ type: literal("remove"), key: publicKeyPart })],
 });
 
-/** Operators type this ID, and compare it with each other. */
+/** The ID of a motion. Operators type this ID, and compare it with each other's. */
 export const motionIdOf = (motion: Motion): string => idOf("rt/motion/v1", pack(motionPart, motion));
 
 export const reportPart = struct<RevivalReport>({
@@ -109,14 +114,17 @@ export const standingPart = struct<Standing>({
   bound: nullable(revivalPart),
 });
 
-/** P43: the validators that keep a table from a quorum. */
+/** P43: the validators that cannot vote, and so prevent a stuck table from forming a quorum. */
 export interface Stuck {
   /** The validators that have lost memory of the next height, including those that a revival lets vote there. */
   readonly lost: readonly Seat[];
-  /** The other validators that cannot vote with the rest: they have not finished a revival, or took no part in it. */
+  /**
+   * The validators that have not lost memory but cannot vote together with the others, because they have not finished a
+   * revival or took no part in it.
+   */
   readonly apart: readonly Seat[];
   /** The validators without a link to this node. */
   readonly absent: readonly Seat[];
-  /** False if the table continues when the absent validators return. */
+  /** True if the table stays stuck even when the absent validators return. */
   readonly isCertain: boolean;
 }

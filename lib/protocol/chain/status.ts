@@ -1,4 +1,4 @@
-/** P13: Status tells a peer how far this validator is, so that the peer can send what it lacks. */
+/** P13: a Status message reports this validator's progress, so that a peer can send what this validator lacks. */
 import type { Bytes } from "@/lib/base/bytes";
 import type { AttestationCertificate, CertificateParts, FinalityCertificate } from "./certificate";
 import { bytesUpTo, flag, nullable, type Part, struct, u32, u64 } from "./codec";
@@ -7,13 +7,16 @@ import { type BlockId, blockIdPart, type Height, type Round, type Seat } from ".
 export interface Status {
   /** The height being decided. */
   readonly height: Height;
-  /** The last final block: height − 1. */
+  /** The ID of the last final block (the tip), which is at height − 1. */
   readonly tipId: BlockId;
-  /** Proves the height. Null only at height 1, where the tip is the genesis. */
+  /** The tip's finality certificate, which proves `height`. Null only at height 1, where the tip is the genesis. */
   readonly tipCertificate: FinalityCertificate | null;
   readonly round: Round;
   readonly attestation: AttestationCertificate | null;
-  /** Bit r set: the nullification certificate of round r of this era is known. Trailing zero bytes are cut. */
+  /**
+   * A bitmap in which bit r is set if the sender has the nullification certificate of round r of this era. Trailing
+   * zero bytes are omitted.
+   */
   readonly nullified: Bytes;
   readonly voteFloor: Height;
   /** The first height at which idle mode is possible, as far as the sender knows (P14). */
@@ -30,10 +33,16 @@ export interface SeenOfRound {
   readonly finality: readonly Seat[];
 }
 
-/** 8 192 rounds per height and era, which take more than a day in every preset (P14, P23). */
+/**
+ * The maximum size of the `nullified` bitmap. It allows 8,192 rounds per height and era, which take more than a day in
+ * every preset (P14, P23).
+ */
 export const NULLIFIED_BYTES_MAX = 1024;
 export const ROUNDS_MAX = 8 * NULLIFIED_BYTES_MAX;
-/** P44: from this round on every leader gets its whole deadline, so liveness does not depend on which seats seem silent. */
+/**
+ * P44: validators skip silent leaders only in rounds below this number. In later rounds every leader gets its whole
+ * deadline, so liveness does not depend on which validators seem silent.
+ */
 export const SKIPPED_ROUNDS_MAX = 16;
 
 export function roundsToBitmap(rounds: Iterable<Round>): Bytes {

@@ -1,10 +1,16 @@
-/** P41: which requests are about the same subject, so that an earlier one could undo a later decision. */
+/**
+ * P41: decides whether two of an operator's requests have the same subject. If they do, the earlier request must end,
+ * because it could otherwise undo the later decision.
+ */
 import type { Amendment } from "./amendment";
 import type { PublicKey } from "./ids";
 import type { VouchScope } from "./seatChange";
 import { type Motion, motionIdOf } from "./standing";
 
-/** A validator has only one handover and one revival, so their contents do not matter here. */
+/**
+ * An operator's request, reduced to the fields that determine its subject. A validator has only one handover (`leave`)
+ * and one revival, so their contents do not matter here.
+ */
 export type Decision =
   | { readonly type: "vouch"; readonly key: PublicKey; readonly scope: VouchScope }
   | { readonly type: "motion"; readonly motion: Motion }
@@ -12,7 +18,7 @@ export type Decision =
 
 type Seated = readonly { readonly signingKey: PublicKey }[];
 
-/** True if the later request ends the earlier one. A request that is only repeated stays. */
+/** True if the later request ends the earlier one. Repeating a request does not end it. */
 export function replaces(later: Decision, earlier: Decision, validators: Seated): boolean {
   if (later.type === "vouch" && earlier.type === "vouch" && later.key === earlier.key) return false;
   if (later.type === "motion" && earlier.type === "motion") {
@@ -33,13 +39,17 @@ function seatDecidedBy(decision: Decision, validators: Seated): number {
 
 export const sharesSubject = (later: Amendment, earlier: Amendment): boolean =>
   later.values.some(({ name }) => earlier.values.some((held) => held.name === name)) ||
-  // A submitter may also read (P42), so a revoked key must not return through the other list.
+  // A revocation also ends an earlier addition of the key to the other list. A submitter may also read (P42), so the
+  // revoked key could otherwise return through that list.
   later.keys.some(({ list, key, isListed }) =>
     earlier.keys.some((held) => held.key === key && (held.list === list || (held.isListed && !isListed))),
   ) ||
   removesListOf(later, earlier) ||
   removesListOf(earlier, later);
 
-/** Removing a list admits every key, and adding a key starts the list again. */
+/**
+ * True if the first amendment removes a list of which the second names a key. The two conflict, because removing a list
+ * admits every key, and adding a key starts the list again.
+ */
 const removesListOf = ({ values }: Amendment, { keys }: Amendment): boolean =>
   values.some(({ name, value }) => value === 0 && keys.some(({ list }) => list === name));

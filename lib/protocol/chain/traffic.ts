@@ -10,7 +10,7 @@ export const NOTIFIERS = 4;
 /** True if the table is so large that each validator sends its updates to only some of the other validators. */
 export const isLarge = (seats: number): boolean => seats > NOTIFIERS + 1;
 
-/** The smallest table that uses collection. With three validators, collection would save no messages. */
+/** The smallest table that uses vote collection (P35). With three validators, collection would save no messages. */
 const SEATS_MIN = 4;
 /**
  * A small table uses collection only if `roundMs` is at most this value. Longer rounds leave enough time to broadcast
@@ -22,7 +22,10 @@ const QUICK_ROUND_MS = 1_000;
 export const mayBeCollected = (seats: number, roundMs: number): boolean =>
   isLarge(seats) || (seats >= SEATS_MIN && roundMs <= QUICK_ROUND_MS);
 
-/** Above this size, a second certificate for each block would cost an observer too many signature checks. */
+/**
+ * The largest table whose observers get attestation certificates. With more seats, a second certificate for each block
+ * would cost an observer too many signature checks.
+ */
 const WATCHED_SEATS_MAX = 16;
 
 /** P13: true if the table is small and slow enough that observers get the attestations of each block, to display them. */

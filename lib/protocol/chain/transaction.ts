@@ -23,7 +23,10 @@ export interface Transaction {
 const salt = bytesUpTo(SALT_BYTES_MAX);
 const payload = bytesUpTo(PARAMS.maxTxBytes.max);
 
-/** Not a `struct`, whose access to fields by name is slow for thousands of transactions a second. */
+/**
+ * The encoding of a transaction. It does not use `struct`, whose access to fields by name is too slow for thousands of
+ * transactions a second.
+ */
 export const transactionPart: Part<Transaction> = {
   write(writer, tx) {
     u8.write(writer, wellFormed(tx).version);
@@ -49,12 +52,12 @@ function wellFormed(tx: Transaction): Transaction {
 
 export const transactionCodec = codec("transaction", transactionPart);
 
-/** Bytes besides salt and payload: version, namespace and two lengths. */
+/** The bytes of an encoded transaction besides its salt and payload: the version, the namespace and two lengths. */
 const OVERHEAD_BYTES = 1 + 4 + 4 + 4;
 
 export const encodedTxBytes = (tx: Transaction): number => OVERHEAD_BYTES + tx.salt.length + tx.payload.length;
 
-/** What names the transactions of one network, and the names that it has given. */
+/** Creates the function that computes the transaction ids of one network, and a cache for those ids. */
 function createNamer(networkId: NetworkId) {
   const head = concatBytes(ascii("rt/tx/v1"), fromHex(networkId));
   const hashed = {
@@ -67,12 +70,12 @@ function createNamer(networkId: NetworkId) {
   return { networkId, idOf, known: new WeakMap<Transaction, TxId>() };
 }
 
-/** A process rarely has more than one network. */
+/** The namer of the most recently used network. One is enough, because a process rarely has more than one network. */
 let namer: ReturnType<typeof createNamer> | null = null;
 
 /**
- * An id costs as much as everything else that is done with a small transaction, so it is computed once: a transaction
- * is never changed, and whoever has the same object gets the same id.
+ * The id of a transaction. The id is cached for each transaction object, because hashing costs as much as all other
+ * work on a small transaction. Caching is safe because a transaction is never modified.
  */
 export function txIdOf(networkId: NetworkId, tx: Transaction): TxId {
   const { idOf, known } = namerOf(networkId);
@@ -88,7 +91,10 @@ function namerOf(networkId: NetworkId) {
   return namer;
 }
 
-/** {@link txIdOf} for transactions whose ids nobody asks for again: remembering them would cost as much as hashing. */
+/**
+ * Like {@link txIdOf}, but without the cache. Use it for transactions whose ids are needed only once, because caching
+ * an id costs as much as computing it.
+ */
 export const txIdsOf = (networkId: NetworkId, body: readonly Transaction[]): TxId[] =>
   body.map(namerOf(networkId).idOf);
 

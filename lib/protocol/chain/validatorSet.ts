@@ -1,6 +1,6 @@
 /**
- * P28: a set of validators, with the first height that it decides. The genesis has the first set; headers of version 2
- * name the one that decides the next height by its hash.
+ * P28: a validator set, with the first height that it decides. The genesis has the first set. From version 2 on, each
+ * header contains the hash of the set that decides the next height.
  */
 import { fromHex } from "@/lib/base/bytes";
 import { remember } from "@/lib/base/recent";
@@ -10,7 +10,7 @@ import { type Height, idOf, type NetworkId, type PublicKey, publicKeyPart, type 
 import { namePart, validateRecordedName } from "./names";
 import type { Params } from "./params";
 
-/** Each height takes about n² vote messages, which is too much for a browser tab with more seats. */
+/** The most seats at a table. Each height takes about n² vote messages, so more seats would overload a browser tab. */
 export const SEATS_MAX = 64;
 
 export interface Validator {
@@ -20,11 +20,17 @@ export interface Validator {
 }
 
 export interface ValidatorSet {
-  /** The first height that it decides. Part of the hash, so that a decision about a set is never valid for a later one. */
+  /**
+   * The first height that the set decides. It is part of the set's hash, so that an approval given for one set is never
+   * valid for a later set with the same members.
+   */
   readonly from: Height;
-  /** In seat order. */
+  /** The validators, in seat order. */
   readonly seats: readonly Validator[];
-  /** All parameters, from the first amendment on (P40). The set's hash and its codec leave them out. */
+  /**
+   * All parameters that apply to this set. Present only from the table's first amendment on (P40). The set's hash and
+   * its codec leave them out.
+   */
   readonly params?: Params;
 }
 
@@ -39,7 +45,7 @@ export const validatorSetCodec = codec("validator set", validatorSetPart);
 export const setHashOf = (networkId: NetworkId, set: ValidatorSet): SetHash =>
   idOf<SetHash>("rt/seats/v1", fromHex(networkId), validatorSetCodec.encode(set));
 
-/** What P1 finds wrong with these seats, or undefined. */
+/** Checks the seats against P1. Returns what is wrong with them, or undefined. */
 export function validateSeats(seats: readonly Validator[]): string | undefined {
   if (seats.length < 1 || seats.length > SEATS_MAX) return `got ${seats.length} seats, want 1 to ${SEATS_MAX}`;
   for (const { name } of seats) {
@@ -50,8 +56,8 @@ export function validateSeats(seats: readonly Validator[]): string | undefined {
 }
 
 /**
- * Keys that were found acceptable. Whether a change is possible is asked at every height, about sets that differ by one
- * validator, and each check of a key takes as long as a signature.
+ * Caches the keys that passed `isAcceptableKey`, because checking a key takes as long as checking a signature. A node
+ * tests at every height whether a change is possible, and the sets that it tests differ by only one validator.
  */
 const accepted = new Map<PublicKey, true>();
 

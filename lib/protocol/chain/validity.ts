@@ -16,7 +16,7 @@ import { genesisSeed, nextSeed } from "./seed";
 import { isStamped, stemOf } from "./stamp";
 import { encodedTxBytes, type Transaction, txIdOf, validateTransaction } from "./transaction";
 
-/** What the next block depends on of the last final block. */
+/** The fields of the last final block that the next block depends on. */
 export interface Tip {
   readonly height: Height;
   readonly id: BlockId;
@@ -27,7 +27,7 @@ export interface Tip {
   readonly logRoot: LogRoot;
 }
 
-/** Height 0 is virtual (P1). */
+/** The tip before the first block: a virtual block at height 0, derived from the genesis (P1). */
 export const genesisTip = ({ networkId, genesis }: ChainConfig): Tip => ({
   height: 0,
   id: genesisBlockId(networkId),
@@ -47,7 +47,8 @@ export const tipOf = (header: Header, id: BlockId): Tip => ({
 });
 
 /**
- * Checks the header against its parent; everything but the proposer, the seed, the body, the log root and the next set.
+ * Checks the header against its parent. It does not check the draw of the proposer, the seed, the body, the log root or
+ * the next validator set.
  */
 export function validateHeader(header: Header, parent: Tip, table: ChainConfig): Rejection | undefined {
   const { n, params } = table;
@@ -74,7 +75,8 @@ export function validateDraw(header: Header, parent: Tip, table: ChainConfig, be
   if (header.proposer !== drawn)
     return reject("wrong-proposer", `got proposer ${header.proposer}, the draw says ${drawn}`);
   const seed = nextSeed(parent.seed, beta);
-  // P40: the rest of a stamp depends on the block's first transaction.
+  // P40: only the stem and the mark of a stamped seed are checked here, because its hash of the parameters depends on
+  // the block's first transaction.
   const mayBeStamped = header.seatsAfter !== table.setHash && stemOf(header.seedAfter) === stemOf(seed);
   if (header.seedAfter !== seed && !(mayBeStamped && isStamped(header.seedAfter)))
     return reject("wrong-seed", `got seed ${header.seedAfter}, want ${seed}`);
@@ -110,7 +112,7 @@ export function validateBody(
   return validateBytes(size, table) ?? validateNamespaces(header, txIds, body);
 }
 
-/** A block has at most `sealedMax` envelopes, and none if it changes the set. */
+/** Checks that a block has at most `sealedMax` envelopes, and none if the block changes the validator set. */
 export function validateEnvelopes(
   { params, setHash }: ChainConfig,
   { seatsAfter }: Pick<Header, "seatsAfter">,

@@ -47,9 +47,12 @@ export interface NullifyVote extends Signed {
   readonly reason: NullifyReason;
 }
 
-/** Votes, a quorum of which makes a certificate. */
+/** A vote. A quorum of matching votes makes a certificate. */
 export type Vote = Attestation | FinalityVote | NullifyVote;
-/** Messages of which a seat may sign one per slot; a second different one is evidence (P16, P18). */
+/**
+ * A message that fills a slot. A validator may sign only one message per slot, and a second, different message is
+ * evidence of equivocation (P16, P18).
+ */
 export type SlotMessage = Proposal | Vote;
 export type SignedMessage = Commitment | SlotMessage;
 export type Unsigned<M extends SignedMessage> = M extends SignedMessage ? Omit<M, "signature"> : never;
@@ -79,7 +82,10 @@ export const NULLIFY_REASONS = {
 } as const;
 export type NullifyReason = keyof typeof NULLIFY_REASONS;
 
-/** Nullify and finality votes share `resolve`, so that the store refuses the second of the two (P16). */
+/**
+ * The kinds of slot. Nullify votes and finality votes share `resolve`, so that the store refuses a validator's finality
+ * vote after its nullify vote in the same round, and vice versa (P16).
+ */
 export type SlotKind = "propose" | "attest" | "resolve";
 export interface Slot {
   readonly height: Height;
@@ -106,7 +112,7 @@ const TAGS = Object.fromEntries(
 
 const NETWORK_BYTES = 32;
 const BLOCK_ID_BYTES = 32;
-/** Height, round and seat. */
+/** The encoded size of the height, the round and the seat. */
 const SLOT_BYTES = 8 + 4 + 1;
 
 /** The bytes a seat signs. Written into one buffer, because they are made for every signature that is checked. */
@@ -152,7 +158,7 @@ function writeValue(bytes: Bytes, at: number, message: Unsigned<SignedMessage>):
   }
 }
 
-/** Big-endian, into bytes that are zero. */
+/** Writes `value` in big-endian order. The target bytes must be zero, because leading zeros are not written. */
 function writeUint(bytes: Bytes, at: number, length: number, value: number): void {
   let rest = value;
   for (let i = at + length - 1; i >= at && rest > 0; i--, rest = Math.floor(rest / 256)) bytes[i] = rest;
@@ -160,8 +166,8 @@ function writeUint(bytes: Bytes, at: number, length: number, value: number): voi
 }
 
 /**
- * The message with its signature. All votes are read by the same functions, which are quickest if the fields always come in
- * one order: that of the schemas below.
+ * Returns the message with its signature. The fields are in the same order as in the schemas below, because the same
+ * functions read all votes, and they run fastest if every vote has the same field order.
  */
 export function signed(message: Unsigned<SlotMessage>, signature: Bytes): SlotMessage {
   const { height, round, seat } = message;

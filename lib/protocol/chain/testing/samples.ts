@@ -71,7 +71,7 @@ export const sampleHash = <T extends string>(draw: Draw): T => toHex(sampleBytes
 
 const pick = <T>(draw: Draw, items: readonly T[]): T => items[draw(items.length - 1)] as T;
 
-/** Small and extreme heights alike. */
+/** A random height, which may be small, large or the largest possible. */
 export const sampleHeight = (draw: Draw): number => pick(draw, [draw(9), draw(2 ** 31), Number.MAX_SAFE_INTEGER]);
 const sampleRound = (draw: Draw): number => pick(draw, [draw(9), 2 ** 32 - 2]);
 
@@ -136,11 +136,11 @@ export const sampleSlotMessage = (draw: Draw, n: number): SlotMessage =>
 export const sampleSigned = (draw: Draw, n: number): SignedMessage =>
   draw(4) === 0 ? sampleCommitment(draw, n) : sampleSlotMessage(draw, n);
 
-/** Each seat of n with probability one half. */
+/** A random subset of n seats, which includes each seat with probability one half. */
 const sampleSeats = (draw: Draw, n: number): Seat[] =>
   Array.from({ length: n }, (_, seat) => seat).filter(() => draw(1) === 1);
 
-/** Any set of signers, also fewer than a quorum. */
+/** The fields that all certificates share. The signers are random, and may be fewer than a quorum. */
 const sampleQuorum = (draw: Draw, n: number) => {
   const signers = sampleSeats(draw, n);
   return {
@@ -219,9 +219,9 @@ export const sampleSignedGenesis = (draw: Draw, n: number): SignedGenesis => ({
   acknowledgements: Array.from({ length: n }, () => sampleBytes(draw, 64)),
 });
 
-/** Of the people at the tables that are drawn, by seat. */
+/** The validators' names in other folders' sample data, by seat. */
 export const NAMES = ["Ada", "Ben", "Cai", "Dee", "Eve", "Fay", "Gus"];
-/** Milliseconds since the Unix epoch: the moment at which a drawn sample's first event happens. */
+/** The time of a sample trace's first event, in milliseconds since the Unix epoch. */
 export const STARTED_MS = 1_700_000_000_000;
 
 export const hexId = (byte: number): string => byte.toString(16).padStart(2, "0").repeat(32);
