@@ -15,7 +15,7 @@ export interface AeadKey {
 export const aeadEncrypt = ({ key, nonce }: AeadKey, aad: Bytes, plain: Bytes): Bytes =>
   chacha20poly1305(key, nonce, aad).encrypt(plain);
 
-/** Null unless the tag is right. */
+/** Returns the plaintext, or null if the authentication tag is wrong. */
 export function aeadDecrypt({ key, nonce }: AeadKey, aad: Bytes, ciphertext: Bytes): Bytes | null {
   try {
     return chacha20poly1305(key, nonce, aad).decrypt(ciphertext);

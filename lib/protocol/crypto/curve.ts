@@ -1,15 +1,21 @@
-/** What the VRF needs of edwards25519, and noble's way to it, which runs everywhere. wasm/wasmCurve.ts is the quick one. */
+/**
+ * The edwards25519 operations that the VRF needs, and their implementation with the noble library, which runs
+ * everywhere. wasm/wasmCurve.ts has a faster implementation.
+ */
 import { mulAddUnsafe } from "@noble/curves/abstract/curve.js";
 import { sha512 } from "@noble/hashes/sha2.js";
 import { type Bytes, concatBytes } from "@/lib/base/bytes";
 import { decodePoint, Point } from "./point";
 
-/** Scalars are below the group order. A point `P` means something only to the curve that made it. */
+/**
+ * An implementation of the curve. Scalars are below the group order. A point `P` can be used only with the
+ * implementation that created it.
+ */
 export interface Curve<P = unknown> {
   readonly B: P;
-  /** Undefined unless the bytes are the canonical encoding of a point. */
+  /** Returns the point, or undefined if the bytes are not the canonical encoding of a point. */
   decode(bytes: Uint8Array): P | undefined;
-  /** The encodings, one after the other. */
+  /** Returns the concatenated encodings of the points. */
   encode(points: readonly P[]): Bytes;
   isSmallOrder(point: P): boolean;
   clearCofactor(point: P): P;
@@ -27,7 +33,7 @@ export const NOBLE_CURVE: Curve<Point> = {
   isSmallOrder: (point) => point.isSmallOrder(),
   clearCofactor: (point) => point.clearCofactor(),
   multiply: (k, P) => P.multiply(k),
-  // The multiples of B are precomputed; else both products share their doublings.
+  // If P is the base point B, its multiples are precomputed. Otherwise the two products share their doublings.
   difference(sBytes, P, cBytes, Q) {
     const [s, c] = [Point.Fn.fromBytes(sBytes), Point.Fn.fromBytes(cBytes)];
     return P === Point.BASE

@@ -1,8 +1,9 @@
 /**
  * The verifiable random function ECVRF-EDWARDS25519-SHA512-TAI of RFC 9381, which selects the proposer (P3, P6). Only
- * the holder of a key can compute its output, which is unique and which everybody can verify. Names follow the RFC;
- * `validate_key` is always on. Proving uses constant-time multiplication; verifying handles only public values and uses
- * the faster variable-time one. The arithmetic is noble's, unless the caller has a quicker one (curve.ts).
+ * the holder of the secret key can compute the output. The output is unique, and anyone can verify it. Names follow the
+ * RFC; `validate_key` is always on. Proving uses constant-time multiplication; verifying handles only public values and
+ * uses the faster variable-time one. The noble library does the arithmetic, unless the caller passes a faster
+ * implementation (curve.ts).
  */
 import { ed25519 } from "@noble/curves/ed25519.js";
 import { bytesToNumberLE, numberToBytesBE } from "@noble/curves/utils.js";
@@ -19,7 +20,9 @@ export const VRF_OUTPUT_BYTES = 64;
 
 export type VrfError = "vrf-key-invalid" | "vrf-proof-malformed" | "vrf-proof-wrong";
 
-/** A secret key with what RFC 9381 §5.1 step 1 derives from it and allows to cache. It never leaves the worker. */
+/**
+ * The values that RFC 9381 §5.1 step 1 derives from a secret key and allows to be cached. They never leave the worker.
+ */
 export interface VrfKey {
   /** PK_string, 32 bytes. */
   readonly publicKey: Bytes;
@@ -29,7 +32,7 @@ export interface VrfKey {
   readonly noncePrefix: Bytes;
 }
 
-/** A new secret key: 32 bytes to be stored; {@link vrfKey} makes it usable. */
+/** Generates a 32-byte secret key for the caller to store. {@link vrfKey} derives the usable key from it. */
 export const vrfKeygen = (): Bytes => ed25519.utils.randomSecretKey();
 
 /** Derives x and Y = x·B from a 32-byte secret key. RFC 9381 §5.1 step 1. */
@@ -71,7 +74,7 @@ export function vrfVerify(
   const H = encodeToCurve(curve, publicKey, alpha); // step 7
   const U = curve.difference(s, curve.B, c, Y); // step 8
   const V = curve.difference(s, H, c, Gamma); // step 9
-  // Only canonical encodings decode, so that of Y is the bytes that came.
+  // Only canonical encodings can be decoded, so `publicKey` is already the encoding of Y.
   const expected = generateChallenge(curve, publicKey, curve.encode([H, Gamma, U, V])); // step 10
   return equalBytes(cString, expected) ? ok(proofToHash(curve, Gamma)) : err("vrf-proof-wrong"); // step 11
 }
@@ -86,13 +89,14 @@ export function vrfProofToHash(proof: Uint8Array, curve: Curve = NOBLE_CURVE): R
 const C_BYTES = 16;
 const ORDER = numberToBytesBE(Point.Fn.ORDER, Point.Fn.BYTES);
 
-// Each is suite_string 0x03 (§5.5) and the front separator of §5.4.1.1, §5.4.3 and §5.2; all share one back separator.
+// Each prefix is suite_string 0x03 (§5.5) followed by the front domain separator of §5.4.1.1, §5.4.3 or §5.2. All three
+// hashes use the same back separator.
 const ENCODE_TO_CURVE = Uint8Array.of(0x03, 0x01);
 const CHALLENGE = Uint8Array.of(0x03, 0x02);
 const PROOF_TO_HASH = Uint8Array.of(0x03, 0x03);
 const BACK = Uint8Array.of(0x00);
 
-/** The values of the one-byte counter of §5.4.1.1; each try fails with probability about ½. */
+/** The number of values of the one-byte counter of §5.4.1.1. Each try fails with probability about ½. */
 const TRIES_MAX = 256;
 
 /** RFC 9381 §5.4.1.1, ECVRF_encode_to_curve_try_and_increment; the salt is PK_string (§5.5). */
@@ -105,17 +109,23 @@ function encodeToCurve<P>(curve: Curve<P>, salt: Uint8Array, alpha: Uint8Array):
   assert(false, "256 tries meet a curve point; that they do not has probability 2^-256");
 }
 
-/** RFC 9381 §5.4.2.2: secret, and different for every H. */
+/** RFC 9381 §5.4.2.2: derives the nonce k, which is secret and differs for every H. */
 function generateNonce(curve: Curve, noncePrefix: Uint8Array, hString: Uint8Array): bigint {
   return Point.Fn.create(bytesToNumberLE(curve.sha512(concatBytes(noncePrefix, hString))));
 }
 
-/** RFC 9381 §5.4.3 up to step 7: the challenge as its 16 bytes. @param strings of Y, H, Γ, U and V */
+/**
+ * RFC 9381 §5.4.3 up to step 7: the challenge, as 16 bytes.
+ * @param strings the encodings of Y, H, Γ, U and V
+ */
 function generateChallenge(curve: Curve, ...strings: readonly Uint8Array[]): Bytes {
   return curve.sha512(concatBytes(CHALLENGE, ...strings, BACK)).slice(0, C_BYTES);
 }
 
-/** RFC 9381 §5.2 steps 4 to 7. The cofactor removes what a prover may have added to Γ outside the prime subgroup. */
+/**
+ * RFC 9381 §5.2 steps 4 to 7. Multiplying by the cofactor removes any component outside the prime-order subgroup that a
+ * prover may have added to Γ.
+ */
 function proofToHash<P>(curve: Curve<P>, Gamma: P): Bytes {
   return curve.sha512(concatBytes(PROOF_TO_HASH, curve.encode([curve.clearCofactor(Gamma)]), BACK));
 }

@@ -1,8 +1,8 @@
 /**
  * Defines when an Ed25519 signature is valid. Implementations of RFC 8032 disagree on malformed keys and signatures,
  * and correct validators that disagree about a signature could fork. So the rule is ZIP-215, which is exact: points may
- * be encoded non-canonically, S must be below the group order, and the equation is cofactored. verifier.ts is the fast
- * way to the same result; signer.ts signs.
+ * be encoded non-canonically, S must be below the group order, and the equation is cofactored. verifier.ts computes the
+ * same result faster, and signer.ts creates signatures.
  */
 import { ed25519 } from "@noble/curves/ed25519.js";
 import { nodeBuffer, nodeCrypto } from "@/lib/base/builtins";
@@ -22,7 +22,7 @@ export function verifyZip215(signature: Uint8Array, message: Uint8Array, publicK
   return ed25519.verify(signature, message, publicKey, { zip215: true });
 }
 
-/** Whether a genesis may contain this key: canonical encoding, on the curve, not of small order. // P1 */
+/** P1: whether a genesis may contain this key. It must be canonically encoded, on the curve, and not of small order. */
 export function isAcceptableKey(publicKey: Uint8Array): boolean {
   if (publicKey.length !== PUBLIC_KEY_BYTES) return false;
   const id = toHex(publicKey);
@@ -31,12 +31,18 @@ export function isAcceptableKey(publicKey: Uint8Array): boolean {
   return isAcceptable;
 }
 
-/** Every presence and every copy of a genesis repeats the same keys, and decoding one takes a square root. */
+/**
+ * Caches the results of {@link isAcceptableKey}. Every presence and every copy of a genesis repeats the same keys, and
+ * decoding a key requires a square root.
+ */
 const judged = new Map<string, boolean>();
-/** Twice the signing and VRF keys of the largest table. */
+/** The size of that cache: twice the number of signing and VRF keys in the largest validator set. */
 const JUDGED_KEYS_MAX = 256;
 
-/** The public key of 32 raw bytes (RFC 8032 §5.1.5). Node's OpenSSL spares a process the table that noble first computes. */
+/**
+ * Derives the public key from a 32-byte secret key (RFC 8032 §5.1.5). In Node.js it uses OpenSSL, which saves the
+ * process the lookup table that noble precomputes on first use.
+ */
 export function publicKeyOf(secretKey: Uint8Array): Bytes {
   if (nodeCrypto === undefined || nodeBuffer === undefined || secretKey.length !== SECRET_KEY_BYTES)
     return ed25519.getPublicKey(secretKey);
@@ -44,6 +50,6 @@ export function publicKeyOf(secretKey: Uint8Array): Bytes {
   return new Uint8Array(nodeBuffer.Buffer.from(key.export({ format: "jwk" }).x, "base64url"));
 }
 
-/** The PKCS #8 document of 32 raw bytes (RFC 8410 §7). */
+/** The PKCS #8 encoding of a 32-byte secret key (RFC 8410 §7). */
 export const pkcs8Of = (secretKey: Uint8Array): Bytes =>
   concatBytes(fromHex("302e020100300506032b657004220420"), secretKey);

@@ -1,7 +1,8 @@
 /**
- * An encrypted channel between two ends that know each other's public keys: they agree on a secret with X25519 (RFC 7748),
- * and each message is encrypted with ChaCha20-Poly1305 (RFC 8439) under its number. Who the other end is must be proven
- * besides. WebCrypto is of no use, because a message must be encrypted within the call that sends it.
+ * An encrypted channel between two ends that know each other's public keys. The ends agree on a secret with X25519
+ * (RFC 7748), and encrypt each message with ChaCha20-Poly1305 (RFC 8439), using the message's number as the nonce. The
+ * caller must authenticate the other end separately. WebCrypto cannot be used: it is asynchronous, and a message must
+ * be encrypted within the call that sends it.
  */
 import { chacha20poly1305 } from "@noble/ciphers/chacha.js";
 import { present } from "@/lib/base/assert";
@@ -15,32 +16,41 @@ const { sharedSecret } = withNativeX25519(NOBLE_X25519);
 /** RFC 7748 §6.1: a public key is X25519(secret, 9). */
 const BASE_POINT = new Uint8Array(X25519_BYTES).fill(9, 0, 1);
 
-/** Of an encrypted message, beyond the plain one. */
+/** The length of the authentication tag, which encryption adds to each message. */
 export const AUTH_TAG_BYTES = 16;
 
-/** One end's half, for one channel only: a second one would use the same keys and numbers again. */
+/**
+ * One end's half of the key exchange. Use it for only one channel, because a second channel would reuse the same keys
+ * and message numbers.
+ */
 export interface ChannelHalf {
   /** 32 bytes. */
   readonly publicKey: Bytes;
   /**
-   * Null if `remote` is a point with which no secret comes about.
-   * @param isFirst whether this end is the one that began; the other one must say the opposite
+   * Completes the key exchange. Returns null if the public key `remote` is a point that yields no shared secret.
+   * @param isFirst whether this end initiated the channel; the other end must pass the opposite value
    */
   join(remote: Bytes, isFirst: boolean): EncryptedChannel | null;
 }
 
-/** Each direction has keys and numbers of its own. A number encrypts one message and no other. */
+/**
+ * An established channel. Each direction has its own key and its own message numbers. The caller must never use a
+ * number for two messages.
+ */
 export interface EncryptedChannel {
   /** @param into receives the ciphertext and its tag, and is returned. It may start where `message` does. */
   encrypt(number: number, message: Uint8Array, into?: Bytes): Bytes;
-  /** Null if the other end did not encrypt these bytes under this number. May overwrite `ciphertext`. */
+  /**
+   * Decrypts a message. Returns null if the other end did not encrypt these bytes under this number. May overwrite
+   * `ciphertext`.
+   */
   open(number: number, ciphertext: Bytes): Bytes | null;
 }
 
 /** ChaCha20-Poly1305 without associated data. */
 export interface LinkCipher {
   encrypt(key: Bytes, nonce: Bytes, plain: Uint8Array, into: Bytes): void;
-  /** @throws unless the tag is right */
+  /** @throws if the authentication tag is wrong */
   decrypt(key: Bytes, nonce: Bytes, ciphertext: Bytes): Bytes;
 }
 
@@ -100,7 +110,7 @@ const builtInCipher: LinkCipher = {
 const nonceBytes = new Uint8Array(12);
 const nonceView = new DataView(nonceBytes.buffer);
 
-/** The next call overwrites the result. */
+/** The nonce for a message number. The buffer is shared, so the next call overwrites the result. */
 function nonceOf(number: number): Bytes {
   nonceView.setUint32(4, Math.floor(number / 2 ** 32));
   nonceView.setUint32(8, number >>> 0);

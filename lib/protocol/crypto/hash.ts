@@ -11,7 +11,10 @@ export const HASH_BYTES = 32;
 
 let portable: (bytes: Uint8Array) => Bytes = nobleSha256;
 
-/** Replaces noble in this thread. A validator hashes five times for each transaction, and hidden tabs optimize JavaScript late. */
+/**
+ * Replaces noble's SHA-256 with a faster implementation in this thread. A validator computes five hashes for each
+ * transaction, and browsers are slow to optimize JavaScript in hidden tabs.
+ */
 export function hashWith(faster: (bytes: Uint8Array) => Bytes): void {
   portable = faster;
 }
@@ -19,7 +22,7 @@ export function hashWith(faster: (bytes: Uint8Array) => Bytes): void {
 /** SHA-256 (FIPS 180-4): 32 bytes. */
 export function sha256(bytes: Uint8Array): Bytes {
   if (nodeCrypto?.hash === undefined) return portable(bytes);
-  // A string costs a fraction of what a Buffer with memory of its own costs.
+  // The digest is requested as a string, which is much cheaper to allocate than a Buffer with its own memory.
   const text = nodeCrypto.hash("sha256", bytes, "latin1");
   const digest = new Uint8Array(HASH_BYTES);
   for (let i = 0; i < HASH_BYTES; i++) digest[i] = text.charCodeAt(i);
@@ -38,7 +41,9 @@ export function taggedHash(tag: string, ...parts: readonly Uint8Array[]): Bytes 
 export const sha256Hex = (bytes: Uint8Array): string =>
   nodeCrypto?.hash?.("sha256", bytes, "hex") ?? toHex(portable(bytes));
 
-/** The bytes of a tag. TextEncoder is a platform API, which the type checker does not offer to pure code. */
+/**
+ * The ASCII bytes of a tag. This avoids TextEncoder, a platform API that the type checker does not allow in pure code.
+ */
 export function ascii(text: string): Bytes {
   const bytes = new Uint8Array(text.length);
   for (let i = 0; i < text.length; i++) {

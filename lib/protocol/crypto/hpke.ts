@@ -10,7 +10,7 @@ import { ascii, HASH_BYTES } from "./hash";
 import { expand, extract, type Hmac } from "./hkdf";
 import { type X25519, X25519_BYTES, type X25519Peer } from "./x25519";
 
-/** What encryption adds to a message: the encapsulated key and the tag. */
+/** The bytes that encryption adds to a message: the encapsulated key and the authentication tag. */
 export const HPKE_OVERHEAD_BYTES = X25519_BYTES + AEAD_TAG_BYTES;
 
 export interface HpkeEngine {
@@ -23,7 +23,7 @@ export interface KeyPair {
   readonly publicKey: Bytes;
 }
 
-/** What sender and recipient must agree on. */
+/** The context of a message. Decryption fails unless the sender and the recipient use the same values. */
 interface Binding {
   readonly info: Bytes;
   readonly aad?: Bytes;
@@ -82,7 +82,7 @@ function keySchedule(hmac: Hmac, sharedSecret: Bytes, info: Bytes): AeadKey {
 
 let pskIdHash: Bytes | undefined;
 
-/** §4. A label here includes the version and the suite's ID. */
+/** LabeledExtract of §4. Each label in this file already includes the version and the suite's ID. */
 const labeledExtract = (hmac: Hmac, salt: Bytes, label: Bytes, ikm: Bytes): Bytes => extract(salt, [label, ikm], hmac);
 
 const labeledExpand = (hmac: Hmac, prk: Bytes, label: Bytes, info: readonly Bytes[], length: number): Bytes =>

@@ -1,4 +1,6 @@
-/** X25519 by Node's OpenSSL, which takes a third of the time of the WebAssembly module if the secret is used again. */
+/**
+ * X25519 with the OpenSSL of Node.js. If a secret is reused, OpenSSL takes a third of the WebAssembly module's time.
+ */
 import { nodeBuffer, nodeCrypto } from "@/lib/base/builtins";
 import { type Bytes, concatBytes, fromHex } from "@/lib/base/bytes";
 import { unlessZero, type X25519, X25519_BYTES } from "./x25519";
@@ -10,7 +12,7 @@ const PKCS8_PREFIX = "302e020100300506032b656e04220420";
 export function withNativeX25519(engine: X25519): X25519 {
   const [crypto, buffer] = [nodeCrypto, nodeBuffer];
   if (crypto === undefined || buffer === undefined) return engine;
-  /** Importing a secret costs more than using it. */
+  /** Caches the imported private keys, because importing a secret costs more than using it. */
   const imported = new WeakMap<Bytes, object>();
   return {
     ...engine,

@@ -20,7 +20,7 @@ export function shareAt(secret: Bytes, coefficients: readonly Bytes[], x: number
   return share;
 }
 
-/** Lagrange interpolation at 0. The keys are the shares' x. */
+/** Recovers the secret by Lagrange interpolation at 0. `shares` maps the x of each share to its value. */
 export function combineShares(shares: ReadonlyMap<number, Bytes>): Bytes {
   const [first] = shares.values();
   assert(first !== undefined, "there is a share");
@@ -38,7 +38,7 @@ export function combineShares(shares: ReadonlyMap<number, Bytes>): Bytes {
   return secret;
 }
 
-/** The value at 0 is the secret itself. */
+/** Whether a share may have this x. Zero is excluded, because the value at 0 is the secret itself. */
 const isShareIndex = (x: number): boolean => Number.isInteger(x) && x >= 1 && x <= 255;
 
 function addMultiple(sum: Bytes, term: Bytes, factor: number): void {
@@ -46,14 +46,14 @@ function addMultiple(sum: Bytes, term: Bytes, factor: number): void {
   for (let i = 0; i < sum.length; i++) sum[i] = (sum[i] as number) ^ multiply(term[i] as number, factor);
 }
 
-/** Shift and add, with masks in place of conditions. */
+/** Multiplies in GF(2⁸) by shifting and adding. It uses masks instead of branches, to run in constant time. */
 function multiply(a: number, b: number): number {
   let product = 0;
   for (let bit = 7; bit >= 0; bit--) product = (product << 1) ^ (0x11b & -(product >> 7)) ^ (a & -((b >> bit) & 1));
   return product;
 }
 
-/** a²⁵⁴ = a² · a⁴ · … · a¹²⁸. */
+/** The multiplicative inverse in GF(2⁸): a²⁵⁴ = a² · a⁴ · … · a¹²⁸. */
 function invert(a: number): number {
   let [inverse, square] = [1, a];
   for (let i = 0; i < 7; i++) {

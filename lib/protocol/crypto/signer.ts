@@ -1,8 +1,8 @@
 /**
  * Creates, stores and opens the signing key of a seat. Where the platform supports it, the private key is a
- * non-extractable WebCrypto key, which scripts can use but not read; elsewhere (plain http, headless Node) it is stored as
- * 32 raw bytes. Raw keys sign by WebCrypto too where there is one, which takes an eighth of noble's time. Some platforms
- * randomise signatures, so two signatures of the same message may differ (P16).
+ * non-extractable WebCrypto key, which scripts can use but not read; elsewhere (plain http, headless Node) it is stored
+ * as 32 raw bytes. Where WebCrypto is available, it also signs with raw keys, because it takes an eighth of noble's
+ * time. Some platforms randomise signatures, so two signatures of the same message may differ (P16).
  */
 import { ed25519 } from "@noble/curves/ed25519.js";
 import type { Bytes } from "@/lib/base/bytes";
@@ -11,7 +11,7 @@ import { isAcceptableKey, pkcs8Of, publicKeyOf, SECRET_KEY_BYTES } from "./ed255
 import { ascii } from "./hash";
 import { createVerifier } from "./verifier";
 
-/** What the store keeps. Both members can be structured-cloned into IndexedDB. */
+/** A signing key as it is stored. Both variants can be structured-cloned into IndexedDB. */
 export type StoredSigningKey =
   | { readonly type: "webcrypto"; readonly publicKey: Bytes; readonly privateKey: CryptoKey }
   | { readonly type: "raw"; readonly secretKey: Bytes };
@@ -29,7 +29,10 @@ export interface SigningKeyError {
   readonly detail: string;
 }
 
-/** A new key. @param subtle absent where a raw key is wanted or WebCrypto is missing. */
+/**
+ * Generates a signing key.
+ * @param subtle omit it to get a raw key, or if the platform has no WebCrypto
+ */
 export async function generateSigningKey(subtle?: SubtleCrypto): Promise<SigningKey> {
   const nonExtractable = subtle === undefined ? undefined : await generateNonExtractableKey(subtle);
   return nonExtractable ?? rawKey({ type: "raw", secretKey: ed25519.utils.randomSecretKey() });
@@ -80,7 +83,7 @@ function rawKey(stored: StoredSigningKey & { type: "raw" }): SigningKey {
   };
 }
 
-/** The raw key in WebCrypto, or undefined where the platform has no working Ed25519. */
+/** Imports a raw key into WebCrypto. Returns undefined where the platform has no working Ed25519. */
 async function importedKey(
   stored: StoredSigningKey & { type: "raw" },
   subtle: SubtleCrypto,
@@ -98,7 +101,7 @@ async function importedKey(
   }
 }
 
-/** Signs synchronously with 32 raw bytes (RFC 8032 §5.1.6), as the simulator needs it. */
+/** Signs with a 32-byte secret key (RFC 8032 §5.1.6). It is synchronous, which the simulator requires. */
 export const signWith = (secretKey: Bytes, message: Bytes): Bytes => ed25519.sign(message, secretKey);
 
 async function selfTested(key: SigningKey, subtle?: SubtleCrypto): Promise<Result<SigningKey, SigningKeyError>> {
@@ -114,5 +117,5 @@ const error = (code: SigningKeyError["code"], detail: string) => err<SigningKeyE
 
 const ALGORITHM = { name: "Ed25519" } as const;
 
-/** No signed message of the protocol starts with this tag (P26). */
+/** The message that is signed to test a key. No signed message of the protocol starts with this tag (P26). */
 const SELF_TEST = ascii("rt/self-test/v1");

@@ -2,13 +2,13 @@
  * Verifies signatures under ZIP-215, with WebCrypto where that is possible. WebCrypto is about ten times faster than
  * noble, but browsers differ on malformed signatures. Whatever they accept is valid under ZIP-215 too: the equation
  * without cofactor implies the one with it, and both require S below the group order. So a signature that WebCrypto
- * accepts is valid, and noble decides about all others. All browsers thus get the same result.
+ * accepts is valid, and noble checks every signature that WebCrypto rejects. All browsers thus get the same result.
  */
 import { type Bytes, fromHex, toHex } from "@/lib/base/bytes";
 import { remember } from "@/lib/base/recent";
 import { verifyZip215 } from "./ed25519";
 
-/** Imported keys kept, in an LRU cache: four times the seats of the largest genesis (P1, P23). */
+/** The size of the LRU cache of imported keys: four times the number of seats in the largest genesis (P1, P23). */
 export const VERIFIER_KEYS_MAX = 256;
 
 export interface Verifier {
@@ -50,7 +50,10 @@ export function createVerifierOn<Key>(engine: Ed25519Engine<Key>, decide = NOBLE
     return (await accepts(signature)) && !(await accepts(malleated));
   }
 
-  /** Null if the engine must not be used. */
+  /**
+   * Imports a key into the engine. Returns null if the engine has failed the test with {@link PROBE} and must not be
+   * used.
+   */
   async function importKey(publicKey: Bytes): Promise<Key | null> {
     sound ??= isSound();
     return (await sound) ? engine.importKey(publicKey) : null;
@@ -65,7 +68,7 @@ export function createVerifierOn<Key>(engine: Ed25519Engine<Key>, decide = NOBLE
         const key = await importing;
         if (key !== null && (await engine.verify(key, signature, message))) return true;
       } catch {
-        // An engine may throw at what it refuses.
+        // An engine may throw instead of returning false. `decide` then checks the signature.
       }
       return decide(signature, message, publicKey);
     },
@@ -75,8 +78,8 @@ export function createVerifierOn<Key>(engine: Ed25519Engine<Key>, decide = NOBLE
 const ALGORITHM = { name: "Ed25519" } as const;
 
 /**
- * RFC 8032 §7.1 TEST 2, and the same with the group order added to S, which ZIP-215 refuses. A WebCrypto that refuses
- * the first or accepts the second is not used.
+ * Two signatures for testing an engine: TEST 2 of RFC 8032 §7.1, and a copy with the group order added to S, which is
+ * invalid under ZIP-215. An engine that rejects the first or accepts the second is not used.
  */
 const PROBE = {
   publicKey: fromHex("3d4017c3e843895a92b70aa74d1b7ebc9c982ccf2ec4968cc0cd55f12af4660c"),

@@ -29,7 +29,10 @@ export const plainPeer = (dh: Omit<X25519, "peerOf">, publicKey: Bytes): X25519P
   exchange: (secret) => ({ publicKey: dh.publicKey(secret), shared: dh.sharedSecret(secret, publicKey) }),
 });
 
-/** Reads all bytes, so that the time does not depend on the result (RFC 7748 §6.1). */
+/**
+ * Returns the shared secret, or null if it is all zeros. Reads every byte, so that the running time does not depend on
+ * the result (RFC 7748 §6.1).
+ */
 export const unlessZero = (shared: Bytes): Bytes | null =>
   shared.reduce((bits, byte) => bits | byte, 0) === 0 ? null : shared;
 
@@ -46,7 +49,8 @@ export const NOBLE_X25519: X25519 = {
 };
 
 /**
- * u = (1 + y) / (1 − y), RFC 7748 §4.1. A point and its negation have the same u.
+ * Converts an Edwards public key to its Montgomery form: u = (1 + y) / (1 − y), RFC 7748 §4.1. A point and its negation
+ * have the same u.
  * @throws Error if the bytes are not the canonical encoding of a point, or encode the identity
  */
 export const montgomeryKeyOf = (edwardsKey: Bytes): Bytes => ed25519.utils.toMontgomery(edwardsKey);

@@ -28,10 +28,10 @@ export interface AnswerEntry {
 }
 
 export interface UnsignedAnswer {
-  /** The block that has the envelopes. */
+  /** The height of the block that contains the envelopes. */
   readonly height: Height;
   readonly blockId: BlockId;
-  /** In the set that decided that block. */
+  /** The answering validator's seat, in the validator set that decided that block. */
   readonly seat: Seat;
   readonly entries: readonly AnswerEntry[];
 }
@@ -80,11 +80,11 @@ export function splitEntries(params: Pick<Params, "maxTxBytes">, entries: readon
 export const entriesPerAnswer = ({ maxTxBytes }: Pick<Params, "maxTxBytes">): number =>
   Math.floor((maxTxBytes - encodedTxBytes(transactionOf(ANSWER_TAG)) - FIXED_BYTES) / ENTRY_BYTES_MAX);
 
-/** What the seat's signing key signs. */
+/** The bytes that a validator signs with its signing key to authenticate an answer. */
 export const answerBytes = (networkId: NetworkId, unsigned: UnsignedAnswer): Bytes =>
   concatBytes(SIGNATURE_LABEL, fromHex(networkId), unsignedCodec.encode(unsigned));
 
-/** @param signingKey of the answer's seat, in the set that decided the answered block */
+/** @param signingKey the key of the answer's seat, in the validator set that decided the answered block */
 export const answerCheck = (networkId: NetworkId, signingKey: PublicKey, answer: Answer): SignatureCheck => ({
   key: fromHex(signingKey),
   bytes: answerBytes(networkId, answer),
@@ -95,8 +95,8 @@ export const answerTransaction = (unsigned: UnsignedAnswer, signature: Bytes): T
   transactionOf(concatBytes(ANSWER_TAG, answerCodec.encode({ ...unsigned, signature })));
 
 /**
- * The answer in a transaction, with its signature unchecked; null if the transaction is not one. An answer has no salt,
- * or any peer could copy it under new transaction IDs.
+ * The answer in a transaction, with its signature unchecked; null if the transaction is not one. An answer must have no
+ * salt, because otherwise any peer could copy it under new transaction IDs.
  */
 export function answerIn({ namespace, salt, payload }: Transaction): Answer | null {
   if (namespace !== ANSWERS_NAMESPACE || salt.length > 0 || !hasTag(payload, ANSWER_TAG)) return null;
@@ -112,7 +112,7 @@ const transactionOf = (payload: Bytes): Transaction => ({
 });
 
 const SIGNATURE_LABEL = ascii("rt/sealed/answer/v1");
-/** Height, block ID, seat, number of entries and signature. */
+/** The size of an answer's fixed fields: height, block ID, seat, number of entries and signature. */
 const FIXED_BYTES = 8 + HASH_BYTES + 1 + 4 + SIGNATURE_BYTES;
 const ENTRY_BYTES_MAX = HASH_BYTES + 1 + SHARE_BYTES;
 
@@ -129,7 +129,7 @@ const unsignedFields = {
 
 const unsignedCodec = codec("answer", struct<UnsignedAnswer>(unsignedFields));
 
-/** What follows the tag. */
+/** The encoding of an answer, which follows `ANSWER_TAG` in the transaction's payload. */
 export const answerCodec = codec(
   "answer",
   struct<Answer>({ ...unsignedFields, signature: fixedBytes(SIGNATURE_BYTES) }),

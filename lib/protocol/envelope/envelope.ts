@@ -1,7 +1,7 @@
 /**
- * P37: seals a payload so that any f + 1 seats can open it, and no f seats can. An envelope is a function of its context,
- * its payload and one 32-byte seed, which is what the seats share. So a reader who has recovered the seed can seal again,
- * and thereby check every slot, including those of seats that have not answered.
+ * P37: seals a payload so that any f + 1 seats can open it, and no f seats can. An envelope is a function of its
+ * context, its payload and one 32-byte seed, which is secret-shared among the seats. So a reader who has recovered the
+ * seed can seal again, and thereby check every slot, including those of seats that have not answered.
  */
 import { assert } from "@/lib/base/assert";
 import { type Bytes, equalBytes, fromHex } from "@/lib/base/bytes";
@@ -62,8 +62,9 @@ export function sealedPayloadMax(params: Pick<Params, "maxTxBytes">, seats: numb
 }
 
 /**
- * Opening publishes the seed but not the sender's secret. If a sender reuses a secret for another context or payload,
- * the seeds are therefore unrelated, and opening one envelope reveals nothing about the other.
+ * Derives an envelope's seed from the sender's secret, the context and the payload. Opening publishes the seed but not
+ * the sender's secret. If a sender reuses a secret for another context or payload, the seeds are therefore unrelated,
+ * and opening one envelope reveals nothing about the other.
  */
 export const seedOf = (context: Bytes, secret: Bytes, payload: Bytes): Bytes =>
   extract(secret, [SEED_LABEL, context, payload]);
@@ -107,10 +108,13 @@ export interface CheckedEnvelope {
   readonly envelope: Envelope;
 }
 
-/** Why validators do not answer an envelope, and readers find it void at once. */
+/** The reasons for which validators do not answer an envelope. Readers treat such an envelope as void immediately. */
 export type EnvelopeError = "malformed" | "former-set" | "bad-signature";
 
-/** The checks that need no secret. Validators (P38) and readers (P39) make the same ones. Never throws. */
+/**
+ * Runs the checks on an envelope that need no secret. Validators (P38) and readers (P39) run the same checks. Never
+ * throws.
+ */
 export function checkEnvelope(p: Primitives, table: SealTable, tx: Transaction): CheckedEnvelope | EnvelopeError {
   return verified(p, unverifiedIn(table, tx));
 }
@@ -157,8 +161,8 @@ export function fits({ context, envelope }: CheckedEnvelope, seat: Seat, share: 
 }
 
 /**
- * The payload, given f + 1 fitting shares by seat; null unless sealing it again gives the same bytes. The result does
- * not depend on which fitting shares are given. Never throws.
+ * Recovers the payload from f + 1 fitting shares, keyed by seat. Returns null unless sealing the payload again gives
+ * the same envelope. The result does not depend on which fitting shares are given. Never throws.
  */
 export function open(p: Primitives, checked: CheckedEnvelope, shares: ReadonlyMap<Seat, Bytes>): Bytes | null {
   const { table, context, envelope } = checked;

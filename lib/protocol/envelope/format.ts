@@ -49,7 +49,7 @@ const unsignedFields = {
 
 const unsignedCodec = codec("envelope", struct<UnsignedEnvelope>(unsignedFields));
 
-/** What follows the tag. */
+/** The encoding of an envelope, which follows `ENVELOPE_TAG` in the transaction's payload. */
 export const envelopeCodec = codec(
   "envelope",
   struct<Envelope>({ ...unsignedFields, signature: fixedBytes(SIGNATURE_BYTES) }),
@@ -73,7 +73,7 @@ export const envelopeOverheadBytes = (seats: number): number =>
   (4 + AEAD_TAG_BYTES) +
   SIGNATURE_BYTES;
 
-/** Where an envelope may be used. */
+/** The values to which an envelope is bound. It is invalid with any other network, validator set, namespace or salt. */
 interface Context extends Pick<Transaction, "namespace" | "salt"> {
   readonly networkId: NetworkId;
   readonly setHash: SetHash;
@@ -95,7 +95,7 @@ export const slotInfo = (context: Bytes, oneTimeKey: Bytes, seat: Seat): Bytes =
 export const shareHashOf = (context: Bytes, oneTimeKey: Bytes, seat: Seat, share: Bytes): Bytes =>
   sha256(concatBytes(SHARE_LABEL, context, oneTimeKey, Uint8Array.of(seat), share));
 
-/** What the one-time key signs. */
+/** The bytes that the envelope's one-time key signs. */
 export const envelopeBytes = (context: Bytes, envelope: UnsignedEnvelope): Bytes =>
   concatBytes(SIGNATURE_LABEL, context, unsignedCodec.encode(envelope));
 
@@ -104,7 +104,7 @@ const SHARE_LABEL = ascii("rt/sealed/share/v1");
 const SIGNATURE_LABEL = ascii("rt/sealed/signature/v1");
 
 const STEP_BYTES = 1024;
-/** The steps below the first multiple of {@link STEP_BYTES}. */
+/** The padded lengths below {@link STEP_BYTES}. Longer payloads are padded to a multiple of that constant. */
 const SMALL_STEPS = [256, 512];
 const END_MARK = 0x80;
 
@@ -126,7 +126,10 @@ export function pad(payload: Bytes): Bytes {
   return padded;
 }
 
-/** Null unless a payload of at least one byte precedes the mark. Sealing again rejects padding that is too long. */
+/**
+ * Removes the padding. Returns null unless a payload of at least one byte precedes the end mark. Padding that is too
+ * long passes here, and is detected when the payload is sealed again.
+ */
 export function unpad(padded: Bytes): Bytes | null {
   const end = padded.findLastIndex((byte) => byte !== 0);
   return end > 0 && padded[end] === END_MARK ? padded.slice(0, end) : null;

@@ -47,29 +47,30 @@ export interface OpenedBlock<Block = OpenerBlock> {
 }
 
 export interface Progress {
-  /** Fitting shares so far, and how many open the envelope. */
+  /** `shares` is the number of fitting shares so far, and `needed` is the number that opens the envelope. */
   readonly shares: number;
   readonly needed: number;
-  /** Seats that have answered, with a share or without. */
+  /** The number of seats that have answered, with or without a share. */
   readonly answered: number;
 }
 
 export interface Opener<Block extends OpenerBlock = OpenerBlock> {
   /**
-   * Blocks are added in ascending order, each before the answers of any greater height.
+   * Adds a final block. The caller must add blocks in ascending order, each before the answers of any greater height.
    * @param table the set that decided the block; needed only if the block has an envelope
    */
   addBlock(block: Block, table: SealTable | null): void;
   /**
-   * All transactions of the answers' namespace at this height, in order; others are ignored, as is a height that was
-   * added before. While an envelope waits, no height after its own may be omitted.
+   * Adds the answers of one height. The caller passes all transactions of the answers' namespace at this height, in
+   * order. Other transactions are ignored, and so is a height that was added before. While an envelope waits, the
+   * caller must not omit any height after the envelope's own.
    */
   addAnswers(height: Height, txIds: readonly TxId[], body: readonly Transaction[]): void;
   /** The next height whose answers are needed; null if no envelope waits. */
   wanted(): Height | null;
   /** Removes and returns the leading blocks whose envelopes are all resolved. */
   take(): readonly OpenedBlock<Block>[];
-  /** Null unless an envelope with this ID waits. */
+  /** The progress of the waiting envelope with this ID; null if no such envelope waits. */
   progress(txId: TxId): Progress | null;
 }
 
@@ -96,7 +97,10 @@ export function createOpener<Block extends OpenerBlock = OpenerBlock>(
   params: Pick<Params, "sealedMax">,
 ): Opener<Block> {
   const queue: OpenedBlock<Block>[] = [];
-  /** In ascending order. The key is the height, because the same envelope can be final again later (P20). */
+  /**
+   * The blocks with waiting envelopes, in ascending order. The key is the height, because the same envelope can be
+   * final again later (P20).
+   */
   const waiting = new Map<Height, Waiting>();
   let [lastBlock, lastAnswers] = [-1, -1];
 
@@ -189,7 +193,10 @@ function count(p: Primitives, { blockId, table, openings, tallies }: Waiting, an
   }
 }
 
-/** Null while the envelope must wait. Shares are looked at first: the q-th answer may bring the last share. */
+/**
+ * The envelope's outcome, or null while it must wait. The shares are checked before the quorum, because the q-th answer
+ * may bring the last share that is needed.
+ */
 function outcomeOf(p: Primitives, { checked, answered, shares, answers }: Tally): Opening | null {
   if (shares.size === sharesNeeded(checked.table)) {
     const payload = open(p, checked, shares);

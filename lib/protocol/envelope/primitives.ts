@@ -1,4 +1,7 @@
-/** The real primitives: noble's, which run everywhere, and faster ones in WebAssembly that give the same results. */
+/**
+ * The real implementations of `Primitives`: those of the noble library, which run everywhere, and faster ones in
+ * WebAssembly that give the same results.
+ */
 import { type Bytes, toHex } from "@/lib/base/bytes";
 import { remember } from "@/lib/base/recent";
 import { SEATS_MAX } from "@/lib/protocol/chain/validatorSet";
@@ -23,7 +26,10 @@ export const NOBLE_PRIMITIVES: Primitives = primitivesOf({
 
 let loaded: Promise<Primitives> | undefined;
 
-/** Never rejects: if the WebAssembly module cannot be downloaded or compiled, the result is noble's primitives. */
+/**
+ * Loads the WebAssembly primitives, once. Never rejects: if the WebAssembly module cannot be downloaded or compiled,
+ * the result is noble's primitives.
+ */
 export function loadPrimitives(): Promise<Primitives> {
   loaded ??= import("@/lib/protocol/crypto/wasm/wasmCurve")
     .then(({ loadWasmCurve }) => loadWasmCurve())
@@ -34,7 +40,10 @@ export function loadPrimitives(): Promise<Primitives> {
 
 const ofCurve = new WeakMap<WasmCurve, Primitives>();
 
-/** For a caller that loads the WebAssembly module itself. Without a module, the result is noble's primitives. */
+/**
+ * The primitives for a WebAssembly module that the caller has loaded itself. Without a module, the result is noble's
+ * primitives.
+ */
 export function primitivesOn(curve: WasmCurve | undefined): Primitives {
   if (curve === undefined) return NOBLE_PRIMITIVES;
   const primitives = ofCurve.get(curve) ?? primitivesOf({ ...curve, x25519: withNativeX25519(curve.x25519) });
@@ -46,9 +55,12 @@ type Engine = HpkeEngine & Pick<Primitives, "publicKeyOf" | "sign" | "verify" | 
 
 function primitivesOf(engine: Engine): Primitives {
   const { x25519, publicKeyOf, sign, verify, verifyBatch } = engine;
-  /** Converting a key costs more than encrypting to it. */
+  /** Caches the X25519 form of each recipient's key, because converting a key costs more than encrypting to it. */
   const recipients = new Map<string, X25519Peer>();
-  /** Keyed by the caller's array, so that a secret is not kept longer than the caller keeps it. */
+  /**
+   * Caches the X25519 key pair of each VRF secret. The weak key is the caller's array, so the cache holds a secret no
+   * longer than the caller does.
+   */
   const ownKeys = new WeakMap<Bytes, KeyPair>();
   return {
     encryptTo(vrfKey, info, ikmE, plain) {
@@ -71,5 +83,5 @@ function primitivesOf(engine: Engine): Primitives {
 
 const keyPairOf = (x25519: X25519, secret: Bytes): KeyPair => ({ secret, publicKey: x25519.publicKey(secret) });
 
-/** A gateway reads many tables. A recipient takes up to 30 KiB. */
+/** The number of cached recipients. A gateway reads many tables, and each recipient takes up to 30 KiB. */
 const RECIPIENTS_MAX = 4 * SEATS_MAX;

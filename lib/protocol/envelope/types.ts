@@ -1,4 +1,6 @@
-/** What the rules for envelopes take from their callers. This file needs no platform API, so pure code may import it. */
+/**
+ * The types that callers pass to the envelope functions. This file needs no platform API, so pure code may import it.
+ */
 import type { Bytes } from "@/lib/base/bytes";
 import type { ChainConfig } from "@/lib/protocol/chain/genesis";
 import type { SignatureCheck } from "@/lib/protocol/chain/votes";
@@ -16,7 +18,7 @@ export interface Primitives {
   publicKeyOf(secret: Bytes): Bytes;
   /** Ed25519, RFC 8032 §5.1.6: 64 bytes. */
   sign(secret: Bytes, message: Bytes): Bytes;
-  /** By ZIP-215. Never throws. */
+  /** Whether the signature is valid under ZIP-215. Never throws. */
   verify(check: SignatureCheck): boolean;
   /** Whether `verify` accepts all of them. Present only where a batch is faster than single checks. Never throws. */
   readonly verifyBatch?: ((checks: readonly SignatureCheck[]) => boolean) | undefined;

@@ -9,7 +9,7 @@ import { encodedTxBytes, type Transaction } from "@/lib/protocol/chain/transacti
 
 export interface Assembly {
   readonly blocks: Map<BlockId, Assembling>;
-  /** Which blocks wait for a body. */
+  /** For each missing transaction, the blocks that wait for it. */
   readonly missing: Map<TxId, BlockId[]>;
 }
 
@@ -21,7 +21,7 @@ export interface Assembling {
   readonly position: Map<TxId, number>;
   readonly body: (Transaction | undefined)[];
   lacking: number;
-  /** Encoded size of the transactions that are here. */
+  /** The encoded size of the transactions that have arrived so far. */
   bytes: number;
 }
 
@@ -35,7 +35,10 @@ export interface Assembled {
 
 export const createAssembly = (): Assembly => ({ blocks: new Map(), missing: new Map() });
 
-/** Begins a block, or adds header and ids to one of which only the id was known. Returns the ids still missing. */
+/**
+ * Starts assembling a block, or adds the header and transaction IDs to a block of which only the ID was known. Returns
+ * the IDs of the transactions that are still missing.
+ */
 export function begin(
   assembly: Assembly,
   blockId: BlockId,
@@ -68,7 +71,7 @@ export function begin(
   return lacking;
 }
 
-/** A transaction arrived. Returns the blocks that it completes or that exceed `bytesMax` with it. */
+/** Adds a transaction to the blocks that wait for it. Returns those that are now complete or exceed `bytesMax`. */
 export function supply(
   assembly: Assembly,
   id: TxId,
@@ -111,7 +114,7 @@ export function assembled(assembly: Assembly, blockId: BlockId): Assembled | nul
   return { blockId, header: block.header, txIds: block.txIds, body: block.body as readonly Transaction[] };
 }
 
-/** A transaction of any block of this height, for a peer that asks for it. */
+/** Looks up a transaction in all blocks of the current height, for example to respond to a peer's request. */
 export function bodyIn(assembly: Assembly, id: TxId): Transaction | undefined {
   for (const block of assembly.blocks.values()) {
     const at = block.position.get(id);

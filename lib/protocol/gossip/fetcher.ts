@@ -1,7 +1,8 @@
 /**
- * Decides which transactions and blocks are requested by id, of whom and when. For each id one request at a time is
- * under way; if it is not answered, the next holder is asked. It serves both mempool gossip and the transactions of
- * proposed blocks. The fetcher is plain data that only these functions change.
+ * Decides which transactions and blocks to request by ID, from which peer, and when. An ID that this node is trying to
+ * fetch is a "want", and a peer that may have it is a "holder". Each ID has one request in flight at a time. If that
+ * request gets no response, the fetcher asks the next holder. The fetcher serves both mempool gossip and the
+ * transactions of proposed blocks. It is plain data that only these functions change.
  */
 import type { PeerId } from "@/lib/base/peer";
 
@@ -11,64 +12,85 @@ export interface Fetcher<Id extends string> {
   readonly announced: Map<PeerId, number>;
   /** Per peer, when it last delivered something that was wanted, on the monotonic clock. */
   readonly deliveredAtMs: Map<PeerId, number>;
-  /** Per peer, the time of the request that it has answered last. A peer answers in order, so older requests are lost. */
+  /**
+   * Per peer, when this node sent the request that the peer has answered most recently. A peer responds in order, so
+   * any older unanswered request is lost.
+   */
   readonly answeredMs: Map<PeerId, number>;
   /** Per peer, how long its recent deliveries have taken. */
   readonly gapMs: Map<PeerId, number>;
-  /** The last delivery of an observer that sends to all validators, and whether more is expected from that observer. */
+  /**
+   * The current stream: the last delivery from an observer that sends its transactions to all validators. `isAwaited`
+   * is true if a block expects more transactions from that observer.
+   */
   stream?: { readonly peer: PeerId; readonly atMs: number; isAwaited: boolean } | undefined;
-  /** When a block last waited for a stream in vain. */
+  /** The last time that a block waited for a stream and the transactions did not arrive. */
   streamFailedAtMs?: number;
 }
 
 interface Want {
-  /** Peers that may have it; the first is asked next. */
+  /** The peers that may have the ID. The first is the peer that was asked last, or that will be asked first. */
   readonly holders: PeerId[];
-  /** Monotonic milliseconds; null: not asked yet. */
+  /** When the last request was sent, on the monotonic clock; null if the first holder has not been asked yet. */
   askedAtMs: number | null;
   attempts: number;
-  /** Needed for a block of the current height, so requests never stop. */
+  /** True if a block of the current height needs the ID. The fetcher then never stops retrying. */
   needed: boolean;
-  /** The peer whose limit it counts towards; null if a block needs it. */
+  /** The peer whose limit this want counts towards; null if a block needs the ID. */
   announcer: PeerId | null;
-  /** True while the first holder has not really been asked: see `need`. */
+  /** True while the ID is expected from the first holder's stream, although no request was sent. See {@link need}. */
   isExpected?: boolean;
-  /** The announcer from before a block needed it. */
+  /** The peer that announced the ID, which becomes `announcer` again when no block needs the ID any more. */
   formerAnnouncer?: PeerId;
-  /** When `due` first saw that a block needs it. */
+  /** When {@link due} first saw that a block needs the ID. */
   neededAtMs?: number | undefined;
 }
 
-/** The next holder is asked after this long: a few round trips of a bad link. */
+/** The minimum request timeout, after which the next holder is asked. It allows a few round trips on a bad link. */
 export const FETCH_RETRY_MS = 400;
 /**
- * Retries back off by a factor of four, up to this long per wanted id. A few ids are thus requested again quickly,
- * while thousands that are slow to arrive, or that nobody has, do not cause megabytes of requests.
+ * The retry interval grows by a factor of four, up to this time multiplied by the number of wanted IDs. A few ids are
+ * thus requested again quickly, while thousands that are slow to arrive, or that nobody has, do not cause megabytes of
+ * requests.
  */
 const RETRY_PER_WANT_MS = 3;
-/** Maximal time between two requests for an id. */
+/** The maximum retry interval for an ID. */
 const RETRY_MAX_MS = 30_000;
 /**
- * Transactions queue at their holder, and a second request would only add a copy. So a request waits while its holder keeps
- * delivering earlier ones. A faulty holder can deliver slowly on purpose, so after this time another announcer is asked.
+ * The maximum wait for a holder that is still delivering, before another announcer is asked. Transactions queue at
+ * their holder, and a second request would only add a copy, so the fetcher does not retry while the holder is
+ * delivering earlier transactions. The wait is limited because a faulty holder can deliver slowly on purpose.
  */
 export const DELIVERING_MAX_MS = 5_000;
-/** The same for a block whose known holders have all been asked. The next known holder is asked after one retry interval. */
+/**
+ * Like {@link DELIVERING_MAX_MS}, for an ID that a block needs and whose known holders have all been asked. If a known
+ * holder has not been asked yet, the fetcher asks it after one retry interval.
+ */
 export const BLOCK_DELIVERING_MAX_MS = 2_000;
-/** A holder counts as delivering for a multiple of its recent gaps, at most the time of two full messages at 500 kbit/s. */
+/**
+ * After a delivery, a holder counts as still delivering for `gaps` times its recent gap between deliveries, but for at
+ * most `maxMs`, which is the time that two full messages take at 500 kbit/s.
+ */
 const QUIET = { gaps: 4, maxMs: 2_000 } as const;
 /** A stream has ended after a pause of this length. */
 const STREAM_GAP_MS = 200;
-/** Any peer can feign a stream, also under a new name. So after a wait in vain, no block waits for a stream for this long. */
+/**
+ * After a wait for a stream has failed, no block waits for any stream for this long. Any peer can fake a stream, even
+ * under a new identity.
+ */
 const STREAM_DOUBT_MS = 30_000;
 /** Ids that no block needs are dropped after this many requests. */
 const ATTEMPTS_MAX = 5;
 /**
- * Wants per peer that announced them first: as many as one message holds, about 1 MiB of memory. Further ones are
- * ignored and will be announced again. The limit is per peer so that none can use it up with invented ids (P23).
+ * The maximum number of wants that one peer announced first: as many as one message holds, or about 1 MiB of memory.
+ * Further IDs are ignored, and the peer will announce them again. The limit is per peer, so that no peer can exhaust it
+ * for the others with invented IDs (P23).
  */
 const WANTS_PER_ANNOUNCER_MAX = 4_096;
-/** Holders kept from announcements. For needed ids `due` adds all connected peers one by one, at most 72. */
+/**
+ * The maximum number of holders per ID that are recorded from announcements. For an ID that a block needs, {@link due}
+ * adds all connected peers one by one, at most 72.
+ */
 const HOLDERS_MAX = 8;
 
 export const createFetcher = <Id extends string>(): Fetcher<Id> => ({
@@ -111,8 +133,9 @@ export function want<Id extends string>(
 }
 
 /**
- * A block needs this transaction. A proposal overtakes the transactions that queue on a link. So while an observer streams
- * transactions to all validators, an unknown one is expected from that observer, as if it had been requested there.
+ * Records that a block needs this transaction. A proposal overtakes the transactions that are queued on a link. So
+ * while an observer streams transactions to all validators, the fetcher expects an unknown transaction from that
+ * observer, as if it had already sent the observer a request.
  */
 export function need<Id extends string>(fetcher: Fetcher<Id>, id: Id, holders: readonly PeerId[], nowMs: number): void {
   const { stream, wants, streamFailedAtMs = Number.NEGATIVE_INFINITY } = fetcher;
@@ -132,8 +155,8 @@ export function need<Id extends string>(fetcher: Fetcher<Id>, id: Id, holders: r
 }
 
 /**
- * An observer has delivered transactions that it sends to all validators. If none of them was wanted, its stream has passed
- * the block, and what is still expected must be requested.
+ * Records that an observer has delivered transactions that it sends to all validators. If none of them was wanted, the
+ * stream has moved past the block's transactions, and those that are still expected must be requested.
  * @returns true if requests have become due
  */
 export function noteStream<Id extends string>(
@@ -155,7 +178,7 @@ function stopExpecting(wanted: Want): void {
   Object.assign(wanted, { isExpected: false, askedAtMs: null, attempts: 0 });
 }
 
-/** The peer has delivered a wanted id. Call it before {@link got}. */
+/** Records that the peer has delivered a wanted ID. Call this before {@link got}. */
 export function noteDelivery<Id extends string>(fetcher: Fetcher<Id>, peer: PeerId, id: Id, nowMs: number): void {
   const wanted = fetcher.wants.get(id);
   const gapMs = nowMs - Math.max(fetcher.deliveredAtMs.get(peer) ?? 0, wanted?.askedAtMs ?? nowMs);
@@ -165,7 +188,7 @@ export function noteDelivery<Id extends string>(fetcher: Fetcher<Id>, peer: Peer
     fetcher.answeredMs.set(peer, wanted.askedAtMs ?? 0);
 }
 
-/** The id has arrived or is not wanted any more. True if it was wanted. */
+/** Removes an ID that has arrived or is no longer wanted. Returns true if the ID was wanted. */
 export function got<Id extends string>(fetcher: Fetcher<Id>, id: Id): boolean {
   const wanted = fetcher.wants.get(id);
   if (wanted === undefined) return false;
@@ -173,7 +196,10 @@ export function got<Id extends string>(fetcher: Fetcher<Id>, id: Id): boolean {
   return fetcher.wants.delete(id);
 }
 
-/** Drops what only blocks of the previous height needed. What was announced too is probably still on its way. */
+/**
+ * Drops the wants that only blocks of the previous height needed. An ID that a peer has also announced stays wanted,
+ * because it is probably still on its way.
+ */
 export function forgetNeeded<Id extends string>(fetcher: Fetcher<Id>): void {
   if (fetcher.stream !== undefined) fetcher.stream.isAwaited = false;
   for (const [id, wanted] of fetcher.wants) {
@@ -189,7 +215,10 @@ export function forgetNeeded<Id extends string>(fetcher: Fetcher<Id>): void {
   }
 }
 
-/** Drops what this peer announced first and no block needs. An id that others have announced too is requested from them. */
+/**
+ * Drops the wants that this peer announced first and that no block needs. An id that others have announced too is
+ * requested from them.
+ */
 export function forgetAnnounced<Id extends string>(fetcher: Fetcher<Id>, peer: PeerId): void {
   if (!fetcher.announced.has(peer)) return;
   for (const [id, wanted] of fetcher.wants) {
@@ -216,7 +245,10 @@ function dropHolder<Id extends string>(fetcher: Fetcher<Id>, wanted: Want, peer:
   if (wanted.announcer === peer) move(fetcher, wanted, wanted.holders[0] ?? null);
 }
 
-/** The requests due now, by peer. `anyone`: peers to ask for needed ids that the known holders do not deliver. */
+/**
+ * Returns the requests that are due now, by peer, and records them as sent.
+ * @param anyone the peers to ask for IDs that a block needs, if the known holders do not deliver them
+ */
 export function due<Id extends string>(
   fetcher: Fetcher<Id>,
   nowMs: number,

@@ -1,7 +1,8 @@
 /**
- * P19: the transactions and blocks that may still be on their way over one link. Links are reliable, so another copy would only lengthen
- * the queue that delays the first. No message acknowledges a transaction, so the log assumes a very slow link, and believes a
- * peer that keeps asking. Plain data that only these functions change.
+ * P19: tracks the transactions and blocks that this node has sent on one link and that may still be in transit. Links
+ * are reliable, so a second copy would only lengthen the queue that delays the first. No message acknowledges a
+ * transaction, so the log assumes a very slow link, and treats a transaction as lost if the peer keeps requesting it.
+ * The log is plain data that only these functions change.
  */
 import { remember } from "@/lib/base/recent";
 import type { BlockId, TxId } from "@/lib/protocol/chain/ids";
@@ -10,26 +11,35 @@ export interface SentLog {
   readonly copies: Map<TxId | BlockId, Copy>;
   /** The monotonic time at which a very slow link would have delivered everything. */
   drainedAtMs: number;
-  /** The copies outlast that time, so that a repetition on an even slower link is still known as one. */
+  /**
+   * When `copies` may be cleared. This is later than `drainedAtMs`, so that the log still recognizes a repeated copy on
+   * a link that is even slower.
+   */
   keptUntilMs: number;
 }
 
 interface Copy {
-  /** The predecessor that it named: null for none, and undefined for `unknown`. */
+  /** The predecessor that this copy named: null for none, and undefined for `unknown`. */
   readonly after: TxId | null | undefined;
   untilMs: number;
   readonly isRepeated: boolean;
 }
 
-/** 200 kbit/s: one of five links that share an uplink of 1 Mbit/s. */
+/** The assumed speed of a link, 200 kbit/s. That is the speed of one of five links that share an uplink of 1 Mbit/s. */
 const SLOW_BYTES_PER_MS = 25;
-/** With less in its queue, a link delivers a transaction before the peer can miss it. */
+/**
+ * The queueing time below which no request is ignored. With a shorter queue, a link delivers a transaction before the
+ * peer can miss it.
+ */
 const QUEUED_MIN_MS = 150;
-/** A fast link under load would otherwise seem to be hours behind. */
+/** The cap on the estimated queueing time. Without it, a fast link under load would seem to be hours behind. */
 export const QUEUED_MAX_MS = 15_000;
-/** A peer that still asks this long after an ignored request has lost the transaction, for example to a full buffer. */
+/**
+ * If a peer still requests a transaction this long after an ignored request, the transaction counts as lost. The peer
+ * may have dropped it because a buffer was full, for example.
+ */
 export const LOST_AFTER_MS = 3_000;
-/** P23: about 2 MB of memory for a link. */
+/** P23: the maximum number of tracked copies, which take about 2 MB of memory per link. */
 const COPIES_MAX = 16_384;
 
 export const createSentLog = (): SentLog => ({
@@ -46,7 +56,8 @@ export function noteSent(log: SentLog, id: TxId | BlockId, after: Copy["after"],
   const queuedMs = Math.min(QUEUED_MAX_MS, Math.max(0, log.drainedAtMs - nowMs) + bytes / SLOW_BYTES_PER_MS);
   log.drainedAtMs = nowMs + queuedMs;
   const isRepeated = log.copies.has(id);
-  // Such a copy holds back no request. It still counts, because other links can have filled the shared uplink.
+  // A copy in a short queue causes no request to be ignored. It is still recorded, so that a second copy counts as
+  // repeated, because other links may have filled the shared uplink.
   if (queuedMs < QUEUED_MIN_MS) {
     remember(log.copies, id, { after, untilMs: nowMs, isRepeated }, COPIES_MAX);
     return;
@@ -58,9 +69,11 @@ export function noteSent(log: SentLog, id: TxId | BlockId, after: Copy["after"],
 }
 
 /**
- * Whether a request gets the transaction.
- * @param isNews whether the peer may need a copy that names another predecessor than this one
- * @param isUrgent whether a round depends on it, which is worth one more copy
+ * Decides whether to respond to a peer's request for a transaction or block. False means that the request is ignored,
+ * because an earlier copy may still be in transit.
+ * @param isNews given the predecessor that the earlier copy named, whether the peer may need a copy that names a
+ * different predecessor
+ * @param isUrgent whether a round depends on the transaction, which justifies one more copy
  */
 export function takeRequest(
   log: SentLog,

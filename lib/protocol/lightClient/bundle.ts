@@ -21,9 +21,12 @@ import { checkForm, checkSignatures, openRecord } from "./certificate";
 import { type CheckStep, fails, holds, runChecks } from "./steps";
 
 export const BUNDLE_FORMAT = "roundtable-proof/1";
-/** For genesis version 3. */
+/** The format of proof files for tables with genesis version 3. */
 export const WIDE_BUNDLE_FORMAT = "roundtable-proof/2";
-/** A path has at most 53 hashes; a transaction may be 256 KiB; 64 seats sign twice. */
+/**
+ * The maximum size of an encoded proof. It allows for a path of 53 hashes, a transaction of 256 KiB, and two signatures
+ * from each of 64 seats.
+ */
 const BUNDLE_BYTES_MAX = 512 * 1024;
 
 /** True if the transaction is final on the chain that the proof names. Calls `emit` after each step. */
@@ -74,14 +77,17 @@ export async function verifyBundle(
   );
 }
 
-/** One line of JSON: the format's name and the canonical bytes in hexadecimal. */
+/** Serializes a proof as one line of JSON, with the format's name and the canonical bytes in hexadecimal. */
 export function bundleToText(bundle: InclusionBundle): string {
   const seats = bundle.sealed.genesis.validators.length;
   const format = hasUnboundedLog(bundle.sealed.genesis.params) ? WIDE_BUNDLE_FORMAT : BUNDLE_FORMAT;
   return JSON.stringify({ format, seats, bytes: toHex(bundleCodec(seats).encode(bundle)) });
 }
 
-/** Quotation marks in a proof file: around three field names and two values, none of which contains any. */
+/**
+ * The number of quotation marks in a proof file. They enclose three field names and two values, none of which contains
+ * a quotation mark.
+ */
 const QUOTES = 10;
 
 /**
@@ -124,7 +130,10 @@ export function bundleFromText(text: string): Result<InclusionBundle, string> {
 
 const bundleCodec = (seats: number) => codec("proof", bundlePart(seats));
 
-/** The genesis comes first. In version 3 the index has 64 bits, and the path may be longer. */
+/**
+ * The encoding of a proof. The genesis comes first, because its version determines the rest: in version 3 the index has
+ * 64 bits, and the path may be longer.
+ */
 function bundlePart(seats: number): Part<InclusionBundle> {
   function entryPart({ genesis }: InclusionBundle["sealed"]) {
     const isWide = hasUnboundedLog(genesis.params);

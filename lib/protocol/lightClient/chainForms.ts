@@ -1,4 +1,4 @@
-/** Headers, transactions and certificates out of JSON. */
+/** Parsers that read headers, transactions and certificates from JSON. */
 import type { FinalityCertificate } from "@/lib/protocol/chain/certificate";
 import type { Header } from "@/lib/protocol/chain/header";
 import { PARAMS } from "@/lib/protocol/chain/params";
@@ -28,7 +28,10 @@ const anyHeader = fields<Omit<Header, "version"> & { readonly version: number | 
   seatsAfter: orNull(id()),
 });
 
-/** A block's id covers the last three fields only together. */
+/**
+ * Parses a header. `namespaceCount`, `namespaceRoot` and `seatsAfter` must be all present or all null, because the
+ * block ID covers them only together.
+ */
 export const headerForm: Form<Header> = (value, at, unknownFields) => {
   const { version, ...header } = anyHeader(value, at, unknownFields);
   const { namespaceCount, namespaceRoot, seatsAfter } = header;
@@ -42,7 +45,7 @@ export const headerForm: Form<Header> = (value, at, unknownFields) => {
 
 const anyPayload = bytesUpTo(PARAMS.maxTxBytes.max);
 
-/** A transaction with an empty payload has no encoding, and so no ID. */
+/** Parses a transaction. An empty payload is rejected, because such a transaction has no encoding and so no ID. */
 export const transactionForm: Form<Transaction> = fields<Transaction>({
   version: integer(1, 1),
   namespace: integer(0, U32_MAX),
@@ -60,5 +63,8 @@ export const certificateForm: Form<FinalityCertificate> = fields<FinalityCertifi
   blockId: id(),
 });
 
-/** An inclusion path in the largest log has 53 hashes, and a consistency proof one more. */
+/**
+ * Parses the hashes of a Merkle proof. An inclusion path in the largest log has 53 hashes, and a consistency proof one
+ * more.
+ */
 export const pathForm = list(54, bytes(32));

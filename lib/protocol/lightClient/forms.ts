@@ -1,16 +1,20 @@
 /**
- * Reads protocol data from parsed JSON, as files and the gateway write it: bytes and ids in lower-case hexadecimal,
- * fields named as in the program. A form takes any value and returns what it says, or throws {@link Misformed}.
+ * Reads protocol data from parsed JSON, in the format of files and of the gateway: bytes and IDs are lower-case
+ * hexadecimal, and fields have the same names as in the code. A "form" is a parser: it takes any value and returns the
+ * typed result, or throws {@link Misformed}.
  */
 import { type Bytes, fromHex, isHex } from "@/lib/base/bytes";
 
-/** @param at where the value stands, e.g. `headers[2].round` */
+/** @param at the path of the value, for error messages, e.g. `headers[2].round` */
 export type Form<T> = (value: unknown, at: string, unknownFields: UnknownFields) => T;
 
-/** In a file that proves something an unknown field may mislead its reader; a response of a newer gateway may have more. */
+/**
+ * How a form treats unknown fields. In a proof file they are refused, because they could mislead a person who reads the
+ * file. In a gateway's response they are ignored, because a newer gateway may add fields.
+ */
 export type UnknownFields = "refused" | "ignored";
 
-/** What is wrong with a value: "got X, want Y". */
+/** The error that a form throws for an invalid value. Its message has the form "got X, want Y". */
 export class Misformed extends Error {
   override readonly name = "Misformed";
 }
@@ -21,7 +25,7 @@ export function refuseForm(at: string, got: unknown, want: string): never {
   throw new Misformed(`got ${at === "" ? cut : `${at} ${cut}`}, want ${want}`);
 }
 
-/** Characters of a wrong value that a message repeats. */
+/** The maximum number of characters of an invalid value that an error message quotes. */
 const SHOWN = 40;
 
 export const integer =
@@ -46,7 +50,7 @@ export const word =
   (value, at) =>
     words.find((known) => known === value) ?? refuseForm(at, value, words.join(" or "));
 
-/** An id: bytes that the program handles as hexadecimal. */
+/** Parses a 32-byte ID, which stays a hexadecimal string. */
 export const id =
   <T extends string>(): Form<T> =>
   (value, at) =>
@@ -67,7 +71,10 @@ export const bytesUpTo =
     (typeof value === "string" && value.length <= 2 * max ? decoded(value) : null) ??
     refuseForm(at, value, `lower-case hexadecimal digits of at most ${max} bytes`);
 
-/** Null unless the text is hexadecimal. A payload can be long, so it is checked and decoded in one pass. */
+/**
+ * Decodes hexadecimal text, or returns null if the text is invalid. A payload can be long, so it is checked and decoded
+ * in one pass.
+ */
 function decoded(hex: string): Bytes | null {
   try {
     return fromHex(hex);
@@ -83,7 +90,7 @@ export const list =
       ? value.map((each, i) => item(each, `${at}[${i}]`, unknownFields))
       : refuseForm(at, Array.isArray(value) ? `${value.length} entries` : value, `a list of at most ${max}`);
 
-/** Null where a value has no such part; the field may be left out then. */
+/** Makes a form optional: a null or missing value is parsed as null. */
 export const orNull =
   <T>(form: Form<T>): Form<T | null> =>
   (value, at, unknownFields) =>

@@ -52,7 +52,7 @@ export function verifyGrowth(
   );
 }
 
-/** The certificate must be valid and name the block of this header (P26). */
+/** Checks that the certificate is valid and names the block of this header (P26). */
 async function checkHead({ header, certificate }: SignedHead, sets: KnownSets, verifier: Verifier): Promise<Finding> {
   const table = decidingSet(sets, header);
   if (table === undefined) return fails(`the validator set at height ${header.height} is unknown`);
@@ -63,7 +63,10 @@ async function checkHead({ header, certificate }: SignedHead, sets: KnownSets, v
   return signed.ok ? holds(`#${header.height}, log size ${header.logSize}: ${signed.found}`) : signed;
 }
 
-/** The same with one bit of the proof changed; an empty proof gets a hash too many. */
+/**
+ * Returns a copy with one bit of the proof flipped, so that verification fails. An empty proof gets an extra hash
+ * instead.
+ */
 export function tamperedGrowth({ older, newer, proof }: Growth): Growth {
   const [head, ...rest] = proof;
   if (head !== undefined) return { older, newer, proof: [flipBit(head), ...rest] };

@@ -1,6 +1,6 @@
 /**
- * The Merkle path from a transaction to the signed root, hash by hash, for the page to draw; on request with one bit
- * changed, to show which hashes change with it (P21). Verification itself is in bundle.ts.
+ * Computes every hash on the Merkle path from a transaction to the signed root, so that the page can draw the path
+ * (P21). The caller can flip one bit, to show which hashes change as a result. Verification itself is in bundle.ts.
  */
 import { type Bytes, fromHex, toHex } from "@/lib/base/bytes";
 import { ok, type Result } from "@/lib/base/result";
@@ -13,7 +13,7 @@ import { inclusionSteps } from "@/lib/protocol/merkle/verify";
 /** Where one bit is changed: in the transaction, or in a hash of the path, counted from the leaf. */
 export type Flip = { readonly type: "transaction" } | { readonly type: "sibling"; readonly at: number };
 
-/** Hashes in hexadecimal. `isWrong`: differs from the hash without the changed bit. */
+/** One step of the path, with hashes in hexadecimal. `isWrong` is true if the flipped bit has changed `hash`. */
 export interface PathStep {
   readonly sibling: string;
   readonly side: "left" | "right";
@@ -65,7 +65,7 @@ function flipped(bundle: InclusionBundle, flip: Flip): InclusionBundle {
   return { ...bundle, path: bundle.path.map((hash, at) => (at === flip.at ? flipBit(hash) : hash)) };
 }
 
-/** @param bytes at least one */
+/** Returns a copy with the lowest bit of the first byte flipped. `bytes` must not be empty. */
 export function flipBit(bytes: Bytes): Bytes {
   const copy = bytes.slice();
   copy[0] = (copy[0] ?? 0) ^ 1;

@@ -1,10 +1,10 @@
 /**
- * The JSON spelling of protocol values: the same fields in the same order, with bytes in lower-case hexadecimal. The
- * schemas of extras/gateway describe the same shapes.
+ * The JSON representation of protocol values: the same fields in the same order, with bytes in lower-case hexadecimal.
+ * The schemas of extras/gateway describe the same shapes.
  */
 import { toHex } from "@/lib/base/bytes";
 
-/** A value with every byte string replaced by its digits. */
+/** A value with every byte string replaced by a hexadecimal string. */
 export type Json<T> = T extends string | number | boolean | null | undefined
   ? T
   : T extends Uint8Array

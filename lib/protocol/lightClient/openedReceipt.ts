@@ -28,7 +28,10 @@ import { sealingOf } from "./sealing";
 import { type CheckStep, type Finding, fails, holds, runChecks } from "./steps";
 
 const OPENED_RECEIPT_FORMAT = "roundtable-receipt/4";
-/** Enough for the envelope and six answers of the greatest size, which sixteen seats need. */
+/**
+ * The maximum size of an opened receipt. It fits the envelope and six answers of maximum size, which is the number of
+ * answers that a table of sixteen seats needs.
+ */
 export const OPENED_BYTES_MAX = 4 * 1024 * 1024;
 
 export interface OpenedReceipt extends Receipt {
@@ -37,7 +40,7 @@ export interface OpenedReceipt extends Receipt {
 
 export const isOpened = (proof: object): proof is OpenedReceipt => "opening" in proof;
 
-/** Verifies a receipt of any format. True if everything that it says holds. Calls `emit` after each step. */
+/** Verifies a receipt of any format. Resolves to true if all of its claims are valid. Calls `emit` after each step. */
 export async function verifyAnyReceipt(
   receipt: Receipt | OpenedReceipt,
   verifier: Verifier,
@@ -72,7 +75,10 @@ async function checkAnswers(receipt: OpenedReceipt, verifier: Verifier): Promise
   return holds(`${countOf(opening.answers.length, "answer is", "answers are")} final`);
 }
 
-/** Runs the opening rule on the envelope and its answers. @param receipt one whose receipts have all been verified */
+/**
+ * Runs the opening rule on the envelope and its answers.
+ * @param receipt the caller must already have verified this receipt and the receipts of its answers
+ */
 export async function checkOpening(receipt: OpenedReceipt): Promise<Finding> {
   const { sealed: signedGenesis, steps, headers, height, txId, tx, opening } = receipt;
   const first = configOf(signedGenesis.genesis);
@@ -102,7 +108,7 @@ export async function checkOpening(receipt: OpenedReceipt): Promise<Finding> {
     : fails("got another payload than the one in the envelope");
 }
 
-/** One line of JSON: the fields of the envelope's receipt, and `opening`. */
+/** Serializes an opened receipt as one line of JSON, with the fields of the envelope's receipt and `opening`. */
 export function openedReceiptToText(receipt: OpenedReceipt): string {
   const jsonOf = (each: Receipt): object => JSON.parse(receiptToText(each));
   const { payload, answers } = receipt.opening;

@@ -1,4 +1,6 @@
-/** The files that prove a transaction: receipts, and proofs of the older format, which show less. */
+/**
+ * Reads and verifies the files that prove a transaction: receipts, and the older inclusion proofs, which prove less.
+ */
 
 import type { Bytes } from "@/lib/base/bytes";
 import { boundedJson, JSON_LIMITS, JsonOverLimit } from "@/lib/base/json";
@@ -15,14 +17,16 @@ import type { CheckStep } from "./steps";
 
 export type ProofFile = Receipt | OpenedReceipt | InclusionBundle;
 
-/** Most proof files have a few KiB. The largest is a receipt with an opened payload. */
+/**
+ * The maximum size of a proof file. Most proof files have a few KiB. The largest is a receipt with an opened payload.
+ */
 export const PROOF_FILE_BYTES_MAX = OPENED_BYTES_MAX;
 
 const isReceipt = (proof: ProofFile): proof is Receipt => "headers" in proof;
 
 /**
- * Reads either format, and the gateway's response about a final transaction, which has the receipt in it. An error says
- * what is wrong with the file.
+ * Parses a receipt, an inclusion proof, or the gateway's response about a final transaction, which contains a receipt.
+ * An error says what is wrong with the file.
  */
 export function proofFromText(file: string): Result<ProofFile, string> {
   const fields = fieldsOf(file);
@@ -35,7 +39,10 @@ export function proofFromText(file: string): Result<ProofFile, string> {
   return err(`got format ${format.slice(0, 40)}, want ${WIDE_RECEIPT_FORMAT} or ${WIDE_BUNDLE_FORMAT}`);
 }
 
-/** None if the file is no JSON object; the reader of the older format then says what it is instead. */
+/**
+ * The top-level fields of the file. There are none if the file is not a JSON object, and `bundleFromText` then reports
+ * the error.
+ */
 function fieldsOf(file: string): Result<Readonly<Record<string, unknown>>, string> {
   try {
     return ok(Object(boundedJson(file, JSON_LIMITS.message)));
@@ -44,7 +51,10 @@ function fieldsOf(file: string): Result<Readonly<Record<string, unknown>>, strin
   }
 }
 
-/** What the response says beside the receipt must be what the receipt proves, since a reader of the file may believe it. */
+/**
+ * Extracts the receipt from a gateway's response. The response's other fields must match what the receipt proves,
+ * because a person who reads the file may believe them.
+ */
 function receiptInResponse(file: string): Result<Receipt, string> {
   const saved = parseSaved(file, RECEIPT_BYTES_MAX, "a receipt");
   if (!saved.ok) return saved;
@@ -75,7 +85,10 @@ export const openedPayloadOf = (proof: ProofFile): Bytes | null => (isOpened(pro
 export const provesEnvelope = (proof: ProofFile): boolean =>
   isEnvelope(isReceipt(proof) ? sealingOf(proof) : proof.sealed.genesis.params, proof.tx);
 
-/** The entry of the log that the file proves, against the header whose root its path leads to. */
+/**
+ * The log entry that the file proves, as an inclusion proof. Its header is the one whose log root the Merkle path leads
+ * to.
+ */
 export function entryOf(proof: ProofFile): InclusionBundle {
   if (!isReceipt(proof)) return proof;
   const { sealed: signedGenesis, tx, txId, index, path, headers, certificate } = proof;

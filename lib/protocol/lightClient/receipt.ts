@@ -1,6 +1,7 @@
 /**
- * A receipt proves the exact place of a transaction, offline: its block, by the parents that lead there from a certified
- * one, and its entry in the log of that block (P21). This file verifies receipts, and reads and writes them.
+ * Verifies, reads and writes receipts. A receipt proves the exact position of a transaction, offline (P21). It proves
+ * the transaction's block by a chain of parent links from a certified block, and the transaction's entry by a Merkle
+ * path in that block's log.
  */
 import { fromHex, toHex } from "@/lib/base/bytes";
 import { countOf } from "@/lib/base/format";
@@ -29,17 +30,19 @@ import { afterStep, checkDescent, decidingSet, firstSet, lastSet } from "./sets"
 import { type CheckStep, type Finding, fails, holds, runChecks } from "./steps";
 
 export const RECEIPT_FORMAT = "roundtable-receipt/2";
-/** For genesis version 3. The fields are the same, and a position can exceed 32 bits. */
+/**
+ * The format of receipts for tables with genesis version 3. The fields are the same, and a position can exceed 32 bits.
+ */
 export const WIDE_RECEIPT_FORMAT = "roundtable-receipt/3";
 export const receiptFormatOf = ({ genesis }: SignedGenesis) =>
   hasUnboundedLog(genesis.params) ? WIDE_RECEIPT_FORMAT : RECEIPT_FORMAT;
 export const RECEIPT_BYTES_MAX = 1024 * 1024;
-/** The certified block and up to 15 before it. */
+/** The maximum number of headers in a receipt: the certified block and up to 15 blocks before it. */
 const HEADERS_MAX = 16;
 
 /**
- * A signed genesis that `openRecord` has accepted. Every receipt of a table repeats it, and the functions that are given it
- * skip their work on it if a receipt has exactly the same bytes.
+ * A signed genesis that `openRecord` has accepted. Every receipt of a table repeats the genesis. If a receipt's genesis
+ * has exactly these bytes, the functions that take a `KnownGenesis` do not decode, encode or verify it again.
  */
 export interface KnownGenesis {
   readonly sealed: SignedGenesis;
@@ -49,7 +52,7 @@ export interface KnownGenesis {
 
 export const genesisHexOf = (signedGenesis: SignedGenesis): string => toHex(signedGenesisCodec.encode(signedGenesis));
 
-/** True if everything that the receipt says holds. Calls `emit` after each step. */
+/** Verifies a receipt. Resolves to true if all of its claims are valid. Calls `emit` after each step. */
 export async function verifyReceipt(
   receipt: Receipt,
   verifier: Verifier,
@@ -118,7 +121,10 @@ export async function verifyReceipt(
   );
 }
 
-/** The block's own transactions are the last `txCount` entries of its log. */
+/**
+ * Checks the height and position that the receipt states. The block's own transactions are the last `txCount` entries
+ * of its log.
+ */
 function checkPlace({ height, index, position }: Receipt, own: Header): Finding {
   if (height !== own.height) return fails(`got height ${height}, want ${own.height}`);
   const first = own.logSize - own.txCount;
@@ -128,14 +134,17 @@ function checkPlace({ height, index, position }: Receipt, own: Header): Finding 
   return holds(`transaction ${position} of ${own.txCount} in block ${height}`);
 }
 
-/** A step has its parameters only if the receipt needs them. */
+/**
+ * The JSON of a receipt's validator set changes. A step includes its parameters only if they are needed to tell whether
+ * the transaction is an envelope.
+ */
 export function receiptStepsJson(receipt: Placed) {
   const needed = sealingStep(receipt);
   const without = ({ params: _, ...step }: SeatStep): SeatStep => step;
   return stepsJson(receipt.steps.map((step) => (step === needed ? step : without(step))));
 }
 
-/** One line of JSON. */
+/** Serializes a receipt as one line of JSON. */
 export const receiptToText = (receipt: Receipt, known?: KnownGenesis): string => {
   const { networkId, txId, height, index, position, sealed: signedGenesis, tx, path, headers, certificate } = receipt;
   return JSON.stringify({
@@ -154,7 +163,10 @@ export const receiptToText = (receipt: Receipt, known?: KnownGenesis): string =>
   });
 };
 
-/** The set and the parameters are in their canonical encodings, by which headers name them. */
+/**
+ * The JSON of validator set changes. The set and the parameters are in their canonical encodings, because headers
+ * commit to those encodings.
+ */
 export const stepsJson = (steps: readonly SeatStep[]) =>
   steps.map(({ header, certificate, seats, params }) => ({
     header: toJson(header),
@@ -163,7 +175,7 @@ export const stepsJson = (steps: readonly SeatStep[]) =>
     ...(params && { params: toHex(amendedParamsCodec.encode(params)) }),
   }));
 
-/** Reads a receipt in any spelling of JSON. Unknown and repeated fields are refused by name. */
+/** Parses a receipt from JSON with any formatting. An unknown or repeated field gives an error that names the field. */
 export function receiptFromText(file: string): Result<Receipt, string> {
   const saved = parseSaved(file, RECEIPT_BYTES_MAX, "a receipt");
   return saved.ok ? receiptFromJson(saved.value) : saved;
@@ -200,7 +212,7 @@ const paramsForm: Form<Params> = (value, at, unknownFields) => {
   return decoded.ok ? decoded.value : refuseForm(at, value, `parameters: ${decoded.error.detail}`);
 };
 
-/** More than fit into a receipt. */
+/** The maximum number of steps to parse. It is more than fit into a receipt. */
 const STEPS_MAX = 1_000;
 
 const givenStep = fields<

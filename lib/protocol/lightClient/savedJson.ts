@@ -1,21 +1,22 @@
 /**
- * The JSON of a file that proves something, in any spelling. Fields given twice are refused: `JSON.parse` keeps the last
- * one, and somebody who reads the file may believe the first.
+ * Parses the JSON of a proof file, with any formatting. Duplicate fields are rejected, because `JSON.parse` uses the
+ * last occurrence, while a person who reads the file may believe the first.
  */
 import { boundedJson, JSON_LIMITS, type JsonLimits, JsonOverLimit } from "@/lib/base/json";
 import { messageOf } from "@/lib/base/messageOf";
 import { err, ok, type Result } from "@/lib/base/result";
 
-/** @param what the file should be, e.g. "a receipt" */
+/** @param what the expected kind of file, for error messages, e.g. "a receipt" */
 export function parseSaved(
   file: string,
   bytesMax: number,
   what: string,
   limits: JsonLimits = JSON_LIMITS.message,
 ): Result<unknown, string> {
-  // Hexadecimal and punctuation take a byte a character; only names of people take more.
+  // The length in characters approximates the size in bytes: only people's names take more than one byte per character.
   if (file.length > bytesMax) return err(`got ${file.length} characters, want at most ${bytesMax}`);
-  // A user of the SDK reads the file, and `readFile(path, "utf8")` keeps a byte order mark.
+  // Strips a byte order mark. Users of the SDK read the file themselves, and `readFile(path, "utf8")` preserves the
+  // mark.
   const text = file.replace(/^\uFEFF/, "");
   if (text.trim() === "") return err(`got nothing, want ${what}`);
   try {
@@ -28,10 +29,10 @@ export function parseSaved(
   }
 }
 
-/** Strings, and what opens and closes objects and lists or follows a name. */
+/** Matches the JSON tokens that are needed to find field names: strings, braces, brackets and colons. */
 const TOKENS = /"[^"\\]*(?:\\.[^"\\]*)*"|[{}[\]:]/g;
 
-/** The name of a field that one object has twice, or null. @param json valid */
+/** The name of a field that occurs twice in one object, or null. `json` must be valid JSON. */
 function repeatedName(json: string): string | null {
   /** The names of each open object, innermost last; a list has none. */
   const open: Set<string>[] = [];

@@ -1,6 +1,6 @@
 /**
- * Follows a chain through the changes of its validators (P30). A set's certificate counts only from the first height that
- * it decides, and only with a header that names this set, or the one that it gives way to.
+ * Verifies a chain's validator set changes (P30). A set's certificate is valid only from the first height that the set
+ * decides, and only for a header that names this set or its successor.
  */
 import { err, ok, type Result } from "@/lib/base/result";
 import type { FinalityCertificate } from "@/lib/protocol/chain/certificate";
@@ -12,10 +12,16 @@ import { provesParams } from "@/lib/protocol/chain/stamp";
 import type { Verifier } from "@/lib/protocol/crypto/verifier";
 import { checkForm, checkSignatures } from "./certificate";
 
-/** P40: a receipt omits the parameters of its steps. The configuration after such a step has only the right validators. */
+/**
+ * P40: whether each step must include its parameters. A receipt omits them. After a step without parameters, only the
+ * validators of the resulting configuration are reliable.
+ */
 export type StepParams = "required" | "optional";
 
-/** The configuration after these steps, each verified by the set before it; or what is wrong with the first that fails. */
+/**
+ * Verifies each step against the validator set before it. Returns the configuration after the last step, or the error
+ * of the first step that fails.
+ */
 export async function followSeats(
   table: ChainConfig,
   steps: readonly SeatStep[],

@@ -23,18 +23,24 @@ export const firstSet = (table: ChainConfig): KnownSets => ({ tables: [table], c
 
 export const lastSet = ({ tables }: KnownSets): ChainConfig => tables.at(-1) as ChainConfig;
 
-/** The configuration of a height. It is right if a block of that height or a later one has been verified with these sets. */
+/**
+ * The configuration at a height. The result is reliable only if a block of that height or a later one has been verified
+ * with these sets.
+ */
 export const setAt = ({ tables }: KnownSets, height: Height): ChainConfig =>
   tables.findLast(({ from }) => from <= height) ?? tables[0];
 
-/** The first height since which these validators have decided without a break. An amendment keeps them (P40). */
+/**
+ * The first height from which these validators have decided without interruption. An amendment starts a new
+ * configuration but does not change the validators (P40).
+ */
 export function seatedFrom({ tables }: KnownSets, { from, validators }: ChainConfig): Height {
   const keysOf = (seats: ChainConfig["validators"]): string => seats.map(({ signingKey }) => signingKey).join();
   const former = tables.findLastIndex((table) => table.from < from && keysOf(table.validators) !== keysOf(validators));
   return tables[former + 1]?.from ?? from;
 }
 
-/** With one more set, if the last one has signed the change. */
+/** Returns the known sets extended by one step, or an error unless the latest known set has signed the change. */
 export async function afterStep(
   known: KnownSets,
   step: SeatStep,
@@ -55,9 +61,10 @@ export function decidingSet({ tables, changedBy }: KnownSets, header: Header): C
 }
 
 /**
- * Each header must be the parent of the one before it, and where they pass a change of the set, it must be the known one:
- * earlier blocks are not the later set's to decide. Each must name a known set, because the same validators may have signed
- * two steps in a row, and omitting the first would hide the parameters between them (P40).
+ * Checks that each header is the parent of the header before it in the list. At a height where the validator set
+ * changed, the header must be that of the known change, because the later set has no authority over earlier blocks.
+ * Each header must also name a known set: the same validators may have signed two steps in a row, and omitting the
+ * first step would hide the parameters that applied between them (P40).
  */
 export function checkDescent(headers: readonly Header[], known: KnownSets): Finding {
   for (const [i, header] of headers.entries()) {

@@ -30,7 +30,7 @@ export type CheckName =
 
 export type Finding = { readonly ok: boolean; readonly found: string };
 
-/** Runs checks in order, calls `tell` after each, and stops at the first that fails. True if all passed. */
+/** Runs checks in order, calls `emit` after each, and stops at the first that fails. True if all passed. */
 export async function runChecks(
   checks: readonly (readonly [CheckName, () => Finding | Promise<Finding>])[],
   nowMs: () => number,

@@ -1,4 +1,7 @@
-/** Changes one bit of a block, to show that verification fails: each change is found by another step (P20). */
+/**
+ * Changes one bit of a block, to show that verification fails: each kind of change is detected by a different step
+ * (P20).
+ */
 import { fromHex, toHex } from "@/lib/base/bytes";
 import { blockIdOf } from "@/lib/protocol/chain/header";
 import type { LogRoot } from "@/lib/protocol/chain/ids";
@@ -8,7 +11,7 @@ import { flipBit } from "./inclusion";
 export const TAMPERINGS = ["header", "forged root", "vrf proof", "signature", "transaction"] as const;
 export type Tampering = (typeof TAMPERINGS)[number];
 
-/** Returns the block unchanged if it has no such part. */
+/** Returns a copy of the block with the given part altered, or the unchanged block if it has no such part. */
 export function tampered(detail: BlockDetail, what: Tampering): BlockDetail {
   const { header, certificate, body } = detail;
   switch (what) {
@@ -30,7 +33,7 @@ export function tampered(detail: BlockDetail, what: Tampering): BlockDetail {
   }
 }
 
-/** Updates the block id to the changed header, so that the certificate is the step that fails. */
+/** Recomputes the block ID for the changed header, so that the step "block id" passes and a later step fails. */
 const rehashed = (detail: BlockDetail): BlockDetail => ({ ...detail, blockId: blockIdOf(detail.header) });
 
 const firstFlipped = <T extends Parameters<typeof flipBit>[0]>(all: readonly T[]) =>

@@ -1,10 +1,11 @@
 /**
- * P19: a transaction enters its sender's lane once the same link has delivered its predecessor there.
- * A transaction that arrives earlier, or at a full lane, is held here. What a peer says about predecessors is unsigned,
- * so each peer has its own buffer: a lie delays only the liar's copy. Plain data that only these functions change.
+ * P19: buffers the transactions that cannot enter the mempool yet. A transaction enters its sender's lane once the same
+ * link has delivered its predecessor to that lane. A transaction that arrives before its predecessor, or at a full
+ * lane, is held here. The predecessor that a peer names is unsigned, so each peer has its own buffer, and a false
+ * predecessor delays only that peer's copy. The buffers are plain data that only these functions change.
  *
- * What other links have delivered makes no difference (S16). Their copy of the predecessor may come from a second origin,
- * and then says nothing about the earlier transactions of the first.
+ * A predecessor that another link has delivered does not count (S16). That copy may come from a second origin, and then
+ * it says nothing about the earlier transactions of the first origin.
  */
 import { present } from "@/lib/base/assert";
 import type { PeerId } from "@/lib/base/peer";
@@ -12,7 +13,7 @@ import type { TxId } from "@/lib/protocol/chain/ids";
 import { encodedTxBytes, type Transaction } from "@/lib/protocol/chain/transaction";
 import { type Added, addToPool, entryOf, LANE_LIMITS, type LaneId, type Pool, pass, type Source } from "./pool";
 
-/** Only peers with held transactions have an entry. */
+/** The buffer of each peer. Only peers with held transactions have an entry. */
 export type Early = Map<PeerId, Held>;
 
 interface Held {
@@ -34,13 +35,16 @@ export interface Arrival {
   /** The predecessor; null if there is none. */
   readonly after: TxId | null;
   readonly isAfterFinal: boolean;
-  /** The sender says that it has sent the transaction to every validator. */
+  /** True if the sender claims that it has sent the transaction to every validator. */
   readonly toAll?: boolean | undefined;
 }
 
-/** P23: with its lane, a peer has as much room here as in its own lane. What is dropped is announced again. */
+/**
+ * P23: the limits of one peer's buffer. A peer's buffer and lane together hold as much as that peer's lane for its own
+ * submissions. If a transaction is dropped, the peer announces it again.
+ */
 const HELD_LIMITS = LANE_LIMITS.other;
-/** Limits one request for transactions that this node has already. */
+/** The limits of one request for gaps, which are transactions that this node already has from another link. */
 const GAP_LIMITS = { txs: 1_024, bytes: 256 * 1024 } as const;
 
 /**
@@ -73,7 +77,10 @@ export function mayFollow({ lanes }: Pool, from: PeerId, laneId: LaneId, { after
   return lane?.queue.get(after)?.from === from || (isAfterFinal && lane?.passed.get(after)?.from === from);
 }
 
-/** A transaction that is final when it arrives takes no place, but its successors may follow it. */
+/**
+ * Handles a transaction that is already final when it arrives. It does not enter the lane, but if it has arrived in
+ * order, its successors may enter.
+ */
 export function offerFinal(pool: Pool, early: Early, from: PeerId, lane: LaneId, arrival: Arrival): void {
   if (!mayFollow(pool, from, lane, arrival)) return;
   pass(pool, lane, arrival.id, sourceOf(pool, from, lane, arrival));
@@ -94,7 +101,7 @@ function sourceOf({ lanes }: Pool, from: PeerId, laneId: LaneId, { id, after }: 
   return { from, chain: after === null ? id : ((lane?.queue.get(after) ?? lane?.passed.get(after))?.chain ?? null) };
 }
 
-/** The link has delivered this transaction in order, so its successors are ready. */
+/** Marks the held successors of a transaction as ready, after the link has delivered that transaction in order. */
 function wake(early: Early, from: PeerId, id: TxId): void {
   const held = early.get(from);
   if (held === undefined) return;
@@ -111,7 +118,10 @@ export function noteGap(pool: Pool, early: Early, from: PeerId, id: TxId): void 
   if (held?.successors.has(id) && !held.arrivals.has(id) && pool.laneOf.has(id)) held.gaps.add(id);
 }
 
-/** The gaps to request from a peer. The transactions before a gap probably are the next gaps, so they are included. */
+/**
+ * Removes and returns the gaps to request from a peer. The transactions that precede a gap are probably the next gaps,
+ * so the result includes them.
+ */
 export function takeGaps(pool: Pool, early: Early, from: PeerId, lane: LaneId): TxId[] {
   const gaps = early.get(from)?.gaps ?? new Set();
   const ids = new Set<TxId>();
@@ -155,7 +165,11 @@ const createHeld = (): Held => ({
   bytes: 0,
 });
 
-/** The peer has lost its mempool, and may accept its transactions again in another order. So nothing continues its old order. */
+/**
+ * Drops a peer's buffer and forgets which transactions its link has delivered. Called when the peer has lost its
+ * mempool. The peer may accept its transactions again in a different order, so no new transaction may continue the old
+ * order.
+ */
 export function forgetOrder(pool: Pool, early: Early, from: PeerId, lane: LaneId): void {
   early.delete(from);
   const into = pool.lanes.get(lane);
@@ -163,7 +177,10 @@ export function forgetOrder(pool: Pool, early: Early, from: PeerId, lane: LaneId
   for (const entry of into?.queue.values() ?? []) if (entry.from === from) entry.from = null;
 }
 
-/** This transaction is final, or can never be: its copies are dropped, and its held successors are orphans. */
+/**
+ * Drops the held copies of a transaction that is final or can never become final, and marks its held successors as
+ * orphans.
+ */
 export function resolve(early: Early, id: TxId): void {
   if (early.size === 0) return;
   for (const [peer, held] of early) {
@@ -173,7 +190,10 @@ export function resolve(early: Early, id: TxId): void {
   }
 }
 
-/** The held transactions to request again, by peer. Each is returned once for each time that it has arrived. */
+/**
+ * Returns the orphans, by peer, so that the caller requests them again. A transaction is returned once for each time
+ * that it has arrived.
+ */
 export function takeOrphans(early: Early): Map<PeerId, TxId[]> {
   const orphans = new Map<PeerId, TxId[]>();
   for (const [peer, held] of early) {
@@ -207,7 +227,8 @@ export function release(pool: Pool, early: Early, laneOf: (peer: PeerId) => Lane
     for (const id of held.ready) {
       const arrival = present(held.arrivals.get(id), "a transaction that is ready");
       const { after } = arrival;
-      // A peer that has gained or lost a seat meanwhile has another lane.
+      // If the peer has gained or lost a seat in the meantime, its lane has changed, and the new lane may lack the
+      // predecessor.
       if (after !== null && pool.laneOf.has(after) && !mayFollow(pool, peer, laneOf(peer), arrival)) {
         offer(pool, early, peer, laneOf(peer), arrival);
         continue;
@@ -229,7 +250,7 @@ export function awaitedBy(early: Early, from: PeerId, id: TxId): TxId | null {
   return held === undefined || held.ready.has(id) ? null : (held.arrivals.get(id)?.after ?? null);
 }
 
-/** A proposed block may need the bytes of a held transaction. */
+/** Looks up a transaction in the buffers of all peers, because a proposed block may list a held transaction. */
 export function heldTx(early: Early, id: TxId): Transaction | undefined {
   for (const { arrivals } of early.values()) {
     const arrival = arrivals.get(id);

@@ -1,10 +1,11 @@
 /**
- * P19: the mempool. Transactions wait in lanes: one for those submitted here, one for each seat that delivers some, and
- * one for each link to an observer. Each validator also has a lane for its answers to envelopes (P38). A full lane refuses new ones; accepted ones are removed only when they are final. The pool is
- * plain data that only these functions change.
+ * P19: the mempool. Transactions wait in queues called lanes: one for local submissions, one for each validator that
+ * delivers transactions, and one for each link to an observer. Each validator also has a lane for its answers to
+ * envelopes (P38). A full lane rejects new transactions, and accepted transactions are removed only when they are
+ * final. The pool is plain data that only these functions change.
  *
- * Order (S16): a lane repeats its sender's order (early.ts), so a transaction has a place in the lane of each sender. A
- * block takes every lane from its front, and no lane waits for another.
+ * Order (S16): each lane has its sender's order (early.ts), so a transaction with several senders has a place in the
+ * lane of each. A proposer takes transactions from the front of every lane, and no lane waits for another.
  */
 import { present } from "@/lib/base/assert";
 import type { PeerId } from "@/lib/base/peer";
@@ -19,24 +20,29 @@ export type LaneId = "own" | GuestLane | AnswerLane | `seat ${string}`;
 export type AnswerLane = `answers ${PublicKey}`;
 export type GuestLane = `guest ${number}`;
 
-/** One for each peer without a seat that a tab serves (lib/network/links/topology.ts), so that none can fill another's. */
+/**
+ * The number of lanes for observers: one for each observer that a node serves (lib/network/links/topology.ts), so that
+ * no observer can fill another's lane.
+ */
 const GUEST_LANES = 24;
 
-/** Of a neighbour, what decides where the transactions wait that it brings. */
+/** The fields of a peer that determine which lane its transactions enter. */
 interface Bringer {
   readonly seat: Seat | null;
   readonly key: PublicKey | null;
-  /** Its lane as long as it has no seat. */
+  /** The peer's lane while the peer has no seat. */
   readonly guestLane: GuestLane;
 }
 
-/** Transactions of whoever has left meanwhile wait with those of the first observer. */
+/**
+ * The lane for a peer's transactions. If the peer has disconnected in the meantime, they enter the first observer lane.
+ */
 export const laneOf = (peer: Bringer | undefined): Exclude<LaneId, "own"> =>
   peer === undefined ? "guest 0" : peer.seat === null ? peer.guestLane : `seat ${peer.key}`;
 
 /**
- * The first lane that no other observer has, with all that waits there: an accepted transaction outlives the link that
- * brought it.
+ * Chooses the lane for a new observer: the first lane that no other observer uses. The lane may still hold
+ * transactions, because an accepted transaction outlives the link that delivered it.
  */
 export function freeGuestLane(others: Iterable<Bringer>): GuestLane {
   const taken = new Set(Array.from(others, laneOf));
@@ -49,9 +55,12 @@ export const isOfAnswers = (lane: LaneId): lane is AnswerLane => lane.startsWith
 
 /** How a transaction has entered a lane. */
 export interface Source {
-  /** The link that has delivered it; null if no link may continue from here. */
+  /** The link that delivered the transaction; null if no link may use this entry as a predecessor. */
   from: PeerId | null;
-  /** The transaction with which its chain of predecessors began; null if it follows everything before it in the lane. */
+  /**
+   * The first transaction in this transaction's chain of predecessors. Null means that this transaction follows
+   * everything before it in the lane.
+   */
   chain: TxId | null;
 }
 
@@ -61,56 +70,65 @@ export interface Pooled extends Source {
   readonly id: TxId;
   readonly tx: Transaction;
   readonly bytes: number;
-  /** Its neighbours among the ordered transactions of its lane. Both are null if it is not part of the order. */
+  /** The previous and the next ordered transaction in the lane. Both are null if this transaction is not ordered. */
   previous: TxId | null;
   next: TxId | null;
-  /** How many transactions entered its lane before it. */
+  /** The number of transactions that entered the lane before this one. */
   readonly position: number;
-  /** True if this node has sent or named it to a peer in the order of this lane. */
+  /** True if this node has sent the transaction to a peer, or named it as a predecessor, in the order of this lane. */
   isSent: boolean;
   /** When this node first sent or announced its own transaction, on the monotonic clock. */
   forwardedAtMs?: number | undefined;
-  /** True if another lane holds the bytes until the transaction leaves the pool. */
+  /** True if the transaction's bytes count towards another lane's limit until the transaction leaves the pool. */
   readonly isCopy: boolean;
 }
 
 export interface Pool {
   readonly lanes: Map<LaneId, Lane>;
-  /** The own lane for a transaction that was submitted here, otherwise the first lane that it entered. */
+  /** The primary lane of each transaction: `own` for a local submission, otherwise the first lane that it entered. */
   readonly laneOf: Map<TxId, LaneId>;
   /** The further lanes of a transaction that has several senders, oldest first. */
   readonly copies: Map<TxId, readonly LaneId[]>;
   /**
-   * Own submissions that are being stored, and so are not proposed or announced yet. The same bytes can be submitted
-   * again, so each has a number of writes under way. One that succeeds is enough.
+   * The local submissions that are being written to the store, and so are not proposed or announced yet. The value is
+   * the number of writes in progress, because the same bytes can be submitted again. One successful write is enough.
    */
   readonly unwritten: Map<TxId, number>;
-  /** Counts each transaction once. */
+  /** The total size of the pool. A transaction that is in several lanes counts once. */
   bytes: number;
 }
 
-/** A Map keeps insertion order, so it is a queue with removal from the middle. */
+/** One lane of the pool. A Map preserves insertion order, so it is a queue with removal from the middle. */
 interface Lane {
   readonly queue: Map<TxId, Pooled>;
-  /** Without the copies. */
+  /** The total size of the lane's transactions, excluding copies. */
   bytes: number;
-  /** Copies have a limit of their own, so that a backlog which the sender forwards leaves room for its own clients. */
+  /**
+   * The number of copies in the lane. Copies have a separate limit, so that a backlog that the sender forwards leaves
+   * room for the transactions of the sender's own clients.
+   */
   copies: number;
   /** The oldest and the newest of the ordered transactions in the queue. */
   first: TxId | null;
   last: TxId | null;
   entered: number;
-  /** How far {@link isCovered} has matched this lane with each other one, and the positions in both, so that it can resume. */
+  /**
+   * Where {@link isCovered} resumes its comparison with each other lane: the last matched transaction, and its
+   * positions in this lane (`here`) and in the other lane (`there`).
+   */
   readonly matches: Map<LaneId, { id: TxId; here: number; there: number }>;
-  /** The latest final transactions with their links, because a sender names one until it learns of the block. */
+  /**
+   * The lane's most recently finalized transactions, with the links that delivered them. A sender still names such a
+   * transaction as a predecessor until the sender learns of the block.
+   */
   readonly passed: Map<TxId, Source>;
 }
 
-/** The successor of a forgotten one is requested again. */
+/** The maximum size of a lane's `passed`. If a predecessor has been evicted, the node requests its successor again. */
 const PASSED_MAX = 128;
 
 const MIB = 1024 * 1024;
-/** Own submissions have a lane of their own, so that peers cannot fill up their space (P23). */
+/** The capacity of a lane. Local submissions have a separate lane, so that peers cannot use up their space (P23). */
 export const LANE_LIMITS = {
   own: { txs: 32_768, bytes: 16 * MIB },
   other: { txs: 16_384, bytes: 8 * MIB },
@@ -126,7 +144,10 @@ export const createPool = (): Pool => ({
 
 export type Added = "added" | "duplicate" | Rejection;
 
-/** How many more transactions of average size fit into the lane of a peer, so that no others need to be fetched. */
+/**
+ * The number of further transactions of average size that fit into a peer's lane. The node need not fetch more than
+ * that.
+ */
 export function roomIn({ lanes }: Pool, lane: Exclude<LaneId, "own">): number {
   const { queue, bytes, copies } = lanes.get(lane) ?? createLane();
   const count = queue.size - copies;
@@ -135,7 +156,10 @@ export function roomIn({ lanes }: Pool, lane: Exclude<LaneId, "own">): number {
   return Math.min(txs - count, byBytes);
 }
 
-/** Appends a transaction to a lane, unless it is in that lane already. `duplicate`: the pool had the transaction before. */
+/**
+ * Appends a transaction to a lane, unless it is in that lane already. Returns `duplicate` if any lane of the pool
+ * already had the transaction.
+ */
 export function addToPool(pool: Pool, lane: LaneId, id: TxId, tx: Transaction, { from, chain } = NO_SOURCE): Added {
   const first = pool.laneOf.get(id);
   const into = laneIn(pool, lane);
@@ -181,7 +205,10 @@ export function addToPool(pool: Pool, lane: LaneId, id: TxId, tx: Transaction, {
 
 export const copiesOf = ({ copies }: Pool, id: TxId): readonly LaneId[] => copies.get(id) ?? [];
 
-/** Answers have no order (P38), and a change of the validator set goes first in its block (P29). */
+/**
+ * Whether a transaction is part of its lane's order. Answers have no order (P38), and a change of the validator set
+ * goes first in its block (P29).
+ */
 const isOrdered = (lane: LaneId, tx: Transaction): boolean => !isOfAnswers(lane) && tx.namespace !== CHANGES_NAMESPACE;
 
 function link(into: Lane, entry: Pooled): void {
@@ -203,10 +230,16 @@ export function submitToPool(pool: Pool, id: TxId, tx: Transaction): Added {
   return lane === "own" ? "duplicate" : "added";
 }
 
-/** The submission is stored. True the first time, unless it has become final meanwhile. */
+/**
+ * Records that a submission has been stored. Returns true on the first call, unless the transaction has become final in
+ * the meantime.
+ */
 export const confirm = (pool: Pool, id: TxId): boolean => pool.unwritten.delete(id);
 
-/** The submission could not be stored. It keeps its places in the lanes of peers. */
+/**
+ * Records that a write of a submission has failed. Unless another write is in progress, the transaction leaves the own
+ * lane. It stays in the lanes of peers.
+ */
 export function withdraw(pool: Pool, id: TxId): void {
   const writes = pool.unwritten.get(id);
   if (writes === undefined) return;
@@ -226,7 +259,7 @@ export function emptyPool(pool: Pool): void {
   pool.copies.clear();
 }
 
-/** Notes that this link has delivered a transaction in order that is now final. */
+/** Records that a link has delivered a transaction in order, and that the transaction is now final. */
 export function pass(pool: Pool, lane: LaneId, id: TxId, source: Source): void {
   remember(laneIn(pool, lane).passed, id, source, PASSED_MAX);
 }
@@ -242,9 +275,10 @@ export function entryOf(pool: Pool, id: TxId): Pooled | undefined {
 }
 
 /**
- * The predecessor with which this node sends a transaction, or null if none is pending. The receiver follows these names
- * back, and must so reach all that precedes the transaction in its lane. Undefined if the transaction is not in the pool,
- * or while those names would lead into another lane and leave something out.
+ * The predecessor that this node names when it sends a transaction, or null if no predecessor is pending. By following
+ * the named predecessors backwards, the receiver must reach everything that precedes the transaction in its lane.
+ * Returns undefined if the transaction is not in the pool, or while that chain of predecessors would lead into another
+ * lane and omit a transaction.
  */
 export function predecessorToSend(pool: Pool, id: TxId): TxId | null | undefined {
   if (!pool.laneOf.has(id)) return undefined;
@@ -258,8 +292,9 @@ export function predecessorToSend(pool: Pool, id: TxId): TxId | null | undefined
 }
 
 /**
- * True if the lane that sends `end` has all that this lane relays up to there, in the same order. Comparing only the last few
- * is not enough: a shared transaction can become final early, and then no longer leads to those before it.
+ * True if the sending lane of `end` contains, in the same order, every transaction that this lane relays up to `end`.
+ * Comparing only the last few transactions is not enough: a transaction that both lanes share can become final early,
+ * and then no longer leads to the transactions before it.
  */
 function isCovered(pool: Pool, laneId: LaneId, end: TxId): boolean {
   const otherId = sendingLane(pool, end);
@@ -278,7 +313,10 @@ function isCovered(pool: Pool, laneId: LaneId, end: TxId): boolean {
   return true;
 }
 
-/** If one other lane sends all that this lane has up to `end`, the last of them there: its names reach the others. */
+/**
+ * If all of this lane's transactions up to `end` have the same other sending lane, returns the one that comes last in
+ * that lane, because its chain of predecessors reaches all the others. Otherwise returns undefined.
+ */
 function lastCopy(pool: Pool, lane: LaneId, end: TxId): TxId | undefined {
   const other = sendingLane(pool, end);
   let last = queued(laneIn(pool, other), end);
@@ -290,14 +328,20 @@ function lastCopy(pool: Pool, lane: LaneId, end: TxId): TxId | undefined {
   return last.id;
 }
 
-/** The lane in whose order this node sends a transaction. A submission does not change what peers have been told. */
+/**
+ * The lane in whose order this node sends a transaction. If the node has already relayed the transaction, a local
+ * submission of the same bytes does not change that lane.
+ */
 function sendingLane(pool: Pool, id: TxId): LaneId {
   const lane = present(pool.laneOf.get(id), "a pending transaction");
   const first = lane === "own" ? pool.copies.get(id)?.[0] : undefined;
   return first !== undefined && (pool.unwritten.has(id) || queued(laneIn(pool, first), id).isSent) ? first : lane;
 }
 
-/** Own and relayed transactions have different origins, so neither kind names the other. */
+/**
+ * The nearest earlier transaction of the same kind in a lane: local or relayed. The two kinds have different origins,
+ * so neither names the other as its predecessor.
+ */
 function previousIn(pool: Pool, laneId: LaneId, id: TxId): TxId | null {
   const lane = laneIn(pool, laneId);
   let { previous } = queued(lane, id);
@@ -308,7 +352,7 @@ function previousIn(pool: Pool, laneId: LaneId, id: TxId): TxId | null {
 
 export const pooledTx = (pool: Pool, id: TxId): Transaction | undefined => entryOf(pool, id)?.tx;
 
-/** How many may be proposed. */
+/** The number of transactions that may be proposed. */
 export const poolSize = (pool: Pool): number => pool.laneOf.size - pool.unwritten.size;
 
 export const poolBytes = ({ bytes }: Pool): number => bytes;
@@ -322,7 +366,7 @@ export const ownBytes = (pool: Pool): number => pool.lanes.get("own")?.bytes ?? 
 export const ownIds = (pool: Pool): TxId[] =>
   [...(pool.lanes.get("own")?.queue.keys() ?? [])].filter((id) => !pool.unwritten.has(id));
 
-/** Of those that observers have brought, the ids. */
+/** The IDs of the transactions that observers have delivered, excluding local submissions. */
 export function guestIds(pool: Pool): TxId[] {
   const ids = [...pool.lanes].flatMap(([lane, { queue }]) => (isGuest(lane) ? [...queue.keys()] : []));
   return [...new Set(ids)].filter((id) => !isOwn(pool, id));

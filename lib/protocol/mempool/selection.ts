@@ -10,15 +10,18 @@ interface Limits {
   readonly capped?: { readonly max: number; readonly has: (tx: Transaction) => boolean } | undefined;
 }
 
-/** If answers alone would fill the blocks, the other lanes go first in one of this many blocks. */
+/** If answers alone would fill the blocks, the other lanes go first in one out of this many blocks. */
 const ANSWERS_LAST_EVERY = 4;
 
 /**
- * Selects the transactions of a new block: round-robin over the turns, first in first out within each lane, until a limit
- * is reached. They stay in the pool, since the round may fail. A transaction that does not fit ends its lane, so that the
- * order within a lane is kept. A lane passes over the transactions that the block has from other lanes.
- * `rotation` selects who is first; it should change from block to block for fairness. The answer lanes have the
- * first turns, but only one turn each like any lane, so a faulty validator's lane crowds out no other.
+ * Selects the transactions of a new block, round-robin over the turns and first in, first out within each lane, until a
+ * limit is reached. The transactions stay in the pool, because the round may fail. If a transaction does not fit, the
+ * block takes nothing more from its lane, which preserves the lane's order. Transactions that the block already has
+ * from other lanes are skipped.
+ *
+ * The answer lanes have the first turns. Like any lane, each gets only one turn per cycle, so a faulty validator's
+ * answers cannot crowd out other lanes.
+ * @param rotation selects the lane that goes first. For fairness, it should change from block to block.
  */
 export function takeFromPool(pool: Pool, limits: Limits, rotation: number): Pooled[] {
   const rare = Math.floor(rotation / ANSWERS_LAST_EVERY);
@@ -53,10 +56,15 @@ function takeInTurns(pool: Pool, limits: Limits, turns: Turn[]): Pooled[] {
   return [...taken.values()];
 }
 
-/** Lanes that take turns with each other, the next one first. */
+/**
+ * One place in the round-robin. If several lanes share the place, they alternate, and the first in the list is next.
+ */
 type Turn = Iterator<Pooled, undefined>[];
 
-/** One turn for each lane, but a common one for all observers: many of them shall not outweigh the seats. */
+/**
+ * The turns of all lanes except the answer lanes. Each lane gets one turn, but all observers share a single turn, so
+ * that many observers cannot outweigh the validators.
+ */
 function turnsOf(pool: Pool, rotation: number): Turn[] {
   const turns = new Map<LaneId | "guests", Turn>();
   for (const [lane, { queue }] of pool.lanes) {
@@ -70,8 +78,9 @@ function turnsOf(pool: Pool, rotation: number): Turn[] {
 }
 
 /**
- * A seat's lane, without the transactions that an observer's lane has too, unless another transaction follows them.
- * Otherwise the backlog that a validator forwards would use up the turns of that validator's own clients.
+ * Iterates over a validator's lane. Skips the transactions that are also in an observer's lane, unless a later
+ * transaction needs them as predecessors. Otherwise the backlog that a validator forwards would use up the turns of
+ * that validator's own clients.
  */
 function* withoutForwarded(pool: Pool, entries: Iterable<Pooled>): Generator<Pooled, undefined> {
   const omitted = new Map<TxId, Pooled[]>();
@@ -94,7 +103,10 @@ function* withoutForwarded(pool: Pool, entries: Iterable<Pooled>): Generator<Poo
 const rotated = <T>(list: readonly T[], by: number): T[] =>
   list.length === 0 ? [] : [...list.slice(by % list.length), ...list.slice(0, by % list.length)];
 
-/** The next transaction of a turn that fits. Lanes without one drop out. */
+/**
+ * Takes the next transaction of a turn. A lane is removed from the turn if it is exhausted or its next transaction does
+ * not fit.
+ */
 function takeTurn(
   turn: Turn,
   fits: (next: Pooled) => boolean,

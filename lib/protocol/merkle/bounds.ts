@@ -1,4 +1,4 @@
-/** The maximal size of the log, and how the functions of this folder report a bad index, hash or proof. */
+/** The maximum size of the log, and the errors with which this folder's functions report a bad index, hash or proof. */
 import { err, type Result } from "@/lib/base/result";
 
 /** The most leaves a log can have (P1). Sizes and indices exceed 32 bits, so they are shifted only with bits.ts. */
@@ -18,7 +18,7 @@ export interface MerkleError {
 
 export const error = (code: MerkleError["code"], detail: string): Result<never, MerkleError> => err({ code, detail });
 
-/** The fault of an integer outside [min, max], or undefined. */
+/** Returns an `out-of-range` error unless `got` is an integer in [min, max]. Returns undefined if it is. */
 export function outOfRange(
   name: string,
   got: number,

@@ -16,20 +16,24 @@ export function leafHash(entry: Uint8Array): Bytes {
   return sha256(concatBytes(LEAF_PREFIX, entry));
 }
 
-/** {@link leafHash} of an entry of the log in hexadecimal, which is how the program handles them. */
+/** {@link leafHash} of a log entry that is given in hexadecimal, as transaction IDs are throughout the code. */
 export function leafHashOf(id: string): Bytes {
   assert(id.length === 2 * HASH_BYTES, "the entries of the log are hashes");
   writeHex(leafInput, 1, id);
   return sha256(leafInput);
 }
 
-/** A hash takes about 240 bytes of the heap, so only the lists of the newest blocks are kept. */
+/**
+ * The number of ID lists whose leaf hashes are cached. A hash takes about 240 bytes of heap, so the cache covers only
+ * the newest blocks.
+ */
 export const KNOWN_LISTS_MAX = 4;
 const knownLeaves = new Map<readonly string[], readonly Bytes[]>();
 
 /**
- * A block's IDs are the leaves of the log and of its namespace, so the hashes of one list are computed once.
- * @param ids must not change afterwards
+ * The leaf hashes of a list of transaction IDs. The result is cached, because a block's IDs are leaves both of the log
+ * and of their namespace's tree.
+ * @param ids the cache key; the caller must not change the array afterwards
  */
 export function leafHashesOf(ids: readonly string[]): readonly Bytes[] {
   const known = knownLeaves.get(ids);
@@ -48,6 +52,6 @@ export function nodeHash(left: Uint8Array, right: Uint8Array): Bytes {
 
 const LEAF_PREFIX = Uint8Array.of(0x00);
 
-/** Hashing is synchronous, so all calls can share one buffer of each kind. */
+/** The input buffers for hashing inner nodes and leaves. Hashing is synchronous, so all calls can share them. */
 const nodeInput = new Uint8Array(1 + 2 * HASH_BYTES).fill(0x01, 0, 1);
 const leafInput = new Uint8Array(1 + HASH_BYTES);

@@ -1,7 +1,7 @@
 /**
  * Makes inclusion and consistency proofs in two synchronous steps: a plan lists the nodes that a proof needs, and
- * `assembleProof` builds it from their hashes. The caller reads these from storage in between. verify.ts checks proofs
- * (P21).
+ * `assembleProof` builds it from their hashes. Between the two steps, the caller reads those hashes from storage.
+ * verify.ts checks proofs (P21).
  */
 import type { Bytes } from "@/lib/base/bytes";
 import { ok, type Result } from "@/lib/base/result";
@@ -35,8 +35,8 @@ export function planInclusion(index: number, size: number): Result<ProofPlan, Me
 }
 
 /**
- * PROOF(first, D[second]), RFC 9162 §2.1.4.1. The RFC wants 0 < first; here an empty log is consistent with every log
- * by an empty proof, since the first block of a chain grows from it.
+ * PROOF(first, D[second]), RFC 9162 §2.1.4.1. The RFC requires 0 < first. Here an empty proof shows that the empty log
+ * is consistent with every log, because the first block of a chain extends the empty log.
  */
 export function planConsistency(first: number, second: number): Result<ProofPlan, MerkleError> {
   const bad = outOfRange("second size", second, 0, LOG_SIZE_MAX) ?? outOfRange("first size", first, 0, second);
@@ -55,12 +55,12 @@ export function planConsistency(first: number, second: number): Result<ProofPlan
       begin = middle;
     }
   }
-  // With b the verifier knows this subtree: it is the whole first log, whose root it has.
+  // If b is true, this subtree is the whole first log. The verifier already has that root, so the proof omits it.
   if (begin > 0) path.push(coverage(begin, end));
   return ok(path.reverse());
 }
 
-/** The proof, given the hash of each planned node; a missing node is a fault. */
+/** Builds the proof from the hash of each planned node. Returns a `node-missing` error if `hashOf` lacks a node. */
 export function assembleProof(
   plan: ProofPlan,
   hashOf: (node: NodeId) => Bytes | undefined,

@@ -1,6 +1,7 @@
 /**
  * The compact range of a log: the roots of the perfect subtrees that cover its leaves. This is all that is needed to
- * compute the root and to append leaves. Appending reports every node that is complete, which tiles.ts stores.
+ * compute the root and to append leaves. `append` reports every node that it completes, and tiles.ts stores those
+ * nodes.
  */
 import { assert, present } from "@/lib/base/assert";
 import type { Bytes } from "@/lib/base/bytes";
@@ -9,13 +10,15 @@ import { countOnes, highestBit, shiftRight } from "./bits";
 import { LOG_SIZE_MAX } from "./bounds";
 import { EMPTY_ROOT, nodeHash } from "./hasher";
 
-/** The root of a perfect subtree: 2^level leaves, the first of them leaf index · 2^level. */
+/**
+ * Identifies the root of a perfect subtree. The subtree has 2^level leaves, starting at leaf number index · 2^level.
+ */
 export interface NodeId {
   readonly level: number;
   readonly index: number;
 }
 
-/** One hash for each 1 in the binary digits of `size`, from the most significant to the least: left to right. */
+/** The subtree roots of a log, left to right: one hash for each 1 bit of `size`, most significant bit first. */
 export interface CompactRange {
   readonly size: number;
   readonly hashes: readonly Bytes[];
@@ -33,7 +36,10 @@ export const isRange = ({ size, hashes }: CompactRange): boolean =>
 /** Called for each completed node: for every new leaf, then for the subtrees it completes, lowest level first. */
 export type Visit = (level: number, index: number, hash: Bytes) => void;
 
-/** The range with leaves appended; the given one is not changed. Hashes about one inner node per leaf (P21). */
+/**
+ * Returns a new range with the leaves appended, and does not change `range`. Hashes about one inner node per leaf
+ * (P21).
+ */
 export function append(range: CompactRange, leafHashes: readonly Bytes[], visit?: Visit): CompactRange {
   assert(range.size + leafHashes.length <= LOG_SIZE_MAX, "a log does not outgrow its bound");
   assert(range.hashes.length === countOnes(range.size), "a compact range has a hash for each 1 of its size");
@@ -42,7 +48,8 @@ export function append(range: CompactRange, leafHashes: readonly Bytes[], visit?
   for (const leaf of leafHashes) {
     let hash = leaf;
     visit?.(0, size, hash);
-    // Each trailing 1 of the size is a perfect subtree as large as the one on its right that has just been completed.
+    // Each trailing 1 bit of the size stands for a perfect subtree that is as large as the subtree just completed on
+    // its right. The two subtrees are merged.
     for (let level = 1, index = size; index & 1; level++) {
       index = (index - 1) / 2;
       hash = nodeHash(present(hashes.pop(), "the subtree on the left"), hash);
@@ -60,7 +67,9 @@ export function rootOf(range: CompactRange): Bytes {
   return range.hashes.length === 0 ? EMPTY_ROOT : foldRight(range.hashes);
 }
 
-/** The hash over perfect subtrees of falling size, at least one: the rightmost two are joined first. */
+/**
+ * Combines the roots of one or more perfect subtrees of decreasing size into one root, starting with the rightmost two.
+ */
 export function foldRight(hashes: readonly Bytes[]): Bytes {
   return hashes.reduceRight((right, left) => nodeHash(left, right));
 }

@@ -6,8 +6,8 @@
  * Format: the 32-byte hashes of the tile's rows 0, 2, 4 and 6 (levels 8t, 8t + 2, …), each appended when it is
  * complete, a higher row after a lower one. A tile therefore only ever grows at its end, its length says which nodes it
  * has (e entries give 32 · (e + ⌊e/4⌋ + ⌊e/16⌋ + ⌊e/64⌋) bytes), and a full one is 10 880 bytes. A node of an odd row
- * is one hash away from its two children, which the same tile holds. Storing all rows would be half as large again;
- * storing entries alone would cost up to 127 hashes a row when a proof is read.
+ * is one hash away from its two children, which the same tile holds. Storing all rows would take 50% more space.
+ * Storing only the entries would cost up to 127 hashes per row when a proof is read.
  */
 import { assert, present } from "@/lib/base/assert";
 import type { Bytes } from "@/lib/base/bytes";
@@ -70,7 +70,10 @@ export function dirtyTiles(before: number, after: number): readonly DirtyTile[] 
   return tiersOf(after).flatMap((tier) => dirtyTilesOf(tier, before, after));
 }
 
-/** The tiles that the next leaves of a log of this size change, with their present length: at most one a tier. */
+/**
+ * The partially filled tiles of a log of this size, with their current lengths. Each tier has at most one, and later
+ * appends extend it.
+ */
 export function openTiles(size: number): readonly { readonly tile: TileId; readonly bytes: number }[] {
   const open = tiersOf(size).map((tier) => {
     const entries = shiftRight(size, TILE_LEVELS * tier);
@@ -86,8 +89,9 @@ export interface Appended {
 }
 
 /**
- * Appends leaves and writes the nodes they complete. `partial` has, by {@link tileKey}, the present bytes of each tile
- * that {@link dirtyTiles} lists with `bytesBefore` > 0: at most one a tier. // P21
+ * P21: appends leaves, and writes the nodes that they complete into tiles.
+ * @param partial the current bytes, by {@link tileKey}, of each tile that {@link dirtyTiles} lists with `bytesBefore` >
+ * 0. Each tier has at most one such tile.
  */
 export function appendToTiles(
   range: CompactRange,
@@ -143,12 +147,15 @@ function dirtyTilesOf(tier: number, before: number, after: number): readonly Dir
   return dirty;
 }
 
-/** The length of a tile with that many entries. */
+/** The length in bytes of a tile with the given number of entries. */
 function bytesOf(entries: number): number {
   return HASH_BYTES * (entries + (entries >>> 2) + (entries >>> 4) + (entries >>> 6));
 }
 
-/** A node is stored after all nodes that were completed before it; of the same leaf, lower rows come first. */
+/**
+ * Reads the hash of a node in a stored row. Nodes are stored in the order of their completion. Among the nodes that one
+ * leaf completes, lower rows come first.
+ */
 function readStored(tile: Uint8Array, row: number, column: number): Bytes | undefined {
   const entries = (column + 1) << row;
   const nodes = STORED_ROWS.reduce((sum, r) => sum + ((r <= row ? entries : entries - 1) >>> r), 0);

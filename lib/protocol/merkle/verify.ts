@@ -1,6 +1,7 @@
 /**
  * Verifies inclusion and consistency proofs against trusted roots. The algorithms are those of RFC 9162, step by step
- * and with its names (fn, sn, fr, sr). They accept any input and never throw: a wrong proof is a fault that says why.
+ * and with its names (fn, sn, fr, sr). They accept any input and never throw: for a wrong proof they return an error
+ * with the reason.
  */
 import { type Bytes, equalBytes, toHex } from "@/lib/base/bytes";
 import { ok, type Result } from "@/lib/base/result";
@@ -16,7 +17,7 @@ export interface InclusionStep {
   readonly hash: Bytes;
 }
 
-/** Whether the leaf is the one at `index` in the log of `size` leaves with this root. RFC 9162 §2.1.3.2. // P21 */
+/** P21: checks that the leaf is at `index` in the log of `size` leaves with this root. RFC 9162 §2.1.3.2. */
 export function verifyInclusion(
   leafHash: Bytes,
   index: number,
@@ -29,7 +30,7 @@ export function verifyInclusion(
   return matches("root", steps.value.at(-1)?.hash ?? leafHash, root); // Step 5, "compare r against the root_hash".
 }
 
-/** Every hash on the path from the leaf to the root that follows from the proof. The root itself is not checked. */
+/** Computes from the proof every hash on the path from the leaf to the root. Does not check the resulting root. */
 export function inclusionSteps(
   leafHash: Bytes,
   index: number,
@@ -110,7 +111,10 @@ function climb(
   return begins.ok ? matches("second root", sr, secondRoot) : begins;
 }
 
-/** Steps 4.2.2 and 4.3, and likewise 6.2.3 and 6.3: one level up, past those where the right border has no sibling. */
+/**
+ * Steps 4.2.2 and 4.3, and likewise 6.2.3 and 6.3: moves one level up, and skips the levels at which a node on the
+ * right border has no sibling.
+ */
 function stepUp(fn: number, sn: number): [fn: number, sn: number] {
   const lone = fn === sn && fn > 0 ? trailingZeros(fn) : 0;
   return [shiftRight(fn, lone + 1), shiftRight(sn, lone + 1)];

@@ -74,12 +74,13 @@ export interface Wire {
 }
 
 /**
- * The codec for a chain. Where the set of validators can change, messages are encoded as for the largest set, so that one
- * can be read before it is known which set it is about. Before the genesis is signed only `hello` can be used.
+ * The codec for a chain. If the validator set can change, messages are encoded as for the largest possible set, so that
+ * a node can decode a message before it knows which set the message refers to. Before the genesis is signed, only
+ * `hello` can be used.
  */
 export const wireOf = (table: ChainConfig): Wire => createWire(isChanging(table) ? SEATS_MAX : table.n);
 
-/** The codec for signer maps of n seats. */
+/** The codec for a validator set of n seats. The size of a certificate's signer bitmap depends on n. */
 export function createWire(n: number): Wire {
   const parts = certificateParts(n);
   const message = union<Encoded>({
@@ -110,7 +111,10 @@ export function createWire(n: number): Wire {
   };
 }
 
-/** A `level` has the encoding of an empty range from height 0, and an `upgrade` has fixed bytes. */
+/**
+ * The messages that have an encoding of their own. A `level` has the encoding of an empty range from height 0, and an
+ * `upgrade` has fixed bytes.
+ */
 type Encoded = Exclude<WireMessage, Level | UpgradeNotice>;
 
 const toEncoded = (message: Exclude<WireMessage, UpgradeNotice>): Encoded =>
@@ -132,7 +136,10 @@ type Member<M extends { type: string }, K extends M["type"]> = Extract<M, { type
 // The encoding of a `transactions` message: the transactions, then optionally their predecessors, then optionally the
 // sender's log size, then optionally the byte 1 for `toAll` (P19). The remaining length tells the last two apart.
 
-/** By tag byte. The next tag is followed by an ID. */
+/**
+ * The predecessors that are encoded as a single tag byte, indexed by that byte. The next higher tag is followed by a
+ * transaction ID.
+ */
 const NAMED: readonly Predecessor[] = ["none", "previous", "unknown"];
 
 const predecessorPart: Part<Predecessor> = {
@@ -153,7 +160,10 @@ const TO_ALL = 1;
 const txsPart = listUpTo(TXS_PER_MESSAGE_MAX, transactionPart);
 const afterPart = listUpTo(TXS_PER_MESSAGE_MAX, predecessorPart);
 
-/** A message of the last release ends after the transactions, until its sender has got the receiver's greeting. */
+/**
+ * The encoding of a `transactions` message. A node of the previous release ends the message after the transactions,
+ * until that node has received the receiver's greeting.
+ */
 const transactionsPart: Part<TransactionsMessage> = refine<TransactionsMessage>(
   {
     write(writer, { txs, after, pendingAt, toAll }) {
@@ -258,8 +268,9 @@ const blockMembers = ({ finality }: CertificateParts) => {
 };
 
 /**
- * The bytes of the message `upgrade`: the start of a `hello` whose genesis has an unknown parameter. The last release sends
- * them to a peer whose `level` it has not yet heard, so a decoder must not take them for a malformed `hello`.
+ * The bytes of the message `upgrade`: the start of a `hello` whose genesis has an unknown parameter. The previous
+ * release sends these bytes to a peer whose `level` it has not yet received, so a decoder must not mistake them for a
+ * malformed `hello`.
  */
 const UPGRADE_NOTICE = concatBytes(
   // Wire version 1, a `hello` with a genesis, genesis version 3.

@@ -1,6 +1,6 @@
 /**
- * All messages between validators. Seats sign the consensus messages. The others need no signature: ids identify
- * transactions, and certificates prove blocks.
+ * All messages between validators. Validators sign the consensus messages. The other messages need no signature: ids
+ * identify transactions, and certificates prove blocks.
  */
 
 import type { Bytes } from "@/lib/base/bytes";
@@ -45,7 +45,7 @@ export interface Level {
   readonly level: number;
 }
 
-/** The last release sends this to a peer whose `level` it has not yet heard. The receiver ignores it. */
+/** The previous release sends this message to a peer whose `level` it has not yet received. The receiver ignores it. */
 export interface UpgradeNotice {
   readonly type: "upgrade";
 }
@@ -60,20 +60,28 @@ export type TransactionMessage =
 export interface TransactionsMessage {
   readonly type: "transactions";
   readonly txs: readonly Transaction[];
-  /** One for each transaction. The last release omits them until the receiver's greeting has arrived, which means `unknown`. */
+  /**
+   * The predecessor of each transaction. A node of the previous release omits the list until it has received the
+   * receiver's greeting. A missing list means that all predecessors are `unknown`.
+   */
   readonly after?: readonly Predecessor[];
   /**
    * The size of the sender's log, at which the transactions were still pending (P19). Sent only on tables of genesis
    * version 3, and only together with `after`.
    */
   readonly pendingAt?: number;
-  /** An observer has sent this message to every validator, so no validator forwards it. Only together with `after`. */
+  /**
+   * Set if an observer has sent this message to every validator, so that no validator forwards it. Sent only together
+   * with `after`.
+   */
   readonly toAll?: true;
 }
 
 /**
- * P19: the transaction that the origin of another one accepted before it. `none`: no predecessor is pending. `previous`:
- * the transaction before it in the message. `unknown`: the sender has the transaction only from a block.
+ * P19: a transaction's predecessor, which is the transaction that the same origin accepted before it.
+ * - `none`: no predecessor is pending.
+ * - `previous`: the predecessor is the previous transaction in the message.
+ * - `unknown`: the sender has the transaction only from a block.
  */
 export type Predecessor = TxId | "none" | "previous" | "unknown";
 
@@ -81,7 +89,7 @@ export type BlockMessage =
   /** Requests the header and ids of a block of the current height. */
   | { readonly type: "wantBlock"; readonly blockId: BlockId }
   | { readonly type: "block"; readonly header: Header; readonly txIds: readonly TxId[] }
-  /** Requests final blocks. More than fit into a range may be answered by an outline of them. */
+  /** Requests final blocks. If the blocks do not fit into one range, the peer may respond with an outline. */
   | { readonly type: "wantRange"; readonly from: Height; readonly count: number }
   | Range
   | Outline
@@ -107,18 +115,19 @@ export interface Range {
   readonly type: "range";
   readonly from: Height;
   readonly blocks: readonly RangeBlock[];
-  /** The sender has pruned the blocks, or their transactions, below this height; 0 if of none. */
+  /** The sender has pruned the blocks, or their transactions, below this height; 0 if it has pruned nothing. */
   readonly prunedBelow: Height;
 }
 
 /**
- * What a validator must know of the blocks from height `from` on to vote after them: their transaction ids, and the last of
- * them whole. Its certificate proves them all, since its log root covers the ids (P22).
+ * A summary of the blocks from height `from` on, which is enough for a validator to vote on later blocks. It has the
+ * blocks' transaction IDs, and the last block in full. The last block's certificate proves the whole outline, because
+ * that block's log root covers the IDs (P22).
  */
 export interface Outline {
   readonly type: "outline";
   readonly from: Height;
-  /** The log of the blocks before the last one. */
+  /** The log entries of the blocks before the last one. */
   readonly skipped: LogPart;
   readonly last: RangeBlock;
 }
@@ -151,7 +160,10 @@ export interface RangeBlock {
   readonly certificate: FinalityCertificate | null;
 }
 
-/** The messages with which a node introduces itself on a new link. An injected cut or loss spares them, or its effect would last. */
+/**
+ * True for the messages with which a node introduces itself on a new link. Injected link cuts and message loss spare
+ * these messages, because otherwise the fault's effect would outlast the fault.
+ */
 export const isIntroduction = ({ type }: WireMessage): boolean =>
   type === "hello" || type === "level" || type === "submitter";
 

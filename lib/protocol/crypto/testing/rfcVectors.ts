@@ -1,6 +1,6 @@
 /**
- * Test support: the published vectors short enough to stand here. They run in Node beside their code and, through
- * vectors.ts, in a browser.
+ * Test support: the published test vectors that are short enough to include here. Unit tests run them in Node.js, and
+ * vectors.ts lets a browser run them too.
  */
 
 export interface Rfc8032Vector {
@@ -11,7 +11,7 @@ export interface Rfc8032Vector {
   readonly signature: string;
 }
 
-/** RFC 8032 §7.1; TEST 1024 is left out for its length. Hexadecimal. */
+/** RFC 8032 §7.1; TEST 1024 is omitted because of its length. All values are hexadecimal. */
 export const RFC_8032: readonly Rfc8032Vector[] = [
   {
     name: "TEST 1",

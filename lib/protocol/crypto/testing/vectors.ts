@@ -28,7 +28,7 @@ export interface Ed25519Case {
   readonly valid: boolean;
 }
 
-/** Either engine, or both combined. */
+/** A signature check under test: a single engine, or the verifier that combines two engines. */
 export type Verify = (signature: Bytes, message: Bytes, publicKey: Bytes) => boolean | Promise<boolean>;
 
 export const asBatch =
@@ -66,7 +66,7 @@ export async function unsafeAcceptances(
 export const rfc8032Cases = (vectors: readonly Rfc8032Vector[]): readonly Ed25519Case[] =>
   vectors.map(({ name, publicKey, message, signature }) => ed25519Case(name, publicKey, message, signature, true));
 
-/** The parts used of Wycheproof's `ed25519_test.json`. */
+/** The fields of Wycheproof's `ed25519_test.json` that the checks use. */
 export interface WycheproofFile {
   readonly testGroups: readonly {
     readonly publicKey: { readonly pk: string };
@@ -80,7 +80,9 @@ export interface WycheproofFile {
   }[];
 }
 
-/** Its R is a non-canonical spelling, which Wycheproof refuses and ZIP-215 accepts: the one case they differ in. */
+/**
+ * The only case on which Wycheproof and ZIP-215 disagree. Its R is encoded non-canonically, which only ZIP-215 accepts.
+ */
 const WYCHEPROOF_EXCEPTION = 151;
 
 export const wycheproofCases = (file: WycheproofFile): readonly Ed25519Case[] =>
@@ -106,7 +108,10 @@ export const speccheckCases = (file: SpeccheckFile): readonly Ed25519Case[] =>
     ed25519Case(`speccheck ${i}`, pub_key, message, signature, SPECCHECK_ZIP215[i] === "V"),
   );
 
-/** The ZIP-215 conformance file: small-order and non-canonical keys and R, each signature of "Zcash" acceptable. */
+/**
+ * The ZIP-215 conformance file. Its cases have small-order and non-canonical keys and values of R, and each is a valid
+ * signature of the message "Zcash".
+ */
 export type Zip215File = readonly {
   readonly vk_bytes: string;
   readonly sig_bytes: string;
@@ -125,7 +130,7 @@ function ed25519Case(name: string, publicKey: string, message: string, signature
   return { name, ...parsed, valid };
 }
 
-/** Key derivation, proving, verifying and hashing, byte for byte. */
+/** Compares the results of key derivation, proving, verifying and hashing with the vectors, byte for byte. */
 export const vrfVerdicts = (vectors: readonly Rfc9381Vector[], curve?: Curve): readonly Verdict[] =>
   vectors.flatMap(({ name, secretKey, publicKey, alpha, proof, beta }) => {
     const key = vrfKey(fromHex(secretKey));
@@ -139,7 +144,7 @@ export const vrfVerdicts = (vectors: readonly Rfc9381Vector[], curve?: Curve): r
     ];
   });
 
-/** Every proof that differs from the vector's in one bit: all must be refused. */
+/** Checks every proof that differs from the vector's proof in one bit. All of them must be refused. */
 export const vrfBitFlipVerdicts = (
   { name, publicKey, alpha, proof }: Rfc9381Vector,
   curve?: Curve,

@@ -1,6 +1,7 @@
 /**
- * The arithmetic of curve25519-dalek, the signatures of ed25519-zebra, SHA-2 and HMAC, in WebAssembly. They give the results
- * that noble gives, several times as quickly. exports.rs says how they are called; `npm run wasm` makes module.json of it.
+ * The arithmetic of curve25519-dalek, the signatures of ed25519-zebra, SHA-2 and HMAC, in WebAssembly. They give the
+ * same results as noble, several times faster. exports.rs defines the calling convention, and `npm run wasm` compiles
+ * exports.rs into module.json.
  */
 import { sha256 } from "@noble/hashes/sha2.js";
 import { assert, present } from "@/lib/base/assert";
@@ -13,7 +14,7 @@ import { type Hmac, hmacKeyLength } from "@/lib/protocol/crypto/hkdf";
 import { POINT_BYTES, Point } from "@/lib/protocol/crypto/point";
 import { montgomeryKeyOf, plainPeer, unlessZero, type X25519, X25519_BYTES } from "@/lib/protocol/crypto/x25519";
 
-/** A point as it lies in the module's memory. */
+/** A point in the module's internal memory layout. */
 type RawPoint = Brand<Bytes, "RawPoint">;
 
 export interface Signed {
@@ -23,9 +24,12 @@ export interface Signed {
 }
 
 export interface WasmCurve extends Curve<RawPoint> {
-  /** Whether all are valid under ZIP-215, the rule under which a batch has the result that its signatures have alone. */
+  /**
+   * Whether all signatures are valid under ZIP-215. Under that rule, batch verification and single verification always
+   * agree.
+   */
   verifyBatch(batch: readonly Signed[]): boolean;
-  /** One signature, under ZIP-215. */
+  /** Whether one signature is valid under ZIP-215. */
   verify(signed: Signed): boolean;
   /** Ed25519, RFC 8032 §5.1.5 and §5.1.6. */
   publicKeyOf(secretKey: Bytes): Bytes;
@@ -35,7 +39,10 @@ export interface WasmCurve extends Curve<RawPoint> {
   readonly hmac: Hmac;
 }
 
-/** Undefined where WebAssembly lacks SIMD, is switched off, or is forbidden by a content security policy. */
+/**
+ * Compiles the module. Resolves to undefined if WebAssembly lacks SIMD, is switched off, or is forbidden by a content
+ * security policy.
+ */
 export const compileCurve = (base64: string): Promise<WasmCurve | undefined> =>
   instantiate(base64).then(curveOf, () => undefined);
 
@@ -84,7 +91,10 @@ async function instantiate(base64: string): Promise<Call> {
   };
 }
 
-/** Longer inputs go to noble, because they would be copied into the module's memory, which never shrinks. */
+/**
+ * The longest input that the module hashes with SHA-256. noble hashes longer inputs, because they would be copied into
+ * the module's memory, which never shrinks.
+ */
 const HASHED_BYTES_MAX = 2 ** 20;
 
 function curveOf(call: Call): WasmCurve {
@@ -112,7 +122,10 @@ function curveOf(call: Call): WasmCurve {
   };
 }
 
-/** A table of a key's multiples costs about as much as it saves in this many uses. */
+/**
+ * The number of key exchanges with a peer after which the multiples of its key are precomputed. The precomputation
+ * costs about as much as it saves in this many exchanges.
+ */
 export const TABLE_AFTER_USES = 40;
 
 function x25519Of(call: Call, decode: WasmCurve["decode"]): X25519 {
@@ -138,7 +151,9 @@ function x25519Of(call: Call, decode: WasmCurve["decode"]): X25519 {
   return x25519;
 }
 
-/** An argument that is too short would trap, and leave the module unusable. */
+/**
+ * Asserts the length of a secret key. An argument that is too short would cause a trap and leave the module unusable.
+ */
 function checked(secret: Bytes): Bytes {
   assert(secret.length === SECRET_KEY_BYTES, "a secret key has 32 bytes");
   return secret;

@@ -6,7 +6,7 @@ export const createWasmCurve = (): Promise<WasmCurve | undefined> => compileCurv
 
 let loaded: Promise<WasmCurve | undefined> | undefined;
 
-/** The one that all validators of this thread share. */
+/** Returns the instance of the module that all validators in this thread share. */
 export function loadWasmCurve(): Promise<WasmCurve | undefined> {
   loaded ??= createWasmCurve();
   return loaded;

@@ -71,9 +71,9 @@ export function sealedTable(p: Primitives, n: number, options: Options = {}) {
       txIds: body.map(idOfTx),
       body,
     }),
-    /** What an honest validator says. */
+    /** The entry with which an honest validator in this seat answers the envelope. */
     entryOf: (seat: Seat, tx: Transaction) => answerTo(p, table, seat, secretsOf(seat).vrf, idOfTx(tx), tx),
-    /** Any entries, in the name of `seat`. */
+    /** Builds an answer transaction with arbitrary entries that claims to come from `seat`. */
     answerOf(
       height: Height,
       seat: Seat,
@@ -93,7 +93,7 @@ export const honestAnswers = (t: SealedTable, tx: Transaction, seats: readonly S
     return entry === null ? [] : [t.answerOf(1, seat, [entry])];
   });
 
-/** What a reader finds after these seats have answered honestly; null if the envelope still waits. */
+/** The opening that a reader computes after these seats have answered honestly; null if the envelope still waits. */
 export function openingAfter(t: SealedTable, tx: Transaction, seats: readonly Seat[]): Opening | null {
   const opener = createOpener(t.p, SEALING);
   const answers = honestAnswers(t, tx, seats);
@@ -104,7 +104,7 @@ export function openingAfter(t: SealedTable, tx: Transaction, seats: readonly Se
 
 export const blockIdAt = (height: Height): BlockId => idOf<BlockId>("rt/test/v1", ascii(`block ${height}`));
 
-/** The opener reads only `height` and `seatsAfter`. */
+/** A placeholder header. The opener reads only `height` and `seatsAfter`. */
 const HEADER: Header = {
   ...NO_EXTENSION,
   height: 0,

@@ -37,13 +37,15 @@ export interface GrowingChain extends RealTable {
   add(body: readonly Transaction[]): Promise<MadeBlock>;
   /** The changes of the set of validators so far. */
   readonly steps: readonly SeatStep[];
-  /** Adds a block after which somebody else has this seat. */
+  /** Adds a block that gives this seat to a new validator. */
   replace(seat: number, keys?: { readonly key: SigningKey; readonly draw: VrfKey }): Promise<MadeBlock>;
   /** Adds a block after which the table has these values (P40). */
   amend(values: Partial<Record<Amendable, number>>, keys?: Amendment["keys"]): Promise<MadeBlock>;
   /** The configuration of the next block. */
   current(): ChainConfig;
-  /** The same table with the same blocks up to a height, where a quorum of its first validators may sign others. */
+  /**
+   * A copy of the chain up to `height`, on which a quorum of the genesis validators can sign different later blocks.
+   */
   fork(height: number): GrowingChain;
 }
 
@@ -51,8 +53,8 @@ export const growingChain = async (params: Partial<Params> = {}, genesisTimeMs?:
   grow(await realTable(params, genesisTimeMs), []);
 
 /**
- * A chain of genesis version 3 whose blocks follow `height` older ones with `logSize` entries. Those are never made: the
- * log before the first block is the filler of {@link wideLog}.
+ * A chain of genesis version 3 whose blocks follow `height` older ones with `logSize` entries. The older blocks are
+ * never built: the log before the first block is the filler of {@link wideLog}.
  */
 export async function lateChain(height: number, logSize: number): Promise<GrowingChain> {
   const four = await realTable({ dedupWindow: PARAMS.dedupWindow.min });
@@ -115,7 +117,7 @@ export function grow(first: RealTable, begun: readonly MadeBlock[], start = gene
   };
 }
 
-/** P29: the transaction by which three of the four make a change. */
+/** P29: the transaction that carries a change, approved by three of the four validators. */
 async function approved({ table, keys }: RealTable, change: TableChange, newcomer?: SigningKey): Promise<Transaction> {
   const id = changeIdOf(table.networkId, change);
   const approvals = [0, 1, 2].map(async (seat) => {

@@ -27,10 +27,13 @@ export interface RealChain {
   readonly bundles: readonly InclusionBundle[];
 }
 
-/** The certificate holds seats 0, 1 and 3. */
+/** The seats that sign every certificate. */
 const SIGNERS = [0, 1, 3] as const;
 
-/** @param forged what a quorum of liars signs in the header's place @param texts of the block's transactions */
+/**
+ * @param forged header fields that a dishonest quorum signs in place of the correct ones
+ * @param texts the payloads of the block's transactions
+ */
 export async function realChain(forged: Partial<Header> = {}, texts = ["a", "b", "c", "d", "e"]): Promise<RealChain> {
   const four = await realTable();
   const { table, signedGenesis } = four;

@@ -1,9 +1,9 @@
-/** Test support: the receipt of any transaction of a made chain. */
+/** Test support: the receipt of any transaction of a test chain. */
 import type { Receipt } from "@/lib/protocol/chain/proof";
 import { referenceInclusion } from "@/lib/protocol/merkle/testing/reference";
 import { type GrowingChain, leavesOf } from "./growingChain";
 
-/** @param descent how many blocks later the certificate is */
+/** @param descent the number of blocks from the transaction's block to the certified block */
 export function receiptOf(chain: GrowingChain, height: number, position: number, descent = 0): Receipt {
   const { blocks, signedGenesis, table } = chain;
   const own = blocks[height - 1];

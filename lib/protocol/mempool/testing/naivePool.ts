@@ -1,4 +1,6 @@
-/** The pool in the slowest and plainest way: one list of everything, in the order of arrival. */
+/**
+ * Test support: a naive reference implementation of the pool, with one list of all transactions in order of arrival.
+ */
 import type { LaneId } from "@/lib/protocol/mempool/pool";
 
 export interface Naive {

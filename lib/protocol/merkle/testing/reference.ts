@@ -1,6 +1,6 @@
 /**
- * Test support: the definitions of RFC 9162 as they stand there, recursive and slow, over the hashes of all leaves.
- * What range.ts, tiles.ts and proof.ts compute must equal them.
+ * Test support: the definitions of RFC 9162, transcribed literally. They are recursive and slow, and take the hashes of
+ * all leaves. The results of range.ts, tiles.ts and proof.ts must equal theirs.
  */
 import type { Bytes } from "@/lib/base/bytes";
 import { EMPTY_ROOT, nodeHash } from "@/lib/protocol/merkle/hasher";
@@ -14,7 +14,10 @@ export function referenceRoot(leaves: readonly Bytes[]): Bytes {
   return hashed(referenceRoot(leaves.slice(0, k)), referenceRoot(leaves.slice(k)));
 }
 
-/** By its left half: the last node that was hashed with it. Tests ask for the roots of the same leaves thousands of times. */
+/**
+ * Caches, for each left child, the last node that was hashed from it. Tests request the roots of the same leaves
+ * thousands of times.
+ */
 const known = new WeakMap<Bytes, { readonly right: Bytes; readonly hash: Bytes }>();
 
 function hashed(left: Bytes, right: Bytes): Bytes {

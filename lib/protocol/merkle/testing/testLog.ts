@@ -1,4 +1,4 @@
-/** Test support: a log whose tiles lie in memory, and the leaves the tests fill it with. */
+/** Test support: a log whose tiles are in memory, and leaves to fill it with. */
 import { assert } from "@/lib/base/assert";
 import type { Bytes } from "@/lib/base/bytes";
 import { taggedHash } from "@/lib/protocol/crypto/hash";
@@ -7,7 +7,7 @@ import { assembleProof, planConsistency, planInclusion } from "@/lib/protocol/me
 import { type CompactRange, EMPTY_RANGE, type NodeId } from "@/lib/protocol/merkle/range";
 import { appendToTiles, readNode, tileKey, tileOf } from "@/lib/protocol/merkle/tiles";
 
-/** The hashes of `count` entries, each unlike the others. */
+/** The leaf hashes of `count` distinct entries. */
 export const leavesOf = (count: number): readonly Bytes[] =>
   Array.from({ length: count }, (_, i) => leafHash(taggedHash(`entry ${i}`)));
 

@@ -5,7 +5,7 @@
 import { fromBase64 } from "@/lib/base/base64";
 import { verifyInclusion } from "@/lib/protocol/merkle/verify";
 
-/** The parts used of one vector. Sizes are quoted before parsing, since they may be any uint64. */
+/** The fields of a vector that the checks use. Sizes are quoted before parsing, since they may be any uint64. */
 interface InclusionVector {
   readonly leafIdx: string;
   readonly treeSize: string;
@@ -15,7 +15,9 @@ interface InclusionVector {
   readonly wantErr: boolean;
 }
 
-/** Whether one vector's proof is accepted, and whether it should be. A size that no log here can have is refused. */
+/**
+ * Whether one vector's proof is accepted, and whether it should be. A proof for a size above `LOG_SIZE_MAX` is refused.
+ */
 export function inclusionVerdict(name: string, json: string) {
   const quoted = json.replace(/"(leafIdx|treeSize)":\s*(\d+)/g, '"$1": "$2"');
   const vector = JSON.parse(quoted) as InclusionVector;
