@@ -25,7 +25,10 @@ export interface RowTexts {
 /** The row, and the blocks that are about to enter it. */
 const BLOCKS_MAX = 2 * ROW_BLOCKS;
 
-/** By the session's store, because components get a copy of the session (history/liveActions.ts). */
+/**
+ * The cached texts of each session. The key is the session's store, because components get a copy of the session
+ * (lib/page/state/liveActions.ts).
+ */
 const bySession = new WeakMap<Session["store"], RowTexts>();
 
 /** The texts that the page has read from that validator. */

@@ -26,7 +26,7 @@ export interface Settings {
   readonly trustsProxy: boolean;
   /** How often the web server in front has had to start this process again. */
   readonly restarts: number;
-  /** The bounds of the Ethereum chains; undefined for the defaults of evm/capacity.ts. */
+  /** The bounds of the Ethereum chains; undefined for the defaults of ethereum/capacity.ts. */
   readonly evmChains: number | undefined;
   readonly evmDiskMib: number | undefined;
   /** How long a replaced state of an Ethereum chain stays readable; undefined for the chain's default. */

@@ -49,7 +49,7 @@ export const FALSE_ANSWERS = [
 /** What a liar sends in the answers' namespace, also after it has lost its seat (envelopeJunk.ts). */
 export const JUNK_ANSWERS = ["unsigned answer", "answer to a future block", "flood of answers"] as const;
 
-/** What a lying executor sends in place of its votes or its pieces of a snapshot (states/lies.ts). */
+/** What a lying executor sends in place of its votes or its pieces of a snapshot (ethereum/lies.ts). */
 export const STATE_LIES = [
   "withheld vote",
   "vote for a wrong state",

@@ -76,7 +76,7 @@ export interface World {
   keepsLinksAtHalt?: true;
   /** What a front-running host makes of its block on a table with an Ethereum chain (extras/sandbox/ethereum). */
   frontRunner?: ((world: World, host: Host, body: readonly Transaction[]) => readonly Transaction[]) | undefined;
-  /** Present in a run about signed states (states/run.ts). Such a world cannot be copied. */
+  /** Present in a run about signed states (ethereum/run.ts). Such a world cannot be copied. */
   executors?: {
     receive(host: Host, from: Host, bytes: Bytes): void;
     crashed(host: Host): void;

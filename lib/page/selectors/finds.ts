@@ -1,6 +1,6 @@
 /**
  * What a search finds at once: validators, the block of a height, and what the page already holds of blocks and
- * transactions. The rest of the chain is searched by state/chainSearch.ts.
+ * transactions. The rest of the chain is searched by components/chain/useChainSearch.ts.
  */
 import { hexIn, numberIn } from "@/lib/base/pasted";
 import type { TxId } from "@/lib/protocol/chain/ids";

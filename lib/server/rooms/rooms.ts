@@ -1,6 +1,6 @@
 /**
  * All rooms that a server serves. They are either in this process's memory (memoryRooms.ts), or in a database that
- * several servers share (shared/sharedRooms.ts).
+ * several servers share (extras/postgres/rooms/sharedRooms.ts).
  */
 import { err, type Result } from "@/lib/base/result";
 import type { ServerEvent } from "@/lib/network/signaling/events";

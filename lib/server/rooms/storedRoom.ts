@@ -1,7 +1,7 @@
 /**
  * Rooms and their inputs as JSON, for files and databases. Servers of two releases may share a database, so unknown
  * fields are ignored. To change what an input does, add a new input type: a server that does not know the type loads
- * the state that the writer stored with the input (shared/sharedRooms.ts).
+ * the state that the writer stored with the input (extras/postgres/rooms/sharedRooms.ts).
  */
 
 import * as z from "zod/mini";

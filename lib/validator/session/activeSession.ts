@@ -331,8 +331,9 @@ export function followRefusals(
   };
 }
 
-// P26: peers link only with the newest session that claims a seat. This file reports another session with the same key (a
-// rival), and decides when a validator that does not vote withdraws its claim, so that the rival gets the links.
+// P26: peers link only with the newest session that claims a seat. `followSeatClaim` reports another session with the
+// same key (a rival), and decides when a validator that does not vote withdraws its claim, so that the rival gets the
+// links.
 
 interface SeatClaim {
   /** True while the session's presence must name no key. */

@@ -1,4 +1,4 @@
-/** A program for evm/interlock.system.test.ts: terminates workers that spend nearly all of their time inside libsql. */
+/** A program for ../interlock.system.test.ts: terminates workers that spend nearly all of their time inside libsql. */
 import { once } from "node:events";
 import { isMainThread, parentPort, Worker, workerData } from "node:worker_threads";
 import Sqlite from "libsql";

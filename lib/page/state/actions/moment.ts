@@ -33,7 +33,7 @@ export interface Moment {
 
 /**
  * @param search the page's query string, whose view and selection are kept
- * @param narrator the history from which the held steps come, if it is another tab's (four/stepper.ts)
+ * @param narrator the history from which the held steps come, if it is another tab's (components/four/state/stepper.ts)
  */
 export function momentOf(tab: Tab, search: string, narrator = tab.history): Moment {
   const position = positionOf(tab) ?? eventPosition(tab);

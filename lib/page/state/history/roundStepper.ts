@@ -11,7 +11,7 @@ import type { Player } from "./player";
 export interface Held extends Explained, RoundPlace {
   /** The index of the displayed step. */
   readonly at: number;
-  /** True if the steps come from the page around this one (four/stepper.ts). */
+  /** True if the steps come from the page around this one (components/four/state/stepper.ts). */
   readonly isLed: boolean;
 }
 
