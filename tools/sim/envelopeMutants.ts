@@ -34,7 +34,7 @@ const BUGS: readonly Mutant[] = [
         "  if (hasAdvanced) age(context);\n",
         `  if (hasAdvanced) age(context);
   for (const own of node.core.current.own) {
-    const block = own.type === "finality" ? node.assembly.blocks.get(own.blockId) : undefined;
+    const block = own.type === "finality" ? node.blocks.assembly.blocks.get(own.blockId) : undefined;
     if (block?.header && block.lacking === 0 && !block.isReleased) owe(node, Object.assign(block, { isReleased: true }));
   }
 `,
@@ -55,7 +55,7 @@ const BUGS: readonly Mutant[] = [
       edit(
         SEALED,
         "return hasAnswered(answering, txIds);",
-        "return hasAnswered(answering, txIds) && !node.lastFinal?.body.some((tx) => isAnswer(table.params, tx));",
+        "return hasAnswered(answering, txIds) && !node.finalized.last?.body.some((tx) => isAnswer(table.params, tx));",
       ),
     ],
   },

@@ -4,7 +4,7 @@ import { edit, type Mutant } from "./mutant";
 const inSync = (file: string, find: string, replace = "") => edit(`lib/validator/machine/sync/${file}`, find, replace);
 
 /** Without the assertion, the oracle itself must notice the forged block. */
-const UNASSERTED = inSync("finalize", "assert(isAboveCheckpoint || ", "assert(true || isAboveCheckpoint || ");
+const UNASSERTED = inSync("finalize", "isAboveCheckpoint || ancestorAt(", "true || ancestorAt(");
 
 const bug = (name: string, ...edits: Mutant["edits"]): Mutant => ({
   name: `checkpoint: ${name}`,

@@ -96,7 +96,7 @@ export const LIVENESS_MUTANTS: readonly Mutant[] = [
     edits: [
       edit(
         "lib/validator/machine/state/sets",
-        "certificate.height <= node.settledHeight &&",
+        "certificate.height <= node.finalized.settledHeight &&",
         "Math.max(...node.sync.heads.values()) <= node.core.tip.height &&",
       ),
     ],

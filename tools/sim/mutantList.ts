@@ -73,7 +73,7 @@ export function writeTo(tables: MemoryTables, batch: WriteBatch): WriteResult {
   {
     name: "transactions forgotten until their block is stored",
     edits: [
-      edit("lib/validator/machine/dispatch", "withUnstored(context.node.unstored, ids, stored);", "stored;"),
+      edit("lib/validator/machine/dispatch", "withUnstored(context.node.finalized.unstored, ids, stored);", "stored;"),
       edit(
         "lib/validator/machine/dispatch",
         'import { withUnstored } from "@/lib/validator/machine/state/unstored";\n',
@@ -267,8 +267,8 @@ export function writeTo(tables: MemoryTables, batch: WriteBatch): WriteResult {
     edits: [
       edit(
         "lib/protocol/consensus/recovery/respondToStatus",
-        "if (at.nullified !== null && !bitmapHas(status.nullified, roundInEra(round)))",
-        "if (at.nullified !== null && !bitmapHas(status.nullified, roundInEra(round)) && round + 1 >= current.round)",
+        "if (at.nullifyCertificate !== null && !bitmapHas(status.nullified, roundInEra(round)))",
+        "if (at.nullifyCertificate !== null && !bitmapHas(status.nullified, roundInEra(round)) && round + 1 >= current.round)",
       ),
     ],
   },
