@@ -55,8 +55,8 @@ async function Landing() {
               </h1>
               <p className="max-w-prose text-pretty text-lg text-muted">
                 See how a Layer-2 sequencer works when no server decides the order. Open a few tabs, and each is a
-                validator. Pause one, and watch the others go on. Use it to learn and teach consensus, or to test your
-                app against a sequencer that fails.
+                validator. Pause one, and watch the others go on. Use it to learn consensus, to build an app whose users
+                are its validators, or to test against a sequencer that fails.
               </p>
             </div>
             <div className="lg:row-start-3">

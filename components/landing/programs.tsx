@@ -1,5 +1,5 @@
 "use client";
-/** How a program uses a table: over HTTP, with the SDK, and as a validator. Each command works as pasted on another machine. */
+/** How a program uses a table: in its own page, over HTTP, with the SDK, and as a validator. Each command works as pasted on another machine. */
 import { useSyncExternalStore } from "react";
 import { useOrigins } from "@/components/navigation/origins";
 import { CopyButton } from "@/components/ui/copyButton";
@@ -64,6 +64,13 @@ export function Programs(props: ProgramsProps) {
       </h2>
       <p className="mt-1 text-muted">
         Every response about a final block includes a proof. On Windows, run the curl examples in Git Bash.
+      </p>
+      <p className="mt-1 text-muted">
+        Your own web app can run a validator in each user’s tab: see{" "}
+        <a href="/docs/sequencer/app" className="text-ink underline underline-offset-4">
+          Build an app
+        </a>
+        .
       </p>
       <ul className="mt-4 grid gap-4 lg:grid-cols-2">
         {waysAt(origin, props).map(({ title, text, code }) => (

@@ -129,7 +129,7 @@ async function writeTests(shell: Shell): Promise<void> {
   const write = (name: string, text = ""): void => writeFileSync(join(shell.folder, name), text);
   const [quorum, edgeCases, devnet, ...unknown] = blocksIn(read("docs/sequencer/playwright.md"), "js");
   expect(unknown).toEqual([]);
-  expect(blocksIn(read("README.md"), "js")).toEqual([read("examples/playwright/tabs.spec.ts")]);
+  expect(blocksIn(read("README.md"), "js").slice(1)).toEqual([read("examples/playwright/tabs.spec.ts")]);
   expect(read("examples/playwright/shop.spec.ts")).toContain(edgeCases);
   for (const name of ["playwright", "dapp"]) copyTree(join(ROOT, "examples", name), join(shell.folder, name));
   await must(shell, "cd playwright && npm install");

@@ -1,4 +1,5 @@
 /** The manual's programs for `roundtable/browser`, and examples/auction under Vite with no settings. */
+
 import { execFile } from "node:child_process";
 import { copyFileSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -9,6 +10,7 @@ import { type App, test } from "@/e2e/helpers/app";
 import { verifyReceipt } from "@/extras/sdk/receipt";
 import { copyTree } from "@/lib/cli/copyTree";
 import { ROOT } from "@/lib/cli/tools";
+import { takePicture } from "@/tools/browser/pictures";
 import { blocksIn } from "@/tools/checks/markdown";
 import { freePort } from "@/tools/harness/ports";
 import { responds } from "@/tools/harness/process";
@@ -38,6 +40,19 @@ test("the examples of the reference run", async ({ app }) => {
     return [status.stage, state, await rendered, id.length, await indexedDB.databases()];
   })(library)`);
   expect(results).toEqual(["lobby", 0, 1, 64, []]);
+});
+
+test("the README's app runs", async ({ app }) => {
+  const [example = ""] = blocksIn(read("README.md", app), "js");
+  const page = await app.open(await app.person());
+  const rendered = await page.evaluate(`(async ({ createTable, joinTable }) => {
+    const link = await createTable("${app.server}", { seats: 1 });
+    let render;
+    const rendered = new Promise((resolve) => (render = (best) => best > 0 && resolve(best)));
+    ${example.replace(/^import .*/, "")}
+    return rendered;
+  })(library)`);
+  expect(rendered).toBe(55);
 });
 
 /** A copy of the example with its packages and the library. Returns a function that serves it with a command of Vite. */
@@ -97,6 +112,9 @@ test("the guide's page and the auction work under Vite's dev server, and the auc
   await expect(ben.getByText("Ada leads")).toBeVisible();
   await bid(ben, 55);
   await expect(cai.getByText("Ben leads")).toBeVisible();
+  // The README shows this picture.
+  await cai.setViewportSize({ width: 900, height: 560 });
+  await takePicture(cai, test.info().outputPath("auction.webp"));
   await bid(cai, 50);
   await expect(cai.getByRole("alert")).toHaveText("€50 did not beat €55.");
   await Promise.all([cai.close(), dee.close()]);

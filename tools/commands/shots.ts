@@ -1,6 +1,7 @@
 /**
  * `npm run shots`: serves the build, opens real tabs, submits transactions and takes screenshots. It captures the start
  * page and every view in dark mode, in light mode and at phone size, and records the first minute as an animation.
+ * auction.webp is instead copied from the output of e2e/program/libraryExamples.spec.ts, which runs that example.
  */
 
 import { mkdirSync } from "node:fs";
