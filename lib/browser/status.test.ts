@@ -2,6 +2,7 @@ import { expect, test } from "vitest";
 import type { Presence } from "@/lib/network/signaling/presence";
 import { entered, peerUp, viewOf } from "@/lib/trace/testing/samples";
 import type { TraceFact } from "@/lib/trace/trace";
+import type { View } from "@/lib/trace/view";
 import { initialState, type TabState } from "@/lib/validator/session/state";
 import { statusOf } from "./status";
 
@@ -39,4 +40,14 @@ test("blocks count as pruned only while a player is linked", () => {
   const codeAfter = (...facts: readonly TraceFact[]) =>
     statusOf(stateAfter(...facts, { type: "unserved", by: 9 }), "", new Set()).error?.code;
   expect([codeAfter(peerUp(1)), codeAfter()]).toEqual(["pruned", undefined]);
+});
+
+test("P43: a halt on a lost branch is not reported as a fork", () => {
+  const errorAt = (...rounds: readonly number[]) => {
+    const state = stateAfter();
+    const halt = { height: 7, certificates: rounds.map((round) => ({ round })) } as unknown as View["halt"];
+    return statusOf({ ...state, view: { ...state.view, halt } }, "", new Set()).error;
+  };
+  expect(errorAt(0, 1)).toMatchObject({ code: "halted", detail: expect.stringContaining("two final blocks") });
+  expect(errorAt(0, 2 ** 31)).toMatchObject({ code: "halted", detail: expect.stringContaining("was revived") });
 });

@@ -1,7 +1,9 @@
 /** An app's view of a session's state. */
+
 import type { RoundtableError } from "@/lib/client/error";
 import { identityText } from "@/lib/protocol/chain/checkpoint";
 import { BEHIND_MIN } from "@/lib/trace/phase";
+import { isOnLostBranch, lostBranchText } from "@/lib/trace/selectors/lostBranch";
 import { isSilent } from "@/lib/trace/selectors/seatSummary";
 import { isPassing } from "@/lib/trace/texts/userError";
 import type { TabState } from "@/lib/validator/session/state";
@@ -58,6 +60,8 @@ const hasPlayer = ({ view, members }: TabState): boolean =>
   view.table?.validators.some(({ signingKey }) => members.some(({ seatKey }) => seatKey === signingKey)) === true;
 
 function errorIn({ view, trouble, room, online }: TabState, isAlone: boolean): RoundtableError | null {
+  if (view.halt !== null && isOnLostBranch(view.halt))
+    return errorWith("lost-branch", lostBranchText(view.halt.height));
   if (view.halt !== null) return errorWith("halted", `the table has two final blocks at height ${view.halt.height}`);
   if (trouble !== null && !isPassing({ trouble, room, view })) return errorWith(trouble.code, trouble.detail);
   if (view.storageFull) return errorWith("storage-full", "this tab takes no moves");
