@@ -47,9 +47,12 @@ test("the README's app runs", async ({ app }) => {
   const page = await app.open(await app.person());
   const rendered = await page.evaluate(`(async ({ createTable, joinTable }) => {
     const link = await createTable("${app.server}", { seats: 1 });
+    const button = {};
     let render;
     const rendered = new Promise((resolve) => (render = (best) => best > 0 && resolve(best)));
     ${example.replace(/^import .*/, "")}
+    while (!table.status().hasQuorum) await new Promise((resolve) => table.subscribe(resolve));
+    await button.onclick();
     return rendered;
   })(library)`);
   expect(rendered).toBe(55);

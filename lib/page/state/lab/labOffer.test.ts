@@ -24,8 +24,8 @@ test.each(SANDBOX_SCENARIOS.map((scenario) => [scenario.id, scenario] as const))
       scenario,
     });
     const query = new URLSearchParams(sandboxHref(scenario).split("?")[1]);
-    const { instant, problems } = parseInstant(query);
-    expect(problems).toEqual([]);
+    const { instant, warnings } = parseInstant(query);
+    expect(warnings).toEqual([]);
     const [min, max] = scenario.needs.seats;
     expect(instant.settings.seats).toBeGreaterThanOrEqual(min);
     expect(instant.settings.seats).toBeLessThanOrEqual(max);
