@@ -12,7 +12,7 @@ import type { Member } from "./roster";
 
 /** Every node tries to have this many links. An observer dials no more, unless it links with all seats. */
 export const LINKS_WANTED = 3;
-/** Peers of each {@link Standing} without a seat that one tab accepts links from. */
+/** Peers of each {@link PeerClass} without a seat that one tab accepts links from. */
 export const SERVED_MAX = 8;
 
 /**

@@ -1,6 +1,5 @@
 /**
- * All inputs of the core: verified messages, timers, and the responses to its effects. Recordings contain these inputs,
- * so do not rename them.
+ * All inputs of the core: verified messages, timers, and the responses to its effects.
  */
 
 import type { PeerId } from "@/lib/base/peer";

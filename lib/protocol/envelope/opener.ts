@@ -16,8 +16,9 @@ import { type CheckedEnvelope, checkEnvelopes, type EnvelopeError, fits, open } 
 import type { Primitives, SealTable } from "./types";
 
 /**
+ * Why an envelope is void. A share fits if it matches the envelope's hash for its seat.
  * - `former-set`: sealed for another set than the one that decided the block; the sender may seal again.
- * - `inconsistent`: f + 1 shares fit, but sealing again does not give the envelope.
+ * - `inconsistent`: f + 1 shares fit, but yield no payload that seals to the same envelope.
  * - `too-few-shares`: q seats have answered, with at most f fitting shares.
  * - `unanswered`: none of this has happened within 256 heights.
  */

@@ -20,8 +20,8 @@ export interface Fetcher<Id extends string> {
   /** Per peer, how long its recent deliveries have taken. */
   readonly gapMs: Map<PeerId, number>;
   /**
-   * The current stream: the last delivery from an observer that sends its transactions to all validators. `isAwaited`
-   * is true if a block expects more transactions from that observer.
+   * The observer that is currently sending its transactions to all validators, and when it last delivered some.
+   * `isAwaited` is true while a block expects more transactions from that observer.
    */
   stream?: { readonly peer: PeerId; readonly atMs: number; isAwaited: boolean } | undefined;
   /** The last time that a block waited for a stream and the transactions did not arrive. */
@@ -82,14 +82,15 @@ const STREAM_DOUBT_MS = 30_000;
 /** Ids that no block needs are dropped after this many requests. */
 const ATTEMPTS_MAX = 5;
 /**
- * The maximum number of wants that one peer announced first: as many as one message holds, or about 1 MiB of memory.
+ * The maximum number of wants that are charged to one peer: as many as one message holds, or about 1 MiB of memory.
+ * A want is charged to the peer that announced it first.
  * Further IDs are ignored, and the peer will announce them again. The limit is per peer, so that no peer can exhaust it
  * for the others with invented IDs (P23).
  */
 const WANTS_PER_ANNOUNCER_MAX = 4_096;
 /**
  * The maximum number of holders per ID that are recorded from announcements. For an ID that a block needs, {@link due}
- * adds all connected peers one by one, at most 72.
+ * adds all connected peers one by one.
  */
 const HOLDERS_MAX = 8;
 

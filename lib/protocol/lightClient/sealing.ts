@@ -12,7 +12,7 @@ export const sealingOf = (receipt: Placed): Pick<Params, "sealedMax"> =>
 
 /** The step whose parameters decide whether the transaction is an envelope; undefined if the genesis decides that. */
 export function sealingStep({ sealed: { genesis }, steps, height, tx }: Placed): SeatStep | undefined {
-  // Sealing cannot be turned off again.
+  // The genesis decides if it enables sealing, which no amendment can undo, or if the transaction cannot be an envelope.
   if (genesis.params.sealedMax || !isEnvelope({ sealedMax: 1 }, tx)) return undefined;
   const step = steps.findLast(({ header }) => header.height < height);
   return step && isStamped(step.header.seedAfter) ? step : undefined;

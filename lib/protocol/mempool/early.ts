@@ -112,7 +112,10 @@ function wake(early: Early, from: PeerId, id: TxId): void {
   if (held.arrivals.size === 0) early.delete(from);
 }
 
-/** Marks the transaction for {@link takeGaps}, if this link's buffer waits for it and only other links have delivered it. */
+/**
+ * Records `id` as a gap, if a transaction that is held from this peer names it as its predecessor, and the mempool has
+ * it only from other peers. See {@link takeGaps}.
+ */
 export function noteGap(pool: Pool, early: Early, from: PeerId, id: TxId): void {
   const held = early.get(from);
   if (held?.successors.has(id) && !held.arrivals.has(id) && pool.laneOf.has(id)) held.gaps.add(id);

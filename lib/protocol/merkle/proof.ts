@@ -55,7 +55,7 @@ export function planConsistency(first: number, second: number): Result<ProofPlan
       begin = middle;
     }
   }
-  // If b is true, this subtree is the whole first log. The verifier already has that root, so the proof omits it.
+  // The proof includes this subtree, unless it is the whole first log, whose root the verifier already has.
   if (begin > 0) path.push(coverage(begin, end));
   return ok(path.reverse());
 }

@@ -112,8 +112,8 @@ function climb(
 }
 
 /**
- * Steps 4.2.2 and 4.3, and likewise 6.2.3 and 6.3: moves one level up, and skips the levels at which a node on the
- * right border has no sibling.
+ * Moves one level up, and skips the levels at which a node on the right border has no sibling.
+ * RFC 9162 §2.1.3.2, steps 4.2.2 and 4.3, and §2.1.4.2, steps 6.2.3 and 6.3.
  */
 function stepUp(fn: number, sn: number): [fn: number, sn: number] {
   const lone = fn === sn && fn > 0 ? trailingZeros(fn) : 0;

@@ -271,7 +271,7 @@ function onLookedUp(context: Context, { purpose, ids, places: stored }: NodeInpu
     case "change":
       return onChangeLookedUp(context, ids[0] as TxId, purpose.tx, places[0] !== null);
     case "answers":
-      // A log entry below the deduplication window also counts as final here, because no client resubmits an answer.
+      // No client resubmits an answer to an envelope, so an answer counts as final however old its log entry is.
       return onAnswersLookedUp(context, ids, places);
     case "block":
       return onRepeatsFound(context, purpose.blockId, ids, places);

@@ -81,7 +81,7 @@ export interface WriteBatch {
    * prunes afterwards in small steps, so `kept` follows later, and after a crash only at the next request.
    */
   readonly pruneBefore?: Height;
-  /** The first proof for a seat and height is kept, at most 16 for each seat (P18). */
+  /** One proof for each seat and height. The state machine stores at most 16 for each seat (P18). */
   readonly evidence?: readonly Evidence[];
   /** Raised, never lowered: the highest attempt acknowledged; a genesis of a lower one is refused (P25). */
   readonly promisedAttempt?: number;

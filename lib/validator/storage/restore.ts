@@ -45,7 +45,7 @@ export const fillBlocks = (
   });
 
 /**
- * Returns the changes that make the log attribute the right IDs to these consecutive blocks. The IDs are normally
+ * Returns the changes that make the stored ID records match these consecutive blocks. The IDs are normally
  * stored already. If their record was damaged, each affected block gets a new record of its own.
  */
 async function idsOf(

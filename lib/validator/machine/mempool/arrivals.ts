@@ -274,8 +274,8 @@ export function requestOrphans(context: Context): void {
 }
 
 /**
- * Requests transactions again, in a single message. That is enough, because an honest peer has at most one orphan for
- * each of its lanes.
+ * Requests transactions again, and drops the IDs that exceed one message. An honest peer causes at most one orphan (a
+ * held transaction whose predecessor is final) for each of its lanes, so its IDs always fit.
  */
 function requestAgain(context: Context, from: PeerId, ids: readonly TxId[]): void {
   if (ids.length > 0) sendTo(context, [from], { type: "want", ids: ids.slice(0, IDS_PER_MESSAGE_MAX) });

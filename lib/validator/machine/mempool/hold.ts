@@ -12,8 +12,8 @@ import { hasWindow } from "@/lib/validator/machine/state/joinState";
 const LEVEL_BLOCKS = 2;
 
 /**
- * Runs after every input. Ends the hold when the node is level with a peer, has caught up, or has waited long enough.
- * If the node has adopted an anchor, the hold lasts until the node has downloaded the whole deduplication window.
+ * Runs after every input. Stops deferring submissions once the node is level with a peer, has caught up, is the only
+ * validator, or has waited long enough. A node that has adopted an anchor first needs the whole deduplication window.
  */
 export function endHoldIfDue(context: Context, hasAdvanced: boolean): void {
   const { node, now } = context;

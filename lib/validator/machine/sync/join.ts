@@ -75,8 +75,8 @@ function pumpAttempt(context: Context, attempt: Attempt): void {
   const { node, now } = context;
   const { stage, peer } = attempt;
   if (stage.type === "verifying") return;
-  // P34: if the node's set has changed since the attempt began, the peer's set changes start at a replaced set, so
-  // former validators may have signed them.
+  // P34: give up if the validator set has changed during the attempt. The peer's proof starts from the old set, so
+  // former validators may have signed it.
   if (attempt.setFrom !== node.table.from) return endAttempt(context, attempt, false);
   if (stage.type === "verified") {
     const verdict = judgeAnchor(node, attempt.steps, stage.opened);
