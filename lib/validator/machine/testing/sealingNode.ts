@@ -50,7 +50,8 @@ export const CHANGING = { seatsAfter: setHashOf(table.networkId, changedSet(tabl
 
 export function linked(seat: Seat | null = SEAT): TestNode {
   const node = createTestNode({ seat, params });
-  Object.assign(node.node, { table, signingKey: seat === null ? null : pointOf(seat), holdUntilMs: null });
+  Object.assign(node.node, { table, signingKey: seat === null ? null : pointOf(seat) });
+  node.node.mempool.holdUntilMs = null;
   for (const other of [0, 1, 2, 3]) if (other !== seat) node.link(other);
   return node;
 }
