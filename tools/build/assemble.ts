@@ -27,7 +27,7 @@ import { buildTestModules } from "./testModules";
 
 const BUILT = resolve(ROOT, ".next");
 /** For those who read the manual as files. The server takes its pictures from `dist`. */
-const PICTURES = ["first-minute.webp", "start-dark.webp", "start-light.webp", "comparison.svg"].map(
+const PICTURES = ["auction.webp", "first-minute.webp", "start-dark.webp", "start-light.webp", "comparison.svg"].map(
   (name) => `public/shots/${name}`,
 );
 /** The files that npm packs in addition to `dist` and the manual. */

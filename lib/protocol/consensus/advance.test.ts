@@ -200,7 +200,9 @@ describe("P12: a validator", () => {
     expect(entered(effects)).toEqual(["2/0 decided"]);
     expect(seat.state.current).toMatchObject({ height: 2, round: 0, own: [], decision: null });
     expect(seat.state.current.blocks.size).toBe(0);
-    expect([...seat.state.current.rounds]).toMatchObject([[0, { commitment: null, received: null, attestCertificate: null }]]);
+    expect([...seat.state.current.rounds]).toMatchObject([
+      [0, { commitment: null, received: null, attestCertificate: null }],
+    ]);
   });
 
   test("jumps forward to a synced tip, and never moves back to a lower height", () => {
