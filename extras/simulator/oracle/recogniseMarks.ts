@@ -68,8 +68,8 @@ export interface Seen {
 }
 
 export function look(host: Host, input: NodeInput): Seen {
-  const { core } = present(host.node, "a running validator");
-  const { applying } = present(host.node, "a running validator").catchUp;
+  const { core, catchUp } = present(host.node, "a running validator");
+  const { applying } = catchUp;
   return {
     mode: core.mode.type,
     farVotes: core.current.far.size,
@@ -93,8 +93,8 @@ export function markInput(
   before: Seen,
   effects: readonly NodeEffect[],
 ): void {
-  const { core } = present(host.node, "a running validator");
-  const { applying } = present(host.node, "a running validator").catchUp;
+  const { core, catchUp } = present(host.node, "a running validator");
+  const { applying } = catchUp;
   if (before.mode !== "active" && core.mode.type === "active") markActive(world, input, before.mode);
   if (before.forgotten) mark(world, "a tampered seat was shown its own forgotten vote");
   if (isIdleOver(input) && core.current.phase.inIdleMode) mark(world, "a table rested until an empty block was due");
