@@ -1,7 +1,6 @@
 /** Runs a validator in this Web Worker: passes the browser's APIs to serve.ts. */
 import type { FromNode, ToNode } from "@/lib/validator/port/port";
 import { browserSeats } from "./browserSeats";
-import { createDefer } from "./gather";
 import type { Instruments } from "./instruments";
 import { createLateCurve } from "./lateCurve";
 import { serveHost } from "./serve";
@@ -11,7 +10,7 @@ export function serveInBrowser(curveUrl: string, instruments?: Instruments): voi
   // Undefined on plain http: @noble/curves is used instead, with the same validity rule.
   const subtle: SubtleCrypto | undefined = globalThis.crypto?.subtle;
   const served = serveHost({
-    defer: createDefer(new MessageChannel()),
+    defer: (run) => queueMicrotask(run),
     seats: browserSeats(navigator.locks, subtle),
     subtle,
     curve: createLateCurve(curveUrl),
