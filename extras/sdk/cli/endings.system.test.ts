@@ -137,6 +137,15 @@ test.concurrent("with no validator online, submit prints the IDs, says what it w
   expect(await ended).toMatchObject({ code: 0, out: `${txIds.join("\n")}\n` });
 });
 
+test.skipIf(isWindows).concurrent("an interrupted submit --sealed names the line to go on from", async () => {
+  const { gateway, start } = await table(sealingChain());
+  const { child, ended } = start("submit", ["--sealed"]);
+  child.stdin?.write("pay ada 1\n\npay ada 2\n");
+  await until(() => gateway.pool.length === 2);
+  child.kill("SIGINT");
+  expect((await ended).err).toContain("submit the input from line 4 on. Lines 1 to 3 may still be opened");
+});
+
 test.concurrent("submit --sealed exits only when its lines are opened", async () => {
   const { chain, gateway, start } = await table(sealingChain());
   const { child, said, ended } = start("submit", ["--sealed"]);

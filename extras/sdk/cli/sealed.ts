@@ -1,6 +1,8 @@
 /** What `submit --sealed` does differently: it seals each line, and waits for the opening. */
+
 import type { Client } from "@/extras/sdk/api";
 import { submissionOf } from "@/extras/sdk/submit";
+import { NOT_BEGUN } from "@/lib/cli/firstLine";
 import { RoundtableError } from "@/lib/client/error";
 import type { RoundtableFault, Submitted } from "@/lib/client/values";
 import { type Place, WAIT_MS } from "./finality";
@@ -55,4 +57,14 @@ async function openedPlacesAt(client: Client, namespace: number, height: number)
   const opened = new Set(block?.txIds);
   const first = header.logSize - header.txCount;
   return new Map(txIds.flatMap((id, at) => (opened.has(id) ? [[id, { height, index: first + at }]] : [])));
+}
+
+/** Says how to finish a stopped run. Each envelope is a new transaction, so repeating the whole input would count lines twice. */
+export function adviceOnStop({ settled, sent }: { readonly settled: number; readonly sent: number }): string {
+  if (sent === 0) return NOT_BEGUN;
+  const uncertain = sent === settled + 1 ? `Line ${sent}` : `Lines ${settled + 1} to ${sent}`;
+  return [
+    `Do not run the same command again, which would count lines twice. To finish, submit the input from line ${sent + 1} on.`,
+    ...(sent > settled ? [`${uncertain} may still be opened, which \`follow\` shows.`] : []),
+  ].join(" ");
 }

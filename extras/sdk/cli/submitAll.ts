@@ -20,6 +20,7 @@ const AT_ONCE = 1_000;
 /**
  * Yields the results batch by batch. The next batch is sent only when the caller asks for it.
  * @param checkFirst gets the result of the first line before any later line is sent, and throws to end the input
+ * @param onBatch gets the number of each batch's last line before that batch is sent
  * @throws RoundtableError if the gateway had no room for a line in time, after yielding the results before that line.
  * Later lines are not sent, because they would overtake it.
  */
@@ -28,6 +29,7 @@ export async function* submitAll(
   namespace: number,
   { submitBatch }: Pick<Client, "submitBatch">,
   checkFirst?: (result: Result) => void,
+  onBatch?: (lastLine: number) => void,
 ): AsyncGenerator<readonly LineResult[]> {
   async function send(batch: readonly SaltedLine[]): Promise<Result[]> {
     const errors = batch.map(errorOf);
@@ -50,6 +52,7 @@ export async function* submitAll(
 
   let before = 0;
   for await (const batch of batchesOf(withoutEnd(lines))) {
+    onBatch?.(before + batch.length);
     const responses: LineResult[] = [];
     for (const result of await sendChecked(batch)) {
       if (!("id" in result) && result.retryable) {

@@ -11,7 +11,7 @@ import { withDoubts } from "@/extras/sdk/cli/doubts";
 import { clientOf, KEY_VARIABLE } from "@/extras/sdk/cli/options";
 import { createProgress } from "@/extras/sdk/cli/progress";
 import { resumed } from "@/extras/sdk/cli/resume";
-import { submitAllSealed } from "@/extras/sdk/cli/sealed";
+import { adviceOnStop, submitAllSealed } from "@/extras/sdk/cli/sealed";
 import { LINE_BYTES_MAX, type LineResult, submitAll } from "@/extras/sdk/cli/submitAll";
 import { createWaitNotice } from "@/extras/sdk/cli/waitNotice";
 import { countOf } from "@/lib/base/format";
@@ -43,6 +43,8 @@ const progress = createProgress(process, () => performance.now());
 const waitNotice = createWaitNotice(progress.say);
 /** Lines that the gateway has answered, and how many of those it has refused, already had, or has yet to finalize. */
 const lines = { responded: 0, refused: 0, duplicate: 0, pending: 0 };
+/** The numbers of the last line whose outcome is known, and of the last line that may have reached the gateway. */
+const reached = { settled: 0, sent: 0 };
 /** The exit code to use; set when the output can no longer be written. */
 let unread: number | null = null;
 let isEnded = false;
@@ -103,8 +105,7 @@ function stopEarly(code: number, why: string): number {
     progress.say(
       `${countOf(lines.pending, "accepted line is", "accepted lines are")} not known to be ${isSealed ? "opened" : "final"}.`,
     );
-  if (isSealed)
-    progress.say("A sealed line counts again each time it is submitted. Check with `follow` which lines are missing.");
+  if (isSealed) progress.say(adviceOnStop(reached));
   else progress.say(isBegun ? "Run the command again with the whole input and --resume to finish." : NOT_BEGUN);
   return code;
 }
@@ -145,6 +146,9 @@ async function submitLines(client: Client, options: Options<typeof OPTIONS>): Pr
       namespace,
       { submitBatch },
       sealed ? undefined : begin,
+      (lastLine) => {
+        reached.sent = lastLine;
+      },
     );
     for await (const batch of batches) {
       const responses = batch.map((each) => (isShared(each) ? { ...each, result: SHARED_LINE } : each));
@@ -168,6 +172,7 @@ async function submitLines(client: Client, options: Options<typeof OPTIONS>): Pr
 
 /** Without `--wait`, the line's result is already printed, so only a change is reported, on standard error. */
 async function writeOutcome(first: Placed, last: Placed, { wait, json }: Options<typeof OPTIONS>): Promise<void> {
+  reached.settled = first.line;
   if ("id" in first.result) lines.pending--;
   if (wait) return write(last, json);
   if (!("id" in first.result)) return;
