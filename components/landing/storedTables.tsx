@@ -80,6 +80,8 @@ function Entry({ table, extras, onGone }: EntryProps) {
       setBusy(false);
     }
   }
+  const erase = ({ losses }: Question, keepsAccounts: boolean) =>
+    void run(() => forget(table.id, { losses, keepsAccounts }, extras));
   function keep(): void {
     if (isBusy) return;
     entry.current?.querySelector("button")?.focus();
@@ -106,12 +108,12 @@ function Entry({ table, extras, onGone }: EntryProps) {
             <Button size="sm" disabled={isBusy} onClick={keep}>
               Keep the table
             </Button>
-            <Button
-              size="sm"
-              variant="danger"
-              aria-disabled={isBusy}
-              onClick={() => void run(() => forget(table.id, question, extras))}
-            >
+            {question.hasAccounts && (
+              <Button size="sm" variant="danger" aria-disabled={isBusy} onClick={() => erase(question, true)}>
+                Delete all but the accounts
+              </Button>
+            )}
+            <Button size="sm" variant="danger" aria-disabled={isBusy} onClick={() => erase(question, false)}>
               {isBusy ? "Deleting…" : `Delete ${question.losses.length > 0 ? "the keys " : ""}and forget`}
             </Button>
           </div>

@@ -70,11 +70,11 @@ function haltedNotice(view: View): Notice {
   };
 }
 
-const lostBranchNotice = ({ seat }: View, height: number): Notice => ({
+const lostBranchNotice = ({ seat, table }: View, height: number): Notice => ({
   kind: "halted",
   tone: "fail",
   title: "The table was revived without this tab's newest blocks",
-  text: `Block ${height} and possibly earlier ones are no longer final, so this tab has halted. To follow the table again, close this tab, press Forget for the table on the start page, and open its link.${seat === null ? "" : " Forget deletes this validator's keys, so the other operators must then give you a seat again."} Check your latest transactions afterwards.`,
+  text: `Block ${height} and possibly earlier ones are no longer final, so this tab has halted. To follow the table again, close this tab, press Forget for the table on the start page, and open its link.${table?.params.evm === undefined ? "" : " Forget can keep your Ethereum accounts."}${seat === null ? "" : " Forget deletes this validator's keys, so the other operators must then give you a seat again."} Check your latest transactions afterwards.`,
   action: "export",
 });
 

@@ -89,6 +89,25 @@ test("Forget names what is lost, refuses while the table runs, and then deletes 
   await expectFinal(ben, (await ben.submit("still here")).id);
 });
 
+test("Forget can keep the Ethereum accounts, whose funds a new tab then finds", async ({ network }) => {
+  const [ada] = (await network.open(1, named("Paid", { evm: defaultEvm(), maxTxBytes: EVM_MAX_TX_BYTES }))) as [Actor];
+  const { page } = await network.tab(codeOf(ada), "?watch", await network.context.browser()?.newContext());
+  await openView(page, "Ethereum");
+  await press(page, "Get funds");
+  await expect(page.getByRole("main")).toContainText("The faucet has paid 10 ETH.");
+  const accounts = (await storedIn(page)).filter((name) => name.startsWith("roundtable/ethereum/"));
+  await page.goto(network.origin);
+  await press(page, "Forget Paid");
+  await press(page, "Delete all but the accounts");
+  await expect(listOf(page).getByRole("alert")).toBeHidden({ timeout: JOIN_MS });
+  expect(await storedIn(page)).toEqual(accounts);
+  await listOf(page).getByRole("link").click();
+  await openView(page, "Ethereum");
+  await expect(page.getByRole("main")).toContainText("10 ETH", { timeout: JOIN_MS });
+  expect((await storedIn(page)).filter((name) => name.startsWith("roundtable/ethereum/"))).toEqual(accounts);
+  await page.context().close();
+});
+
 test("Forget warns of no validator in a browser that has only watched", async ({ network, browser }) => {
   const [ada] = (await network.open(1, named("Watched"))) as [Actor];
   const context = await browser.newContext();

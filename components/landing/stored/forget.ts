@@ -14,6 +14,8 @@ import { isPhantom, type StoredTable, storedTables } from "./inventory";
 
 export interface Question {
   readonly losses: readonly string[];
+  /** True if the browser stores an extension's accounts for this table. The user may keep those. */
+  readonly hasAccounts: boolean;
   /** Why the last answer has not deleted the table. */
   readonly obstacle: string | null;
 }
@@ -21,36 +23,53 @@ export interface Question {
 /** Null if the table is gone. */
 export async function questionAbout(id: string, extras: readonly StoredItems[]): Promise<Question | null> {
   const table = await find(id, extras);
-  return table === undefined ? null : { losses: lossesOf(table, localMemory(), extras), obstacle: null };
+  return table === undefined ? null : questionOf(table, extras);
 }
+
+const questionOf = (table: StoredTable, extras: readonly StoredItems[]): Question => ({
+  losses: lossesOf(table, localMemory(), extras),
+  hasAccounts: table.items.some((item) => isAccount(item, extras)),
+  obstacle: null,
+});
+
+const isAccount = (item: string, extras: readonly StoredItems[]): boolean =>
+  extras.some(({ lossOf }) => lossOf(item, null) !== null);
 
 const RUNNING = "Nothing was deleted, because this table is open in another tab or window. Close that first.";
 const CHANGED = "Nothing was deleted, because this list has just changed. Check it again.";
 
-/** @param answered the question to which the user has agreed @returns null if the table is gone, or else the next question */
-export const forget = (id: string, responded: Question, extras: readonly StoredItems[]): Promise<Question | null> =>
-  forgetHolding([], id, responded, extras);
+export interface Consent {
+  /** The losses to which the user has agreed. */
+  readonly losses: readonly string[];
+  /** Keeps the accounts, and the table's link. A tab on a lost branch (P43) needs a new chain, but no new accounts. */
+  readonly keepsAccounts: boolean;
+}
+
+/** @returns null if the deletion is done, or else the next question */
+export const forget = (id: string, consent: Consent, extras: readonly StoredItems[]): Promise<Question | null> =>
+  forgetHolding([], id, consent, extras);
 
 /** Reads the inventory again after each wait for locks, because a tab may have opened the table or stored a key meanwhile. */
 async function forgetHolding(
   held: readonly string[],
   id: string,
-  responded: Question,
+  consent: Consent,
   extras: readonly StoredItems[],
 ): Promise<Question | null> {
   const table = await find(id, extras);
   if (table === undefined) return null;
-  const losses = lossesOf(table, localMemory(), extras);
+  const question = questionOf(table, extras);
   const wanted = locksOf(table).filter((name) => !held.includes(name));
   const releases = await Promise.all(wanted.map(storedSeats.hold));
   try {
-    if (releases.includes(null)) return { losses, obstacle: RUNNING };
-    if (wanted.length > 0) return await forgetHolding([...held, ...wanted], id, responded, extras);
-    if (losses.some((loss) => !responded.losses.includes(loss))) return { losses, obstacle: CHANGED };
-    await erase(table);
+    if (releases.includes(null)) return { ...question, obstacle: RUNNING };
+    if (wanted.length > 0) return await forgetHolding([...held, ...wanted], id, consent, extras);
+    if (question.losses.some((loss) => !consent.losses.includes(loss))) return { ...question, obstacle: CHANGED };
+    const others = table.items.filter((item) => !isAccount(item, extras));
+    await erase(consent.keepsAccounts ? { ...table, items: others, ownsCode: false } : table);
     return null;
   } catch (error) {
-    return { losses, obstacle: `The browser could not delete all of this table: ${messageOf(error)}` };
+    return { ...question, obstacle: `The browser could not delete all of this table: ${messageOf(error)}` };
   } finally {
     for (const release of releases) release?.();
   }
