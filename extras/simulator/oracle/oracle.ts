@@ -305,7 +305,7 @@ function judgeBounds(world: World, host: Host): void {
   check("blocks being assembled", node.blocks.assembly.blocks.size, current.blocks.size + 1);
   check(
     "wanted transactions",
-    node.mempool.wants.wants.size,
+    node.mempool.wants.byId.size,
     (world.hosts.length + 1) * WANTS_PER_ANNOUNCER + world.table.params.maxBlockTxs,
   );
   check("ranges", node.sync.ranges.size + node.sync.requests.size, RANGES + world.hosts.length);

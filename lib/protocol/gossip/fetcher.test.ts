@@ -104,7 +104,7 @@ describe("P23: a missing transaction", () => {
     want(fetcher, A, peers("y"), false);
     expect(asked(fetcher, 0)).toBe("x2");
     forgetAnnounced(fetcher, peer("x"));
-    expect([asked(fetcher, 1), [...fetcher.wants.keys()], [...fetcher.announced]]).toEqual(["y1", [A], [["y", 1]]]);
+    expect([asked(fetcher, 1), [...fetcher.byId.keys()], [...fetcher.announced]]).toEqual(["y1", [A], [["y", 1]]]);
   });
 
   test("is requested from its first announcer, and from the next announcer after a timeout", () => {
@@ -141,11 +141,11 @@ describe("P23: a missing transaction", () => {
     want(fetcher, A, peers("xy"), false);
     const requests = Array.from({ length: 9 }, (_, i) => asked(fetcher, i * FETCH_RETRY_MS, "xyz"));
     expect(requests).toEqual(["x1", "y1", "x1", "y1", "x1", "", "", "", ""]);
-    expect(fetcher.wants.size).toBe(0);
+    expect(fetcher.byId.size).toBe(0);
     want(fetcher, B, peers("x"), false);
     forgetHolder(fetcher, peer("x"));
     expect(asked(fetcher, 0, "xyz")).toBe("");
-    expect(fetcher.wants.size).toBe(0);
+    expect(fetcher.byId.size).toBe(0);
   });
 
   test("that a block needs is requested from its holders first, then from all peers indefinitely", () => {
@@ -170,7 +170,7 @@ describe("P23: a missing transaction", () => {
     want(fetcher, A, [], true);
     want(fetcher, A, peers("y"), false);
     for (let i = 0; i < 20; i++) asked(fetcher, i * FETCH_RETRY_MS);
-    expect(fetcher.wants.get(A)?.needed).toBe(true);
+    expect(fetcher.byId.get(A)?.needed).toBe(true);
   });
 
   test("is requested from the next holder at once if the current holder disconnects", () => {
@@ -184,11 +184,11 @@ describe("P23: a missing transaction", () => {
   test("is ignored if its announcer is over the per-peer limit, unless a block needs it", () => {
     const fetcher = createFetcher<TxId>();
     for (let i = 0; i < 4_097; i++) want(fetcher, `${i}` as TxId, peers("x"), false);
-    expect(fetcher.wants.size).toBe(4_096);
+    expect(fetcher.byId.size).toBe(4_096);
     want(fetcher, A, peers("x"), true);
     want(fetcher, B, peers("y"), false);
     want(fetcher, C, peers("x"), false);
-    expect([A, B, C].map((id) => fetcher.wants.has(id))).toEqual([true, true, false]);
+    expect([A, B, C].map((id) => fetcher.byId.has(id))).toEqual([true, true, false]);
   });
 
   test("stops counting against the announcing peer's limit once it arrives, a block needs it, it is abandoned, or the peer leaves", () => {
@@ -207,7 +207,7 @@ describe("P23: a missing transaction", () => {
   test("is tracked with at most eight peers that have announced it", () => {
     const fetcher = createFetcher<TxId>();
     for (const holder of peers("abcdefghijklm")) want(fetcher, A, [holder], false);
-    expect(fetcher.wants.get(A)?.holders).toEqual(peers("abcdefgh"));
+    expect(fetcher.byId.get(A)?.holders).toEqual(peers("abcdefgh"));
   });
 });
 

@@ -7,7 +7,7 @@
 import type { PeerId } from "@/lib/base/peer";
 
 export interface Fetcher<Id extends string> {
-  readonly wants: Map<Id, Want>;
+  readonly byId: Map<Id, Want>;
   /** Per peer, the number of wants that it announced first and no block needs. */
   readonly announced: Map<PeerId, number>;
   /** Per peer, when it last delivered something that was wanted, on the monotonic clock. */
@@ -95,7 +95,7 @@ const WANTS_PER_ANNOUNCER_MAX = 4_096;
 const HOLDERS_MAX = 8;
 
 export const createFetcher = <Id extends string>(): Fetcher<Id> => ({
-  wants: new Map(),
+  byId: new Map(),
   announced: new Map(),
   deliveredAtMs: new Map(),
   answeredMs: new Map(),
@@ -109,13 +109,13 @@ export function want<Id extends string>(
   holders: readonly PeerId[],
   needed: boolean,
 ): void {
-  const known = fetcher.wants.get(id);
+  const known = fetcher.byId.get(id);
   if (known === undefined) {
     const announcer = needed ? null : (holders[0] ?? null);
     if (announcer !== null && (fetcher.announced.get(announcer) ?? 0) >= WANTS_PER_ANNOUNCER_MAX) return;
     charge(fetcher, announcer, 1);
     const wanted = { holders: holders.slice(0, HOLDERS_MAX), askedAtMs: null, attempts: 0, needed, announcer };
-    fetcher.wants.set(id, wanted);
+    fetcher.byId.set(id, wanted);
     return;
   }
   const [announcer] = holders;
@@ -139,10 +139,10 @@ export function want<Id extends string>(
  * observer, as if it had already sent the observer a request.
  */
 export function need<Id extends string>(fetcher: Fetcher<Id>, id: Id, holders: readonly PeerId[], nowMs: number): void {
-  const { stream, wants, streamFailedAtMs = Number.NEGATIVE_INFINITY } = fetcher;
+  const { stream, byId, streamFailedAtMs = Number.NEGATIVE_INFINITY } = fetcher;
   const isTrusted = nowMs - streamFailedAtMs >= STREAM_DOUBT_MS;
-  if (isTrusted && stream !== undefined && nowMs - stream.atMs < STREAM_GAP_MS && !wants.has(id)) {
-    wants.set(id, {
+  if (isTrusted && stream !== undefined && nowMs - stream.atMs < STREAM_GAP_MS && !byId.has(id)) {
+    byId.set(id, {
       holders: [stream.peer],
       askedAtMs: nowMs,
       attempts: 1,
@@ -170,7 +170,7 @@ export function noteStream<Id extends string>(
   if (isAwaited && fetcher.stream?.peer !== peer) return false;
   fetcher.stream = { peer, atMs: nowMs, isAwaited: isAwaited && wasWanted };
   if (!isAwaited || wasWanted) return false;
-  for (const wanted of fetcher.wants.values()) if (wanted.isExpected) stopExpecting(wanted);
+  for (const wanted of fetcher.byId.values()) if (wanted.isExpected) stopExpecting(wanted);
   return true;
 }
 
@@ -181,7 +181,7 @@ function stopExpecting(wanted: Want): void {
 
 /** Records that the peer has delivered a wanted ID. Call this before {@link got}. */
 export function noteDelivery<Id extends string>(fetcher: Fetcher<Id>, peer: PeerId, id: Id, nowMs: number): void {
-  const wanted = fetcher.wants.get(id);
+  const wanted = fetcher.byId.get(id);
   const gapMs = nowMs - Math.max(fetcher.deliveredAtMs.get(peer) ?? 0, wanted?.askedAtMs ?? nowMs);
   if (gapMs > 0) fetcher.gapMs.set(peer, Math.max(gapMs, (fetcher.gapMs.get(peer) ?? 0) / 2));
   fetcher.deliveredAtMs.set(peer, nowMs);
@@ -191,10 +191,10 @@ export function noteDelivery<Id extends string>(fetcher: Fetcher<Id>, peer: Peer
 
 /** Removes an ID that has arrived or is no longer wanted. Returns true if the ID was wanted. */
 export function got<Id extends string>(fetcher: Fetcher<Id>, id: Id): boolean {
-  const wanted = fetcher.wants.get(id);
+  const wanted = fetcher.byId.get(id);
   if (wanted === undefined) return false;
   move(fetcher, wanted, null);
-  return fetcher.wants.delete(id);
+  return fetcher.byId.delete(id);
 }
 
 /**
@@ -203,11 +203,11 @@ export function got<Id extends string>(fetcher: Fetcher<Id>, id: Id): boolean {
  */
 export function forgetNeeded<Id extends string>(fetcher: Fetcher<Id>): void {
   if (fetcher.stream !== undefined) fetcher.stream.isAwaited = false;
-  for (const [id, wanted] of fetcher.wants) {
+  for (const [id, wanted] of fetcher.byId) {
     if (!wanted.needed) continue;
     const announcer = wanted.holders.find((holder) => holder === wanted.formerAnnouncer);
     if (announcer === undefined || (fetcher.announced.get(announcer) ?? 0) >= WANTS_PER_ANNOUNCER_MAX)
-      fetcher.wants.delete(id);
+      fetcher.byId.delete(id);
     else {
       Object.assign(wanted, { needed: false, neededAtMs: undefined, attempts: Math.min(1, wanted.attempts) });
       wanted.holders.splice(0, wanted.holders.length, announcer);
@@ -222,7 +222,7 @@ export function forgetNeeded<Id extends string>(fetcher: Fetcher<Id>): void {
  */
 export function forgetAnnounced<Id extends string>(fetcher: Fetcher<Id>, peer: PeerId): void {
   if (!fetcher.announced.has(peer)) return;
-  for (const [id, wanted] of fetcher.wants) {
+  for (const [id, wanted] of fetcher.byId) {
     if (wanted.announcer !== peer) continue;
     dropHolder(fetcher, wanted, peer);
     if (wanted.holders.length === 0) got(fetcher, id);
@@ -230,7 +230,7 @@ export function forgetAnnounced<Id extends string>(fetcher: Fetcher<Id>, peer: P
 }
 
 export function forgetHolder<Id extends string>(fetcher: Fetcher<Id>, peer: PeerId): void {
-  for (const wanted of fetcher.wants.values()) dropHolder(fetcher, wanted, peer);
+  for (const wanted of fetcher.byId.values()) dropHolder(fetcher, wanted, peer);
   fetcher.announced.delete(peer);
   fetcher.deliveredAtMs.delete(peer);
   fetcher.answeredMs.delete(peer);
@@ -257,8 +257,8 @@ export function due<Id extends string>(
 ): Map<PeerId, Id[]> {
   const requests = new Map<PeerId, Id[]>();
   let needed = 0;
-  for (const wanted of fetcher.wants.values()) needed += wanted.needed ? 1 : 0;
-  for (const [id, wanted] of fetcher.wants) {
+  for (const wanted of fetcher.byId.values()) needed += wanted.needed ? 1 : 0;
+  for (const [id, wanted] of fetcher.byId) {
     if (wanted.needed) wanted.neededAtMs ??= nowMs;
     const many = wanted.needed ? needed : (fetcher.announced.get(wanted.announcer as PeerId) ?? 0);
     if (wanted.askedAtMs !== null && nowMs - wanted.askedAtMs < retryMs(wanted.attempts, many)) continue;

@@ -84,7 +84,7 @@ export function admit(node: NodeState, from: PeerId, message: WireMessage, nowMs
       return isOfLostBranch(node.core, message) ? LOST : "verify";
     // Blocks and ranges of blocks can be large, so the validator accepts only those that it has requested.
     case "block":
-      return node.blocks.wants.wants.has(blockIdOf(message.header)) ? "deliver" : UNWANTED;
+      return node.blocks.wants.byId.has(blockIdOf(message.header)) ? "deliver" : UNWANTED;
     case "range":
     case "outline":
     case "anchor":

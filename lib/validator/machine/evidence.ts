@@ -19,11 +19,11 @@ export function onEvidence(context: Context, evidence: Evidence): void {
   const { height, round } = evidence.first;
   const { signingKey } = present(finalTableAt(node, height).validators[evidence.first.seat], "the accused validator");
   const accused = accusedOf(node, signingKey);
-  const isKept = accused.heights.size < EVIDENCE_PER_KEY_MAX;
+  const hasRoom = accused.heights.size < EVIDENCE_PER_KEY_MAX;
   // Evidence mostly arrives in order of height, so remembering the last counted height (`countedAt`) is enough to avoid
   // counting a height twice.
-  if (accused.heights.has(height) || (!isKept && height <= accused.countedAt)) return;
-  if (isKept) {
+  if (accused.heights.has(height) || (!hasRoom && height <= accused.countedAt)) return;
+  if (hasRoom) {
     accused.heights.add(height);
     out.push({ type: "write", batch: { evidence: [evidence] }, vote: null, purpose: { type: "nothing" } });
     sendTo(context, neighbours(context), { type: "evidence", evidence });

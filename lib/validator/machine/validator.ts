@@ -76,7 +76,7 @@ function scheduleRetry({ node, out }: Context): void {
   // arrives.
   const isHolding = node.mempool.holdUntilMs !== null && node.admission.turns.size > 0;
   const isFetching = isSyncing(node.sync) || (openAncestry(node)?.sources.size ?? 0) > 0;
-  const waiting = node.mempool.wants.wants.size > 0 || node.blocks.wants.wants.size > 0 || isFetching || isHolding;
+  const waiting = node.mempool.wants.byId.size > 0 || node.blocks.wants.byId.size > 0 || isFetching || isHolding;
   if (node.retryScheduled || !(waiting || WAITS.some((isWaiting) => isWaiting(node)))) return;
   node.retryScheduled = true;
   out.push({ type: "schedule", timer: { type: "retry" }, delayMs: FETCH_RETRY_MS });

@@ -75,7 +75,7 @@ test("P23: the download of a block stops at the block size limit", () => {
   const heard = all(node, node.hear(PROPOSER, transactionsOf(body.slice(0, 3))));
   expect(codes(heard)).toEqual(["block-too-large"]);
   expect([
-    node.node.mempool.wants.wants.size,
+    node.node.mempool.wants.byId.size,
     node.node.blocks.assembly.missing.size,
     wanted(later(node, 4_000)),
   ]).toEqual([0, 0, []]);

@@ -173,9 +173,9 @@ test.each([
     const node = linked();
     for (const holder of [PEER, OTHER]) hear(node, holder, { type: "announce", ids: [ID_A] });
     hear(node, PEER, { type: "transactions", txs: [A], after: [after] });
-    expect(node.node.mempool.wants.wants.get(ID_A)?.holders).toContain(peerOf(OTHER));
+    expect(node.node.mempool.wants.byId.get(ID_A)?.holders).toContain(peerOf(OTHER));
     hear(node, OTHER, transactionsOf([A]));
-    expect([nextBlock(node), node.node.mempool.wants.wants.size]).toEqual([[ID_A], 0]);
+    expect([nextBlock(node), node.node.mempool.wants.byId.size]).toEqual([[ID_A], 0]);
   },
 );
 
@@ -183,7 +183,7 @@ test("a gossiped transaction that waits for an earlier transaction is not reques
   const node = linked();
   hear(node, PEER, { type: "announce", ids: [ID_B] });
   hear(node, PEER, { type: "transactions", txs: [B], after: [ID_A] });
-  expect(node.node.mempool.wants.wants.size).toBe(0);
+  expect(node.node.mempool.wants.byId.size).toBe(0);
 });
 
 test("submissions are accepted in order even if the store answers out of order", () => {

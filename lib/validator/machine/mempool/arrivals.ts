@@ -77,7 +77,7 @@ export function onTransactions(context: Context, from: PeerId, message: Transact
     // transactions of a proposed block, which it has not verified.
     const claimed = message.after?.[i] ?? "unknown";
     const predecessor = isAllowed || claimed === "unknown" ? claimed : "none";
-    const isWanted = node.mempool.wants.wants.has(id);
+    const isWanted = node.mempool.wants.byId.has(id);
     if (isWanted && node.peers.has(from)) noteDelivery(node.mempool.wants, from, id, context.now.monotonicMs);
     wasWanted ||= isWanted;
     if (isWanted && endsRequest(node, from, id)) got(node.mempool.wants, id);
@@ -163,7 +163,7 @@ export function deliverChanges(context: Context): void {
  * If the node needs the transaction for a proposed block, any response that contains the transaction is enough.
  */
 function endsRequest({ pool, mempool }: NodeState, from: PeerId, id: TxId): boolean {
-  const wanted = mempool.wants.wants.get(id);
+  const wanted = mempool.wants.byId.get(id);
   if (wanted === undefined) return false;
   if (wanted.needed || pool.laneOf.has(id)) return true;
   return wanted.holders.every((holder) => holder === from || isHeld(mempool.early, holder, id));
@@ -202,7 +202,7 @@ export function onDelivered(
       offerFinal(node.pool, node.mempool.early, from, lane, arrival);
     if (final.has(id)) continue;
     // While the store was being queried, a proposal that contains this transaction may have arrived.
-    if (node.mempool.wants.wants.get(id)?.needed && got(node.mempool.wants, id)) supplyBody(context, id, tx);
+    if (node.mempool.wants.byId.get(id)?.needed && got(node.mempool.wants, id)) supplyBody(context, id, tx);
     if (signer !== undefined || isTooOld || (!isAllowed && isChangePooled(node, tx))) continue;
     // P40: an amendment may have turned sealing on during the lookup.
     if (isReserved(node.table.params, tx)) continue;
@@ -287,7 +287,7 @@ function requestAgain(context: Context, from: PeerId, ids: readonly TxId[]): voi
  */
 function onPooled(context: Context, from: PeerId, ids: readonly TxId[], unspread: readonly TxId[]): void {
   const { node } = context;
-  if (node.mempool.wants.wants.size > 0) for (const id of ids) got(node.mempool.wants, id);
+  if (node.mempool.wants.byId.size > 0) for (const id of ids) got(node.mempool.wants, id);
   // Forward the transactions to the validators only if they came from an observer. A validator broadcasts the
   // transactions that clients submit to it, so the other validators already have those.
   if ((node.peers.get(from)?.seat ?? null) === null) for (const id of unspread) node.mempool.outbox.push(id);

@@ -63,6 +63,6 @@ describe("P23: a transaction announced by a peer whose mempool queue is full", (
     const ids = [...large.map((tx) => idIn(table, tx)), hashOf<TxId>("another")];
     expect(wanted(node, ids)).toEqual(ids);
     all(node, node.hear(2, transactionsOf(large)));
-    expect(node.node.mempool.wants.wants.size).toBe(0);
+    expect(node.node.mempool.wants.byId.size).toBe(0);
   });
 });

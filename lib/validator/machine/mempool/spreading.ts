@@ -159,15 +159,15 @@ export function onRoundBegan(context: Context): void {
   if (!mayOffer(node)) forward(context);
 }
 
-/** Announces to these peers the IDs of the pending transactions that {@link keptHere} returns. */
+/** Announces to these peers the IDs of the pending transactions that {@link idsToAnnounce} returns. */
 export const announceOwn = (context: Context, to: readonly PeerId[]): void =>
-  announce(context, to, keptHere(context.node));
+  announce(context, to, idsToAnnounce(context.node));
 
 /**
  * Returns the pending transactions that this node must keep announcing. These are the transactions submitted to this
  * node, and its answers (P38). An observer also keeps announcing the transactions that it relays for other observers.
  */
-const keptHere = ({ pool, core, answering }: NodeState): TxId[] => [
+const idsToAnnounce = ({ pool, core, answering }: NodeState): TxId[] => [
   ...[...answering.signed.keys()].filter((id) => pool.laneOf.has(id)),
   ...ownIds(pool),
   ...(core.seat === null ? guestIds(pool) : []),
@@ -179,7 +179,7 @@ const keptHere = ({ pool, core, answering }: NodeState): TxId[] => [
 export function scheduleRemind({ node, out }: Context): void {
   const waiting = node.core.seat === null ? poolSize(node.pool) : ownSize(node.pool) + node.answering.signed.size;
   if (node.mempool.toRemind !== null || waiting === 0) return;
-  node.mempool.toRemind = keptHere(node);
+  node.mempool.toRemind = idsToAnnounce(node);
   out.push({ type: "schedule", timer: { type: "remind" }, delayMs: REMIND_MS });
 }
 

@@ -72,7 +72,7 @@ export function expirePending(context: Context): void {
   // S16: an empty `hello` tells the peers not to continue the order of the dropped transactions (spreading.ts).
   sendTo(context, neighbours(context), { type: "hello", sealed: null });
   for (const request of node.admission.requests.values()) request.isCovered = false;
-  for (const id of [...node.mempool.wants.wants.keys()]) got(node.mempool.wants, id);
+  for (const id of [...node.mempool.wants.byId.keys()]) got(node.mempool.wants, id);
   for (const id of ids) expired.add(id);
   for (const id of expired) if (expired.size > EXPIRED_MAX) expired.delete(id);
   const kept = [...(pool.lanes.get("own")?.queue.values() ?? [])].map(({ id, tx }) => ({ id, tx }));

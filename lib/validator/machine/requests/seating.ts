@@ -75,9 +75,9 @@ export function onAsk(context: Context, from: PeerId | null, message: Extract<Se
   const earlier = [...asks].filter(([, ask]) => isOfSame(ask.change, change));
   // Removal requests are unsigned, so a relayed one could be forged. Replace a stored removal request only if the new
   // one comes directly from the validator being removed.
-  const isKept = (held: SeatChange): boolean => held.type === "remove" || held.until >= change.until;
+  const supersedes = (held: SeatChange): boolean => held.type === "remove" || held.until >= change.until;
   const isFirstHand = from === null || isAskedBy(node.peers.get(from), change);
-  if (!isFirstHand && earlier.some(([, ask]) => isKept(ask.change))) return;
+  if (!isFirstHand && earlier.some(([, ask]) => supersedes(ask.change))) return;
   for (const [other] of earlier) asks.delete(other);
   if (earlier.length === 0) inviteAgain(context, change);
   // P23: a request above the rate limit is "quiet": this node stores it but does not forward it. A newcomer does not
