@@ -46,7 +46,10 @@ const UNWANTED = ignore("unwanted", "got blocks that were not asked for");
 /** The message is for the next height, and was buffered in `Neighbour.ahead`. */
 export const WAITS = ignore("future", "got a message of the next height");
 const UNWANTED_APPROVAL = ignore("unwanted", "got an approval of a change that is not known here");
-/** The sender is not blamed for this rejection, because it may only have forwarded the request. */
+/**
+ * The rejection of a request for an impossible seat number. The sender is not blamed, because it may only have
+ * forwarded the request.
+ */
 const NO_SUCH_SEAT = ignore("unwanted", "got a request for a seat that cannot exist");
 const TOO_MANY = ignore("rate-limited", "got more requests for a seat than one neighbour may pass on");
 const NOT_SUBMITTER = ignore("not-submitter", "got a proof for another session");
@@ -102,8 +105,8 @@ function admitHello(node: NodeState, from: PeerId, signedGenesis: SignedGenesis 
   const peer = node.peers.get(from);
   if (peer === undefined) return UNKNOWN_PEER;
   if (signedGenesis === null) return "deliver";
-  // P23: a peer that has switched to another network can return to this one only on a new link. Otherwise each of its
-  // hellos could make this node send everything that it sends to a newly connected peer.
+  // P23: once a peer has switched to another network, it must open a new link to return to this network. Otherwise the
+  // peer could switch back and forth, and each time make this node repeat the messages for a newly connected peer.
   if (peer.network === "other" && node.core.peers.has(from)) return UNKNOWN_PEER;
   // Skip hashing the genesis if both peers run in one process and share the genesis object, as in the sandbox. With 64
   // validators, hashing once per pair of peers would take seconds.
@@ -147,8 +150,8 @@ function admitEvidence(node: NodeState, peer: Neighbour, message: WireMessage & 
   if (table !== "unknown") return isAccused(node, table.validators[seat]?.signingKey, height) ? KNOWN : "verify";
   // Evidence for a height below 1 goes on to the checks, which reject it as malformed.
   if (height < 1) return "verify";
-  // The chain may never reach the evidence's height, so evidence is buffered only while the peer's buffer is less than
-  // half full. That leaves room for the peer's messages for the next height.
+  // Evidence may fill only half of the peer's buffer, because the chain may never reach the evidence's height. The
+  // other half stays free for the peer's messages for the next height.
   if (peer.ahead.length >= AHEAD_PER_PEER_MAX / 2) return EARLY;
   peer.ahead.push(message);
   return WAITS;
@@ -158,8 +161,9 @@ function admitSigned(node: NodeState, peer: Neighbour, message: ConsensusMessage
   const { core } = node;
   const { height, round, seat } = signed;
   if (isGivenUp(core, signed)) return LOST;
-  // Verify a message that claims to be signed by this validator, even if it is for a future height. If the signature is
-  // valid, this validator signed at a height that it has no record of reaching, so it must have lost stored data (P17).
+  // Verify a message that claims to come from this validator itself, even if the message is for a future height. A
+  // valid signature proves that this validator has already reached that height, and has since lost its stored data
+  // (P17).
   if (seat === core.seat && signed.type !== "commitment" && height > core.current.height) return "verify";
   if (height < core.current.height) return LATE;
   if (height > core.current.height) return holdAhead(node, peer, height, message);

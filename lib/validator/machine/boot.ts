@@ -48,15 +48,18 @@ export interface Boot {
    * them later in the background (P22).
    */
   readonly inOrder?: boolean;
-  /** P19: this observer's proof of its submitter key. */
+  /** P19: the proof that this observer owns a key that may submit transactions (its submitter key). */
   readonly submitter?: SubmitterProof | null;
   /** Which history the node may prune (P22). Applies only to genesis version 3. Default: the node prunes nothing. */
   readonly retention?: Retention;
   /** True if the node has run before. False only for the first start, directly after the genesis was signed. */
   readonly restarted: boolean;
-  /** P36: true if the keys come from a key file, and so may outlive the store. */
+  /** P36: true if the keys come from a key file. Such keys may have signed votes that this store has no record of. */
   readonly isOfKeyFile?: boolean;
-  /** P44: if true, the validator skips the rounds of silent leaders even at a table with a clearing phase. */
+  /**
+   * P44: if true, the validator gives up a round without waiting when the round's leader has been silent, even at a
+   * table with a clearing phase (a pause at the start of a round that lets late votes arrive).
+   */
   readonly alwaysSkips?: boolean;
   /**
    * P18: the evidence in `image`, with the verified signer of each piece. By default, the node assumes that the signer

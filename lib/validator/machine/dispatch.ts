@@ -188,7 +188,8 @@ function onMessage(context: Context, from: PeerId, message: WireMessage): void {
       return onInvite(context, from, message.seat);
     default:
       if (message.type === "status") heardStatus(context, from, message.status);
-      // P34: below the checkpoint the node knows only former validators, so their signatures prove nothing.
+      // P34: while the tip is below the trusted checkpoint, the node knows only former validators, whose signatures
+      // prove nothing. The consensus core then gets only Status messages, marked as untrusted.
       if (!isBelowCheckpoint(node)) feed(context, { type: "message", from, message: message as VerifiedMessage });
       else if (message.type === "status") {
         noteClaim(node.sync, from, message.status.height - 1);
@@ -271,7 +272,8 @@ function onLookedUp(context: Context, { purpose, ids, places: stored }: NodeInpu
     case "change":
       return onChangeLookedUp(context, ids[0] as TxId, purpose.tx, places[0] !== null);
     case "answers":
-      // No client resubmits an answer to an envelope, so an answer counts as final however old its log entry is.
+      // Skip `withinWindow` for answers (the validators' decryption shares for encrypted transactions). No client
+      // resubmits an answer, so an answer counts as final even if its log entry is older than the deduplication window.
       return onAnswersLookedUp(context, ids, places);
     case "block":
       return onRepeatsFound(context, purpose.blockId, ids, places);

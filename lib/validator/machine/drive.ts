@@ -67,8 +67,9 @@ export function translate(context: Context, effect: Effect): void {
       return onEvidence(context, effect.evidence);
     case "raiseFloor": {
       const { voteFloor } = effect;
-      // P17: raising the vote floor normally clears the stored `forgot` flag. The flag stays set if a validator set
-      // change is being written, because the recovery starts again in the new set.
+      // P17: the vote floor is the height below which this validator never votes again. Storing the floor normally
+      // clears the `forgot` flag, which marks that votes may have been lost. If a validator set change is being
+      // written, the flag stays set, because the recovery starts again in the new set.
       const batch = { voteFloor, forgot: (node.finalized.writing?.set ?? null) !== null };
       out.push({ type: "write", batch, vote: null, purpose: { type: "floor", voteFloor } });
       return;

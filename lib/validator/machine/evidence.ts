@@ -20,8 +20,8 @@ export function onEvidence(context: Context, evidence: Evidence): void {
   const { signingKey } = present(finalTableAt(node, height).validators[evidence.first.seat], "the accused validator");
   const accused = accusedOf(node, signingKey);
   const hasRoom = accused.heights.size < EVIDENCE_PER_KEY_MAX;
-  // Evidence mostly arrives in order of height, so remembering the last counted height (`countedAt`) is enough to avoid
-  // counting a height twice.
+  // Evidence beyond the limit is not stored, so the node remembers only the last height that it reported (`countedAt`).
+  // That is enough to avoid reporting a height twice, because evidence mostly arrives in order of height.
   if (accused.heights.has(height) || (!hasRoom && height <= accused.countedAt)) return;
   if (hasRoom) {
     accused.heights.add(height);
@@ -49,9 +49,9 @@ export function restoreEvidence(node: NodeState, stored: readonly Accusation[]):
 }
 
 /**
- * Returns the keys that may have signed a piece of stored evidence, the most likely key first. There can be several,
- * because release 1.4.0 and earlier also stored evidence for a future height, signed by the validator that had the seat
- * when the evidence arrived.
+ * Returns the keys that may have signed a piece of stored evidence, the most likely key first. Normally the signer is
+ * the validator that had the seat at the evidence's height. However, release 1.4.0 and earlier also stored evidence for
+ * future heights, and the signer of such evidence may be an earlier holder of the seat.
  */
 export function suspectsOf({ sets }: Pick<NodeState, "sets">, { first }: Evidence): PublicKey[] {
   const owners = sets.flatMap(({ from, seats }) => (from <= first.height && seats[first.seat]?.signingKey) || []);

@@ -1,6 +1,6 @@
 /**
- * The only list of the optional features. The order of the list determines the order of effects, so the order is
- * covered by the rules version.
+ * The list of the optional features, which is defined only here. The order of the list determines the order of effects,
+ * so reordering the list requires a new rules version (see README.md).
  */
 import { EXECUTION } from "@/lib/validator/machine/execution/feature";
 import { OPERATOR_REQUESTS, SEAT_REQUESTS } from "@/lib/validator/machine/requests/feature";
@@ -12,12 +12,13 @@ import { pumpJoin } from "@/lib/validator/machine/sync/join";
 
 export const FEATURES: readonly Feature[] = [
   SEAT_REQUESTS,
-  // Sealing can release a withheld vote that finalizes a block. It comes before the entries below, because they must
-  // see that block.
+  // Sealing (encrypted transactions) can release a vote that it was holding back, and that vote can finalize a block.
+  // Sealing therefore runs before the entries below, which must see the finalized block.
   SEALING,
   OPERATOR_REQUESTS,
-  // Catch-up sync is not optional, but it is listed here because execution must see its result. The node first tries to
-  // sync to its checkpoint, then to join by anchor, and then to download blocks.
+  // Catch-up sync is not optional. It is in this list so that it runs before `EXECUTION`, which must see the result.
+  // The node first tries to sync to its checkpoint, then to start from a recent block (an anchor), and then to download
+  // blocks.
   { onHandled: [pumpAncestry, pumpJoin, pumpSync] },
   EXECUTION,
 ];

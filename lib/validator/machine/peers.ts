@@ -80,8 +80,8 @@ export function onNear(context: Context, peer: PeerId): void {
 }
 
 /**
- * Sends a peer the greeting (a `hello` without a genesis) and this node's wire level. The previous release treats a
- * peer that sends neither message as too old.
+ * Sends a peer the greeting (a `hello` without a genesis) and the version of this node's wire protocol (`level`). A
+ * peer that runs the previous release considers this node too old if it gets neither message.
  */
 function introduce(context: Context, to: PeerId): void {
   greet(context, to);
@@ -123,8 +123,8 @@ export function onHello(context: Context, from: PeerId): void {
   updateAbsenceWatch(context.node, context.now.monotonicMs);
   feed(context, { type: "peerUp", peer: from, seat: peer.seat });
   if (peer.isNear) feed(context, { type: "near", peer: from });
-  // P19: the node announces its own pending transactions here only to a validator, because an observer's hello may
-  // simply have arrived before a validator's. If no validator connects, the `remind` timer announces them to the
-  // observer.
+  // P19: announce this node's pending transactions now only if the peer is a validator. An observer should get them
+  // only if no validator is connected, and a validator's hello may still be on its way. If no validator connects, the
+  // `remind` timer announces the transactions to the observer.
   if (peer.seat !== null) announceOwn(context, [from]);
 }

@@ -39,11 +39,12 @@ export function handle(node: NodeState, input: NodeInput, now: Instant): NodeEff
     STEPS[i]?.(context, handled);
     if (queue.length > 0) drive(context);
   }
-  // Pruning and the history fetcher run next, because the tip is now fixed for this input, and the features know which
-  // blocks they need.
+  // Next, run pruning and the download of old blocks. Both come after the steps above, because by now the tip has
+  // stopped moving for this input, and the features know which blocks they need.
   pumpPruning(context);
   pumpHistory(context);
-  // The hold on submissions after a start ends first, so that the waiting submissions can be admitted in the same call.
+  // A node that has just started defers submissions (mempool/hold.ts). End that hold before `admitWaiting`, so that the
+  // deferred submissions can be admitted during this same input.
   endHoldIfDue(context, node.core.tip.height > handled.height);
   admitWaiting(context);
   offerToProposer(context);
@@ -72,8 +73,8 @@ function askAgain(context: Context): void {
 }
 
 function scheduleRetry({ node, out }: Context): void {
-  // The retry timer also runs while the node holds submissions, so that the hold can end even if no other input
-  // arrives.
+  // The retry timer also runs while a node that has just started defers submissions (mempool/hold.ts), so that this
+  // hold can end even if no other input arrives.
   const isHolding = node.mempool.holdUntilMs !== null && node.admission.turns.size > 0;
   const isFetching = isSyncing(node.sync) || (openAncestry(node)?.sources.size ?? 0) > 0;
   const waiting = node.mempool.wants.byId.size > 0 || node.blocks.wants.byId.size > 0 || isFetching || isHolding;

@@ -1,6 +1,6 @@
 /**
- * Decides what follows when a received message is not delivered: whether its sender is blamed, and whether the node should
- * sync (P23, P33). The runtime and the simulator both act on these verdicts.
+ * Decides how the node reacts to a received message that it drops: whether to blame the sender, and whether to start
+ * syncing (P23, P33). The runtime and the simulator both act on these verdicts.
  */
 
 import { UNKNOWN_SET } from "@/lib/protocol/chain/checks";
@@ -99,10 +99,12 @@ export const isMadeAhead = (message: WireMessage): boolean =>
   message.type === "commitment" && roundInEra(message.commitment.round) === 0;
 
 /**
- * P33: true if an honest peer may have based this message on a former validator set, so that the peer is not blamed for
- * a failed check. There are two cases:
- * 1. A commitment that was sent early may follow a block that left the set unchanged, but that did not become final.
- * 2. A peer may have checked evidence for a future height against the set that was in effect during that check.
+ * P33: true if an honest peer may have based this message on a former validator set. The peer is then not blamed if the
+ * message fails a check. There are two cases:
+ * 1. A round-0 VRF commitment for the first height of the current set. The peer computes the commitment before the
+ *    parent block is final, so it may have assumed a different parent, which did not change the set.
+ * 2. Evidence for a height after the first set change. If that height was still in the future when the peer checked the
+ *    evidence, the peer may have used an earlier set.
  */
 export function mayBeOfFormerSet(node: NodeState, message: WireMessage): boolean {
   const { from } = node.table;

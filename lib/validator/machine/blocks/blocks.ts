@@ -117,8 +117,8 @@ export function buildBlock(context: Context, build: Build): void {
 }
 
 /**
- * Resumes building a proposal that was waiting for more transactions, signature checks or answers. Does nothing if the
- * proposal's round has ended.
+ * Resumes building a proposal that was waiting for more transactions, for signature checks, or for answers (the
+ * validators' decryption shares for encrypted transactions). Does nothing if the proposal's round has ended.
  */
 export function resumeBuild(context: Context): void {
   const { node, now } = context;
@@ -244,8 +244,9 @@ function proceed(context: Context, blockId: BlockId): void {
   const block = node.blocks.assembly.blocks.get(blockId);
   const examination = node.blocks.examined.get(blockId);
   if (block === undefined || block.header === null || examination === undefined) return;
-  // Stop if the node lacks part of the deduplication window. The node has then adopted an anchor since the validation
-  // began, and the duplicate check may have searched a store that already starts at that anchor.
+  // Stop if the node lacks part of the deduplication window (the recent transaction IDs that a block must not repeat).
+  // This happens if, during the validation, the node has restarted its log at a recent block (an anchor). The duplicate
+  // check may then have missed the transactions before that block.
   if (!hasWindow(node)) return;
   const { draw, repeats, parentId } = examination;
   if (draw === undefined || (draw === null && repeats === undefined)) return;

@@ -30,8 +30,9 @@ export function awaitsVerdicts(context: Context, taken: readonly Pooled[], heigh
   // changes. When only reserved capacity remains, `taken` is empty, so search the whole mempool for a change.
   const { node } = context;
   const changes = taken.length > 0 ? changesAmong(taken) : pooledChanges(node, height);
-  // Search the whole mempool for a change that a quorum has approved. If blocks are small, or take few envelopes (P38),
-  // a change at the end of a long lane could otherwise expire before the proposer selects it.
+  // If a quorum has approved a change, search the whole mempool for that change. Otherwise the change could expire at
+  // the end of its sender's long queue, because each block may take only a few transactions, or only a few encrypted
+  // transactions (P38).
   const approved = (hasQuorumForChange(node) ? pooledChanges(node, height) : changes).find((pooled) =>
     isApprovedHere(node, pooled),
   );

@@ -24,14 +24,16 @@ const DOUBT_MS = 15_000;
 /**
  * P34: decides when a node on a table with state certificates has caught up for the first time. Until then the node's
  * validator set may be outdated, so its executor must not trust any votes. No node can prove that it has the newest
- * block, so the node waits instead. The less its peers agree, the longer it waits.
+ * block, so the node counts as caught up after a period without proof that it is behind. That period is longer if few
+ * peers confirm the node's height, or if a peer claims a later height.
  */
 function noteCaughtUp({ node, now }: Context, { height: before }: Handled): void {
   const { execution, core, table } = node;
   if (execution === undefined || execution.hasCaughtUp) return;
   const waitMs = isProvenBehind(node) ? null : waitMsOf(node);
-  // The wait restarts if this input has advanced the tip by many blocks or past a validator set change. While sync
-  // follows set changes, its progress is the only proof that the heights which the peers claim are true (P33).
+  // The wait restarts if this input has advanced the tip by many blocks or past a validator set change. Such a jump
+  // shows that the node was still behind. It can be the only such proof, because the node cannot verify the heights
+  // that its peers claim until it has synced the set changes before those heights (P33).
   const hasLeapt = core.tip.height > before + LAG_MAX || table.from > before + 1;
   if (waitMs === null || hasLeapt) execution.quietSinceMs = null;
   if (waitMs === null) return;
@@ -39,7 +41,7 @@ function noteCaughtUp({ node, now }: Context, { height: before }: Handled): void
   if (now.monotonicMs < execution.quietSinceMs + waitMs) return;
   execution.hasCaughtUp = true;
   execution.quietSinceMs = null;
-  // From now on the executor needs every block.
+  // Restore the usual lag beyond which sync skips blocks, because from now on the executor needs every block.
   if (node.sync.farBehind === SKIPPING_BLOCKS) node.sync.farBehind = FAR_BEHIND;
 }
 

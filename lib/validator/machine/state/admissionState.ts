@@ -32,7 +32,10 @@ export interface Admission {
   readonly own: { txs: number; bytes: number };
   /** The number of store lookups in progress. */
   lookUps: number;
-  /** How many of those lookups the next write waits for, so that requests that arrive together share one write. */
+  /**
+   * The number of lookups that must finish before the next store write begins. Waiting for them lets requests that
+   * arrive together share one write.
+   */
   awaited: number;
   /** The height at which this node last skipped blocks (P22). A lookup that began below this height is repeated. */
   skippedTo: Height;
@@ -41,13 +44,16 @@ export interface Admission {
   readonly writeRate: TokenBucket;
   /** The earliest time at which the next write may begin (pacing.ts); null if the write may begin immediately. */
   nextWriteMs: number | null;
-  /** The time since which the local lane has been too full for the next transaction; null if the lane has room. */
+  /**
+   * The time since which this node's own mempool queue (lane) has had no room for the next transaction; null if the
+   * queue has room.
+   */
   fullSinceMs: number | null;
   /** The time at which the `admission` timer is due; null if that timer is not running. */
   wakeMs: number | null;
   /**
-   * The clients' pending envelopes as of the last count (sealing/rules/envelopeQuota.ts), so some of them may no longer
-   * be pending. Null before the first count.
+   * The clients' encrypted transactions (envelopes) that were pending when sealing/rules/envelopeQuota.ts last counted
+   * them. Some may have left the mempool since then. Null before the first count.
    */
   envelopes: PendingEnvelope[] | null;
 }
@@ -65,8 +71,9 @@ export interface Request {
   open: number;
   isLookedUp: boolean;
   /**
-   * True while the request's lookup and the blocks finalized since that lookup together cover the whole log from
-   * `retryFrom` on. The node can then tell whether the first attempt became final.
+   * True while the node can tell whether the first attempt of a retried submission became final. For that, the node
+   * must have checked every log entry from `retryFrom` on, either in the request's lookup or in the blocks finalized
+   * since the lookup.
    */
   isCovered: boolean;
 }
@@ -82,8 +89,8 @@ export interface Entry {
 }
 
 /**
- * An envelope that counts against the quota. `request` and `client` are null after a restart, because they are not
- * stored.
+ * An encrypted transaction (envelope) that counts against the quota on pending envelopes. `request` and `client` are
+ * null after a restart, because the node does not store these two fields.
  */
 export interface PendingEnvelope {
   readonly id: TxId;

@@ -1,6 +1,7 @@
 /**
- * P38: the state, effects and inputs of answering (sealing/answering.ts). None of them holds a secret, or a decrypted
- * share of an envelope that is not final yet.
+ * P38: the state, effects and inputs of sealing/answering.ts. An envelope is an encrypted transaction. Once an envelope
+ * is final, each validator publishes its decrypted share of the envelope in a signed transaction, called an answer.
+ * None of these types holds a secret, or a decrypted share of an envelope that is not final yet.
  */
 import type { BlockId, Height, PublicKey, Seat, TxId } from "@/lib/protocol/chain/ids";
 import type { Transaction } from "@/lib/protocol/chain/transaction";
@@ -16,15 +17,15 @@ export interface Answering {
    */
   readonly unseen: Set<Height>;
   /**
-   * The newest height below this validator's anchor for which it may owe answers; null if there is none. The validator
-   * can never get that block (P22).
+   * The highest skipped block for which this validator may owe answers; null if there is none. The validator skipped
+   * the block by restarting its log at a later block (an anchor), and can never download the skipped block (P22).
    */
   lostHeight: Height | null;
   /** What this node knows about the recent blocks for which it still accepts answers (sealing/rules/answerLanes.ts). */
   readonly recent: Map<Height, RecentBlock>;
   /**
-   * The answers in `recent` that left the mempool when the node adopted an anchor, and that are not final yet. Maps
-   * each answer's ID to the height of the answered block.
+   * The answers in `recent` that are not final yet, and that were dropped from the mempool when the node restarted its
+   * log at an anchor block. Maps each answer's ID to the height of the answered block.
    */
   readonly dropped: Map<TxId, Height>;
   /** True while an `answerEnvelopes` effect runs. Only one runs at a time. */
@@ -32,8 +33,9 @@ export interface Answering {
   /** True if this validator's proposal waits for answers (sealing/rules/proposing.ts). */
   isAwaited: boolean;
   /**
-   * After an attempt to change the validator set: the first height at which this validator may propose a change again,
-   * and the pause in heights that will follow that next attempt.
+   * The backoff between this validator's proposals of a validator set change; null before the first attempt. `from` is
+   * the first height at which the validator may try again, and `pause` is the number of heights to wait after that next
+   * attempt.
    */
   retry: { readonly from: Height; readonly pause: number } | null;
 }
@@ -69,8 +71,8 @@ export type AnsweringEffect =
   /** Decrypt this seat's shares of a final block's envelopes, and sign the answers. */
   | ({ readonly type: "answerEnvelopes"; readonly height: Height } & Readonly<Owed>)
   /**
-   * Search the blocks at the heights in `seats`, which are in ascending order, for envelopes that the given seat has
-   * not answered in any stored block up to `tip`.
+   * For each entry of `seats`, find the envelopes in the block at that height that the entry's seat has not answered.
+   * Only answers in stored blocks up to `tip` count. `seats` is sorted by ascending height.
    */
   | { readonly type: "findUnanswered"; readonly seats: readonly SeatAt[]; readonly tip: Height };
 

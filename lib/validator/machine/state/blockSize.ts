@@ -39,18 +39,19 @@ const ROUND_SHARE = 0.4;
  */
 const GROWTH = 1.2;
 /**
- * The maximum length of `slowBlocks`, the list of recent blocks that took too long to finalize (P23). A list this long
- * very likely includes a block that no faulty validator could have delayed.
+ * The maximum length of `slowBlocks`, the list of recent blocks that took too long to finalize (P23). Among this many
+ * blocks, at least one very likely had only honest leaders, and so was not delayed on purpose.
  */
 const SLOW_BLOCKS_MAX = 8;
 /**
- * The weight of a new sample in `smallBlockMs` if the small block was slower than its proposer's earlier small blocks.
- * The weight is low, because the round's committer may have delayed the block.
+ * The weight of a new sample in the moving average `smallBlockMs`, if the sample is slower than the average. The weight
+ * is low, because the sender of the round's VRF commitment may have delayed the block on purpose.
  */
 const SLOWER = 1 / 4;
 
 /**
- * This many bytes count as one transaction, because on a slow link a block's bytes determine how long the block takes.
+ * When a block's size is measured in transactions, this many bytes count as one transaction. Bytes must count, because
+ * on a slow link they determine how long a block takes.
  */
 const BYTES_PER_TX = 320;
 
@@ -103,8 +104,8 @@ export function bytesNow(node: Sizing & { readonly pool: Pool }): number {
   const txs = txsNow(node);
   if (txs >= maxBlockTxs) return maxBlockBytes;
   const failed = roundInEra(core.current.round) - core.current.leaderless;
-  // The node assumes that a longer `roundMs` leaves time for more bytes, unless slow blocks have cut the limit below
-  // its initial value.
+  // `assumed` is a minimum for the limit, in transactions. It grows with `roundMs`, because a longer round should leave
+  // time for more bytes. The minimum is 0 if slow blocks have cut the limit below its initial value.
   const first = firstSize(table);
   const assumed = node.blocks.txsMax < first ? 0 : Math.floor((first * table.params.roundMs) / 1_000 / 2 ** failed);
   const largest = maxTxBytes + BYTES_PER_TX;
@@ -127,8 +128,8 @@ function sizeOf({ txCount }: Header, body: readonly Transaction[], sizeMax: numb
 }
 
 /**
- * Returns the block size limit suggested by one measurement: a block of `txs` transactions took `tookMs` longer to finalize
- * than a small block.
+ * Returns the block size limit suggested by one measurement: a block of `txs` transactions took `tookMs` longer to
+ * finalize than a small block.
  */
 export function sizeAfter(table: ChainConfig, sizeMax: number, txs: number, tookMs: number): number {
   const { params } = table;
@@ -175,8 +176,9 @@ function noteSmallBlock({ table, bySeat }: Sizing, proposer: Seat, tookMs: numbe
 }
 
 /**
- * Returns the longest time that the small blocks of more than f proposers take. The f slowest proposers are ignored,
- * because under load only faulty proposers make small blocks.
+ * Returns the baseline time to finalize a small block: the highest per-proposer average after the f highest are
+ * discarded. Those f are discarded because under load only faulty proposers make small blocks, and they could inflate
+ * the baseline.
  */
 const smallBlockMs = ({ table, bySeat }: Sizing): number =>
   [...bySeat.smallBlockMs.values()].sort((a, b) => b - a)[table.f] ?? 0;

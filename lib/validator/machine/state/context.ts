@@ -66,7 +66,10 @@ export interface Handled {
 export interface Hold {
   readonly from: Height;
   readonly reason: string;
-  /** True if the feature sets `joining.mayPruneMore` when this hold moves. If false, pruning must poll the hold. */
+  /**
+   * True if the feature notifies pruning when `from` rises, by setting `joining.mayPruneMore`. If false, pruning must
+   * call `keepFrom` periodically.
+   */
   readonly isReported: boolean;
 }
 
@@ -106,16 +109,18 @@ export function sendTo({ out }: Context, to: readonly PeerId[], message: WireMes
 export const neighbours = ({ node }: Context): PeerId[] => peersWhere(node, () => true);
 
 /**
- * P44: returns the peers that get live consensus traffic. These are all peers except the silent validators, which
- * follow the chain by sync instead.
+ * P44: returns the peers to which this node sends consensus messages as they occur (live traffic). These are all peers
+ * except the validators that have stopped responding, which catch up by block sync instead.
  */
 export const livePeers = ({ node }: Pick<Context, "node">): PeerId[] =>
   peersWhere(node, (seat) => !followsBySync(node.table, node.core, seat));
 
 /**
- * P19: returns the peers to which this node may send pending transactions. These are the validators that get live
- * traffic or, if there are none, the other connected validators. An observer could resubmit the transactions in another
- * order (S40), so an observer gets them only from another observer that has no link to a validator.
+ * P19: returns the peers to which this node may send pending transactions:
+ * 1. The validators among `livePeers`.
+ * 2. If there are none, all connected validators.
+ * 3. If no validator is connected and this node is an observer, the connected observers.
+ * Observers are the last resort, because an observer could resubmit the transactions in another order (S40).
  */
 export function towardsSeats(context: Context): PeerId[] {
   const { table, core } = context.node;

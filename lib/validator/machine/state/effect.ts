@@ -54,11 +54,16 @@ export type NodeEffect =
   | ({ readonly type: "verifyRange"; readonly checks: readonly SignatureCheck[] } & RangeId)
   /** Verify the signatures of the validator set change in transaction `id` (P29). */
   | { readonly type: "verifyChange"; readonly id: TxId; readonly checks: readonly SignatureCheck[] }
-  /** Verify the signatures of a peer's answers (P38), and return `delivery` with the result. */
+  /**
+   * Verify the signatures of a peer's answers, which are decryption shares for encrypted transactions (P38), and return
+   * `delivery` with the result.
+   */
   | { readonly type: "verifyAnswers"; readonly delivery: Delivery; readonly checks: readonly SignatureCheck[] }
   /** Sign a seat request or an approval with this node's signing key (P31). */
   | { readonly type: "signSeating"; readonly bytes: Bytes; readonly purpose: SeatingPurpose }
-  /** Send stored blocks, their headers or an anchor to a peer (P22). */
+  /**
+   * Send a peer stored blocks, their headers, or an anchor (a recent block at which the peer can start its log) (P22).
+   */
   | ({ readonly type: "serveRange"; readonly to: PeerId; readonly from: Height } & (
       | { readonly count: number; readonly headersOnly?: true }
       | { readonly logSizeMin: number; readonly tipHeight: Height }
@@ -87,7 +92,7 @@ export type NodeTimer =
   | { readonly type: "consensus"; readonly timer: Timer }
   /** Forward the queued transactions (`outbox`) to the validators. */
   | { readonly type: "flush" }
-  /** The admission queue's batching delay has ended, or the local lane has been full for too long. */
+  /** The admission queue's batching delay has ended, or this node's own mempool queue has been full for too long. */
   | { readonly type: "admission" }
   /** The batching delay has ended: build the proposal. */
   | { readonly type: "gather" }
@@ -137,17 +142,20 @@ export type LookUpPurpose =
       readonly lane?: LaneId;
       /** For each transaction, the ID of the transaction that must be ordered before it, if any (P19). */
       readonly after: readonly (TxId | null)[];
-      /** The log size at which the sender knew the transactions to be pending; 0 if the sender named none (P19). */
+      /**
+       * The size of the sender's log at a time when the sender knew that the transactions were still pending; 0 if the
+       * sender named no size (P19).
+       */
       readonly pendingAt: number;
       /** The sender has sent the transactions to every validator (P19). */
       readonly toAll?: true;
-      /** Present if the transactions are answers: the key that has signed each of them (P38). */
+      /** The key that signed each transaction. Present only if the transactions are answers (P38). */
       readonly signers?: readonly PublicKey[];
       readonly tip: Height;
     }
   /** A validator set change that this node submits itself (P29). */
   | { readonly type: "change"; readonly tx: Transaction; readonly tip: Height }
-  /** This validator's own answers to envelopes (P38). */
+  /** This validator's own answers: its decryption shares for encrypted transactions (P38). */
   | { readonly type: "answers"; readonly tip: Height }
   | { readonly type: "announce"; readonly from: PeerId }
   | { readonly type: "block"; readonly blockId: BlockId }
@@ -159,7 +167,10 @@ export interface Delivery {
   readonly purpose: Extract<LookUpPurpose, { type: "deliver" }>;
 }
 
-/** P41, P43: an operator's request for a motion or a revival. Vouches and handovers have their own inputs. */
+/**
+ * P41, P43: an operator's request for a motion (to change the parameters or remove a validator), or for a revival (a
+ * restart of a stuck table). Trusting a newcomer and giving up a seat have their own inputs, `vouch` and `leave`.
+ */
 export type OperatorRequest =
   | Motion
   | { readonly type: "revive"; readonly tipId: BlockId; readonly without: readonly PublicKey[] };
@@ -194,8 +205,9 @@ export type NodeInput =
       readonly request: RequestId;
       readonly txs: readonly Transaction[];
       /**
-       * The gateway's client that submits. Absent for the node's own user, whose envelopes have no quota, because a
-       * page could lose a payload after a refusal.
+       * The gateway client that submits the transactions. Absent if the node's own user submits them. That user's
+       * encrypted transactions are exempt from the quota, because a web page could lose the payload of a refused
+       * transaction.
        */
       readonly client?: ClientId | undefined;
       /** For a retry of a submission that got no response: the log size before the first attempt (P19). */
@@ -263,13 +275,11 @@ export type NodeNote =
     }
   | { readonly type: "pooled"; readonly ids: readonly TxId[]; readonly own: boolean }
   /**
-   * These transactions, which were submitted to this node, have left the mempool, because the node cannot tell whether
-   * they are final (P19).
+   * The node has dropped these transactions of its clients from the mempool, because it cannot tell whether they are
+   * already final (P19).
    */
   | { readonly type: "expired"; readonly ids: readonly TxId[] }
-  /**
-   * The peers refuse these transactions, which this node had accepted, because this node may no longer submit (P19).
-   */
+  /** This node accepted these transactions, but has since lost the right to submit, so its peers refuse them (P19). */
   | { readonly type: "unsendable"; readonly ids: readonly TxId[] }
   /**
    * P18: the validator with `signingKey` has signed two conflicting messages. `seat` is its seat in the current
@@ -302,7 +312,10 @@ export type NodeNote =
    * Reported only in genesis version 3.
    */
   | { readonly type: "checkpoint"; readonly height: Height; readonly blockId: BlockId }
-  /** Every peer that is ahead has pruned the next block, and this node cannot skip it. `firstKept` is unverified (P22). */
+  /**
+   * This node cannot sync, because every peer that is ahead has pruned the next block, and the node cannot skip that
+   * block. `firstKept` is the lowest height that these peers claim to have kept, and is unverified (P22).
+   */
   | { readonly type: "pruned"; readonly by: number; readonly firstKept: Height }
   /**
    * The number of blocks that sync skipped and that still have to be downloaded. `pruned` is set if the peers have

@@ -21,11 +21,14 @@ export interface Execution {
    */
   isReady: boolean | null;
   /**
-   * B2: the first height of the newest validator set that needs no further handover of the bridge, according to the
-   * executor's last report. Absent if that report named none.
+   * B2: the first height of the newest validator set to which the bridge's committee has finished handing over, or that
+   * needs no handover. Taken from the executor's last report, and absent if that report named no height.
    */
   settledFrom?: Height | undefined;
-  /** From this time on, the node no longer waits for an executor that has never reported, and backfills in any case. */
+  /**
+   * The deadline for the executor's first report. After the deadline, the node stops waiting for that report, and
+   * downloads the blocks that it has skipped (backfill) in any case.
+   */
   readonly awaitedUntilMs: number;
   /** True if this run began with an empty store and no seat, so that the executor probably has no state. */
   readonly isNew: boolean;
@@ -63,8 +66,9 @@ export const isReadyForSeat = (execution: Execution | undefined, nowMs: number):
 /** If the log has more entries than this, a new executor loads a snapshot (E18). */
 const LONG_LOG_ENTRIES = 2_048;
 /**
- * The lag in blocks beyond which a new node syncs a long log by outlines, which omit the bodies of all blocks but the
- * last. Fewer blocks are not worth an outline, because the executor reads the blocks after the certified state anyway.
+ * If the log is long, a new node that is more than this many blocks behind syncs by outlines. An outline is a range of
+ * blocks in which only the last block has a body. For a smaller lag an outline saves nothing, because the executor must
+ * read the blocks after the certified state anyway.
  */
 export const SKIPPING_BLOCKS = 16;
 

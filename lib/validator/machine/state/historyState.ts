@@ -47,13 +47,16 @@ export interface Backfill {
    * this flag.
    */
   isReportedPruned: boolean;
-  /** The signing keys of the peers that were connected when no peer could serve the newest missing block. */
+  /**
+   * The signing keys of the peers that were connected when the request for the newest missing block failed, because no
+   * peer could serve that block.
+   */
   lackedBy: readonly PublicKey[];
-  /** The peers that responded to that failed request, as opposed to those that timed out. */
+  /** The peers that responded to the failed request for the newest missing block, instead of timing out. */
   refusedBy: readonly PeerId[];
   /**
-   * The time since which every attempt has found that the missing blocks are pruned, and that the connected validators
-   * lack them (all of these validators, or more than f). Otherwise null.
+   * The time since which the missing blocks have seemed lost on every attempt; null if they do not seem lost. The
+   * blocks seem lost if a peer has pruned them, and all connected validators, or more than f of them, lack the blocks.
    */
   lackedSinceMs: number | null;
   /** Like `lackedSinceMs`, but set only while every peer, including the observers, lacks the missing blocks. */
@@ -120,8 +123,8 @@ export interface Job {
   /** The mean size of the blocks in the accepted response; 0 before that. */
   blockBytes: number;
   /**
-   * `turn` is the wait for the peer that was asked last. `held` is that peer's response, if the response arrived while
-   * the job was checking a late response from an earlier peer.
+   * `turn` names the peer that was asked last, and the deadline for its response. `held` buffers that response if it
+   * arrives while the job is checking a late response from an earlier peer.
    */
   turn: Extract<Stage, { type: "peer" }> | null;
   held: Range | null;
@@ -138,7 +141,10 @@ export type Stage =
 /** I/O that the fetcher requests. Each request is answered by one {@link HistoryResult}. */
 export type HistoryIo =
   | { readonly type: "readMissing"; readonly read: number }
-  /** Find the highest block in this range that can serve as an anchor, and whose log size and timestamp are in bounds. */
+  /**
+   * Find the highest block in this range that can become the first block that pruning keeps (an anchor). The block's
+   * log size must be at most `logSizeMax`, and its timestamp at most `timestampMaxMs`.
+   */
   | ({ readonly type: "findAnchor"; readonly logSizeMax: number; readonly timestampMaxMs: number } & Span)
   /** Read which blocks in this range of heights are stored. */
   | ({ readonly type: "survey" } & Span)

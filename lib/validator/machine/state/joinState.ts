@@ -1,4 +1,7 @@
-/** P22: the state of joining by anchor (sync/join.ts) and of pruning (sync/prune.ts). Used in genesis version 3 only. */
+/**
+ * P22: the state of joining by anchor (sync/join.ts) and of pruning (sync/prune.ts). An anchor is a recent block at
+ * which a node starts its log, instead of downloading the chain from the genesis. Used in genesis version 3 only.
+ */
 
 import type { PeerId } from "@/lib/base/peer";
 import type { Checkpoint } from "@/lib/protocol/chain/checkpoint";
@@ -15,17 +18,23 @@ import type { Grown } from "./log";
 
 export interface Joining extends Anchoring {
   attempt: Attempt | null;
-  /** Until this time, a newcomer that waits for its first anchor requests no blocks. Null before the first request. */
+  /**
+   * Until this time, a new node requests no blocks, because it expects to get an anchor. Null until the node first asks
+   * for an anchor.
+   */
   holdUntilMs: number | null;
-  /** The height of the block that the node last reported in the trace as pruned by every peer. */
+  /**
+   * The height for which the node last emitted a `pruned` trace event, which says that every peer has pruned the block
+   * at that height.
+   */
   toldPruned: Height;
   /** The log size at which the node next looks for blocks to prune. */
   pruneAtSize: number;
   /** The timestamp of the tip at which the node next looks for blocks that have become old enough to prune. */
   pruneAtMs: number;
   /**
-   * The height at which the node next looks for blocks to prune, set because a feature made it keep an old block. Null
-   * if no feature did.
+   * The height at which the node tries again to prune, after a feature has prevented the pruning of an old block. Null
+   * if no feature has done so.
    */
   pruneAtHeight: Height | null;
   /**
@@ -87,7 +96,7 @@ type Stage =
 
 export interface OpenedAnchor {
   readonly block: Assembled;
-  /** The log after the block, with every tile of its right edge. */
+  /** The log up to and including the anchor block, with the stored hashes (tiles) that are needed to append to it. */
   readonly grown: Grown;
   readonly certificate: SeatStep["certificate"];
   /** The peer's tip, which proves that a whole deduplication window of log entries follows the anchor block. */

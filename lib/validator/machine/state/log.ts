@@ -41,9 +41,9 @@ export interface Grown {
 }
 
 /**
- * A cache of the latest results of {@link growLog}, keyed by the list of IDs. The cache helps because a gateway's
- * archive appends each list that the gateway's observer has just appended. Comparing the ranges is enough: logs with
- * the same range have the same edge, because both follow from the log's entries.
+ * A cache of the latest results of {@link growLog}, keyed by the list of IDs. In a gateway, the observer and then the
+ * archive each append the same list, so the cache saves the second computation. A cache hit needs only the same
+ * `range`, because logs with the same `range` have the same entries, and therefore the same `edge`.
  */
 const lastGrown = new Map<readonly TxId[], { readonly from: CompactRange; readonly grown: Grown }>();
 

@@ -15,13 +15,13 @@ import { gatherMs } from "./gatherTime";
 import type { NodeState } from "./state";
 
 /**
- * The delay before the next write: `perTx` for each transaction of a write beyond its first, up to `most`. As a result,
- * only a stream of over 200 transactions per second is batched.
+ * The delay after a write: `perTx` milliseconds for each transaction of that write except the first, and at most `most`
+ * milliseconds. As a result, submissions are batched only if more than 200 arrive per second.
  */
 const GAP_MS = { perTx: 5, most: 20 };
 /**
- * P23: the rate limit on writes. With a fast disk, each transaction of a stream would get its own write and its own
- * message, but a peer accepts only 400 messages a second, votes included.
+ * P23: the rate limit on writes. Without the limit, a node with a fast disk would write and send each transaction
+ * separately, and could exceed the 400 messages a second (votes included) that a peer accepts.
  */
 const WRITE_RATE: TokenRate = { burst: 100, perSecond: 1_000 / GAP_MS.perTx };
 /**
@@ -30,23 +30,23 @@ const WRITE_RATE: TokenRate = { burst: 100, perSecond: 1_000 / GAP_MS.perTx };
  */
 const ANNOUNCED_COST = 4;
 /**
- * The timer lag from which the CPUs count as saturated. Below this lag the CPUs have spare time, so nothing is gained
- * if a transaction waits for the next round.
+ * The CPUs count as saturated if timers fire at least this late on average. Otherwise the CPUs have spare time, so
+ * nothing is gained if a transaction waits for the next round.
  */
 const SATURATED_MS = 3;
 /**
- * The number of validators whose batches the proposer expects to receive in one batching delay. At a smaller table, the
- * proposer waits for a proportional part of the delay.
+ * The number of validators whose batches the proposer expects to receive within one batching delay (gatherTime.ts). At
+ * a table with fewer validators, the proposer shortens its wait in proportion.
  */
 const BATCHES_PER_DELAY = 10;
 /**
- * The longest time that a submission waits for the next round, in batching delays. The wait is bounded, because a
- * stalled table must still accept submissions.
+ * The longest time that a submission waits for the next round, as a multiple of the batching delay. The wait is
+ * bounded, because a stalled table must still accept submissions.
  */
 const WRITE_DELAYS_MAX = 4;
 /**
- * The largest batch that a validator sends to the proposer alone. A larger batch is broadcast, because the fixed cost
- * of the broadcast's messages then no longer matters.
+ * The maximum number of transactions in a batch that a validator sends only to the proposer. A larger batch is
+ * broadcast, because the fixed cost per message is small compared with such a batch.
  */
 export const OFFERED_TXS_MAX = 8;
 /** A transaction that is not final after this many whole rounds is broadcast. */
@@ -59,9 +59,9 @@ export function proposalDelayMs(node: NodeState): number {
 }
 
 /**
- * True if this validator writes its submissions, and so forwards them, when a round begins. At a large table a round is
- * too long for that, so the validator writes submissions sooner, and only their forwarding waits
- * (mempool/spreading.ts).
+ * True if this validator waits for a round to begin before it writes and forwards its submissions. False at a large
+ * table, whose rounds are too long to delay the write. There the validator writes sooner, and delays only the
+ * forwarding (mempool/spreading.ts).
  */
 export const writesByRounds = (node: NodeState): boolean => !isLarge(node.table.n) && isPaced(node);
 
@@ -72,7 +72,10 @@ export const writesByRounds = (node: NodeState): boolean => !isLarge(node.table.
 export const goesThroughProposer = (node: NodeState): boolean =>
   isLarge(node.table.n) && node.core.seat !== null && gatherMs(node.table, node.latenessMs) > 0 && isNearMost(node);
 
-/** True if the outbox goes to the round's proposer instead of all validators (mempool/offers.ts). */
+/**
+ * True if the node may send its queued transactions (`outbox`) only to the round's proposer, instead of to all
+ * validators (mempool/offers.ts).
+ */
 export function mayOffer(node: NodeState): boolean {
   const { pool, core } = node;
   const { outbox, roundsHeld } = node.mempool;
@@ -86,8 +89,9 @@ export function mayOffer(node: NodeState): boolean {
 export const isSmall = (tx: Transaction): boolean => encodedTxBytes(tx) <= PUSHED_TX_BYTES_MAX;
 
 /**
- * The largest backlog of own transactions at which the node still sends its larger transactions in full. With a longer
- * backlog, announcing their IDs adds no latency, and lets each peer fetch them at the pace of its own link.
+ * The node sends its own larger transactions in full only while its pending transactions total at most this many bytes.
+ * Above this backlog it announces their IDs instead. Announcing then adds no latency, and lets each peer fetch the
+ * transactions at the pace of its own link.
  */
 const PUSHED_BACKLOG_BYTES_MAX = 1_048_576;
 
@@ -117,7 +121,10 @@ export function delayNextWrite(node: NodeState, txs: readonly Transaction[], now
   node.admission.nextWriteMs = nowMs + Math.max(streamMs, busyMs);
 }
 
-/** True for a validator that has submissions of its own, a saturated CPU, and low-latency links to most validators (P35). */
+/**
+ * True for a validator that has submissions of its own, a saturated CPU, and low-latency links to most validators
+ * (P35).
+ */
 function isPaced(node: NodeState): boolean {
   const { core, pool, admission, latenessMs } = node;
   return (

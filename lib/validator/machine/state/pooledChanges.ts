@@ -10,7 +10,10 @@ import { takeFromPool } from "@/lib/protocol/mempool/selection";
 import { motionChangeOf, motionChangesOf } from "./requestState";
 import type { NodeState } from "./state";
 
-/** True if the mempool has a change that can take effect in the next block, and whose approvals this validator has verified. */
+/**
+ * True if the mempool has a validator set change that can take effect in the next block, and this validator has
+ * verified the change's approvals.
+ */
 export function hasApprovedChange(node: NodeState): boolean {
   const height = node.core.tip.height + 1;
   return pooledChanges(node, height).some(
@@ -23,7 +26,10 @@ const EVERYTHING = { txs: Number.POSITIVE_INFINITY, bytes: Number.POSITIVE_INFIN
 export const pooledChanges = ({ pool }: NodeState, height: Height): Pooled[] =>
   changesAmong(takeFromPool(pool, EVERYTHING, height));
 
-/** True if this validator has verified a quorum of approvals for some change. Only then is the whole mempool worth searching. */
+/**
+ * True if this validator has verified a quorum of approvals for at least one change. Callers search the whole mempool
+ * for an approved change only if this is true.
+ */
 export const hasQuorumForChange = ({ seating, bySeat, table }: NodeState): boolean =>
   [...bySeat.asks.values(), ...motionChangesOf(seating)].some(({ approvals }) => approvals.size >= table.q);
 

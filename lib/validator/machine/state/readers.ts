@@ -19,9 +19,9 @@ export function onTurnedAway(node: NodeState, nowMs: number, atMs?: number): voi
 }
 
 /**
- * Returns the keys that may read the chain, or undefined if every peer may read. A node that was refused may never get
- * the block that adds the `readers` list, so the node assumes an empty list until it has a block that is newer than the
- * refusal.
+ * Returns the keys that may read the chain, or undefined if every peer may read. If a validator has refused to let this
+ * node read, the table may have added a `readers` list in a block that this node will never get. The node therefore
+ * assumes an empty list until it gets a block that is newer than the refusal.
  */
 const readersOf = ({ table, core, turnedAwayMs = -1 }: NodeState): readonly PublicKey[] | undefined =>
   table.params.readers ?? (turnedAwayMs >= core.tip.timestampMs ? [] : undefined);
@@ -36,7 +36,7 @@ export function mayRead(node: NodeState, peer: Neighbour | undefined): boolean {
   return key !== null && vouchedByAny(node).includes(key);
 }
 
-/** The newcomers that this node's operator or a linked validator has vouched for. */
+/** The newcomers that this node's operator or a connected validator has vouched for (declared to be trusted). */
 export const vouchedByAny = ({ seating, peers }: NodeState): PublicKey[] => [
   ...vouchedKeys(seating),
   ...[...peers.values()].flatMap(({ seat, standing }) => (seat === null ? [] : (standing?.vouched ?? []))),

@@ -1,7 +1,8 @@
 /**
- * P41, P43: the state of the operator's motions and revival request, and the parts that all of an operator's requests
- * share: their expiry and their record in the store. A node tells its peers about these requests in a message called
- * its standing.
+ * P41, P43: the state of the requests that this node's operator has made. A motion asks to change the parameters (an
+ * amendment) or to remove a validator. A revival restarts a stuck table. A vouch declares that the operator trusts a
+ * newcomer. This file has the state of motions and revivals, and the expiry and the stored record of every kind of
+ * request. A node announces the requests to its peers in a message called its standing.
  */
 import type { Bytes } from "@/lib/base/bytes";
 import { fullBucket, type TokenBucket, type TokenRate } from "@/lib/base/tokenBucket";
@@ -27,8 +28,8 @@ export interface Requests {
    */
   isPromising: boolean;
   /**
-   * The validator follows a revival plan only if the plan's round is below a limit. Each revival request from the
-   * operator raises this value, which extends that limit (requests/reviving.ts).
+   * A bound on the round at which a revival plan may restart the table. The validator does not follow a plan whose
+   * round is too high, and each revival request from the operator raises the bound (requests/reviving.ts).
    */
   reach: number;
   /** The wall-clock time at which each request ends, by {@link requestIdOf}. */
@@ -60,8 +61,8 @@ interface SeatingState {
 export interface HeldMotion {
   readonly motion: Motion;
   /**
-   * The amendments on the same subject that this validator had already signed when its operator requested this motion.
-   * The motion corrects those amendments, so it does not end when they become final.
+   * The earlier amendments that this motion corrects: those on the same subject that this validator had already signed
+   * when its operator requested the motion. The motion stays open even if those amendments become final.
    */
   readonly corrects: readonly ChangeId[];
   /** The change that would carry out the motion now; null while the motion does not amount to a valid change. */
@@ -84,8 +85,9 @@ export interface MotionChange extends OpenChange {
 }
 
 /**
- * P23: the rate limit for announcing changed vouches. Each peer counts a changed standing as 51 messages against this
- * node's allowance, so without this limit a script that vouches in a loop would delay this validator's votes.
+ * P23: the rate limit for announcing changed vouches. A peer's rate limiter counts each changed standing as 51 messages
+ * from this node. Without this limit, a script that vouches in a loop would exhaust the peers' rate limiters, and so
+ * delay this validator's votes.
  */
 export const VOUCH_NEWS_RATE: TokenRate = { burst: 8, perSecond: 1 };
 
@@ -146,8 +148,8 @@ export const motionChangeOf = (seating: SeatingState, id: ChangeId): MotionChang
   motionChangesOf(seating).find((open) => open.id === id);
 
 /**
- * True if the node should record this approval. A node holds one approval from each validator: the first one, unless a
- * manual approval (`vouched`) follows an automatic one.
+ * True if the node should record this approval. The node records the first approval from each validator. It replaces
+ * that approval only if the first was automatic and the new one comes from the validator's operator (`vouched`).
  */
 export function isNewApproval({ approvals }: OpenChange, { seat, vouched }: Omit<Approval, "signature">): boolean {
   const held = approvals.get(seat);
@@ -155,9 +157,9 @@ export function isNewApproval({ approvals }: OpenChange, { seat, vouched }: Omit
 }
 
 /**
- * Returns the scope of a vouch after a validator set change. A vouch for one seat follows that seat's validator to its
- * new seat number. Returns null if that validator has left, or if the vouch was for an additional seat and the number
- * of seats has changed.
+ * Returns the scope of a vouch (the seat that the newcomer may take) after a validator set change. A vouch to replace a
+ * validator gets that validator's new seat number. Returns null if that validator has left, or if the vouch was for an
+ * additional seat and the number of seats has changed.
  */
 export function scopeAfter(
   scope: VouchScope,

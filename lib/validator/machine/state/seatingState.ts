@@ -12,7 +12,10 @@ import { createRequests, type OpenChange, type Requests } from "./requestState";
 export interface SeatingState {
   /** The height at which this node first saw each newcomer's keys. */
   readonly knownSince: Map<string, Height>;
-  /** The newcomers that this node's user has vouched for, by signing key, each with the scope of its latest vouch. */
+  /**
+   * The newcomers that this node's user has vouched for (declared to be trusted), by signing key. Each value is the
+   * scope of the latest vouch, which says which seat the newcomer may take.
+   */
   readonly vouches: Map<PublicKey, VouchScope>;
   /**
    * Set if this validator's user has given up the seat. The seat goes to the newcomer `successor`, or is removed if
@@ -39,8 +42,8 @@ export interface SeatingState {
   readonly relayed: TokenBucket;
   timerScheduled: boolean;
   /**
-   * P36: set if this node's keys may have voted while the node used another store. If the node gets a seat, its keys
-   * may then already have signed votes in that seat.
+   * P36: set if this node's keys come from a key file and may have been used with another store. If the node gets a
+   * seat, it must then assume that the keys have signed votes of which it has no record.
    */
   mayHaveVoted?: boolean;
   readonly requests: Requests;

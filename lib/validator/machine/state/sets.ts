@@ -86,14 +86,17 @@ export const seatAt = (node: NodeState, key: PublicKey | null, height: Height): 
 export const hasKey = (seats: ValidatorSet["seats"], key: PublicKey | null): boolean =>
   seats.some(({ signingKey }) => signingKey === key);
 
-/** P17: true if this node's key is in a set that is large enough for a recovery from lost memory. */
+/**
+ * P17: true if this node is a validator, and the validator set is large enough for a validator to recover after it has
+ * lost its stored votes.
+ */
 export const hasRecoverableSeat = ({ table, signingKey }: NodeState): boolean =>
   canRecover(table.n) && hasKey(table.validators, signingKey);
 
 /** Switches to a new validator set, and updates the seat numbers of this node and of its peers. */
 export function enterSet(node: NodeState, set: ValidatorSet, tipHeight: Height = set.from - 1): Seating {
-  // A validator stops voting if it detects data loss or a second process using its key (P16, P17). It must not resume
-  // when the validator set changes, because the change removes neither risk.
+  // A validator stops voting (stands down) if it detects data loss or a second process using its key (P16, P17). The
+  // validator must not resume voting when the validator set changes, because the change removes neither risk.
   const hasStoodDown = hasKey(node.table.validators, node.signingKey) && node.core.seat === null;
   node.table = withSet(node.table, set);
   node.sets.push(set);

@@ -41,8 +41,8 @@ import { createSeatingState, type SeatingState } from "./seatingState";
 import { createUnstored, type Unstored } from "./unstored";
 
 /**
- * Most handlers read `table`, `core`, `log`, `pool` and `peers`. Most other fields are groups that belong to one subfolder.
- * Handlers change this state in place, except for `core`, which the consensus core replaces.
+ * Most handlers read `table`, `core`, `log`, `pool` and `peers`. Most other fields are groups that belong to one
+ * subfolder. Handlers change this state in place, except for `core`, which the consensus core replaces.
  */
 export interface NodeState {
   /** The table's configuration with the current validator set. Replaced when the set changes (P28). */
@@ -68,8 +68,8 @@ export interface NodeState {
   readonly sync: Sync;
   readonly joining: Joining;
   /**
-   * Where the stored history begins. When the node prunes or adopts an anchor, this field changes before the store does
-   * (P22).
+   * The position at which the stored history begins. The position moves when the node prunes, or restarts its log at a
+   * recent block (an anchor). This field is updated before the store is (P22).
    */
   kept: Kept;
   retention: Retention;
@@ -124,7 +124,7 @@ export interface BlocksState {
 
 /** The state of the transactions that are entering or leaving the mempool. Owned by `mempool/`. */
 export interface MempoolState {
-  /** This observer's proof of its submitter key (P19); null if it has no such key. */
+  /** The proof that this observer owns a key that may submit transactions (P19); null if it has no such key. */
   submitter: SubmitterProof | null;
   /**
    * Transactions from peers that cannot enter the mempool yet. Each is waiting for free space, or for a transaction
@@ -132,11 +132,11 @@ export interface MempoolState {
    */
   readonly early: Early;
   /**
-   * The time until which the node holds submissions unanswered after its start (mempool/hold.ts). Null once the hold has
-   * ended, and on tables without a deduplication window.
+   * The time until which a node that has just started defers submissions without responding (mempool/hold.ts). Null
+   * once that hold has ended, and on tables without a deduplication window.
    */
   holdUntilMs: number | null;
-  /** The most recently expired of the transactions that were submitted to this node, oldest first (P19). */
+  /** The IDs of the client transactions that this node has most recently dropped as expired, oldest first (P19). */
   readonly expired: Set<TxId>;
   /** True if IDs have left `expired` since the list was last stored. */
   isExpiredChanged: boolean;
@@ -175,8 +175,8 @@ export interface CatchUpState {
 /** The latest finalized blocks, and the state of their writes to the store. Owned by `sync/finalize.ts`. */
 export interface FinalizedState {
   /**
-   * At or below this height, the node stays with its own block even if former validators certify a conflicting one
-   * (P34). This height advances with the tip, except during catch-up sync.
+   * The height up to which the node ignores a conflicting block that former validators have certified, instead of
+   * treating it as a fork (P34). This height advances with the tip, except during catch-up sync.
    */
   settledHeight: Height;
   /**
@@ -213,13 +213,16 @@ export interface Neighbour {
   standing?: Standing;
   motionIds?: readonly string[];
   /**
-   * The last height at which this node greeted the peer as a new reader, because a vouch had allowed the peer to read
-   * (P42).
+   * The last height at which this node sent its Status to the peer because the peer had just gained the right to read,
+   * through an operator's vouch (P42).
    */
   greetedAt?: Height;
-  /** A validator set change from a peer that may not submit, while the change's signatures are being verified. */
+  /**
+   * The validator set change from this peer whose signatures are being verified; null if there is none. Used only for a
+   * peer that may not submit transactions.
+   */
   change: { readonly id: TxId; readonly tx: Transaction; readonly pendingAt: number } | null;
-  /** The monotonic time at which such a change last turned out to be forged. */
+  /** The monotonic time at which a `change` from this peer last turned out to be forged. */
   forgedAtMs?: number;
   /** The mempool queue (lane) for this peer's transactions, used if the peer is not a validator. */
   readonly guestLane: GuestLane;
@@ -240,8 +243,8 @@ export interface Neighbour {
   /** The rate limiter for this peer's own seat requests. */
   readonly ownAsks: TokenBucket;
   /**
-   * The rate limiter for asking this peer for its own copies of pending transactions that other links have already
-   * delivered (P19).
+   * The rate limiter for requesting gaps from this peer (P19). A gap is a transaction that must be ordered before one
+   * of this peer's transactions, but that only other peers have delivered so far (mempool/arrivals.ts).
    */
   readonly gapAsks: TokenBucket;
   /**
@@ -262,8 +265,8 @@ export const AHEAD_PER_PEER_MAX = 64;
  * The maximum number of store lookups in progress for one peer (P23). This node looks up each new transaction from a
  * peer to check whether it is already finalized. At the limit, further transactions from that peer are not added to the
  * mempool. They are not lost, because pending transactions are announced again periodically. The limit allows 16 MiB of
- * transactions. That is the backlog that one submitting node can hold, and that a validator requests all at once when
- * it reconnects.
+ * transactions, because one submitting node can have that much pending, and a validator that reconnects requests all of
+ * it at once.
  */
 export const LOOK_UPS_PER_PEER_MAX = 512;
 /** How many IDs of finalized blocks are held in memory (`recentIds`). */
@@ -288,8 +291,8 @@ export interface Examination {
 
 export interface Writing {
   /**
-   * The validator set changes up to an anchor. Present only if `blocks` holds just that anchor, at which the stored log
-   * restarts (P22).
+   * The validator set changes that lead up to an anchor, which is a recent block at which the node restarts its log.
+   * Present only when the node writes an anchor, which is then the only entry of `blocks` (P22).
    */
   readonly steps?: readonly SeatStep[];
   /** The transaction IDs of the older blocks that sync skipped. Null if sync skipped no block (P22). */
@@ -333,8 +336,8 @@ export const proposable = ({ pool, log, table }: NodeState): number =>
   Math.min(poolSize(pool), Math.max(0, proposalLimit(table) - log.range.size));
 
 /**
- * How long a starting node holds submissions at most (`holdUntilMs`). This is long enough to connect to a peer and to
- * get an anchor.
+ * The longest time for which a node that has just started defers submissions (`holdUntilMs`). This is long enough to
+ * connect to a peer and to get an anchor, the recent block at which the node restarts its log.
  */
 const HOLD_MS = 10_000;
 
