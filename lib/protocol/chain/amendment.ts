@@ -1,4 +1,7 @@
-/** P40: an amendment, and the parameters that it leads to. seatChange.ts says when it takes effect. */
+/**
+ * P40: an amendment changes the parameters of a running table. This file encodes amendments and computes the resulting
+ * parameters. seatChange.ts decides when an amendment takes effect.
+ */
 import { equalBytes } from "@/lib/base/bytes";
 import { err, ok, type Result } from "@/lib/base/result";
 import { flag, listUpTo, mapped, refine, struct, textUpTo, u8, u64 } from "./codec";
@@ -67,8 +70,8 @@ export function appliedParams(before: Params, seats: number, { values, keys }: A
     if (isListed) params = { ...params, [list]: [...(others ?? []), key].toSorted() };
     else if (others !== undefined) params = { ...params, [list]: others };
   }
-  // The check uses the default deduplication window, because no amendment changes the window, and the simulator uses
-  // windows that would be invalid in a genesis.
+  // Validate with the default deduplication window instead of the table's own. No amendment changes the window, so it
+  // needs no check here, and the simulator uses windows that `validateParams` would refuse.
   const error = validateParams({ ...params, dedupWindow: DEDUP_WINDOW }, seats) ?? validateLowering(before, params);
   if (error !== undefined) return err(error);
   return equalBytes(pack(unboundedParamsPart, before), pack(unboundedParamsPart, params)) ? err(NO_CHANGE) : ok(params);
@@ -93,8 +96,9 @@ function withValue(params: Params, name: Amendable, value: number): Result<Param
 }
 
 /**
- * The values with which an amendment starts the second rules. Every node must derive the same stamped parameters from
- * them, so they must not change when the defaults of new tables do.
+ * The initial values of `evm.rules`, for an amendment that upgrades an Ethereum chain to version 2 of the derivation
+ * rules (the "second rules"). Nodes of every release must compute the same amended parameters, so these values must
+ * stay fixed even if the defaults for new tables change.
  */
 const INITIAL_RULES = { chainId: 0, workPerSecond: 25_000_000, idleSeconds: 10, development: false } as const;
 

@@ -1,6 +1,6 @@
 /**
- * The error that every API returns for a transaction sent to an Ethereum chain whose portal is frozen. A freeze is
- * permanent, so a retry cannot succeed.
+ * The error that every API returns for a transaction sent to an Ethereum chain whose portal (its bridge contract on
+ * Layer 1) is frozen. A freeze is permanent, so a retry cannot succeed.
  */
 export const CHAIN_ENDED = {
   code: "chain-ended",

@@ -47,7 +47,9 @@ export interface CheckContext {
   readonly height: Height;
   readonly seed: Seed;
   commitment(round: Round): CheckedCommitment | undefined;
-  /** True if an equal certificate is known, so that the signatures of this one need no check. */
+  /**
+   * True if the receiver already has an equivalent certificate, so that the signatures of `certificate` need no check.
+   */
   holds(certificate: Certificate): boolean;
   /**
    * The counted vote with the same seat, height, round and kind as `like`, or null. A counted vote is either this
@@ -96,10 +98,13 @@ export function checksOf(
 }
 
 /**
- * P33: returns a context that uses the current validator set for heights whose set is unknown. A check that passes then
- * shows only that these keys have signed at a later height. That starts a sync or, if the key is this validator's own,
- * proves that the validator has lost memory (P17). The core neither counts nor forwards such a message, and the sender
- * is not blamed if the check fails.
+ * P33: returns a context that assumes the current validator set for heights whose set is unknown.
+ *
+ * If a signature verifies under this guess, it shows only that a current validator has signed at a later height. The
+ * node then starts to sync. If the signature is this validator's own, it proves that the validator has lost its stored
+ * votes (P17). The consensus core neither counts nor forwards such a message.
+ *
+ * If the signature does not verify, the sender is not blamed, because the guess may be wrong.
  */
 function withGuess(context: CheckContext, height: Height): CheckContext {
   const { table, tableAt } = context;
@@ -120,7 +125,8 @@ export function mintVerified(
     checks.known ?? Object.assign({}, commitment, { beta: beta as Bytes });
   if (message.type === "commitment") return { ...message, commitment: withBeta(message.commitment) } as VerifiedMessage;
   if (message.type !== "proposal") return message as VerifiedMessage;
-  // A proposal without β is for a later height, where `bundleChecks` could only ask for the signature (P17).
+  // A proposal without a VRF output (β) is for a later height. For such a proposal, `bundleChecks` lists only the
+  // proposer's signature, so the rest of the bundle is unverified and is dropped (P17).
   if (beta === null && checks.known === null)
     return { type: "ownProposal", proposal: message.bundle.proposal } as VerifiedMessage;
   return {
@@ -139,7 +145,7 @@ function commitmentChecks(commitment: Commitment, context: CheckContext): Result
   if (seat !== committer)
     return err(reject("wrong-committer", `got a commitment by seat ${seat}, want seat ${committer}`)); // P4
   const known = context.commitment(round);
-  // An equal proof has the same β and was verified before.
+  // If the proof equals that of the round's known commitment, it is already verified and has the same VRF output.
   if (known !== undefined && equalBytes(known.proof, proof)) return ok({ signatures: [], vrf: null, known });
   const signed = signatures([commitment], context);
   if (!signed.ok) return signed;
@@ -156,8 +162,8 @@ function bundleChecks(bundle: ProposalBundle, context: CheckContext): Result<Che
     return err(reject("malformed", "got a header that is not the proposed block's"));
   if (commitment.height !== height || commitment.round !== round)
     return err(reject("malformed", "got the commitment of another round"));
-  // For a later height, the node admits only proposals that claim to be from its own seat. The signature alone then
-  // proves that this validator has lost memory (P17).
+  // For a later height, the node admits only proposals that claim to be from its own seat. Checking the signature is
+  // enough, because a valid signature proves that this validator has lost its record of what it signed (P17).
   if (height > context.height) return signatures([proposal], withGuess(context, height));
   const ids = validateIds(header, bundle.txIds);
   if (ids !== undefined) return err(ids);
@@ -198,8 +204,8 @@ function certificateChecks(certificates: readonly Certificate[], context: CheckC
 }
 
 /**
- * True if the votes are equal byte for byte. An equal value is not enough, because this node forwards the certificate,
- * so every signature in it must be valid.
+ * True if the votes are equal byte for byte, so that `vote` needs no signature check. Comparing only the voted values
+ * would not be enough: this node forwards the certificate, so every signature in the certificate must be valid.
  */
 const isSameVote = (known: Vote | null, vote: Vote): boolean =>
   known !== null &&

@@ -99,7 +99,10 @@ export function writeBytes(writer: Writer, value: Uint8Array): void {
 /** One shared empty array, which saves an allocation for each empty field. Most transactions have an empty salt. */
 const NO_BYTES: Bytes = new Uint8Array(0);
 
-/** Returns a copy of the bytes. With a view, a small transaction would hold its whole message in memory (P23). */
+/**
+ * Returns a copy of the bytes, not a view. A view would prevent the whole message's buffer from being freed for as long
+ * as one small transaction from that message is in use (P23).
+ */
 function readBytes(reader: Reader, length: number): Bytes {
   if (length === 0) return NO_BYTES;
   const at = advance(reader, length);
@@ -143,7 +146,7 @@ export const hexOf = <T extends string>(byteLength: number): Part<T> => ({
   },
 });
 
-/** As {@link hexOf}, with Ethereum's prefix. */
+/** Like {@link hexOf}, but the string has Ethereum's `0x` prefix. */
 export const prefixedHexOf = (byteLength: number): Part<`0x${string}`> =>
   mapped(
     hexOf<string>(byteLength),
@@ -159,7 +162,7 @@ export const textUpTo = (maxBytes: number): Part<string> =>
     (text) => utf8.decode(text) as Bytes,
   );
 
-/** The fields, encoded in the order written. */
+/** Encodes an object as the concatenation of its fields, in the order in which `fields` lists them. */
 export function struct<T extends object>(fields: { readonly [K in keyof T]: Part<T[K]> }): Part<T> {
   // The loops index two parallel lists, because iterating over pairs would allocate an object for each field that is
   // written or read.

@@ -1,6 +1,7 @@
 /**
- * Tells envelopes (P37) and answers (P38) from other transactions by their first bytes. Consensus needs no more than
- * that; lib/protocol/envelope reads what follows the tag.
+ * Recognizes two kinds of transaction by the tag at the start of their payload: envelopes, which are encrypted
+ * ("sealed") transactions (P37), and answers, in which validators publish their decryption shares (P38). Consensus
+ * needs only the tag; lib/protocol/envelope parses the bytes after it.
  */
 import { ascii } from "@/lib/protocol/crypto/hash";
 import type { Params } from "./params";
@@ -25,7 +26,7 @@ type Tagged = Pick<Transaction, "namespace" | "payload">;
 
 /**
  * Whether the transaction counts as an envelope, well-formed or not. A transaction in one of the two reserved
- * namespaces (answers and changes) never does.
+ * namespaces (for answers and for validator set changes) is never an envelope.
  */
 export const isEnvelope = (params: Sealing, tx: Tagged): boolean =>
   allowsSealing(params) && tx.namespace < ANSWERS_NAMESPACE && hasTag(tx.payload, ENVELOPE_TAG);

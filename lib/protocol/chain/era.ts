@@ -1,6 +1,7 @@
 /**
- * P43: the rounds are divided into eras. A table starts in era 0, and a revival that may lose final blocks moves it to a later
- * one. Every vote signs its round, so a message proves by itself whether it was signed before or after such a revival.
+ * P43: round numbers are divided into eras of `ROUNDS_MAX` rounds each. A table starts in era 0. If operators restart a
+ * stuck table (a revival) in a way that may lose final blocks, the table moves to a later era. Every vote signs its
+ * round, so a message proves by itself whether it was signed before or after such a revival.
  */
 import type { Round } from "./ids";
 import { ROUNDS_MAX } from "./status";

@@ -1,6 +1,7 @@
 /**
- * E15: accounts with code and storage for the first state of an Ethereum chain. They are too large for a genesis, which
- * every receipt contains. So the genesis lists only the hashes of their pieces, and the pieces travel through the log.
+ * E15: the accounts with code and storage in the initial state of an Ethereum chain, like `alloc` in a geth genesis.
+ * They are too large for the table's genesis, which every receipt contains. So their encoding is split into pieces,
+ * which are submitted as transactions, and the genesis lists only the hashes of the pieces.
  */
 import { type Bytes, concatBytes, toHex } from "@/lib/base/bytes";
 import { err, ok, type Result } from "@/lib/base/result";

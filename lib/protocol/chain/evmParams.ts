@@ -16,9 +16,9 @@ export interface EvmParams {
   readonly faucet: boolean;
   /** The funded accounts, in ascending order of their addresses. */
   readonly accounts: readonly FundedAccount[];
-  /** If present, the chain follows the second rules of the derivation. */
+  /** If present, nodes derive the chain by version 2 of the rules (the "second rules"); otherwise by version 1. */
   readonly rules?: EvmRules | undefined;
-  /** If present, the chain continues that of another table (E21). */
+  /** If present, this chain continues from the state of another table's Ethereum chain (E21). */
   readonly carriedFrom?: CarriedFrom | undefined;
   /** If present, the chain settles on a Layer 1 through a committee bridge for test networks. */
   readonly l1?: L1Params | undefined;
@@ -26,7 +26,7 @@ export interface EvmParams {
 
 export interface L1Params {
   readonly chainId: number;
-  /** How long a deposit may stay unexecuted before the portal freezes. */
+  /** How long a deposit may stay unexecuted before the portal, which is the bridge contract on Layer 1, freezes. */
   readonly deadlineSeconds: number;
   /** The version of the portal's contract (B5). Absent for version 1. */
   readonly portal?: 2 | undefined;
@@ -40,7 +40,7 @@ export const L1_RANGES = { chainId: [2, Number.MAX_SAFE_INTEGER], deadlineSecond
 
 /** The state of another table that a chain continues. All hashes are 64 hexadecimal digits without `0x`. */
 export interface CarriedFrom {
-  /** `networkId` identifies the old table. `height` and `logRoot` are of its last block that the state includes. */
+  /** The old table's network ID. `height` and `logRoot` identify the last of its blocks that the state includes. */
   readonly networkId: string;
   readonly height: number;
   readonly logRoot: string;
@@ -54,22 +54,25 @@ export interface CarriedFrom {
 export interface EvmRules {
   /** The chain ID. If it is 0, the chain ID is derived from the network ID (E1). */
   readonly chainId: number;
-  /** The allowance of work for each second (E11). */
+  /** The execution budget per second, in units of work, which measure CPU time (E11). */
   readonly workPerSecond: number;
-  /** An empty block follows after this many seconds without a block (E12). With 0, only a raised base fee causes one. */
+  /**
+   * The chain produces an empty block after this many seconds without a block (E12). With 0, the chain produces empty
+   * blocks only while the base fee is raised.
+   */
   readonly idleSeconds: number;
   /** Whether transactions without a chain ID are executed. Such a transaction can be replayed on every chain. */
   readonly keyless: boolean;
-  /** Whether every submitter can make blocks and move the time (E14). Only a devnet sets it. */
+  /** Whether any submitter may create blocks on demand and change the chain's time (E14). Only a devnet sets it. */
   readonly development: boolean;
-  /** The hashes of the pieces that hold further accounts of the first state (E15). Never empty. */
+  /** The hashes of the pieces (evmAlloc.ts) that encode more accounts for the initial state (E15). Never empty. */
   readonly alloc?: readonly string[] | undefined;
 }
 
 export const ALLOC_PIECES_MAX = 64;
 export const ALLOC_PIECE_BYTES = 128 * 1024;
 
-/** The rules of a new table. Executing the default allowance of work takes less than half of a CPU. */
+/** The rules of a new table. At the default `workPerSecond`, execution takes less than half of one CPU. */
 export const defaultRules = (): EvmRules => ({
   chainId: 0,
   workPerSecond: 25_000_000,
@@ -114,8 +117,8 @@ export const defaultEvm = (): EvmParams => ({
 export const EVM_MAX_TX_BYTES = 129 * 1024;
 
 /**
- * Smallest and largest accepted `gasLimit`, both inclusive. A block can load 24 KiB of code for 2,600 gas, and all of it
- * must fit into the 4 GiB of the engine's WebAssembly memory.
+ * Smallest and largest accepted `gasLimit`, both inclusive. The maximum bounds memory use: a block can load 24 KiB of
+ * contract code for every 2,600 gas, and all loaded code must fit into the engine's 4 GiB of WebAssembly memory.
  */
 const GAS_LIMIT_RANGE = [1_000_000, 100_000_000] as const;
 /** The highest allowed `evm.namespace`. The namespace above it is reserved for changes of the validator set (P29). */
@@ -174,8 +177,8 @@ function validateL1(evm: EvmParams, l1: L1Params, maxTxBytes: number): string | 
 }
 
 /**
- * Checks a chain that continues another table's. Its chain ID may exceed the usual range, because a chain that began
- * with the first rules has an ID of 32 bits.
+ * Checks the parameters of a chain that continues another table's chain. Its chain ID may exceed the usual 31 bits,
+ * because a chain that began under version 1 of the rules has a 32-bit ID.
  */
 function validateCarried({ accounts, rules }: EvmParams, { height, blockNumber }: CarriedFrom): string | undefined {
   if (rules === undefined || rules.alloc !== undefined || accounts.length > 0)

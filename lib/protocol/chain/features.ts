@@ -22,7 +22,7 @@ export const hasUnboundedLog = (params: Versioned): boolean => isGenesisVersion3
 /** P20: true if a node no longer knows that a transaction ID is final once the ID has left the deduplication window. */
 export const forgetsOldIds: Feature = (params) => isGenesisVersion3(params);
 
-/** True if a node may prune old blocks, and may join at an anchor without downloading them. */
+/** True if a node may prune old blocks, and may join at a recent final block without downloading the older blocks. */
 export const isPrunable: Feature = (params) => isGenesisVersion3(params);
 
 /** P40, P42: true if operators can change the parameters and remove members. */

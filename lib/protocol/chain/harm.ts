@@ -16,16 +16,18 @@ export const EVM_DRIFT_MS_MAX = 60_000;
  */
 export const BLOCK_TXS_LOW = 100;
 /**
- * The fewest rounds that must fit into the portal's deadline. A deposit is reported, executed and voted on in separate
- * blocks, and each of these blocks may need several rounds.
+ * The fewest rounds that must fit into the deadline that the portal (the bridge contract on Layer 1) sets for a
+ * deposit. A deposit is reported, executed and voted on in separate blocks, and each of these blocks may need several
+ * rounds.
  */
 const DEADLINE_ROUNDS_MIN = 10;
 /** B3: the lowest harmless `evm.workPerSecond` with a portal. With less, the chain falls behind a flood of deposits. */
 const DEPOSIT_WORK_MIN = 17_000_000;
 
 /**
- * Checks `maxDriftMs`. It is the only harmful value for which a new table is refused. The portal's limits are not
- * enforced on a new table, because its founders may want a short deadline to try out an escape.
+ * Checks that `maxDriftMs` is harmless. This is the only check in this file that can refuse a new table. The limits in
+ * `validatePortal` do not apply to a new table, because its founders may want a short deposit deadline, so that they
+ * can freeze the portal and test how users recover their funds on Layer 1.
  */
 export const validateDrift = ({ evm, maxDriftMs }: Params): string | undefined =>
   evm !== undefined && maxDriftMs > EVM_DRIFT_MS_MAX
@@ -33,8 +35,8 @@ export const validateDrift = ({ evm, maxDriftMs }: Params): string | undefined =
     : undefined;
 
 /**
- * Describes the first harmful value in the parameters of a genesis or a running table, or returns undefined. No
- * amendment could have set such a value.
+ * Describes the first harmful value in the parameters of a genesis or a running table, or returns undefined. Validators
+ * would refuse an amendment that sets such a value.
  */
 export const harmIn = (params: Params): string | undefined => validateDrift(params) ?? validatePortal(params);
 
@@ -46,7 +48,7 @@ export function validateHarm(before: Params, after: Params): string | undefined 
 
 /**
  * Checks the values that could make a deposit miss the portal's deadline.
- * @param before the parameters before an amendment; a harmful value among them may stay
+ * @param before the parameters before an amendment; a value that was already harmful passes unless it gets worse
  */
 function validatePortal({ evm, roundMs, maxBlockTxs }: Params, before?: Params): string | undefined {
   if (evm?.l1 === undefined) return undefined;

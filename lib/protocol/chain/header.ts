@@ -28,7 +28,7 @@ export interface Header {
   /** Present only in version 3, so that the JSON of earlier headers stays the same. */
   readonly version?: 3 | undefined;
   readonly height: Height;
-  /** The round in which the block was first proposed; it stays when the block is carried to a later round. */
+  /** The round in which the block was first proposed. It does not change if the block is re-proposed later. */
   readonly round: Round;
   readonly parentId: BlockId;
   /** Milliseconds since the Unix epoch. */

@@ -10,27 +10,29 @@ interface Table {
   readonly params: Pick<Params, "maxLogSize" | "awayMs">;
 }
 
-/** The reserve and the margin each take this fraction of `maxLogSize`, up to their maximums below. */
+/** The fraction of `maxLogSize` that is set aside for the reserve, and again for the margin. Both are defined below. */
 const FRACTION = 1 / 32;
 /** The maximum size of the reserve: the last log entries, which only changes of the validator set may use. */
 const RESERVE_MAX = 256;
 /**
- * The maximum size of the margin: log entries for transactions whose origin was offline while the log filled up. It
- * equals the capacity of the mempool's lane for local submissions.
+ * The maximum size of the margin: log entries set aside for transactions that a node accepted from clients, but could
+ * not forward because the node was offline while the log filled up. The value equals the capacity of the mempool's
+ * queue for local submissions.
  */
 const MARGIN_MAX = 32_768;
 const WARNING_FRACTION = 0.8;
 
-/** The log size up to which a proposer includes transactions other than changes. */
+/** The log size up to which a proposer includes ordinary transactions. Beyond it, only set changes are proposed. */
 export function proposalLimit({ params: { maxLogSize, awayMs } }: Table): number {
   if (awayMs === undefined) return maxLogSize;
   return Math.max(1, maxLogSize - Math.min(RESERVE_MAX, Math.ceil(maxLogSize * FRACTION)));
 }
 
 /**
- * How many locally submitted transactions may be pending. Origins accept transactions concurrently and without
- * coordination, so each gets a share of the free log entries: one share for each seat, and one for an observer.
- * @param used the size of the log, plus the pending transactions of other origins
+ * How many locally submitted transactions may be pending at this node. Nodes accept transactions concurrently and
+ * without coordination, so the free log entries are divided into n + 1 shares: one for each seat, and one for an
+ * observer.
+ * @param used the size of the log, plus the pending transactions that were submitted to other nodes
  */
 export function ownShare(table: Table, used: number): number {
   const limit = proposalLimit(table) - Math.min(MARGIN_MAX, Math.floor(table.params.maxLogSize * FRACTION));

@@ -41,8 +41,8 @@ export function validateLogPart({ filled, ids }: LogPart, from: Height, until: H
 
 /**
  * Adjusts the heights so that they ascend and lie in [from, until). Until a block is backfilled, the heights of its
- * transactions are as reported by a peer, and unverified. A node that forwards wrong heights must not be blamed for
- * them, so it first makes them well-formed.
+ * transactions are as reported by a peer, and unverified. This node adjusts such heights before it forwards them,
+ * because the receiver would blame this node for malformed heights.
  */
 export function inOrder(filled: readonly Filled[], from: Height, until: Height): Filled[] {
   const ordered: { height: Height; count: number }[] = [];

@@ -27,11 +27,11 @@ export interface ProposalBundle<C extends Commitment = Commitment> {
   readonly txIds: readonly TxId[];
   /** The commitment of the proposal's round, which selected its proposer. */
   readonly commitment: C;
-  /** For a carried block, the attestation certificate of round `carriedFrom`. */
+  /** For a re-proposed ("carried") block, its attestation certificate from round `carriedFrom`; otherwise null. */
   readonly attestation: AttestationCertificate | null;
   /**
-   * The nullification certificates of the rounds after `carriedFrom`, or of all earlier rounds for a fresh block. If
-   * there are too many, the bundle has only the latest ones.
+   * The nullification certificates of the rounds after `carriedFrom`, or of all earlier rounds if the block is proposed
+   * for the first time. If there are too many certificates, the bundle has only the latest ones.
    */
   readonly nullifications: readonly NullificationCertificate[];
 }
@@ -40,7 +40,7 @@ export type VerifiedMessage = Verified<ConsensusMessage<CheckedCommitment> | Own
 
 /**
  * A proposal for a later height, signed by this validator's own seat. Only its signature was checked, which is enough
- * to prove that the validator has lost memory (P17).
+ * to prove that the validator has lost its record of what it signed (P17).
  */
 export interface OwnProposal {
   readonly type: "ownProposal";

@@ -1,6 +1,7 @@
 /**
- * A move of `replicate`: JSON that a seat has signed (docs/specification/moves.md). Validators treat a move as an
- * ordinary payload. The payload is text, so that the dashboard can display it.
+ * The format of a move: a JSON action that a seat signs and submits through the SDK's `replicate`
+ * (docs/specification/moves.md). Validators treat a move as an ordinary payload. The payload is text, so that the
+ * dashboard can display it.
  */
 import { type Bytes, concatBytes, fromHex, toHex } from "@/lib/base/bytes";
 import { ascii } from "@/lib/protocol/crypto/hash";

@@ -29,7 +29,7 @@ export interface Params {
    */
   readonly delegation: Delegation;
   /**
-   * How long a validator may be silent before the other validators automatically approve that a newcomer takes its seat
+   * How long a validator may be silent before the other validators automatically approve replacing it with a newcomer
    * (P31). With 0, they never approve automatically. Absent in genesis version 1, whose validator set is fixed.
    */
   readonly awayMs?: number | undefined;
@@ -47,7 +47,10 @@ export interface Params {
   readonly readers?: readonly PublicKey[] | undefined;
   /** If present, gateways derive an Ethereum chain from one namespace. Needs genesis version 3. */
   readonly evm?: EvmParams | undefined;
-  /** The most envelopes in one block (P20, P37). If absent or 0, the table has no sealed transactions. Needs version 3. */
+  /**
+   * The most envelopes (sealed transactions) in one block (P20, P37). If absent or 0, the table has no sealed
+   * transactions. Needs genesis version 3.
+   */
   readonly sealedMax?: number | undefined;
 }
 
@@ -130,9 +133,9 @@ export const CHANGE_BYTES_MIN = 4_096;
 /** The default of `dedupWindow`. It is part of the encoding (paramsCodec.ts), so it can never change. */
 export const DEDUP_WINDOW = 2 ** 22;
 /**
- * `dedupWindow` of a new table with state certificates. A joining node downloads the whole window, and the default
- * window would take longer to download than the snapshot. A small window is safe, because nonces already prevent an
- * Ethereum transaction from executing twice.
+ * `dedupWindow` of a new table whose validators sign Ethereum states. It is smaller than the default, because a joining
+ * node downloads the whole window, and the default window would take longer to download than the state snapshot. A
+ * small window is safe, because nonces already prevent an Ethereum transaction from executing twice.
  */
 export const EVM_DEDUP_WINDOW = 2 ** 15;
 /** The most keys in `submitters`, and also the most keys in `readers`. */
@@ -171,7 +174,10 @@ export function withSealing(params: Params, seats: number): Params {
   return validateSealing(sealed, seats) === undefined ? sealed : params;
 }
 
-/** P20: the first log position that a block must not repeat, if the log before the block has `logSize` entries. */
+/**
+ * P20: the log position at which the deduplication window starts, for a block that follows `logSize` entries. The block
+ * must not repeat any transaction at or after that position.
+ */
 export const windowStart = ({ dedupWindow }: Pick<Params, "dedupWindow">, logSize: number): number =>
   dedupWindow === undefined ? 0 : Math.max(0, logSize - dedupWindow);
 

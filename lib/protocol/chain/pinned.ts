@@ -1,7 +1,7 @@
 /**
- * P36: a pinned genesis is fixed in advance by a genesis file. All attempts to sign it have the same network ID, so the
- * ID cannot show that an attempt is recent. The attempt number shows that instead: it is a time, in seconds after the
- * genesis time.
+ * P36: a pinned genesis is fixed in advance by a genesis file. The founders may need several attempts to sign it. All
+ * attempts have the same network ID, so the ID cannot show that an attempt is recent. The attempt number therefore
+ * encodes the time of the attempt, in seconds after the genesis time.
  */
 import type { Genesis } from "./genesis";
 
@@ -12,8 +12,8 @@ export interface PinnedGenesis {
 }
 
 /**
- * The first attempt number of a table that is open to programs (P25), and the size of each range of attempts. 2³⁰
- * seconds are 34 years.
+ * The size of each of the two ranges of attempt numbers. A table without `api` uses the range that starts at 0, and a
+ * table with `api` uses the range that starts at this value (P25). 2³⁰ seconds are 34 years.
  */
 const ATTEMPTS = 2 ** 30;
 

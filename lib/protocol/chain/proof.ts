@@ -66,7 +66,10 @@ export interface Receipt extends Pick<InclusionBundle, "sealed" | "tx" | "txId" 
   readonly certificate: FinalityCertificate;
 }
 
-/** The first block of a history that lacks older blocks, with what is needed to continue from that block (P22). */
+/**
+ * The first block of a history whose older blocks were pruned or never downloaded, together with the data that a node
+ * needs to continue from that block (P22).
+ */
 export interface KeptStart {
   readonly block: StoredBlock;
   /** The Merkle tiles of the log that were partially filled before the block. They may have grown since then. */

@@ -122,8 +122,9 @@ export const approvalBytes = (id: ChangeId, { seat, vouched }: Omit<Approval, "s
   concatBytes(ascii("rt/approve/v1"), fromHex(id), Uint8Array.of(seat, vouched ? 1 : 0));
 
 /**
- * P31: the seats for which an operator vouches for a newcomer. `handover` covers a seat whose validator hands it to
- * that newcomer. `any` also covers the seat of an absent validator. A number covers only that seat.
+ * P31: which seats a newcomer may take when an operator vouches for it. With `handover`, the newcomer may take a seat
+ * whose validator hands that seat over to it. With `any`, the newcomer may also take the seat of an absent validator.
+ * With a number, the newcomer may take only that seat.
  */
 export type VouchScope = Seat | "handover" | "any";
 
@@ -193,7 +194,8 @@ export const seatMembers = {
 } as const;
 
 /**
- * The validator set that follows a block, provided that the signatures in its first transaction (`checks`) are valid.
+ * A change whose signatures are not verified yet. `set` takes effect after the block if all `checks` pass. The checks
+ * cover the signatures in the block's first transaction.
  */
 export interface PendingChange {
   readonly set: ValidatorSet;

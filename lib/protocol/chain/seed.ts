@@ -1,7 +1,7 @@
 /**
- * P3: the randomness beacon. Each block updates the seed with the VRF output of its commitment. The seed depends on
- * nothing else, such as transactions, timestamps or block ids, so it cannot be ground. A committer can only withhold
- * its value, which gives it at most one bit of influence and fails the round.
+ * P3: the randomness beacon. Each block updates the seed with the VRF output of its commitment. Nothing else (such as
+ * transactions, timestamps or block ids) affects the seed, so no validator can bias it by grinding. A committer can
+ * only withhold its VRF output, which gives the committer at most one bit of influence and makes the round fail.
  */
 
 import { type Bytes, concatBytes, fromHex } from "@/lib/base/bytes";

@@ -1,7 +1,8 @@
 /**
  * Lets the validators of one thread share the results of identical checks. A devnet's validators all receive the same
  * certificates, commitments and envelopes, and would spend a quarter of their thread's time on repeating each other's
- * checks. Failures are not cached, because libsodium rejects some signatures that are valid under ZIP-215.
+ * checks. Only successes are cached. A failure is not conclusive, because libsodium rejects some signatures that the
+ * protocol's rules (ZIP-215) accept.
  */
 import { type Bytes, concatBytes, toHex } from "@/lib/base/bytes";
 import { remember } from "@/lib/base/recent";
@@ -33,7 +34,7 @@ export function createSharedChecks(): SharedChecks {
 const partsOf = ({ key, signature, bytes }: SignatureCheck): readonly Bytes[] => [key, signature, bytes];
 
 function once<T>(successes: Map<string, T>, parts: readonly Bytes[], verify: () => T): T {
-  // The lengths tell apart inputs whose bytes differ only in where a part ends.
+  // The cache key includes the length of each part, because different parts can concatenate to the same bytes.
   const id = `${toHex(sha256(concatBytes(...parts)))} ${parts.map(({ length }) => length)}`;
   const result = successes.get(id) ?? verify();
   if (result) remember(successes, id, result, SUCCESSES_MAX);

@@ -1,7 +1,7 @@
 /**
- * P40: on an amended table, the seed of a block that changes the validator set commits to the parameters that apply
- * after that block. Such a seed is "stamped". The seed is used because a header has no field for the parameters, and
- * the genesis fixes the header's version.
+ * P40: on a table whose parameters were amended, a block that changes the validator set embeds a hash of the next
+ * parameters in its random seed (`seedAfter`). Such a seed is "stamped". The hash goes into the seed because a header
+ * has no field for the parameters, and no field can be added, since the genesis fixes the header's version.
  */
 import { fromHex } from "@/lib/base/bytes";
 import { idOf, type Seed } from "./ids";

@@ -1,6 +1,11 @@
 /**
- * P41, P43: the Standing message, in which a node tells its peers about its release and its operator's requests. The
- * message has no signature, because the link authenticates it.
+ * P41, P43: the Standing message, in which a node tells its peers about its software release and its operator's
+ * requests. The message has no signature, because the link authenticates it.
+ *
+ * One such request is a revival, which restarts a table that can no longer form a quorum. Each participating validator
+ * sends a report, and all reports together form the plan. A participant first "promises" the plan by storing it
+ * durably. Once all participants have promised the same plan, each "opens" the plan, which means that it resumes
+ * voting.
  */
 import { type Amendment, amendmentPart } from "./amendment";
 import { flag, hexOf, listUpTo, literal, nullable, refine, struct, textUpTo, u32, u64, union } from "./codec";
@@ -25,13 +30,14 @@ export type Motion =
 export interface Standing {
   readonly type: "standing";
   readonly release: string;
-  /** After lost memory, the first height at which the sender may vote (P17); otherwise 0. */
+  /** If the sender has lost its stored votes, the first height at which it may vote again (P17); otherwise 0. */
   readonly lostUntil: Height;
   readonly vouched: readonly PublicKey[];
   readonly motions: readonly Motion[];
   readonly revival: RevivalStanding | null;
   /**
-   * The revival that the sender has promised or opened. It is reported until the chain is past the revival's heights.
+   * The revival whose plan the sender has promised or opened. The sender reports it until the chain has passed the
+   * heights that the revival affects.
    */
   readonly bound: Revival | null;
 }
@@ -48,9 +54,9 @@ export interface RevivalReport {
   readonly tipId: BlockId;
   /** The validators that do not take part in the revival, in ascending order. */
   readonly without: readonly PublicKey[];
-  /** The highest round of the next height that the sender has entered or promised. */
+  /** The highest round that the sender has entered or promised at the height after `tipId`. */
   readonly round: Round;
-  /** The sender's newest finality vote at that height. */
+  /** The sender's newest finality vote at the height after `tipId`. */
   readonly vote: { readonly round: Round; readonly blockId: BlockId; readonly hasBlock: boolean } | null;
   readonly isLost: boolean;
 }
@@ -60,11 +66,11 @@ export interface Revival {
   readonly height: Height;
   /** The round in which voting resumes. This validator votes in no earlier round. */
   readonly round: Round;
-  /** The highest round in which a participant has voted for finality at that height. */
+  /** The highest round in which any participant has cast a finality vote at `height`, or null if none has. */
   readonly finalRound: Round | null;
   /** False while this validator has only promised the plan. It does not vote until it has opened the plan. */
   readonly isOpen: boolean;
-  /** True if this validator had lost memory before the revival. */
+  /** True if this validator had lost its stored votes before the revival. */
   readonly wasLost: boolean;
 }
 
@@ -116,11 +122,11 @@ export const standingPart = struct<Standing>({
 
 /** P43: the validators that cannot vote, and so prevent a stuck table from forming a quorum. */
 export interface Stuck {
-  /** The validators that have lost memory of the next height, including those that a revival lets vote there. */
+  /** The validators that have lost their stored votes for the next height, even if a revival lets them vote again. */
   readonly lost: readonly Seat[];
   /**
-   * The validators that have not lost memory but cannot vote together with the others, because they have not finished a
-   * revival or took no part in it.
+   * The validators that still have their stored votes but cannot vote together with the others, because they have not
+   * finished a revival or took no part in it.
    */
   readonly apart: readonly Seat[];
   /** The validators without a link to this node. */

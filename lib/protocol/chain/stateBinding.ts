@@ -1,6 +1,7 @@
 /**
- * E17: a binding is a validator's signed statement that an executor's key signs states on its behalf. The seat's own
- * signing key therefore never leaves the validator.
+ * E17: a binding is a validator's signed statement that authorizes a separate key to sign Ethereum states on the
+ * validator's behalf. That key belongs to the executor, which runs the Ethereum chain, so the seat's own signing key
+ * never has to leave the validator.
  */
 import { type Bytes, concatBytes, fromHex } from "@/lib/base/bytes";
 import { ascii } from "@/lib/protocol/crypto/hash";
@@ -21,6 +22,7 @@ export const bindingBytes = (networkId: string, address: string): Bytes =>
   concatBytes(ascii("rt/state-key/v1"), fromHex(networkId), fromHex(address.slice(2)));
 
 /**
- * Whether the validators execute the Ethereum chain and sign its states. Under the first rules they need not execute.
+ * Whether the validators execute the Ethereum chain and sign its states. On a chain without `evm.rules` (version 1 of
+ * the rules), validators need not execute it.
  */
 export const hasStateCertificates = (evm: EvmParams | undefined): boolean => evm?.rules !== undefined;

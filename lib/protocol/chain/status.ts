@@ -21,7 +21,7 @@ export interface Status {
   readonly voteFloor: Height;
   /** The first height at which idle mode is possible, as far as the sender knows (P14). */
   readonly idleFrom: Height;
-  /** What the sender has seen of its current round, so that the response contains only what is missing. */
+  /** The messages of its current round that the sender already has, so that the peer responds with only the others. */
   readonly seen: SeenOfRound;
 }
 

@@ -1,6 +1,6 @@
 /**
- * P41: decides whether two of an operator's requests have the same subject. If they do, the earlier request must end,
- * because it could otherwise undo the later decision.
+ * P41: decides whether two of an operator's requests concern the same subject, such as the same seat, parameter or key.
+ * If they do, the validator must cancel the earlier request, which could otherwise undo the later one.
  */
 import type { Amendment } from "./amendment";
 import type { PublicKey } from "./ids";
@@ -8,8 +8,8 @@ import type { VouchScope } from "./seatChange";
 import { type Motion, motionIdOf } from "./standing";
 
 /**
- * An operator's request, reduced to the fields that determine its subject. A validator has only one handover (`leave`)
- * and one revival, so their contents do not matter here.
+ * An operator's request, reduced to the fields that determine its subject. `leave` (a seat handover) and `revive` need
+ * no fields, because a validator holds at most one request of each of these types.
  */
 export type Decision =
   | { readonly type: "vouch"; readonly key: PublicKey; readonly scope: VouchScope }
@@ -18,7 +18,7 @@ export type Decision =
 
 type Seated = readonly { readonly signingKey: PublicKey }[];
 
-/** True if the later request ends the earlier one. Repeating a request does not end it. */
+/** True if the later request cancels the earlier request. A repeat of the same request does not cancel it. */
 export function replaces(later: Decision, earlier: Decision, validators: Seated): boolean {
   if (later.type === "vouch" && earlier.type === "vouch" && later.key === earlier.key) return false;
   if (later.type === "motion" && earlier.type === "motion") {
@@ -30,7 +30,7 @@ export function replaces(later: Decision, earlier: Decision, validators: Seated)
   return seat >= 0 && seat === seatDecidedBy(earlier, validators);
 }
 
-/** The seat that a vouch gives away, or that a removal takes away; otherwise −1. */
+/** The seat that a request concerns: the seat that a vouch names, or the seat of the validator to remove. Else −1. */
 function seatDecidedBy(decision: Decision, validators: Seated): number {
   if (decision.type === "vouch") return typeof decision.scope === "number" ? decision.scope : -1;
   const key = decision.type === "motion" && decision.motion.type === "remove" ? decision.motion.key : null;
@@ -39,8 +39,8 @@ function seatDecidedBy(decision: Decision, validators: Seated): number {
 
 export const sharesSubject = (later: Amendment, earlier: Amendment): boolean =>
   later.values.some(({ name }) => earlier.values.some((held) => held.name === name)) ||
-  // A revocation also ends an earlier addition of the key to the other list. A submitter may also read (P42), so the
-  // revoked key could otherwise return through that list.
+  // Removing a key from one list also cancels an earlier request to add that key to the other list. A submitter may
+  // also read (P42), so the removed key could otherwise regain access through the other list.
   later.keys.some(({ list, key, isListed }) =>
     earlier.keys.some((held) => held.key === key && (held.list === list || (held.isListed && !isListed))),
   ) ||
@@ -48,8 +48,8 @@ export const sharesSubject = (later: Amendment, earlier: Amendment): boolean =>
   removesListOf(earlier, later);
 
 /**
- * True if the first amendment removes a list of which the second names a key. The two conflict, because removing a list
- * admits every key, and adding a key starts the list again.
+ * True if the first amendment turns off a key list, and the second amendment adds or removes a key in that list. The
+ * two conflict: turning a list off admits every key, while adding a key turns the list on again.
  */
 const removesListOf = ({ values }: Amendment, { keys }: Amendment): boolean =>
   values.some(({ name, value }) => value === 0 && keys.some(({ list }) => list === name));

@@ -1,16 +1,22 @@
-/** P13, P35: how a table's size and pace decide which peers get a node's votes and updates. */
+/**
+ * P13, P35: how a table's size and round length decide which peers get a node's votes and updates. An update is a
+ * Status message or a forwarded certificate.
+ */
 import type { ChainConfig } from "./genesis";
 
 /**
- * The number of validators that send the same kind of update to any one validator. If a validator has at most this many
- * other validators at its table, all of them send the update.
+ * The number of validators from which each validator receives a given update. At a table with at most `NOTIFIERS + 1`
+ * seats, every validator sends its updates to all the others.
  */
 export const NOTIFIERS = 4;
 
 /** True if the table is so large that each validator sends its updates to only some of the other validators. */
 export const isLarge = (seats: number): boolean => seats > NOTIFIERS + 1;
 
-/** The smallest table that uses vote collection (P35). With three validators, collection would save no messages. */
+/**
+ * The fewest seats for vote collection (P35), in which validators send their votes only to the proposer, and the
+ * proposer broadcasts the certificate. With three validators, collection would save no messages.
+ */
 const SEATS_MIN = 4;
 /**
  * A small table uses collection only if `roundMs` is at most this value. Longer rounds leave enough time to broadcast

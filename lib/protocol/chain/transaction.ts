@@ -70,7 +70,7 @@ function createNamer(networkId: NetworkId) {
   return { networkId, idOf, known: new WeakMap<Transaction, TxId>() };
 }
 
-/** The namer of the most recently used network. One is enough, because a process rarely has more than one network. */
+/** The `createNamer` result for the most recently used network. A process rarely uses more than one network. */
 let namer: ReturnType<typeof createNamer> | null = null;
 
 /**

@@ -56,8 +56,9 @@ export function validateSeats(seats: readonly Validator[]): string | undefined {
 }
 
 /**
- * Caches the keys that passed `isAcceptableKey`, because checking a key takes as long as checking a signature. A node
- * tests at every height whether a change is possible, and the sets that it tests differ by only one validator.
+ * Caches the keys that passed `isAcceptableKey`, because checking a key takes as long as checking a signature. The same
+ * keys recur: at every height a node tests whether a set change is possible, and the candidate sets differ by only one
+ * validator.
  */
 const accepted = new Map<PublicKey, true>();
 

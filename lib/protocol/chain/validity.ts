@@ -1,7 +1,7 @@
 /**
- * P20: whether a block is a valid child of its parent, split by what each check needs: the header, the VRF output β,
- * the transaction ids, the transactions. lib/validator/machine computes β and does the checks that need storage:
- * repeated transactions and the log root.
+ * P20: checks whether a block is a valid child of its parent. There is one function for each input that a check needs:
+ * the header, the VRF output β, the transaction ids, and the transactions. lib/validator/machine computes β, and does
+ * the two checks that need storage: for repeated transactions, and of the log root.
  */
 import { type Bytes, toHex } from "@/lib/base/bytes";
 import { EMPTY_ROOT } from "@/lib/protocol/merkle/hasher";
@@ -75,8 +75,9 @@ export function validateDraw(header: Header, parent: Tip, table: ChainConfig, be
   if (header.proposer !== drawn)
     return reject("wrong-proposer", `got proposer ${header.proposer}, the draw says ${drawn}`);
   const seed = nextSeed(parent.seed, beta);
-  // P40: only the stem and the mark of a stamped seed are checked here, because its hash of the parameters depends on
-  // the block's first transaction.
+  // P40: a block that changes the set may replace the end of its seed with a mark and a hash of the parameters
+  // (stamp.ts). Only the seed's unchanged start and the mark are checked here, because checking the hash needs the
+  // block's first transaction.
   const mayBeStamped = header.seatsAfter !== table.setHash && stemOf(header.seedAfter) === stemOf(seed);
   if (header.seedAfter !== seed && !(mayBeStamped && isStamped(header.seedAfter)))
     return reject("wrong-seed", `got seed ${header.seedAfter}, want ${seed}`);

@@ -1,6 +1,6 @@
 /**
- * The messages a seat signs (P26). Signed bytes are `"rt/<kind>/v1" ‖ networkId ‖ height ‖ round ‖ seat ‖ value`. They
- * name the kind, the network and the slot, so that a signature is valid for one message only.
+ * The messages a seat signs (P26). The signed bytes are `"rt/<kind>/v1" ‖ networkId ‖ height ‖ round ‖ seat ‖ value`.
+ * They include the message's kind, network, height and round, so that a signature is valid for one message only.
  */
 import { assert } from "@/lib/base/assert";
 import { type Bytes, writeHex } from "@/lib/base/bytes";
@@ -31,7 +31,7 @@ export interface Commitment extends Signed {
 export interface Proposal extends Signed {
   readonly type: "propose";
   readonly blockId: BlockId;
-  /** The round whose attestation certificate makes this a carried block, or null for a fresh one (P7). */
+  /** For a re-proposed ("carried") block, the round of its attestation certificate; null for a new block (P7). */
   readonly carriedFrom: Round | null;
 }
 export interface Attestation extends Signed {
@@ -50,8 +50,8 @@ export interface NullifyVote extends Signed {
 /** A vote. A quorum of matching votes makes a certificate. */
 export type Vote = Attestation | FinalityVote | NullifyVote;
 /**
- * A message that fills a slot. A validator may sign only one message per slot, and a second, different message is
- * evidence of equivocation (P16, P18).
+ * A message that fills a slot, which is one combination of height, round and {@link SlotKind}. A validator may sign
+ * only one message per slot, and a second, different message is evidence of equivocation (P16, P18).
  */
 export type SlotMessage = Proposal | Vote;
 export type SignedMessage = Commitment | SlotMessage;
@@ -115,7 +115,10 @@ const BLOCK_ID_BYTES = 32;
 /** The encoded size of the height, the round and the seat. */
 const SLOT_BYTES = 8 + 4 + 1;
 
-/** The bytes a seat signs. Written into one buffer, because they are made for every signature that is checked. */
+/**
+ * The bytes that a seat signs. They are written into a single buffer for speed, because this function runs for every
+ * signature check.
+ */
 export function signedBytes(networkId: NetworkId, message: Unsigned<SignedMessage>): Bytes {
   const tag = TAGS[message.type];
   const at = tag.length + NETWORK_BYTES;
@@ -166,8 +169,8 @@ function writeUint(bytes: Bytes, at: number, length: number, value: number): voi
 }
 
 /**
- * Returns the message with its signature. The fields are in the same order as in the schemas below, because the same
- * functions read all votes, and they run fastest if every vote has the same field order.
+ * Returns the message with its signature. The fields are in the same order as in the schemas below, so that locally
+ * signed votes and decoded votes have the same object shape. The functions that read votes run fastest on one shape.
  */
 export function signed(message: Unsigned<SlotMessage>, signature: Bytes): SlotMessage {
   const { height, round, seat } = message;

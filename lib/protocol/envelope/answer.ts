@@ -1,4 +1,7 @@
-/** P38: what a validator publishes about the envelopes of a final block, and the transaction that carries it. */
+/**
+ * P38: an answer is a transaction in which a validator publishes its decryption shares for the envelopes (sealed
+ * transactions) of a final block. This file builds, encodes and parses answers.
+ */
 import { type Bytes, concatBytes, fromHex } from "@/lib/base/bytes";
 import { codec, fixedBytes, listUpTo, nullable, refine, struct, u8, u64 } from "@/lib/protocol/chain/codec";
 import { ANSWER_TAG, ANSWERS_NAMESPACE, hasTag } from "@/lib/protocol/chain/envelopeTags";
@@ -23,7 +26,10 @@ import type { Primitives, SealTable } from "./types";
 
 export interface AnswerEntry {
   readonly txId: TxId;
-  /** Null means "unfit": the seat's slot does not decrypt, or its content does not have the slot's hash. */
+  /**
+   * The decrypted share. Null ("unfit") if the seat's slot in the envelope does not decrypt, or if the decrypted share
+   * does not match the slot's hash.
+   */
   readonly share: Bytes | null;
 }
 
@@ -41,8 +47,9 @@ export interface Answer extends UnsignedAnswer {
 }
 
 /**
- * A seat's entry for an envelope. The caller must know that the envelope's block is final: the entry reveals the share.
- * Null if the envelope is malformed, badly signed or for another set; nothing is decrypted then.
+ * Decrypts a seat's share of an envelope, and returns the entry for the seat's answer. Call it only if the envelope's
+ * block is final, because the entry reveals the share. Returns null without decrypting if the envelope is malformed,
+ * badly signed or sealed for another validator set.
  */
 export function answerTo(
   p: Primitives,
@@ -71,7 +78,7 @@ export function answerToChecked(
   return { txId, share: share !== null && fits(checked, seat, share) ? share : null };
 }
 
-/** Divides entries, in order, among answers that each fit `maxTxBytes`. No entries give no answer. */
+/** Splits the entries, in order, into groups that each fit one answer of `maxTxBytes`. Empty input gives no groups. */
 export function splitEntries(params: Pick<Params, "maxTxBytes">, entries: readonly AnswerEntry[]): AnswerEntry[][] {
   const size = entriesPerAnswer(params);
   return Array.from({ length: Math.ceil(entries.length / size) }, (_, i) => entries.slice(i * size, (i + 1) * size));

@@ -1,7 +1,8 @@
 /**
- * P37: seals a payload so that any f + 1 seats can open it, and no f seats can. An envelope is a function of its
- * context, its payload and one 32-byte seed, which is secret-shared among the seats. So a reader who has recovered the
- * seed can seal again, and thereby check every slot, including those of seats that have not answered.
+ * P37: seals (encrypts) a payload into an envelope that any f + 1 seats can open, and no f seats can. An envelope is a
+ * deterministic function of its context, its payload and one 32-byte seed. The seed is secret-shared, and the envelope
+ * has one slot for each seat, which holds that seat's encrypted share. A reader who has recovered the seed can seal the
+ * payload again and compare, which checks every slot, even the slots of seats that have not published their shares.
  */
 import { assert } from "@/lib/base/assert";
 import { type Bytes, equalBytes, fromHex } from "@/lib/base/bytes";
@@ -69,7 +70,7 @@ export function sealedPayloadMax(params: Pick<Params, "maxTxBytes">, seats: numb
 export const seedOf = (context: Bytes, secret: Bytes, payload: Bytes): Bytes =>
   extract(secret, [SEED_LABEL, context, payload]);
 
-/** Everything that is derived from the seed. Each value has its own label and index. */
+/** Derives an envelope's keys and random values from its seed. Each value has its own HKDF label and index. */
 export function keysOf(context: Bytes, seed: Bytes) {
   const prk = extract(context, [seed]);
   const derive = (name: string, index: number): Bytes =>
@@ -108,7 +109,10 @@ export interface CheckedEnvelope {
   readonly envelope: Envelope;
 }
 
-/** The reasons for which validators do not answer an envelope. Readers treat such an envelope as void immediately. */
+/**
+ * The reasons for which validators publish no shares for an envelope. Readers immediately treat such an envelope as
+ * void, which means that it never yields a payload.
+ */
 export type EnvelopeError = "malformed" | "former-set" | "bad-signature";
 
 /**
@@ -161,8 +165,8 @@ export function fits({ context, envelope }: CheckedEnvelope, seat: Seat, share: 
 }
 
 /**
- * Recovers the payload from f + 1 fitting shares, keyed by seat. Returns null unless sealing the payload again gives
- * the same envelope. The result does not depend on which fitting shares are given. Never throws.
+ * Recovers the payload from f + 1 shares that have passed {@link fits}, keyed by seat. Returns null unless sealing the
+ * payload again gives the same envelope. The result is the same for any f + 1 such shares. Never throws.
  */
 export function open(p: Primitives, checked: CheckedEnvelope, shares: ReadonlyMap<Seat, Bytes>): Bytes | null {
   const { table, context, envelope } = checked;

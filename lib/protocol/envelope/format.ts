@@ -64,7 +64,7 @@ export function envelopeIn({ payload }: Pick<Transaction, "payload">): Envelope 
   return decoded.ok ? decoded.value : null;
 }
 
-/** The bytes of an envelope besides its padded payload. The two lists have a 4-byte length each. */
+/** The size of an envelope without its padded payload. `slots` and `ciphertext` each have a 4-byte length prefix. */
 export const envelopeOverheadBytes = (seats: number): number =>
   ENVELOPE_TAG.length +
   HASH_BYTES +
@@ -84,7 +84,7 @@ const contextCodec = codec(
   struct<Context>({ networkId: networkIdPart, setHash: setHashPart, namespace: u32, salt: bytesUpTo(16) }),
 );
 
-/** 32 bytes that every key, hash, encryption and signature of the envelope depends on. */
+/** Hashes the context to 32 bytes. Every key, hash, encryption and signature of the envelope depends on this hash. */
 export const contextHash = (context: Context): Bytes =>
   taggedHash("rt/sealed/context/v1", contextCodec.encode(context));
 

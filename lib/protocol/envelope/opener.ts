@@ -1,7 +1,8 @@
 /**
- * P39: decides from the log alone what each envelope opens to, or that it is void. Every reader uses this file. An
- * envelope's outcome depends only on its block and on the answers of the next 256 heights, so a reader can start at any
- * height. The caller supplies final, verified data.
+ * P39: decides from the log alone whether each envelope (sealed transaction) opens to a payload or is void, which means
+ * that it yields none. Every reader uses this file. An envelope's outcome depends only on its block and on the
+ * validators' answers (their published shares) in the next 256 heights, so a reader can start at any height. The caller
+ * supplies final, verified data.
  */
 import { assert, present } from "@/lib/base/assert";
 import type { Bytes } from "@/lib/base/bytes";
@@ -63,8 +64,8 @@ export interface Opener<Block extends OpenerBlock = OpenerBlock> {
   addBlock(block: Block, table: SealTable | null): void;
   /**
    * Adds the answers of one height. The caller passes all transactions of the answers' namespace at this height, in
-   * order. Other transactions are ignored, and so is a height that was added before. While an envelope waits, the
-   * caller must not omit any height after the envelope's own.
+   * order. Transactions that are not answers are ignored, and so is a height that was added before. While an envelope
+   * is waiting for answers, the caller must add every height after the envelope's block, without gaps.
    */
   addAnswers(height: Height, txIds: readonly TxId[], body: readonly Transaction[]): void;
   /** The next height whose answers are needed; null if no envelope waits. */
@@ -77,7 +78,7 @@ export interface Opener<Block extends OpenerBlock = OpenerBlock> {
 
 /** An envelope that waits for answers. */
 interface Tally {
-  /** Its index in the block's body. */
+  /** The envelope's index in the block's body. */
   readonly index: number;
   readonly checked: CheckedEnvelope;
   readonly answered: Set<Seat>;
@@ -99,8 +100,8 @@ export function createOpener<Block extends OpenerBlock = OpenerBlock>(
 ): Opener<Block> {
   const queue: OpenedBlock<Block>[] = [];
   /**
-   * The blocks with waiting envelopes, in ascending order. The key is the height, because the same envelope can be
-   * final again later (P20).
+   * The blocks with waiting envelopes, in ascending order. The map is keyed by height and not by transaction ID,
+   * because the same envelope can be included again in a later block (P20).
    */
   const waiting = new Map<Height, Waiting>();
   let [lastBlock, lastAnswers] = [-1, -1];
@@ -158,7 +159,10 @@ export function createOpener<Block extends OpenerBlock = OpenerBlock>(
   };
 }
 
-/** Voids the envelopes that no validator answers, and starts a tally for each of the others. */
+/**
+ * Voids the block's envelopes that fail `checkEnvelopes`, and starts a tally for each of the others. Validators never
+ * answer an envelope that fails those checks.
+ */
 function startTallies(p: Primitives, params: Pick<Params, "sealedMax">, block: OpenerBlock, into: Waiting): void {
   const found = [...block.body.entries()].filter(([, tx]) => isEnvelope(params, tx));
   const envelopes = found.map(([, tx]) => tx);

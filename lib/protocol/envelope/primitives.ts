@@ -58,8 +58,8 @@ function primitivesOf(engine: Engine): Primitives {
   /** Caches the X25519 form of each recipient's key, because converting a key costs more than encrypting to it. */
   const recipients = new Map<string, X25519Peer>();
   /**
-   * Caches the X25519 key pair of each VRF secret. The weak key is the caller's array, so the cache holds a secret no
-   * longer than the caller does.
+   * Caches the X25519 key pair of each VRF secret. The map is a WeakMap keyed by the caller's array, so the cache holds
+   * a secret no longer than the caller does.
    */
   const ownKeys = new WeakMap<Bytes, KeyPair>();
   return {

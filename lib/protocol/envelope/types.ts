@@ -20,6 +20,6 @@ export interface Primitives {
   sign(secret: Bytes, message: Bytes): Bytes;
   /** Whether the signature is valid under ZIP-215. Never throws. */
   verify(check: SignatureCheck): boolean;
-  /** Whether `verify` accepts all of them. Present only where a batch is faster than single checks. Never throws. */
+  /** Whether `verify` accepts every check. Present only where a batch is faster than single checks. Never throws. */
   readonly verifyBatch?: ((checks: readonly SignatureCheck[]) => boolean) | undefined;
 }

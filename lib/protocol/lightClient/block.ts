@@ -35,7 +35,7 @@ export function verifyBlock(
   outputOf: (check: VrfCheck) => Bytes | null = ecvrfOutput,
 ): Promise<boolean> {
   const { header, blockId, certificate } = detail;
-  // P22: the oldest block of a pruned store has no parent. Its certificate still proves that the block is final.
+  // P22: a pruned store lacks the parent of its oldest block. That block's certificate still proves its finality.
   const isOldest = header.version === 3 && header.height > 1 && detail.parent === null;
   let beta: Bytes | null = null;
   function checkProof(): Finding {

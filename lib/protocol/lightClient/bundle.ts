@@ -85,14 +85,14 @@ export function bundleToText(bundle: InclusionBundle): string {
 }
 
 /**
- * The number of quotation marks in a proof file. They enclose three field names and two values, none of which contains
- * a quotation mark.
+ * The number of quotation marks in a valid proof file: two for each of its three field names and two string values.
+ * `bundleFromText` counts the marks to detect a repeated field. No name or value contains a quotation mark.
  */
 const QUOTES = 10;
 
 /**
- * Reads what {@link bundleToText} wrote; whitespace may differ. Additional or repeated fields are refused too, since a
- * reader of the file might take them for part of the proof.
+ * Parses the output of {@link bundleToText}, with any whitespace. Additional or repeated fields are refused, because a
+ * person who reads the file might mistake them for part of the proof.
  */
 export function bundleFromText(text: string): Result<InclusionBundle, string> {
   if (text.length > 2 * BUNDLE_BYTES_MAX)

@@ -1,7 +1,7 @@
 /**
- * P34: compares a proof file with a checkpoint, which is the block that a table's link names. Former validators could
- * forge a file that verifies, including its changes of the validator set. Only the checkpoint block tells their chain
- * from the real one.
+ * P34: compares a proof file with a checkpoint, which is the trusted block that a table's URL names. Former validators
+ * could use their old keys to forge a file that verifies, including its changes of the validator set. Only the
+ * checkpoint distinguishes their forged chain from the real chain.
  */
 import type { Checkpoint } from "@/lib/protocol/chain/checkpoint";
 import { blockIdOf } from "@/lib/protocol/chain/header";
@@ -25,7 +25,7 @@ export function checkpointResultOf(
   const step = "steps" in proof ? proof.steps.find(({ header }) => header.height === height) : undefined;
   if (step === undefined) return "unknown";
   if (blockIdOf(step.header) !== blockId) return "contradicted";
-  // The checkpoint names a validator set. If the certificate is for a later height, that set or one of its successors
-  // has signed it.
+  // The checkpoint block is one of the proof's set changes, so the set that it introduces is trusted. If the proof's
+  // certificate is for a later height, that set or one of its successors has signed the certificate.
   return proof.certificate.height > height ? "connected" : "unknown";
 }

@@ -1,7 +1,8 @@
 /**
- * The receipt of a sealed transaction with its opened payload: the envelope's receipt, and the receipts of the answers
- * whose shares opened it (P39). The other answers are not needed, because an envelope that opens with some f + 1 shares
- * opens to the same payload with any. No receipt proves that an envelope is void.
+ * An opened receipt proves the decrypted payload of a sealed transaction (an envelope). It contains the envelope's
+ * receipt, and the receipts of the validators' answers whose shares opened the envelope (P39). The other answers are
+ * not needed: if one set of f + 1 valid shares opens an envelope, every such set gives the same payload. No receipt can
+ * prove that an envelope is void, which means that it failed to open.
  */
 import { type Bytes, toHex } from "@/lib/base/bytes";
 import { countOf } from "@/lib/base/format";
@@ -76,7 +77,7 @@ async function checkAnswers(receipt: OpenedReceipt, verifier: Verifier): Promise
 }
 
 /**
- * Runs the opening rule on the envelope and its answers.
+ * Opens the envelope with the receipt's answers (P39), and checks that the result is the payload in the receipt.
  * @param receipt the caller must already have verified this receipt and the receipts of its answers
  */
 export async function checkOpening(receipt: OpenedReceipt): Promise<Finding> {

@@ -40,8 +40,8 @@ export function proofFromText(file: string): Result<ProofFile, string> {
 }
 
 /**
- * The top-level fields of the file. There are none if the file is not a JSON object, and `bundleFromText` then reports
- * the error.
+ * Returns the top-level fields of the file. If the file is not a JSON object, the result has no fields, and
+ * `bundleFromText` reports the error later.
  */
 function fieldsOf(file: string): Result<Readonly<Record<string, unknown>>, string> {
   try {
@@ -58,7 +58,7 @@ function fieldsOf(file: string): Result<Readonly<Record<string, unknown>>, strin
 function receiptInResponse(file: string): Result<Receipt, string> {
   const saved = parseSaved(file, RECEIPT_BYTES_MAX, "a receipt");
   if (!saved.ok) return saved;
-  // The response to a submission also says whether it was a duplicate.
+  // `duplicate` is ignored. The response to a submission has this field, and no receipt can prove its value.
   const { receipt, duplicate: _, ...said } = saved.value as Readonly<Record<string, unknown>>;
   const read = receiptFromJson(receipt);
   if (!read.ok) return err(`in its receipt: ${read.error}`);
@@ -81,13 +81,16 @@ export const verifyProof = (
 /** The opened payload that the file states, or null. It is proven only if {@link verifyProof} accepts the file. */
 export const openedPayloadOf = (proof: ProofFile): Bytes | null => (isOpened(proof) ? proof.opening.payload : null);
 
-/** Whether the file's transaction is an envelope (P37). A proof of the older format says nothing of amendments. */
+/**
+ * Whether the file's transaction is an envelope (P37). An inclusion proof contains no amendments, so the genesis
+ * parameters decide in that case.
+ */
 export const provesEnvelope = (proof: ProofFile): boolean =>
   isEnvelope(isReceipt(proof) ? sealingOf(proof) : proof.sealed.genesis.params, proof.tx);
 
 /**
- * The log entry that the file proves, as an inclusion proof. Its header is the one whose log root the Merkle path leads
- * to.
+ * Converts a proof file to an inclusion proof of its log entry. For a receipt, the result has the header of the
+ * transaction's own block, because the Merkle path leads to that header's log root.
  */
 export function entryOf(proof: ProofFile): InclusionBundle {
   if (!isReceipt(proof)) return proof;

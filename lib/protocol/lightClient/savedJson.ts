@@ -34,7 +34,7 @@ const TOKENS = /"[^"\\]*(?:\\.[^"\\]*)*"|[{}[\]:]/g;
 
 /** The name of a field that occurs twice in one object, or null. `json` must be valid JSON. */
 function repeatedName(json: string): string | null {
-  /** The names of each open object, innermost last; a list has none. */
+  /** For each object or array that is still open, the field names seen so far; innermost last. An array has none. */
   const open: Set<string>[] = [];
   let last = "";
   for (const [token] of json.matchAll(TOKENS)) {

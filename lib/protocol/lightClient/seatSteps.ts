@@ -13,8 +13,9 @@ import type { Verifier } from "@/lib/protocol/crypto/verifier";
 import { checkForm, checkSignatures } from "./certificate";
 
 /**
- * P40: whether each step must include its parameters. A receipt omits them. After a step without parameters, only the
- * validators of the resulting configuration are reliable.
+ * P40: whether each step (a validator set change) of an amended table must include the parameters that apply after it.
+ * Receipts omit these parameters. If a step omits them, the resulting configuration has the correct validators, but its
+ * `params` may be wrong.
  */
 export type StepParams = "required" | "optional";
 

@@ -1,6 +1,6 @@
 /**
- * The sets of validators that a light client has followed (P30), and which of them decided a header. seatSteps.ts verifies
- * each change.
+ * Tracks the validator sets that a light client has verified (P30), and finds the set that decided a given header.
+ * seatSteps.ts verifies each change of the set.
  */
 
 import { countOf } from "@/lib/base/format";
@@ -61,10 +61,11 @@ export function decidingSet({ tables, changedBy }: KnownSets, header: Header): C
 }
 
 /**
- * Checks that each header is the parent of the header before it in the list. At a height where the validator set
- * changed, the header must be that of the known change, because the later set has no authority over earlier blocks.
- * Each header must also name a known set: the same validators may have signed two steps in a row, and omitting the
- * first step would hide the parameters that applied between them (P40).
+ * Checks that each header is the parent of the header before it in the list. Two more rules apply:
+ * - At a height where the validator set changed, the header must be the block that is known to have made the change,
+ *   because the new set has no authority over earlier blocks.
+ * - Each header must name a known set. The same validators may have signed two changes in a row, so a proof could
+ *   otherwise omit the first change and hide the parameters that applied between the two (P40).
  */
 export function checkDescent(headers: readonly Header[], known: KnownSets): Finding {
   for (const [i, header] of headers.entries()) {

@@ -53,8 +53,8 @@ export const growingChain = async (params: Partial<Params> = {}, genesisTimeMs?:
   grow(await realTable(params, genesisTimeMs), []);
 
 /**
- * A chain of genesis version 3 whose blocks follow `height` older ones with `logSize` entries. The older blocks are
- * never built: the log before the first block is the filler of {@link wideLog}.
+ * A chain of genesis version 3 that starts as if it already had `height` blocks with `logSize` log entries in total.
+ * Those older blocks are never built. {@link wideLog} supplies placeholder entries for their part of the log.
  */
 export async function lateChain(height: number, logSize: number): Promise<GrowingChain> {
   const four = await realTable({ dedupWindow: PARAMS.dedupWindow.min });

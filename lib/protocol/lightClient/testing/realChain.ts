@@ -62,7 +62,7 @@ export const txOf = (text: string, namespace = 0): Transaction => unsaltedTx(new
 export interface RealTable extends Pick<RealChain, "table" | "signedGenesis"> {
   readonly keys: readonly SigningKey[];
   readonly draws: readonly VrfKey[];
-  /** The secrets of `draws`, which also decrypt shares. */
+  /** The secret keys of the VRF keys in `draws`. They also decrypt the seats' shares of envelopes. */
   readonly vrfSecrets: readonly Uint8Array<ArrayBuffer>[];
 }
 
