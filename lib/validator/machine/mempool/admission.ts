@@ -1,8 +1,9 @@
 /**
- * P19: the admission queue, the only place where a submission waits. When a request arrives, the node looks up its
- * transactions in the log. Whenever no write is in progress, the clients take turns moving one transaction each into
- * the mempool, until the mempool has no more room. The node stores the moved transactions in one write. When that write
- * is durable, the node forwards the transactions and responds to their requests.
+ * P19: the admission queue, the only place where a submitted transaction waits for the mempool. When a request arrives,
+ * the node looks up its transactions in the log, to learn which are already final. Whenever no store write is in
+ * progress, the clients take turns moving one transaction each into the mempool, until the mempool has no more room.
+ * The node stores the moved transactions in one write. When that write is durable, the node forwards the transactions
+ * and responds to their requests.
  */
 
 import { present } from "@/lib/base/assert";
@@ -24,7 +25,10 @@ import type { TxPlace } from "@/lib/validator/records/blocks";
 import { addSubmission, batchOf, confirmStored, dropUnstored, isLaneFull, nodeRefusal, roomFor } from "./transactions";
 import { expireReserved, isInStoredWindow, isStale, withinWindow } from "./window";
 
-/** How long submissions wait while the local lane is full. If no block frees room in this time, the table has stalled. */
+/**
+ * How long submissions wait while the local lane (the mempool's queue for this node's own clients) is full. If no block
+ * frees room in this time, the table has stalled.
+ */
 const FULL_WAIT_MS = 15_000;
 /**
  * P23: the limits on the waiting submissions of this node's own user, which equal the capacity of the local lane. They
@@ -89,8 +93,9 @@ function lookUp({ node, out }: Context, request: RequestId, entries: readonly En
 }
 
 /**
- * Handles the result of a request's lookup. A block that became final meanwhile does not restart the lookup, because
- * lookups that take longer than a block would then never end. {@link settleSubmissions} covers such blocks instead.
+ * Handles the result of a request's lookup. The node does not repeat the lookup if a block became final meanwhile,
+ * because on a slow store it would repeat the lookup forever. Instead, {@link settleSubmissions} marks the waiting
+ * transactions that such a block contains.
  */
 export function onSubmitLookedUp(
   context: Context,
@@ -143,7 +148,7 @@ export function onWithdraw({ node: { admission } }: Context, request: RequestId)
 
 /**
  * Moves waiting submissions into the mempool. Runs after every input, because a block, a lookup, a write or the end of
- * the hold (hold.ts) can each unblock the queue.
+ * the startup hold on submissions (hold.ts) can each unblock the queue.
  */
 export function admitWaiting(context: Context): void {
   const { node, now } = context;
@@ -174,8 +179,9 @@ function takeTurns(context: Context): Storing[] {
     const id = present(queue[0], "a request of a client that waits");
     const request = present(requests.get(id), "a request that waits");
     const entry = present(request.entries[request.next], "a transaction that waits");
-    // The transaction waits for its lookup. It also waits while its old log entry has left the node's window but may
-    // still be in the store's window, because the store ignores a submission that is final within its own window.
+    // Skip this client until the lookup of its request has finished. Also skip it if the same transaction was finalized
+    // long ago, and has left the node's deduplication window but perhaps not the store's window, which lags behind. The
+    // store would ignore the new submission as a duplicate.
     if (!request.isLookedUp || (!entry.isFinal && isInStoredWindow(node, entry.oldIndex))) continue;
     // Stop at the first transaction that does not fit. If smaller transactions overtook it, it could wait forever.
     if (room <= 0 || isLaneFull(node, entry.tx)) break;
@@ -194,9 +200,10 @@ function takeTurns(context: Context): Storing[] {
 function take(context: Context, request: RequestId, { retryFrom, isCovered }: Request, entry: Entry): Storing | null {
   const { node } = context;
   const { at, id, tx, isFinal } = entry;
-  // The first attempt of a retried submission may have become final below the window.
+  // A retry is late if its first attempt may have become final before the deduplication window begins. The node then
+  // cannot tell whether the transaction is already in the log.
   const isLate = !isCovered && retryFrom !== null && !node.pool.laneOf.has(id) && isStale(node, retryFrom);
-  // P40: an amendment may have turned sealing on while the transaction waited.
+  // P40: validate the transaction again, because an amendment may have enabled sealed transactions while it waited.
   const refusal = isLate ? LATE_RETRY : (nodeRefusal(node) ?? validateSubmission(tx, node.table.params));
   const added = isFinal ? null : (refusal ?? addSubmission(node, id, tx));
   if (typeof added === "string") return { request, at, id, duplicate: added === "duplicate" };
@@ -207,8 +214,9 @@ function take(context: Context, request: RequestId, { retryFrom, isCovered }: Re
 }
 
 /**
- * Submits a validator set change of this node, and returns the transaction's ID. The salt comes from the tip's ID,
- * because a change that became final without taking effect must be submitted again under another transaction ID.
+ * Submits a validator set change of this node, and returns the transaction's ID. The salt comes from the tip's ID, so
+ * that a later attempt normally gets a new transaction ID. A change can become final without taking effect, and must
+ * then be submitted again under another ID.
  * @param saltBytes the length of the salt. From a node that may not submit, peers accept at most one byte (P19).
  */
 export function submitChange({ node, out }: Context, approved: ApprovedChange, saltBytes = 1): TxId {
@@ -262,7 +270,10 @@ export function onNotWritten(context: Context, { taken }: Submitted): void {
   for (const { request, at, id } of taken) respond(context, request, at, { ok: false, id, rejection: NOT_WRITTEN });
 }
 
-/** True if the queue waits for the end of the hold or for room in the mempool, not just for a lookup or a write. */
+/**
+ * True if the queue waits for the end of the startup hold (hold.ts) or for room in the mempool, not just for a lookup
+ * or a write.
+ */
 const isBlocked = (node: NodeState): boolean =>
   node.mempool.holdUntilMs !== null || roomFor(node) <= 0 || isNextTooLarge(node);
 

@@ -1,7 +1,8 @@
 /**
- * P19: adds transactions from peers to the mempool. To preserve submission order, a transaction may name a predecessor:
- * the previous transaction that was submitted to the same node. A transaction enters a lane only after its
- * predecessor has entered it over the same link (lib/protocol/mempool/early.ts). To find out whether a transaction or its
+ * P19: adds transactions from peers to the mempool, which has one queue (lane) for each sender. To preserve submission
+ * order, a transaction may name a predecessor: the previous transaction that was submitted to the same node. A
+ * transaction enters its sender's lane only after the same peer has delivered the predecessor to that lane. Until then,
+ * the transaction is "held" in a buffer (lib/protocol/mempool/early.ts). To find out whether a transaction or its
  * predecessor is already final, this node first looks up the two IDs in the log.
  */
 
@@ -47,8 +48,9 @@ import { poolChanged } from "./transactions";
 import { isStale } from "./window";
 
 /**
- * Handles transactions from a peer. Each transaction is added to any incomplete block that lists it, and then enters
- * the mempool unless it is already final, or the message is too old to tell (window.ts).
+ * Handles transactions from a peer. Each transaction is added to any incomplete block that lists it. The transaction
+ * then enters the mempool, unless it is already final, or the message is so old that this node cannot tell whether the
+ * transaction is final (window.ts).
  */
 export function onTransactions(context: Context, from: PeerId, message: TransactionsMessage): void {
   const { node, out } = context;
@@ -73,8 +75,9 @@ export function onTransactions(context: Context, from: PeerId, message: Transact
       return;
     }
     const id = txIdOf(node.table.networkId, tx);
-    // The predecessor `unknown` counts even from a peer that may not submit, because that peer may just be serving the
-    // transactions of a proposed block, which it has not verified.
+    // If the peer may not submit, ignore the predecessor that it names, but respect the value `unknown`, which keeps
+    // the transaction out of the mempool. Such a peer may just be serving the transactions of a proposed block, which
+    // the peer has not verified.
     const claimed = message.after?.[i] ?? "unknown";
     const predecessor = isAllowed || claimed === "unknown" ? claimed : "none";
     const isWanted = node.mempool.wants.byId.has(id);
@@ -117,8 +120,9 @@ export function onTransactions(context: Context, from: PeerId, message: Transact
 }
 
 /**
- * The maximum number of answers that this node takes from one message. The limit exceeds what a validator signs for one
- * block, and the sender resends the remaining answers later.
+ * The maximum number of answers (transactions with a validator's key shares for sealed transactions) that this node
+ * takes from one message. The limit exceeds the number of answers that a validator signs for one block, and the sender
+ * resends the remaining answers later.
  */
 const ANSWERS_PER_MESSAGE_MAX = 128;
 
@@ -187,8 +191,8 @@ export function onDelivered(
   let isFull = false;
   // The window may have moved during the lookup.
   const isTooOld = isStale(node, pendingAt) || !hasWindow(node);
-  // If the peer may not submit, its transaction is a validator set change. The loop checks that change again, because a
-  // copy with another salt may have entered the mempool during the lookup.
+  // A peer that may not submit can deliver only a validator set change. The loop checks again that the mempool lacks
+  // the change, because a copy with another salt may have entered the mempool during the lookup.
   const isAllowed = mayDeliver(node, node.peers.get(from));
   for (let i = 0; i < txs.length; i++) {
     const tx = txs[i] as Transaction;
@@ -204,10 +208,11 @@ export function onDelivered(
     // While the store was being queried, a proposal that contains this transaction may have arrived.
     if (node.mempool.wants.byId.get(id)?.needed && got(node.mempool.wants, id)) supplyBody(context, id, tx);
     if (signer !== undefined || isTooOld || (!isAllowed && isChangePooled(node, tx))) continue;
-    // P40: an amendment may have turned sealing on during the lookup.
+    // P40: check the namespace again, because an amendment may have enabled sealed transactions during the lookup.
     if (isReserved(node.table.params, tx)) continue;
-    // An orphan is a held transaction whose predecessor is final. This node requests a new orphan again at once. If the
-    // peer names the same final predecessor again, the peer is behind, so the request waits for the next block.
+    // An orphan is a held transaction whose predecessor is final. This node requests a new orphan again at once, to
+    // learn its current predecessor. If the peer responds with the same final predecessor, the peer is behind, so this
+    // node waits for the next block before it repeats the request.
     const isNewOrphan = isAfterFinal && awaitedBy(node.mempool.early, from, id) !== predecessor;
     const outcome = offer(node.pool, node.mempool.early, from, lane, arrival);
     if (outcome === "held" && isNewOrphan) orphans.push(id);
@@ -244,15 +249,15 @@ export function releaseEarly(context: Context): void {
 }
 
 /**
- * P23: the rate limit of {@link requestGaps} for one peer. The peer limits this node's messages, and this rate leaves
- * most of that allowance for other requests.
+ * P23: how often {@link requestGaps} may send a request to one peer. The peer rate-limits all messages from this node,
+ * and this rate leaves most of that allowance for other requests.
  */
 const GAP_RATE = { burst: 16, perSecond: 4 } as const;
 
 /**
- * Asks a peer for its own copies of the gaps: predecessors that the peer's held transactions wait for, and that only
- * other peers have delivered. Asks only if a held transaction is neither in the mempool nor in a proposed block, and so
- * has no other way into a block.
+ * Requests the gaps from a peer. A gap is a predecessor that one of the peer's held transactions waits for, and that
+ * only other peers have delivered. The node sends the request only if some held transaction is neither in the mempool
+ * nor in a proposed block, and so has no other way into a block.
  */
 function requestGaps(context: Context, from: PeerId): void {
   const { pool, peers } = context.node;
@@ -274,8 +279,9 @@ export function requestOrphans(context: Context): void {
 }
 
 /**
- * Requests transactions again, and drops the IDs that exceed one message. An honest peer causes at most one orphan (a
- * held transaction whose predecessor is final) for each of its lanes, so its IDs always fit.
+ * Requests transactions from a peer again, and drops the IDs that do not fit into one message. An honest peer's IDs
+ * always fit, because such a peer causes at most one orphan (a held transaction whose predecessor is final) for each of
+ * its lanes.
  */
 function requestAgain(context: Context, from: PeerId, ids: readonly TxId[]): void {
   if (ids.length > 0) sendTo(context, [from], { type: "want", ids: ids.slice(0, IDS_PER_MESSAGE_MAX) });
@@ -299,7 +305,8 @@ export function onAnnounce(context: Context, from: PeerId, ids: readonly TxId[])
   const { node, out } = context;
   if (!mayDeliver(node, node.peers.get(from)) || !hasWindow(node)) return;
   const announced = new Set(ids);
-  // Note the gaps again, because an earlier request for a gap, or the response, may have been lost.
+  // Record the missing predecessors (gaps) again, because an earlier request for a gap, or its response, may have been
+  // lost.
   for (const id of announced) noteGap(node.pool, node.mempool.early, from, id);
   requestGaps(context, from);
   // The predecessor of a held transaction may be final or expired at the peer, and will then never arrive. If the peer no

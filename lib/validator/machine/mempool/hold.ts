@@ -1,8 +1,8 @@
 /**
- * P19: on a table with a deduplication window, a node that has just started holds submissions without responding to
- * them. The node may be about to adopt an anchor, which would expire any transactions that it had accepted. Accepted
- * transactions cannot outlast an anchor: a client may have submitted the same transaction to another node, and the
- * anchor may skip that transaction's log entry.
+ * P19: on a table with a deduplication window, a node that has just started defers submissions without responding to
+ * them. The node may be about to adopt an anchor: a recent block from which it continues, skipping the blocks in
+ * between. That would expire every transaction that the node had accepted. The node could no longer tell whether such a
+ * transaction is final, because a client may also have submitted it to another node, and it may be in a skipped block.
  */
 import { isSyncing } from "@/lib/protocol/sync/sync";
 import { type Context, towardsSeats } from "@/lib/validator/machine/state/context";

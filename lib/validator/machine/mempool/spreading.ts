@@ -112,7 +112,8 @@ export function forward(context: Context): void {
 /**
  * Returns the peers that get this node's transactions without the flag `toAll`. If this node is an observer, these
  * peers forward the transactions to the validators. An observer that is connected to a quorum picks only one validator
- * to forward, and picks none if all the validators that it cannot reach are silent (P44).
+ * as its forwarder. The observer picks no forwarder if all the validators that it cannot reach have stopped voting (are
+ * "silent", P44).
  */
 export function forwardersAmong({ core, peers, table }: NodeState, to: readonly PeerId[]): readonly PeerId[] {
   const reached = new Set(to.flatMap((peer) => peers.get(peer)?.seat ?? []));
@@ -122,10 +123,10 @@ export function forwardersAmong({ core, peers, table }: NodeState, to: readonly 
 }
 
 /**
- * Returns the distant validators to which an observer announces its large transactions when its uplink may be
- * overloaded. The observer assumes an overload if its oldest transaction has been pending for a whole round timeout. It
- * then picks only f + 1 distant validators, so that at least one is honest, and they forward the transactions on their
- * own uplinks.
+ * Returns the distant (high-latency) validators to which an observer announces its large transactions when the
+ * observer's uplink may be overloaded. The observer assumes an overload if its oldest transaction has been pending for
+ * a whole round timeout. The observer then picks only f + 1 distant validators, so that at least one is honest. These
+ * validators forward the transactions over their own uplinks.
  * @returns null if the node announces to all validators
  */
 export function spreadersAmong({ node, now }: Context, to: readonly PeerId[]): readonly PeerId[] | null {
@@ -165,7 +166,8 @@ export const announceOwn = (context: Context, to: readonly PeerId[]): void =>
 
 /**
  * Returns the pending transactions that this node must keep announcing. These are the transactions submitted to this
- * node, and its answers (P38). An observer also keeps announcing the transactions that it relays for other observers.
+ * node, and the node's own answers to sealed transactions (P38). An observer also keeps announcing the transactions
+ * that it relays for other observers.
  */
 const idsToAnnounce = ({ pool, core, answering }: NodeState): TxId[] => [
   ...[...answering.signed.keys()].filter((id) => pool.laneOf.has(id)),
@@ -271,9 +273,9 @@ function* batchesOf(bodies: Iterable<Body>): Generator<readonly Body[]> {
 }
 
 /**
- * P19: sends the greeting, an empty `hello`. It tells the peer to forget which transactions the peer has sent to this
- * node, and the order of the transactions that the peer has received from this node. The greeting is the first message
- * on every link, and a node greets again when it has lost its mempool (S16).
+ * P19: sends the greeting, an empty `hello`. The greeting tells the peer to forget two things: which transactions the
+ * peer has sent to this node, and the order of the transactions that it has received from this node. The greeting is
+ * the first message on every link, and a node greets again when it has lost its mempool (S16).
  */
 export const greet = (context: Context, to: PeerId): void => sendTo(context, [to], { type: "hello", sealed: null });
 

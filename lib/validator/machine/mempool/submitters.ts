@@ -23,16 +23,18 @@ const LEAVING = reject(
 );
 /**
  * P23: how long a node ignores a peer's validator set changes after the peer has delivered a forged change. The node
- * does not blame the peer, because an honest node also forwards transactions that it has not verified, such as those of
- * a listed observer. The pause is shorter than the interval at which the peer resends its pending transactions.
+ * does not report the peer as faulty, because an honest node also forwards transactions that it has not verified, such
+ * as those of an observer listed in `submitters`. The pause is shorter than the interval at which the peer resends its
+ * pending transactions.
  */
 export const FORGED_PAUSE_MS = 2_000;
 
 /**
  * Returns the reason why the parameter `submitters` makes this node refuse all submissions, or undefined. A validator
  * stops accepting submissions shortly before it loses its seat, so that the other validators still take every
- * transaction that it has accepted. The validator stops only once it is willing to approve the change itself, or the
- * change has more than f approvals, so that faulty validators cannot make it refuse submissions.
+ * transaction that it has accepted. Faulty validators must not be able to trigger this refusal. The validator therefore
+ * stops only once it is itself willing to approve the change that takes its seat, or that change has more than f
+ * approvals.
  */
 export function submitterRefusal(node: NodeState): Rejection | undefined {
   const { table, core, bySeat } = node;
@@ -71,8 +73,9 @@ export function reportUnsendable(context: Context): void {
 }
 
 /**
- * True if a transaction from a peer that may not submit is a valid change that the mempool lacks. While the signatures
- * are being verified, the transaction waits in `Neighbour.change`, and further changes from that peer are dropped (P23).
+ * True if a transaction from a peer that may not submit is a valid validator set change that the mempool lacks. While
+ * the signatures are being verified, the transaction waits in `Neighbour.change`, and further changes from that peer
+ * are dropped (P23).
  */
 export function isNewChange(context: Context, from: PeerId, id: TxId, tx: Transaction, pendingAt: number): boolean {
   const { node, now } = context;

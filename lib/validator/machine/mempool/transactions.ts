@@ -85,10 +85,10 @@ export const addSubmission = (node: NodeState, id: TxId, tx: Transaction, isChan
   logRefusal(node, id, isChange) ?? submitToPool(node.pool, id, tx);
 
 /**
- * Builds the write that stores these submissions. The write includes a transaction that the mempool already held,
- * because that transaction's first write may not have finished. If the first write has finished and the table has a
- * deduplication window, the transaction is omitted: a block or an anchor could overtake this write and remove the
- * stored entry, and this write would then store the entry again.
+ * Builds the write that stores these submissions. A transaction that the mempool already held is written again, because
+ * its first write may not have finished.
+ * On a table with a deduplication window, a transaction whose first write has finished is left out. A block or an
+ * anchor could delete the stored transaction before this write runs, and this write would then bring it back.
  */
 export const batchOf = ({ pool, table }: NodeState, taken: readonly Storing[]): WriteBatch => ({
   pool: taken
@@ -122,8 +122,9 @@ function logRefusal(node: NodeState, id: TxId, isChange: boolean): Rejection | u
 /** Runs when the submissions are durable. Forwards them at once, and lets this node propose them. */
 export function confirmStored(context: Context, all: readonly TxId[]): void {
   const { node, out } = context;
-  // If a transaction became final before this write finished, the store may still list it as pending, so drop it here.
-  // Once the transaction has left the deduplication window, a restarted node could not tell that it is final (P20).
+  // If a transaction became final before this write finished, the store may still list it as pending, so delete it from
+  // the store. Otherwise the node could restart after the transaction has left the deduplication window, and would then
+  // be unable to tell that the transaction is final (P20).
   const gone = forgetsOldIds(node.table.params) ? all.filter((id) => !node.pool.laneOf.has(id)) : [];
   if (gone.length > 0)
     out.push({ type: "write", batch: { dropFromPool: gone }, vote: null, purpose: { type: "nothing" } });
@@ -174,8 +175,8 @@ export function onWant(context: Context, from: PeerId, ids: readonly TxId[]): vo
     const tx = (getsPending ? pooledTx(node.pool, id) : undefined) ?? bodyIn(node.blocks.assembly, id) ?? final.get(id);
     const isNews = (named: TxId | null | undefined) => ![named, undefined].includes(predecessorToSend(node.pool, id));
     if (tx === undefined) continue;
-    // A large transaction is worth a second copy only after a round has failed. A needless copy would delay the next
-    // round, which would then need a copy too.
+    // Send a large transaction to the same peer a second time only after a round has failed. A needless second copy
+    // would delay the next round, and that delay would cause another needless copy.
     const isWorthIt = hasRoundFailed || encodedTxBytes(tx) <= PUSHED_TX_BYTES_MAX;
     const isUrgent = isWorthIt && node.core.seat !== null && bodyIn(node.blocks.assembly, id) !== undefined;
     if (sent !== undefined && !takeRequest(sent, id, context.now.monotonicMs, isNews, isUrgent)) continue;
@@ -183,8 +184,9 @@ export function onWant(context: Context, from: PeerId, ids: readonly TxId[]): vo
     if (bytes > RESPONSE_BYTES_MAX) break;
     bodies.set(id, tx);
   }
-  // An observer announces its own large transactions to the same validators that get its small transactions. The
-  // response therefore has the flag `toAll`, unless the requesting validator is one that must forward them.
+  // Set the flag `toAll` (no need to forward) if this node is an observer and a validator has requested the observer's
+  // own transactions. The observer has announced those transactions to every validator that gets its small
+  // transactions. Omit the flag if the requesting validator is one of those that must forward the transactions.
   const to = node.core.seat === null ? towardsSeats(context) : [];
   const isAnnounced = to.includes(from) && [...bodies.keys()].every((id) => isOwn(node.pool, id));
   const forwarders = spreadersAmong(context, to) ?? forwardersAmong(node, to);

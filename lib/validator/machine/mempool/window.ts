@@ -39,18 +39,18 @@ export const isInStoredWindow = ({ table, log, finalized }: NodeState, index: nu
   index >= windowStart(table.params, storedLogSize(finalized.unstored, log.range.size));
 
 /**
- * True if transactions that were pending at log size `pendingAt` may since have become final below this node's window,
- * where a lookup cannot find them. Blocks that are being written count, because the store may already have moved its
- * window past them.
+ * True if transactions that were pending at log size `pendingAt` may since have become final and left this node's
+ * deduplication window, so that a lookup cannot find them. The window is computed as if the blocks that are being
+ * written were already stored, because the store may already have moved its window.
  */
 export function isStale({ table, log, finalized }: NodeState, pendingAt: number): boolean {
   return pendingAt < windowStart(table.params, (finalized.writing?.grown.log ?? log).range.size);
 }
 
 /**
- * Returns the list of expired transactions to store together with an anchor. The anchor's write empties the stored
- * mempool, so the list names every transaction of the local lane, in case the node crashes before {@link expirePending}
- * has stored the submissions that do not expire.
+ * Returns the IDs of the expired transactions, to be stored together with an anchor. The anchor's write empties the
+ * stored mempool. {@link expirePending} later stores the submissions that do not expire, but the node may crash before
+ * then. The list therefore includes every pending transaction that was submitted to this node.
  */
 export const expiredAtAnchor = ({ pool, mempool }: NodeState): TxId[] =>
   [...new Set([...mempool.expired, ...(pool.lanes.get("own")?.queue.keys() ?? [])])].slice(-EXPIRED_MAX);
@@ -69,7 +69,8 @@ export function expirePending(context: Context): void {
   noteDroppedAnswers(node);
   emptyPool(pool);
   node.mempool.early.clear();
-  // S16: an empty `hello` tells the peers not to continue the order of the dropped transactions (spreading.ts).
+  // S16: send the peers an empty `hello`, so that their next transactions do not depend on predecessors that this node
+  // has just dropped (spreading.ts).
   sendTo(context, neighbours(context), { type: "hello", sealed: null });
   for (const request of node.admission.requests.values()) request.isCovered = false;
   for (const id of [...node.mempool.wants.byId.keys()]) got(node.mempool.wants, id);
@@ -99,9 +100,9 @@ export function restoreExpired(context: Context, stored: readonly TxId[], reserv
 }
 
 /**
- * P40: drops those of the given transactions that clients submitted to the namespace reserved for answers. Once an
- * amendment has turned sealing on, only validators may write to that namespace (P38). A transaction that is being
- * stored stays until its write has finished.
+ * P40: drops those of the given transactions that clients submitted to the namespace reserved for validators' answers
+ * to sealed transactions. Once an amendment has enabled sealed transactions, only validators may write to that
+ * namespace (P38). A transaction that is being stored stays until its write has finished.
  */
 export function expireReserved(context: Context, ids: readonly TxId[]): void {
   const { pool, table } = context.node;
@@ -127,7 +128,10 @@ export function storeExpired({ node, out }: Context): void {
   out.push({ type: "write", batch: { expired: [...node.mempool.expired] }, vote: null, purpose: { type: "nothing" } });
 }
 
-/** The status of an own transaction that {@link expirePending} removed. The transaction may be final. */
+/**
+ * The status of a transaction that was submitted to this node and that {@link expirePending} removed. The transaction
+ * may be final.
+ */
 export const EXPIRED = {
   type: "refused",
   code: "expired",

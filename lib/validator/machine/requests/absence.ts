@@ -37,8 +37,9 @@ export function noteVoter({ seating }: NodeState, table: ChainConfig, seat: Seat
 
 /**
  * P31: returns the online seats on which a new validator set can rely. In genesis version 3, these are only the seats
- * that are known to vote, because a validator with a key file skips three heights after it gets a new store (P36). If
- * the new set needed that validator's vote at those heights, the table would stop for good.
+ * that are known to vote. An online validator may be unable to vote, because a validator that starts from a key file
+ * with a new store skips three heights (P36). If the new set needed that validator's vote at those heights, the table
+ * would stop for good.
  */
 export function votingSeats(node: NodeState): readonly Seat[] {
   const { table, core, seating } = node;

@@ -1,6 +1,6 @@
 /**
  * P29: signs and resends the approvals of a change, and submits the approved change. Seat requests (P31) and motions
- * (P41) share these functions.
+ * (operators' requests for an amendment or a removal, P41) share these functions.
  */
 import type { PeerId } from "@/lib/base/peer";
 import type { Seat, TxId } from "@/lib/protocol/chain/ids";

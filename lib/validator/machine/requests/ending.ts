@@ -1,4 +1,8 @@
-/** P41: ends the operator's requests when they are withdrawn, replaced by a later one, or overtaken by a final change. */
+/**
+ * P41: ends the operator's requests when the operator withdraws them, a later request replaces them, or a finalized
+ * change of the validator set or parameters makes them obsolete ("overtakes" them). A motion is a request to amend the
+ * parameters or to remove a validator.
+ */
 import { type Amendment, amendedParams, NO_CHANGE } from "@/lib/protocol/chain/amendment";
 import { seatOf } from "@/lib/protocol/chain/genesis";
 import type { Height } from "@/lib/protocol/chain/ids";
@@ -13,8 +17,8 @@ import type { Request } from "@/lib/validator/records/requests";
 import { retractRevival } from "./reviving";
 
 /**
- * Ends the operator's request with this ID. An approval that this validator has already signed stays valid, and so does
- * its promise of a revival.
+ * Ends the operator's request with this ID. If this validator has already signed an approval, or promised to follow a
+ * revival plan (reviving.ts), that approval or promise stays valid.
  */
 export function retract(node: NodeState, id: string): void {
   const { seating } = node;
@@ -22,7 +26,8 @@ export function retract(node: NodeState, id: string): void {
   if (request === undefined) return;
   if (request.type === "motion") seating.requests.motions.delete(id);
   if (request.type === "revive") retractRevival(node);
-  // A vouch for this validator's own seat is also a handover.
+  // If the operator vouched for a newcomer to take this validator's own seat, the vouch is also a request to hand the
+  // seat over. Ending either request therefore ends both.
   const key = request.type === "vouch" ? request.key : request.type === "leave" ? request.successor : undefined;
   if (key) seating.vouches.delete(key);
   if (key !== undefined && seating.leaving?.successor === key) Object.assign(seating, { leaving: null, own: null });
@@ -57,12 +62,14 @@ export function endOvertaken(node: NodeState, since: Height): void {
     if (request.type !== "motion") return false;
     const { motion } = request;
     const corrects = seating.requests.motions.get(requestIdOf(request))?.corrects ?? [];
-    // A motion for the current values ends, unless it corrects an amendment that this validator has signed. Such a
-    // correction lasts until the set changes.
+    // A motion ends if the table already has the values that it asks for. The exception is a correction: a motion that
+    // undoes an amendment that this validator has signed and that may still become final. A correction lasts until the
+    // validator set changes.
     if (isFulfilled(node, motion)) return corrects.length === 0 || newer.length > 0;
     if (motion.type === "remove") return newer.some(({ seats }) => !hasKey(seats, motion.key));
-    // If this node has not seen the change, and the table has been amended, the motion ends. The parameters do not show
-    // all that an amendment has decided, such as the revocation of a key that was not listed yet.
+    // This node does not know the content of the newer changes, so end the motion if the table has ever been amended.
+    // Comparing the parameters would not be enough, because an amendment can leave no trace in them, for example when
+    // it revokes a key that was not listed yet.
     if (seen === null) return newer.length > 0 && table.isAmended === true;
     if (corrects.includes(changeIdOf(table.networkId, seen))) return false;
     return seen.type === "amend" && sharesSubject(seen.amendment, motion.amendment);
@@ -82,8 +89,9 @@ function soleChangeSince(node: NodeState, since: Height): TableChange | null {
 }
 
 /**
- * Ends each amendment request from release 1.2.0 if any final amendment has changed one of the request's parameters or
- * lists. That release let a request outlast a final amendment, and its record does not tell which came first.
+ * Ends each amendment request that release 1.2.0 stored, if any final amendment has changed one of the request's
+ * parameters or lists. Release 1.2.0 did not end a request when an amendment became final, and its stored record does
+ * not show whether the request or the amendment came first.
  */
 export function endAmendedSubjects(node: NodeState): void {
   const history = node.sets.map(({ from }) => finalTableAt(node, from).params);

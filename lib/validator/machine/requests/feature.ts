@@ -45,8 +45,8 @@ export const OPERATOR_REQUESTS: Feature = { onHandled: [reviewRequests] };
 
 function reviewRequests(context: Context, { input, height, table }: Handled): void {
   const { node } = context;
-  // A change of the set is handled here and not in `onSetChanged`, because the peers must be told the height that the
-  // consensus core enters only after that hook.
+  // Handle a validator set change here and not in `onSetChanged`. The peers must be told the new height, and the
+  // consensus core enters that height only after `onSetChanged` has run.
   if (node.table !== table) {
     reportUnsendable(context);
     endOvertaken(node, table.from);

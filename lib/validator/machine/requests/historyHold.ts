@@ -1,8 +1,8 @@
 /**
- * P32: a node that is still backfilling delays a change in which a validator leaves, because that validator may have
- * the only copy of the blocks that other nodes have skipped (P22). The node does not wait for a validator that is
- * disconnected, or that has failed to serve the blocks. The node delays only a request that the leaving validator has
- * approved, so a faulty validator cannot delay a motion for its own removal.
+ * P32: a node that is still backfilling (downloading the blocks that it skipped) delays a change in which a validator
+ * leaves, because that validator may have the only copy of the skipped blocks (P22). The node does not wait for a
+ * validator that is disconnected, or that has failed to serve the blocks. The node delays only a request that the
+ * leaving validator has approved, so a faulty validator cannot delay a removal that the other operators have requested.
  */
 import type { Seat } from "@/lib/protocol/chain/ids";
 import type { Obstacle } from "@/lib/validator/machine/state/context";

@@ -28,7 +28,10 @@ import { SIGNED_MAX } from "@/lib/validator/records/requests";
 import { votingSeats } from "./absence";
 import { signApproval, submitIfApproved } from "./approvals";
 
-/** Signs and submits the motions that are ready. Call when a standing, an approval, a peer or the tip has changed. */
+/**
+ * Signs and submits the motions that are ready. Call when the tip, a peer, an approval, or a peer's standing (its
+ * report of its operator's requests) has changed.
+ */
 export function pumpMotions(context: Context): void {
   const { node } = context;
   const { seat, mode } = node.core;
@@ -52,8 +55,8 @@ function noteSigned(node: NodeState, { id, change }: MotionChange): void {
 }
 
 /**
- * Returns the amendments that the motion corrects: those on the same subject that this validator has signed, and that
- * can still become final.
+ * Returns the earlier amendments that the motion corrects: amendments of the same parameter or key that this validator
+ * has signed, and that can still become final.
  */
 export const correctedBy = (node: NodeState, motion: Motion): ChangeId[] =>
   signedAndValid(node).flatMap(({ id, change }) =>
@@ -132,8 +135,9 @@ export function obstacleOf(context: Pick<Context, "node" | "features">, motion: 
 
 /**
  * Submits the approved change if it is this validator's turn. The turn passes to the next seat at each height, so that
- * the log normally gets only one copy of the change. The turns must not depend on standings, which faulty validators
- * control. A change that became final without taking effect is submitted again.
+ * the log normally gets only one copy of the change. The turns must not depend on which validators report that they
+ * have the motion, because faulty validators can lie about that. A change that became final without taking effect is
+ * submitted again.
  */
 function submitInTurn(context: Context, open: MotionChange): void {
   const { node } = context;
@@ -141,14 +145,15 @@ function submitInTurn(context: Context, open: MotionChange): void {
   const { height } = core.tip;
   if (open.approvals.size < table.q || open.lookedAt === height) return;
   open.lookedAt = height;
-  // P14: in idle mode, the turn would pass to the next seat only once a minute.
+  // P14: leave idle mode, in which the turn would pass to the next seat only once a minute.
   leaveIdleMode(context);
   if (height % table.n !== core.seat || isChangePending(node, open.txId)) return;
   if (!hasApprovedChange(node)) open.txId = submitIfApproved(context, open, SALT_BYTES);
 }
 
 /**
- * The length of the salt in a motion's transaction. With so many possible salts, a proposer that opposes the motion
- * cannot use up its transaction IDs by making them all final without effect.
+ * The length of the salt in a motion's transaction. A proposer that opposes the motion can finalize a copy of the
+ * transaction without effect, which uses up that copy's ID. A salt of this length allows too many IDs for the proposer
+ * to use them all up.
  */
 const SALT_BYTES = 16;

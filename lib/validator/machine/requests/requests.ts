@@ -1,6 +1,7 @@
 /**
- * P41: accepts, stores and expires the operator's requests, and exchanges standings with the peers. A standing is the
- * message in which a node reports its release and its operator's requests.
+ * P41: accepts, stores and expires the operator's requests, and exchanges standings with the peers. A request is a
+ * vouch (trust in a newcomer's keys), a request to leave, a revival, or a motion (an amendment or a removal). A
+ * standing is the message in which a node reports its software release and its operator's requests.
  */
 
 import type { PeerId } from "@/lib/base/peer";
@@ -41,8 +42,8 @@ function validateMotionRequest(node: NodeState, motion: Motion): string | undefi
   const replaced = replacedBy(node, { type: "motion", motion });
   const isPresent = isFulfilled(node, motion);
   const isReversal = isPresent && correctedBy(node, motion).length > 0;
-  // Accept a motion for the current values if it replaces earlier requests, because it withdraws the requests that
-  // would change those values.
+  // A motion that asks for the values that the table already has is still accepted if it replaces earlier requests. Its
+  // effect is to withdraw the requests that would change those values.
   if (isPresent && !isReversal && replaced.length > 0) return undefined;
   const { motions } = node.seating.requests;
   const error = isReversal ? undefined : validateMotion(node, motion);
@@ -97,8 +98,8 @@ function announceStanding(context: Context): void {
   const { requests } = node.seating;
   const { told, vouchNews } = requests;
   const standing = standingOf(node);
-  // While a standing is held back, even a return to the earlier vouches must be sent, because a peer that has connected
-  // meanwhile has received the held vouches.
+  // If an announcement is being held back, send it even if the vouches have since returned to those last announced. A
+  // peer that connected in the meantime has received the vouches of that moment, and needs the update.
   if (!requests.isVouchHeld && (told === null ? isBlank(standing) : isSame(standing, told))) return;
   requests.isVouchHeld = false;
   if (told !== null && isSame({ ...standing, vouched: told.vouched }, told)) {
@@ -113,8 +114,9 @@ const isSame = (a: Standing, b: Standing | undefined): boolean => JSON.stringify
 
 /**
  * Writes the operator's requests to the store.
- * @param promise the data of a promised or opened revival. It shares the write, so that a restarted node never finds
- * one revival together with the report of another.
+ * @param promise the data of a revival that this validator has just promised or opened (reviving.ts). The data goes
+ * into the same write as the requests, so that a restarted node never finds the data of one revival together with its
+ * report for another revival.
  */
 function store({ node, now, out }: Context, promise: WriteBatch | undefined): void {
   const { requests } = node.seating;
@@ -171,8 +173,9 @@ export function restoreRequests(node: NodeState, { setFrom, items, ignoringOlder
 }
 
 /**
- * Ends the outdated requests in a record of release 1.2.0, which did not drop a request that a later one replaced. All
- * such requests have the same lifetime, so their expiry times show which request came later.
+ * Ends the outdated requests in a record that release 1.2.0 stored. That release kept a request even after a later
+ * request had replaced it. All requests in such a record have the same lifetime, so their expiry times show which
+ * request came later.
  */
 function migrate(node: NodeState): void {
   const { seating, table } = node;
@@ -257,7 +260,8 @@ function isNewReader(node: NodeState, peer: Neighbour | undefined): boolean {
 /**
  * P42: sends this node's height and standing to the peers, because a peer that has only just been allowed to read has
  * not been told the height.
- * @param peers P23: after a peer's message, pass only the peers whose read access that message can have changed
+ * @param peers the recipients. A caller that is handling a peer's message must pass only the peers whose read access
+ * that message can have changed (P23).
  */
 export function greetReaders(context: Context, peers: readonly PeerId[] = neighbours(context)): void {
   if (context.node.table.params.readers === undefined) return;

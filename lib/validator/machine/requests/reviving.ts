@@ -1,7 +1,11 @@
 /**
- * P43: revives a stuck table. A validator detects that the table is stuck, and agrees with the other participants on
- * the round in which the table continues. Each participant publishes a report, and the reports together form a plan. A
- * participant first promises the plan durably, and opens it (resumes voting) once all participants have promised it.
+ * P43: revives a stuck table, which is a table where too many validators have lost memory (their stored votes) to form
+ * a quorum. The participants, all validators that the operators have not named as absent, agree on the round in which
+ * the table continues. Each participant publishes a report, and the reports together form a plan. A participant first
+ * promises the plan durably, and opens it (resumes voting) once all participants have promised it.
+ *
+ * A survivor is a participant that has not lost memory. With too few survivors, a revival may lose final blocks. Such a
+ * revival starts a new era: a later range of round numbers, which tells new votes apart from those for the lost blocks.
  */
 
 import { type Bytes, fromHex } from "@/lib/base/bytes";
@@ -33,7 +37,10 @@ import type { WriteBatch } from "@/lib/validator/records/writes";
 export const heldSeat = ({ core, table, signingKey }: NodeState): Seat | null =>
   core.seat ?? (core.hasLostSeat && signingKey !== null ? seatOf(table, signingKey) : null);
 
-/** P17: the first height at which this validator may vote after lost memory; 0 if nothing keeps it from voting. */
+/**
+ * P17: returns the first height at which this validator may vote again after it has lost memory. Returns 0 if nothing
+ * keeps the validator from voting.
+ */
 export function lostUntilOf(node: NodeState): Height {
   if (heldSeat(node) === null) return 0;
   if (node.core.seat === null || node.core.mode.type === "amnesiac") return Number.MAX_SAFE_INTEGER;
@@ -49,17 +56,17 @@ export const boundOf = ({ core: { revival, tip } }: NodeState): Revival | null =
 
 /**
  * Returns the validators that make the table stuck. Returns null unless lost memory or an earlier revival keeps the
- * linked validators from forming a quorum.
- * @param without the keys of validators that count as absent even if they are linked. A faulty validator can claim that
- * it votes, and so hide that the table is stuck.
+ * connected validators from forming a quorum.
+ * @param without the keys of validators that count as absent even if they are connected. Operators need this option
+ * because a faulty validator can falsely claim to be voting, and so hide that the table is stuck.
  */
 export const stuckOf = (node: NodeState, without: readonly PublicKey[] = []): Stuck | null =>
   lackOf(node, without, node.table.n - node.table.q);
 
 /**
- * Like {@link stuckOf}, but returns null only if no validator has lost memory or is apart (unable to vote with the
- * others because of a revival). Operators may then find that the table is stuck once they name another validator as
- * absent.
+ * Like {@link stuckOf}, but also returns a result if the table still seems to have a quorum. Returns null only if no
+ * validator has lost memory or is apart (unable to vote with the others because of a revival). A table that is weakened
+ * in this way may turn out to be stuck once the operators name another validator as absent.
  */
 export const weakenedOf = (node: NodeState): Stuck | null => lackOf(node, [], 0);
 
@@ -111,9 +118,9 @@ function expectsBlocks({ sync, core, joining, catchUp, finalized }: NodeState): 
 }
 
 /**
- * True if the revival's round has failed, and this node still lacks the attestation certificate or the block of the
- * plan's finality vote. The vote was then false, or its voter has gone. Without that certificate and block, no round
- * can succeed.
+ * True if the revival's round has failed, and this node still lacks the block that the plan must finalize again
+ * (`Plan.vote`), or that block's attestation certificate. In that case, the participant that reported the finality vote
+ * for the block has lied or has gone. No round can succeed without the block and its certificate.
  */
 function lacksKeptBlock({ core: { revival, current } }: NodeState): boolean {
   if (revival?.height !== current.height || revival.finalRound === null || current.round <= revival.round) return false;
@@ -140,8 +147,9 @@ export function validateRevival(node: NodeState, tipId: BlockId, without: readon
 }
 
 /**
- * Refuses a revival that may lose blocks while a participant runs a release before 3.0.0, which can vote only in era 0.
- * The revival must not stay in era 0 for such a participant, because a faulty validator can claim any release.
+ * Returns an error if a participant runs a release before 3.0.0. Call for a revival that may lose blocks: such a
+ * revival starts a new era, and older releases can vote only in era 0. Staying in era 0 for such a participant would be
+ * unsafe, because a faulty validator can claim any release.
  */
 function validateReleases({ table, peers }: NodeState, without: readonly PublicKey[]): string | undefined {
   for (const { seat, standing } of peers.values()) {
@@ -164,11 +172,15 @@ export function requestRevival({ node, now }: Context, without: readonly PublicK
 }
 
 /**
- * How many rounds further each request of its operator lets a validator promise. A limit is needed because a validator
- * never takes back a promised round, and a height has a last round. The same number of rounds stays reserved for each
- * validator that may still be named as absent. Otherwise a faulty validator could use up the rounds, and so rule out a
- * revival that excludes it.
- * Each request also allows the same number of eras, counted from the validator's own era or clock.
+ * The number of rounds by which each revival request of the operator raises the highest round that this validator may
+ * promise. A limit is needed because a height has a finite number of rounds, and a validator never takes back a
+ * promise.
+ *
+ * The same number of rounds stays reserved for each validator that the operators may still name as absent. Otherwise a
+ * faulty validator could use up the rounds, and so prevent a later revival that excludes it.
+ *
+ * Each request also raises the highest era that the validator may promise by this number, counted from the validator's
+ * own era or clock.
  */
 const ROUNDS_PER_REQUEST = 256;
 
@@ -195,8 +207,8 @@ const isOpened = ({ core, seating }: NodeState): boolean =>
   (seating.requests.revival?.promised ?? null) !== null && core.revival?.isOpen === true;
 
 /**
- * Returns the revival standing of each participant, in seat order. The standing is null for a participant that has not
- * asked for the same revival.
+ * Returns the revival standing (the report and the promise) of each participant, in seat order. The standing is null
+ * for a participant that has not asked for the same revival.
  */
 export function participantsOf(node: NodeState, own: RevivalStanding): ReadonlyMap<Seat, RevivalStanding | null> {
   const { tipId, without } = own.report;
@@ -214,7 +226,10 @@ export function participantsOf(node: NodeState, own: RevivalStanding): ReadonlyM
 export interface Plan {
   readonly id: string;
   readonly round: Round;
-  /** The finality vote whose block the table finalizes again, unless its round was nullified. */
+  /**
+   * The newest finality vote that `planOf` accepts from the reports. The table finalizes this vote's block again,
+   * unless the vote's round was nullified.
+   */
   readonly vote: RevivalReport["vote"];
   readonly survivors: number;
 }
@@ -238,8 +253,9 @@ export function planOf(node: NodeState, standings: readonly RevivalStanding[]): 
 }
 
 /**
- * Returns the era of the participants' median clock. Each report's nonce is the time of its request. The clocks take
- * part in choosing the era, because an earlier revival may have been lost together with every store that knew its era.
+ * Returns the era that corresponds to the median of the participants' clocks. Each report's nonce is the time of the
+ * operator's request. The era depends on the clocks because the reports may not reveal an earlier revival: every store
+ * that knew the era of that revival may have been lost.
  */
 function eraByClocks(reports: readonly RevivalReport[]): number {
   const times = reports.map(({ nonce }) => nonce).sort((a, b) => a - b);
@@ -270,8 +286,9 @@ export function pumpRevival(context: Context): WriteBatch | undefined {
   const standings = [...participantsOf(node, own).values()];
   if (!standings.every((each) => each !== null)) return;
   const plan = planOf(node, standings);
-  // Report again only if this validator has promised a plan of other requests, because only such a plan can have been
-  // opened. If every new plan changed the reports, the reports could keep changing forever.
+  // The plan that this validator promised was based on different operator requests, so peers may have opened that plan,
+  // and the report must be rebuilt. If only the reports have changed, the promised plan cannot have been opened, and
+  // the report stays. Rebuilding the report for every new plan could make the reports change forever.
   if (hasOtherRequests(own, plan)) return refresh(node, own);
   if (!isPossible(node, plan, standings.length) || !isEraPossible(context, own.report, plan, standings)) return;
   if (standings.some((each) => hasOtherRequests(each, plan))) return;
@@ -294,8 +311,9 @@ export function pumpRevival(context: Context): WriteBatch | undefined {
 
 /**
  * True if this validator may promise the plan. The plan's round must be within the limits of `ROUNDS_PER_REQUEST`. If
- * the plan has a finality vote, this validator also needs an attestation certificate of that round or a later one,
- * because otherwise no block could follow the vote. An honest voter has such a certificate and passes it on.
+ * the plan has a finality vote, this validator also needs an attestation certificate from the vote's round or a later
+ * round, because the table could not continue without that certificate. An honest voter has such a certificate and
+ * sends it to its peers.
  */
 function isPossible({ core: { current }, seating, table }: NodeState, { round, vote }: Plan, seats: number): boolean {
   const reach = Math.max(seating.requests.reach, roundInEra(current.round) + ROUNDS_PER_REQUEST);
@@ -304,8 +322,9 @@ function isPossible({ core: { current }, seating, table }: NodeState, { round, v
 }
 
 /**
- * True if this validator may follow the plan into the plan's era. With enough survivors, only an earlier revival can
- * lead to a later era, so more than f participants, and thus an honest one, must have reported that era.
+ * True if this validator may enter the plan's era. A revival with enough survivors starts no new era, so its era can be
+ * later than this validator's only because of an earlier revival. In that case, more than f participants must have
+ * reported the era, so that at least one of them is honest.
  */
 function isEraPossible(
   { node, now }: Context,
@@ -318,8 +337,9 @@ function isEraPossible(
   if (era <= eraOf(own.round)) return true;
   if (plan.survivors > table.n - table.q)
     return all.filter(({ report }) => eraOf(report.round) === era).length > table.f;
-  // The limit counts from the era that this validator has entered, or from its clock. If it counted from a promised
-  // era, a faulty validator could raise the limit with every new report.
+  // Limit how far ahead the new era may be, counting from this validator's clock or from the era that it has entered.
+  // If the limit counted from an era that the validator has only promised, a faulty validator could raise the limit
+  // with every new report.
   return era < Math.min(Math.max(eraOf(core.current.round), eraAt(now.wallMs)) + seating.requests.reach, ERAS_MAX);
 }
 

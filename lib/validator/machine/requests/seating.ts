@@ -80,8 +80,8 @@ export function onAsk(context: Context, from: PeerId | null, message: Extract<Se
   if (!isFirstHand && earlier.some(([, ask]) => supersedes(ask.change))) return;
   for (const [other] of earlier) asks.delete(other);
   if (earlier.length === 0) inviteAgain(context, change);
-  // P23: a request above the rate limit is "quiet": this node stores it but does not forward it. A newcomer does not
-  // depend on forwarding, because it resends its request to every validator that can approve it.
+  // P23: a request above the rate limit is "quiet": this node stores the request but does not forward it. A newcomer
+  // does not depend on forwarding, because the newcomer resends its request to every validator that can approve it.
   const isQuiet = from !== null && !takeToken(node.seating.relayed, ASK_FORWARD_RATE, context.now.monotonicMs);
   keepAsk(node, { id, change, consent, approvals: new Map(), ...(isQuiet && { isQuiet }) });
   if (!isQuiet) {
@@ -105,8 +105,8 @@ const isOfSame = (a: SeatChange, b: SeatChange): boolean =>
 export function onApproval(context: Context, from: PeerId | null, id: ChangeId, approval: Approval): void {
   const { seating, bySeat } = context.node;
   const [ask, ofMotion] = [bySeat.asks.get(id), motionChangeOf(seating, id)];
-  // P41: a validator sends only its own approval of a motion, and forwards no others, because the validators that have
-  // the motion are linked to each other.
+  // P41: for a motion (an operator's request for an amendment or a removal), a validator sends only its own approval.
+  // It forwards no other approvals, because the validators that support the motion are connected to each other.
   if (ofMotion !== undefined && approval.vouched && isNewApproval(ofMotion, approval)) {
     ofMotion.approvals.set(approval.seat, approval);
     if (from === null) repeatApproval(context, ofMotion, seatedPeers(context));
@@ -114,7 +114,8 @@ export function onApproval(context: Context, from: PeerId | null, id: ChangeId, 
   }
   if (ask === undefined || !isNewApproval(ask, approval)) return;
   ask.approvals.set(approval.seat, approval);
-  // Approvals of a quiet request are not forwarded. `repeatAsks` still sends this validator's own approval.
+  // Do not forward approvals of a quiet request (one that exceeded the rate limit in `onAsk`). `repeatAsks` still sends
+  // this validator's own approval.
   if (!ask.isQuiet) sendTo(context, othersThan(context, from), { type: "approval", id, approval });
   reportStandIns(context);
   reviewAsks(context);
@@ -259,8 +260,8 @@ export function onVouch(context: Context, key: PublicKey, scope: VouchScope): vo
 }
 
 /**
- * Handles the user's decision to give up this validator's seat, which replaces an earlier one. Invites the successor to
- * take the seat, or requests the removal of the seat if `successor` is null.
+ * Handles the user's decision to give up this validator's seat. The decision replaces any earlier decision to leave.
+ * Invites the successor to take the seat, or requests the removal of the seat if `successor` is null.
  */
 export function onLeave(context: Context, successor: PublicKey | null): void {
   const { node } = context;

@@ -59,9 +59,9 @@ const isStandingIn = ({ newcomer, core, table, sets }: NodeState): boolean =>
 const isBehind = ({ sync, core }: NodeState): boolean => sync.goal > core.tip.height + LAG_MAX;
 
 /**
- * Sends Status after each block while this node is a newcomer with an open seat request. Validators approve only a
- * newcomer that is at most `LAG_MAX` blocks behind, and an observer otherwise sends them no Status while rounds succeed
- * (P13).
+ * Sends a Status message after each block while this node is a newcomer with an open seat request. Validators need the
+ * newcomer's height, because they approve only a newcomer that is at most `LAG_MAX` blocks behind. An observer normally
+ * sends them no Status while rounds succeed (P13).
  */
 export function announceHeight(context: Context): void {
   if (context.node.seating.own !== null && isStandingIn(context.node)) feed(context, { type: "tellHeight" });
@@ -166,11 +166,14 @@ export function submitOwn(context: Context, ask: SeatRequest): void {
 }
 
 /**
- * P36: true if this node's key cannot have voted with an earlier store. The node knows that once its tip has reached
- * the heights that q validators have reported in this run. Any q validators include an honest voter of every change of
- * the current set that was final before this run, so such a change lies at or below the highest of those heights. A
- * later change is new. Any q reports are enough, so a validator that reports a false height cannot keep the newcomer
- * out.
+ * P36: true if this node's key cannot have held a seat, and so cannot have voted, while the node used an earlier store.
+ * The node knows this once its tip has reached the heights that q validators have reported since the node started.
+ *
+ * Suppose that a change to the current validator set gave this key a seat before the node started. Any q validators
+ * include an honest one that voted for that change. The change therefore lies at or below the highest reported height,
+ * and the node would have applied it by now. A later change became final after the node started.
+ *
+ * Any q reports are enough, so a validator that reports a false height cannot keep the newcomer out.
  */
 function provesUnseated({ node, out }: Context): boolean {
   const { seating, table, core } = node;

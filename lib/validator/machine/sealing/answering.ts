@@ -1,9 +1,11 @@
 /**
- * P38: decides which envelopes this validator answers, and tracks each answer until the answer is final. This file
- * handles only final blocks. The runtime decrypts the shares and signs the answers (runtime/answering.ts).
+ * P38: decides which envelopes this validator answers, and tracks each answer until the answer is final. An envelope is
+ * an encrypted (sealed) transaction. An answer is a transaction in which a validator publishes its shares of the keys
+ * of final envelopes. This file handles only final blocks. The runtime decrypts the shares and signs the answers
+ * (runtime/answering.ts).
  *
- * The state of answering is not stored. After a restart the validator reads its recent blocks, which hold both the
- * envelopes and those of its answers that are final.
+ * The state of answering is not stored. After a restart, the validator rebuilds the state from its recent blocks, which
+ * hold both the envelopes and the validator's final answers.
  */
 
 import { present } from "@/lib/base/assert";
@@ -37,7 +39,10 @@ const mayAnswer = ({ table, signingKey }: NodeState): boolean => !!table.params.
 
 const ownKey = ({ signingKey }: NodeState): PublicKey => present(signingKey, "the key that signed an answer");
 
-/** Starts a search of the store for answers that this validator still owes from before it started. */
+/**
+ * Starts a search of the store for envelopes that became final before this validator started, and that the validator
+ * has not answered yet.
+ */
 export function restoreAnswering({ node, out }: Context): void {
   if (!mayAnswer(node)) return;
   const tip = node.core.tip.height;
@@ -46,8 +51,9 @@ export function restoreAnswering({ node, out }: Context): void {
 }
 
 /**
- * Records the newest height below an anchor for which this validator may owe answers (`lostHeight`). Call this function
- * after the node has applied the validator set changes up to the anchor.
+ * Records in `lostHeight` the newest skipped height for which this validator may owe answers. The node skipped that
+ * height by restarting its chain at a later block, the anchor. Call this function after the node has applied the
+ * validator set changes up to the anchor.
  */
 export function oweBelowAnchor({ node }: Pick<Context, "node">, anchor: Height, tip: Height): void {
   if (!mayAnswer(node)) return;
@@ -81,8 +87,8 @@ export function oweFinal({ node }: Context, blocks: readonly StoredBlock[]): voi
 }
 
 /**
- * Forgets the answers to blocks below height `from`, and removes them from the mempool. This must happen before this
- * validator builds its next block, because these answers would no longer count in that block.
+ * Forgets the answers to blocks below height `from`, and removes those answers from the mempool. This must happen
+ * before this validator builds its next block, because the answers would be too late to count in that block.
  */
 function dropAnswersBelow({ answering: { recent, dropped }, pool }: NodeState, from: Height): void {
   for (const [id, height] of dropped) if (height < from) dropped.delete(id);
@@ -113,8 +119,9 @@ function owe(node: NodeState, { blockId, header, txIds: all, body }: StoredBlock
 }
 
 /**
- * Takes the IDs of final transactions, and stops tracking those that are this validator's own answers (`signed`) or
- * answers that an anchor removed from the mempool (`dropped`).
+ * Stops tracking the answers that have become final. This covers the validator's own answers (`signed`), and the
+ * answers that left the mempool when the node adopted an anchor (`dropped`).
+ * @param ids the IDs of final transactions
  */
 export function settleAnswers(node: NodeState, ids: readonly TxId[]): void {
   const { signed, dropped } = node.answering;
@@ -150,8 +157,8 @@ export function onAnswering(context: Context, input: AnsweringInput): readonly H
   if (owed === undefined) return [];
   answering.owed.delete(height);
   if (answers === null) return markUnseen(node, height, height + 1).map((unread) => unread.height);
-  // Record the number of answers only if they cover all envelopes of the block. After a restart, the validator signs
-  // only those answers that are not final yet.
+  // Record how many answers each validator needs for this block, but only if these answers cover all of the block's
+  // envelopes. They may not after a restart, because the validator then signs only the answers that are not final yet.
   const block = recentBlock(node, height);
   if (owed.txIds.length === block.envelopes) block.answersEach = answers.length;
   const ids = answers.map((tx) => {
@@ -172,8 +179,8 @@ function lookUp({ node, out }: Context, ids: readonly TxId[]): void {
 }
 
 /**
- * Adds the answers that are not final to this validator's answer lane. Sends the whole transactions to the other
- * validators immediately, instead of announcing their IDs.
+ * Adds the answers that are not final to the mempool's queue (lane) for this validator's answers. Sends the whole
+ * transactions to the other validators immediately, instead of announcing their IDs.
  */
 export function onAnswersLookedUp(context: Context, ids: readonly TxId[], places: readonly (TxPlace | null)[]): void {
   const { node } = context;

@@ -1,8 +1,11 @@
 /**
- * P22: checks a peer's response to `wantAnchor`. The functions here do not verify signatures, but return the signature
- * checks for the runtime to perform. A response contains either validator set changes or the anchor. The anchor
- * consists of a block, the right edge of the log before that block, and a certified header that proves that the block
- * is at least a whole deduplication window old.
+ * P22: checks a peer's response to `wantAnchor`. An anchor is a recent final block from which a node continues without
+ * downloading the earlier blocks. The functions here do not verify signatures, but return the signature checks for the
+ * runtime to perform.
+ *
+ * A response contains either validator set changes ("steps") or the anchor. The anchor comes in three parts: the block,
+ * the right edge of the log's Merkle tree before that block, and a later certified header. That header proves that the
+ * block is at least a whole deduplication window old.
  */
 import { validateCertificate, votesIn } from "@/lib/protocol/chain/certificate";
 import { signatureChecks } from "@/lib/protocol/chain/checks";
@@ -85,11 +88,13 @@ export function checkAnchor(
   if (error !== undefined) return error;
   if (header.seatsAfter !== tableWith(node, steps, header.height + 1).setHash)
     return reject("wrong-set", `got block ${header.height} as an anchor, without the change that it makes`);
-  // If the anchor block changes the set, its change must start from the set that `steps` lead to. The header does not
-  // show that: it names only the next set, and the same validators may have signed a change that the peer has omitted.
+  // If the anchor block changes the validator set, that change must start from the set that `steps` lead to. Check the
+  // change transaction itself, because the header names only the next set. The certificate is no proof either: the peer
+  // may have omitted an earlier change after which the same validators still sign.
   if (header.seatsAfter !== table.setHash && changeIn(body[0])?.change.before !== table.setHash)
     return reject("wrong-set", `got block ${header.height} as an anchor, without the change before it`);
-  // The window of every height that is still undecided must lie after the anchor, or the node could not vote there.
+  // The anchor must be at least one deduplication window older than the peer's tip. Otherwise the node would lack
+  // transaction IDs that it needs to vote at the heights that are still undecided.
   const [age, window] = [head.header.logSize - header.logSize, table.params.dedupWindow ?? Number.POSITIVE_INFINITY];
   if (age < window) return reject("bad-log", `got an anchor that is ${age} entries old, want at least ${window}`);
   const size = header.logSize - header.txCount;
@@ -113,10 +118,11 @@ export function checkAnchor(
 }
 
 /**
- * P34: decides whether an anchor whose signatures are valid is on the node's chain. The signatures do not show that, because
- * former validators can sign a chain of their own.
- * @returns `unknown` while the node lacks the headers that would tell; `unconfirmed` if the anchor is on the chain, but the
- * node lacks the headers that lead to the last set change before the checkpoint
+ * P34: decides whether an anchor whose signatures are valid is on the node's chain. The signatures alone do not prove
+ * this, because former validators can sign a chain of their own. The node therefore compares the anchor with the
+ * ancestry: the block IDs that lead to its trusted checkpoint (checkpoint.ts).
+ * @returns `unknown` while the node lacks the headers that it needs to decide; `unconfirmed` if the anchor is on the
+ * chain, but the node lacks the headers that lead to the last set change before the checkpoint
  */
 export function judgeAnchor(
   node: NodeState,
@@ -125,8 +131,8 @@ export function judgeAnchor(
 ): "ours" | "unconfirmed" | "unknown" | Rejection {
   const { core } = node;
   const { ancestry } = node.catchUp;
-  // The attempt began under the node's current set, which has not changed up to the tip. A change at or below the tip
-  // is therefore false.
+  // The node requested the anchor under its current validator set, and knows that this set has not changed up to its
+  // tip. A change that the peer claims at or below the tip is therefore false.
   const first = steps[0]?.header.height ?? Number.POSITIVE_INFINITY;
   if (first <= core.tip.height) return reject("wrong-chain", `got a set change at height ${first}, which has none`);
   if (ancestry === null || !isBelowCheckpoint(node)) return "ours";
@@ -148,9 +154,9 @@ export function judgeAnchor(
 }
 
 /**
- * P34: true if the block of this set change is known to be the final block of its height. The change must belong to an
- * anchor that is on the node's chain. Below the checkpoint, the ancestry must confirm the block, because former
- * validators can sign another block that leads to the same set.
+ * P34: true if the block of this set change is known to be the final block of its height. Call only for a change that
+ * came with an anchor that is on the node's chain. Below the checkpoint, the block must be a known ancestor of the
+ * checkpoint, because former validators can sign another block that leads to the same set.
  */
 export const isConfirmed = ({ checkpoint, catchUp }: NodeState, { certificate }: SeatStep): boolean =>
   certificate.height >= (checkpoint?.height ?? 0) ||

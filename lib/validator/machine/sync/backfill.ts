@@ -53,7 +53,8 @@ export function onMissingRead(context: Context, { read, missing }: HistoryResult
     backfill.lackedByAllSinceMs = null;
     trace(context, { type: "missing", blocks: sizeOf(missing) });
   }
-  // A skipped block cannot be the first kept block, so a pruning node may now be able to drop more.
+  // Some skipped blocks are no longer missing, so let pruning run again. Pruning cannot make a skipped block the first
+  // kept block, so it may now be able to drop more.
   if (sizeOf(missing) < sizeOf(backfill.missing)) context.node.joining.pruneAtSize = 0;
   backfill.missing = missing;
   backfill.isStale = false;
@@ -63,9 +64,10 @@ export function onMissingRead(context: Context, { read, missing }: HistoryResult
 const sizeOf = (span: Span | null): number => (span === null ? 0 : span.until - span.from);
 
 /**
- * True while backfill must wait, because it would compete with the executor's download of a snapshot. A validator does
- * not wait, because it may owe answers for skipped blocks (P38). A failed read of a block ends the wait, because only
- * backfill can authenticate the blocks of former validators (P34).
+ * True while backfill must wait, because it would compete with the Ethereum executor's download of a state snapshot. A
+ * validator does not wait, because it may have to answer the sealed transactions in skipped blocks (P38). The wait also
+ * ends if the node has failed to fetch a block for a reader, because only backfill can authenticate a block that former
+ * validators signed (P34).
  */
 export function yieldsToExecutor({ node: { execution, core, history }, now }: Context): boolean {
   if (execution === undefined || execution.isReady || core.seat !== null) return false;
@@ -132,8 +134,9 @@ export function onBackfilled(context: Context, job: Job, got: number | null): vo
     else if (got > 0) backfill.count = got;
     else if (wanted > 1) backfill.count = 1;
     else {
-      // No peer had the newest block, so download the oldest blocks for a while. That period starts at the end of the
-      // pause, because silent peers can make the pause longer than `RETRY_MS`.
+      // No peer had the newest missing block, so download the oldest missing blocks for `RETRY_MS`. Count that time
+      // from the end of the pause (`dueMs`), because unresponsive peers can make the pause itself longer than
+      // `RETRY_MS`.
       backfill.upwardsUntilMs = backfill.dueMs + RETRY_MS;
       backfill.refusedBy = job.asked.filter((peer) => !job.awaited.has(peer));
       backfill.lackedBy = candidates.flatMap((peer) => node.peers.get(peer)?.key ?? []);
@@ -165,8 +168,8 @@ function onMissingUnserved(context: Context, { awaited }: Job): void {
   const nowMs = context.now.monotonicMs;
   const [peers, validators] = [neighbours(context), seatedPeers(context)];
   const hasPrunedAll = (peer: PeerId): boolean => hasPruned(joining, peer, missing.until - 1);
-  // A peer that responded without the blocks also counts as lacking them. It may have skipped the same blocks, and the
-  // two nodes must not wait for each other.
+  // A peer that responded without the blocks counts as lacking them, even if it has not pruned them. The peer may have
+  // skipped the same blocks as this node, and the two nodes must not wait for each other.
   const lacks = (peer: PeerId): boolean => hasPrunedAll(peer) || (refusedBy.includes(peer) && !awaited.has(peer));
   const seemsLost = peers.some(hasPrunedAll) && (validators.every(lacks) || validators.filter(lacks).length > table.f);
   backfill.lackedSinceMs = seemsLost ? (backfill.lackedSinceMs ?? nowMs) : null;
@@ -175,11 +178,11 @@ function onMissingUnserved(context: Context, { awaited }: Job): void {
     nowMs - (backfill.lackedByAllSinceMs ?? nowMs) >= TIMEOUT_MS ||
     nowMs - (backfill.lackedSinceMs ?? nowMs) >= MUTE_TIMEOUT_MS;
   const isLacked = hasWaited || (peers.length > 0 && peers.every(hasPrunedAll));
-  // A loss requires links to more than f validators, so that at least one of them is honest. The only validator of a
-  // table is exempt, because it has no other validator to ask.
+  // Treat the blocks as lost only if this node is connected to more than f validators, so that at least one of them is
+  // honest. The only validator of a table is exempt, because it has no other validator to ask.
   const isOnlyValidator = core.seat !== null && table.validators.length === 1;
   const isLost = isOnlyValidator ? hasWaited : isLacked && validators.length > table.f;
-  // A node without a seat may have fewer links, so one validator among its peers suffices for the report.
+  // An observer may be connected to fewer validators, so one connected validator is enough to report the loss.
   const hasEnoughLinks = core.seat === null && validators.length > 0;
   const isReported = isLost || (isLacked && hasEnoughLinks) || validators.filter(hasPrunedAll).length > table.f;
   if (isReported && !backfill.isReportedPruned) {

@@ -83,8 +83,8 @@ function awaitsTransactions({ node: { core, sync, blocks, mempool }, now }: Cont
 
 /**
  * P42: makes sync request the decided block that this validator still lacks, if that block may have removed the
- * validator from the set. The peers serve such a block to a former validator only as a range. Call when a request for
- * the block or its transactions is repeated.
+ * validator from the set. Peers serve such a block to a former validator only in response to `wantRange`. Call when
+ * this node repeats a request for the block or its transactions.
  */
 export function syncLastBlock({ core, table, peers, sync, blocks }: NodeState): void {
   const { decision, height } = core.current;
@@ -210,7 +210,8 @@ function skip(
   { core: { tip }, sync: { landmark } }: NodeState,
   { from, skipped, last: { header } }: Outline,
 ): (Pick<Opened, "skipped"> & { tip: Tip }) | Rejection {
-  // P34: former validators could otherwise leave out the change that replaced them.
+  // P34: an outline must not skip the block of the trusted checkpoint (`landmark`). Otherwise former validators could
+  // leave out the change that replaced them.
   if (from <= landmark && landmark < header.height)
     return reject("wrong-chain", `got an outline that skips the checkpoint at height ${landmark}`);
   const error = validateLogPart(skipped, from, header.height);
@@ -228,8 +229,9 @@ const idsIn = ({ skipped, blocks }: Content): TxId[] => [
 ];
 
 /**
- * P20: for each ID of {@link idsIn}, the first log position that the ID must not repeat. The boundaries of skipped blocks
- * are unverified, so each skipped ID counts as a block of its own. That rule never rejects a valid chain.
+ * P20: returns, for each ID of {@link idsIn}, the log position at which its deduplication window starts. The peer's
+ * claim of where each skipped block begins is unverified, so each skipped ID is treated as a block of its own. That
+ * rule never rejects a valid chain.
  */
 function windowStarts({ table: { params } }: NodeState, { skipped, blocks }: Content): number[] {
   const startOf = ({ header }: Assembled): number => header.logSize - header.txCount;
@@ -313,8 +315,8 @@ function finish(context: Context, applying: Applying): void {
     certificate?.blockId === blocks[i]?.blockId ? certificate : null,
   );
   const last = present(certificates.at(-1), "the certificate of a verified range");
-  // P43: the peer is on a lost branch, which a revival has given up. This node does not blame the peer, because the
-  // peer needs the link to find out that its branch is lost.
+  // P43: the range belongs to a branch that the validators abandoned when they revived the table. This node does not
+  // report the peer as faulty, because the peer needs the connection to find out that its branch was abandoned.
   if (isGivenUp(node.core, last)) {
     ban(node.sync, peer);
     return pumpSync(context);

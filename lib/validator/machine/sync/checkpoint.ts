@@ -1,8 +1,8 @@
 /**
- * P34: the first phase of sync for a node whose checkpoint lies above its tip. The node downloads the headers from the
- * checkpoint down to its tip, and only then requests blocks. The IDs of these headers form the ancestry. Until the node
- * has passed the checkpoint, it accepts no block on a certificate alone, and it ignores consensus messages, because
- * former validators may have signed them.
+ * P34: the first phase of sync for a node whose checkpoint (a block that it trusts) lies above its tip. The node
+ * downloads the headers from the checkpoint down to its tip, and only then requests blocks. The IDs of these headers
+ * form the ancestry. Until the node has passed the checkpoint, it accepts no block on a certificate alone, and it
+ * ignores consensus messages, because former validators may have signed those certificates and messages.
  */
 import type { PeerId } from "@/lib/base/peer";
 import { type Ancestry, extendAncestry, nextSource, validateAncestry } from "@/lib/protocol/sync/ancestry";
@@ -58,7 +58,8 @@ export function onAncestryResponse(context: Context, peer: PeerId, response: Hea
   // A response with the needed header counts as useful even if another peer delivered that header first.
   const hasHelped = learned > 0 || (needed > ancestry.lowest.height && headers.some(({ height }) => height === needed));
   source.hasFailed = !hasHelped;
-  // A peer that has sent a full page keeps its turn, so silent peers delay only the first page.
+  // If the peer has sent a full page of headers, ask the same peer again. Unresponsive peers then delay only the first
+  // page.
   if (learned === HEADERS_MAX) source.askedAtMs = 0;
   if (node.joining.trial !== null) node.joining.trial.headers += learned;
   const { height, id } = node.core.tip;

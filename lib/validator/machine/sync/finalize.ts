@@ -81,8 +81,8 @@ export function writeFinal(
     "P34: a known ancestor",
   );
   node.finalized.writing = writing;
-  // The block is an anchor. From here on `hasWindow` is false, until sync has downloaded the IDs that follow the
-  // anchor.
+  // The block is an anchor: the node skips all earlier blocks, and its history now starts here. `hasWindow` is false
+  // until sync has downloaded the transaction IDs that follow the anchor.
   if (writing.steps !== undefined)
     node.kept = { height: last.header.height, logIndex: last.header.logSize - last.header.txCount };
   push(context, writing, certificate, { type: "final", tip: tipOf(last.header, last.blockId), certificate }, beside);
@@ -105,7 +105,8 @@ function push(
   // List only the set changes before the anchor. If the anchor block itself changes the set, the store records that
   // change as it does for any other final block.
   const earlier = steps?.filter(({ header }) => header.height < last.header.height);
-  // P34: a skipped change below the checkpoint must not disable voting, because former validators may have forged it.
+  // P34: only the skipped set changes at or above the checkpoint may disable this validator's voting. Former validators
+  // may have forged a change below the checkpoint.
   const proven = steps?.filter(({ header }) => header.height >= (node.checkpoint?.height ?? 0)) ?? [];
   const newest = steps?.at(-1);
   const isReplacedByAny = [set, ...proven].some((next) => isReplaced(node, next));
@@ -121,7 +122,8 @@ function push(
         ...(set?.from === last.header.height + 1 ? { set } : {}),
       },
       ...(steps === undefined ? {} : { expired: expiredAtAnchor(node) }),
-      // P17: the marker for lost memory shares the change's write, so that a crash cannot skip the second recovery.
+      // P17: a validator that is still recovering from lost memory must recover again when the validator set changes.
+      // Store the `forgot` marker in the same write as the change, so that a crash cannot skip that second recovery.
       ...(set !== null && isAwaitingFloor(node.core, node.table) ? { forgot: true } : {}),
       voteFloor: isReplacedByAny ? NEVER : last.header.height + 1,
     },
@@ -189,7 +191,8 @@ function settleFinal(context: Context, writing: Writing, tip: Tip, certificate: 
   forgetHeight(context);
   const pool = { type: "pool", waiting: proposable(node) } as const;
   const decided = { type: "decided", tip, certificate } as const;
-  // After a change of the set, `decided` comes first, because the core must not apply the new set to the old height.
+  // After a validator set change, queue `decided` before `pool`, because the consensus core must not apply the new set
+  // to the old height.
   context.queue.push(
     ...(set === null ? [pool, decided] : [{ ...decided, seating: enterSet(node, set, tip.height) }, pool]),
   );
@@ -208,8 +211,8 @@ function settleSet(context: Context, before: ChainConfig, steps: Writing["steps"
   for (const { onSetChanged } of features) onSetChanged?.(context, before);
   trace(context, { type: "seated", from: node.table.from });
   const step = steps?.at(-1);
-  // P34: the table's link (its URL) names a checkpoint, which must not be a change that former validators may have
-  // forged. If the newest change is unconfirmed, report the node's own checkpoint instead.
+  // P34: report the checkpoint that goes into the table's link (its URL). Normally that is the newest set change. If
+  // that change is unconfirmed, former validators may have forged it, so report the node's own checkpoint instead.
   const given = step !== undefined && !isConfirmed(node, step) ? node.checkpoint : null;
   const { height, blockId } = given ?? step?.certificate ?? last;
   if (isPrunable(node.table.params)) trace(context, { type: "checkpoint", height, blockId });

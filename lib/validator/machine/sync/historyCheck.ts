@@ -65,13 +65,16 @@ export function compareWithStore(
   return needsCertificate ? "verify" : "accept";
 }
 
-/** P34: true if the block, which no stored block names as its parent, cannot be a forgery by former validators. */
+/**
+ * P34: true if the block cannot be a forgery by former validators. Used for a block that no stored block names as its
+ * parent.
+ */
 function isAuthentic(node: NodeState, block: FinalBlock): boolean {
   const { blockId, header, certificate } = block;
   const known = ancestorAt(node.catchUp.ancestry, header.height);
   if (known !== null) return known === blockId;
-  // Below the first kept block, the node stores only the blocks that change the validator set. Such a block serves only
-  // to lead a client to the next set, so it is enough that the block names that set.
+  // Below the first block that pruning has kept, the node stores only the blocks that change the validator set. Clients
+  // use such a block only to learn the next set, so it is enough to check that the block names the right set.
   if (header.height < node.kept.height) return header.seatsAfter === finalTableAt(node, header.height + 1).setHash;
   return certificate !== null && certificateChecks(block, node) !== null && hasHonestSigner(node, certificate);
 }

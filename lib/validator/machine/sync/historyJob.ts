@@ -167,8 +167,8 @@ function onUnserved(context: Context, job: Job): void {
 function giveUpOn(context: Context, job: Job, peer: PeerId): void {
   const { node } = context;
   if (node.peers.has(peer)) node.history.costs.set(peer, costOf(node, peer) + RESPONSE_TIMEOUT_MS);
-  // If this peer was asked earlier and has responded late, resume waiting for the peer that was asked last. A useless
-  // late response must not end that peer's turn.
+  // The failed peer may be one that was asked earlier and has responded late. In that case, resume waiting for the peer
+  // that was asked last, because another peer's useless response must not cut that wait short.
   const { turn, held } = job;
   if (turn === null || turn.peer === peer) return askNextPeer(context, job);
   [job.stage, job.held] = [turn, null];

@@ -1,8 +1,8 @@
 /**
- * P22: joining in bounded time (genesis version 3). A node asks one peer for the validator set changes that it has
- * missed, and then for an anchor: a block just before the deduplication window of the peer's tip. The node restarts its
- * log at that block, and catchUp.ts downloads the rest. anchorCheck.ts checks the responses, and
- * lib/protocol/sync/anchoring.ts chooses the peer.
+ * P22: lets a node join a table in bounded time, however long the chain is (genesis version 3). The node asks one peer
+ * for the validator set changes that it has missed, and then for an anchor: a block just before the deduplication
+ * window of the peer's tip. The node restarts its log at that block, and catchUp.ts downloads the later blocks.
+ * anchorCheck.ts checks the responses, and lib/protocol/sync/anchoring.ts chooses the peer.
  */
 
 import type { PeerId } from "@/lib/base/peer";
@@ -37,9 +37,9 @@ export const ANCHOR_CHECK: Height = 0;
  */
 const HOLD_MS = 2_000;
 /**
- * The extra length of a trial (see {@link wantedFrom}) if only faulty peers may have reported pruned blocks. The value
- * is twice the longest request timeout, so that a slow validator can still deliver the blocks. A silent validator
- * delays the node by no more than this time.
+ * The time that is added to a trial (see {@link wantedFrom}) if all the peers that claim to have pruned the next block
+ * could be faulty. The value is twice the longest request timeout, so that a slow validator can still deliver the
+ * blocks. An unresponsive validator delays the node by no more than this time.
  */
 const UNCONFIRMED_MS = 160_000;
 
@@ -91,36 +91,38 @@ export const awaitsAnchor = ({ node: { joining, core }, now }: Context): boolean
   joining.attempt !== null && core.tip.height === 0 && now.monotonicMs < (joining.holdUntilMs ?? 0);
 
 /**
- * Returns the smallest log size of an anchor that the node adopts at once, without a trial. Returns null if the node
- * has too much to lose, because an anchor discards the node's history and expires its pending transactions.
+ * Returns the smallest log size that an anchor must have for the node to adopt it at once, without first trying
+ * ordinary sync. Returns null if the node has too much to lose, because adopting an anchor discards the node's history
+ * and expires its pending transactions.
  * @param atMs the time at which the age of the node's tip is measured
  */
 function eagerFrom({ sync, core, table, pool, retention, kept, execution }: NodeState, atMs: number): number | null {
   const { logSize, timestampMs } = core.tip;
   const window = table.params.dedupWindow ?? 0;
   if (!retention.maySkip || needsAllBlocks(table) || sync.wholeUntil === IN_ORDER || ownSize(pool) > 0) return null;
-  // E19: the next state certificate may need this validator's signature, and the validator could not execute across the
-  // skipped blocks without such a certificate.
+  // E19: a validator that executes the Ethereum chain does not skip blocks by choice. It could resume execution after
+  // the skipped blocks only from a state certificate, and the next such certificate may need its own signature.
   if (execution !== undefined && core.seat !== null) return null;
   if (logSize === 0) return 1;
   if (retention.ageMs > 0 && atMs - timestampMs < retention.ageMs) return null;
-  // The node has only just joined, or the table was young when the node last saw it.
+  // The node has little history to lose: it has only just joined, or the table was young when the node last saw it.
   if (logSize - kept.logIndex <= 2 * window) return logSize + window;
   // A pruning node would drop its present history anyway once it has caught up.
   return retention.entries === null ? null : logSize + Math.max(window, retention.entries - window);
 }
 
 /**
- * Returns the smallest log size of an anchor that is worth requesting, or null if no anchor is. A peer's report that it
- * has pruned the next block proves nothing. If the node requests an anchor for that reason, the first anchor therefore
- * only starts a trial: a period in which ordinary sync can still deliver the blocks.
+ * Returns the smallest log size of an anchor that is worth requesting, or null if the node should request no anchor.
+ * One reason for a request is a peer's claim that it has pruned the next block, but such a claim may be false. In that
+ * case the node does not adopt the first anchor at once. That anchor only starts a trial: a period in which ordinary
+ * sync can still deliver the blocks.
  */
 function wantedFrom(context: Context): number | null {
   const { node, now } = context;
   const { joining, core } = node;
   if (needsEveryBlock(node)) return null;
   const isPruned = [...joining.prunedBelow.keys()].some((peer) => hasPruned(joining, peer, core.tip.height + 1));
-  // A gateway also asks during its trial, to compare the anchors of all peers.
+  // A gateway (`IN_ORDER`) keeps requesting anchors during its trial, to compare the anchors of all peers.
   const isDue = node.sync.wholeUntil === IN_ORDER || now.monotonicMs >= (joining.trial?.untilMs ?? 0);
   return isPruned && isDue ? core.tip.logSize : eagerFrom(node, now.wallMs);
 }
@@ -129,8 +131,8 @@ function wantedFrom(context: Context): number | null {
 function isPruningConfirmed(context: Context): boolean {
   const { joining, core, table, sync } = context.node;
   const hasReported = (peer: PeerId): boolean => hasPruned(joining, peer, core.tip.height + 1);
-  // P34: below the checkpoint, the node knows only former validators. It therefore needs the report of every peer that
-  // has passed the checkpoint.
+  // P34: below its checkpoint, the node knows only an outdated validator set, so it cannot count validators. Instead,
+  // every peer whose chain has reached the checkpoint must have reported the pruning.
   if (isBelowCheckpoint(context.node))
     return [...sync.heads].every(([peer, head]) => head < sync.landmark || hasReported(peer));
   const validators = seatedPeers(context);
@@ -153,7 +155,8 @@ function reportIfPruned(context: Context): void {
   const next = core.tip.height + 1;
   const peers = [...sync.heads.keys()];
   if (joining.toldPruned === next || !peers.every((peer) => hasPruned(joining, peer, next))) return;
-  // Require a confirmation, because if the node has caught up, the only peers that seem to be ahead are faulty.
+  // Require the validators to confirm the pruning. If this node has in fact caught up, the peers that claim to be ahead
+  // are all faulty, and their reports are false.
   if (!isPruningConfirmed(context)) return;
   joining.toldPruned = next;
   const firstKept = Math.min(...peers.map((peer) => joining.prunedBelow.get(peer) ?? next));
@@ -217,8 +220,9 @@ function adopt(context: Context, attempt: Attempt, opened: OpenedAnchor, needsHe
     const { trial } = node.joining;
     trial.anchorHeight = Math.max(trial.anchorHeight, height);
     if (now.monotonicMs < trial.untilMs + (isPruningConfirmed(context) ? 0 : UNCONFIRMED_MS)) return;
-    // A gateway adopts only one anchor, so it skips an anchor that is older than another one of the trial. After an old
-    // anchor, the faulty peer that sent it may be the only peer that has the next block.
+    // A gateway can adopt an anchor only once, so it ignores any anchor that is older than the newest one seen during
+    // the trial. If the gateway adopted an old anchor from a faulty peer, that peer might be the only source of the
+    // next block.
     if (node.sync.wholeUntil === IN_ORDER && height < trial.anchorHeight) return;
   }
   const steps = attempt.steps.filter(({ header }) => header.height <= height);

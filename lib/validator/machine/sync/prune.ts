@@ -1,6 +1,8 @@
 /**
- * P22: decides when a pruning node prunes, and how far (genesis version 3). The first block that stays
- * must be able to serve as an anchor, so the node asks the store for such a block before it prunes.
+ * P22: decides when a pruning node prunes, and how far (genesis version 3). The first kept block must be able to serve
+ * as an anchor, the block from which a joining peer starts its chain (join.ts). The node therefore asks the store for
+ * such a block before it prunes. An optional feature, such as sealing, can place a hold, which keeps the blocks from
+ * some height on.
  */
 
 import { isPrunable } from "@/lib/protocol/chain/features";
@@ -19,14 +21,14 @@ import { PROOF_BLOCKS_MAX } from "./proof";
  */
 const SLACK = 1 / 4;
 /**
- * The pruning step. The node prunes each time the log has grown by this fraction of the window, or this fraction of the
- * minimum age has passed.
+ * The pruning step, as a fraction. The node prunes each time the log has grown by this fraction of the deduplication
+ * window, or this fraction of `retention.ageMs` has passed.
  */
 const STEP = 1 / 16;
 
 /**
- * The retry interval of pruning, in heights, while a feature keeps a block that is more than this many heights below
- * the tip. The node retries even if the log has not grown.
+ * If a feature's hold keeps a block that is more than this many heights below the tip, the node retries pruning after
+ * this many heights, even if the log has not grown.
  */
 const HELD_HEIGHTS = 16;
 
@@ -72,8 +74,8 @@ const lowest = (holds: readonly Hold[], isReported?: boolean): Height =>
   Math.min(...holds.filter((hold) => hold.isReported === (isReported ?? hold.isReported)).map(({ from }) => from));
 
 /**
- * Returns the reasons why the node keeps more than two pruning steps of history beyond its retention. A feature's hold
- * counts as a reason only once pruning has reached the held block.
+ * Returns the reasons why the node has not pruned, if its history exceeds the configured retention by more than two
+ * pruning steps. A feature's hold counts as a reason only once pruning has reached the held block.
  */
 export function whyNotPruning(context: Pick<Context, "node" | "features">): string[] {
   const { retention, kept, joining, table, core } = context.node;
@@ -87,9 +89,10 @@ export function whyNotPruning(context: Pick<Context, "node" | "features">): stri
 }
 
 /**
- * Prunes up to the end of a gap whose blocks no peer has any more. An anchor at a peer's `keepFrom` has no slack (see
- * `SLACK`), so the peers may prune the blocks that this node has just skipped. The node then drops its anchor too, and
- * its history begins after the gap.
+ * Prunes up to the end of a range of skipped blocks that no peer has any more. This can happen if the node's anchor was
+ * the oldest block that a peer's hold (`keepFrom`) kept. Such an anchor has no safety margin (see `SLACK`), so the
+ * peers may prune the blocks after it before this node has backfilled them. The node then drops its anchor too, and its
+ * history begins after the lost range.
  */
 export function pruneLostBlocks(context: Context, { from, until }: Span): void {
   const { retention, kept, table, core } = context.node;

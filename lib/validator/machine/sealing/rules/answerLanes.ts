@@ -1,6 +1,7 @@
 /**
  * P38: decides which seat answers a block, which answers the mempool accepts, and how long pruning keeps a block for
- * validators that are behind.
+ * validators that are behind. A validator answers a final block by publishing its shares of the keys of the block's
+ * envelopes (encrypted transactions). Each answer is itself a transaction.
  */
 import { ANSWER_HEIGHTS_MAX } from "@/lib/protocol/chain/envelopeTags";
 import type { Height, PublicKey, TxId } from "@/lib/protocol/chain/ids";
@@ -18,13 +19,17 @@ import { UNSTORED_MAX } from "@/lib/validator/machine/state/unstored";
  */
 const COPIES_MAX = 2;
 
-/** The lowest height whose answers still count in the block after `tip`. */
+/**
+ * Returns the lowest height that can still be answered. An answer to an older block does not count if it is included in
+ * the block after `tip`.
+ */
 export const firstAnswerable = (tip: Height): Height => Math.max(1, tip + 1 - ANSWER_HEIGHTS_MAX);
 
 /**
- * True if this validator may have voted after a block whose answers still count when the table is at height `head`. The
- * validator may then be one of the f + 1 honest validators on which that block's envelopes rely, and adopting an anchor
- * would discard the block.
+ * True if this validator may still owe answers when the table is at height `head`. That is the case if the validator
+ * may have voted at a height after a block that can still be answered. Decrypting that block's envelopes relies on
+ * f + 1 honest validators, and this validator may be one of them. It could not answer after skipping ahead to an
+ * anchor, which would discard the block.
  */
 export function mayOweAnswers(node: NodeState, head: Height): boolean {
   const tip = node.core.tip.height;

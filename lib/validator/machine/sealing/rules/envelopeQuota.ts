@@ -1,7 +1,7 @@
 /**
- * P19, P38: limits the number of envelopes that are pending at a gateway. The local lane is first in, first out, and a
- * block takes at most `sealedMax` envelopes. Without this limit, a flood of envelopes would therefore delay all other
- * clients.
+ * P19, P38: limits the number of envelopes (encrypted transactions) that are pending at a gateway. The gateway's
+ * mempool queue (its local lane) is first in, first out, and a block takes at most `sealedMax` envelopes. Without this
+ * limit, a flood of envelopes would therefore delay all other clients.
  */
 import { isEnvelope } from "@/lib/protocol/chain/envelopeTags";
 import type { TxId } from "@/lib/protocol/chain/ids";
@@ -14,9 +14,9 @@ import type { NodeState } from "@/lib/validator/machine/state/state";
 /** The limit on the pending envelopes of all namespaces together, as a multiple of `sealedMax`. */
 const BLOCKS_PENDING = 2;
 /**
- * The limit on one client's pending envelopes, as a multiple of the room that is left under the total limit. A client
- * gets more than a namespace, so that a client that serves several namespaces, such as an application's backend, can
- * still submit during a flood in one of them.
+ * The limit on one client's pending envelopes, as a multiple of the room that is left under the total limit. A client's
+ * limit is higher than a namespace's limit. A client that serves several namespaces, such as an application's backend,
+ * can therefore still submit while one of those namespaces is flooded.
  */
 const CLIENT_SHARE = 3;
 

@@ -1,7 +1,8 @@
 /**
- * P38: filters the transactions that peers send in the namespace that is reserved for answers. The mempool accepts only
- * answers that have a valid signature, come from a validator, and are within the limit of sealing/rules/answerLanes.ts.
- * mempool/arrivals.ts looks the answers up in the store and adds them to the mempool.
+ * P38: filters the transactions that peers send in the namespace that is reserved for answers, in which validators
+ * publish their key shares for sealed transactions. The mempool accepts only answers that have a valid signature, come
+ * from a validator, and are within the limit of sealing/rules/answerLanes.ts. mempool/arrivals.ts looks the answers up
+ * in the store and adds them to the mempool.
  */
 import type { PeerId } from "@/lib/base/peer";
 import type { PublicKey, TxId } from "@/lib/protocol/chain/ids";

@@ -1,7 +1,8 @@
 /**
- * P7, P8, P38: the rules that sealed transactions add to proposing and attesting. They decide how many envelopes a
- * proposer takes, when the proposer waits for answers, when it proposes a validator set change, and when a validator
- * withholds its attestation.
+ * P7, P8, P38: the rules that sealed transactions add to proposing and attesting. The rules decide how many envelopes
+ * (encrypted transactions) a proposer takes, when the proposer waits for answers, when it proposes a validator set
+ * change, and when a validator withholds its attestation. An answer is a transaction in which a validator publishes its
+ * shares of the keys of final envelopes.
  */
 
 import { doubled } from "@/lib/base/doubled";
@@ -22,9 +23,9 @@ import type { Build, NodeState } from "@/lib/validator/machine/state/state";
  */
 const LATE_HEIGHTS = 32;
 /**
- * A validator attests no new block while it still has to sign an answer that is more than this many heights late. The
- * chain thus cannot outrun the f + 1 honest validators of a quorum, and their answers can become final in the remaining
- * heights of `ANSWER_HEIGHTS_MAX`.
+ * A validator attests no new block while it still has to sign an answer that is more than this many heights late. Every
+ * quorum includes f + 1 honest validators, so the chain cannot advance further until those validators have signed their
+ * answers. The answers then have the rest of the `ANSWER_HEIGHTS_MAX` heights to become final.
  */
 const OVERDUE_HEIGHTS = ANSWER_HEIGHTS_MAX / 2;
 /** The longest time that a proposer waits for answers, as a fraction of `roundMs`. */
@@ -37,8 +38,9 @@ const PAUSE_HEIGHTS = { first: 4, max: 64 } as const;
 
 /**
  * Returns how many envelopes the proposer may put into its block. The proposer takes none while a validator set change
- * is pending, and fewer while it is behind with its own answers. A flood of envelopes then waits in the mempool, where
- * the limited number of heights for answering them has not started to run out.
+ * is pending, and fewer while it is behind with its own answers. A flood of envelopes then waits in the mempool.
+ * Waiting there is harmless, because the deadline for answering an envelope starts only when the envelope is in a
+ * block.
  */
 export function envelopesInBlock(node: NodeState, height: Height): number {
   const { sealedMax = 0 } = node.table.params;
@@ -56,10 +58,10 @@ export const isChangePending = ({ table, pool, blocks }: NodeState, height: Heig
   );
 
 /**
- * Returns true, and sets the `gather` timer, if the proposer should wait briefly for the answers that open the previous
- * block's envelopes. Including those answers saves the envelopes' readers a whole height. The proposer never waits if
- * its block has a transaction that is neither an envelope nor an answer, and never waits longer than it would with an
- * empty mempool.
+ * Returns true, and sets the `gather` timer, if the proposer should wait briefly for the answers that decrypt the
+ * previous block's envelopes. If the block includes those answers, clients can read the envelopes one height earlier.
+ * The proposer never waits if its block has a transaction that is neither an envelope nor an answer, and never waits
+ * longer than it would with an empty mempool.
  */
 export function awaitsAnswers({ node, now, out }: Context, build: Build, taken: readonly Pooled[]): boolean {
   const { table, answering, core } = node;
@@ -91,10 +93,10 @@ function lacksAnswers({ answering: { owed, signed }, core: { tip }, pool, table 
 }
 
 /**
- * True if the proposer must postpone a pending validator set change to a later block. The proposer tries the change
- * once its own answers are final, because the other validators' answers have then probably arrived too. If they have
- * not, the round fails. Later rounds of that height then leave the change out, and this proposer doubles its pause
- * before the next attempt.
+ * True if the proposer must postpone a pending validator set change to a later block. The proposer includes the change
+ * once its own answers are final, because the other validators' answers have then probably arrived too. If those
+ * answers are still missing, the round fails. Later rounds of that height then leave the change out, and this proposer
+ * doubles its pause before the next attempt.
  */
 export function defersChange(node: NodeState, height: Height): boolean {
   const { table, answering, core } = node;
@@ -133,8 +135,9 @@ export function clearBlocks(context: Context): void {
 }
 
 /**
- * True if the rules of sealing allow this validator to attest the block. A faulty proposer can ignore
- * {@link envelopesInBlock}, so the attesting validators enforce the purpose of that limit.
+ * True if the rules for sealed transactions allow this validator to attest the block. A faulty proposer can ignore
+ * {@link envelopesInBlock}, so the attesting validators also check that the block neither outruns their answers nor
+ * delays a validator set change.
  */
 function mayAttest(node: NodeState, { header, txIds, body }: Assembled): boolean {
   const { table, answering } = node;
