@@ -46,7 +46,7 @@ export function vrfKey(secretKey: Uint8Array): VrfKey {
   };
 }
 
-/** ECVRF_prove: π, 80 bytes, a function of key and alpha alone. RFC 9381 §5.1. */
+/** ECVRF_prove: returns the 80-byte proof π, which depends only on the key and the input alpha. RFC 9381 §5.1. */
 export function vrfProve(key: VrfKey, alpha: Uint8Array, curve: Curve = NOBLE_CURVE): Bytes {
   const H = encodeToCurve(curve, key.publicKey, alpha); // step 2
   const hString = curve.encode([H]); // step 3
@@ -58,7 +58,10 @@ export function vrfProve(key: VrfKey, alpha: Uint8Array, curve: Curve = NOBLE_CU
   return concatBytes(strings.subarray(0, POINT_BYTES), cString, Point.Fn.toBytes(s)); // steps 8, 9
 }
 
-/** ECVRF_verify: β, 64 bytes, when π is the proof of this key for alpha. Never throws. RFC 9381 §5.3. */
+/**
+ * ECVRF_verify: returns the 64-byte output β if `proof` is this key's valid proof for the input alpha. Never throws.
+ * RFC 9381 §5.3.
+ */
 export function vrfVerify(
   publicKey: Uint8Array,
   alpha: Uint8Array,
@@ -89,14 +92,17 @@ export function vrfProofToHash(proof: Uint8Array, curve: Curve = NOBLE_CURVE): R
 const C_BYTES = 16;
 const ORDER = numberToBytesBE(Point.Fn.ORDER, Point.Fn.BYTES);
 
-// Each prefix is suite_string 0x03 (§5.5) followed by the front domain separator of §5.4.1.1, §5.4.3 or §5.2. All three
-// hashes use the same back separator.
+// The prefixes of the three hashes in §5.4.1.1, §5.4.3 and §5.2. Each is suite_string 0x03 (§5.5), followed by that
+// section's front domain separator. All three hashes end with the same back domain separator, `BACK`.
 const ENCODE_TO_CURVE = Uint8Array.of(0x03, 0x01);
 const CHALLENGE = Uint8Array.of(0x03, 0x02);
 const PROOF_TO_HASH = Uint8Array.of(0x03, 0x03);
 const BACK = Uint8Array.of(0x00);
 
-/** The number of values of the one-byte counter of §5.4.1.1. Each try fails with probability about ½. */
+/**
+ * Maximum number of tries to hash to a curve point, set by the one-byte counter of §5.4.1.1. Each try fails with
+ * probability about ½.
+ */
 const TRIES_MAX = 256;
 
 /** RFC 9381 §5.4.1.1, ECVRF_encode_to_curve_try_and_increment; the salt is PK_string (§5.5). */

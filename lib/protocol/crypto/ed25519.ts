@@ -32,16 +32,16 @@ export function isAcceptableKey(publicKey: Uint8Array): boolean {
 }
 
 /**
- * Caches the results of {@link isAcceptableKey}. Every presence and every copy of a genesis repeats the same keys, and
- * decoding a key requires a square root.
+ * Caches the results of {@link isAcceptableKey}. The same keys arrive again with every presence (a peer's announcement
+ * of itself) and every copy of a genesis, and decoding a key requires a costly square root.
  */
 const judged = new Map<string, boolean>();
 /** The size of that cache: twice the number of signing and VRF keys in the largest validator set. */
 const JUDGED_KEYS_MAX = 256;
 
 /**
- * Derives the public key from a 32-byte secret key (RFC 8032 §5.1.5). In Node.js it uses OpenSSL, which saves the
- * process the lookup table that noble precomputes on first use.
+ * Derives the public key from a 32-byte secret key (RFC 8032 §5.1.5). In Node.js, OpenSSL does the derivation, so that
+ * the noble library need not precompute the lookup table that it builds on first use.
  */
 export function publicKeyOf(secretKey: Uint8Array): Bytes {
   if (nodeCrypto === undefined || nodeBuffer === undefined || secretKey.length !== SECRET_KEY_BYTES)

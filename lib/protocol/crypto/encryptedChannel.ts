@@ -38,7 +38,10 @@ export interface ChannelHalf {
  * number for two messages.
  */
 export interface EncryptedChannel {
-  /** @param into receives the ciphertext and its tag, and is returned. It may start where `message` does. */
+  /**
+   * @param into receives the ciphertext and its tag, and is returned. It may begin at the same memory address as
+   *   `message`, for encryption in place.
+   */
   encrypt(number: number, message: Uint8Array, into?: Bytes): Bytes;
   /**
    * Decrypts a message. Returns null if the other end did not encrypt these bytes under this number. May overwrite
@@ -102,7 +105,7 @@ const builtInCipher: LinkCipher = {
     decipher.setAuthTag(ciphertext.subarray(-AUTH_TAG_BYTES));
     const plain = decipher.update(ciphertext.subarray(0, -AUTH_TAG_BYTES));
     decipher.final();
-    // Node returns a Buffer, whose `slice` does not copy.
+    // Convert Node's Buffer to a plain Uint8Array, because a Buffer's `slice` does not copy.
     return new Uint8Array(plain.buffer as ArrayBuffer, plain.byteOffset, plain.length);
   },
 };

@@ -30,8 +30,9 @@ export function sha256(bytes: Uint8Array): Bytes {
 }
 
 /**
- * SHA-256(ASCII(tag) ‖ parts…): 32 bytes. The parts are not delimited: each use has one tag and parts of fixed or
- * self-describing length, and no tag in use is a prefix of another.
+ * SHA-256(ASCII(tag) ‖ parts…): 32 bytes. The parts are concatenated without delimiters. The input is still
+ * unambiguous, because each purpose has its own tag, its parts have fixed or self-describing lengths, and no tag is a
+ * prefix of another.
  */
 export function taggedHash(tag: string, ...parts: readonly Uint8Array[]): Bytes {
   return sha256(concatBytes(ascii(tag), ...parts));

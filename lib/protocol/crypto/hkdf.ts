@@ -1,6 +1,7 @@
 /**
- * HKDF with SHA-256 (RFC 5869), for outputs of one block. An envelope takes eight HMACs per seat, and noble's HMAC objects
- * cost three times as much as the two hashes, so HMAC is written out here. A test compares it with noble's.
+ * HKDF with SHA-256 (RFC 5869), for outputs of one block. HMAC is implemented here for speed: encrypting a sealed
+ * transaction takes eight HMACs per validator, and the noble library's HMAC objects cost three times as much as the two
+ * hashes that an HMAC needs. A test compares this HMAC with noble's.
  */
 import { assert } from "@/lib/base/assert";
 import type { Bytes } from "@/lib/base/bytes";

@@ -1,7 +1,7 @@
 /**
  * HPKE (RFC 9180) in base mode, for one message per encapsulation (§6.1), with one suite: DHKEM(X25519, HKDF-SHA256),
  * HKDF-SHA256 and ChaCha20-Poly1305. The sender supplies the randomness `ikmE`, as in the RFC's test vectors, so that a
- * reader who learns it can repeat the encryption (P39).
+ * reader who learns `ikmE` can repeat the encryption (P39).
  */
 import { assert } from "@/lib/base/assert";
 import { type Bytes, concatBytes } from "@/lib/base/bytes";
@@ -30,7 +30,8 @@ interface Binding {
 }
 
 /**
- * SealBase: enc ‖ ciphertext. `ikmE` must be secret, have at least 32 bytes of entropy, and never encrypt two messages.
+ * The RFC's SealBase. Returns the encapsulated key `enc`, followed by the ciphertext. `ikmE` must be secret, have at
+ * least 32 bytes of entropy, and never be used for two messages.
  * @throws if the recipient's key has small order (§7.1.4)
  */
 export function hpkeEncrypt(
@@ -46,7 +47,10 @@ export function hpkeEncrypt(
   return concatBytes(enc, aeadEncrypt(key, aad, plain));
 }
 
-/** OpenBase of enc ‖ ciphertext. Null for every failure, so that a sender cannot tell failures apart. */
+/**
+ * The RFC's OpenBase: decrypts the output of {@link hpkeEncrypt}. Returns null for every failure, so that a sender
+ * cannot tell failures apart.
+ */
 export function hpkeDecrypt(
   { x25519, hmac }: HpkeEngine,
   recipient: KeyPair,

@@ -8,7 +8,10 @@ import { unlessZero, type X25519, X25519_BYTES } from "./x25519";
 /** The DER encoding of an X25519 private key in PKCS #8, up to the secret (RFC 8410 §7). */
 const PKCS8_PREFIX = "302e020100300506032b656e04220420";
 
-/** The same engine with a faster `sharedSecret`, where Node offers one. The caller must not modify a secret's array. */
+/**
+ * Returns `engine` with a faster `sharedSecret`, if Node.js provides one. Imported keys are cached by array, so the
+ * caller must not modify the array of a secret.
+ */
 export function withNativeX25519(engine: X25519): X25519 {
   const [crypto, buffer] = [nodeCrypto, nodeBuffer];
   if (crypto === undefined || buffer === undefined) return engine;
@@ -27,7 +30,8 @@ export function withNativeX25519(engine: X25519): X25519 {
         const peer = crypto.createPublicKey({ format: "jwk", key: { kty: "OKP", crv: "X25519", x } });
         return unlessZero(new Uint8Array(crypto.diffieHellman({ privateKey, publicKey: peer })));
       } catch {
-        // OpenSSL refuses keys of small order, and some builds lack the curve. The engine tells the two cases apart.
+        // OpenSSL throws for a key of small order, and in builds that lack the curve. Fall back to `engine`, which
+        // returns null in the first case and computes the secret in the second.
         return engine.sharedSecret(secret, publicKey);
       }
     },

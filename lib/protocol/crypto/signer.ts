@@ -1,8 +1,8 @@
 /**
  * Creates, stores and opens the signing key of a seat. Where the platform supports it, the private key is a
  * non-extractable WebCrypto key, which scripts can use but not read; elsewhere (plain http, headless Node) it is stored
- * as 32 raw bytes. Where WebCrypto is available, it also signs with raw keys, because it takes an eighth of noble's
- * time. Some platforms randomise signatures, so two signatures of the same message may differ (P16).
+ * as 32 raw bytes. Raw keys also sign through WebCrypto where it is available, because WebCrypto is eight times as fast
+ * as the noble library. Some platforms randomise signatures, so two signatures of the same message may differ (P16).
  */
 import { ed25519 } from "@noble/curves/ed25519.js";
 import type { Bytes } from "@/lib/base/bytes";

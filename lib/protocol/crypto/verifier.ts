@@ -1,8 +1,9 @@
 /**
  * Verifies signatures under ZIP-215, with WebCrypto where that is possible. WebCrypto is about ten times faster than
- * noble, but browsers differ on malformed signatures. Whatever they accept is valid under ZIP-215 too: the equation
- * without cofactor implies the one with it, and both require S below the group order. So a signature that WebCrypto
- * accepts is valid, and noble checks every signature that WebCrypto rejects. All browsers thus get the same result.
+ * noble, but browsers differ on malformed signatures. However, any signature that a browser accepts is also valid under
+ * ZIP-215: the cofactorless equation implies the cofactored equation, and both rules require S below the group order.
+ * So the verifier trusts WebCrypto when it accepts a signature, and checks again with noble when it rejects one. All
+ * browsers thus get the same result.
  */
 import { type Bytes, fromHex, toHex } from "@/lib/base/bytes";
 import { remember } from "@/lib/base/recent";

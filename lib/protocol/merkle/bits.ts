@@ -1,6 +1,7 @@
 /**
  * Bit operations on log sizes and positions, exact for integers from 0 to 2^53 − 1. JavaScript's own shift operators
- * truncate their operand to 32 bits. Division by a power of two is exact, and so are the lowest bits that `&` keeps.
+ * truncate their operand to 32 bits. These functions rely instead on division by a power of two, which is exact, and on
+ * `&`, which is exact for the lowest bits.
  */
 
 const WORD = 2 ** 32;

@@ -10,8 +10,9 @@ import { error, LOG_SIZE_MAX, type MerkleError, outOfRange } from "./bounds";
 import { coverage, foldRight, type NodeId } from "./range";
 
 /**
- * For each hash of a proof, in order, the stored nodes from which it is computed, left to right: one node for a perfect
- * subtree, several for the incomplete subtree at the right edge, whose root is not stored.
+ * A plan has one entry for each hash of the proof, in order. An entry lists, left to right, the stored nodes from which
+ * that hash is computed. A perfect subtree needs one node. The incomplete subtree at the right edge needs several,
+ * because its root is not stored.
  */
 export type ProofPlan = readonly (readonly NodeId[])[];
 
@@ -44,7 +45,8 @@ export function planConsistency(first: number, second: number): Result<ProofPlan
   if (first === 0) return ok([]);
   const path: (readonly NodeId[])[] = [];
   let [begin, end] = [0, second];
-  // SUBPROOF(m, D[begin:end], b): leaves before `begin` are proven already, and b is begin === 0.
+  // This loop is the RFC's SUBPROOF(m, D[begin:end], b). The leaves before `begin` are already proven, and the RFC's
+  // flag b is true while `begin` is 0.
   while (first < end) {
     const middle = begin + largestPowerBelow(end - begin);
     if (first <= middle) {

@@ -48,8 +48,8 @@ export function append(range: CompactRange, leafHashes: readonly Bytes[], visit?
   for (const leaf of leafHashes) {
     let hash = leaf;
     visit?.(0, size, hash);
-    // Each trailing 1 bit of the size stands for a perfect subtree that is as large as the subtree just completed on
-    // its right. The two subtrees are merged.
+    // Merge the subtree that was just completed with its left neighbour for as long as the two are equally large. That
+    // happens once for each trailing 1 bit of the size.
     for (let level = 1, index = size; index & 1; level++) {
       index = (index - 1) / 2;
       hash = nodeHash(present(hashes.pop(), "the subtree on the left"), hash);
@@ -75,8 +75,8 @@ export function foldRight(hashes: readonly Bytes[]): Bytes {
 }
 
 /**
- * The perfect subtrees that cover leaves begin … end − 1, left to right. The leaves must be a subtree of some log:
- * begin is a multiple of the smallest power of two that is at least end − begin.
+ * The perfect subtrees that cover leaves begin … end − 1, left to right. The range must be aligned like a subtree of a
+ * log: `begin` must be a multiple of the smallest power of two that is at least end − begin.
  */
 export function coverage(begin: number, end: number): readonly NodeId[] {
   const nodes: NodeId[] = [];

@@ -1,13 +1,15 @@
 /**
- * The storage format of the Merkle tree. A tile holds the nodes of 8 levels under one node: tile (tier t, column c) has
- * the nodes of levels 8t … 8t + 7 whose leaves lie in the c-th run of 2^(8t + 8) leaves. Its entries are the up to 256
- * nodes of level 8t; the root above a full tile is an entry of the next tier.
+ * The storage format of the Merkle tree. The tree is cut into tiles, each a subtree of 8 levels without its root. The
+ * tile in tier t and column c has the nodes of levels 8t … 8t + 7 above the c-th group of 2^(8t + 8) leaves. A tile's
+ * lowest row has up to 256 nodes, which are called its entries. The root above a full tile is an entry of a tile in the
+ * next tier.
  *
- * Format: the 32-byte hashes of the tile's rows 0, 2, 4 and 6 (levels 8t, 8t + 2, …), each appended when it is
- * complete, a higher row after a lower one. A tile therefore only ever grows at its end, its length says which nodes it
- * has (e entries give 32 · (e + ⌊e/4⌋ + ⌊e/16⌋ + ⌊e/64⌋) bytes), and a full one is 10 880 bytes. A node of an odd row
- * is one hash away from its two children, which the same tile holds. Storing all rows would take 50% more space.
- * Storing only the entries would cost up to 127 hashes per row when a proof is read.
+ * Format: a tile stores the 32-byte hashes of its rows 0, 2, 4 and 6 (levels 8t, 8t + 2, …). Each node is appended as
+ * soon as its subtree is complete, lower rows first. A tile therefore grows only at its end, and its length says which
+ * nodes it has. A tile with e entries has 32 · (e + ⌊e/4⌋ + ⌊e/16⌋ + ⌊e/64⌋) bytes, and a full tile has 10,880.
+ *
+ * A node of an odd row is not stored, but is computed with one hash from its two children in the same tile. Storing all
+ * rows would take 50% more space. Storing only the entries would cost up to 127 hashes per row when a proof is read.
  */
 import { assert, present } from "@/lib/base/assert";
 import type { Bytes } from "@/lib/base/bytes";
@@ -64,7 +66,7 @@ export interface DirtyTile {
   readonly bytesAfter: number;
 }
 
-/** The tiles that differ between a log of `before` and one of `after` leaves, by tier and column. */
+/** Returns the tiles that change when the log grows from `before` to `after` leaves, ordered by tier and column. */
 export function dirtyTiles(before: number, after: number): readonly DirtyTile[] {
   assert(before <= after && after <= LOG_SIZE_MAX, "a log grows, up to its bound");
   return tiersOf(after).flatMap((tier) => dirtyTilesOf(tier, before, after));

@@ -1,7 +1,7 @@
 /**
- * Applies a write batch to the database tables of any store. Only this module decides which message keeps a vote slot,
- * which block may follow the tip, and what is deleted once a height is decided. A store only reads and writes the
- * database tables, atomically.
+ * Applies a write batch to the database tables of any store. The rules are all in this module: which message wins a
+ * vote slot (the record of what this validator signed for one height, round and kind), which block may follow the tip,
+ * and what is deleted once a height is decided. A store only reads and writes the database tables, atomically.
  */
 
 import { assert } from "@/lib/base/assert";
@@ -62,8 +62,9 @@ export interface Tables {
    */
   skip(part: LogPart, until: Height): void;
   /**
-   * Restarts the history at an anchor. Drops the pool and all blocks except those that change the validator set. The
-   * log continues at `kept` with the IDs in `part`.
+   * Restarts the stored history at an anchor, a recent final block that the node adopts without the blocks before it.
+   * Drops the pool and all blocks except those that change the validator set. The log restarts at position
+   * `kept.logIndex`, with the IDs in `part`.
    */
   restart(kept: Kept, part: LogPart): void;
   /** See `WriteBatch.pruneBefore`. */
@@ -81,7 +82,7 @@ export interface Tables {
    * for each validator (P18).
    */
   accuse(evidence: Evidence): void;
-  /** Stores a validator set change that an anchor skipped, and the resulting set. */
+  /** Stores a validator set change from a block between the tip and a new anchor, and the resulting validator set. */
   keepStep(step: SeatStep): void;
 }
 
@@ -122,8 +123,9 @@ export function applyBatch(tables: Tables, batch: WriteBatch): WriteResult {
 }
 
 /**
- * P43: stores the revival and, if it is open, lowers the vote floor to its height. If the tip has already reached that
- * height, the floor stays, because a later block may have raised it, for example to end this validator's seat (P32).
+ * P43: stores the revival, which is the plan to restart a stuck table. If the revival is open, meaning that voting may
+ * resume, lowers the vote floor to the revival's height. The floor is not lowered if the tip has already reached that
+ * height, because a later block may have raised the floor, for example to end this validator's seat (P32).
  */
 function revive(tables: Tables, revival: Revival): void {
   tables.markRevival(revival);
@@ -165,8 +167,8 @@ function refuse(tables: Tables, batch: WriteBatch): void {
 }
 
 /**
- * P12: throws unless the final blocks extend the tip as one chain. The parent's ID is unknown, and so not checked, only
- * for an anchor and after skipped blocks.
+ * P12: throws unless the final blocks extend the tip as one chain. Each block's parent ID is checked, except for an
+ * anchor and for the first block after skipped blocks, whose parents the store does not have.
  */
 function refuseBlocks(tip: TipMark | null, { anchor, skipped, blocks }: NonNullable<WriteBatch["final"]>): void {
   let parent: { readonly blockId?: BlockId | undefined; readonly height: Height; readonly logSize: number } = {
@@ -204,8 +206,9 @@ function refuseBlocks(tip: TipMark | null, { anchor, skipped, blocks }: NonNulla
 }
 
 /**
- * P25: throws if the store already belongs to another network, or if the genesis is of an attempt below the promised
- * one. P36 allows the lower attempt if the same write marks the store as having lost memory.
+ * P25: throws if the store already belongs to another network, or if this validator has already acknowledged a later
+ * attempt at agreeing on a genesis. P36 allows the genesis of an earlier attempt if the same write sets `forgot`, the
+ * flag that says the store may lack some of the validator's votes.
  */
 function refuseGenesis(tables: Tables, signedGenesis: SignedGenesis, { promisedAttempt, forgot }: WriteBatch): void {
   const { signedGenesis: held } = tables;

@@ -1,6 +1,6 @@
 /**
- * P17: the `born` mark is a hash of the identity, written in the transaction that creates a store. It reveals a key
- * that was copied without its votes, or copied into another seat's store.
+ * P17: the record `born` holds a hash of the identity, and is written in the transaction that creates a store. If the
+ * hash is missing or does not match, the key was copied without its votes, or copied into another seat's store.
  */
 import { type Bytes, concatBytes, equalBytes } from "@/lib/base/bytes";
 import { vrfKeygen } from "@/lib/protocol/crypto/ecvrf";
@@ -31,7 +31,10 @@ export const retiredIdentity = (identity: Identity): Identity => ({
   signingKey: { type: "raw", secretKey: vrfKeygen() },
 });
 
-/** The initial marks of a new store. They are written explicitly, so that a missing mark means lost data. */
+/**
+ * The initial metadata records (marks) of a new store. They are written although their values are zero, so that a
+ * missing record always means lost data.
+ */
 export const FIRST_MARKS: readonly Put[] = [
   put("marks", "floor", heightRecord, 0),
   put("marks", "promised", attemptRecord, 0),

@@ -112,8 +112,8 @@ export async function readBootImage(engine: Engine, { identity, whole }: Birth, 
     sets: image.sets,
     pool: image.submitted.values.flat().filter(({ id }) => pool.has(id)),
     ...(image.submitted.damaged > 0 && { isPoolDamaged: true }),
-    // A damaged list of expired transactions is dropped. They have left the pool, so the list only serves to report
-    // them.
+    // A damaged list of expired transactions is dropped. That is safe, because those transactions have already left the
+    // pool and the list is used only to report them.
     ...(typeof image.expired === "object" && image.expired.length > 0 && { expired: image.expired }),
     ...(typeof image.revival === "object" && { revival: image.revival }),
     ...(image.requests && { requests: image.requests }),
@@ -161,8 +161,8 @@ async function withBody(reader: Reader, { blockId, header, ids }: CandidateRecor
 }
 
 /**
- * Reads the marks `anchor` and `unconfirmed`. Neither height is above the first kept block, so that block's height is a
- * safe substitute for a damaged record.
+ * Reads the heights that are stored in the marks `anchor` and `unconfirmed`. If a record is damaged, the height of the
+ * first kept block is used instead. That is safe, because neither stored height can be above that block.
  */
 async function readAnchorMarks(reader: Reader, kept: BootImage["kept"]) {
   const marks: { anchor?: Height; unconfirmed?: Height } = {};
@@ -174,8 +174,8 @@ async function readAnchorMarks(reader: Reader, kept: BootImage["kept"]) {
 }
 
 /**
- * Reads the operator's requests. A damaged record is dropped, and the operator sees in the list of requests that they
- * are gone.
+ * Reads the operator's requests. A damaged record is dropped. The operator can notice the loss, because the requests no
+ * longer appear in the list of requests.
  */
 async function readRequests(reader: Reader): Promise<StoredRequests | null> {
   const requests = open("marks", "requests", requestsRecord, await reader.get("marks", "requests"));

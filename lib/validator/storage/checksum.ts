@@ -58,8 +58,8 @@ export function unflip(place: string, guarded: Bytes): Bytes | undefined {
 const shifted = (crc: number): number => (crc & 1 ? (crc >>> 1) ^ POLYNOMIAL : crc >>> 1);
 
 /**
- * The minimum length for which zlib's CRC is used. Below it, the native call costs more than it saves. Also, for an
- * empty array zlib returns 0 whatever the initial value is.
+ * The minimum input length for which zlib's native CRC is used. For shorter inputs, the native call costs more than it
+ * saves. The minimum also keeps empty arrays away from zlib, which returns 0 for them instead of the initial value.
  */
 const NATIVE_BYTES_MIN = 256;
 

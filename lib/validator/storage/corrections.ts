@@ -1,8 +1,10 @@
 /**
- * Corrects one flipped bit in a record. The checksum could mistake heavier damage for one flipped bit (checksum.ts), so
- * a correction is accepted only if hashes or signatures confirm it. Votes and their marks are never corrected, because
- * a validator recovers safely from their loss (P17). Downloading a record again is not always possible, because no peer
- * has a validator's keys or unsent submissions.
+ * Corrects one flipped bit in a record. This is needed because some records cannot be downloaded again: no peer has a
+ * validator's keys or unsent submissions.
+ *
+ * The checksum could mistake heavier damage for one flipped bit (checksum.ts), so a correction is accepted only if
+ * hashes or signatures confirm it. Votes and the metadata about votes are never corrected, because a validator recovers
+ * safely from their loss (P17).
  */
 
 import { type Bytes, equalBytes, fromHex } from "@/lib/base/bytes";
@@ -67,9 +69,10 @@ async function isConfirmed(reader: Reader, record: Put, bytes: Bytes): Promise<b
 }
 
 /**
- * Whether the tile's upper rows follow from its entries, and the log's right edge hashes to the root in the newest
- * header. That root confirms the entries that have no parent node yet. Tiles need correction because a pruned store may
- * lack the IDs from which to rebuild them.
+ * Whether a corrected tile of the log's Merkle tree is valid. Two checks must pass. First, the tile's upper rows must
+ * be the hashes of its entries. Second, the right edge of the tree must hash to the log root in the newest header,
+ * which confirms the entries that have no parent node yet. Tiles are corrected because a pruned store may lack the
+ * transaction IDs from which to rebuild them.
  */
 async function isTileOfLog(reader: Reader, key: string, bytes: Bytes): Promise<boolean> {
   const entries = Array.from({ length: TILE_ENTRIES_MAX }, (_, index) => readNode(bytes, { level: 0, index }) ?? []);
@@ -96,7 +99,10 @@ function isSignedGenesis(bytes: Bytes): boolean {
   return opened.ok && opened.value.toVerify.every((it) => verifyZip215(it.signature, it.bytes, it.key));
 }
 
-/** Whether the header of the block before the validator set, or of the newest block, contains the set's hash. */
+/**
+ * Whether a stored header contains the hash of this corrected validator set. Two headers are tried: that of the last
+ * block before the set took effect, and that of the newest block.
+ */
 async function isNamedSet(reader: Reader, bytes: Bytes): Promise<boolean> {
   const [set, signedGenesis] = [setRecord.decode(bytes), await readSignedGenesis(reader)];
   if (!set.ok || signedGenesis === null) return false;
@@ -108,8 +114,8 @@ async function isNamedSet(reader: Reader, bytes: Bytes): Promise<boolean> {
     ["blocks", (await reader.lastKey("blocks", EVERYTHING)) ?? ""],
   ] as const) {
     const block = open(table, key, blockRecord, await reader.get(table, key));
-    // P40: the set's hash does not cover the parameters. Only the block that changes the set commits to them, in its
-    // seed.
+    // P40: the set's hash does not cover amended parameters, so they are checked separately. Only the seed of the block
+    // that changes the set commits to them.
     if (typeof block === "object" && block.header.seatsAfter === hash && provesParams(block.header.seedAfter, params))
       return true;
   }

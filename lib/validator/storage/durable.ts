@@ -101,7 +101,8 @@ export async function openDurableStore(
     fill: async (blocks, whole) => indexAgain(index, await fillBlocks(engine, blocks, whole)),
     async usage() {
       const { usedBytes, quotaBytes } = await engine.usage();
-      // The first call skips allocating the reserve, because a starting validator should not wait for a large write.
+      // `usage` also allocates the disk reserve (reserve.ts). The first call skips that step, because a starting
+      // validator should not wait for a large write.
       if (!wasAsked) {
         wasAsked = true;
         return { usedBytes, quotaBytes };
@@ -117,8 +118,8 @@ export async function openDurableStore(
 }
 
 /**
- * Runs `write`. If the disk is full, a write of votes and blocks frees the reserve and is retried. A write that
- * contains submissions fails instead.
+ * Runs `write`. If the disk is full, a write of votes and blocks frees the reserved disk space (reserve.ts) and is
+ * retried. A write that contains submitted transactions fails instead.
  */
 async function withReserve<T>(reserve: Reserve, batches: readonly WriteBatch[], write: () => Promise<T>): Promise<T> {
   const isSubmitted = batches.some(({ pool }) => pool !== undefined);
@@ -187,7 +188,10 @@ const commitFully = (
     return { changes: [...writes.changes, ...removals, ...pool.puts(), ...tidied], value: { writes, responses } };
   });
 
-/** Throws if another store object has appended blocks to the same database, because this store's index lacks them. */
+/**
+ * Throws if another store object has appended blocks to the same database, because this store's in-memory ID index
+ * lacks the transactions of those blocks.
+ */
 function refuseOvertaken({ tip }: Memory, height: number): void {
   const known = tip?.header.height ?? 0;
   if (known !== height)
@@ -217,7 +221,10 @@ async function lookUpSubmitted(memory: Memory, batches: readonly WriteBatch[]): 
   return { places, signedGenesis: isNeeded ? await memory.signedGenesis() : null };
 }
 
-/** Adds rewritten ID records to the index again, because its in-memory tail still has their old heights. */
+/**
+ * Adds rewritten ID records to the ID index again, because the index may still hold the old block heights of those IDs
+ * in memory.
+ */
 function indexAgain(index: IdIndex, records: readonly Placed[]): void {
   for (const { first, record } of records) index.add(first, { filled: record.filled, ids: unpackIds(record.ids) });
 }
@@ -250,8 +257,8 @@ async function rebuiltPool(engine: Engine, key: string): Promise<readonly PoolEn
 }
 
 /**
- * Returns the IDs of the entries that are final within the deduplication window. A pool entry whose ID lies below the
- * window is a resubmission, so it stays.
+ * Returns the IDs of the pool entries that are already final within the deduplication window. If an entry's final copy
+ * is older than the window, the entry is a resubmission and stays in the pool.
  */
 async function finalAmong(
   { index, tip, signedGenesis }: Memory,

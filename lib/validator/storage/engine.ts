@@ -8,7 +8,7 @@ import type { KeyRange } from "./keys";
 
 /** The database tables. Add a new one at the end, because journal records identify each by its index in this list. */
 export const TABLES = [
-  /** Named metadata records, such as the vote floor, the promised attempt and the signed genesis. */
+  /** Marks, which are named metadata records such as the vote floor, the promised attempt and the signed genesis. */
   "marks",
   "slots",
   "certificates",
@@ -89,11 +89,12 @@ export interface Engine {
     body: (reader: Reader) => Promise<Planned<T>>,
   ): Promise<T>;
   /**
-   * Writes `fresh` and `changes` with `strict` durability, without waiting for a read first. This halves the round
-   * trips in an engine whose every request is a message to another process. An engine that would gain nothing omits the
-   * method.
-   * @returns the value that the record `seen` had just before the write. If a key of `fresh` already exists, returns
-   * undefined and changes nothing.
+   * Inserts the `fresh` records, whose keys must not exist yet, and applies `changes`, with `strict` durability. Unlike
+   * `write`, it does not wait for a read first. This halves the round trips in an engine whose every request is a
+   * message to another process. An engine that would gain nothing omits the method.
+   * @param seen a record to read in the same transaction
+   * @returns the value that `seen` had just before the write. If a key of `fresh` already exists, returns undefined and
+   *   changes nothing.
    */
   add?(
     tables: readonly TableName[],

@@ -1,8 +1,8 @@
 /**
- * The format version of a store, which keeps a release from opening records that it would misread or wrongly ignore. A
- * new kind of such record raises {@link STORE_FORMAT}, and is written in one transaction with {@link needsFormat}.
- * Opening a store therefore writes no version, and works on a full disk. extras/headless/seats/sqliteEngine.ts copies
- * the version to SQLite's `user_version`.
+ * The format version of a store, which prevents an older release from opening records that it would misread or wrongly
+ * ignore. To add such a kind of record, raise {@link STORE_FORMAT}, and write {@link needsFormat} in the same
+ * transaction as the record. Because the version is written only with such a record, opening a store writes no version
+ * and works on a full disk. extras/headless/seats/sqliteEngine.ts copies the version to SQLite's `user_version`.
  */
 import type { Change, Put, Reader } from "./engine";
 import { numberKey, numberOf, within } from "./keys";

@@ -36,7 +36,7 @@ export function createGroupCommit<Job, T>(
 
   async function run(): Promise<void> {
     running = true;
-    // Writes of the same event-loop turn share a transaction, the first one included.
+    // Yield once before the first commit, so that all writes of the current event-loop turn share one transaction.
     await undefined;
     while (waiting.length > 0) await settle(waiting.splice(0, GROUP_MAX));
     running = false;

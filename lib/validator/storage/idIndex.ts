@@ -1,8 +1,9 @@
 /**
- * The index from transaction IDs to log positions, a log-structured merge tree. Nearly every ID that is looked up is
- * not in the log, and the index answers that from memory: it has a map for the end of the log (the tail), and a Bloom
- * filter for each run before the tail. A possible hit costs one bucket read, and is then confirmed against the block's
- * stored IDs. The index has no record per transaction.
+ * The index from transaction IDs to log positions, a log-structured merge tree. The newest IDs are in an in-memory map,
+ * the tail. Older IDs are in runs: immutable hash tables on disk, each with a Bloom filter in memory. Nearly every ID
+ * that is looked up is not in the log, and the tail and the filters answer such look-ups without a disk read. If a
+ * filter reports a possible hit, the index reads one bucket of the run, and confirms the hit against the block's stored
+ * IDs. The index has no record per transaction.
  */
 import type { Bytes } from "@/lib/base/bytes";
 import { createSerialQueue } from "@/lib/base/serialQueue";
@@ -21,23 +22,29 @@ import { addEntry, bucketOf, endOf, FANOUT, idsOf, keyMaker, type Run, SHAPE } f
 import { StorageError } from "./store";
 
 export interface IdIndex {
-  /** Returns the newest place of each ID, or null for an ID that is not in the log. */
+  /**
+   * Returns the block height and log position of each ID's newest occurrence, or null for an ID that is not in the log.
+   */
   find(ids: readonly TxId[]): Promise<(TxPlace | null)[]>;
   /** Indexes an ID record that was appended to the log or that replaced another. `first` is its first log position. */
   add(first: number, part: LogPart): void;
   /** Drops the entries below this log position. Call this after the store has dropped that part of the log. */
   dropBelow(logIndex: number): void;
-  /** Resolves when the runs that are due are written. */
+  /** Resolves when all pending writes of runs have finished. */
   settled(): Promise<void>;
 }
 
 /** Maximum number of damaged runs that one look-up may meet and rebuild before it fails. */
 const ATTEMPTS_MAX = 8;
-/** ID records per read when the tail is loaded. They hold at most 80 MiB of IDs, and usually far less. */
+/**
+ * The number of ID records per read when the tail is loaded. That many records hold at most 80 MiB of IDs, and usually
+ * far less.
+ */
 const BLOCKS_AT_ONCE = 64;
 
 /**
- * Opens the index, which is loaded on first use because, unlike everything else read at startup, it grows with the log.
+ * Opens the index. Loading is deferred until the first use, because the index grows with the log, unlike everything
+ * else that is read at startup.
  * @param secret randomizes which bucket an ID goes to. See {@link keyMaker}.
  */
 export function openIdIndex(engine: Engine, secret: Bytes, shape = SHAPE): IdIndex {
@@ -73,7 +80,10 @@ export function openIdIndex(engine: Engine, secret: Bytes, shape = SHAPE): IdInd
     return begun;
   }
 
-  /** Writes the tail's full runs to disk. If that fails, their IDs stay in memory, and the next block retries. */
+  /**
+   * Writes runs to disk while the tail has enough IDs to fill one. If a write fails, the IDs stay in memory, and the
+   * write is retried after the next block.
+   */
   async function growSoon(): Promise<void> {
     if (growing || !hasFullRun(index)) return;
     growing = true;
@@ -116,7 +126,7 @@ export function openIdIndex(engine: Engine, secret: Bytes, shape = SHAPE): IdInd
 }
 
 interface Index extends Runs {
-  /** The newest place of each ID after the last run. */
+  /** The IDs that no run covers yet, each with the height and log position of its newest occurrence. */
   tail: Map<TxId, Placed>;
   /** The size of the log. */
   end: number;
@@ -184,7 +194,10 @@ async function reload(index: Index): Promise<void> {
   Object.assign(index, fresh, { end: Math.max(index.end, fresh.end) });
 }
 
-/** Moves the tail's full runs to disk, and merges the last four runs whenever they have the same level. */
+/**
+ * Moves IDs from the tail to disk, one full run at a time, and merges the last four runs whenever they have the same
+ * level.
+ */
 async function grow(index: Index): Promise<void> {
   const { engine, shape, keyOf, tail } = index;
   while (hasFullRun(index)) {
@@ -204,8 +217,9 @@ async function grow(index: Index): Promise<void> {
 }
 
 /**
- * Returns the last four runs if they have the same level and together form one run of the next level. A run can only be
- * dropped as a whole, so a store that prunes never merges into a run larger than a quarter of the kept log.
+ * Returns the last four runs if they are due to be merged: they have the same level and together form one run of the
+ * next level. In a store that prunes, the merged run must also cover at most a quarter of the kept log, because pruning
+ * can only drop a run as a whole.
  */
 function dueForMerge({ runs, shape, from, end }: Index): readonly Run[] | undefined {
   const last = runs.slice(-FANOUT);

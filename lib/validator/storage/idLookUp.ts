@@ -49,8 +49,9 @@ export function suspectsOf(
 }
 
 /**
- * Writes the newest confirmed place of each ID into `places`. A suspect is an ID that a run's Bloom filter may contain.
- * Returns the first suspect whose bucket cannot be read, if there is one.
+ * Checks each suspect, an ID that a run's Bloom filter may contain, against the stored records. Writes the height and
+ * log position of each confirmed ID's newest occurrence into `places`. Returns the first suspect whose bucket cannot be
+ * read, if there is one.
  */
 export async function confirm(
   index: Runs,
@@ -101,8 +102,8 @@ async function lookUp(
   );
   for (const { suspect, spot } of hits) {
     const index = spot.first + spot.offset;
-    // The bucket may point to a record of several blocks that was damaged, and replaced with one record per block
-    // (restore.ts). In that case, search by log position.
+    // If the record that the bucket points to lacks this ID, search by log position. This happens when a damaged record
+    // of several blocks was replaced with one record per block (restore.ts).
     const found = spotIn(records.get(spot.first), spot) ?? (await recordsAt(reader, index, index + 1))[0];
     if (found === undefined) lost.push(index);
     else if (index > (places[suspect.at]?.index ?? -1) && idIn(found.record.ids, index - found.first) === suspect.id)

@@ -1,6 +1,7 @@
 /**
- * Stores the runs of the ID index: loads them, writes them, merges four into one, and drops a damaged run. Runs are
- * derived from the log and never change, so their writes need not survive a crash. A lost or damaged run is rebuilt.
+ * Stores the runs of the ID index, which are its hash tables on disk (runs.ts). This file loads runs, writes them,
+ * merges four into one, and drops a damaged run. Runs are derived from the log and never change, so their writes need
+ * not survive a crash. A lost or damaged run is rebuilt.
  */
 import type { Bytes } from "@/lib/base/bytes";
 import { addTo, emptyFilter } from "./bloom";
@@ -84,7 +85,9 @@ export async function mergeRuns(engine: Engine, shape: Shape, from: readonly Run
   return { ...run, filter };
 }
 
-/** Removes the runs that lie wholly below this log position, and the buckets of unfinished merges there. */
+/**
+ * Removes the runs that lie wholly below this log position, and any buckets that unfinished merges left in that range.
+ */
 export function dropRunsBelow(engine: Engine, shape: Shape, logIndex: number): Promise<void> {
   const changes = Array.from({ length: shape.levels }, (_, level): Change[] => {
     const number = Math.floor(logIndex / idsOf(shape, { level }));

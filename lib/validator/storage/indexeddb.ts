@@ -11,8 +11,8 @@ import { type Identity, StorageError } from "./store";
 
 export interface Schema extends DBSchema, Record<TableName, { key: string; value: Bytes }> {
   /**
-   * The identity and its birth mark. The identity is stored as an object, because a CryptoKey can be cloned but not
-   * serialized.
+   * The identity, and the hash of it that was written when the store was created (birth.ts). The identity is stored as
+   * an object, because a CryptoKey can be cloned but not serialized.
    */
   seat: { key: "identity" | "born"; value: Identity | Bytes };
 }
@@ -76,8 +76,8 @@ export function createIndexedDbEngine(database: IDBPDatabase<Schema>): IndexedDb
         await finish(transaction, changes, fresh);
         return { seen: await record };
       } catch (error) {
-        // Any abort is treated like an existing key, because Chromium does not always say why it aborted a transaction
-        // during its commit.
+        // Any abort is reported as if a key of `fresh` already existed, because Chromium does not always say why it
+        // aborted a transaction during its commit.
         if (lost === undefined && error instanceof DOMException && UNDONE.includes(error.name)) return undefined;
         throw explain(error);
       }
@@ -138,7 +138,7 @@ async function carryOut<T>(
 async function finish(transaction: Writing, changes: readonly Change[], fresh: readonly Put[] = []): Promise<void> {
   const errors: unknown[] = [];
   transaction.done.catch(ignore);
-  // Use the raw transaction to avoid a promise for each change. A range of blocks makes a thousand changes.
+  // Use the raw transaction to avoid a promise for each change. Writing a range of blocks can take a thousand changes.
   const raw = unwrap(transaction);
   raw.addEventListener("error", ({ target }) => errors.push((target as IDBRequest).error));
   try {

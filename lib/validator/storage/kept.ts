@@ -4,27 +4,27 @@ import { windowStart } from "@/lib/protocol/chain/params";
 import type { SignedGenesis } from "@/lib/protocol/chain/signedGenesis";
 import type { Kept, Span, TxPlace } from "@/lib/validator/records/blocks";
 
-/** The start of a history whose first block has this header. */
+/** Returns the height and log position at which the stored history begins if its first block has this header. */
 export const keptFrom = ({ height, logSize, txCount }: Header): Kept => ({ height, logIndex: logSize - txCount });
 
 /** Whether the chain allows pruning. Before version 3, a validator needs every ID of the log (P20). */
 export const isPrunable = (header: Header | undefined): boolean => header?.version === 3;
 
-/** Returns the span of missing heights without the pruned heights, which do not count as missing. */
+/** Removes the pruned heights from the span of heights that await backfill, because pruned blocks are not missing. */
 export function missingFrom(missing: Span | null, { height }: Kept): Span | null {
   if (missing === null || missing.from >= height) return missing;
   return height < missing.until ? { from: height, until: missing.until } : null;
 }
 
 /**
- * Returns the column of the first tile of a tier that survives pruning. The tiles from there on hold the frontier of
- * the log at every kept size, and the inclusion proof of every kept entry.
+ * Returns the column of the first Merkle tile in this tier that pruning keeps. That tile and the later ones are enough
+ * for the right edge of the tree at every kept log size, and for the inclusion proof of every kept entry.
  */
 export const firstKeptColumn = (tier: number, { logIndex }: Kept): number => Math.floor(logIndex / 256 ** (tier + 1));
 
 /**
- * P20: whether this place lies in the deduplication window, so that the next block must not repeat its ID. An ID below
- * the window may be submitted again.
+ * P20: whether the log position of `place` lies in the deduplication window, in which case the next block must not
+ * repeat the transaction's ID. A transaction that is older than the window may be submitted again.
  */
 export const isInWindow = (
   place: TxPlace | null,

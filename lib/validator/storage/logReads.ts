@@ -59,8 +59,8 @@ interface Piece {
 
 /**
  * Returns the pieces of these records that cover log positions [from, until), without overlap, up to the first position
- * that no record holds. Records can overlap, because the record of a block that replaced a damaged record (restore.ts)
- * may extend into the next record.
+ * that no record holds. Stored records can overlap: restore.ts replaces a damaged record with one record per block, and
+ * the last of those may extend into the next record.
  */
 function piecesOf(records: readonly Placed[], from: number, until: number): Piece[] {
   const found: Piece[] = [];

@@ -11,8 +11,9 @@ export const withSkipped = (missing: Span | null, tipHeight: Height, until: Heig
 });
 
 /**
- * Returns the missing span after all blocks of `whole` were backfilled. The span shrinks only from its upper end, and
- * only if `whole` reaches that end, because more blocks may have been skipped in the meantime.
+ * Returns the span that is still missing once all blocks in the span `whole` are backfilled. The missing span shrinks
+ * only from its upper end. If `whole` does not reach that end, because more blocks were skipped during the backfill,
+ * the missing span is unchanged.
  */
 export function withoutWhole(missing: Span | null, whole: Span | null): Span | null {
   if (missing === null || whole === null || whole.until < missing.until) return missing;

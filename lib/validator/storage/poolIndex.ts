@@ -9,7 +9,7 @@ import { numberKey } from "./keys";
 export interface PoolIndex {
   has(id: TxId): boolean;
   ids(): Iterable<TxId>;
-  /** For each record that holds one of these IDs, how many of its other transactions are pending. */
+  /** For each record that holds any of these IDs, returns how many pending transactions remain without these IDs. */
   countsWithout(ids: Iterable<TxId>): ReadonlyMap<string, number>;
   /** Returns the key for a new record whose first transaction is `first`. The key sorts after all existing keys. */
   nextKey(first: TxId): string;

@@ -1,8 +1,8 @@
 /**
- * The changes that one database transaction makes to the stored pool (P19). Before version 3, a record may keep entries
- * that are final, because a restart finds their IDs in the log. In version 3 old IDs are pruned from the log, so an
- * entry must leave its record in the database transaction that makes the entry final. Otherwise the validator would
- * propose the entry again after a later restart.
+ * The changes that one database transaction makes to the stored pool (P19). Before chain version 3, a pool record may
+ * still hold entries that are final, because a restarting node finds their IDs in the log and ignores them. In version
+ * 3, old IDs are pruned from the log, so the database transaction that makes an entry final must also remove the entry
+ * from its record. Otherwise the validator would propose the entry again after a later restart.
  */
 import type { Header } from "@/lib/protocol/chain/header";
 import type { TxId } from "@/lib/protocol/chain/ids";
@@ -19,16 +19,19 @@ import { open, POOL_CHUNK_MAX, poolRecord, putPool } from "./records";
 
 /** What the store has looked up about the submissions in a database transaction, before that transaction begins. */
 export interface Submitted {
-  /** The log place of every submission, by ID. Before version 3 the log is not searched, so every place is null. */
+  /**
+   * The height and log position of each submission that is in the log, and null for the others, by ID. Before version 3
+   * the log is not searched, so every value is null.
+   */
   readonly places: ReadonlyMap<TxId, TxPlace | null>;
-  /** The genesis, which defines the deduplication window. Null if no submission can have a place in the log. */
+  /** The genesis, which defines the deduplication window. Null if none of the submissions can be in the log. */
   readonly signedGenesis: SignedGenesis | null;
 }
 
 export interface PoolWrites {
   /** Adds entries to the pool, except those that are already in it or are final within the deduplication window. */
   keep(entries: readonly PoolEntry[], tip: Header | undefined): void;
-  /** Removes these IDs from the pool, and notes that they enter the log from position `first` on. */
+  /** Removes the IDs in `part` from the pool, and records that they are appended to the log at position `first`. */
   settle(first: number, part: LogPart): void;
   drop(ids: Iterable<TxId>): void;
   clear(): void;

@@ -1,7 +1,7 @@
 /**
  * P22: drops old history from a durable store. Pruning runs in steps between the validator's writes, because one long
- * deletion would delay votes. Each step is one transaction that deletes records and advances the mark `kept`, so a
- * crash between two steps leaves a consistent store.
+ * deletion would delay votes. Each step is one transaction that deletes records and advances the record `kept`, which
+ * says where the stored history begins. So a crash between two steps leaves a consistent store.
  */
 import type { Height } from "@/lib/protocol/chain/ids";
 import type { Kept, Span } from "@/lib/validator/records/blocks";
@@ -62,7 +62,8 @@ const step = (engine: Engine, height: Height): Promise<Kept | null> =>
     const before = await readKept(reader);
     const kept = height > before.height ? await nextKept(reader, before, height) : null;
     if (kept === null) return { changes: [], value: null };
-    // An ID record of skipped blocks may begin before the first kept block. A later step deletes such a record.
+    // The ID record that holds the first kept ID may also hold IDs of earlier, skipped blocks. This step leaves that
+    // record in place, and a later step deletes it.
     const recordAt = async (at: number) => numberOf((await reader.lastKey("ids", below(at + 1))) ?? numberKey(0));
     const records = { from: await recordAt(before.logIndex), until: await recordAt(kept.logIndex) };
     const changes = [
@@ -124,7 +125,9 @@ export function marksOf(kept: Kept, missing: Span | null): Change[] {
   return [put("marks", "kept", keptRecord, kept), ...(left === missing ? [] : [mark])];
 }
 
-/** The parts of a span that remain without these numbers, which are in ascending order. */
+/**
+ * Splits a span into the ranges that remain when `numbers` are removed from it. `numbers` must be in ascending order.
+ */
 function without({ from, until }: Span, numbers: readonly number[]): Span[] {
   const inside = numbers.filter((number) => from <= number && number < until);
   return [from - 1, ...inside]

@@ -1,6 +1,6 @@
 /**
  * The read set of a transaction: everything that its batches depend on, read in one round trip before any change. A
- * damaged mark is read as its most restrictive value.
+ * damaged metadata record (mark) is treated as if it had its most restrictive value.
  */
 import type { Bytes } from "@/lib/base/bytes";
 import type { Height } from "@/lib/protocol/chain/ids";
@@ -40,14 +40,15 @@ export interface ReadSet {
   /** The stored blocks that change the validator set. They are read only if a batch adopts an anchor. */
   readonly setChanges: readonly SetChange[];
   /**
-   * The changes that replace a damaged promise of a genesis, and remove a damaged promise of a revival. They are
-   * computed only if a batch sets `forgot`, the mark of lost memory.
+   * The changes that replace a damaged `promised` mark and remove a damaged `revival` mark. They are computed only if a
+   * batch sets `forgot`, the flag that says the store may lack some of the validator's votes.
    */
   readonly mends: readonly Change[];
 }
 
 /**
- * The substitute for a damaged promise. It is above every attempt, because no genesis may start while the promised
+ * The promised attempt is the highest genesis attempt that this validator has acknowledged. If its record is damaged,
+ * this value is used instead. The value is above every real attempt, because no genesis may start while the promised
  * attempt is unknown.
  */
 const DAMAGED_PROMISE = Number.MAX_SAFE_INTEGER - 1;
@@ -58,7 +59,10 @@ export const floorIn = (record: Bytes | undefined): Height | "damaged" =>
 export const readFloor = async (reader: Reader): Promise<Height | "damaged"> =>
   floorIn(await reader.get("marks", "floor"));
 
-/** P17: whether the mark of lost memory is set. Only its presence matters, so a damaged mark counts as set. */
+/**
+ * P17: whether `forgot` is set, meaning that the store may lack some of the validator's votes. Only the record's
+ * presence matters, so a damaged record counts as set.
+ */
 export const readForgot = async (reader: Reader): Promise<boolean> =>
   (await reader.get("marks", "forgot")) !== undefined;
 
@@ -68,8 +72,8 @@ export async function readPromise(reader: Reader): Promise<number | "damaged"> {
 }
 
 /**
- * Reads the network that was acknowledged with the promised attempt. Returns null if it is unknown, in which case the
- * validator acknowledges no further genesis of that attempt.
+ * Reads the network ID of the genesis that this validator acknowledged in the promised attempt. Returns null if the ID
+ * is unknown, in which case the validator acknowledges no further genesis of that attempt.
  */
 export async function readPromisedNetwork(reader: Reader): Promise<PromisedNetwork | null> {
   const key = "promisedNetwork";
@@ -85,7 +89,7 @@ export const readSignedGenesis = async (reader: Reader): Promise<SignedGenesis |
 
 /**
  * Reads the stored validator sets.
- * @throws StorageError `failed` if a set is damaged, because nothing after it can be verified without it
+ * @throws StorageError `failed` if a set is damaged, because later blocks cannot be verified without that set
  */
 export const readSets = async (reader: Reader): Promise<readonly ValidatorSet[]> =>
   (await reader.entries("marks", within(SETS))).map(
@@ -109,9 +113,9 @@ export function scopeOf(batches: readonly WriteBatch[], collects: boolean): Tabl
 
 /**
  * Reads the read set of these batches.
- * @param decided the height of the tip that this store knows. Certificates and candidates below it are already deleted,
- * and their keys are not scanned, because LevelDB, on which browsers build IndexedDB, visits every deleted key of a
- * range until it compacts its files.
+ * @param decided the height of the tip that this store knows. Key scans start at this height, since certificates and
+ *   candidates below it are already deleted. Scanning from 0 would be slow: LevelDB, on which browsers build IndexedDB,
+ *   visits every deleted key of a range until it compacts its files.
  * @param isAlone true if no other tab or process can have appended blocks
  */
 export async function loadReadSet(
@@ -151,8 +155,9 @@ export async function loadReadSet(
 }
 
 /**
- * P17: returns the changes that mend damaged `revival` and `promised` marks. The mark of lost memory takes over from
- * them. If they stayed damaged, they would force a recovery at every start.
+ * P17: returns the changes that remove a damaged `revival` mark and replace a damaged `promised` mark. From then on
+ * the flag `forgot`, which the batch sets, records the loss instead. If the two marks stayed damaged, they would force
+ * a recovery at every start.
  */
 async function readMends(reader: Reader): Promise<Change[]> {
   const revival = open("marks", "revival", revivalRecord, await reader.get("marks", "revival"));

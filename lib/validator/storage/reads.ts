@@ -99,7 +99,8 @@ export const readLastBlock = (engine: Engine, { from, until }: Span, logSizeMax:
     let found: BlockRecord | null = null;
     // This is a binary search, which works because the log size never decreases with the height.
     for (let [low, high] = [from, until - 1]; low <= high; ) {
-      // Try the highest block first, because it is the result unless the blocks are large.
+      // Try the highest block first. It is usually the result, unless the blocks are so large that it exceeds the
+      // limit.
       const middle = found === null && high === until - 1 ? high : Math.ceil((low + high) / 2);
       const key = await reader.lastKey("blocks", between(low, middle + 1));
       const value = key && (await reader.get("blocks", key));

@@ -73,9 +73,9 @@ const derived = (reader: Reader, table: TableName, key: string): Promise<Put | u
         : undefined;
 
 /**
- * Rebuilds the mark `kept`. The history is taken to begin at the first stored block that does not change the validator
- * set, or else at the tip. It may really have begun with set changes just before that block, but those are never pruned
- * anyway.
+ * Rebuilds the mark `kept`, which says where the stored history begins. The new mark points to the first stored block
+ * that does not change the validator set, or to the tip if there is no such block. The lost mark may have pointed to a
+ * set-changing block just before that block. The difference is harmless, because set-changing blocks are never pruned.
  */
 async function keptAnew(reader: Reader): Promise<Put | undefined> {
   const changes = new Set((await readSetChanges(reader)).map(({ height }) => height));
@@ -113,7 +113,8 @@ async function idsAnew(reader: Reader, key: string): Promise<Put | undefined> {
   const networkId = networkIdOf(signedGenesis.genesis);
   const [next] = await reader.entries("ids", onwards(first + 1), 1);
   let from = await heightOfPosition(reader, first, tip.header.height);
-  // Pruning leaves a gap after a block that changes the validator set, so that block's record ends with the block.
+  // A block below the kept history is stored only because it changes the validator set. The blocks after it are pruned,
+  // so its ID record ends with the block and does not reach the next record.
   const alone = from < (await readKept(reader)).height ? await lastBlockIn(reader, below(from + 1)) : undefined;
   const until = alone?.header.logSize ?? (next === undefined ? tip.header.logSize : numberOf(next.key));
   const filled: Filled[] = [];
@@ -129,7 +130,7 @@ async function idsAnew(reader: Reader, key: string): Promise<Put | undefined> {
       if (header.logSize <= at) continue;
       const begin = header.logSize - header.txCount;
       const pieces = await reader.entries("bodies", within(blockKey(header.height, blockId)));
-      // A block before this one is not backfilled yet, or the body was pruned.
+      // Give up if an earlier block is not backfilled yet, or if this block's body was pruned.
       if (begin > at || pieces.length === 0) return undefined;
       const own = txIdsOf(networkId, openBody(pieces)).slice(at - begin, until - begin);
       filled.push({ height: header.height, count: own.length });
@@ -160,8 +161,8 @@ const openBlock = (key: string, value: Bytes | undefined): BlockRecord =>
   present(openWhole("blocks", key, blockRecord, value), "a block under its key");
 
 /**
- * Rebuilds a tile from its entries. Any tile has the same bytes as the first tile of a log with those entries as
- * leaves.
+ * Rebuilds a Merkle tile from its entries, the hashes in its lowest row. A tile's bytes do not depend on its position
+ * in the tree, so the entries are appended as leaves to an empty log, and that log's first tile is the result.
  */
 async function tileAnew(reader: Reader, key: string): Promise<Put | undefined> {
   const [tier = 0, column = 0] = key.split("/").map(numberOf);

@@ -1,7 +1,7 @@
 /**
  * The encoding of all records except the identity: the canonical encoding of lib/protocol/chain, plus a checksum.
- * Certificates are encoded as if the validator set had the maximum size, so that a record can be read before its
- * network is known.
+ * Certificates are encoded as if the validator set had the maximum size, so that a record can be decoded before the
+ * genesis, and thus the number of validators, is known.
  */
 import { type Bytes, concatBytes } from "@/lib/base/bytes";
 import {
@@ -61,7 +61,10 @@ export interface CandidateRecord {
   readonly ids: Bytes;
 }
 
-/** The network that was acknowledged with the promised attempt. It is ignored if `attempt` is not the promised one. */
+/**
+ * The network ID of the genesis that this validator acknowledged in `attempt`. The record is ignored unless `attempt`
+ * equals the promised attempt, which is the highest attempt that the validator has acknowledged.
+ */
 export interface PromisedNetwork {
   readonly attempt: number;
   readonly network: NetworkId;
@@ -133,7 +136,7 @@ export const put = <T>(table: TableName, key: string, record: Codec<T>, value: T
   value: guard(`${table}/${key}`, record.encode(value)),
 });
 
-/** Like {@link put} with a {@link poolRecord}, but copies the transactions one time fewer. */
+/** Gives the same result as {@link put} with a {@link poolRecord}, but avoids one copy of the transactions. */
 export const putPool = (key: string, entries: readonly PoolEntry[]): Put =>
   packed(poolPart, entries, (bytes) => put("pool", key, plainRecord, bytes));
 

@@ -1,8 +1,8 @@
 /**
- * The reserve: disk space that filler records hold back for votes and blocks (P22). If the write of a vote or a block
- * finds the disk full, the filler is deleted and the write is retried. Once the disk is full, the store rejects
- * submissions until as much space as the reserve is free again. A browser may not report the free disk space, and the
- * reserve detects a full disk anyway, before a vote fails.
+ * The reserve: disk space that is set aside for votes and blocks by occupying it with filler records (P22). If the
+ * write of a vote or a block finds the disk full, the filler is deleted and the write is retried. Once the disk is
+ * full, the store rejects submissions until there is again enough free space for a whole reserve. Writing the filler
+ * also detects a full disk before a vote fails, even in a browser that does not report the free disk space.
  */
 import { sleep } from "@/lib/base/sleep";
 import type { Change, Engine } from "./engine";
@@ -14,15 +14,16 @@ const BYTES = 4 * 2 ** 20;
 /** The size of one filler record, which takes a few milliseconds to write. */
 const PIECE_BYTES = 2 ** 18;
 /**
- * The mean pause after writing a piece, which costs a browser 18 ms of CPU time. The pause is random, so that the
- * validators do not all write at the same time.
+ * The mean pause after writing one filler record. Each such write costs a browser 18 ms of CPU time. The pause is
+ * random, so that the validators do not all write at the same time.
  */
 const PAUSE_MS = 4_000;
 /** The reserve takes at most this fraction of the storage quota. */
 const QUOTA_FRACTION = 0.05;
 const KEY = "reserve";
 /**
- * Matches a key that shows the reserve is complete: the piece at offset 0, or the single record of earlier releases.
+ * Matches a key that shows the reserve is complete: either the filler record at offset 0, which is written last, or the
+ * single record in which earlier releases stored the whole reserve.
  */
 const WHOLE = /^reserve\/[ab](\/0)?$/;
 /** The key range of all filler records. */
@@ -36,8 +37,8 @@ export interface Reserve {
   /** Records that the write of a submission found the disk full. */
   noteFull(): void;
   /**
-   * Allocates the reserve if it does not exist. After the disk was full, checks whether as much space as the reserve is
-   * free again. Resolves to true if the reserve exists and the disk no longer counts as full.
+   * Allocates the reserve if it does not exist. If the disk was full, checks whether there is again enough free space
+   * for a whole reserve. Resolves to true if the reserve exists and the disk no longer counts as full.
    */
   keep(): Promise<boolean>;
   /** Deletes the reserve to make space for a write that found the disk full. Returns false if it was already spent. */
@@ -51,8 +52,8 @@ export function createReserve(engine: Engine, pauseMs = PAUSE_MS): Reserve {
   const isSpent = (): boolean => state === "spent";
 
   /**
-   * Writes a new reserve before it deletes the old one, so that it succeeds only if the disk has that much space to
-   * spare. It writes in pieces, because a vote has to wait for the write ahead of it.
+   * Writes a new reserve and only then deletes the old one, so that the call succeeds only if the disk has free space
+   * for a whole reserve. The reserve is written in small pieces, because a vote has to wait for any write in progress.
    */
   async function write(): Promise<void> {
     const { quotaBytes } = await engine.usage();

@@ -71,8 +71,8 @@ async function idsOf(
 const remove = (table: TableName, key: string): Change => ({ type: "remove", table, range: only(key) });
 
 /**
- * Returns the ID record with corrected heights, or nothing if its heights already agree with these blocks. Until the
- * blocks arrived, these heights were as a peer reported them, and unverified.
+ * Returns the ID record with corrected heights, or nothing if its heights already agree with these blocks. The heights
+ * can be wrong, because a peer reported them and they could not be verified until the blocks arrived.
  */
 function withHeights({ first, record }: Placed, blocks: readonly FinalBlock[]): Placed[] {
   const filled: Filled[] = [];

@@ -1,7 +1,7 @@
 /**
- * The format of the ID index (idIndex.ts). A run covers a range of runIds · 4^level log positions. Runs never change,
- * and follow each other without gaps, larger runs first, like the digits of a number. On disk, a run is a hash table
- * with unordered buckets of (key, position). In memory, it is a Bloom filter.
+ * The format of the ID index (idIndex.ts). The index consists of runs. A run is an immutable index of runIds · 4^level
+ * consecutive log positions. Runs follow each other without gaps, larger runs first, like the digits of a number. On
+ * disk, a run is a hash table with unordered buckets of (key, position). In memory, it is a Bloom filter.
  */
 import type { Bytes } from "@/lib/base/bytes";
 import type { TxId } from "@/lib/protocol/chain/ids";
@@ -44,9 +44,9 @@ export const bucketOf = (shape: Shape, run: Pick<RunId, "level">, a: number): nu
   Math.floor((a / 2 ** 32) * bucketsOf(shape, run));
 
 /**
- * Returns the number of Bloom filter bits per ID. The last level holds nearly all IDs of a large log, so it gets 10
- * bits, with which 2²⁴ IDs take less than 24 MiB. The lower levels hold at most 4.2 million IDs together, so they get
- * 16 bits, with which an unknown ID hardly ever costs a read.
+ * Returns the number of Bloom filter bits per ID. The last level holds nearly all IDs of a large log, so it gets only
+ * 10 bits to save memory: 2²⁴ IDs then take less than 24 MiB. The lower levels hold at most 4.2 million IDs together,
+ * so they get 16 bits, which makes false positives, and the disk reads that they cost, very rare.
  */
 export const filterBits = ({ levels }: Shape, { level }: Pick<RunId, "level">): number =>
   level < levels - 1 ? 16 : 10;
@@ -108,8 +108,9 @@ export interface Spot {
 }
 
 /**
- * The entries of a bucket, in this machine's byte order. Each entry has four words: two for the key, and two for the
- * spot. An entry holds only the low 32 bits of the spot's `first`, and the run's position supplies the rest.
+ * The entries of a bucket, in this machine's byte order. Each entry has four words: two for the {@link Key}, and two
+ * for the {@link Spot}. An entry holds only the low 32 bits of `Spot.first`. The high bits are derived from the log
+ * position at which the run begins.
  */
 export type Bucket = Uint32Array<ArrayBuffer>;
 const ENTRY_WORDS = 4;
@@ -124,8 +125,8 @@ export function addEntry(words: number[], key: Key, first: number, offset: numbe
 
 /**
  * Returns the positions of the IDs with this key, in a run that begins at `runFirst`. Usually there is one. There can
- * be more, because an ID may recur after the deduplication window, and two IDs with the same first 64 bits can be found
- * in 2³² trials.
+ * be more, because an ID may recur after the deduplication window, and because an attacker can find two IDs with the
+ * same first 64 bits in 2³² trials.
  */
 export function spotsIn(bucket: Bucket, [a, b]: Key, runFirst: number): Spot[] {
   const spots: Spot[] = [];

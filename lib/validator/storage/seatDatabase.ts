@@ -20,7 +20,7 @@ export interface SeatOptions extends DurableOptions {
 
 export type Upgrade = IDBPTransaction<Schema, StoreNames<Schema>[], "versionchange">;
 
-/** The schema is part of the database's name (seats.ts), so its version never changes. */
+/** The IndexedDB version. It never changes, because a new schema gets a new database name instead (seats.ts). */
 const VERSION = 1;
 
 /**

@@ -108,13 +108,14 @@ export async function retireSeat(name: string): Promise<void> {
 /**
  * Deletes the database of a seat, with its key, votes and chain. The caller then deletes the journal. Tabs that have
  * the database open lose their connection.
- * @throws StorageError `blocked` if a tab does not close its connection. The browser deletes the seat once the tab
- * does.
+ * @throws StorageError `blocked` if a tab does not close its connection. The browser still deletes the seat once that
+ *   tab closes the connection.
  */
 export async function deleteSeat(name: string): Promise<void> {
   let timeout: ReturnType<typeof setTimeout> | undefined;
   await new Promise<void>((resolve, reject) => {
-    // A connection stays open until its last transaction is done, so `blocked` also fires for tabs that are closing it.
+    // Wait before failing, because `blocked` also fires for a tab that is already closing its connection. A connection
+    // stays open until its last transaction is done.
     const blocked = (): void => {
       const refuse = (): void => reject(new StorageError("blocked", `another tab keeps ${name} open`));
       timeout = setTimeout(refuse, TIMEOUT_MS);

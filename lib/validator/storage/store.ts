@@ -3,11 +3,13 @@
  * process. All of them pass the same contract tests (testing/contract.ts).
  *
  * The protocol depends on two guarantees. First, a write is one transaction. When its promise resolves, the whole batch
- * is durable. If it rejects, nothing was written, except after the error `failed`. Second, a vote slot keeps its first
- * message for ever (P16), and a second writer gets that message back.
+ * is durable. If it rejects, nothing was written, except after the error `failed`. Second, a vote slot, the record of
+ * what this validator signed for one height, round and kind, never changes its first message (P16). A second write to
+ * the slot returns the first message.
  *
- * Reads see all earlier writes of the same store object. If a second store object writes to the same data, its changes
- * to the slots, the vote floor and the promised attempt are seen at once, and its other changes only after reopening.
+ * Reads see all earlier writes of the same store object. If a second store object writes to the same data, the first
+ * store sees changes to the slots, the vote floor and the promised attempt at once. It sees all other changes only
+ * after it is reopened.
  */
 import type { Bytes } from "@/lib/base/bytes";
 import type { Header } from "@/lib/protocol/chain/header";
@@ -19,8 +21,8 @@ import type { ChainImage } from "@/lib/validator/records/image";
 import type { WriteBatch, WriteResult } from "@/lib/validator/records/writes";
 
 /**
- * A node's keys and role. The identity is created in the same transaction as the empty chain, so that the key cannot
- * outlive the votes that it signed (P17).
+ * A node's keys and role. The identity is created in the same transaction as the empty chain, so that a store never has
+ * the key without the record of the votes that the key signed (P17).
  */
 export interface Identity {
   readonly roomCode: string;
@@ -62,8 +64,8 @@ export interface Store {
    */
   headers(span: Span): Promise<readonly Header[]>;
   /**
-   * The newest place of each ID in the kept log, in the order of `ids`. A place may lie below the deduplication window,
-   * so the caller compares it with `windowStart`.
+   * Returns the height and log position of each ID's newest occurrence in the kept log, in the order of `ids`. A
+   * position may be older than the deduplication window, so the caller compares it with `windowStart`.
    */
   find(ids: readonly TxId[]): Promise<readonly (TxPlace | null)[]>;
   /** Returns the last stored block of this span whose log has at most `logSizeMax` entries. */

@@ -56,7 +56,7 @@ export interface MemoryTables {
   readonly ids: TxId[];
   /** heights[i] is the height of the block that contains ids[i]. */
   readonly heights: Height[];
-  /** The newest place of each ID in `ids`. */
+  /** The height and log position of the newest occurrence of each ID in `ids`. */
   readonly places: Map<TxId, TxPlace>;
   readonly tiles: Map<string, Bytes>;
   readonly sets: ValidatorSet[];
@@ -149,7 +149,7 @@ const withoutBody = (block: FinalBlock | undefined): FinalBlock | null =>
 const byKey = <T>(map: ReadonlyMap<string, T>): readonly T[] =>
   [...map].sort(([a], [b]) => (a < b ? -1 : 1)).map(([, value]) => value);
 
-/** The blocks without the holes. */
+/** Returns the stored blocks, without the array holes that skipped and pruned blocks leave. */
 export const held = (blocks: readonly FinalBlock[]): readonly FinalBlock[] => blocks.filter((block) => block);
 
 export const blockIn = (tables: MemoryTables, height: Height): FinalBlock | null => tables.blocks[height - 1] ?? null;
@@ -195,7 +195,8 @@ export function fillIn(tables: MemoryTables, blocks: readonly FinalBlock[], whol
     const { height, logSize } = block.header;
     if (height < tables.kept.height) continue;
     tables.blocks[height - 1] = block;
-    // Until this block arrived, the heights of its transactions were as a peer reported them, and unverified.
+    // Correct the heights of the block's transactions. Until the block arrived, they were as a peer reported them, and
+    // unverified.
     for (const [i, id] of block.txIds.entries()) {
       const index = logSize - block.txIds.length + i;
       if (tables.places.get(id)?.index === index) tables.places.set(id, { height, index });

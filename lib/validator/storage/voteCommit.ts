@@ -3,9 +3,9 @@
  * transaction. Its latency matters because a vote is sent only after this commit, and the other validators' next votes
  * wait for that vote.
  *
- * The full commit (durable.ts) first reads what another tab may have written. A vote depends on only two such records,
- * its slot and the vote floor, so this path skips that read. It fills the slot with an insert that fails if the record
- * exists, and it reads the floor in the same round trip.
+ * The full commit (durable.ts) first reads the records that another tab may have changed. The fast path avoids that
+ * extra round trip, because a vote depends on only two such records: its slot and the vote floor. The slot is filled
+ * with an insert that fails if the record exists, and the floor is read in the same round trip as the write.
  */
 import type { Height } from "@/lib/protocol/chain/ids";
 import type { WriteBatch, WriteResult } from "@/lib/validator/records/writes";
@@ -29,9 +29,9 @@ export interface Known {
 }
 
 /**
- * Commits the batches on the fast path, or returns null if they need the full commit. If another tab has raised the
- * vote floor, that is known only after the write. The vote is then stored, but the full commit refuses it, so it is
- * never sent.
+ * Commits the batches on the fast path, or returns null if they need the full commit. This function learns only after
+ * its write whether another tab has raised the vote floor above a vote. In that case the vote is already stored, but
+ * the function returns null and the full commit refuses the vote, so the vote is never sent.
  */
 export async function commitVotes(
   engine: Engine,

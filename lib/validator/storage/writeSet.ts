@@ -61,7 +61,7 @@ export interface WriteSet {
   readonly pool: PoolWrites;
   /** The new records of IDs, by their first log position. */
   readonly logged: readonly { readonly first: number; readonly part: LogPart }[];
-  /** Where the history restarts, for each anchor. */
+  /** For each anchor block that the batches adopt, the height and log position at which the stored history restarts. */
   readonly anchors: readonly Kept[];
   /** The heights of the prune requests. Pruning starts after the transaction. */
   readonly prunes: readonly Height[];
@@ -92,7 +92,7 @@ interface OpenWriteSet {
   readonly setChanges: SetChange[];
   readonly pool: PoolWrites;
   readonly slots: Map<string, SlotMessage | "damaged">;
-  /** The record keys of the stored certificates and, below, of the stored candidates. */
+  /** The record keys of the stored certificates. `candidates` holds those of the stored candidates. */
   readonly certificates: Set<string>;
   readonly candidates: Set<string>;
   missing: Span | null;
@@ -111,7 +111,8 @@ function tablesOf(writes: OpenWriteSet, reads: ReadSet, tip: TipMark | null): Ta
     promisedAttempt: reads.promisedAttempt,
     signedGenesis: reads.signedGenesis,
     tip,
-    // If the vote floor is damaged, every slot counts as damaged, because any slot may have been filled and deleted.
+    // If the vote floor is damaged, every slot counts as damaged, because any slot may have held a vote that was
+    // deleted when the floor was raised.
     slot: (slot: Slot) => (hasFloor ? writes.slots.get(slotKey(slot)) : "damaged"),
     fillSlot(message) {
       const key = slotKey(slotOf(message));
@@ -210,8 +211,9 @@ function skip(writes: OpenWriteSet, tip: TipMark | null, part: LogPart, until: H
 }
 
 /**
- * Restarts the history at an anchor. One transaction may drop the whole history, because the validator does not vote
- * while it adopts an anchor, so no vote is delayed.
+ * Restarts the stored history at an anchor, a recent final block that the node adopts without the blocks before it.
+ * Unlike pruning, this deletes all old history in one transaction. That delays no vote, because the validator does not
+ * vote while it adopts an anchor.
  */
 function restart(writes: OpenWriteSet, kept: Kept, part: LogPart): void {
   const { changes, setChanges, missing } = writes;

@@ -9,7 +9,7 @@ import { verifyZip215 } from "@/lib/protocol/crypto/ed25519";
 import type { WasmCurve } from "@/lib/protocol/crypto/wasm/bindings";
 import type { Rfc8032Vector, Rfc9381Vector } from "./rfcVectors";
 
-/** What a check found and what the vector says it should find. */
+/** The actual and the expected result of one check. */
 export interface Verdict {
   readonly name: string;
   readonly got: string;
@@ -100,7 +100,10 @@ export type SpeccheckFile = readonly {
   readonly signature: string;
 }[];
 
-/** The row of ZIP-215 in the table of "Taming the many EdDSAs" (https://eprint.iacr.org/2020/1244), cases 0 to 11. */
+/**
+ * The results that ZIP-215 gives for cases 0 to 11 (V: valid, X: invalid), from the table in "Taming the many EdDSAs"
+ * (https://eprint.iacr.org/2020/1244).
+ */
 const SPECCHECK_ZIP215 = "VVVVVVXXXVVV";
 
 export const speccheckCases = (file: SpeccheckFile): readonly Ed25519Case[] =>

@@ -92,8 +92,8 @@ async function instantiate(base64: string): Promise<Call> {
 }
 
 /**
- * The longest input that the module hashes with SHA-256. noble hashes longer inputs, because they would be copied into
- * the module's memory, which never shrinks.
+ * The longest input that the module hashes with SHA-256. Longer inputs go to the noble library, because every input
+ * must be copied into the module's memory, which never shrinks.
  */
 const HASHED_BYTES_MAX = 2 ** 20;
 

@@ -15,8 +15,8 @@ export function referenceRoot(leaves: readonly Bytes[]): Bytes {
 }
 
 /**
- * Caches, for each left child, the last node that was hashed from it. Tests request the roots of the same leaves
- * thousands of times.
+ * Caches the most recent parent hash of each left child, because tests request the roots of the same leaves thousands
+ * of times.
  */
 const known = new WeakMap<Bytes, { readonly right: Bytes; readonly hash: Bytes }>();
 

@@ -1,11 +1,14 @@
 /**
- * Test support: the inclusion vectors of transparency-dev/merkle as verdicts, so that Node and a browser can run the
- * very same checks. Reading the files is left to the caller.
+ * Test support: checks the inclusion vectors of transparency-dev/merkle, and returns the results instead of asserting
+ * them, so that Node and a browser can run the same checks. The caller reads the files.
  */
 import { fromBase64 } from "@/lib/base/base64";
 import { verifyInclusion } from "@/lib/protocol/merkle/verify";
 
-/** The fields of a vector that the checks use. Sizes are quoted before parsing, since they may be any uint64. */
+/**
+ * The fields of a vector that the checks use. The index and the size are parsed as strings, because a uint64 may not
+ * fit a JavaScript number.
+ */
 interface InclusionVector {
   readonly leafIdx: string;
   readonly treeSize: string;

@@ -1,7 +1,7 @@
 /**
- * Test support: a log of any size up to 2^53 − 1, by the definitions of RFC 9162 in BigInt arithmetic. It shares only the
- * hash function with the code under test. The log begins with `start` copies of one filler leaf, so that the hash of any
- * part of that prefix takes a few steps, and continues with the given leaves.
+ * Test support: a log of any size up to 2^53 − 1, by the definitions of RFC 9162 in BigInt arithmetic. It shares only
+ * the hash function with the code under test. The log begins with `start` copies of one filler leaf, and continues with
+ * the given leaves. Because the filler leaves are equal, any part of that prefix can be hashed in a few steps.
  */
 import { present } from "@/lib/base/assert";
 import type { Bytes } from "@/lib/base/bytes";

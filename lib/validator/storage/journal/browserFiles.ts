@@ -38,8 +38,8 @@ export async function openBrowserFiles(seat: string): Promise<JournalFiles | nul
 
 /**
  * Whether the browser cannot open any file. Outside Apple's systems, WebKit can expose `createSyncAccessHandle` without
- * implementing it (`IPC::SharedFileHandle::create`). The probe needs a new file, because once WebKitGTK 2.50 has
- * refused to open a file, it reports that file as already open.
+ * implementing it (`IPC::SharedFileHandle::create`). This function tries a new file, because WebKitGTK 2.50 reports a
+ * file as already open once it has refused to open that file.
  */
 async function opensNoFile(folder: FileSystemDirectoryHandle): Promise<boolean> {
   const name = `probe-${crypto.randomUUID()}`;

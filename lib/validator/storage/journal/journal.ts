@@ -65,8 +65,9 @@ export interface Journal {
   /** Appends a record, which is durable when the call returns. @throws StorageError `quota`, `failed` */
   append(changes: readonly Change[]): void;
   /**
-   * Switches to the other file, and overwrites it from its beginning. Call this only when the database has every record
-   * that was in the journal at some moment since the last call.
+   * Switches to the other file, and overwrites that file from its beginning. Call this only if the database has caught
+   * up with the journal as it was at some moment since the last `turn`. The database then has every record that will be
+   * overwritten.
    */
   turn(): void;
   /** The number of bytes appended since the last `turn`. */
@@ -76,8 +77,8 @@ export interface Journal {
 
 /**
  * Continues the journal after the record `newest`. The database must already have that record and all earlier ones.
- * @param secret the initial value of the checksums. Records contain bytes that peers and clients chose, and without the
- * secret they cannot craft bytes that pass for a record.
+ * @param secret the initial value of the checksums. Records contain bytes that peers and clients chose. The secret
+ *   prevents an attacker from crafting such bytes so that they pass for a record.
  */
 export function continueJournal(
   files: JournalFiles,
@@ -85,7 +86,8 @@ export function continueJournal(
   newest: Pick<JournalRecord, "number" | "file">,
 ): Journal {
   let last = newest.number;
-  // Start in the other file, so that the newest record survives for now. It shows that no record is missing.
+  // Start in the other file, so that the record `newest` is not overwritten yet. During recovery, that record shows
+  // that no record is missing.
   let current = 1 - newest.file;
   let at = 0;
   return {
@@ -97,7 +99,8 @@ export function continueJournal(
       at += bytes.length;
     },
     turn() {
-      // Switch only if the current file has a record, which is then newer than everything in the other file.
+      // Do not switch while nothing was appended to the current file, because the other file still has the newest
+      // record.
       if (at === 0) return;
       current = 1 - current;
       at = 0;

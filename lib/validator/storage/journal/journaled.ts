@@ -1,8 +1,8 @@
 /**
  * An engine with a journal (journal.ts) in front of its database. A small write is durable once it is in the journal.
- * It stays in memory until it is moved to the database, together with many other writes. All records that votes depend
- * on are cached in memory, so that a vote waits only for the journal. No other tab or process may write to the database
- * while this engine is open.
+ * Its changes then stay in memory until a "move" writes them to the database, together with those of many other writes.
+ * All records that votes depend on are cached in memory, so that a vote waits only for the journal. No other tab or
+ * process may write to the database while this engine is open.
  */
 import { createSerialQueue } from "@/lib/base/serialQueue";
 import type { Change, Engine, Reader, TableName } from "@/lib/validator/storage/engine";
@@ -24,14 +24,18 @@ import { createPatch, type Patch } from "./patch";
 /** How long changes accumulate before they are moved to the database. */
 const MOVE_AFTER_MS = 2_000;
 /**
- * While the journal is busy, changes wait up to this many times as long, because each move is a durable transaction.
+ * While the journal is busy, a move is postponed for up to this many periods of `MOVE_AFTER_MS`. This saves work,
+ * because each move is a durable transaction.
  */
 const BUSY_WAITS = 4;
-/** The journal is busy if it gains at least this many records during one wait. A block takes about three records. */
+/**
+ * The journal is busy if it gains at least this many records within `MOVE_AFTER_MS`. Each block adds about three
+ * records.
+ */
 const BUSY_RECORDS = 6;
 /**
- * Draws the journal size that also triggers a move, 1 to 2 MiB. The size is random, because the journals of all
- * validators grow at the same pace and would otherwise move at the same time.
+ * Returns a random journal size of 1 to 2 MiB, above which a move starts without waiting for the timer. The journals of
+ * all validators grow at the same pace, so with a fixed size all validators would move at the same time.
  */
 const drawMoveBytes = (): number => 2 ** 20 * (1 + Math.random());
 /** Above this journal size, a write waits until the pending changes have moved to the database (backpressure). */
@@ -45,9 +49,12 @@ export interface Closable extends Engine {
 interface State {
   readonly database: Engine;
   readonly journal: Journal;
-  /** The journal mark, as currently stored in the database. */
+  /** The database's record of the journal's state (mark.ts), as currently stored. */
   mark: JournalMark;
-  /** True if the stored mark has `ahead` set, and no write that clears it has been queued. */
+  /**
+   * True if the stored mark has `ahead` set, which allows the journal to hold changes that the database lacks. It
+   * becomes false as soon as a write that clears `ahead` is queued.
+   */
   isAhead: boolean;
   /** A cache of the database tables and marks that votes depend on, as the database has them. */
   readonly known: Patch;
@@ -98,8 +105,8 @@ export async function openJournaled(database: Closable, files: JournalFiles): Pr
 
   function wait(left = BUSY_WAITS): void {
     const busyFrom = journal.last() + BUSY_RECORDS;
-    // The last wait is random, because all validators begin to write at the same block. If their moves coincided, the
-    // table would lack a quorum during the move.
+    // The last waiting period has a random length, because all validators begin to write at the same block. If they all
+    // moved their changes at the same time, the table would lack a quorum until the moves finished.
     const delayMs = left > 1 ? MOVE_AFTER_MS : MOVE_AFTER_MS * Math.random();
     timer = setTimeout(() => (left > 1 && journal.last() >= busyFrom ? wait(left - 1) : tidy()), delayMs);
   }
@@ -272,7 +279,8 @@ function createScopes(): InScope {
 interface Recovered {
   readonly journal: Journal;
   /**
-   * The mark of a database that is up to date. Its new secret is stored before the journal gets ahead of the database.
+   * The journal mark for the database, which is now up to date. The mark has a new checksum secret, which is written to
+   * the database before the journal gets ahead of the database.
    */
   readonly mark: JournalMark;
 }
@@ -293,9 +301,9 @@ async function recover(database: Engine, files: JournalFiles): Promise<Recovered
 }
 
 /**
- * Starts an empty journal for a database that is up to date. The files may hold records that the database never
- * counted, such as the first record of a process that crashed. The new secret invalidates those records, so that they
- * are not read alongside new records with the same numbers.
+ * Starts an empty journal for a database that is up to date. The files may still hold records that the stored mark does
+ * not know of, such as the first record of a process that then crashed. A new checksum secret invalidates those
+ * records, so that they are not read alongside new records with the same numbers.
  */
 function anew(files: JournalFiles, mark: Omit<JournalMark, "secret">): Recovered {
   const secret = crypto.getRandomValues(new Uint32Array(1))[0] as number;
@@ -309,10 +317,10 @@ function missingFrom(
   records: readonly JournalRecord[],
 ): { readonly changes: readonly Change[]; readonly forgot: boolean } {
   const changes = records.filter(({ number }) => number > mark.applied).flatMap((record) => record.changes);
-  // The database was written without the journal. The validator that did so votes, or will vote, only above all heights
-  // in the journal, so the database can only lack submissions.
+  // In this case, the validator has run on the database without the journal. Since then it votes only above all heights
+  // in the journal, so the journal's votes are not needed. Only the journal's submissions are replayed.
   if (!isUntouched(told, mark)) return { changes: changes.filter(isSubmission), forgot: told.forgot };
-  // Release 1.0.0 may have left an empty record whose number it used again.
+  // Duplicate numbers are ignored, because release 1.0.0 could leave an empty record and then reuse its number.
   const numbers = [...new Set(records.map(({ number }) => number))];
   const [first] = numbers;
   const isWhole = first !== undefined && first <= mark.applied + 1 && numbers.every((it, i) => it === first + i);

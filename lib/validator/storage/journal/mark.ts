@@ -1,8 +1,11 @@
 /**
- * The journal mark: the database's record of the state of its journal. A validator that opens the database without the
- * journal, as in a browser without file access, may lack its newest votes. The mark `forgot` tells it so (P17): it
- * votes again once that is safe, and then clears `forgot`. So `forgot` is set for as long as the journal may be ahead
- * of the database, and the journal mark records whether votes were really lost.
+ * The journal mark: the database's record of the state of its journal.
+ *
+ * A validator may open the database without the journal, for example in a browser without file access, and may then
+ * lack its newest votes. To warn such a validator, the database has the flag `forgot` set for as long as the journal
+ * may be ahead of the database. A validator that finds the flag waits until voting is safe, and then clears the flag
+ * (P17). Because the flag is set as a precaution, a separate field, `JournalMark.forgot`, records whether votes were
+ * really lost.
  */
 import { codec, flag, struct, u32, u64 } from "@/lib/protocol/chain/codec";
 import type { Height } from "@/lib/protocol/chain/ids";
@@ -62,7 +65,10 @@ export function markAfter(mark: JournalMark, changes: readonly Change[]): Journa
   return { ...mark, forgot, tip };
 }
 
-/** Returns the changes to write to the database: these changes, the journal mark, and `forgot` as that mark implies. */
+/**
+ * Returns the changes to write to the database: `changes`, the journal mark, and the flag `forgot`. The flag is set if
+ * the journal mark has `ahead` or `forgot` set, and is removed otherwise.
+ */
 export const marked = (changes: readonly Change[], mark: JournalMark): readonly Change[] => [
   ...changes.filter((change) => !isForgot(change)),
   isSaidForgotten(mark)

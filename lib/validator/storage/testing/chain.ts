@@ -1,4 +1,4 @@
-/** P12, P20–P22: the chain that was decided, its log, and the way back from an id to its place. */
+/** P12, P20–P22: contract checks for final blocks, the log, and the look-up of a transaction's position by its ID. */
 
 import type { Candidate, FinalBlock } from "@/lib/validator/records/blocks";
 import type { Store } from "@/lib/validator/storage/store";

@@ -1,14 +1,14 @@
-/** How a check of the contract is written, and what it is run on. */
+/** The types and helpers for the checks that every store must pass (contract.ts), and for the stores under test. */
 import type { Slot } from "@/lib/protocol/chain/votes";
 import type { Store } from "@/lib/validator/storage/store";
 
 export interface Check {
-  /** Completes "A store …". */
+  /** The name of the check, worded to complete the sentence "A store …". */
   readonly sentence: string;
   run(subject: Subject): Promise<void>;
 }
 
-/** One kind of store. */
+/** A store implementation under test. */
 export interface Subject {
   readonly kind: string;
   /** True if only one store at a time can open the data. */
@@ -17,10 +17,10 @@ export interface Subject {
   create(name: string): Promise<Place>;
 }
 
-/** The data of one seat, and what can happen to it. */
+/** One seat's store, with the operations by which a check crashes, reopens, damages or deletes it. */
 export interface Place {
   readonly store: Store;
-  /** Kills the process, and opens what is durable in a new one. */
+  /** Simulates a crash, and opens a new store on the data that was durable. */
   crash(): Promise<Store>;
   /** Opens a second store on the same data. */
   second(): Promise<Store>;
@@ -30,12 +30,12 @@ export interface Place {
   remove(): Promise<void>;
 }
 
-/** Runs one check on a seat of its own. */
+/** The body of a check. It receives a seat that no other check uses. */
 export type WithPlace = (place: Place, subject: Subject) => Promise<void>;
 
 let seats = 0;
 
-/** A check on a fresh seat that is removed afterwards. */
+/** Defines a check that runs on a new seat, and deletes the seat afterwards. */
 export const check = (sentence: string, run: WithPlace): Check => ({
   sentence,
   async run(subject) {
@@ -48,7 +48,7 @@ export const check = (sentence: string, run: WithPlace): Check => ({
   },
 });
 
-/** Runs `look` on the store, and again after a crash; resolves to the store opened after it. */
+/** Runs `look` on the store, and again after a crash; resolves to the reopened store. */
 export async function beforeAndAfterCrash(
   store: Store,
   crash: Place["crash"],

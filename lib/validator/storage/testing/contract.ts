@@ -1,6 +1,7 @@
 /**
- * What every store must keep, as named checks that throw. No test runner is needed: Vitest runs them over memory,
- * IndexedDB in Node and files; a page can run them over the IndexedDB of a real browser.
+ * The contract that every store must satisfy, as named checks that throw on failure. The checks need no test runner.
+ * Vitest runs them on the stores in memory, in Node's IndexedDB and in files, and a page can run them on the IndexedDB
+ * of a real browser.
  */
 
 import { chainChecks } from "./chain";

@@ -2,7 +2,7 @@
 import { equalBytes } from "@/lib/base/bytes";
 import { StorageError } from "@/lib/validator/storage/store";
 
-/** Throws unless the two are equal all the way down; byte strings by their bytes. */
+/** Throws unless `got` and `want` are deeply equal. Byte arrays are compared by content. */
 export function same(got: unknown, want: unknown, what: string): void {
   const error = difference(got, want, what);
   if (error !== undefined) throw new Error(error);
@@ -35,7 +35,7 @@ function difference(got: unknown, want: unknown, path: string): string | undefin
   return undefined;
 }
 
-/** Bodies have a megabyte, of which each byte would be a property. */
+/** A fast path for byte arrays. A block body can have a megabyte, which is too much to compare property by property. */
 const areSameBytes = (got: unknown, want: unknown): boolean =>
   got instanceof Uint8Array && want instanceof Uint8Array && equalBytes(got, want);
 

@@ -1,10 +1,10 @@
-/** The journal's files in memory, for tests: what was not flushed is gone after a crash. */
+/** The journal's files in memory, for tests. Bytes that were not flushed are lost in a simulated crash. */
 import type { JournalFile, JournalFiles } from "@/lib/validator/storage/journal/journal";
 
 export interface MemoryFile extends JournalFile {
-  /** What is on the disk. */
+  /** The flushed bytes, which survive a simulated crash. */
   durable: Uint8Array<ArrayBuffer>;
-  /** No room for more than this. */
+  /** Maximum file size. A write beyond it is cut short, as on a full disk. */
   bytesMax: number;
 }
 
@@ -37,7 +37,9 @@ export function createMemoryFile(durable = new Uint8Array(0)): MemoryFile {
   return file;
 }
 
-/** The files of a seat, by its name: opened again, they hold what was durable. */
+/**
+ * Returns a function that opens a seat's journal files by the seat's name. Reopened files hold only the flushed bytes.
+ */
 export function createMemoryFiles(): (seat: string) => Promise<JournalFiles> {
   const kept = new Map<string, readonly [MemoryFile, MemoryFile]>();
   return async (seat) => {

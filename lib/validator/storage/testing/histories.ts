@@ -1,6 +1,6 @@
 /**
- * The property behind the contract: any history of writes and crashes leaves a store exactly where it leaves the naive
- * one. Steps are plain data, so that a generator (or a saved failure) can drive them.
+ * The property test of a store: after any history of writes and crashes, the store must have the same contents as the
+ * reference store (naive.ts). Steps are plain data, so that they can come from a generator or from a saved failure.
  */
 import { present } from "@/lib/base/assert";
 import type { Candidate } from "@/lib/validator/records/blocks";
@@ -25,7 +25,7 @@ import {
   signedGenesisOf,
 } from "./samples";
 
-/** One part of a batch, in small numbers so that histories collide with themselves often. */
+/** One part of a write batch. Its numbers are small, so that writes in a history often hit the same records. */
 export type Part =
   | { readonly type: "propose" | "attest" | "finality" | "nullify"; readonly height: number; readonly value: number }
   | { readonly type: "floor"; readonly height: number }
@@ -37,13 +37,13 @@ export type Part =
   | { readonly type: "promise"; readonly attempt: number }
   | { readonly type: "genesis"; readonly attempt: number; readonly value: number };
 
-/** Batches asked for at once; then perhaps a crash. */
+/** One step of a history: batches that are written concurrently, optionally followed by a crash. */
 export interface Step {
   readonly batches: readonly (readonly Part[])[];
   readonly crash: boolean;
 }
 
-/** Throws at the first difference. */
+/** Runs the steps on a real store and on the reference store, and throws at the first difference between them. */
 export async function follow(subject: Subject, name: string, steps: readonly Step[]): Promise<void> {
   const place = await subject.create(name);
   try {
@@ -129,11 +129,16 @@ function batchOfPart(part: Part, tip: Candidate | null): WriteBatch {
   }
 }
 
-/** Working data of decided heights is a check of its own. */
+/**
+ * Returns the batch, or an empty batch if `height` is already final. A separate check covers writes for final heights.
+ */
 const above = (tip: Candidate | null, height: number, batch: WriteBatch): WriteBatch =>
   height > (tip?.header.height ?? 0) ? batch : {};
 
-/** A child has up to three transactions; the same names come back in the pool, never twice in the chain. */
+/**
+ * Returns a block on top of `tip` with up to three transactions. Other steps may submit the same transactions to the
+ * pool, but no transaction occurs twice in the chain.
+ */
 function childOf(tip: Candidate | null, value: number): Candidate {
   const height = (tip?.header.height ?? 0) + 1;
   return sampleBlock(

@@ -1,6 +1,6 @@
 /**
- * A store so simple that it can be checked by reading: lists, searched from the front. It shares no rule with apply.ts;
- * the property test holds every real store against it.
+ * The reference store. It consists of plain lists with linear search, so that it can be verified by reading. It shares
+ * no logic with apply.ts. The property test (histories.ts) compares every real store with it.
  */
 import type { Certificate } from "@/lib/protocol/chain/certificate";
 import type { Evidence } from "@/lib/protocol/chain/evidence";

@@ -1,4 +1,4 @@
-/** P18, P19: own submissions and evidence. */
+/** P18, P19: contract checks for transactions that were submitted to this node, and for evidence of double signing. */
 
 import type { Evidence } from "@/lib/protocol/chain/evidence";
 import type { Height, Seat } from "@/lib/protocol/chain/ids";

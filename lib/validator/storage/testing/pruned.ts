@@ -11,7 +11,7 @@ import { bytesOf, finalOf, lastOf, sampleChain, samplePoolEntry } from "./sample
 const WINDOW = 8;
 const final = (...blocks: readonly FinalBlock[]) => ({ blocks, tiles: [] });
 
-/** A whole number below the bound. */
+/** Returns a pseudo-random integer from 0 to `bound` − 1. */
 type Draw = (bound: number) => number;
 
 function drawFrom(seed: number): Draw {
@@ -19,10 +19,13 @@ function drawFrom(seed: number): Draw {
   return (bound) => new DataView(bytesOf(`${seed}/${count++}`).buffer).getUint32(0) % bound;
 }
 
-/** There are few names, so IDs repeat in the log and meet entries of the pool. */
+/** Picks random transaction names from a small set, so that IDs repeat in the log and also occur in the pool. */
 const namesOf = (draw: Draw): string[] => [...new Set(Array.from({ length: draw(7) }, () => `${draw(40)}`))];
 
-/** The tiles of the two lowest tiers at both ends of these blocks. A store does not look into a tile. */
+/**
+ * Returns dummy tiles for the two lowest tiers, at the first and last log position of these blocks. Their bytes are
+ * arbitrary, because a store does not parse tiles.
+ */
 function tilesOf(blocks: readonly FinalBlock[]): TileWrite[] {
   const positions = [firstPosition(present(blocks[0], "a block")), lastOf(blocks).header.logSize];
   return [0, 1].flatMap((tier) =>
@@ -30,7 +33,10 @@ function tilesOf(blocks: readonly FinalBlock[]): TileWrite[] {
   );
 }
 
-/** Final blocks, of which all but the last may be skipped. With `entries`, an anchor that lies that much further on. */
+/**
+ * Returns a write of random final blocks, and applies it to the model. Sometimes all blocks but the last are skipped.
+ * If `entries` is not null, the write jumps ahead to an anchor, and leaves out that many log entries.
+ */
 function grow(model: PrunedModel, draw: Draw, entries: number | null): WriteBatch {
   const gap = entries === null ? undefined : { heights: draw(50), entries };
   const blocks = [unboundedBlock(model.chain.at(-1), namesOf(draw), gap)];
@@ -60,7 +66,7 @@ function grow(model: PrunedModel, draw: Draw, entries: number | null): WriteBatc
   };
 }
 
-/** The next write, which the model has applied already. */
+/** Returns a random write, after applying it to the model. */
 function nextBatch(model: PrunedModel, draw: Draw): WriteBatch {
   const kind = draw(20);
   if (kind === 0) return grow(model, draw, draw(2) * draw(70_000));
@@ -100,7 +106,7 @@ async function followPruned({ store: first, crash }: Place, seed: number): Promi
   }
 }
 
-/** Random histories. A third of them cross log position 2³². */
+/** Returns checks that each run a random history. A third of the histories cross log position 2³². */
 const prunedHistories = (count: number) =>
   Array.from({ length: count }, (_, seed) =>
     check(`matches the reference model after random skipping and pruning of blocks (seed ${seed})`, (place) =>

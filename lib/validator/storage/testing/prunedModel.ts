@@ -1,6 +1,6 @@
 /**
- * A naive model of a version 3 store. It never deletes a block, and derives from plain lists what a real store must still
- * answer. It shares no rule with the real stores.
+ * A naive model of a version 3 store. It never deletes a block, and derives from plain lists what a real store must
+ * return after pruning. It shares no logic with the real stores.
  */
 import type { TxId } from "@/lib/protocol/chain/ids";
 import type { FinalBlock, Kept, TxPlace } from "@/lib/validator/records/blocks";
@@ -12,7 +12,7 @@ export interface PrunedModel {
   readonly window: number;
   /** Every block whose IDs the store was given, in order. */
   readonly chain: FinalBlock[];
-  /** Heights of which the store got only the IDs. */
+  /** The heights of skipped blocks, for which the store received only the transaction IDs. */
   readonly skipped: Set<number>;
   /** Heights that change the validator set. */
   readonly changes: Set<number>;
@@ -53,7 +53,7 @@ export function pruneModel(model: PrunedModel, before: number): void {
   }
 }
 
-/** Throws at the first difference. */
+/** Compares the store with the model, and throws at the first difference. */
 export async function comparePruned(store: Store, model: PrunedModel): Promise<void> {
   const { chain, kept, skipped, changes } = model;
   const image = await store.boot();

@@ -9,14 +9,19 @@ import type { FinalBlock } from "@/lib/validator/records/blocks";
 import type { Store } from "@/lib/validator/storage/store";
 import { bytesOf, finalOf, sampleBlock, signedGenesisOf } from "./samples";
 
-/** A store does not check the parameters, so the window may be far smaller than that of a real table. */
+/**
+ * Returns a version 3 genesis with this deduplication window. A store does not validate parameters, so the window may
+ * be far smaller than that of a real table.
+ */
 export function genesisWithWindow(dedupWindow: number): SignedGenesis {
   const signedGenesis = signedGenesisOf("unbounded", 0);
   const params = { ...unboundedParams(signedGenesis.genesis.params), dedupWindow };
   return { ...signedGenesis, genesis: { ...signedGenesis.genesis, version: 3, params } };
 }
 
-/** The block after `parent`, or one that lies the given numbers of heights and log entries further on. */
+/**
+ * Returns a version 3 block after `parent`. `gap` is the number of heights and log entries to leave out between them.
+ */
 export function unboundedBlock(
   parent: FinalBlock | undefined,
   names: readonly string[],

@@ -1,4 +1,4 @@
-/** Histories from a seed, for stores whose tests run without a generator of their own. */
+/** Generates random histories of writes and crashes, for store tests that do not have their own generator. */
 import type { Part, Step } from "./histories";
 
 const TYPES = [
@@ -17,7 +17,7 @@ const TYPES = [
   "genesis",
 ] as const satisfies readonly Part["type"][];
 
-/** @param random a number in [0, 1), always the same for the same seed */
+/** @param random a seeded generator of numbers in [0, 1) */
 export function randomHistory(random: () => number): Step[] {
   const below = (bound: number): number => Math.floor(random() * bound);
   const some = <T>(countMax: number, make: () => T): T[] => Array.from({ length: 1 + below(countMax) }, make);

@@ -1,4 +1,4 @@
-/** P40, P41, P43: amended sets, the operator's requests, and a revival. */
+/** P40, P41, P43: contract checks for amended parameters, the operator's requests, and the revival of a stuck table. */
 import { present } from "@/lib/base/assert";
 import { toHex } from "@/lib/base/bytes";
 import type { BlockId, PublicKey } from "@/lib/protocol/chain/ids";

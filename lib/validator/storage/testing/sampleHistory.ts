@@ -1,4 +1,4 @@
-/** Test support: the writes of a seat over a few heights, and the comparison of a store with them. */
+/** Test support: a sample of a validator's writes over a few heights, and a check that a store holds those writes. */
 
 import type { WriteBatch } from "@/lib/validator/records/writes";
 import type { Store } from "@/lib/validator/storage/store";
@@ -6,7 +6,7 @@ import { compare } from "./histories";
 import { createNaive, type Naive, writeNaive } from "./naive";
 import { attestation, attestationCertificate, finalOf, nullifyVote, sampleBlock, samplePoolEntry } from "./samples";
 
-/** xorshift32; the seed is part of the test's name. */
+/** Returns a seeded random number generator (xorshift32). Tests include the seed in their names. */
 export function randomFrom(seed: number): () => number {
   let state = seed;
   return () => {
@@ -39,7 +39,10 @@ export function sampleHistory(): WriteBatch[] {
   return batches;
 }
 
-/** The first difference between the store and one with exactly these batches; undefined if there is none. */
+/**
+ * Compares the store with a reference store that received exactly these batches. Returns the first difference, or
+ * undefined if there is none.
+ */
 export async function differs(store: Store, batches: readonly WriteBatch[]): Promise<string | undefined> {
   const naive: Naive = createNaive();
   for (const batch of batches) writeNaive(naive, batch);

@@ -1,6 +1,6 @@
 /**
- * What the contract's checks write: a short chain that links as a real one does, and messages about it. Nothing is
- * signed; a store does not look inside.
+ * Sample data for the store contract's checks: a short, correctly linked chain, and consensus messages about it. The
+ * signatures are fake, because a store does not verify them.
  */
 import { present } from "@/lib/base/assert";
 import { type Bytes, fromHex, toHex } from "@/lib/base/bytes";
@@ -66,7 +66,7 @@ export function sampleBlock(parent: Candidate | null, names: readonly string[], 
   return { blockId: blockIdOf(header), header, txIds: body.map(sampleTxId), body } satisfies Candidate;
 }
 
-/** `count` blocks on top of each other; block i of them has the transactions `namesOf(i)`. */
+/** Returns a chain of `count` blocks. The block at index i has the transactions named `namesOf(i)`. */
 export function sampleChain(count: number, namesOf: (i: number) => readonly string[], payloadBytes = 32): Candidate[] {
   const chain: Candidate[] = [];
   for (let i = 0; i < count; i++) chain.push(sampleBlock(chain.at(-1) ?? null, namesOf(i), "", payloadBytes));
@@ -163,5 +163,7 @@ export const signedGenesisOf = (name: string, attempt: number): SignedGenesis =>
   acknowledgements: [signature("ada"), signature("ben")],
 });
 
-/** A public key of its own for each name; not on the curve, which a store does not mind. */
+/**
+ * Returns a distinct fake public key for each name. It need not be a curve point, because a store does not check that.
+ */
 export const samplePublicKey = (name: string): Bytes => fromHex(hexOf(`${name}/public`));

@@ -1,4 +1,4 @@
-/** P16: writes that are asked for at once, and two stores on one seat. */
+/** P16: contract checks for concurrent writes, and for two stores that share one seat's data. */
 import type { SlotMessage } from "@/lib/protocol/chain/votes";
 import { check } from "./check";
 import { holds, rejects, same } from "./expect";

@@ -1,4 +1,4 @@
-/** P22: the log goes on without the blocks that were left out, and they are written when they come. */
+/** P22: contract checks for skipped blocks, whose transaction IDs are stored first and which are backfilled later. */
 import type { LogPart } from "@/lib/protocol/chain/logPart";
 import type { Candidate, FinalBlock } from "@/lib/validator/records/blocks";
 import type { Store } from "@/lib/validator/storage/store";
@@ -6,12 +6,12 @@ import { beforeAndAfterCrash, check } from "./check";
 import { rejects, same } from "./expect";
 import { finalOf, sampleChain, samplePoolEntry } from "./samples";
 
-/** Block i has i % 5 · 32 transactions: together they fill several records. */
+/** A chain whose block i has (i % 5) · 32 transactions, so that the IDs fill several ID records. */
 const CHAIN = sampleChain(40, (i) => Array.from({ length: (i % 5) * 32 }, (_, at) => `${i}/${at}`));
 const FINAL = CHAIN.map(finalOf);
 const IDS = CHAIN.flatMap(({ txIds }) => txIds);
 
-/** Blocks of these heights, `until` not included. */
+/** Returns the blocks at heights [from, until). */
 const blocks = (from: number, until: number): FinalBlock[] => FINAL.slice(from - 1, until - 1);
 
 const logOf = (chain: readonly Pick<Candidate, "header" | "txIds">[]): LogPart => ({
@@ -21,7 +21,7 @@ const logOf = (chain: readonly Pick<Candidate, "header" | "txIds">[]): LogPart =
   ids: chain.flatMap(({ txIds }) => txIds),
 });
 
-/** Blocks 1 and 2, the log of 3 to 30, and the blocks from 31 on. */
+/** Writes blocks 1 and 2, only the transaction IDs of blocks 3 to 30, and all blocks from 31 on. */
 async function writeMost(store: Store, skipped = logOf(blocks(3, 31))): Promise<void> {
   await store.write({ final: { blocks: blocks(1, 3), tiles: [] } });
   await store.write({ final: { skipped, blocks: blocks(31, 33), tiles: [] } });
@@ -88,7 +88,7 @@ export const skippedChecks = [
       store.write({ final: { skipped: logOf(blocks(from, until)), blocks: blocks(until, until + 1), tiles: [] } });
     await skip(1, 20);
     await skip(21, 35);
-    // These were asked for before the second time.
+    // This backfill was requested before the second range was skipped.
     await store.fill(blocks(10, 20), { from: 10, until: 20 });
     same(await store.missing(), { from: 1, until: 35 }, "all up to the last");
     await store.fill(blocks(1, 35), { from: 1, until: 35 });

@@ -1,4 +1,7 @@
-/** The stores that run wherever IndexedDB does, ready for the contract. The one on files is in its own test. */
+/**
+ * The stores that run wherever IndexedDB does, set up for the contract checks. The store on files is set up in its own
+ * test.
+ */
 import { openDB } from "idb";
 import { slotKey } from "@/lib/validator/storage/keys";
 import { createMemoryStore } from "@/lib/validator/storage/memory";
@@ -31,7 +34,7 @@ export const memorySubject: Subject = {
   },
 };
 
-/** @param shape small runs, so that a short log already has several. */
+/** @param shape the sizes of the ID index. Pass small sizes, so that even a short log fills several index runs. */
 export const indexedDbSubject = (shape: Shape): Subject => ({
   kind: "in IndexedDB",
   exclusive: false,
@@ -53,7 +56,10 @@ export const indexedDbSubject = (shape: Shape): Subject => ({
   },
 });
 
-/** Flips bits of a record's first byte, behind the store's back. Two are more than a store corrects. */
+/**
+ * Flips bits in a record's first byte, bypassing the store. The default flips two bits, because a store can correct a
+ * single flipped bit.
+ */
 export async function flipBits(database: string, table: string, key: string, bits = 0b11): Promise<void> {
   const connection = await openDB(database);
   const record: unknown = await connection.get(table, key);
@@ -64,7 +70,10 @@ export async function flipBits(database: string, table: string, key: string, bit
   connection.close();
 }
 
-/** With a journal in front of the database. Two stores at a time would need a browser that does not lock its files. */
+/**
+ * The IndexedDB store with a journal in front of the database. Only one store can be open at a time, because browsers
+ * lock the journal's files.
+ */
 export const journaledSubject = (shape: Shape): Subject => ({
   kind: "in IndexedDB behind a journal",
   exclusive: true,
@@ -84,7 +93,7 @@ export const journaledSubject = (shape: Shape): Subject => ({
       crash,
       second: () => Promise.reject(new StorageError("blocked", "its files are locked")),
       async damage(slot) {
-        // Opened again, the database has what the journal had.
+        // Reopen the store first, which replays the journal, so that the slot's record is in the database.
         (await crash()).close();
         await flipBits(database, "slots", slotKey(slot));
         return crash();

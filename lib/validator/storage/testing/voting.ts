@@ -1,4 +1,4 @@
-/** P16, P17, P25: votes and promises of a seat. */
+/** P16, P17, P25: contract checks for a validator's stored votes and genesis acknowledgements. */
 import type { Height } from "@/lib/protocol/chain/ids";
 import { slotOf } from "@/lib/protocol/chain/votes";
 import { check } from "./check";
@@ -106,7 +106,7 @@ export const votingChecks = [
     await store.write({ promisedAttempt: 3, promisedNetwork: two });
     const reopened = await crash();
     same((await reopened.boot()).promisedNetwork, one, "the first");
-    // As in a store of an earlier release.
+    // Write an attempt without its network ID, as earlier releases did.
     await reopened.write({ promisedAttempt: 5 });
     same((await reopened.boot()).promisedNetwork, null, "an attempt of which nobody knows more");
     await reopened.write({ promisedAttempt: 6, promisedNetwork: two });
