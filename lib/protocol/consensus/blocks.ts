@@ -34,7 +34,10 @@ export function onReplied(context: StepContext, blockId: BlockId): void {
   if (block !== undefined) setBlock(context, blockId, { ...block, isAnswered: true });
 }
 
-/** P38: on a table with `sealedMax`, true until the host reports that this validator's answers allow the block. */
+/**
+ * P38: true if the attestation of this block must still wait for this validator's answers (its decryption shares for
+ * sealed transactions). Only a table that sets `sealedMax` waits, until the host sends the `answered` input.
+ */
 export const awaitsDecryptionAnswers = ({ state, table }: StepContext, blockId: BlockId): boolean =>
   !!table.params.sealedMax && !state.current.blocks.get(blockId)?.isAnswered;
 

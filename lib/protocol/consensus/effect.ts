@@ -1,7 +1,7 @@
 /**
- * All effects of the core. The host carries them out in the order given (step.ts lists its duties), and its responses
- * come back as inputs. The validator may crash between an effect and its response, and the simulator tests such
- * crashes.
+ * All effects of the consensus core. The host, which is the code that runs the core, carries them out in the order
+ * given (step.ts lists the host's duties). The host's responses come back to the core as inputs. The validator may
+ * crash between an effect and its response, and the simulator tests such crashes.
  */
 
 import type { PeerId } from "@/lib/base/peer";
@@ -15,10 +15,16 @@ import type { NullifyReason, Slot, SlotMessage, Unsigned } from "@/lib/protocol/
 export type Effect =
   | Persist
   | { readonly type: "send"; readonly to: PeerId; readonly message: ConsensusMessage }
-  /** Send to every peer, except silent validators that follow by sync (P44). */
+  /**
+   * Send to every peer, except validators that have been silent for so long that they must catch up by block sync
+   * (P44).
+   */
   | { readonly type: "broadcast"; readonly message: ConsensusMessage }
   | { readonly type: "schedule"; readonly timer: Timer }
-  /** Prove the VRF of (height, round) with the seed before that height, and sign the commitment (P5). */
+  /**
+   * Compute the VRF proof for (height, round) from the previous block's seed, and sign the commitment that carries the
+   * proof (P5).
+   */
   | { readonly type: "prove"; readonly height: Height; readonly round: Round; readonly seed: Seed }
   /** Build a fresh block from the mempool (P7). */
   | {
@@ -36,22 +42,29 @@ export type Effect =
   /** Send the finality certificate of this earlier height to a peer that needs it (P13). */
   | { readonly type: "serveDecision"; readonly peer: PeerId; readonly height: Height }
   | { readonly type: "evidence"; readonly evidence: Evidence }
-  /** Store the vote floor, below which this seat never votes again, and clear the mark that `forgot` set (P17). */
+  /**
+   * Store the vote floor, the height below which this seat never votes again. Also clear the mark that the `forgot`
+   * effect has stored (P17).
+   */
   | { readonly type: "raiseFloor"; readonly voteFloor: Height }
   /** Store a mark that this validator may have lost its votes. The mark stays until the vote floor is raised (P17). */
   | { readonly type: "forgot" }
   | { readonly type: "standDown"; readonly reason: StandDownReason }
   /** Broadcast and store both certificates of a fork, and stop permanently (P24). */
   | { readonly type: "halt"; readonly certificates: readonly [FinalityCertificate, FinalityCertificate] }
-  /** A round has begun, so a busy validator may forward transactions again (P19). */
+  /**
+   * A new round has begun. A validator that has postponed forwarding transactions because it was busy may now forward
+   * them (P19).
+   */
   | { readonly type: "roundBegan" }
   /** A vote of this seat was counted, so its validator is not absent (P31). */
   | { readonly type: "heard"; readonly seat: Seat }
   | { readonly type: "note"; readonly note: Note };
 
 /**
- * P16: sign the vote, and write it to its slot in one transaction with the certificates and blocks that justify it.
- * Then respond with `stored` and the message that the slot holds.
+ * P16: sign the vote and write it to its slot, the store's only record for that height, round and kind of vote. Write
+ * the certificates and blocks that justify the vote in the same database transaction. Then respond with `stored` and
+ * the message that the slot holds.
  */
 export interface Persist {
   readonly type: "persist";
@@ -76,8 +89,9 @@ export interface CheckBlock {
 }
 
 /**
- * Only a timer of the current (height, round, entry) counts. Height and round are not enough: a round that leaves idle
- * mode is entered a second time (P14).
+ * A timer that the host passes back to the core after `delayMs`. The core ignores the timer unless its height, round
+ * and `entry` (the count of round entries) are still current. `entry` is needed because the same round is entered a
+ * second time when idle mode ends (P14).
  */
 export interface Timer {
   readonly height: Height;
@@ -92,7 +106,7 @@ export type TimerKind = "clearing" | "idle" | "half" | "deadline" | "grace" | "h
 /**
  * Why a validator stops voting and becomes an observer:
  * - `another-signer`: another process signs for its seat (P16).
- * - `memory-lost`: it has lost memory, and the table is too small for a recovery (P17).
+ * - `memory-lost`: the validator has lost its stored votes, and the table is too small for a recovery (P17).
  * - `replaced`: a change of the validator set has taken its seat away (P32).
  */
 export type StandDownReason = "another-signer" | "memory-lost" | "replaced";
@@ -131,7 +145,7 @@ type RoundNote =
       readonly reason: NullifyReason | null;
     }
   | { readonly type: "refused"; readonly blockId: BlockId; readonly code: string; readonly detail: string }
-  /** P44: this seat did not vote in this failed round, and is skipped from now on. */
+  /** P44: this seat did not vote in this failed round, so the rounds that it leads are skipped from now on. */
   | { readonly type: "silent"; readonly seat: Seat }
   /** P44: this silent leader's round was skipped. The next note reports the round's nullify certificate. */
   | { readonly type: "skipped"; readonly seat: Seat };

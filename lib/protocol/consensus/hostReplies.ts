@@ -1,7 +1,7 @@
 /**
  * Handles the responses of the host, which is the code that performs the rules' effects: a vote was stored, a
- * commitment was proved, or a block was built. A slot holds one vote or proposal of this validator for a height, a
- * round and a kind. Finality and nullify votes share one slot.
+ * commitment was proved, or a block was built. A slot is a record in the store that holds this validator's only vote or
+ * proposal for one height, round and kind. Finality and nullify votes share one slot.
  */
 import { proposerOf } from "@/lib/protocol/chain/delegation";
 import type { CheckedCommitment } from "@/lib/protocol/chain/messages";
@@ -21,8 +21,8 @@ export function onStored(context: StepContext, asked: Unsigned<SlotMessage>, mes
   const { current, seat, mode } = context.state;
   if (!sameValue(asked, message)) return standDown(context); // Another signer filled the slot.
   if (message.height !== current.height) return;
-  // Once the validator has detected a second signer or lost memory, it does not even send the votes that were already
-  // being stored (P16, P17).
+  // If the validator has meanwhile found that another process signs for its seat, or that its store has lost votes, it
+  // sends nothing more, not even a vote whose write had already begun (P16, P17).
   if (seat === null || mode.type !== "active") return;
   editHeight(context).own = [...current.own, message];
   if (message.type === "propose") return broadcastProposal(context, message);
@@ -46,7 +46,10 @@ function broadcastProposal(context: StepContext, proposal: Extract<SlotMessage, 
   recordProposal(context, null, { ...bundle, commitment: at.commitment });
 }
 
-/** P5: broadcasts the commitment that the host has proved. It is not stored, because a committer cannot equivocate. */
+/**
+ * P5: broadcasts the commitment that the host has proved. The commitment need not be stored first, because a VRF has
+ * only one output, so a committer cannot equivocate.
+ */
 export function onProved(context: StepContext, commitment: CheckedCommitment): void {
   if (commitment.height < context.state.current.height) return;
   const isStillValid = settleEarlyCommitment(context, commitment);

@@ -1,5 +1,6 @@
 /**
- * All inputs of the core: verified messages, timers, and the responses to its effects.
+ * All inputs of the consensus core: verified messages, timers, and the host's responses to the core's effects. The host
+ * is the code that runs the core (step.ts).
  */
 
 import type { PeerId } from "@/lib/base/peer";
@@ -22,7 +23,10 @@ export interface Instant {
 
 export type Input =
   | { readonly type: "message"; readonly from: PeerId; readonly message: VerifiedMessage }
-  /** A Status that the node responds to (P13) but does not trust, because the node is below its checkpoint (P34). */
+  /**
+   * A peer's Status that this node responds to (P13) but does not learn from, because this node has not yet synced up
+   * to its trusted checkpoint (P34).
+   */
   | { readonly type: "untrustedStatus"; readonly from: PeerId; readonly status: Status }
   /** A peer has connected. `seat` is null for an observer. */
   | { readonly type: "peerUp"; readonly peer: PeerId; readonly seat: Seat | null }
@@ -33,7 +37,10 @@ export type Input =
   | { readonly type: "linked"; readonly peer: PeerId }
   /** `lateMs`: how long after its due time the timer was delivered. */
   | { readonly type: "timer"; readonly timer: Timer; readonly lateMs: number }
-  /** The response to `persist`. `message` is what the slot holds durably, and may differ from `asked` (P16). */
+  /**
+   * The response to `persist`. `asked` is the vote or proposal that the core wanted to store. `message` is what the
+   * store now holds for that height, round and kind, and may differ from `asked` (P16).
+   */
   | { readonly type: "stored"; readonly asked: Unsigned<SlotMessage>; readonly message: SlotMessage }
   /** The response to `prove`. */
   | { readonly type: "proved"; readonly commitment: CheckedCommitment }
@@ -41,11 +48,14 @@ export type Input =
   | { readonly type: "built"; readonly height: Height; readonly round: Round; readonly block: BuiltBlock }
   /** The response to `checkBlock`, once the host has all transactions of the block. */
   | ({ readonly type: "blockChecked"; readonly parentId: BlockId; readonly fault: Rejection | null } & BuiltBlock)
-  /** P38: this validator's answers to sealed transactions now allow it to attest this valid block. */
+  /**
+   * P38: this validator's answers (its decryption shares for sealed transactions) no longer hold up its attestation of
+   * this valid block.
+   */
   | { readonly type: "answered"; readonly blockId: BlockId }
   /**
-   * Makes the core send a Status. Without `peer` it goes to all peers, because this node is requesting a seat (P31).
-   * Otherwise it goes to one peer that has just been allowed to read (P42).
+   * Makes the core send a Status. If `peer` is absent, this node is requesting a seat, and the Status goes to all peers
+   * (P31). Otherwise the Status goes only to `peer`, which has just been allowed to read the chain (P42).
    */
   | { readonly type: "tellHeight"; readonly peer?: PeerId }
   /**
@@ -55,7 +65,10 @@ export type Input =
       readonly type: "decided";
       readonly tip: Tip;
       readonly certificate: FinalityCertificate | null;
-      /** Present if another validator set decides the next height. `step` gets that set's `table` with this input. */
+      /**
+       * Present if the validator set changes with this block. The host then passes the new set's `table` to `step`
+       * together with this input.
+       */
       readonly seating?: Seating;
     }
   /** The response to `raiseFloor`. */
@@ -68,7 +81,10 @@ export type Input =
   | { readonly type: "exitIdle" }
   /** The store is damaged: a record fails its checksum, or the mark of its creation is missing (P17). */
   | { readonly type: "forgot" }
-  /** P43: this validator promises or opens a revival. The host has begun to store the revival. */
+  /**
+   * P43: this validator has promised to join a revival (the agreed restart of a stuck table), or has opened the
+   * revival, which means that voting resumes. The host has begun to store the revival.
+   */
   | { readonly type: "revival"; readonly revival: Revival; readonly seat: Seat }
   /** Two finality certificates of one height for different blocks (P24). */
   | { readonly type: "forked"; readonly certificates: readonly [FinalityCertificate, FinalityCertificate] };
@@ -78,12 +94,15 @@ export interface Seating {
   /** This node's seat, or null for an observer. */
   readonly seat: Seat | null;
   /**
-   * This node's seat in the set that decided the new tip. It may differ from the seat that the core knows, because an
-   * anchor can skip changes that have renumbered the seats (P22).
+   * This node's seat in the validator set that decided the new tip. It may differ from `state.seat`, because sync can
+   * jump to a recent block (an anchor), past changes of the set that have renumbered the seats (P22).
    */
   readonly seatAtTip: Seat | null;
   readonly peers: ReadonlyMap<PeerId, Seat | null>;
-  /** P36: true if this node is a newcomer whose key may have voted before, with another store. */
+  /**
+   * P36: true if this node is joining the validator set with a key that may already have voted while the node used a
+   * different store.
+   */
   readonly mayHaveVoted?: boolean | undefined;
 }
 

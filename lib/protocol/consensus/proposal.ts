@@ -50,7 +50,10 @@ export function recordProposal(
   wantBlock(context, { blockId, header, txIds, holders: [seat] });
 }
 
-/** P18: two proposals by one seat in one round are evidence, even if the seat was not drawn. */
+/**
+ * P18: two different proposals by one seat in one round are evidence of equivocation, even if that seat is not the
+ * round's proposer.
+ */
 function countProposal(context: StepContext, proposal: Proposal): void {
   const { round, seat } = proposal;
   const { proposals } = roundOf(context, round);
@@ -61,7 +64,8 @@ function countProposal(context: StepContext, proposal: Proposal): void {
 
 /**
  * The reason why no honest validator may attest this proposal, whatever certificates it knows, or undefined if there is
- * none. The reason names the signer's seat, because a refused proposal is not recorded as the round's proposal.
+ * none. The text names the signer's seat, because the round's state does not record a refused proposal as `received`,
+ * and so does not show who sent it.
  */
 function validateProposal(
   context: StepContext,
@@ -80,8 +84,8 @@ function validateProposal(
   if (header.round !== proposal.round)
     return `${got} of a fresh block of round ${header.round}, want ${proposal.round}`;
   if (header.proposer !== proposal.seat) return `${got} of a fresh block by seat ${header.proposer}`;
-  // The VRF proof in the header may differ from the commitment's, because β is unique but its proofs are not (RFC 9381
-  // §3.4). Block validation checks the header's proof (P20).
+  // The VRF proof in the header may differ from the commitment's, because one VRF output β can have several valid
+  // proofs (RFC 9381 §3.4). Block validation checks the header's proof (P20).
   return undefined;
 }
 

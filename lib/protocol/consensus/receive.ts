@@ -24,7 +24,8 @@ export function onMessage(context: StepContext, from: PeerId, message: VerifiedM
       failsDoubleSignCheck(context, message.proposal);
       return;
     case "vote":
-      // A vote for a later height cannot be counted. If the vote is our own, it proves lost memory (P17).
+      // A vote for a later height cannot be counted. If this validator has signed the vote, its store has lost data
+      // (P17).
       if (message.vote.height > context.state.current.height) failsDoubleSignCheck(context, message.vote);
       else countVote(context, message.vote);
       return;
@@ -37,7 +38,10 @@ export function onMessage(context: StepContext, from: PeerId, message: VerifiedM
   }
 }
 
-/** P43: true if the message is for a height above the tip, on a branch that a revival has given up. */
+/**
+ * P43: true if the message is for a height above the tip, on a branch of the chain that was abandoned when the
+ * operators restarted the stuck table (a revival).
+ */
 export function isOfLostBranch(state: State, message: ConsensusMessage): boolean {
   switch (message.type) {
     case "commitment":
@@ -63,7 +67,10 @@ function onCertificate(context: StepContext, from: PeerId, certificate: Certific
     emit(context, { type: "behind", peer: from, height: certificate.height, round: certificate.round });
 }
 
-/** P18: handles evidence from a peer. Evidence against our own seat means a second signer or lost memory. */
+/**
+ * P18: handles evidence from a peer. Evidence against this validator's own seat means that another process signs for
+ * the seat, or that this validator has lost stored votes.
+ */
 function onEvidence(context: StepContext, evidence: Evidence): void {
   const { seat, voteFloor } = context.state;
   if (evidence.first.seat === seat && evidence.first.height >= voteFloor)

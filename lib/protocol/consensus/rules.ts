@@ -103,7 +103,7 @@ function commit(context: StepContext, seat: Seat, { commitment, mine }: RoundSta
   return true;
 }
 
-/** P7: the drawn proposer builds a block, or carries the latest attested block into this round. */
+/** P7: the round's proposer builds a new block, or proposes the latest attested block again ("carries" it). */
 function propose(context: StepContext, seat: Seat, at: RoundState): boolean {
   const { commitment, mine, received, attestCertificate } = at;
   const { current, poolWaiting } = context.state;
@@ -141,8 +141,8 @@ function attest(context: StepContext, seat: Seat, at: RoundState): boolean {
   }
   if (!isValid(context, proposal.blockId)) return false;
   if (proposal.carriedFrom === null && !hasTimelyTimestamp(context, proposal.blockId)) return false;
-  // P38: with sealed transactions, a block waits for this validator's decryption shares.
-  // A carried block is exempt, because it may be the only block that this height can still decide.
+  // P38: on a table with sealed transactions, the attestation waits for this validator's decryption shares. A carried
+  // (re-proposed) block is exempt, because it may be the only block that this height can still decide.
   if (proposal.carriedFrom === null && awaitsDecryptionAnswers(context, proposal.blockId)) return false;
   editOwnRound(context, round).hasAttested = true;
   persist(context, { type: "attest", height, round, seat, blockId: proposal.blockId }, [proposal.blockId]);
@@ -224,7 +224,8 @@ function enterByCertificate(context: StepContext): boolean {
   const { phase } = current;
   const here = currentRound(context).attestCertificate;
   if (here === null) return false;
-  // While no validator has voted to nullify, the finality votes are probably only queued behind transactions.
+  // As long as no validator has voted to nullify, the missing finality votes are probably only queued behind
+  // transactions. The validator then stays in the round until both the grace period and the deadline have passed.
   const isInDoubt =
     currentRound(context).mine.resolved === "nullify" || votesOf(currentRound(context), "nullify").length > 0;
   const isOver = isInDoubt ? phase.graceOver || phase.deadlinePassed : phase.graceOver && phase.deadlinePassed;
@@ -247,7 +248,8 @@ function restartRoundAfterIdle(context: StepContext): boolean {
 }
 
 /**
- * P43: enters the round that a revival has agreed on after disks were lost. No validator can have voted in that round.
+ * P43: enters the round in which voting resumes after a revival, the agreed restart of a table whose validators have
+ * lost their disks. The round is chosen so that no validator can have voted in it before.
  */
 function enterRoundAgreedByRevival(context: StepContext): boolean {
   const { current } = context.state;
@@ -340,8 +342,8 @@ function reportWhyNotAttested(context: StepContext, { received, mine, attestCert
 }
 
 /**
- * P44: if this validator is the next round's committer, it commits at once. The commitment then travels at the same
- * time as the nullify votes, and not after them.
+ * P44: if this validator is the next round's committer, it makes that round's commitment without waiting for the round
+ * to begin. The commitment then travels at the same time as the nullify votes, and not after them.
  */
 function commitEarlyForNextRound(context: StepContext, seat: Seat): void {
   const { tip, current } = context.state;

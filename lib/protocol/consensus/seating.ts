@@ -12,8 +12,9 @@ import { NOTHING_BY_SEAT, type PeerState } from "./state";
 import { editState, emit, note, type StepContext } from "./stepContext";
 
 /**
- * Applies the new seating, and checks the new tip's certificate for a vote that this validator has forgotten (P17). A
- * validator that stands down because of that check takes no seat in the new set.
+ * Applies the new seat numbers, and checks whether the new tip's certificate has a vote by this validator that its
+ * store lacks (P17). If that check makes the validator stop voting (stand down), the validator takes no seat in the new
+ * set.
  */
 export function changeSeats(context: StepContext, seating: Seating, certificate: FinalityCertificate | null): void {
   if (context.state.seat === null) {
@@ -40,13 +41,14 @@ function renumber(context: StepContext, { seat, peers, mayHaveVoted }: Seating):
     if (state.mode.type !== "stopped") editState(context).mode = { type: "active" };
     return;
   }
-  // A newcomer has never voted, unless its keys come from a key file and had another store before (P36).
+  // This node has just gained a seat. It cannot have voted before, unless its keys come from a key file and were used
+  // with a different store (P36).
   if (state.seat === null) {
     if (state.mode.type !== "stopped") editState(context).mode = { type: "active" };
     if (mayHaveVoted && state.mode.type !== "stopped") return enterAmnesia(context);
     return note(context, { type: "voting" });
   }
-  // P17: the recovery starts again, with the heights of the new set.
+  // P17: a recovery from lost votes starts again, because it needs the heights that the new validator set reports.
   if (state.mode.type === "amnesiac") editState(context).mode = { type: "amnesiac", raising: false };
   else if (state.mode.type !== "stopped" && mustRecover) enterAmnesia(context);
 }

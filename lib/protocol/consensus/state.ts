@@ -1,6 +1,6 @@
 /**
- * The state of the core: one readonly value, which each step replaces. Whatever belongs to a height is in `current` and
- * is discarded with it.
+ * The state of the consensus core (step.ts): one readonly value, which each step replaces. Whatever belongs to a height
+ * is in `current` and is discarded with it.
  */
 
 import type { PeerId } from "@/lib/base/peer";
@@ -32,21 +32,33 @@ export interface State {
   /** This validator's early commitment, which it made before the commitment's height began (P5). */
   readonly ahead: CommitmentAhead | null;
   readonly poolWaiting: number;
-  /** P14: the first height at which idle mode is allowed. Activity raises it, and so can a peer's Status (P13). */
+  /**
+   * P14: the first height at which idle mode (one empty block a minute) is allowed. Activity raises this height, and so
+   * can a peer's Status (P13).
+   */
   readonly idleFrom: Height;
   readonly peers: ReadonlyMap<PeerId, PeerState>;
   /** When this validator last broadcast a vote (P35). */
   readonly heardMs: number;
   readonly bySeat: BySeat;
-  /** P44: true if this validator skips silent leaders in round 0 even at a table with a clearing phase. */
+  /**
+   * P44: true if this validator does not wait for a silent leader even in round 0. By default, a table with a clearing
+   * phase skips silent leaders only in later rounds.
+   */
   readonly alwaysSkips: boolean;
-  /** P43: the newest revival that this validator has promised under the current validator set. */
+  /**
+   * P43: the newest revival (the agreed restart of a stuck table) that this validator has promised to join, under the
+   * current validator set.
+   */
   readonly revival?: Revival | undefined;
-  /** P17: true if `seat` is null only because this validator lost memory at a table too small for a recovery. */
+  /**
+   * P17: true if `seat` is null only because this validator has lost its stored votes, and the table has too few
+   * validators for this one to recover.
+   */
   readonly hasLostSeat?: boolean | undefined;
   /**
-   * P16: true if another process has signed for this seat. This validator's Status then tells its peers not to wait for
-   * it (P44).
+   * P16: true if another process has signed for this seat. This validator has then stopped voting, and its Status tells
+   * the peers not to wait for its votes (P44).
    */
   readonly hasSecondSigner?: boolean | undefined;
 }
@@ -56,8 +68,8 @@ export interface BySeat {
   /** P44: the silent validators, which did not vote in a round that timed out and have not been heard from since. */
   readonly silent: readonly SilentMark[];
   /**
-   * P44: for each seat, the last tick (half of `roundMs`) in which its silent mark was cleared while that validator
-   * still had many blocks to fetch.
+   * P44: for each seat, when its silent mark was last cleared although its validator was still many blocks behind. The
+   * unit is the tick, which is half of `roundMs`.
    */
   readonly returned?: ReadonlyMap<Seat, number> | undefined;
   /** P14: how long each proposer's recent blocks have taken from the proposal to the decision. */
@@ -99,7 +111,7 @@ export interface HeightState {
   /** How many times this process has entered a round. Timers carry this number, so stale ones can be ignored (P14). */
   readonly entry: number;
   readonly enteredAtMs: number;
-  /** P14: the exponent with which the deadlines of this height start. */
+  /** P14: the exponent e of this height's first deadline, which is `roundMs` × 2^e. */
   readonly baseStep: number;
   /** P14: how many rounds of this height failed while their leader was disconnected or silent (P44). */
   readonly leaderless: number;
@@ -108,7 +120,10 @@ export interface HeightState {
   readonly phase: RoundPhase;
   readonly rounds: ReadonlyMap<Round, RoundState>;
   readonly blocks: ReadonlyMap<BlockId, BlockState>;
-  /** Votes for rounds too far ahead to tally: the one with the highest round per seat and kind (P23). */
+  /**
+   * P23: buffered votes whose rounds are too far ahead to count yet. For each seat and kind of vote, the map holds only
+   * the vote with the highest round.
+   */
   readonly far: ReadonlyMap<string, Vote>;
   /** The keys of the certificates that are stored, or are being stored with a vote (P16). */
   readonly durable: ReadonlySet<string>;
@@ -130,8 +145,8 @@ export interface RoundPhase {
   readonly inIdleMode: boolean;
   readonly idleOver: boolean;
   /**
-   * True if the deadline timer fired so late that the tab must have been suspended. The deadline was then extended, and
-   * the next deadline timer counts even if it is late too.
+   * True if the deadline timer fired so late that the browser tab must have been suspended. The deadline is extended
+   * only once for that reason, so the next deadline timer takes effect even if it is late too.
    */
   readonly slept: boolean;
   readonly deadlinePassed: boolean;
@@ -181,7 +196,10 @@ export interface ReceivedProposal {
   readonly atMs?: number;
 }
 
-/** What this validator has done in a round. Each field is set when its effect is emitted, to prevent a second one. */
+/**
+ * What this validator has done in a round. Each field is set as soon as the action's effect is emitted, so that no rule
+ * repeats the action.
+ */
 export interface OwnRound {
   readonly hasProved: boolean;
   readonly hasProposed: boolean;
@@ -193,7 +211,10 @@ export interface BlockState {
   readonly header: Header | null;
   readonly txIds: readonly TxId[] | null;
   readonly verdict: "checking" | "valid" | Rejection;
-  /** P38: set once this validator's answers to sealed transactions allow it to attest the block. */
+  /**
+   * P38: set once the host reports that this validator's answers (its decryption shares for sealed transactions) no
+   * longer hold up its attestation of the block.
+   */
   readonly isAnswered?: true;
 }
 
@@ -214,7 +235,10 @@ export interface PeerState {
   readonly answeredAtMs: Readonly<Record<"behind" | "level", readonly number[]>>;
 }
 
-/** P13: how many Status messages per second get a full response, for each peer and each list in `answeredAtMs`. */
+/**
+ * P13: the maximum number of a peer's Status messages per second that get a full response. The limit applies separately
+ * to `behind` and `level` (see `answeredAtMs`).
+ */
 export const STATUS_RESPONSES_PER_SECOND_MAX = 2;
 /** P23: votes are tallied up to this many rounds ahead, which bounds the memory that a height takes. */
 export const FUTURE_ROUNDS_MAX = 16;
@@ -283,8 +307,14 @@ export interface SilentMark {
   readonly seat: Seat;
   readonly height: Height;
   readonly markedMs: number;
-  /** When the seat was marked, or when this validator last sent it a Status while it followed by sync. */
+  /**
+   * When this validator last sent the silent validator the periodic Status that replaces broadcasts (see
+   * `followsBySync`). Initially the same as `markedMs`.
+   */
   readonly toldMs: number;
-  /** For each recent tick since the mark was made, the first height that this validator completed. Oldest first. */
+  /**
+   * The first height that this validator completed in each recent tick (half of `roundMs`) since it made the mark.
+   * Oldest first.
+   */
   readonly passed?: readonly { readonly tick: number; readonly height: Height }[];
 }

@@ -48,8 +48,8 @@ export function step(state: State, input: Input, now: Instant, table: ChainConfi
   if (state.mode.type === "stopped") return { state, effects: [] };
   const context = beginStep(state, now, table);
   apply(context, input);
-  // Skips the rules for a message that changed nothing that they depend on, because they settled in the previous step.
-  // Most messages are of that kind: votes that do not yet complete a quorum.
+  // The rules already ran to completion in the previous step, so they are skipped if a message has changed nothing that
+  // they depend on. Most messages are of that kind: votes that do not yet complete a quorum.
   if (input.type !== "message" || context.isDecisive) settle(context);
   return { state: context.state, effects: context.effects };
 }

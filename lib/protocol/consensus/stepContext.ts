@@ -129,8 +129,9 @@ function copiedRound(context: StepContext, round: Round): Draft<RoundState> {
   return copy;
 }
 
-// The copy functions list every field instead of using a spread. Node 20 gives each spread of a copy its own hidden
-// class, and a function that reads states of many hidden classes takes several times as long.
+// The copy functions list every field instead of using a spread. In Node 20, spreading an object that was itself made
+// by a spread creates a new hidden class each time, and a function that sees many hidden classes is several times
+// slower.
 
 const copyOfState = (state: State): Draft<State> => ({
   seat: state.seat,

@@ -75,7 +75,10 @@ function keepVotes(context: StepContext, { type, round }: Vote, votes: readonly 
   }
 }
 
-/** P2: builds a certificate once q seats agree. `votes` has one element per seat, so no seat counts twice. */
+/**
+ * P2: builds a certificate once a quorum (q seats) has cast the same vote. `votes` has one element per seat, so no seat
+ * counts twice.
+ */
 function certify(context: StepContext, vote: Vote, votes: readonly (Vote | null)[]): void {
   let agreeing = 0;
   for (const other of votes) if (other !== null && sameValue(other, vote)) agreeing++;
@@ -101,8 +104,8 @@ export function recordPeerCertificate(context: StepContext, certificate: Certifi
 }
 
 /**
- * Records a certificate. Returns false instead if the round already has a certificate of this kind, if the certificate
- * is of a branch that a revival has given up, or if it proves a fork.
+ * Records a certificate and returns true. Returns false instead if the round already has a certificate of this kind, if
+ * the certificate belongs to a branch of the chain that a revival (P43) has abandoned, or if it proves a fork.
  */
 function recordCertificate(context: StepContext, certificate: Certificate): boolean {
   const { current } = context.state;
@@ -135,7 +138,10 @@ function setCertificate(round: Draft<RoundState>, certificate: Certificate): voi
 /** P18: passes evidence to the host to store and forward. Only the host knows the validators of earlier heights. */
 export const accuse = (context: StepContext, evidence: Evidence): void => emit(context, { type: "evidence", evidence });
 
-/** The counted vote of the same slot that `vote` contradicts, if any. Nullify and finality votes share a slot (P16). */
+/**
+ * The counted vote of the same seat and round that `vote` contradicts, if any. A nullify vote and a finality vote
+ * contradict each other, because a seat may cast only one of the two in a round (P16).
+ */
 function conflictOf(at: RoundState, vote: Vote): SlotMessage | null {
   const same = votesBySeat(at, vote.type)[vote.seat];
   if (same && !sameValue(same, vote)) return same;

@@ -2,13 +2,16 @@
  * Decides which transactions and blocks to request by ID, from which peer, and when. An ID that this node is trying to
  * fetch is a "want", and a peer that may have it is a "holder". Each ID has one request in flight at a time. If that
  * request gets no response, the fetcher asks the next holder. The fetcher serves both mempool gossip and the
- * transactions of proposed blocks. It is plain data that only these functions change.
+ * transactions of proposed blocks. The fetcher's state is plain data, and only the functions in this file change it.
  */
 import type { PeerId } from "@/lib/base/peer";
 
 export interface Fetcher<Id extends string> {
   readonly byId: Map<Id, Want>;
-  /** Per peer, the number of wants that it announced first and no block needs. */
+  /**
+   * For each peer, the number of wants that count towards its limit: the IDs that this peer was the first to announce,
+   * and that no block needs.
+   */
   readonly announced: Map<PeerId, number>;
   /** Per peer, when it last delivered something that was wanted, on the monotonic clock. */
   readonly deliveredAtMs: Map<PeerId, number>;
@@ -20,8 +23,8 @@ export interface Fetcher<Id extends string> {
   /** Per peer, how long its recent deliveries have taken. */
   readonly gapMs: Map<PeerId, number>;
   /**
-   * The observer that is currently sending its transactions to all validators, and when it last delivered some.
-   * `isAwaited` is true while a block expects more transactions from that observer.
+   * The current stream: an observer that is sending its transactions directly to all validators, and the time of its
+   * last delivery. `isAwaited` is true while a block expects more transactions from that observer.
    */
   stream?: { readonly peer: PeerId; readonly atMs: number; isAwaited: boolean } | undefined;
   /** The last time that a block waited for a stream and the transactions did not arrive. */
@@ -42,24 +45,24 @@ interface Want {
   isExpected?: boolean;
   /** The peer that announced the ID, which becomes `announcer` again when no block needs the ID any more. */
   formerAnnouncer?: PeerId;
-  /** When {@link due} first saw that a block needs the ID. */
+  /** When the function {@link due} first saw that a block needs the ID. */
   neededAtMs?: number | undefined;
 }
 
 /** The minimum request timeout, after which the next holder is asked. It allows a few round trips on a bad link. */
 export const FETCH_RETRY_MS = 400;
 /**
- * The retry interval grows by a factor of four, up to this time multiplied by the number of wanted IDs. A few ids are
- * thus requested again quickly, while thousands that are slow to arrive, or that nobody has, do not cause megabytes of
- * requests.
+ * The cap on the retry interval, per wanted ID. The interval quadruples with each attempt, up to this value times the
+ * number of wanted IDs. If only a few IDs are wanted, they are requested again quickly. If thousands are slow to
+ * arrive, or no peer has them, the retries do not add up to megabytes.
  */
 const RETRY_PER_WANT_MS = 3;
 /** The maximum retry interval for an ID. */
 const RETRY_MAX_MS = 30_000;
 /**
- * The maximum wait for a holder that is still delivering, before another announcer is asked. Transactions queue at
- * their holder, and a second request would only add a copy, so the fetcher does not retry while the holder is
- * delivering earlier transactions. The wait is limited because a faulty holder can deliver slowly on purpose.
+ * How long the fetcher waits for an ID from a holder that is still delivering earlier transactions, before it asks
+ * another holder. The requested transaction is probably in the first holder's send queue, so a second request would
+ * only produce a duplicate. The wait is limited because a faulty holder can deliver slowly on purpose.
  */
 export const DELIVERING_MAX_MS = 5_000;
 /**
@@ -68,24 +71,23 @@ export const DELIVERING_MAX_MS = 5_000;
  */
 export const BLOCK_DELIVERING_MAX_MS = 2_000;
 /**
- * After a delivery, a holder counts as still delivering for `gaps` times its recent gap between deliveries, but for at
- * most `maxMs`, which is the time that two full messages take at 500 kbit/s.
+ * How long a holder counts as still delivering after its last delivery: `gaps` times the recent interval between its
+ * deliveries, and at most `maxMs`. `maxMs` is the time that two full messages take at 500 kbit/s.
  */
 const QUIET = { gaps: 4, maxMs: 2_000 } as const;
 /** A stream has ended after a pause of this length. */
 const STREAM_GAP_MS = 200;
 /**
- * After a wait for a stream has failed, no block waits for any stream for this long. Any peer can fake a stream, even
- * under a new identity.
+ * If a stream has failed to deliver a block's transactions, the fetcher relies on no stream for this long. The pause
+ * applies to all peers, because any peer can fake a stream and then return under a new identity.
  */
 const STREAM_DOUBT_MS = 30_000;
 /** Ids that no block needs are dropped after this many requests. */
 const ATTEMPTS_MAX = 5;
 /**
- * The maximum number of wants that are charged to one peer: as many as one message holds, or about 1 MiB of memory.
- * A want is charged to the peer that announced it first.
- * Further IDs are ignored, and the peer will announce them again. The limit is per peer, so that no peer can exhaust it
- * for the others with invented IDs (P23).
+ * The maximum number of wants that are charged to one peer: as many as one message holds, or about 1 MiB of memory. A
+ * want is charged to the peer that announced it first. Further IDs are ignored, and the peer will announce them again.
+ * Each peer has its own limit, so that a peer that announces invented IDs cannot crowd out the others (P23).
  */
 const WANTS_PER_ANNOUNCER_MAX = 4_096;
 /**
@@ -134,9 +136,9 @@ export function want<Id extends string>(
 }
 
 /**
- * Records that a block needs this transaction. A proposal overtakes the transactions that are queued on a link. So
- * while an observer streams transactions to all validators, the fetcher expects an unknown transaction from that
- * observer, as if it had already sent the observer a request.
+ * Records that a block needs this transaction. Proposals have priority over transactions on a link, so a block can
+ * arrive while its transactions are still queued. If an observer is streaming transactions to all validators, the
+ * fetcher therefore waits for an unknown transaction to arrive from that observer, as if it had already sent a request.
  */
 export function need<Id extends string>(fetcher: Fetcher<Id>, id: Id, holders: readonly PeerId[], nowMs: number): void {
   const { stream, byId, streamFailedAtMs = Number.NEGATIVE_INFINITY } = fetcher;
@@ -156,8 +158,9 @@ export function need<Id extends string>(fetcher: Fetcher<Id>, id: Id, holders: r
 }
 
 /**
- * Records that an observer has delivered transactions that it sends to all validators. If none of them was wanted, the
- * stream has moved past the block's transactions, and those that are still expected must be requested.
+ * Records that an observer has delivered transactions that it sends to all validators. If none of the delivered
+ * transactions was wanted, the stream is already past the block's transactions. The fetcher then stops waiting for the
+ * stream, and requests the transactions that are still missing.
  * @returns true if requests have become due
  */
 export function noteStream<Id extends string>(

@@ -12,14 +12,17 @@ export interface SentLog {
   /** The monotonic time at which a very slow link would have delivered everything. */
   drainedAtMs: number;
   /**
-   * When `copies` may be cleared. This is later than `drainedAtMs`, so that the log still recognizes a repeated copy on
-   * a link that is even slower.
+   * When `copies` may be cleared. This is later than `drainedAtMs`, so that even on a link that is slower than assumed,
+   * the log notices when a transaction is sent a second time.
    */
   keptUntilMs: number;
 }
 
 interface Copy {
-  /** The predecessor that this copy named: null for none, and undefined for `unknown`. */
+  /**
+   * The predecessor (the transaction before this one in its origin's order) that was sent with this copy. Null means
+   * `none`, and undefined means `unknown`.
+   */
   readonly after: TxId | null | undefined;
   untilMs: number;
   readonly isRepeated: boolean;
@@ -28,15 +31,15 @@ interface Copy {
 /** The assumed speed of a link, 200 kbit/s. That is the speed of one of five links that share an uplink of 1 Mbit/s. */
 const SLOW_BYTES_PER_MS = 25;
 /**
- * The queueing time below which no request is ignored. With a shorter queue, a link delivers a transaction before the
- * peer can miss it.
+ * If a copy's estimated queueing time is shorter than this, later requests for it are never ignored. Such a copy
+ * arrives before the peer would send a request for it.
  */
 const QUEUED_MIN_MS = 150;
 /** The cap on the estimated queueing time. Without it, a fast link under load would seem to be hours behind. */
 export const QUEUED_MAX_MS = 15_000;
 /**
- * If a peer still requests a transaction this long after an ignored request, the transaction counts as lost. The peer
- * may have dropped it because a buffer was full, for example.
+ * If this node has ignored a request, and the peer requests the same transaction again this much later, the first copy
+ * counts as lost. For example, the peer may have dropped that copy because a buffer was full.
  */
 export const LOST_AFTER_MS = 3_000;
 /** P23: the maximum number of tracked copies, which take about 2 MB of memory per link. */
@@ -56,8 +59,8 @@ export function noteSent(log: SentLog, id: TxId | BlockId, after: Copy["after"],
   const queuedMs = Math.min(QUEUED_MAX_MS, Math.max(0, log.drainedAtMs - nowMs) + bytes / SLOW_BYTES_PER_MS);
   log.drainedAtMs = nowMs + queuedMs;
   const isRepeated = log.copies.has(id);
-  // A copy in a short queue causes no request to be ignored. It is still recorded, so that a second copy counts as
-  // repeated, because other links may have filled the shared uplink.
+  // The queue is short, so a later request for this ID will be served. The copy is still recorded, so that a second
+  // copy is recognized as a repeat: the link may be slower than it seems, if other links fill the shared uplink.
   if (queuedMs < QUEUED_MIN_MS) {
     remember(log.copies, id, { after, untilMs: nowMs, isRepeated }, COPIES_MAX);
     return;
@@ -71,8 +74,8 @@ export function noteSent(log: SentLog, id: TxId | BlockId, after: Copy["after"],
 /**
  * Decides whether to respond to a peer's request for a transaction or block. False means that the request is ignored,
  * because an earlier copy may still be in transit.
- * @param isNews given the predecessor that the earlier copy named, whether the peer may need a copy that names a
- * different predecessor
+ * @param isNews takes the predecessor that was sent with the earlier copy. Returns true if this node would now name a
+ * different predecessor, so that the peer may need a new copy.
  * @param isUrgent whether a round depends on the transaction, which justifies one more copy
  */
 export function takeRequest(

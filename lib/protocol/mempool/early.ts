@@ -1,11 +1,14 @@
 /**
- * P19: buffers the transactions that cannot enter the mempool yet. A transaction enters its sender's lane once the same
- * link has delivered its predecessor to that lane. A transaction that arrives before its predecessor, or at a full
- * lane, is held here. The predecessor that a peer names is unsigned, so each peer has its own buffer, and a false
- * predecessor delays only that peer's copy. The buffers are plain data that only these functions change.
+ * P19: buffers the transactions that cannot enter the mempool yet. The mempool has one queue, called a lane, for each
+ * sender. A sender can name a predecessor for each transaction, which is the transaction that must come before it. A
+ * transaction enters the lane once the same link has delivered its predecessor to that lane. A transaction that arrives
+ * before its predecessor, or at a full lane, is held here. The predecessor that a peer names is unsigned, so each peer
+ * has its own buffer, and a false predecessor delays only that peer's copy. The buffers are plain data that only these
+ * functions change.
  *
- * A predecessor that another link has delivered does not count (S16). That copy may come from a second origin, and then
- * it says nothing about the earlier transactions of the first origin.
+ * A predecessor that another link has delivered does not count (S16). The same transaction may have been submitted at
+ * two nodes (origins). A copy from the second origin does not show that the first origin's earlier transactions have
+ * arrived.
  */
 import { present } from "@/lib/base/assert";
 import type { PeerId } from "@/lib/base/peer";
@@ -24,7 +27,10 @@ interface Held {
   readonly ready: Set<TxId>;
   /** The held transactions whose predecessor is final, and that have not been requested again yet. */
   readonly orphans: Set<TxId>;
-  /** Awaited predecessors that the mempool has from another link, so that the fetcher does not request them. */
+  /**
+   * The gaps: predecessors that this peer has yet to deliver, although the mempool has them from another link. They are
+   * listed here because the fetcher does not request transactions that the mempool has.
+   */
   readonly gaps: Set<TxId>;
   bytes: number;
 }
@@ -40,8 +46,8 @@ export interface Arrival {
 }
 
 /**
- * P23: the limits of one peer's buffer. A peer's buffer and lane together hold as much as that peer's lane for its own
- * submissions. If a transaction is dropped, the peer announces it again.
+ * P23: the limits of one peer's buffer. Together, the buffer and the peer's lane here can hold as many transactions as
+ * the peer can accept from its own clients. If a transaction is dropped, the peer announces it again.
  */
 const HELD_LIMITS = LANE_LIMITS.other;
 /** The limits of one request for gaps, which are transactions that this node already has from another link. */
@@ -182,7 +188,7 @@ export function forgetOrder(pool: Pool, early: Early, from: PeerId, lane: LaneId
 
 /**
  * Drops the held copies of a transaction that is final or can never become final, and marks its held successors as
- * orphans.
+ * orphans, which will be requested again.
  */
 export function resolve(early: Early, id: TxId): void {
   if (early.size === 0) return;
@@ -194,8 +200,8 @@ export function resolve(early: Early, id: TxId): void {
 }
 
 /**
- * Returns the orphans, by peer, so that the caller requests them again. A transaction is returned once for each time
- * that it has arrived.
+ * Returns the orphans (held transactions whose predecessor is final) by peer, so that the caller requests them again.
+ * An orphan is returned only once, unless it arrives again.
  */
 export function takeOrphans(early: Early): Map<PeerId, TxId[]> {
   const orphans = new Map<PeerId, TxId[]>();

@@ -1,11 +1,13 @@
 /**
  * P19: the mempool. Transactions wait in queues called lanes: one for local submissions, one for each validator that
- * delivers transactions, and one for each link to an observer. Each validator also has a lane for its answers to
- * envelopes (P38). A full lane rejects new transactions, and accepted transactions are removed only when they are
- * final. The pool is plain data that only these functions change.
+ * delivers transactions, and one for each link to an observer. Each validator also has a lane for its answers, the
+ * transactions that publish its decryption shares for sealed transactions (P38). A full lane rejects new transactions,
+ * and accepted transactions are removed only when they are final. The pool is plain data that only these functions
+ * change.
  *
- * Order (S16): each lane has its sender's order (early.ts), so a transaction with several senders has a place in the
- * lane of each. A proposer takes transactions from the front of every lane, and no lane waits for another.
+ * Order (S16): each lane holds its transactions in the order in which its sender sent them (early.ts). A transaction
+ * that several senders have delivered is therefore in each sender's lane. A proposer takes transactions from the front
+ * of every lane, and no lane waits for another.
  */
 import { present } from "@/lib/base/assert";
 import type { PeerId } from "@/lib/base/peer";
@@ -55,11 +57,14 @@ export const isOfAnswers = (lane: LaneId): lane is AnswerLane => lane.startsWith
 
 /** How a transaction has entered a lane. */
 export interface Source {
-  /** The link that delivered the transaction; null if no link may use this entry as a predecessor. */
+  /**
+   * The link that delivered the transaction. Only later transactions from the same link may follow this entry as their
+   * predecessor. If null, no transaction may.
+   */
   from: PeerId | null;
   /**
-   * The first transaction in this transaction's chain of predecessors. Null means that this transaction follows
-   * everything before it in the lane.
+   * Each transaction can name the transaction before it as its predecessor, which forms a chain. This field is the
+   * first transaction of that chain. Null means that this transaction must follow everything before it in the lane.
    */
   chain: TxId | null;
 }
@@ -70,16 +75,25 @@ export interface Pooled extends Source {
   readonly id: TxId;
   readonly tx: Transaction;
   readonly bytes: number;
-  /** The previous and the next ordered transaction in the lane. Both are null if this transaction is not ordered. */
+  /**
+   * The previous and the next ordered transaction in the lane. Both are null if this transaction is exempt from the
+   * lane's order (see `isOrdered`).
+   */
   previous: TxId | null;
   next: TxId | null;
   /** The number of transactions that entered the lane before this one. */
   readonly position: number;
-  /** True if this node has sent the transaction to a peer, or named it as a predecessor, in the order of this lane. */
+  /**
+   * True if this node has used this lane's order when it sent the transaction to a peer, or when it named the
+   * transaction as a predecessor.
+   */
   isSent: boolean;
   /** When this node first sent or announced its own transaction, on the monotonic clock. */
   forwardedAtMs?: number | undefined;
-  /** True if the transaction's bytes count towards another lane's limit until the transaction leaves the pool. */
+  /**
+   * True if another lane already had the transaction. Its bytes then count towards that lane's limit, and not this
+   * lane's, until the transaction leaves the pool.
+   */
   readonly isCopy: boolean;
 }
 
@@ -104,8 +118,8 @@ interface Lane {
   /** The total size of the lane's transactions, excluding copies. */
   bytes: number;
   /**
-   * The number of copies in the lane. Copies have a separate limit, so that a backlog that the sender forwards leaves
-   * room for the transactions of the sender's own clients.
+   * The number of this lane's transactions that another lane had first (`isCopy`). These copies have a separate limit,
+   * so that a sender that forwards a large backlog still has room for the transactions of its own clients.
    */
   copies: number;
   /** The oldest and the newest of the ordered transactions in the queue. */
@@ -113,8 +127,8 @@ interface Lane {
   last: TxId | null;
   entered: number;
   /**
-   * Where {@link isCovered} resumes its comparison with each other lane: the last matched transaction, and its
-   * positions in this lane (`here`) and in the other lane (`there`).
+   * For each other lane, how far {@link isCovered} has compared that lane with this one: the last matched transaction,
+   * and its positions in this lane (`here`) and in the other lane (`there`).
    */
   readonly matches: Map<LaneId, { id: TxId; here: number; there: number }>;
   /**
@@ -124,7 +138,10 @@ interface Lane {
   readonly passed: Map<TxId, Source>;
 }
 
-/** The maximum size of a lane's `passed`. If a predecessor has been evicted, the node requests its successor again. */
+/**
+ * The maximum size of a lane's `passed`. If a transaction arrives whose predecessor has already been evicted from
+ * `passed`, the node requests that transaction again.
+ */
 const PASSED_MAX = 128;
 
 const MIB = 1024 * 1024;
@@ -206,8 +223,8 @@ export function addToPool(pool: Pool, lane: LaneId, id: TxId, tx: Transaction, {
 export const copiesOf = ({ copies }: Pool, id: TxId): readonly LaneId[] => copies.get(id) ?? [];
 
 /**
- * Whether a transaction is part of its lane's order. Answers have no order (P38), and a change of the validator set
- * goes first in its block (P29).
+ * Whether a transaction is part of its lane's order. Answers (decryption shares) have no order (P38), and a change of
+ * the validator set goes first in its block (P29).
  */
 const isOrdered = (lane: LaneId, tx: Transaction): boolean => !isOfAnswers(lane) && tx.namespace !== CHANGES_NAMESPACE;
 
@@ -220,7 +237,10 @@ function link(into: Lane, entry: Pooled): void {
 
 const queued = ({ queue }: Lane, id: TxId): Pooled => present(queue.get(id), "a transaction of the lane");
 
-/** Adds a submission that is being stored. It is not proposed before {@link confirm}; {@link withdraw} removes it. */
+/**
+ * Adds a local submission whose write to the store is still in progress. The transaction cannot be proposed until
+ * {@link confirm} is called. If the write fails, call {@link withdraw}.
+ */
 export function submitToPool(pool: Pool, id: TxId, tx: Transaction): Added {
   const lane = pool.laneOf.get(id);
   const added = addToPool(pool, "own", id, tx);
@@ -252,7 +272,10 @@ export function withdraw(pool: Pool, id: TxId): void {
   pool.copies.set(id, others);
 }
 
-/** Removes everything but the submissions that are being stored, and with it the order of every peer. */
+/**
+ * Removes all transactions, except local submissions that are still being stored. Also forgets the order in which each
+ * peer has delivered its transactions.
+ */
 export function emptyPool(pool: Pool): void {
   for (const id of pool.laneOf.keys()) if (!pool.unwritten.has(id)) drop(pool, id);
   for (const lane of pool.lanes.keys()) if (lane !== "own") pool.lanes.delete(lane);
@@ -275,10 +298,11 @@ export function entryOf(pool: Pool, id: TxId): Pooled | undefined {
 }
 
 /**
- * The predecessor that this node names when it sends a transaction, or null if no predecessor is pending. By following
- * the named predecessors backwards, the receiver must reach everything that precedes the transaction in its lane.
- * Returns undefined if the transaction is not in the pool, or while that chain of predecessors would lead into another
- * lane and omit a transaction.
+ * Returns the predecessor to send with a transaction, or null if the transaction has no pending predecessor. The
+ * receiver follows predecessors backwards, and must thereby reach every earlier transaction of the same lane.
+ *
+ * Returns undefined if the transaction is not in the pool, or if no predecessor currently meets that requirement. That
+ * happens when the predecessor is sent in the order of another lane, which lacks one of the earlier transactions.
  */
 export function predecessorToSend(pool: Pool, id: TxId): TxId | null | undefined {
   if (!pool.laneOf.has(id)) return undefined;
@@ -292,9 +316,11 @@ export function predecessorToSend(pool: Pool, id: TxId): TxId | null | undefined
 }
 
 /**
- * True if the sending lane of `end` contains, in the same order, every transaction that this lane relays up to `end`.
- * Comparing only the last few transactions is not enough: a transaction that both lanes share can become final early,
- * and then no longer leads to the transactions before it.
+ * True if `end` can be named as a predecessor even though it may be sent in another lane's order (see `sendingLane`).
+ * That other lane must contain, in the same order, every transaction that this lane relays up to `end`.
+ *
+ * Comparing only the last few transactions is not enough. A transaction that both lanes share can become final early,
+ * which breaks the chain of predecessors that led to the transactions before it.
  */
 function isCovered(pool: Pool, laneId: LaneId, end: TxId): boolean {
   const otherId = sendingLane(pool, end);
@@ -314,8 +340,9 @@ function isCovered(pool: Pool, laneId: LaneId, end: TxId): boolean {
 }
 
 /**
- * If all of this lane's transactions up to `end` have the same other sending lane, returns the one that comes last in
- * that lane, because its chain of predecessors reaches all the others. Otherwise returns undefined.
+ * Finds a substitute predecessor, if all of this lane's transactions up to `end` are sent in the order of one other
+ * lane. Returns the transaction among them that comes last in the other lane, because its chain of predecessors reaches
+ * all the others. Returns undefined if the transactions have different sending lanes.
  */
 function lastCopy(pool: Pool, lane: LaneId, end: TxId): TxId | undefined {
   const other = sendingLane(pool, end);
@@ -329,8 +356,9 @@ function lastCopy(pool: Pool, lane: LaneId, end: TxId): TxId | undefined {
 }
 
 /**
- * The lane in whose order this node sends a transaction. If the node has already relayed the transaction, a local
- * submission of the same bytes does not change that lane.
+ * The lane that determines a transaction's predecessor when this node sends the transaction. This is normally the
+ * primary lane. But if the node has already relayed the transaction for a peer, a later local submission of the same
+ * bytes does not change the sending lane.
  */
 function sendingLane(pool: Pool, id: TxId): LaneId {
   const lane = present(pool.laneOf.get(id), "a pending transaction");
@@ -372,7 +400,7 @@ export function guestIds(pool: Pool): TxId[] {
   return [...new Set(ids)].filter((id) => !isOwn(pool, id));
 }
 
-/** The waiting answers of each validator, oldest first. */
+/** The pending answers (decryption shares) of each validator, oldest first. */
 export const answerQueues = ({ lanes }: Pool): ReadonlyMap<TxId, Pooled>[] =>
   [...lanes].flatMap(([lane, { queue }]) => (isOfAnswers(lane) && queue.size > 0 ? [queue] : []));
 
@@ -403,7 +431,8 @@ function drop(pool: Pool, id: TxId): void {
 function leave(pool: Pool, laneId: LaneId, id: TxId): number {
   const lane = laneIn(pool, laneId);
   const { bytes, from, chain, previous, next, isCopy } = queued(lane, id);
-  // A transaction that two origins share can leave from the middle. Its successor then follows its predecessor.
+  // A transaction that was submitted at two nodes can become final early, and so leave from the middle of the lane. Its
+  // two neighbours are then linked to each other.
   if (previous !== null) queued(lane, previous).next = next;
   if (next !== null) queued(lane, next).previous = previous;
   if (lane.last === id) lane.last = previous;

@@ -1,4 +1,4 @@
-/** P19: how a proposer fills a block from the lanes of the mempool. */
+/** P19: how a proposer fills a block from the mempool's lanes, which are its per-sender queues (pool.ts). */
 import type { TxId } from "@/lib/protocol/chain/ids";
 import type { Transaction } from "@/lib/protocol/chain/transaction";
 import { answerQueues, copiesOf, isGuest, isOfAnswers, type LaneId, type Pool, type Pooled } from "./pool";
@@ -10,14 +10,17 @@ interface Limits {
   readonly capped?: { readonly max: number; readonly has: (tx: Transaction) => boolean } | undefined;
 }
 
-/** If answers alone would fill the blocks, the other lanes go first in one out of this many blocks. */
+/**
+ * Answers (validators' decryption shares) normally go first in a block. If they would fill every block, the other lanes
+ * go first in one out of this many blocks.
+ */
 const ANSWERS_LAST_EVERY = 4;
 
 /**
- * Selects the transactions of a new block, round-robin over the turns and first in, first out within each lane, until a
- * limit is reached. The transactions stay in the pool, because the round may fail. If a transaction does not fit, the
- * block takes nothing more from its lane, which preserves the lane's order. Transactions that the block already has
- * from other lanes are skipped.
+ * Selects the transactions of a new block, until a limit is reached. The lanes take turns (round-robin), and each lane
+ * gives its oldest transaction first. The transactions stay in the pool, because the round may fail. If a transaction
+ * does not fit, the block takes nothing more from its lane, which preserves the lane's order. Transactions that the
+ * block already has from other lanes are skipped.
  *
  * The answer lanes have the first turns. Like any lane, each gets only one turn per cycle, so a faulty validator's
  * answers cannot crowd out other lanes.
@@ -57,7 +60,8 @@ function takeInTurns(pool: Pool, limits: Limits, turns: Turn[]): Pooled[] {
 }
 
 /**
- * One place in the round-robin. If several lanes share the place, they alternate, and the first in the list is next.
+ * One position in the round-robin, as a list of the lanes that share the position. These lanes take turns among
+ * themselves, and the first lane in the list is next.
  */
 type Turn = Iterator<Pooled, undefined>[];
 
@@ -79,8 +83,8 @@ function turnsOf(pool: Pool, rotation: number): Turn[] {
 
 /**
  * Iterates over a validator's lane. Skips the transactions that are also in an observer's lane, unless a later
- * transaction needs them as predecessors. Otherwise the backlog that a validator forwards would use up the turns of
- * that validator's own clients.
+ * transaction needs them as predecessors. Without the skipping, transactions that a validator only forwards for
+ * observers would delay the transactions of that validator's own clients.
  */
 function* withoutForwarded(pool: Pool, entries: Iterable<Pooled>): Generator<Pooled, undefined> {
   const omitted = new Map<TxId, Pooled[]>();

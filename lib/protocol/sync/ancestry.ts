@@ -1,8 +1,8 @@
 /**
- * P34: the IDs of the checkpoint's ancestors. Below the checkpoint a certificate proves nothing, because former
- * validators can sign any block at their old heights. Only the chain of parent IDs proves a block there, so the node
- * reads the headers from the checkpoint downwards. This file holds the IDs and chooses the peer to ask. The state is
- * plain data.
+ * P34: the IDs of the ancestors of the checkpoint, which is a block that the node is configured to trust. Below the
+ * checkpoint a certificate proves nothing, because former validators can sign any block at their old heights. Only the
+ * chain of parent IDs proves a block there, so the node reads the headers from the checkpoint downwards. This file
+ * holds the IDs and chooses the peer to ask. The state is plain data.
  */
 
 import { type Bytes, fromHex, toHex } from "@/lib/base/bytes";
@@ -18,8 +18,8 @@ export interface Ancestry {
   /** The lowest block whose ID is known. The node reads the header of this block next. */
   lowest: Checkpoint;
   /**
-   * The IDs of the blocks above `lowest`, one page per response, highest page first. Each block takes 32 bytes, and no
-   * peer can add a block of another chain.
+   * The IDs of the blocks above `lowest`, one page per response, highest page first. The list needs no size limit: each
+   * block takes only 32 bytes, and no peer can add a block of another chain.
    */
   readonly pages: { readonly from: Height; readonly ids: Bytes }[];
   /** The validator set that follows the checkpoint; null until the checkpoint's header has arrived. */
@@ -28,7 +28,10 @@ export interface Ancestry {
 }
 
 export interface Source {
-  /** The open request, if any: the first height requested, and the height of the header that the node needed then. */
+  /**
+   * The open request, if any. `from` is the first requested height, and `needed` is the height of `lowest` at the time
+   * of the request.
+   */
   request: { readonly from: Height; readonly needed: Height } | null;
   /**
    * When the peer was last asked. The peer with the earliest time is asked first. A new peer starts with the current
@@ -76,7 +79,7 @@ export function validateAncestry(ancestry: Ancestry | null, height: Height, bloc
 }
 
 /**
- * Extends the known IDs downwards, with headers that end in the lowest known block.
+ * Learns the IDs of further ancestors, from headers that lead up to the lowest block whose ID is known.
  * @param headers consecutive headers, lowest first; those above the lowest known block are ignored
  * @returns how many headers were new, or a rejection if the headers are of another chain
  */
@@ -99,9 +102,9 @@ export function extendAncestry(ancestry: Ancestry, headers: readonly Header[]): 
 }
 
 /**
- * Returns the peer to ask now, if any. The peers take turns, and a late response makes the node ask the next peer too. A
- * faulty peer can therefore delay the node only by about a second, or twice the time of a page, for each response of an
- * honest peer.
+ * Returns the peer to ask now, if any. The peers take turns, and a late response makes the node ask the next peer too.
+ * Between two responses of honest peers, a faulty peer can therefore delay the node only by about a second, or by twice
+ * the time that a page of headers takes.
  * @param peers the peers that may be asked; all others are forgotten
  */
 export function nextSource(
@@ -122,8 +125,8 @@ export function nextSource(
   const free = [...sources].filter(
     ([, source]) => !isWaiting(source) && (!source.hasFailed || nowMs - source.askedAtMs >= PAUSE_MS),
   );
-  // On a slow link, a late page is probably still in transit. So a further peer is asked only after twice the time that
-  // this peer itself needs for a page.
+  // On a slow link, a late page is probably still in transit. Another peer is therefore asked only when the wait has
+  // lasted twice as long as that other peer's own last page took.
   const quicker = free.filter(([, { pageMs }]) => nowMs - lastAskedMs >= 2 * pageMs);
   return quicker.sort(([, a], [, b]) => a.askedAtMs - b.askedAtMs)[0] ?? null;
 }

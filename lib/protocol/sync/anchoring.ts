@@ -1,5 +1,6 @@
 /**
- * P22: schedules the requests for an anchor, with which a node skips everything before the deduplication window. One
+ * P22: schedules the requests for an anchor, which is a recent final block at which a node starts its chain. The node
+ * then skips all history before the deduplication window (the newest transactions, which a block must not repeat). One
  * peer is asked at a time, and ordinary sync continues meanwhile, so a faulty peer can only waste its own turn. The
  * state is plain data. lib/validator/machine decides whether the node wants an anchor, and verifies the responses.
  */
@@ -9,16 +10,20 @@ import type { Height } from "@/lib/protocol/chain/ids";
 import { OUTLINE_IDS_MAX, RANGE_BLOCKS_MAX, RANGE_BYTES } from "@/lib/protocol/wire/limits";
 
 export interface Anchoring {
-  /** For each peer, the first height that the peer reports it has not pruned. Unverified. */
+  /** For each peer, the height below which it has pruned its blocks, as reported by that peer and unverified. */
   readonly prunedBelow: Map<PeerId, Height>;
   readonly turns: Map<PeerId, Turn>;
   /**
-   * The running trial, in which ordinary sync must make progress before the node gives up its history for an anchor.
+   * The running trial, if any: a last chance for ordinary sync. The node gives up its history for an anchor only if
+   * ordinary sync makes too little progress during the trial.
    */
   trial: Trial | null;
 }
 
-/** A trial of ordinary sync. It begins when a verified anchor proves that the node is more than a window behind. */
+/**
+ * A trial of ordinary sync. The trial begins when a verified anchor proves that the node is more than one deduplication
+ * window behind.
+ */
 interface Trial {
   /** The tip when the trial began. */
   readonly tip: Position;

@@ -1,4 +1,7 @@
-/** P22: decides which blocks to request next: ranges of full blocks, or an outline if many blocks are missing. */
+/**
+ * P22: decides which blocks to request next: ranges of full blocks, or an outline if many blocks are missing. An
+ * outline skips blocks: it has only their transaction IDs, and one last block in full.
+ */
 import type { PeerId } from "@/lib/base/peer";
 import type { Height } from "@/lib/protocol/chain/ids";
 import { RANGE_BLOCKS_MAX, REQUEST_BLOCKS_MAX } from "@/lib/protocol/wire/limits";
@@ -26,7 +29,10 @@ export interface Arrived {
 
 /** Limits on which blocks an outline may skip. */
 export interface Reach {
-  /** The height of the checkpoint, or 0. No outline skips this block, because its ID must be compared. */
+  /**
+   * The height of the checkpoint, or 0. No outline skips this block, because the node must compare the block's ID with
+   * the trusted ID.
+   */
   readonly landmark: Height;
   /**
    * Blocks up to this height are requested in full, either because a peer served no outline or because the validator
@@ -83,7 +89,8 @@ export function outlineGaps(
   const from = last + 1;
   const isLacked = lacked === from && highest > last;
   if ((highest - last <= farBehind && !isLacked) || last < wholeUntil) return null;
-  // A peer that lacks the next block may lack every block but its last, so the outline then reaches the peer's tip.
+  // If the peers lack the next block, they may have no full block except their tip. An outline must end in a full
+  // block, so it then extends to the peers' tip.
   const isToTip = isLacked || highest - last <= FAR_BEHIND;
   const end = isToTip ? Math.max(highest, last + OUTLINED_MIN) : highest - NEWEST_WHOLE;
   const until = landmark > last ? Math.min(landmark, end) : end;
@@ -107,7 +114,7 @@ export function gaps({ heads, requests, ranges }: Coverage, tipHeight: Height): 
     .sort((a, b) => a.from - b.from);
   const open: Gap[] = [];
   let from = tipHeight + 1;
-  // The limit does not apply to the blocks after the tip: all other ranges wait for them.
+  // `RANGES_AHEAD_MAX` does not apply to the range right after the tip, because all other ranges wait for that range.
   const hasRoom = (): boolean => from === tipHeight + 1 || open.length + covered.length < RANGES_AHEAD_MAX;
   for (const part of [...covered, { from: highest + 1, count: 0 }]) {
     while (from < part.from && hasRoom()) {

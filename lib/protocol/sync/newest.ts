@@ -9,15 +9,15 @@ import type { Range } from "@/lib/protocol/wire/message";
 import { FAR_BEHIND } from "./gaps";
 import { ask, type Due, freePeers, type Sync } from "./sync";
 
-/** The number of newest blocks to request, which is as many as a wide window shows. */
+/** The number of newest blocks to request, which is as many as the UI shows in a wide browser window. */
 const NEWEST_MAX = 24;
 /** The minimum time between two requests. It doubles while no response can be verified. */
 const NEWEST_PAUSE_MS = 2_000;
 
 /**
  * The request for the newest blocks, if one is due. Call this before `requestsDue`, which gives every peer a request.
- * The requested heights follow the claim of the chosen peer alone, so a peer that lies about its height cannot hide the
- * blocks of other peers.
+ * The requested heights depend only on the height that the chosen peer claims. A peer that lies about its height
+ * therefore cannot keep the node from getting the newest blocks of other peers.
  */
 export function newestDue(sync: Sync, tipHeight: Height, nowMs: number): readonly Due[] {
   if (sync.heads.size === 0) return []; // Fast path for the usual case.

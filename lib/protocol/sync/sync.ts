@@ -1,7 +1,8 @@
 /**
  * P22: schedules block sync. Ranges of blocks are requested from several peers at once and applied in order. The
  * certificate of a range's last block proves the range, and a peer that sends an invalid range is banned. If the blocks
- * right after the tip are late, a second peer is asked for them, so that no single peer can stall the sync. The state
+ * right after the tip are late, a second peer is asked for them, so that no single peer can stall the sync. A node that
+ * is far behind requests an outline instead, which has only the transaction IDs of the blocks that it skips. The state
  * is plain data. lib/validator/machine checks the signatures, the transactions and the log.
  */
 import { doubled } from "@/lib/base/doubled";
@@ -35,7 +36,7 @@ export interface Sync extends Reach, Coverage {
   postponed: { readonly height: Height; readonly sinceMs: number } | null;
   readonly banned: Set<PeerId>;
   /**
-   * Peers that responded with no blocks, and the time of that request. Such a peer has pruned the blocks or cannot
+   * Peers that responded with no blocks, and when each of them was asked. Such a peer has pruned the blocks or cannot
    * prove them yet.
    */
   readonly empty: Map<PeerId, number>;
@@ -49,9 +50,13 @@ export interface Sync extends Reach, Coverage {
   readonly paces: Map<PeerId, number>;
   /** The highest final height that a peer has proven with a certificate, or that the checkpoint names. */
   goal: Height;
-  /** The number of validator set changes since the certificate of `goal` was verified. */
+  /** The number of times that the validator set has changed since the certificate of `goal` was verified. */
   goalAge: number;
-  /** P43: the newest era known from a certificate or a revival. Only certificates of this era can prove a `goal`. */
+  /**
+   * P43: the newest era that this node knows. A new era begins when the operators restart a stuck table (a revival) and
+   * final blocks may be lost. The node learns of it from a certificate or from the revival itself. Only certificates of
+   * this era can prove a `goal`.
+   */
   era: number;
   /** How long a response may take before another peer is asked. */
   timeoutMs: number;
@@ -71,16 +76,18 @@ export interface Newest {
 }
 
 /**
- * Bounds of the request timeout. If the validator's own link is slow, duplicate requests would slow it down further. So
- * the timeout doubles while no response arrives, and after a response it is twice that response's duration.
+ * Bounds of the request timeout. If the validator's own link is slow, duplicate requests would slow it down further.
+ * The timeout therefore doubles while no response arrives. After a response, the timeout is set to twice the time that
+ * the response took.
  */
 const TIMEOUT_MIN_MS = 5_000;
 const TIMEOUT_MAX_MS = 80_000;
 /** The minimum wait before a second peer is asked for the blocks right after the tip. */
 const SECOND_ASKED_MIN_MS = 1_000;
 /**
- * How many late blocks to request from a second peer that may be no quicker than the first. The requests are small
- * because they may duplicate a response that is in transit. Their size doubles from `first` up to `most`.
+ * The number of blocks to request from a second peer when the first peer is late, and the second may be no quicker.
+ * Such requests are small, because they may duplicate a response that is in transit. Their size doubles from `first` up
+ * to `most`.
  */
 const SAMPLE_BLOCKS = { first: 4, most: 64 };
 /**
@@ -133,9 +140,9 @@ export function noteHead(sync: Sync, peer: PeerId, height: Height): void {
 }
 
 /**
- * P34: records changes of the validator set. After `changesMax` changes, every signer of the goal's certificate may be
- * a former or a faulty validator. The goal and its era are then dropped until a peer proves them again. Returns true if
- * the goal was lowered.
+ * P34: counts changes of the validator set, and expires `goal` after `changesMax` of them. By then, every signer of the
+ * certificate that proved `goal` may be a former or a faulty validator. The goal and its era are therefore dropped
+ * until a peer proves them again. Returns true if the goal was lowered.
  * @param tip the certificate of the newest final block
  */
 export function ageGoal(
@@ -153,15 +160,16 @@ export function ageGoal(
 }
 
 /**
- * A peer claims this height, but the claim cannot be verified yet (P33). The peer becomes a source of blocks. The claim
- * does not raise `goal`, which only counts proven heights.
+ * Records that a peer claims this height, although the claim cannot be verified yet (P33). The peer becomes a source of
+ * blocks. The claim does not raise `goal`, which only counts proven heights.
  */
 export function noteClaim(sync: Sync, peer: PeerId, height: Height): void {
   if (!sync.banned.has(peer) && !sync.heads.has(peer)) setHead(sync, peer, height);
 }
 
 function setHead(sync: Sync, peer: PeerId, height: Height): void {
-  // A silent peer may have raised the timeout. A new peer resets it, so that the new peer is tried soon.
+  // An unresponsive peer may have made the timeout long. The timeout is reset when a new peer appears, so that the new
+  // peer is asked soon.
   if (!sync.heads.has(peer) && !sync.paces.has(peer)) sync.timeoutMs = TIMEOUT_MIN_MS;
   sync.heads.set(peer, height);
 }
@@ -222,8 +230,8 @@ export function arrive(sync: Sync, peer: PeerId, range: Range | Outline, nowMs: 
   const held = sync.ranges.get(range.from);
   if (count === 0) {
     sync.empty.set(peer, request.askedAtMs);
-    // Peers may be able to prove these blocks only with a later block's certificate. So the following range is dropped,
-    // and both ranges are requested together.
+    // A peer may have no certificate for the last of these blocks, and so be able to prove them only together with
+    // later blocks. The buffered range that follows them is therefore dropped, so that the next request covers both.
     sync.ranges.delete(request.from + request.count);
   } else if (held === undefined || count > countIn(held.range)) sync.ranges.set(range.from, { peer, range });
   if (range.type === "range" && count > 0 && request.count > RANGE_BLOCKS_MAX)
@@ -232,8 +240,8 @@ export function arrive(sync: Sync, peer: PeerId, range: Range | Outline, nowMs: 
 }
 
 /**
- * A response is complete if it has all requested blocks, or if it fills at least half of a range's byte limit, because
- * the next block may not have fitted.
+ * True if the response is an outline, has all requested blocks, or fills at least half of a range's byte limit. In the
+ * last case, the next block may have been too large to fit.
  */
 const isComplete = (range: Range | Outline, { count }: Request): boolean =>
   range.type === "outline" ||
@@ -278,8 +286,9 @@ export interface Due {
 }
 
 /**
- * The requests to send now: one per free peer for the missing ranges up to the highest head, and a second one for the
- * blocks after the tip if they are late. Heights up to `appliedTo` have arrived and are being checked and stored.
+ * Returns the requests to send now. Each free peer is asked for one missing range, up to the highest height that any
+ * peer has reported. If the blocks right after the tip are late, a second peer is asked for them too. Heights up to
+ * `appliedTo` have arrived and are being checked and stored.
  */
 export function requestsDue(sync: Sync, tipHeight: Height, nowMs: number, appliedTo = tipHeight): Due[] {
   if (sync.heads.size === 0 && sync.requests.size === 0) return []; // Fast path for the usual case.
@@ -311,7 +320,7 @@ function noteLack(sync: Sync, next: Height, nowMs: number): void {
   if (lacked === next || wholeUntil === IN_ORDER || empty.size === 0 || heads.size === 0) return;
   if (sync.refused?.height !== next) sync.refused = { height: next, sinceMs: nowMs };
   const isLacked = [...heads.keys()].every((peer) => empty.has(peer) || sync.sending.has(peer));
-  // A peer that keeps reconnecting always has an open request, so the wait for it has a limit.
+  // The wait for open requests is limited, because a peer that keeps reconnecting always has an open request.
   if (!(isLacked && requests.size + ranges.size === 0) && nowMs - sync.refused.sinceMs < 2 * TIMEOUT_MAX_MS) return;
   for (const peer of [...requests.keys()]) forgetRequest(sync, peer, nowMs);
   sync.lacked = next;
@@ -342,8 +351,8 @@ function askPeer(sync: Sync, to: PeerId, { from, count: wanted, least = 1 }: Gap
 
 /**
  * Asks a further peer for the blocks right after the tip, if their request is late, because all ranges that have
- * arrived wait for these blocks. The wait before a peer is asked depends on that peer's own bandwidth, so a faulty peer
- * cannot postpone the request to an honest one.
+ * arrived wait for these blocks. The wait depends on the bandwidth of the peer that would be asked next, and not on
+ * that of the late peer. A faulty peer therefore cannot delay the request to an honest peer.
  */
 function askSecond(sync: Sync, next: Height, nowMs: number): Due | null {
   const { requests, ranges, paces, transfers, timeoutMs } = sync;
@@ -370,7 +379,8 @@ function askSecond(sync: Sync, next: Height, nowMs: number): Due | null {
   const mayBeSending = [...requests].some(
     ([peer, request]) => request === first && (transfers.has(peer) || (paces.get(peer) ?? 0) < TIMEOUT_MAX_MS),
   );
-  // An outline is useless once the tip has moved, so it is not requested in parts.
+  // If the late request is for an outline, the second request is never shortened to a few blocks. Those blocks would
+  // move the tip, and an outline is useless unless it starts right after the tip.
   const isSample = mayBeSending && (to !== quicker || !transfers.has(to)) && first.count <= RANGE_BLOCKS_MAX;
   if (to !== quicker && first.count > RANGE_BLOCKS_MAX) return null;
   return askPeer(sync, to, { from: next, count: isSample ? sample : count }, nowMs);
@@ -409,8 +419,8 @@ function releaseSenders({ sending, overdue }: Sync, tipHeight: Height, nowMs: nu
 }
 
 /**
- * The number of final blocks that are missing here and that no peer can deliver. 0 while any request is open, and if
- * only one block is missing, which is normal for a moment.
+ * The number of final blocks that this node lacks and no peer can deliver. Returns 0 while any request is open. Also
+ * returns 0 if only one block is missing, because a node is often briefly one block behind.
  */
 export function unserved({ goal, heads, requests, ranges, empty }: Sync, tipHeight: Height): number {
   if (goal <= tipHeight + 1) return 0; // Fast path for the usual case.

@@ -24,7 +24,7 @@ const ID_BYTES = 32;
  */
 const FACTOR_MAX = 8;
 
-/** The time that the peer of this transfer would need to send `count` similar blocks. */
+/** Estimates, from one measured response, how long the same peer would need to send `count` similar blocks. */
 export const expectedMs = ({ blocks, bytes, tookMs }: Transfer, count: number): number =>
   tookMs * Math.min(FACTOR_MAX, count / blocks, Math.max(1, RANGE_BYTES / bytes));
 

@@ -134,11 +134,12 @@ const idsPart = listUpTo(IDS_PER_MESSAGE_MAX, txIdPart);
 type Member<M extends { type: string }, K extends M["type"]> = Extract<M, { type: K }>;
 
 // The encoding of a `transactions` message: the transactions, then optionally their predecessors, then optionally the
-// sender's log size, then optionally the byte 1 for `toAll` (P19). The remaining length tells the last two apart.
+// sender's log size, then optionally the byte 1 for `toAll` (P19). A decoder tells the log size (8 bytes) from the flag
+// (1 byte) by the number of bytes that remain.
 
 /**
- * The predecessors that are encoded as a single tag byte, indexed by that byte. The next higher tag is followed by a
- * transaction ID.
+ * The predecessors that are encoded as a single tag byte, indexed by that byte. Any other predecessor is encoded as the
+ * tag `NAMED.length`, followed by its transaction ID.
  */
 const NAMED: readonly Predecessor[] = ["none", "previous", "unknown"];
 
@@ -161,8 +162,8 @@ const txsPart = listUpTo(TXS_PER_MESSAGE_MAX, transactionPart);
 const afterPart = listUpTo(TXS_PER_MESSAGE_MAX, predecessorPart);
 
 /**
- * The encoding of a `transactions` message. A node of the previous release ends the message after the transactions,
- * until that node has received the receiver's greeting.
+ * The encoding of a `transactions` message. Everything after the transactions is optional, because a node of the
+ * previous release omits it until that node has received the receiver's greeting (an empty `hello`).
  */
 const transactionsPart: Part<TransactionsMessage> = refine<TransactionsMessage>(
   {

@@ -8,9 +8,9 @@ export const MESSAGE_BYTES_MAX = 4 * MIB + 256 * KIB;
 /** The maximum number of IDs in one announcement or request: 128 KiB. */
 export const IDS_PER_MESSAGE_MAX = 4_096;
 /**
- * Transactions are packed into one message up to about this size; a single one may be larger, as the genesis allows. A
- * receiver sees progress only in whole messages, and on a slow link it would mistake the wait for a larger message for
- * silence.
+ * The approximate size up to which transactions are packed into one message. A single transaction may be larger, if the
+ * genesis allows it. The limit is low because a receiver sees only whole messages: while a large message crosses a slow
+ * link, the sender seems unresponsive.
  */
 export const BODIES_PER_MESSAGE_BYTES = 64 * KIB;
 /** The maximum number of transactions in one message. It bounds the time to decode a message of tiny transactions. */
@@ -19,7 +19,7 @@ export const TXS_PER_MESSAGE_MAX = 4_096;
 export const RANGE_BLOCKS_MAX = 256;
 /**
  * The maximum number of blocks that one request can ask for, which is the largest value of its `count` field. The
- * response to a large request is an outline.
+ * response to a large request is an outline, which has only the transaction IDs of most blocks.
  */
 export const REQUEST_BLOCKS_MAX = 2 ** 32 - 1;
 /** A range ends at about this size, so that it fits into a message even if its last block is large. */
@@ -33,24 +33,31 @@ export const OUTLINE_IDS_MAX = 32 * KIB;
 export const HEADERS_MAX = 2_048;
 /** The maximum number of validator set changes in one response to `wantAnchor`: about 1 MiB with 64 seats. */
 export const ANCHOR_STEPS_MAX = 64;
-/** The maximum number of Merkle tiles in one anchor: one for each tier of the largest log. */
+/**
+ * The maximum number of Merkle tiles (stored parts of the transaction log's tree) in one `anchor` message: one for each
+ * tier of the largest possible log.
+ */
 export const EDGE_TILES_MAX = 7;
 /** The maximum size of one tile in an anchor. A full Merkle tile has 10,880 bytes. */
 export const EDGE_TILE_BYTES_MAX = 11 * KIB;
-/** The maximum size of a message between executors (E17). It fits the pieces of a snapshot in one response. */
+/**
+ * The maximum size of a message between executors (E17). One response to a request for pieces of a state snapshot fits
+ * into this size.
+ */
 export const EXECUTOR_BYTES_MAX = 320 * KIB;
 /**
  * Transactions up to this size are pushed to the other validators without a request. Larger ones are announced by ID.
  */
 export const PUSHED_TX_BYTES_MAX = KIB;
 /**
- * Like {@link PUSHED_TX_BYTES_MAX}, for a transaction's origin. The limit is higher because no peer can have the
- * transaction yet.
+ * Like {@link PUSHED_TX_BYTES_MAX}, for the node to which the transaction was submitted. The limit is higher because no
+ * other node can have the transaction yet.
  */
 export const OWN_PUSHED_TX_BYTES_MAX = 16 * KIB;
 
 /**
- * The wire level that a node announces on every link. No node of this release reads it. However, a node of the previous
- * release sends its `standing` message and the blocks of an amended table only to peers that have announced this level.
+ * The wire level, which tells a peer which of the newer messages a node can decode. Every node announces its level on
+ * every link. No node of this release reads the level, but a node of the previous release does: it sends its `standing`
+ * message, and the blocks of a table whose parameters have changed, only to peers that have announced this level.
  */
 export const WIRE_LEVEL = 2;

@@ -27,15 +27,18 @@ export type WireMessage =
   | Standing
   | ExecutorMessage;
 
-/** E17: bytes for the peer's executor, on a table with state certificates. Validators do not read them. */
+/**
+ * E17: a message between executors, the parts of the nodes that derive the Ethereum chain. It is used on tables whose
+ * validators sign that chain's state. The consensus code does not read the bytes.
+ */
 export interface ExecutorMessage {
   readonly type: "executor";
   readonly bytes: Bytes;
 }
 
 /**
- * The first message on every link: the signed genesis of the sender (P25). A hello without a genesis is a greeting: the
- * sender may have lost its mempool (P19).
+ * The first message on every link: the signed genesis of the sender (P25). A `hello` without a genesis is called a
+ * greeting, and tells the receiver that the sender may have lost its mempool (P19).
  */
 export type LobbyMessage = { readonly type: "hello"; readonly sealed: SignedGenesis | null };
 
@@ -66,8 +69,8 @@ export interface TransactionsMessage {
    */
   readonly after?: readonly Predecessor[];
   /**
-   * The size of the sender's log, at which the transactions were still pending (P19). Sent only on tables of genesis
-   * version 3, and only together with `after`.
+   * The number of final transactions in the sender's log, at a time when these transactions were still pending (P19).
+   * Sent only on tables of genesis version 3, and only together with `after`.
    */
   readonly pendingAt?: number;
   /**
@@ -78,10 +81,11 @@ export interface TransactionsMessage {
 }
 
 /**
- * P19: a transaction's predecessor, which is the transaction that the same origin accepted before it.
+ * P19: a transaction's predecessor, which is the transaction that its origin (the node to which it was submitted)
+ * accepted just before it.
  * - `none`: no predecessor is pending.
  * - `previous`: the predecessor is the previous transaction in the message.
- * - `unknown`: the sender has the transaction only from a block.
+ * - `unknown`: the sender does not know the predecessor, because it has the transaction only from a block.
  */
 export type Predecessor = TxId | "none" | "previous" | "unknown";
 
@@ -93,7 +97,10 @@ export type BlockMessage =
   | { readonly type: "wantRange"; readonly from: Height; readonly count: number }
   | Range
   | Outline
-  /** Genesis version 3: requests an anchor whose log has at least `logSizeMin` entries. */
+  /**
+   * Requests an anchor, a recent final block at which the requester can start its chain. The anchor's log must have at
+   * least `logSizeMin` entries. Only for tables of genesis version 3.
+   */
   | { readonly type: "wantAnchor"; readonly from: Height; readonly logSizeMin: number }
   | Anchor
   /** Requests the headers of `count` blocks from height `from` on (P34). */
@@ -161,8 +168,8 @@ export interface RangeBlock {
 }
 
 /**
- * True for the messages with which a node introduces itself on a new link. Injected link cuts and message loss spare
- * these messages, because otherwise the fault's effect would outlast the fault.
+ * True for the messages with which a node introduces itself on a new link. Fault injection (link cuts and message loss)
+ * never drops these messages, because the link would otherwise stay broken after the fault has ended.
  */
 export const isIntroduction = ({ type }: WireMessage): boolean =>
   type === "hello" || type === "level" || type === "submitter";

@@ -1,7 +1,8 @@
 /**
- * P24: two finality certificates for different blocks at one height and in one era prove that at least 2q − n
- * validators are faulty. The second certificate can arrive as a message or in a peer's Status, or this node can build
- * it from votes.
+ * P24: detects forks. Two finality certificates for different blocks at one height prove that at least 2q − n
+ * validators are faulty, where q is the quorum of the n validators. Both certificates must be of one era, which means
+ * that no revival (P43) has abandoned blocks between them. The second certificate can arrive as a message or in a
+ * peer's Status, or this node can build it from votes.
  */
 
 import type { FinalityCertificate, Fork } from "@/lib/protocol/chain/certificate";
@@ -23,8 +24,9 @@ export function haltIfForked(context: StepContext, certificate: FinalityCertific
 }
 
 /**
- * P43: true if a revival explains the conflict between two certificates, and this node has followed that revival. A
- * node that has not followed the revival halts, because its own block is the one that was given up.
+ * P43: true if the two certificates conflict only because a revival has abandoned the block of `theirs`, and this node
+ * has followed that revival. A node that has not followed the revival halts instead, because its own block is the
+ * abandoned block.
  */
 export const isOverruled = (state: State, held: FinalityCertificate, theirs: FinalityCertificate): boolean =>
   eraOf(theirs.round) !== eraOf(held.round) && theirs.round < firstRoundOf(state);

@@ -1,8 +1,9 @@
 /**
  * P17: restart and lost memory. A restarted validator waits for the Status of other validators before it votes. A
- * validator that receives one of its own votes and cannot find that vote in its store has lost memory. It then does not
- * vote until it reaches a height above every vote that it may have cast. A validator that receives an own vote which
- * contradicts its store has a second signer, and stops voting (P16).
+ * validator that receives one of its own votes and cannot find that vote in its store has lost memory. Such a validator
+ * does not vote until it reaches its new vote floor, a height above every vote that it may have cast. If a vote with
+ * the validator's own signature contradicts its store, another process is signing for the same seat, and the validator
+ * stops voting (P16).
  */
 
 import type { Height, Seat } from "@/lib/protocol/chain/ids";
@@ -23,7 +24,8 @@ const FORGOTTEN_HEIGHTS = 3;
 export function failsDoubleSignCheck(context: StepContext, vote: SlotMessage): boolean {
   const { seat, voteFloor, current } = context.state;
   if (vote.seat !== seat || vote.height < voteFloor) return false;
-  // P43: votes of the rounds that a revival has skipped are exempt, because this validator may have forgotten them.
+  // P43: votes from before a revival (the agreed restart of a stuck table) are not checked, because this validator is
+  // allowed to have forgotten them.
   if (vote.round < (revivalAt(context.state, vote.height)?.round ?? 0) || isGivenUp(context.state, vote)) return false;
   const remembered = vote.height === current.height ? ownIn(context, vote) : undefined;
   if (remembered === undefined) enterAmnesia(context);
@@ -51,14 +53,19 @@ function observe(context: StepContext): void {
   state.mode = { type: "active" };
 }
 
-/** P17: true if a validator can recover from lost memory. That needs q other validators, and so more than 3 seats. */
+/**
+ * P17: true if a validator can recover from lost memory. Recovery needs reports from a quorum (q) of other validators,
+ * which is possible only with more than 3 seats.
+ */
 export const canRecover = (n: number): boolean => n > 3;
 
 /**
- * P17: true if the validator has raised its vote floor and is still two or more heights below it. If the validator set
- * changes in that state, the validator must recover again. The floor covers only the set that reported the heights,
- * because a later set can decide without those validators. Also true for a validator that lost memory before a revival,
- * up to the revival's height, if the block at that height may already have been final (P43).
+ * P17: true if the validator would have to repeat its recovery from lost memory if the validator set changed now. A
+ * vote floor is safe only for the set that reported the heights, because a later set can decide without those
+ * validators. There are two cases:
+ * - The validator has raised its vote floor, and is still two or more heights below that floor.
+ * - The validator lost memory before a revival, is not yet past the revival's height, and the block at that height may
+ *   have been final before the revival (P43).
  */
 export function isAwaitingFloor({ seat, voteFloor, current, revival }: State, table: StepContext["table"]): boolean {
   const isRevived = !!revival?.wasLost && revival.finalRound !== null && current.height <= revival.height;
@@ -85,8 +92,8 @@ export function enterAmnesia(context: StepContext): void {
 }
 
 /**
- * P17, P36: true if the sender of this Status may not vote at its own height. A validator that has lost memory may be
- * far behind its forgotten votes, so the height that it reports proves nothing.
+ * P17, P36: true if the sender of this Status may not vote at its own height. The height in such a Status proves
+ * nothing, because a validator that has lost memory may have voted at much greater heights before.
  */
 export const isRecovering = ({ height, voteFloor }: Status): boolean => voteFloor > height;
 
@@ -120,8 +127,8 @@ export function endListening(context: StepContext): void {
 }
 
 /**
- * Raises the vote floor once q other validators have reported their final heights. Those q include an honest member of
- * every quorum that one of this validator's lost votes could have been part of.
+ * Raises the vote floor once q other validators have reported their final heights. Any quorum that included one of this
+ * validator's lost votes has an honest member among those q validators.
  */
 function collectFinalHeight(context: StepContext, heights: ReadonlyMap<Seat, Height>): void {
   const { q } = context.table;

@@ -51,13 +51,15 @@ export function respondToStatus(context: StepContext, from: PeerId, status: Stat
 }
 
 /**
- * P14: adopts the peer's `idleFrom` if it is higher, up to the value that activity would set at this node's or the
- * peer's height, whichever is higher. A lying peer can therefore prevent idle mode, but can do no other harm.
+ * P14: adopts the peer's `idleFrom` (the first height at which idle mode is allowed) if it is higher than this node's.
+ * The value is capped at `heightsUntilIdle` above the higher of the two nodes' heights, which is what real activity
+ * would set. A lying peer can therefore prevent idle mode, but can do no other harm.
  */
 function learnIdleFrom(context: StepContext, { height, idleFrom }: Status): void {
   const { current } = context.state;
   const heights = heightsUntilIdle(context.table);
-  // A peer that is far behind counts as activity, because the `idleFrom` that it could set itself has already passed.
+  // A Status from a peer that is far behind counts as activity. Such a peer cannot postpone idle mode through its
+  // `idleFrom`, because this node has already passed any height that the peer would set.
   if (height + heights <= current.height) postponeIdle(context, current.height);
   const believed = Math.min(idleFrom, Math.max(height, current.height) + heights);
   // The capped value can be lower than this node's `idleFrom`, which must not decrease.
@@ -65,8 +67,9 @@ function learnIdleFrom(context: StepContext, { height, idleFrom }: Status): void
 }
 
 /**
- * Applies the rate limit for responses to a peer's Status. `behind` and `level` have separate limits, so that a peer
- * that has just caught up still gets the messages that it missed at the current height.
+ * Applies the rate limit for responses to a peer's Status. Status messages of a lower height (`behind`) and of the
+ * current height (`level`) have separate limits, so that a peer that has just caught up still gets the messages that it
+ * missed at the current height.
  */
 function mayRespond(context: StepContext, id: PeerId, peer: PeerState, kind: keyof PeerState["answeredAtMs"]): boolean {
   const { monotonicMs } = context.now;
@@ -78,11 +81,13 @@ function mayRespond(context: StepContext, id: PeerId, peer: PeerState, kind: key
 
 function respond(context: StepContext, to: PeerId, status: Status): void {
   const { current, tipCertificate } = context.state;
-  // P43: a peer's tip of an earlier era may be a lost block. If so, this chain's certificate for that height proves it.
+  // P43: if the peer's tip is from before a revival (from an earlier era), the revival may have abandoned that block.
+  // This chain's certificate for the same height lets the peer find out.
   if (status.tipCertificate !== null && status.tipCertificate.round < eraStart(tipCertificate?.round ?? 0))
     emit(context, { type: "serveDecision", peer: to, height: status.height - 1 });
   if (status.height < current.height) return emit(context, { type: "serveDecision", peer: to, height: status.height });
-  // The block is final, but this node may still lack its transactions. The peer may have them (P12).
+  // This node may know that the block is final and still lack its transactions. The peer gets the certificate anyway,
+  // because the peer may have the transactions (P12).
   if (current.decision !== null)
     emit(context, { type: "send", to, message: { type: "certificate", certificate: current.decision.certificate } });
   const attested = latestAttested(context.state);

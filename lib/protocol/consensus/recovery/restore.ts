@@ -57,7 +57,8 @@ export function restore(durable: Durable, now: Instant, table: ChainConfig): Ste
     voteFloor: Math.max(durable.voteFloor, height),
     tip: durable.tip,
     tipCertificate: durable.tipCertificate,
-    // The round starts high enough for all of this validator's stored votes to be tallied, despite the limit of P23.
+    // The initial round is at least that of this validator's newest stored vote. Otherwise such a vote could be too far
+    // ahead to be counted (P23).
     current: {
       ...emptyHeight(height, 0),
       round: Math.max(eraStart(durable.tipCertificate?.round ?? 0), highestRound(own)),

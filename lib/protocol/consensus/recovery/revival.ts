@@ -1,6 +1,7 @@
 /**
- * P43: how a revival changes the voting rules. The participants jump to a round in which no validator can have voted,
- * so that validators that have lost memory may vote again. The protocol for agreeing on that round is in
+ * P43: how a revival changes the voting rules. A revival is the agreed restart of a table whose validators have lost
+ * too many stored votes to form a quorum. The participants jump to a round in which no validator can have voted, so
+ * that validators that have lost memory may vote again. The protocol for agreeing on that round is in
  * lib/validator/machine/requests/reviving.ts.
  */
 
@@ -22,7 +23,10 @@ export function revivalAt({ revival }: Pick<State, "revival">, height: Height): 
     : undefined;
 }
 
-/** The first round of the newest era in which this node has entered a round, opened a revival or seen its height decided. */
+/**
+ * The first round of the newest era that this node knows from its current round, from an open revival, or from the
+ * decision of its height. An era is a range of rounds, and a revival that may lose final blocks starts a new era.
+ */
 export function firstRoundOf(state: State): Round {
   const { height, round, decision } = state.current;
   const revival = revivalAt(state, height);
@@ -41,8 +45,8 @@ export const isCertificateGivenUp = (state: State, certificate: Certificate): bo
   isGivenUp(state, certificate) && !(certificate.type === "attest" && certificate.height === state.revival?.height);
 
 /**
- * Forgets a decision from an era before that of `round`, because the decided block may be lost at every peer. If the
- * block is already being stored, the decision stays.
+ * Forgets the decision of the current height if it was made in an earlier era than `round`, because no peer may have
+ * the decided block any more. If the block is already being stored, the decision stays.
  */
 export function dropEarlierDecision(context: StepContext, round: Round): void {
   const { decision, rounds } = context.state.current;
@@ -68,7 +72,8 @@ export const latestAttested = (state: State, below = Number.POSITIVE_INFINITY): 
   highestAttested(state.current, (round) => round < below && !isSkipped(state, round));
 
 /**
- * Records a promised or open revival. Once the revival is open, the validator may vote again.
+ * Records a revival. The validator first promises to join the revival, and may vote again once the revival is open
+ * (`isOpen`).
  * @param seat this validator's seat. At a small table, `state.seat` became null when the validator lost memory (P17).
  */
 export function onRevival(context: StepContext, revival: Revival, seat: Seat): void {

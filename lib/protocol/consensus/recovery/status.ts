@@ -22,8 +22,8 @@ export function spreadStatus(context: StepContext, occasion: Occasion): void {
 }
 
 /**
- * P44: sends a Status to each silent validator that follows by sync, at most once per half of `roundMs`. Such a
- * validator gets no broadcasts.
+ * P44: sends a Status to each silent validator that no longer gets broadcasts (see `followsBySync`), so that it can
+ * catch up by block sync. Each such validator gets at most one Status per half of `roundMs`.
  */
 export function notifySilent(context: StepContext): void {
   const { table, state, now } = context;

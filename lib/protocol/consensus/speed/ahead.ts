@@ -1,7 +1,8 @@
 /**
- * P5: the early commitment. The committer of a height's first round commits while the previous block is still becoming
- * final. The commitment then travels at the same time as the finality votes, and not after them. It is valid only if
- * the height begins with the seed that it was made with. Otherwise the committer makes a new commitment at that point.
+ * P5: the early commitment. The committer of a height's first round sends its commitment (the VRF proof that selects
+ * the proposer) while the previous block is still becoming final. The commitment then travels at the same time as the
+ * finality votes, and not after them. The commitment depends on the previous block's seed. If a block with a different
+ * seed becomes final, the committer makes a new commitment when the height begins.
  */
 
 import { committerOf } from "@/lib/protocol/chain/delegation";
@@ -13,8 +14,8 @@ import { recordCommitment } from "@/lib/protocol/consensus/proposal";
 import { editState, emit, type StepContext } from "@/lib/protocol/consensus/stepContext";
 
 /**
- * Starts the early commitment, if this validator is the next height's first committer. Called after its finality vote,
- * because at that point another block is unlikely to become final.
+ * Starts the early commitment, if this validator is the next height's first committer. Called after this validator has
+ * voted to finalize a block, because a different block is then unlikely to become final.
  */
 export function commitEarlyForNextHeight(context: StepContext, { height, round, seat, blockId }: FinalityVote): void {
   const { table, state } = context;

@@ -29,7 +29,7 @@ const HEARD_MS = 20_000;
 
 /**
  * If a proposer fails to collect the votes this many times in a row, this validator assumes that the proposer never
- * collects votes. The proposer may have measured no low-latency links.
+ * collects votes. That can happen if the proposer, by its own measurements, has no low-latency links.
  */
 const UNCOLLECTED_MAX = 3;
 /**
@@ -54,13 +54,17 @@ export function publishVote(context: StepContext, vote: Vote): void {
   emit(context, { type: "schedule", timer: timerFor(current, "collect", collectMs(context.table, current)) });
 }
 
-/** True if this validator has left a vote of the current round to a collector, and the round no longer has one. */
+/**
+ * True if this validator has sent a vote of the current round only to the proposer, and no longer expects the proposer
+ * to collect the votes.
+ */
 export const hasLostCollector = (context: StepContext): boolean =>
   context.state.current.phase.collectScheduled && !isCollected(context, currentRound(context));
 
 /**
- * Falls back to broadcasting, because collection has timed out or lacks its proposer or its quorum. Broadcasts the votes
- * that this validator has cast in the current round. Its later votes in the round will be broadcast too.
+ * Falls back to broadcasting votes. Called when collection has timed out, or when a disconnect leaves this validator
+ * without a low-latency link to the proposer or to a quorum. Broadcasts the votes that this validator has cast in the
+ * current round. Its later votes in the round will be broadcast too.
  */
 export function voteToAll(context: StepContext): void {
   const { current } = context.state;
@@ -89,8 +93,9 @@ export function judgeCollector(context: StepContext): void {
 }
 
 /**
- * Broadcasts a certificate that this validator has built from votes, if it is the round's proposer and may have been
- * the only recipient of some votes. That is possible with even one near validator, which may itself be near a quorum.
+ * Broadcasts a certificate that this validator has built from votes, if this validator is the round's proposer and some
+ * votes may have been sent only to it. A single near (low-latency) validator is enough to assume so, because that
+ * validator may have a near quorum of its own, and then sends its votes only to the proposer.
  */
 export function sendCertificate(context: StepContext, certificate: Certificate): void {
   const { state, table } = context;
@@ -107,9 +112,12 @@ const collectorOf = ({ state, table }: StepContext, { received }: RoundState): P
   received === null ? null : collectorAt(state, table, received.proposal.seat);
 
 /**
- * Returns the collector of the votes in a round with this proposer: "own", or the peer ID of a proposer that is near and
- * has not reached `UNCOLLECTED_MAX`. Returns null if the votes are broadcast. Collection needs this validator and its near
- * validators to be a quorum, because the other sites would otherwise wait a round trip for each certificate.
+ * Returns the validator that collects the votes in a round with this proposer, or null if the votes are broadcast. The
+ * result is "own" if this validator is the proposer. It is the proposer's peer ID if the proposer is near (has a
+ * low-latency link) and has not reached `UNCOLLECTED_MAX`.
+ *
+ * Votes are collected only if this validator and its near validators form a quorum. Otherwise validators at other sites
+ * would wait a round trip for each certificate.
  */
 function collectorAt({ seat, peers }: State, table: ChainConfig, proposer: Seat): PeerId | "own" | null {
   if (!mayBeCollected(table.n, table.params.roundMs)) return null;

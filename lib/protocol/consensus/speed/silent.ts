@@ -1,8 +1,11 @@
 /**
- * P44: silent leaders. If a validator does not vote in a round that times out, its peers mark it as silent until they
- * hear from it again. They nullify the rounds that it leads at once, so a validator that is down costs only one message
- * delay per turn. A table for teaching still waits out round 0, so that the audience can watch that round fail. Marks
- * are local, and no draw or validity check depends on them.
+ * P44: skips the rounds of silent leaders. A round's leaders are its committer and its proposer. If a validator does
+ * not vote in a round that times out, its peers mark it as silent until they hear from it again. When a silent
+ * validator is to lead a round, its peers vote to nullify that round at once. A validator that is down therefore costs
+ * one message delay per turn, and not a whole timeout.
+ *
+ * A table that is configured for teaching still waits for the deadline of round 0, so that the audience can watch that
+ * round fail. Each node has its own marks, and neither leader election nor block validity depends on them.
  */
 
 import { committerOf, proposerOf } from "@/lib/protocol/chain/delegation";
@@ -38,8 +41,8 @@ export function awaitedMark(table: ChainConfig, state: State): SilentMark | unde
 }
 
 /**
- * True if this validator skips silent leaders in round 0 too. A table with a clearing phase is for teaching and waits
- * out round 0, unless the host has set `alwaysSkips`.
+ * True if this validator skips silent leaders in round 0 too. A table with a clearing phase (a pause at the start of
+ * each round) is meant for teaching, and waits for the deadline of round 0, unless the host has set `alwaysSkips`.
  */
 const isForSpeed = ({ params }: ChainConfig, { alwaysSkips }: State): boolean => alwaysSkips || params.clearingMs === 0;
 
@@ -69,17 +72,18 @@ function missedLeader(context: StepContext): Seat | null {
   const seat = awaitedLeader(table, state);
   if (nullifyCertificate === null || seat === null || seat === state.seat) return null;
   if (nullifications[seat] !== null || nullifyCertificate.signers.includes(seat)) return null;
-  // An observer has no link to some committers, so it may only have missed a commitment that validators have seen.
+  // An observer may have no link to the committer. If a nullify vote blames a missing proposal, the commitment was sent
+  // and only this observer has missed it, so the committer is not marked.
   return state.seat === null && commitment === null && nullifyCertificate.reasons.includes(REASON.noProposal)
     ? null
     : seat;
 }
 
 /**
- * If a mark was made at this height, also marks every validator that has not voted at this height. Call when a clearing
- * phase ends, because by then every running validator has had time to vote in the failed round. Without these marks,
- * several validators that leave together would cost one deadline each. An observer makes no such marks, because it sees
- * too few votes.
+ * If a leader was marked as silent at this height, also marks every other validator that has not voted at this height.
+ * Call when a clearing phase ends, because by then every running validator has had time to vote in the failed round.
+ * Without these marks, several validators that leave together would cost one deadline each. An observer makes no such
+ * marks, because it sees too few votes.
  */
 export function markAbsent(context: StepContext): void {
   const { table, state } = context;
@@ -89,8 +93,8 @@ export function markAbsent(context: StepContext): void {
 }
 
 /**
- * True if a mark was made at the current height. Only such a mark is a reason to suspect other validators. Otherwise
- * each turn of a validator that is down would get the slowest running validator marked.
+ * True if a mark was made at the current height. Only a new mark justifies marking other validators too. If an old mark
+ * did, the slowest running validator would be marked whenever the round of a validator that is down is skipped.
  */
 const hasNewMark = ({ bySeat, current }: State): boolean =>
   bySeat.silent.some(({ height }) => height === current.height);
@@ -103,8 +107,9 @@ const hasVoted = ({ current }: State, seat: Seat): boolean =>
 function addMark(context: StepContext, seat: Seat, round: Round): void {
   const { bySeat, current } = context.state;
   if (bySeat.silent.some((each) => each.seat === seat)) return;
-  // A validator that has just returned is not marked for `LAG_TICKS_MAX` ticks, because it may lag by that much and
-  // needs as long to reach the tip. A new mark would let the quorum outrun it again.
+  // A validator whose mark was cleared while it was still catching up is not marked again for `LAG_TICKS_MAX` ticks,
+  // because it may need that long to reach the tip. With a new mark, the others would stop waiting for it, and it would
+  // fall behind again.
   if (tickOf(context) - (bySeat.returned?.get(seat) ?? -Infinity) <= LAG_TICKS_MAX) return;
   const [height, nowMs] = [current.height, context.now.monotonicMs];
   changeBySeat(context, { silent: [...bySeat.silent, { seat, height, markedMs: nowMs, toldMs: nowMs }] });
@@ -113,8 +118,8 @@ function addMark(context: StepContext, seat: Seat, round: Round): void {
 
 /**
  * Emits a `skipped` note if the round was nullified early because of a silent leader. Call for the nullify certificate
- * of the current round. A round that has lasted halfway from the end of its clearing phase to its deadline counts as
- * failed and not as skipped, because too few validators skipped it.
+ * of the current round. If the round has already used half of the time between its clearing phase and its deadline, too
+ * few validators have skipped it. The round then counts as failed, and gets no note.
  */
 export function noteSkipped(context: StepContext, deadlineMs: number): void {
   const { table, state, now } = context;
@@ -145,13 +150,16 @@ export function unmarkSilent(context: StepContext, seat: Seat): void {
  */
 const LAG_MAX = 16;
 /**
- * A validator that is at most this many ticks behind also counts as following the chain, however many heights were
- * decided in that time. A leader needs one round trip to meet a deadline, and a Status after a sync is two round trips
- * old.
+ * A validator that is at most this many ticks (see `tickOf`) behind also counts as following the chain, however many
+ * heights were decided in that time. Four ticks are two `roundMs`, which allows for two round trips: a Status that
+ * follows a sync is that old, and a leader that can meet a deadline has a round trip of at most `roundMs`.
  */
 const LAG_TICKS_MAX = 4;
 
-/** The current tick. A tick is half of `roundMs`, so a mark records only a few heights at any block rate. */
+/**
+ * The current time in ticks, where a tick is half of `roundMs`. A mark records one height per tick, so it holds only a
+ * few heights however fast blocks are decided.
+ */
 const tickOf = ({ table, now }: StepContext): number => Math.floor((2 * now.monotonicMs) / table.params.roundMs);
 
 const recentlyPassed = (context: StepContext, { passed = [] }: SilentMark) =>
@@ -168,8 +176,8 @@ export function notePassed(context: StepContext): void {
 
 /**
  * Clears the mark of a validator whose Status shows that it follows the chain, so that the table waits for it again
- * (L20). Call for the Status of a validator that may vote. Votes alone cannot clear the mark of a distant or slow
- * validator, because a quorum that skips it moves on before its votes arrive.
+ * (L20). Call for each Status of a validator that may vote. Votes alone cannot clear the mark of a distant or slow
+ * validator: the others do not wait for it, so they have left the height before its votes arrive.
  */
 export function noteLag(context: StepContext, seat: Seat, height: Height): void {
   const { bySeat, current } = context.state;
@@ -182,15 +190,17 @@ export function noteLag(context: StepContext, seat: Seat, height: Height): void 
 }
 
 /**
- * A marked validator still gets live traffic for this many heights, and for at least `roundMs`. A mistaken mark is
- * cleared within this many heights, or within a round trip, which is shorter than `roundMs`. If live traffic stopped
- * sooner, a distant validator would need a sync before each turn, and would miss each deadline because of that sync.
+ * A validator that is marked as silent still gets broadcasts for this many heights, and for at least `roundMs`. That is
+ * long enough to clear a mistaken mark, which takes at most this many heights or one round trip (less than `roundMs`).
+ * If the broadcasts stopped sooner, a distant validator would have to sync before each round that it leads, and the
+ * sync would make it miss the deadline.
  */
 const LIVE_HEIGHTS = 4;
 
 /**
- * True if this validator sends the seat no live traffic, but only a periodic Status. An overloaded or paused validator
- * would have to read all that traffic before it could catch up, whereas a sync costs it one message for many blocks.
+ * True if this seat has been silent for so long that it gets only a periodic Status instead of broadcasts, and must
+ * follow the chain by block sync. An overloaded or paused validator would have to read all queued broadcasts before it
+ * could catch up, whereas sync delivers many blocks in one message.
  */
 export function followsBySync(table: ChainConfig, state: State, seat: Seat | null): boolean {
   const { bySeat, current, mode } = state;

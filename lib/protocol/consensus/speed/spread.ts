@@ -18,8 +18,8 @@ export type Occasion = "entry" | "half" | "deadline";
 const OCCASIONS: readonly Occasion[] = ["entry", "half", "deadline"];
 
 /**
- * True if this validator is one of those that send an update to the validator `other` in this turn. The senders rotate
- * from turn to turn, so that delivery does not depend on any one link.
+ * True if this validator is one of the `NOTIFIERS` validators that send an update (a Status or a certificate) to the
+ * validator `other`. The senders rotate as `turn` increases, so that delivery does not depend on any one link.
  */
 export function isToNotify({ state, table }: StepContext, other: Seat, turn: number): boolean {
   const seats = table.validators.length;

@@ -1,7 +1,7 @@
 /**
  * Test support: the invariants of one validator, which must hold after every input, whatever the other validators do.
- * The checks have their own record of inputs and effects. From the state they read only the seat, the vote floor, the
- * height, the round, the entry count and whether the round is in idle mode.
+ * The checks record the inputs and effects themselves. From the core's state, the checks read only the seat, the vote
+ * floor, the height, the round, the entry count and whether the round is in idle mode.
  */
 import { assert } from "@/lib/base/assert";
 import { type Certificate, certificateKey } from "@/lib/protocol/chain/certificate";
@@ -98,7 +98,8 @@ function checkEffect(books: Books, before: State, after: State, effect: Effect):
       books.decided.add(effect.certificate.height);
       return;
     case "prove": {
-      // An early commitment is exempt. It is made for one block, and is made again if another becomes final (P5).
+      // A commitment for the next height may be proved twice. It depends on the block that is expected to become final,
+      // and is made again if a different block becomes final (P5).
       if (effect.height > after.current.height) return;
       const name = `${effect.height}/${effect.round}`;
       assert(!books.proved.has(name), "a round is proved once");

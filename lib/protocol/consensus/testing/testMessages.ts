@@ -73,7 +73,7 @@ export const nullified = (signers: readonly Seat[], at: At): NullificationCertif
   reasons: signers.map(() => 1),
 });
 
-/** The commitment of (height, round), which draws `proposer`. */
+/** A commitment for (height, round) whose VRF output selects `proposer` as the round's proposer. */
 export const commitment = (table: ChainConfig, proposer: Seat, { height = 1, round }: At): CheckedCommitment => ({
   type: "commitment",
   ...slot(committerOf(table, height, round), { height, round }),
@@ -115,7 +115,10 @@ export function block(
 
 export const tipAfter = ({ header, blockId }: BuiltBlock): Tip => tipOf(header, blockId);
 
-/** A proposal of a block, with the commitment that draws its signer and the certificates given. */
+/**
+ * A proposal of a block, bundled with the given certificates and with a commitment that selects the signer as the
+ * proposer.
+ */
 export function proposal(
   table: ChainConfig,
   seat: Seat,

@@ -101,7 +101,7 @@ export function createTestSeat(options: TestSeatOptions = {}): TestSeat {
   };
 }
 
-/** The surroundings of the seat: its clock, disk and timers. */
+/** The simulated environment of the test validator: its clock, disk and timers. */
 interface Bench {
   readonly table: ChainConfig;
   readonly watch: Watch;
