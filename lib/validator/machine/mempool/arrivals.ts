@@ -348,11 +348,11 @@ export function onAnnouncedLookedUp(
   ids: readonly TxId[],
   places: readonly (TxPlace | null)[],
 ): void {
-  const { wants, announced } = node.mempool.wants;
+  const { byId, announced } = node.mempool.wants;
   // Request only as many transactions as fit into the mempool's queue (lane) for this peer. The peer will announce the
   // remaining transactions again.
   let room = roomIn(node.pool, laneOf(node.peers.get(from))) - (announced.get(from) ?? 0);
   for (const [i, id] of ids.entries())
-    if (places[i] === null && (wants.has(id) || room-- > 0)) want(node.mempool.wants, id, [from], false);
+    if (places[i] === null && (byId.has(id) || room-- > 0)) want(node.mempool.wants, id, [from], false);
   node.wantsChanged = true;
 }
