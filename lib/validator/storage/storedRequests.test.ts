@@ -10,8 +10,19 @@ import { createSeat, openSeat, seatName } from "./seats";
 import CORRECTIONS from "./storedCorrections.json";
 import MARKS from "./storedRequests.json";
 import { SAMPLE_PARAMS, SAMPLE_PROMISE, SAMPLE_REQUESTS } from "./testing/requests";
-import { sampleIdentity, samplePublicKey } from "./testing/samples";
+import { finalOf, sampleChain, sampleIdentity, samplePublicKey } from "./testing/samples";
 import { flipBits } from "./testing/subjects";
+
+/** An empty store refuses this batch, because its block does not extend the tip. */
+const REFUSED: WriteBatch = {
+  forgot: true,
+  final: {
+    blocks: sampleChain(2, () => [])
+      .slice(1)
+      .map(finalOf),
+    tiles: [],
+  },
+};
 
 const bootWithMarks = (name: string, damaged?: string, ...writes: readonly WriteBatch[]) =>
   bootWith(MARKS, name, damaged, ...writes);
@@ -30,7 +41,8 @@ async function bootWith(
   database.close();
   if (damaged !== undefined) await flipBits(seat, "marks", damaged);
   const store = await openSeat(seat);
-  for (const batch of writes) await store.write(batch);
+  for (const batch of writes)
+    await (batch === REFUSED ? expect(store.write(batch)).rejects.toThrow("height") : store.write(batch));
   return store.boot().finally(store.close);
 }
 
@@ -82,3 +94,7 @@ test.each([
     expect({ intact, revival, promisedAttempt }).toEqual({ intact: true, ...kept });
   },
 );
+
+test("P17: a damaged record stays damaged if the write that would record the loss is refused", async () => {
+  expect((await bootWithMarks("refused", "revival", REFUSED)).intact).toBe(false);
+});

@@ -69,7 +69,7 @@ export interface WriteSet {
 
 export function createWriteSet(reads: ReadSet, tip: TipMark | null, pool: PoolWrites): WriteSet {
   const writes: OpenWriteSet = {
-    changes: [...reads.mends],
+    changes: [],
     logged: [],
     anchors: [],
     prunes: [],
@@ -134,9 +134,12 @@ function tablesOf(writes: OpenWriteSet, reads: ReadSet, tip: TipMark | null): Ta
       setFloor(height);
       changes.push(remove("slots", between(from, height)));
     },
-    // Only the presence of the mark matters, so clearing it means deleting it.
-    markForgot: (forgot) =>
-      changes.push(forgot ? put("marks", "forgot", flagRecord, true) : remove("marks", only("forgot"))),
+    markForgot(forgot) {
+      // The repairs go first, so that they undo no write of another batch in this transaction.
+      if (forgot) changes.unshift(...reads.mends);
+      // Only the presence of the mark matters, so clearing it means deleting it.
+      changes.push(forgot ? put("marks", "forgot", flagRecord, true) : remove("marks", only("forgot")));
+    },
     promise(attempt, network) {
       tables.promisedAttempt = attempt;
       changes.push(put("marks", "promised", attemptRecord, attempt + 1));
