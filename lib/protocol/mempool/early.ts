@@ -25,7 +25,10 @@ interface Held {
   readonly successors: Map<TxId, Set<TxId>>;
   /** The held transactions that wait only for room in the lane. */
   readonly ready: Set<TxId>;
-  /** The held transactions whose predecessor is final, and that have not been requested again yet. */
+  /**
+   * The held transactions whose predecessor has become final. An earlier transaction may still be pending, so the node
+   * requests them again to learn their current predecessor.
+   */
   readonly orphans: Set<TxId>;
   /**
    * The gaps: predecessors that this peer has yet to deliver, although the mempool has them from another link. They are

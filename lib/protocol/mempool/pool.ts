@@ -301,8 +301,9 @@ export function entryOf(pool: Pool, id: TxId): Pooled | undefined {
  * Returns the predecessor to send with a transaction, or null if the transaction has no pending predecessor. The
  * receiver follows predecessors backwards, and must thereby reach every earlier transaction of the same lane.
  *
- * Returns undefined if the transaction is not in the pool, or if no predecessor currently meets that requirement. That
- * happens when the predecessor is sent in the order of another lane, which lacks one of the earlier transactions.
+ * Returns undefined if the transaction is not in the pool, or if no predecessor currently meets that requirement. For
+ * example, one lane holds A, B, C, and another only B. If this node sends B as part of the second lane, B names no
+ * predecessor, so a receiver that followed C back to B would miss A.
  */
 export function predecessorToSend(pool: Pool, id: TxId): TxId | null | undefined {
   if (!pool.laneOf.has(id)) return undefined;

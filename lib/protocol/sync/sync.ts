@@ -375,7 +375,8 @@ function askSecond(sync: Sync, next: Height, nowMs: number): Due | null {
   if (to === undefined) return null;
   const count = first.from + first.count - next;
   const sample = Math.min(count, SAMPLE_BLOCKS.most, Math.max(SAMPLE_BLOCKS.first, next - first.from));
-  // A peer that has failed before, and has never sent a large response, is probably not sending one now.
+  // The late peer may still be sending if it has sent a large response before, or if its expected response time is
+  // below the maximum. A peer that has failed gets the maximum.
   const mayBeSending = [...requests].some(
     ([peer, request]) => request === first && (transfers.has(peer) || (paces.get(peer) ?? 0) < TIMEOUT_MAX_MS),
   );

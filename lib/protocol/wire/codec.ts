@@ -269,9 +269,10 @@ const blockMembers = ({ finality }: CertificateParts) => {
 };
 
 /**
- * The bytes of the message `upgrade`: the start of a `hello` whose genesis has an unknown parameter. The previous
- * release sends these bytes to a peer whose `level` it has not yet received, so a decoder must not mistake them for a
- * malformed `hello`.
+ * The bytes of the message `upgrade`, which tells a peer that its release is too old for the table. Old releases do not
+ * know that message, so it is disguised as a `hello` whose genesis has an unknown parameter, and the parameter's name is
+ * the advice. A node of the previous release can send these bytes to an up-to-date peer too, so the decoder must not
+ * treat them as a malformed `hello`.
  */
 const UPGRADE_NOTICE = concatBytes(
   // Wire version 1, a `hello` with a genesis, genesis version 3.

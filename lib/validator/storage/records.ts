@@ -62,8 +62,8 @@ export interface CandidateRecord {
 }
 
 /**
- * The network ID of the genesis that this validator acknowledged in `attempt`. The record is ignored unless `attempt`
- * equals the promised attempt, which is the highest attempt that the validator has acknowledged.
+ * The network ID of the genesis that this validator signed in one attempt at founding the table (P25). The record is
+ * ignored if the validator has signed a genesis in a later attempt since.
  */
 export interface PromisedNetwork {
   readonly attempt: number;

@@ -127,8 +127,9 @@ export function endListening(context: StepContext): void {
 }
 
 /**
- * Raises the vote floor once q other validators have reported their final heights. Any quorum that included one of this
- * validator's lost votes has an honest member among those q validators.
+ * Raises the vote floor above every lost vote, once q other validators have reported their final heights. This validator
+ * can have voted only at a height that a quorum has nearly reached. That quorum has an honest member among the q
+ * validators, so no lost vote is far above the highest report.
  */
 function collectFinalHeight(context: StepContext, heights: ReadonlyMap<Seat, Height>): void {
   const { q } = context.table;

@@ -142,8 +142,8 @@ export function onRequestsStored({ seating: { requests } }: NodeState): void {
 }
 
 /**
- * Restores the operator's requests after a restart. The stored chain may be ahead of the stored requests by one
- * validator set change, or by an anchor.
+ * Restores the operator's requests after a restart. The requests may have been stored for an earlier validator set,
+ * because the node may have stopped just after a set change, or just after it skipped ahead to a recent block.
  */
 export function restoreRequests(node: NodeState, { setFrom, items, ignoringOlder, corrections }: StoredRequests): void {
   const { seating, table, sets } = node;

@@ -85,8 +85,8 @@ export function noteDroppedAnswers({ answering, pool }: NodeState): void {
 }
 
 /**
- * Returns the lowest height whose envelopes may still need the answer of a validator that is behind, or infinity if
- * there is no such height. That validator can answer only if its peers still have the block.
+ * Returns the lowest height at which fewer than q validators have finalized all their answers (decryption shares), or
+ * infinity. A validator that is behind may still have to answer that block, and needs its peers to have the block.
  */
 export function firstUnresolved(node: NodeState): Height {
   const isFinal = (id: TxId): boolean => !node.pool.laneOf.has(id) && !node.answering.dropped.has(id);

@@ -122,8 +122,8 @@ export const withoutChanges = ({ table, blocks }: NodeState, taken: readonly Poo
   taken.filter(({ id, tx }) => blocks.changes.get(id) === "invalid" || pendingChange(table, height, tx) === null);
 
 /**
- * Runs after every input. Tells the consensus core which valid blocks this validator may attest, given the state of its
- * own answers.
+ * Runs after every input. Tells the consensus core which valid blocks this validator may now attest. A block may have to
+ * wait until this validator's decryption shares for earlier blocks are in it or are final ({@link mayAttest}).
  */
 export function clearBlocks(context: Context): void {
   const { node } = context;
