@@ -35,8 +35,9 @@ export function onReplied(context: StepContext, blockId: BlockId): void {
 }
 
 /**
- * P38: true if the attestation of this block must still wait for this validator's answers (its decryption shares for
- * sealed transactions). Only a table that sets `sealedMax` waits, until the host sends the `answered` input.
+ * P38: true if this validator may not attest the block yet, because the host has not sent the `answered` input for it.
+ * The host can delay that input, for example until this validator's decryption shares for earlier blocks are on the
+ * chain. Only a table with sealed transactions (`sealedMax`) waits.
  */
 export const awaitsDecryptionAnswers = ({ state, table }: StepContext, blockId: BlockId): boolean =>
   !!table.params.sealedMax && !state.current.blocks.get(blockId)?.isAnswered;

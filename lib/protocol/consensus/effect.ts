@@ -37,17 +37,20 @@ export type Effect =
   | CheckBlock
   /** Store a final block with its certificate, in one transaction (P12). */
   | { readonly type: "decide"; readonly blockId: BlockId; readonly certificate: FinalityCertificate }
-  /** Catch up, because a peer has finalized this height and this node has not (P22). `round` is the certificate's. */
+  /**
+   * P22: catch up by block sync, because `peer` has finalized `height` and this node has not. `round` is the round of
+   * the peer's finality certificate.
+   */
   | { readonly type: "behind"; readonly peer: PeerId; readonly height: Height; readonly round: Round }
   /** Send the finality certificate of this earlier height to a peer that needs it (P13). */
   | { readonly type: "serveDecision"; readonly peer: PeerId; readonly height: Height }
   | { readonly type: "evidence"; readonly evidence: Evidence }
   /**
-   * Store the vote floor, the height below which this seat never votes again. Also clear the mark that the `forgot`
-   * effect has stored (P17).
+   * P17: store the vote floor, the height below which this seat never votes again. This ends a recovery from lost
+   * votes, so also clear the record that the `forgot` effect has stored.
    */
   | { readonly type: "raiseFloor"; readonly voteFloor: Height }
-  /** Store a mark that this validator may have lost its votes. The mark stays until the vote floor is raised (P17). */
+  /** P17: record in the store that this validator may have lost its votes. `raiseFloor` clears that record. */
   | { readonly type: "forgot" }
   | { readonly type: "standDown"; readonly reason: StandDownReason }
   /** Broadcast and store both certificates of a fork, and stop permanently (P24). */
@@ -81,7 +84,7 @@ export interface CheckBlock {
   readonly blockId: BlockId;
   readonly height: Height;
   readonly parentId: BlockId;
-  /** Null when only the id is known, from a certificate. */
+  /** Null if the core knows only the block's ID, which it has learned from a certificate. */
   readonly header: Header | null;
   readonly txIds: readonly TxId[] | null;
   /** The seats that should have the block: its proposer, or the signers of its certificate. */
@@ -147,7 +150,7 @@ type RoundNote =
   | { readonly type: "refused"; readonly blockId: BlockId; readonly code: string; readonly detail: string }
   /** P44: this seat did not vote in this failed round, so the rounds that it leads are skipped from now on. */
   | { readonly type: "silent"; readonly seat: Seat }
-  /** P44: this silent leader's round was skipped. The next note reports the round's nullify certificate. */
+  /** P44: the round was skipped because its leader, `seat`, is silent. A `certified` note for the round follows. */
   | { readonly type: "skipped"; readonly seat: Seat };
 
 /** Why a round was entered. `idleEnded` means that the same round was entered again when idle mode ended (P14). */

@@ -19,7 +19,7 @@ import { countVote } from "./tally";
 /** P16: the host has stored a vote or proposal durably, so the validator sends the message exactly as it is stored. */
 export function onStored(context: StepContext, asked: Unsigned<SlotMessage>, message: SlotMessage): void {
   const { current, seat, mode } = context.state;
-  if (!sameValue(asked, message)) return standDown(context); // Another signer filled the slot.
+  if (!sameValue(asked, message)) return standDown(context); // Another process has signed for this seat.
   if (message.height !== current.height) return;
   // If the validator has meanwhile found that another process signs for its seat, or that its store has lost votes, it
   // sends nothing more, not even a vote whose write had already begun (P16, P17).
@@ -38,7 +38,8 @@ function broadcastProposal(context: StepContext, proposal: Extract<SlotMessage, 
   if (at.received === null) editRound(context, round).received = { proposal, from: null, statusSent: true, atMs };
   const bundle = bundleOf(context, round);
   if (bundle === null || at.commitment === null) return;
-  // The round already holds our proposal, so `recordProposal` will not emit this note.
+  // `recordProposal` emits the "proposed" note only if the round has no proposal yet. Our own proposal was recorded
+  // above, so the note is emitted here.
   const { txCount } = bundle.header;
   if (at.received === null)
     note(context, { type: "proposed", height, round, proposer: seat, blockId, carriedFrom, txCount });

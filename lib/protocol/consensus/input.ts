@@ -49,13 +49,15 @@ export type Input =
   /** The response to `checkBlock`, once the host has all transactions of the block. */
   | ({ readonly type: "blockChecked"; readonly parentId: BlockId; readonly fault: Rejection | null } & BuiltBlock)
   /**
-   * P38: this validator's answers (its decryption shares for sealed transactions) no longer hold up its attestation of
-   * this valid block.
+   * P38: the rules for sealed transactions now allow this validator to attest this valid block. For example, the
+   * validator may have had to wait until its decryption shares (answers) for earlier blocks were on the chain.
    */
   | { readonly type: "answered"; readonly blockId: BlockId }
   /**
-   * Makes the core send a Status. If `peer` is absent, this node is requesting a seat, and the Status goes to all peers
-   * (P31). Otherwise the Status goes only to `peer`, which has just been allowed to read the chain (P42).
+   * Makes the core send a Status, which tells the recipients this node's height.
+   * - With `peer`, it goes only to that peer, which has just been allowed to read the chain (P42).
+   * - Without `peer`, it goes to all peers. A newcomer does this, because validators need its height to give it a seat
+   *   (P31).
    */
   | { readonly type: "tellHeight"; readonly peer?: PeerId }
   /**
@@ -79,7 +81,10 @@ export type Input =
   | { readonly type: "woke" }
   /** A user asks to end idle mode (P14). */
   | { readonly type: "exitIdle" }
-  /** The store is damaged: a record fails its checksum, or the mark of its creation is missing (P17). */
+  /**
+   * P17: this validator may have lost its votes, because its store is damaged. Either a record fails its checksum, or
+   * the birth mark (a hash that is written when the store is created) is missing.
+   */
   | { readonly type: "forgot" }
   /**
    * P43: this validator has promised to join a revival (the agreed restart of a stuck table), or has opened the
@@ -94,8 +99,8 @@ export interface Seating {
   /** This node's seat, or null for an observer. */
   readonly seat: Seat | null;
   /**
-   * This node's seat in the validator set that decided the new tip. It may differ from `state.seat`, because sync can
-   * jump to a recent block (an anchor), past changes of the set that have renumbered the seats (P22).
+   * This node's seat in the validator set that decided the new tip. It may differ from `state.seat`. Sync can jump
+   * ahead to a recent block (P22), and the seats may have been renumbered in the blocks that it skipped.
    */
   readonly seatAtTip: Seat | null;
   readonly peers: ReadonlyMap<PeerId, Seat | null>;

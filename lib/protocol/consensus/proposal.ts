@@ -63,9 +63,9 @@ function countProposal(context: StepContext, proposal: Proposal): void {
 }
 
 /**
- * The reason why no honest validator may attest this proposal, whatever certificates it knows, or undefined if there is
- * none. The text names the signer's seat, because the round's state does not record a refused proposal as `received`,
- * and so does not show who sent it.
+ * Returns why the proposal is invalid, or undefined if it passes. These checks do not depend on which certificates a
+ * validator has, so every honest validator gets the same result. The text names the signer's seat, because a refused
+ * proposal is not recorded in `received`, where the signer could otherwise be looked up.
  */
 function validateProposal(
   context: StepContext,

@@ -91,7 +91,7 @@ function fireOne(context: StepContext): boolean {
   );
 }
 
-/** P5: the round's committer proves the random value that draws the proposer. */
+/** P5: the round's committer asks the host for its commitment, the VRF proof whose output selects the proposer. */
 function commit(context: StepContext, seat: Seat, { commitment, mine }: RoundState): boolean {
   const { tip, current, ahead } = context.state;
   const { height, round, phase } = current;
@@ -141,8 +141,9 @@ function attest(context: StepContext, seat: Seat, at: RoundState): boolean {
   }
   if (!isValid(context, proposal.blockId)) return false;
   if (proposal.carriedFrom === null && !hasTimelyTimestamp(context, proposal.blockId)) return false;
-  // P38: on a table with sealed transactions, the attestation waits for this validator's decryption shares. A carried
-  // (re-proposed) block is exempt, because it may be the only block that this height can still decide.
+  // P38: on a table with sealed transactions, the host can delay the attestation, for example until this validator's
+  // decryption shares for earlier blocks are on the chain. A carried (re-proposed) block is exempt, because it may be
+  // the only block that this height can still decide.
   if (proposal.carriedFrom === null && awaitsDecryptionAnswers(context, proposal.blockId)) return false;
   editOwnRound(context, round).hasAttested = true;
   persist(context, { type: "attest", height, round, seat, blockId: proposal.blockId }, [proposal.blockId]);
@@ -224,8 +225,9 @@ function enterByCertificate(context: StepContext): boolean {
   const { phase } = current;
   const here = currentRound(context).attestCertificate;
   if (here === null) return false;
-  // As long as no validator has voted to nullify, the missing finality votes are probably only queued behind
-  // transactions. The validator then stays in the round until both the grace period and the deadline have passed.
+  // The round has an attest certificate, but no decision. If no validator has voted to nullify, the finality votes are
+  // probably just delayed by transaction traffic, so this validator waits for both the grace period and the deadline.
+  // After any nullify vote, it leaves the round as soon as either has passed.
   const isInDoubt =
     currentRound(context).mine.resolved === "nullify" || votesOf(currentRound(context), "nullify").length > 0;
   const isOver = isInDoubt ? phase.graceOver || phase.deadlinePassed : phase.graceOver && phase.deadlinePassed;
@@ -265,7 +267,7 @@ function enter(
   cause: "nullified" | "attested" | "grace",
   certificate: Certificate,
 ): boolean {
-  if (eraOf(round) !== eraOf(certificate.round)) return false; // P23: an era has a last round.
+  if (eraOf(round) !== eraOf(certificate.round)) return false; // P23: a height cannot run past its era (era.ts).
   shareWithPeers(context, { type: "certificate", certificate }, round, "entry"); // P13
   enterRound(context, round, cause);
   return true;
@@ -279,7 +281,11 @@ export function votingSeat(state: State): Seat | null {
   return mode.type === "active" && current.height >= voteFloor && current.decision === null ? seat : null;
 }
 
-/** Whether the certificates that P8 requires for this proposal are known. */
+/**
+ * P8: true if this validator has the certificates that justify the proposal. A fresh block needs a nullify certificate
+ * for every earlier round. A carried block needs its attest certificate, and a nullify certificate for every round
+ * since.
+ */
 function isJustified(context: StepContext, carriedFrom: Round | null, blockId: BlockId): boolean {
   const { current } = context.state;
   if (carriedFrom !== null && roundOf(context, carriedFrom).attestCertificate?.blockId !== blockId) return false;
@@ -288,14 +294,15 @@ function isJustified(context: StepContext, carriedFrom: Round | null, blockId: B
 
 /**
  * True if every round after `after` and before `until` has a nullify certificate, or was skipped by a revival.
- * @param after null to check all earlier rounds that can have decided the height
+ * @param after the round from which a block is carried, or null for a fresh block. With null, the check covers every
+ * earlier round in which the height might have been decided.
  */
 function allNullified(state: State, after: Round | null, until: Round): boolean {
   const { height, rounds } = state.current;
   const revival = revivalAt(state, height);
   const finalRound = revival?.height === height ? revival.finalRound : null;
   for (let round = after === null ? eraStart(finalRound ?? until) : after + 1; round < until; round++) {
-    // The skipped rounds can span many eras.
+    // Jumps past all rounds that the revival has skipped, because there can be too many to check one by one.
     if (revival !== undefined && isSkipped(state, round)) round = revival.round - 1;
     else if (!rounds.get(round)?.nullifyCertificate) return false;
   }

@@ -21,7 +21,8 @@ export function changeSeats(context: StepContext, seating: Seating, certificate:
     renumber(context, seating);
     return checkOwnVotes(context, certificate, seating.seatAtTip);
   }
-  // The check comes first, because it needs `state.revival`, which `renumber` clears (P43).
+  // `checkOwnVotes` must run before `renumber`, which clears `state.revival`. The check needs the revival to tell which
+  // votes this validator is allowed to have forgotten (P43).
   checkOwnVotes(context, certificate, seating.seatAtTip);
   renumber(context, context.state.seat === null ? { ...seating, seat: null } : seating);
 }
@@ -48,7 +49,8 @@ function renumber(context: StepContext, { seat, peers, mayHaveVoted }: Seating):
     if (mayHaveVoted && state.mode.type !== "stopped") return enterAmnesia(context);
     return note(context, { type: "voting" });
   }
-  // P17: a recovery from lost votes starts again, because it needs the heights that the new validator set reports.
+  // P17: a validator that is recovering from lost votes starts that recovery again. Its new vote floor is safe only if
+  // it is based on the final heights that the new validator set reports.
   if (state.mode.type === "amnesiac") editState(context).mode = { type: "amnesiac", raising: false };
   else if (state.mode.type !== "stopped" && mustRecover) enterAmnesia(context);
 }

@@ -42,8 +42,8 @@ export interface State {
   readonly heardMs: number;
   readonly bySeat: BySeat;
   /**
-   * P44: true if this validator does not wait for a silent leader even in round 0. By default, a table with a clearing
-   * phase skips silent leaders only in later rounds.
+   * P44: true if this validator skips silent leaders in every round, including round 0. If false, and the table has a
+   * clearing phase, the validator waits for the deadline of round 0 so that an audience can watch that round fail.
    */
   readonly alwaysSkips: boolean;
   /**
@@ -68,8 +68,8 @@ export interface BySeat {
   /** P44: the silent validators, which did not vote in a round that timed out and have not been heard from since. */
   readonly silent: readonly SilentMark[];
   /**
-   * P44: for each seat, when its silent mark was last cleared although its validator was still many blocks behind. The
-   * unit is the tick, which is half of `roundMs`.
+   * P44: the time at which a seat's silent mark was last cleared while its validator was still many blocks behind. That
+   * validator is not marked again for a short while, so that it can catch up. In ticks, which are half of `roundMs`.
    */
   readonly returned?: ReadonlyMap<Seat, number> | undefined;
   /** P14: how long each proposer's recent blocks have taken from the proposal to the decision. */
@@ -125,7 +125,7 @@ export interface HeightState {
    * the vote with the highest round.
    */
   readonly far: ReadonlyMap<string, Vote>;
-  /** The keys of the certificates that are stored, or are being stored with a vote (P16). */
+  /** P16: the `certificateKey` of each certificate that is in the store, or is being written together with a vote. */
   readonly durable: ReadonlySet<string>;
   /** The stored votes and proposals of this seat at this height. */
   readonly own: readonly SlotMessage[];
@@ -211,10 +211,7 @@ export interface BlockState {
   readonly header: Header | null;
   readonly txIds: readonly TxId[] | null;
   readonly verdict: "checking" | "valid" | Rejection;
-  /**
-   * P38: set once the host reports that this validator's answers (its decryption shares for sealed transactions) no
-   * longer hold up its attestation of the block.
-   */
+  /** P38: set once the host reports that the rules for sealed transactions allow this validator to attest the block. */
   readonly isAnswered?: true;
 }
 
@@ -308,13 +305,13 @@ export interface SilentMark {
   readonly height: Height;
   readonly markedMs: number;
   /**
-   * When this validator last sent the silent validator the periodic Status that replaces broadcasts (see
-   * `followsBySync`). Initially the same as `markedMs`.
+   * When this node last sent a Status to the silent validator. A validator that stays silent gets a periodic Status
+   * instead of broadcasts (see `followsBySync`). Initially the same as `markedMs`.
    */
   readonly toldMs: number;
   /**
-   * The first height that this validator completed in each recent tick (half of `roundMs`) since it made the mark.
-   * Oldest first.
+   * Heights that this node has recently completed since it made the mark, oldest first: the first height of each tick
+   * (half of `roundMs`). They show how long ago this node was at the height that the silent validator reports.
    */
   readonly passed?: readonly { readonly tick: number; readonly height: Height }[];
 }

@@ -36,7 +36,7 @@ export interface StepContext {
 export type Draft<T> = { -readonly [K in keyof T]: T[K] };
 
 export function beginStep(state: State, now: Instant, table: ChainConfig): StepContext {
-  const effects: Effect[] = []; // A separate variable, because V8 creates nested literals much more slowly.
+  const effects: Effect[] = []; // Not inlined below, because V8 is slow to create a literal inside a literal.
   return { state, effects, now, table, stateCopy: null, heightCopy: null, roundsCopy: null, isDecisive: false };
 }
 
@@ -108,7 +108,7 @@ function copiedState(context: StepContext): Draft<State> {
   return context.stateCopy;
 }
 
-/** Returns the step's copy of the current height. If the step has entered a new height, that height is copied anew. */
+/** Returns an editable copy of `state.current`. It is made once per step, and again if the step enters a new height. */
 function copiedHeight(context: StepContext): Draft<HeightState> {
   const { current } = context.state;
   if (context.heightCopy !== null && context.heightCopy === current) return context.heightCopy;
@@ -117,7 +117,10 @@ function copiedHeight(context: StepContext): Draft<HeightState> {
   return context.heightCopy;
 }
 
-/** Returns a new copy of the round on every call, because callers compare the round before and after an edit. */
+/**
+ * Returns a new copy of the round on every call, even within one step. A caller may hold the round as it was before the
+ * edit, and that value must not change.
+ */
 function copiedRound(context: StepContext, round: Round): Draft<RoundState> {
   const height = copiedHeight(context);
   if (context.roundsCopy === null || context.roundsCopy !== height.rounds) {

@@ -135,7 +135,10 @@ function setCertificate(round: Draft<RoundState>, certificate: Certificate): voi
   }
 }
 
-/** P18: passes evidence to the host to store and forward. Only the host knows the validators of earlier heights. */
+/**
+ * P18: passes evidence of equivocation to the host, which stores and forwards it. The evidence may be from an earlier
+ * height, and only the host knows which validator had the seat then.
+ */
 export const accuse = (context: StepContext, evidence: Evidence): void => emit(context, { type: "evidence", evidence });
 
 /**

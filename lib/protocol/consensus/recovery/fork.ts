@@ -1,8 +1,8 @@
 /**
  * P24: detects forks. Two finality certificates for different blocks at one height prove that at least 2q − n
- * validators are faulty, where q is the quorum of the n validators. Both certificates must be of one era, which means
- * that no revival (P43) has abandoned blocks between them. The second certificate can arrive as a message or in a
- * peer's Status, or this node can build it from votes.
+ * validators are faulty, where q is the quorum of the n validators. The proof holds only if both certificates are from
+ * the same era, because a revival (P43) that starts a new era may replace final blocks. The second certificate can
+ * arrive as a message or in a peer's Status, or this node can build it from votes.
  */
 
 import type { FinalityCertificate, Fork } from "@/lib/protocol/chain/certificate";
@@ -24,9 +24,9 @@ export function haltIfForked(context: StepContext, certificate: FinalityCertific
 }
 
 /**
- * P43: true if the two certificates conflict only because a revival has abandoned the block of `theirs`, and this node
- * has followed that revival. A node that has not followed the revival halts instead, because its own block is the
- * abandoned block.
+ * P43: true if this node can ignore the conflicting certificate `theirs`. That is the case if `theirs` is from before a
+ * revival that abandoned its block, and this node has followed the revival. If instead this node has missed the
+ * revival, its own block (`held`) is the abandoned one, so the result is false and the node halts.
  */
 export const isOverruled = (state: State, held: FinalityCertificate, theirs: FinalityCertificate): boolean =>
   eraOf(theirs.round) !== eraOf(held.round) && theirs.round < firstRoundOf(state);

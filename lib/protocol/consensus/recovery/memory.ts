@@ -14,7 +14,7 @@ import { changeBySeat, editState, emit, note, type StepContext } from "@/lib/pro
 import { isGivenUp, revivalAt } from "./revival";
 import { broadcastStatus } from "./status";
 
-/** How far the new vote floor is above the highest final height that the others report (P17). */
+/** P17: after lost memory, the new vote floor is this far above the highest final height that the others report. */
 const FORGOTTEN_HEIGHTS = 3;
 
 /**
@@ -60,12 +60,12 @@ function observe(context: StepContext): void {
 export const canRecover = (n: number): boolean => n > 3;
 
 /**
- * P17: true if the validator would have to repeat its recovery from lost memory if the validator set changed now. A
- * vote floor is safe only for the set that reported the heights, because a later set can decide without those
- * validators. There are two cases:
+ * P17: true if a change of the validator set would force this validator to repeat its recovery from lost memory. The
+ * recovery sets a vote floor from the heights that one validator set reports. That floor is not safe under a later set,
+ * which can decide blocks without the validators that reported. The result is true in two cases:
  * - The validator has raised its vote floor, and is still two or more heights below that floor.
- * - The validator lost memory before a revival, is not yet past the revival's height, and the block at that height may
- *   have been final before the revival (P43).
+ * - P43: the validator lost memory before a revival, and is not yet past the revival's height. Also, a participant had
+ *   voted to finalize a block at that height (`finalRound`), so that block may already have been final.
  */
 export function isAwaitingFloor({ seat, voteFloor, current, revival }: State, table: StepContext["table"]): boolean {
   const isRevived = !!revival?.wasLost && revival.finalRound !== null && current.height <= revival.height;
@@ -92,8 +92,9 @@ export function enterAmnesia(context: StepContext): void {
 }
 
 /**
- * P17, P36: true if the sender of this Status may not vote at its own height. The height in such a Status proves
- * nothing, because a validator that has lost memory may have voted at much greater heights before.
+ * P17, P36: true if the sender of this Status is below its own vote floor, and so may not vote yet. The height in such
+ * a Status does not show how far the chain has come. The sender may have lost memory, and may have voted at much
+ * greater heights before.
  */
 export const isRecovering = ({ height, voteFloor }: Status): boolean => voteFloor > height;
 
@@ -127,9 +128,9 @@ export function endListening(context: StepContext): void {
 }
 
 /**
- * Raises the vote floor above every lost vote, once q other validators have reported their final heights. This validator
- * can have voted only at a height that a quorum has nearly reached. That quorum has an honest member among the q
- * validators, so no lost vote is far above the highest report.
+ * Raises the vote floor above every lost vote, once a quorum (q) of other validators has reported its final heights. If
+ * this validator ever voted at some height, a quorum had nearly reached that height. At least one honest member of that
+ * quorum is among those that reported. So no lost vote is far above the highest reported height.
  */
 function collectFinalHeight(context: StepContext, heights: ReadonlyMap<Seat, Height>): void {
   const { q } = context.table;
@@ -146,7 +147,8 @@ function collectFinalHeight(context: StepContext, heights: ReadonlyMap<Seat, Hei
 
 export function onFloorRaised(context: StepContext, voteFloor: Height): void {
   const { mode } = context.state;
-  // The mode may have changed during the write: a new validator set restarts the recovery, and an open revival ends it.
+  // The mode may have changed while the floor was being stored. A change of the validator set restarts the recovery,
+  // and a revival that lets voting resume (P43) ends the recovery.
   if (mode.type !== "amnesiac" || !mode.raising) return;
   editState(context).voteFloor = Math.max(voteFloor, context.state.voteFloor);
   editState(context).mode = { type: "active" };

@@ -32,7 +32,8 @@ export function onStatus(context: StepContext, from: PeerId, status: Status): vo
   const peer = context.state.peers.get(from);
   if (peer === undefined) return;
   if (peer.seat !== null && !isRecovering(status)) noteLag(context, peer.seat, status.height);
-  // A reported height counts only if the Status has the tip's certificate. Height 1 needs none.
+  // P17: a validator's reported height counts only if the Status proves it with the tip's finality certificate. At
+  // height 1 there is no such certificate yet.
   if (peer.seat !== null && (status.tipCertificate !== null || status.height === 1))
     noteFinalHeight(context, peer.seat, status);
   respondToStatus(context, from, status);
@@ -52,14 +53,14 @@ export function respondToStatus(context: StepContext, from: PeerId, status: Stat
 
 /**
  * P14: adopts the peer's `idleFrom` (the first height at which idle mode is allowed) if it is higher than this node's.
- * The value is capped at `heightsUntilIdle` above the higher of the two nodes' heights, which is what real activity
- * would set. A lying peer can therefore prevent idle mode, but can do no other harm.
+ * Real activity sets `idleFrom` to a node's height plus `heightsUntilIdle`. The peer's value is capped at that sum, for
+ * whichever of the two nodes is further ahead. A lying peer can thus prevent idle mode, but can do no other harm.
  */
 function learnIdleFrom(context: StepContext, { height, idleFrom }: Status): void {
   const { current } = context.state;
   const heights = heightsUntilIdle(context.table);
-  // A Status from a peer that is far behind counts as activity. Such a peer cannot postpone idle mode through its
-  // `idleFrom`, because this node has already passed any height that the peer would set.
+  // A Status from a peer that is far behind counts as activity, and postpones idle mode. Adopting that peer's
+  // `idleFrom` would have no effect, because this node is already past that height.
   if (height + heights <= current.height) postponeIdle(context, current.height);
   const believed = Math.min(idleFrom, Math.max(height, current.height) + heights);
   // The capped value can be lower than this node's `idleFrom`, which must not decrease.
@@ -81,8 +82,8 @@ function mayRespond(context: StepContext, id: PeerId, peer: PeerState, kind: key
 
 function respond(context: StepContext, to: PeerId, status: Status): void {
   const { current, tipCertificate } = context.state;
-  // P43: if the peer's tip is from before a revival (from an earlier era), the revival may have abandoned that block.
-  // This chain's certificate for the same height lets the peer find out.
+  // P43: if the peer's tip is from an earlier era than ours, a revival may have abandoned that block. The peer gets our
+  // finality certificate for the height of its tip, so that it can see whether the two blocks differ.
   if (status.tipCertificate !== null && status.tipCertificate.round < eraStart(tipCertificate?.round ?? 0))
     emit(context, { type: "serveDecision", peer: to, height: status.height - 1 });
   if (status.height < current.height) return emit(context, { type: "serveDecision", peer: to, height: status.height });
@@ -97,8 +98,8 @@ function respond(context: StepContext, to: PeerId, status: Status): void {
     if (at.nullifyCertificate !== null && !bitmapHas(status.nullified, roundInEra(round)))
       emit(context, { type: "send", to, message: { type: "certificate", certificate: at.nullifyCertificate } });
   sendRound(context, to, status.round, status.seen);
-  // The certificates above lead the peer into our round, so that round's proposal is sent too. The peer's next Status
-  // might exceed the rate limit and get no response.
+  // The certificates sent above will move the peer into our round, so it gets that round's proposal now. If it had to
+  // ask with another Status, the rate limit might leave that Status unanswered.
   if (status.round < current.round) sendRound(context, to, current.round, NOTHING_SEEN);
   // P5: the early commitment is sent again, because the peer may not have been connected when it was broadcast.
   const ahead = context.state.ahead?.commitment ?? null;

@@ -37,8 +37,9 @@ export interface Durable {
   /** False if this process started the chain. The validator then votes at once, unless `mustHearOthers` is set. */
   readonly restarted: boolean;
   /**
-   * P36: if true, the validator waits for the Status of other validators without a time limit, so that it votes only
-   * after an honest validator has started.
+   * P36: true for a validator with a key file, until its first block is final. The validator does not vote until f + 1
+   * other validators have sent a Status, however long that takes. At least one honest validator has then started the
+   * chain.
    */
   readonly mustHearOthers?: boolean;
   readonly revival?: Revival | undefined;
@@ -65,7 +66,7 @@ export function restore(durable: Durable, now: Instant, table: ChainConfig): Ste
     },
     ahead: null,
     poolWaiting: durable.poolWaiting,
-    // A start counts as activity (P14).
+    // P14: starting the node counts as activity, which postpones idle mode.
     idleFrom: height + heightsUntilIdle(table),
     peers: new Map(),
     heardMs: now.monotonicMs,
@@ -87,7 +88,7 @@ export function restore(durable: Durable, now: Instant, table: ChainConfig): Ste
   return { state: context.state, effects: context.effects };
 }
 
-/** Marks the slot of a stored message as filled, and counts it if it is a vote. */
+/** Restores the fact that this validator has signed a stored vote or proposal. A vote is also counted. */
 function recall(context: StepContext, message: SlotMessage): void {
   const { round } = message;
   editHeight(context).own = [...context.state.current.own, message];
@@ -103,8 +104,11 @@ function recall(context: StepContext, message: SlotMessage): void {
 }
 
 /**
- * The round to enter after a restart. It is the highest of the era's first round, the round after the highest nullified
- * round, the highest attested round, and the highest round in which this validator has voted or proposed.
+ * The round to enter after a restart, which is the highest of these:
+ * - the round in which the height starts (round 0 of its era, P43)
+ * - the round after the highest nullified round
+ * - the highest attested round
+ * - the highest round in which this validator has voted or proposed
  */
 function roundToReenter({ current }: State): Round {
   let { round } = current;

@@ -13,8 +13,9 @@ import { highestAttested, type State } from "@/lib/protocol/consensus/state";
 import { editHeight, editRound, editState, note, type StepContext } from "@/lib/protocol/consensus/stepContext";
 
 /**
- * The revival that applies at this height, if any. If the revival's own height may already have been decided, the
- * revival also applies at the next height, because validators may have forgotten votes there too.
+ * The revival that applies at this height, if any. A revival always applies at `revival.height`. If a participant had
+ * voted to finalize a block there (`finalRound`), that block may have become final. Validators may then have cast and
+ * forgotten votes at the next height, so the revival applies there too.
  */
 export function revivalAt({ revival }: Pick<State, "revival">, height: Height): Revival | undefined {
   if (revival === undefined) return undefined;
@@ -24,8 +25,9 @@ export function revivalAt({ revival }: Pick<State, "revival">, height: Height): 
 }
 
 /**
- * The first round of the newest era that this node knows from its current round, from an open revival, or from the
- * decision of its height. An era is a range of rounds, and a revival that may lose final blocks starts a new era.
+ * The first round of the newest era that this node knows of. An era is a range of round numbers, and a revival that may
+ * lose final blocks starts a new era. The node takes the latest era among its current round, the round in which a
+ * revival has resumed voting, and the round that has decided its height.
  */
 export function firstRoundOf(state: State): Round {
   const { height, round, decision } = state.current;
@@ -33,20 +35,24 @@ export function firstRoundOf(state: State): Round {
   return eraStart(Math.max(round, revival?.isOpen ? revival.round : 0, decision?.certificate.round ?? 0));
 }
 
-/** True if a message is for a height above the tip, but of an earlier era. A revival has given up that branch. */
+/**
+ * True if a message is for a height above the tip, and its round is from an earlier era than this node's. Such a
+ * message belongs to a branch of the chain that a revival has abandoned.
+ */
 export const isGivenUp = (state: State, { height, round }: { readonly height: Height; readonly round: Round }) =>
   height >= state.current.height && round < firstRoundOf(state);
 
 /**
- * Like `isGivenUp`, for a certificate. An attest certificate at the revival's height is exempt, because the block that
- * a revival preserves was attested in the previous era.
+ * True if the certificate belongs to a branch that a revival has abandoned. An attest certificate at the revival's
+ * height is exempt. The revival may need it to propose again a block that was attested in the previous era.
  */
 export const isCertificateGivenUp = (state: State, certificate: Certificate): boolean =>
   isGivenUp(state, certificate) && !(certificate.type === "attest" && certificate.height === state.revival?.height);
 
 /**
- * Forgets the decision of the current height if it was made in an earlier era than `round`, because no peer may have
- * the decided block any more. If the block is already being stored, the decision stays.
+ * Forgets the decision of the current height if it was made in an earlier era than `round`. A later era means that a
+ * revival has taken place, and every copy of the decided block may have been lost. If this node has the block and is
+ * already storing it, the decision stays.
  */
 export function dropEarlierDecision(context: StepContext, round: Round): void {
   const { decision, rounds } = context.state.current;
@@ -72,9 +78,10 @@ export const latestAttested = (state: State, below = Number.POSITIVE_INFINITY): 
   highestAttested(state.current, (round) => round < below && !isSkipped(state, round));
 
 /**
- * Records a revival. The validator first promises to join the revival, and may vote again once the revival is open
- * (`isOpen`).
- * @param seat this validator's seat. At a small table, `state.seat` became null when the validator lost memory (P17).
+ * Records a revival, which has two steps. First the validator promises to take part, and does not vote. Once all
+ * participants have promised, the revival is open (`isOpen`), and the validator may vote again.
+ * @param seat this validator's seat. `state.seat` may be null, because at a table with at most 3 seats, a validator
+ * that loses its stored votes becomes an observer (P17).
  */
 export function onRevival(context: StepContext, revival: Revival, seat: Seat): void {
   const state = editState(context);

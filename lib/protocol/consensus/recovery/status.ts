@@ -15,7 +15,7 @@ export function broadcastStatus(context: StepContext): void {
   notifySilent(context);
 }
 
-/** Sends a Status to the peers that `shareWithPeers` selects. At a large table, the validators among them rotate. */
+/** Sends a Status to all peers or, at a large table, to the observers and a rotating subset of the validators. */
 export function spreadStatus(context: StepContext, occasion: Occasion): void {
   shareWithPeers(context, { type: "status", status: statusOf(context) }, context.state.current.round, occasion);
   notifySilent(context);

@@ -38,15 +38,17 @@ export function takeAhead(context: StepContext): void {
 }
 
 /**
- * True if an early commitment is still valid. Comparing seeds is not enough: another block of the same round has the
- * same seed, but may have changed the validator set, and with it the committer or its seat number (P28).
+ * True if an early commitment is still valid now that the previous block is final. A matching seed is not enough,
+ * because two blocks of one round have the same seed. The block that became final may have changed the validator set,
+ * so this validator may have another seat number, or no longer be the committer (P28).
  */
 const holds = ({ state, table }: StepContext, seed: Seed, { height, seat }: CheckedCommitment): boolean =>
   seed === state.tip.seed && seat === state.seat && seat === committerOf(table, height, 0);
 
 /**
- * Completes `state.ahead` if the host has just proved the early commitment. Returns false if the commitment must not be
- * sent, because another block became final in the meantime.
+ * Call for each commitment that the host has proved. If it is the early commitment and its height has not begun, keeps
+ * it in `state.ahead`. Returns false if the commitment must not be sent, because it was made for a previous block other
+ * than the one that has become final.
  */
 export function settleEarlyCommitment(context: StepContext, commitment: CheckedCommitment): boolean {
   const { ahead, current } = context.state;

@@ -28,8 +28,8 @@ import {
 const HEARD_MS = 20_000;
 
 /**
- * If a proposer fails to collect the votes this many times in a row, this validator assumes that the proposer never
- * collects votes. That can happen if the proposer, by its own measurements, has no low-latency links.
+ * If a proposer fails to collect the votes this many times in a row, this validator broadcasts its votes in that
+ * proposer's rounds. A proposer may never collect votes if, by its own measurements, it has no low-latency links.
  */
 const UNCOLLECTED_MAX = 3;
 /**
@@ -93,9 +93,10 @@ export function judgeCollector(context: StepContext): void {
 }
 
 /**
- * Broadcasts a certificate that this validator has built from votes, if this validator is the round's proposer and some
- * votes may have been sent only to it. A single near (low-latency) validator is enough to assume so, because that
- * validator may have a near quorum of its own, and then sends its votes only to the proposer.
+ * Broadcasts a certificate that this validator has built from votes, if it is the round's proposer and has a
+ * low-latency link (`isNear`) to any other validator. One such link is enough: the validator at its other end may have
+ * low-latency links to a whole quorum. That validator then sends its votes only to the proposer, and expects the
+ * certificate in return.
  */
 export function sendCertificate(context: StepContext, certificate: Certificate): void {
   const { state, table } = context;
@@ -112,12 +113,14 @@ const collectorOf = ({ state, table }: StepContext, { received }: RoundState): P
   received === null ? null : collectorAt(state, table, received.proposal.seat);
 
 /**
- * Returns the validator that collects the votes in a round with this proposer, or null if the votes are broadcast. The
- * result is "own" if this validator is the proposer. It is the proposer's peer ID if the proposer is near (has a
- * low-latency link) and has not reached `UNCOLLECTED_MAX`.
+ * Returns where this validator sends its votes in a round with this proposer:
+ * - "own": nowhere, because this validator is the proposer and collects the votes itself.
+ * - A peer ID: only to the proposer. That requires a low-latency link to the proposer (`isNear`), and fewer than
+ *   `UNCOLLECTED_MAX` failures of the proposer to collect votes.
+ * - null: to all peers.
  *
- * Votes are collected only if this validator and its near validators form a quorum. Otherwise validators at other sites
- * would wait a round trip for each certificate.
+ * The result is always null unless this validator and its low-latency peers form a quorum. Without such a quorum,
+ * validators at other sites would wait a round trip for each certificate.
  */
 function collectorAt({ seat, peers }: State, table: ChainConfig, proposer: Seat): PeerId | "own" | null {
   if (!mayBeCollected(table.n, table.params.roundMs)) return null;

@@ -28,8 +28,8 @@ export function awaitedLeader(table: ChainConfig, { current }: State): Seat | nu
 }
 
 /**
- * The awaited leader's silent mark, if any. Undefined in rounds that are never skipped: in idle mode, and from round
- * `SKIPPED_ROUNDS_MAX` on.
+ * The silent mark of the leader that the current round is waiting for, if that leader has one. Always undefined in idle
+ * mode and from round `SKIPPED_ROUNDS_MAX` on, because those rounds are never skipped.
  */
 export function awaitedMark(table: ChainConfig, state: State): SilentMark | undefined {
   const { current } = state;
@@ -50,30 +50,30 @@ const isForSpeed = ({ params }: ChainConfig, { alwaysSkips }: State): boolean =>
 export function isSkippingSilentLeader(table: ChainConfig, state: State): boolean {
   const { round, phase, enteredAtMs } = state.current;
   const mark = awaitedMark(table, state);
-  // A leader that has just been marked may only have been the last to vote. The clearing phase gives its vote time to
-  // arrive.
+  // A leader that was marked when the previous round failed may be running, with its vote merely late. This validator
+  // therefore waits out the clearing phase, in which that vote can still arrive and clear the mark.
   if (mark === undefined || (phase.clearing && mark.markedMs >= enteredAtMs)) return false;
   return roundInEra(round) > 0 || isForSpeed(table, state);
 }
 
 /**
- * Marks the awaited leader as silent if it has not voted to nullify. Call when a nullify certificate moves this
- * validator out of its current round.
+ * Marks the leader that the round was waiting for as silent, unless that leader has voted to nullify the round. Call
+ * when a nullify certificate moves this validator out of its current round.
  */
 export function markSilent(context: StepContext): void {
   const seat = missedLeader(context);
   if (seat !== null) addMark(context, seat, context.state.current.round);
 }
 
-/** The awaited leader of the current round, if the round was nullified without its vote. */
+/** The leader that the current round was waiting for, if the round was nullified without that leader's vote. */
 function missedLeader(context: StepContext): Seat | null {
   const { state, table } = context;
   const { nullifyCertificate, nullifications, commitment } = currentRound(context);
   const seat = awaitedLeader(table, state);
   if (nullifyCertificate === null || seat === null || seat === state.seat) return null;
   if (nullifications[seat] !== null || nullifyCertificate.signers.includes(seat)) return null;
-  // An observer may have no link to the committer. If a nullify vote blames a missing proposal, the commitment was sent
-  // and only this observer has missed it, so the committer is not marked.
+  // An observer may lack the commitment only because it has no link to the committer. A nullify vote with the reason
+  // `noProposal` shows that the voter did get the commitment, so the observer does not mark the committer.
   return state.seat === null && commitment === null && nullifyCertificate.reasons.includes(REASON.noProposal)
     ? null
     : seat;
@@ -93,8 +93,9 @@ export function markAbsent(context: StepContext): void {
 }
 
 /**
- * True if a mark was made at the current height. Only a new mark justifies marking other validators too. If an old mark
- * did, the slowest running validator would be marked whenever the round of a validator that is down is skipped.
+ * True if this validator has marked a seat as silent at the current height. `markAbsent` marks further seats only in
+ * that case. A seat with an older mark has its rounds skipped at once, often before the slowest running validator has
+ * voted, so `markAbsent` would mark that slow validator each time.
  */
 const hasNewMark = ({ bySeat, current }: State): boolean =>
   bySeat.silent.some(({ height }) => height === current.height);
@@ -107,9 +108,9 @@ const hasVoted = ({ current }: State, seat: Seat): boolean =>
 function addMark(context: StepContext, seat: Seat, round: Round): void {
   const { bySeat, current } = context.state;
   if (bySeat.silent.some((each) => each.seat === seat)) return;
-  // A validator whose mark was cleared while it was still catching up is not marked again for `LAG_TICKS_MAX` ticks,
-  // because it may need that long to reach the tip. With a new mark, the others would stop waiting for it, and it would
-  // fall behind again.
+  // `returned` holds the tick at which a validator's silent mark was cleared while it was still catching up. That
+  // validator gets `LAG_TICKS_MAX` ticks to reach the tip before it can be marked again. With a new mark, the others
+  // would stop waiting for it, and it would fall behind again.
   if (tickOf(context) - (bySeat.returned?.get(seat) ?? -Infinity) <= LAG_TICKS_MAX) return;
   const [height, nowMs] = [current.height, context.now.monotonicMs];
   changeBySeat(context, { silent: [...bySeat.silent, { seat, height, markedMs: nowMs, toldMs: nowMs }] });
@@ -118,14 +119,15 @@ function addMark(context: StepContext, seat: Seat, round: Round): void {
 
 /**
  * Emits a `skipped` note if the round was nullified early because of a silent leader. Call for the nullify certificate
- * of the current round. If the round has already used half of the time between its clearing phase and its deadline, too
- * few validators have skipped it. The round then counts as failed, and gets no note.
+ * of the current round. "Early" means before the midpoint between the end of the clearing phase and the deadline. A
+ * later certificate shows that too few validators skipped the round, so the round counts as failed and gets no note.
  */
 export function noteSkipped(context: StepContext, deadlineMs: number): void {
   const { table, state, now } = context;
   const { height, round, enteredAtMs } = state.current;
   if (now.monotonicMs - enteredAtMs >= (table.params.clearingMs + deadlineMs) / 2) return;
-  // Other validators may have marked an absent leader before this node's own clearing phase has ended.
+  // The other validators may have skipped a leader that this node has not marked yet, because `markAbsent` runs only at
+  // the end of this node's own clearing phase. Such a round is reported as skipped too.
   const missed = table.params.clearingMs > 0 && hasNewMark(state) ? missedLeader(context) : null;
   const seat = awaitedMark(table, state)?.seat ?? (missed !== null && !hasVoted(state, missed) ? missed : null);
   if (seat !== null) note(context, { type: "skipped", height, round, seat });
@@ -146,26 +148,32 @@ export function unmarkSilent(context: StepContext, seat: Seat): void {
 }
 
 /**
- * A validator that is at most this many heights behind counts as following the chain, however old those heights are.
+ * A silent validator's mark is cleared if its Status is at most this many heights behind this node, however long ago
+ * this node passed that height (see `noteLag`).
  */
 const LAG_MAX = 16;
 /**
- * A validator that is at most this many ticks (see `tickOf`) behind also counts as following the chain, however many
- * heights were decided in that time. Four ticks are two `roundMs`, which allows for two round trips: a Status that
- * follows a sync is that old, and a leader that can meet a deadline has a round trip of at most `roundMs`.
+ * A silent validator's mark is also cleared if its Status has a height that this node completed at most this many ticks
+ * ago, however many heights have followed. A tick is half of `roundMs`.
+ *
+ * Four ticks allow for two round trips, which is how old the height is that a validator reports after a block sync. A
+ * validator whose round trip is longer than `roundMs` could not meet a deadline as a leader anyway.
  */
 const LAG_TICKS_MAX = 4;
 
 /**
- * The current time in ticks, where a tick is half of `roundMs`. A mark records one height per tick, so it holds only a
- * few heights however fast blocks are decided.
+ * The current time in ticks, where a tick is half of `roundMs`. Each silent mark lists the heights that this node has
+ * recently completed (`passed`). With only one entry per tick, that list stays short however fast blocks are decided.
  */
 const tickOf = ({ table, now }: StepContext): number => Math.floor((2 * now.monotonicMs) / table.params.roundMs);
 
 const recentlyPassed = (context: StepContext, { passed = [] }: SilentMark) =>
   passed.filter(({ tick }) => tickOf(context) - tick <= LAG_TICKS_MAX);
 
-/** Records the current height in each mark, at most once per tick. Call before this validator leaves the height. */
+/**
+ * Adds the current height to the `passed` list of each silent mark, at most once per tick. `noteLag` uses the list to
+ * tell how far in time a silent validator is behind. Call before this validator leaves the height.
+ */
 export function notePassed(context: StepContext): void {
   const { bySeat, current } = context.state;
   const tick = tickOf(context);
@@ -190,10 +198,10 @@ export function noteLag(context: StepContext, seat: Seat, height: Height): void 
 }
 
 /**
- * A validator that is marked as silent still gets broadcasts for this many heights, and for at least `roundMs`. That is
- * long enough to clear a mistaken mark, which takes at most this many heights or one round trip (less than `roundMs`).
- * If the broadcasts stopped sooner, a distant validator would have to sync before each round that it leads, and the
- * sync would make it miss the deadline.
+ * A validator that is marked as silent still gets broadcasts for this many heights, and for at least `roundMs`. If the
+ * mark was a mistake, the validator is heard again within these heights or within one round trip (less than `roundMs`).
+ * If the broadcasts stopped sooner, a distant validator would have to sync before each round that it leads, and would
+ * miss the deadline.
  */
 const LIVE_HEIGHTS = 4;
 
