@@ -16,18 +16,19 @@ export interface Fetcher<Id extends string> {
   /** Per peer, when it last delivered something that was wanted, on the monotonic clock. */
   readonly deliveredAtMs: Map<PeerId, number>;
   /**
-   * Per peer, when this node sent the request that the peer has answered most recently. A peer responds in order, so
-   * any older unanswered request is lost.
+   * For each peer, the time at which this node sent the last request that the peer has responded to. A peer responds in
+   * order, so a request that was sent before this time and has no response is lost.
    */
   readonly answeredMs: Map<PeerId, number>;
-  /** Per peer, how long its recent deliveries have taken. */
+  /** For each peer, the recent interval between its deliveries, or between a request and its delivery. */
   readonly gapMs: Map<PeerId, number>;
   /**
-   * The current stream: an observer that is sending its transactions directly to all validators, and the time of its
-   * last delivery. `isAwaited` is true while a block expects more transactions from that observer.
+   * The current stream. A stream is a series of transactions that an observer sends directly to all validators, without
+   * being asked. `peer` is that observer, and `atMs` is the time of its last delivery. `isAwaited` is true while this
+   * node expects the stream to bring the missing transactions of a proposed block.
    */
   stream?: { readonly peer: PeerId; readonly atMs: number; isAwaited: boolean } | undefined;
-  /** The last time that a block waited for a stream and the transactions did not arrive. */
+  /** When this node last waited in vain for a stream to bring a proposed block's transactions. */
   streamFailedAtMs?: number;
 }
 
@@ -39,11 +40,20 @@ interface Want {
   attempts: number;
   /** True if a block of the current height needs the ID. The fetcher then never stops retrying. */
   needed: boolean;
-  /** The peer whose limit this want counts towards; null if a block needs the ID. */
+  /**
+   * The peer that announced the ID. The ID counts towards that peer's `WANTS_PER_ANNOUNCER_MAX`. Null while a block
+   * needs the ID, because such IDs have no limit.
+   */
   announcer: PeerId | null;
-  /** True while the ID is expected from the first holder's stream, although no request was sent. See {@link need}. */
+  /**
+   * True if this node has not requested the transaction, because it expects an observer (`holders[0]`) to send it
+   * unasked. See {@link need}.
+   */
   isExpected?: boolean;
-  /** The peer that announced the ID, which becomes `announcer` again when no block needs the ID any more. */
+  /**
+   * Remembers the announcing peer while a block needs the ID and `announcer` is therefore null. When no block needs the
+   * ID any more, `announcer` is restored from this field.
+   */
   formerAnnouncer?: PeerId;
   /** When the function {@link due} first saw that a block needs the ID. */
   neededAtMs?: number | undefined;
@@ -52,9 +62,9 @@ interface Want {
 /** The minimum request timeout, after which the next holder is asked. It allows a few round trips on a bad link. */
 export const FETCH_RETRY_MS = 400;
 /**
- * The cap on the retry interval, per wanted ID. The interval quadruples with each attempt, up to this value times the
- * number of wanted IDs. If only a few IDs are wanted, they are requested again quickly. If thousands are slow to
- * arrive, or no peer has them, the retries do not add up to megabytes.
+ * Makes retries slower when many IDs are wanted. The retry interval quadruples with each attempt, up to this value
+ * times the number of wanted IDs: for example, up to 3 seconds with 1,000 IDs. A few missing IDs are thus requested
+ * again quickly, while the retries for thousands of slow or nonexistent IDs do not add up to megabytes.
  */
 const RETRY_PER_WANT_MS = 3;
 /** The maximum retry interval for an ID. */
@@ -66,20 +76,22 @@ const RETRY_MAX_MS = 30_000;
  */
 export const DELIVERING_MAX_MS = 5_000;
 /**
- * Like {@link DELIVERING_MAX_MS}, for an ID that a block needs and whose known holders have all been asked. If a known
- * holder has not been asked yet, the fetcher asks it after one retry interval.
+ * Replaces {@link DELIVERING_MAX_MS} for an ID that a block needs. This limit applies once the fetcher has asked every
+ * peer that is known to have the ID. Until then, the fetcher waits only `FETCH_RETRY_MS` before it asks the next peer.
  */
 export const BLOCK_DELIVERING_MAX_MS = 2_000;
 /**
- * How long a holder counts as still delivering after its last delivery: `gaps` times the recent interval between its
- * deliveries, and at most `maxMs`. `maxMs` is the time that two full messages take at 500 kbit/s.
+ * Decides whether a peer that has paused is still delivering transactions. The peer counts as stopped once the pause is
+ * `gaps` times the recent interval between its deliveries, or once the pause reaches `maxMs`. `maxMs` is the time that
+ * two full messages take at 500 kbit/s.
  */
 const QUIET = { gaps: 4, maxMs: 2_000 } as const;
-/** A stream has ended after a pause of this length. */
+/** An observer's stream of transactions counts as ended once the observer has delivered nothing for this long. */
 const STREAM_GAP_MS = 200;
 /**
- * If a stream has failed to deliver a block's transactions, the fetcher relies on no stream for this long. The pause
- * applies to all peers, because any peer can fake a stream and then return under a new identity.
+ * The fetcher may wait for an observer's stream to bring a block's transactions, instead of requesting them (see
+ * {@link need}). If such a wait fails, the fetcher waits for no stream for this long. The distrust covers all peers,
+ * because any peer can fake a stream and then return under a new identity.
  */
 const STREAM_DOUBT_MS = 30_000;
 /** Ids that no block needs are dropped after this many requests. */
@@ -104,7 +116,10 @@ export const createFetcher = <Id extends string>(): Fetcher<Id> => ({
   gapMs: new Map(),
 });
 
-/** Records that `id` is wanted and that `holders` may have it. If it is `needed`, no limit applies. */
+/**
+ * Records that this node wants to fetch `id`, and that the peers in `holders` may have it.
+ * @param needed true if a block needs the ID. The limits on a peer's announced IDs and on retries then do not apply.
+ */
 export function want<Id extends string>(
   fetcher: Fetcher<Id>,
   id: Id,
@@ -136,9 +151,10 @@ export function want<Id extends string>(
 }
 
 /**
- * Records that a block needs this transaction. Proposals have priority over transactions on a link, so a block can
- * arrive while its transactions are still queued. If an observer is streaming transactions to all validators, the
- * fetcher therefore waits for an unknown transaction to arrive from that observer, as if it had already sent a request.
+ * Records that a proposed block needs this transaction. On a link, proposals have priority over transactions, so a
+ * proposal can arrive while its transactions are still queued. If an observer is currently sending a stream of
+ * transactions to all validators, a transaction that no peer has announced is probably in that stream. The fetcher then
+ * sends no request yet, and waits as if it had asked that observer.
  */
 export function need<Id extends string>(fetcher: Fetcher<Id>, id: Id, holders: readonly PeerId[], nowMs: number): void {
   const { stream, byId, streamFailedAtMs = Number.NEGATIVE_INFINITY } = fetcher;
@@ -158,9 +174,10 @@ export function need<Id extends string>(fetcher: Fetcher<Id>, id: Id, holders: r
 }
 
 /**
- * Records that an observer has delivered transactions that it sends to all validators. If none of the delivered
- * transactions was wanted, the stream is already past the block's transactions. The fetcher then stops waiting for the
- * stream, and requests the transactions that are still missing.
+ * Records a message of a stream: transactions that an observer sends to all validators without being asked. The fetcher
+ * may be waiting for this stream to bring a block's missing transactions (see {@link need}). If the message contains no
+ * wanted transaction, the stream has already moved past those transactions. The fetcher then stops waiting, and
+ * requests the transactions that are still missing.
  * @returns true if requests have become due
  */
 export function noteStream<Id extends string>(
@@ -201,8 +218,8 @@ export function got<Id extends string>(fetcher: Fetcher<Id>, id: Id): boolean {
 }
 
 /**
- * Drops the wants that only blocks of the previous height needed. An ID that a peer has also announced stays wanted,
- * because it is probably still on its way.
+ * Stops fetching the IDs that were wanted only for blocks of the previous height. If a peer has also announced such an
+ * ID, the ID stays wanted, because its transaction is probably still on its way.
  */
 export function forgetNeeded<Id extends string>(fetcher: Fetcher<Id>): void {
   if (fetcher.stream !== undefined) fetcher.stream.isAwaited = false;
@@ -220,8 +237,8 @@ export function forgetNeeded<Id extends string>(fetcher: Fetcher<Id>): void {
 }
 
 /**
- * Drops the wants that this peer announced first and that no block needs. An id that others have announced too is
- * requested from them.
+ * Stops fetching the IDs that this peer was the first to announce, except those that a block needs. If other peers have
+ * also announced an ID, the fetcher requests it from those peers instead.
  */
 export function forgetAnnounced<Id extends string>(fetcher: Fetcher<Id>, peer: PeerId): void {
   if (!fetcher.announced.has(peer)) return;

@@ -1,8 +1,11 @@
 /**
- * P19: tracks the transactions and blocks that this node has sent on one link and that may still be in transit. Links
- * are reliable, so a second copy would only lengthen the queue that delays the first. No message acknowledges a
- * transaction, so the log assumes a very slow link, and treats a transaction as lost if the peer keeps requesting it.
- * The log is plain data that only these functions change.
+ * P19: tracks the transactions and blocks that this node has sent on one link and that may still be in transit. Each
+ * sending of a transaction or block is called a copy. Links are reliable, so a second copy would only make the link's
+ * send queue longer.
+ *
+ * Peers do not acknowledge transactions. The log therefore estimates when a copy arrives, and assumes a very slow link.
+ * If the peer keeps requesting a transaction, the log treats the copy as lost. The log is plain data that only these
+ * functions change.
  */
 import { remember } from "@/lib/base/recent";
 import type { BlockId, TxId } from "@/lib/protocol/chain/ids";
@@ -12,16 +15,17 @@ export interface SentLog {
   /** The monotonic time at which a very slow link would have delivered everything. */
   drainedAtMs: number;
   /**
-   * When `copies` may be cleared. This is later than `drainedAtMs`, so that even on a link that is slower than assumed,
-   * the log notices when a transaction is sent a second time.
+   * When `copies` may be cleared. This is later than `drainedAtMs`, because the link may be even slower than assumed.
+   * If the peer then requests a transaction again, the log must still know that this node has already sent it.
    */
   keptUntilMs: number;
 }
 
 interface Copy {
   /**
-   * The predecessor (the transaction before this one in its origin's order) that was sent with this copy. Null means
-   * `none`, and undefined means `unknown`.
+   * The ID that this node named as the transaction's predecessor when it sent this copy. The predecessor is the
+   * previous transaction that was submitted to the same node. Null means that no predecessor was pending, and undefined
+   * means that this node did not know the predecessor.
    */
   readonly after: TxId | null | undefined;
   untilMs: number;
@@ -31,15 +35,16 @@ interface Copy {
 /** The assumed speed of a link, 200 kbit/s. That is the speed of one of five links that share an uplink of 1 Mbit/s. */
 const SLOW_BYTES_PER_MS = 25;
 /**
- * If a copy's estimated queueing time is shorter than this, later requests for it are never ignored. Such a copy
- * arrives before the peer would send a request for it.
+ * If a sent transaction is estimated to arrive within this time, this node serves the peer's later requests for it. The
+ * transaction arrives before the peer would request it, so a request means that the peer really lacks it.
  */
 const QUEUED_MIN_MS = 150;
 /** The cap on the estimated queueing time. Without it, a fast link under load would seem to be hours behind. */
 export const QUEUED_MAX_MS = 15_000;
 /**
- * If this node has ignored a request, and the peer requests the same transaction again this much later, the first copy
- * counts as lost. For example, the peer may have dropped that copy because a buffer was full.
+ * This node ignores a request for a transaction that it has already sent, while the transaction may be in transit. If
+ * the peer still requests the transaction this long after an ignored request, the transaction counts as lost and is
+ * sent again. For example, the peer may have dropped it because a buffer was full.
  */
 export const LOST_AFTER_MS = 3_000;
 /** P23: the maximum number of tracked copies, which take about 2 MB of memory per link. */
@@ -59,14 +64,15 @@ export function noteSent(log: SentLog, id: TxId | BlockId, after: Copy["after"],
   const queuedMs = Math.min(QUEUED_MAX_MS, Math.max(0, log.drainedAtMs - nowMs) + bytes / SLOW_BYTES_PER_MS);
   log.drainedAtMs = nowMs + queuedMs;
   const isRepeated = log.copies.has(id);
-  // The queue is short, so a later request for this ID will be served. The copy is still recorded, so that a second
-  // copy is recognized as a repeat: the link may be slower than it seems, if other links fill the shared uplink.
+  // The link's send queue is short, so do not ignore later requests for this ID. Still record the ID, so that a second
+  // sending is recognized as a repeat. The link may be slower than estimated if other links fill the shared uplink.
   if (queuedMs < QUEUED_MIN_MS) {
     remember(log.copies, id, { after, untilMs: nowMs, isRepeated }, COPIES_MAX);
     return;
   }
   log.keptUntilMs = log.drainedAtMs + QUEUED_MAX_MS;
-  // The need for a second copy suggests a link that is slower than assumed.
+  // Ignore requests for this ID until it has probably arrived. If the ID had to be sent a second time, the link is
+  // probably slower than assumed, so wait twice as long.
   const untilMs = nowMs + (isRepeated ? Math.min(QUEUED_MAX_MS, 2 * queuedMs) : queuedMs);
   remember(log.copies, id, { after, untilMs, isRepeated }, COPIES_MAX);
 }
@@ -87,7 +93,8 @@ export function takeRequest(
 ): boolean {
   const copy = log.copies.get(id);
   if (copy === undefined || nowMs >= copy.untilMs) return true;
-  // A link that has delivered neither of two copies is slow, and a third would only slow it further.
+  // This node has already sent the ID twice. If neither copy has arrived, the link is slow, and a third copy would only
+  // slow it further.
   if (copy.isRepeated) return false;
   if (isUrgent || isNews(copy.after)) return true;
   copy.untilMs = Math.min(copy.untilMs, nowMs + LOST_AFTER_MS);

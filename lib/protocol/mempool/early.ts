@@ -2,13 +2,13 @@
  * P19: buffers the transactions that cannot enter the mempool yet. The mempool has one queue, called a lane, for each
  * sender. A sender can name a predecessor for each transaction, which is the transaction that must come before it. A
  * transaction enters the lane once the same link has delivered its predecessor to that lane. A transaction that arrives
- * before its predecessor, or at a full lane, is held here. The predecessor that a peer names is unsigned, so each peer
- * has its own buffer, and a false predecessor delays only that peer's copy. The buffers are plain data that only these
- * functions change.
+ * before its predecessor, or at a full lane, is held here.
  *
- * A predecessor that another link has delivered does not count (S16). The same transaction may have been submitted at
- * two nodes (origins). A copy from the second origin does not show that the first origin's earlier transactions have
- * arrived.
+ * No signature covers the predecessor, so a peer can name a false one. Each peer therefore has its own buffer, and a
+ * false predecessor delays only that peer's copy. The buffers are plain data that only these functions change.
+ *
+ * A predecessor that another link has delivered does not count (S16). For example, node X accepts A, B and C in that
+ * order, and B is also submitted to node Y. If B arrives from Y, C must still wait, because A may not have arrived.
  */
 import { present } from "@/lib/base/assert";
 import type { PeerId } from "@/lib/base/peer";
@@ -26,13 +26,15 @@ interface Held {
   /** The held transactions that wait only for room in the lane. */
   readonly ready: Set<TxId>;
   /**
-   * The held transactions whose predecessor has become final. An earlier transaction may still be pending, so the node
-   * requests them again to learn their current predecessor.
+   * The held transactions whose predecessor has become final. The predecessor may have become final ahead of an even
+   * earlier transaction, which must still come first. The node therefore requests these transactions again, to learn
+   * their current predecessors.
    */
   readonly orphans: Set<TxId>;
   /**
-   * The gaps: predecessors that this peer has yet to deliver, although the mempool has them from another link. They are
-   * listed here because the fetcher does not request transactions that the mempool has.
+   * The gaps. A gap is a predecessor that the mempool has received from another peer, but not yet from this peer. The
+   * held transactions need this peer's own copy. Gaps are tracked here, because the fetcher does not request
+   * transactions that the mempool already has.
    */
   readonly gaps: Set<TxId>;
   bytes: number;
@@ -49,11 +51,15 @@ export interface Arrival {
 }
 
 /**
- * P23: the limits of one peer's buffer. Together, the buffer and the peer's lane here can hold as many transactions as
- * the peer can accept from its own clients. If a transaction is dropped, the peer announces it again.
+ * P23: the capacity of the buffer for one peer, which equals the capacity of the mempool's lane for that peer. The two
+ * together are as large as the peer's queue for its own clients (`LANE_LIMITS.own`), so that whole queue fits here. If
+ * a transaction does not fit, it is dropped, and the peer announces it again.
  */
 const HELD_LIMITS = LANE_LIMITS.other;
-/** The limits of one request for gaps, which are transactions that this node already has from another link. */
+/**
+ * The size limits of one request for gaps. A gap is a predecessor that this node already has from another peer, but
+ * must also receive from the peer that named it.
+ */
 const GAP_LIMITS = { txs: 1_024, bytes: 256 * 1024 } as const;
 
 /**
@@ -87,8 +93,8 @@ export function mayFollow({ lanes }: Pool, from: PeerId, laneId: LaneId, { after
 }
 
 /**
- * Handles a transaction that is already final when it arrives. It does not enter the lane, but if it has arrived in
- * order, its successors may enter.
+ * Handles a transaction that is already final when it arrives. The transaction does not enter the lane. But if the same
+ * peer has delivered its predecessor, or it has none, the transactions that wait for it may now enter.
  */
 export function offerFinal(pool: Pool, early: Early, from: PeerId, lane: LaneId, arrival: Arrival): void {
   if (!mayFollow(pool, from, lane, arrival)) return;
@@ -131,8 +137,9 @@ export function noteGap(pool: Pool, early: Early, from: PeerId, id: TxId): void 
 }
 
 /**
- * Removes and returns the gaps to request from a peer. The transactions that precede a gap are probably the next gaps,
- * so the result includes them.
+ * Removes and returns the gaps to request from a peer (see `Held.gaps`). When a gap arrives, its own predecessor often
+ * turns out to be a gap too. To save round trips, the result therefore also includes the transactions that precede each
+ * gap in the mempool.
  */
 export function takeGaps(pool: Pool, early: Early, from: PeerId, lane: LaneId): TxId[] {
   const gaps = early.get(from)?.gaps ?? new Set();
@@ -190,8 +197,8 @@ export function forgetOrder(pool: Pool, early: Early, from: PeerId, lane: LaneId
 }
 
 /**
- * Drops the held copies of a transaction that is final or can never become final, and marks its held successors as
- * orphans, which will be requested again.
+ * Call when a transaction is final or can never become final. Removes the transaction from every peer's buffer. Held
+ * transactions that name it as their predecessor are marked as orphans, so that the node requests them again.
  */
 export function resolve(early: Early, id: TxId): void {
   if (early.size === 0) return;

@@ -58,13 +58,14 @@ export const isOfAnswers = (lane: LaneId): lane is AnswerLane => lane.startsWith
 /** How a transaction has entered a lane. */
 export interface Source {
   /**
-   * The link that delivered the transaction. Only later transactions from the same link may follow this entry as their
-   * predecessor. If null, no transaction may.
+   * The peer that delivered the transaction. A transaction that names this one as its predecessor enters the lane only
+   * if it comes from the same peer. Null if this entry counts as a predecessor for no peer.
    */
   from: PeerId | null;
   /**
-   * Each transaction can name the transaction before it as its predecessor, which forms a chain. This field is the
-   * first transaction of that chain. Null means that this transaction must follow everything before it in the lane.
+   * The first transaction of this transaction's chain of predecessors. For example, if C names B as its predecessor, B
+   * names A, and A names none, the value is A for all three. Null if the chain is unknown. A proposer must then keep
+   * this transaction behind all earlier transactions of the lane.
    */
   chain: TxId | null;
 }
@@ -84,8 +85,8 @@ export interface Pooled extends Source {
   /** The number of transactions that entered the lane before this one. */
   readonly position: number;
   /**
-   * True if this node has used this lane's order when it sent the transaction to a peer, or when it named the
-   * transaction as a predecessor.
+   * True once this node has told a peer where the transaction stands in this lane's order: it has sent the transaction,
+   * or has named it as another transaction's predecessor. See {@link sendingLane}.
    */
   isSent: boolean;
   /** When this node first sent or announced its own transaction, on the monotonic clock. */
@@ -101,7 +102,7 @@ export interface Pool {
   readonly lanes: Map<LaneId, Lane>;
   /** The primary lane of each transaction: `own` for a local submission, otherwise the first lane that it entered. */
   readonly laneOf: Map<TxId, LaneId>;
-  /** The further lanes of a transaction that has several senders, oldest first. */
+  /** For a transaction that several senders have delivered: the lanes that hold it besides `laneOf`, oldest first. */
   readonly copies: Map<TxId, readonly LaneId[]>;
   /**
    * The local submissions that are being written to the store, and so are not proposed or announced yet. The value is
@@ -127,20 +128,22 @@ interface Lane {
   last: TxId | null;
   entered: number;
   /**
-   * For each other lane, how far {@link isCovered} has compared that lane with this one: the last matched transaction,
-   * and its positions in this lane (`here`) and in the other lane (`there`).
+   * A cache for {@link isCovered}, which compares this lane with another lane from the front. For each other lane, it
+   * holds the last transaction that matched, and that transaction's position in this lane (`here`) and in the other
+   * lane (`there`). The next comparison continues from that transaction.
    */
   readonly matches: Map<LaneId, { id: TxId; here: number; there: number }>;
   /**
-   * The lane's most recently finalized transactions, with the links that delivered them. A sender still names such a
-   * transaction as a predecessor until the sender learns of the block.
+   * The transactions that have most recently left this lane as final, each with the peer that delivered it. A peer that
+   * has not seen the block yet still names such a transaction as a predecessor, so the lane must still recognize it.
    */
   readonly passed: Map<TxId, Source>;
 }
 
 /**
- * The maximum size of a lane's `passed`. If a transaction arrives whose predecessor has already been evicted from
- * `passed`, the node requests that transaction again.
+ * The number of final transactions that a lane remembers as possible predecessors (`passed`). If a new transaction
+ * names a final predecessor that the lane has forgotten, the node requests the new transaction again, to learn its
+ * current predecessor.
  */
 const PASSED_MAX = 128;
 
@@ -162,8 +165,8 @@ export const createPool = (): Pool => ({
 export type Added = "added" | "duplicate" | Rejection;
 
 /**
- * The number of further transactions of average size that fit into a peer's lane. The node need not fetch more than
- * that.
+ * Estimates how many more transactions fit into a peer's lane, from the average size of those that the lane holds. The
+ * node need not fetch more than that.
  */
 export function roomIn({ lanes }: Pool, lane: Exclude<LaneId, "own">): number {
   const { queue, bytes, copies } = lanes.get(lane) ?? createLane();
@@ -223,8 +226,8 @@ export function addToPool(pool: Pool, lane: LaneId, id: TxId, tx: Transaction, {
 export const copiesOf = ({ copies }: Pool, id: TxId): readonly LaneId[] => copies.get(id) ?? [];
 
 /**
- * Whether a transaction is part of its lane's order. Answers (decryption shares) have no order (P38), and a change of
- * the validator set goes first in its block (P29).
+ * True if the transaction must keep its place in the lane's order. There are two exceptions: validators' answers
+ * (decryption shares) may be in any order (P38), and a change of the validator set goes first in its block (P29).
  */
 const isOrdered = (lane: LaneId, tx: Transaction): boolean => !isOfAnswers(lane) && tx.namespace !== CHANGES_NAMESPACE;
 
@@ -257,8 +260,8 @@ export function submitToPool(pool: Pool, id: TxId, tx: Transaction): Added {
 export const confirm = (pool: Pool, id: TxId): boolean => pool.unwritten.delete(id);
 
 /**
- * Records that a write of a submission has failed. Unless another write is in progress, the transaction leaves the own
- * lane. It stays in the lanes of peers.
+ * Records that the store has failed to write a local submission. Unless another write of it is in progress, the
+ * transaction leaves the lane for local submissions (`own`). It stays in the lanes of peers.
  */
 export function withdraw(pool: Pool, id: TxId): void {
   const writes = pool.unwritten.get(id);
@@ -282,7 +285,10 @@ export function emptyPool(pool: Pool): void {
   pool.copies.clear();
 }
 
-/** Records that a link has delivered a transaction in order, and that the transaction is now final. */
+/**
+ * Remembers a transaction that was already final when a peer delivered it. The peer's next transaction can then name it
+ * as its predecessor and enter the lane.
+ */
 export function pass(pool: Pool, lane: LaneId, id: TxId, source: Source): void {
   remember(laneIn(pool, lane).passed, id, source, PASSED_MAX);
 }
@@ -302,8 +308,8 @@ export function entryOf(pool: Pool, id: TxId): Pooled | undefined {
  * receiver follows predecessors backwards, and must thereby reach every earlier transaction of the same lane.
  *
  * Returns undefined if the transaction is not in the pool, or if no predecessor currently meets that requirement. For
- * example, one lane holds A, B, C, and another only B. If this node sends B as part of the second lane, B names no
- * predecessor, so a receiver that followed C back to B would miss A.
+ * example, lane 1 holds A, B, C, and lane 2 holds only B. If this node sends B in the order of lane 2, B names no
+ * predecessor. C then cannot name B, because a receiver that followed C back to B would miss A.
  */
 export function predecessorToSend(pool: Pool, id: TxId): TxId | null | undefined {
   if (!pool.laneOf.has(id)) return undefined;
@@ -317,11 +323,14 @@ export function predecessorToSend(pool: Pool, id: TxId): TxId | null | undefined
 }
 
 /**
- * True if `end` can be named as a predecessor even though it may be sent in another lane's order (see `sendingLane`).
- * That other lane must contain, in the same order, every transaction that this lane relays up to `end`.
+ * True if a receiver that follows predecessors backwards from `end` reaches every earlier transaction that this lane
+ * relays. Only then may the lane's next transaction name `end` as its predecessor.
  *
- * Comparing only the last few transactions is not enough. A transaction that both lanes share can become final early,
- * which breaks the chain of predecessors that led to the transactions before it.
+ * If `end` is in two lanes, this node may take its predecessor from the other lane (see `sendingLane`). The other lane
+ * must then contain this lane's relayed transactions up to `end`, in the same order.
+ *
+ * The comparison covers the lanes from the front, and not just the last few transactions. A transaction that is in both
+ * lanes can become final early, and the chain of predecessors then no longer leads through it to the earlier ones.
  */
 function isCovered(pool: Pool, laneId: LaneId, end: TxId): boolean {
   const otherId = sendingLane(pool, end);
@@ -341,9 +350,12 @@ function isCovered(pool: Pool, laneId: LaneId, end: TxId): boolean {
 }
 
 /**
- * Finds a substitute predecessor, if all of this lane's transactions up to `end` are sent in the order of one other
- * lane. Returns the transaction among them that comes last in the other lane, because its chain of predecessors reaches
- * all the others. Returns undefined if the transactions have different sending lanes.
+ * Finds a predecessor to name instead of `end`, when `isCovered` has rejected `end`. For example, this lane holds A, B,
+ * C, but this node sends A and B in the order of another lane, which holds B, A. C must then name A, because A names B,
+ * and so a receiver reaches both.
+ *
+ * Returns the transaction that comes last in the other lane, among this lane's transactions up to `end`. Returns
+ * undefined if those transactions are not all sent in the order of the same lane (see `sendingLane`).
  */
 function lastCopy(pool: Pool, lane: LaneId, end: TxId): TxId | undefined {
   const other = sendingLane(pool, end);
@@ -357,9 +369,9 @@ function lastCopy(pool: Pool, lane: LaneId, end: TxId): TxId | undefined {
 }
 
 /**
- * The lane that determines a transaction's predecessor when this node sends the transaction. This is normally the
- * primary lane. But if the node has already relayed the transaction for a peer, a later local submission of the same
- * bytes does not change the sending lane.
+ * The lane from which this node takes a transaction's predecessor when it sends the transaction. A transaction can be
+ * in several lanes, and normally `pool.laneOf` decides. The exception is a transaction that this node has already
+ * relayed for a peer, and that a local client then submits too. That transaction keeps the order of the peer's lane.
  */
 function sendingLane(pool: Pool, id: TxId): LaneId {
   const lane = present(pool.laneOf.get(id), "a pending transaction");
@@ -368,8 +380,9 @@ function sendingLane(pool: Pool, id: TxId): LaneId {
 }
 
 /**
- * The nearest earlier transaction of the same kind in a lane: local or relayed. The two kinds have different origins,
- * so neither names the other as its predecessor.
+ * The nearest earlier transaction in a lane that can be the predecessor of `id`. A local submission can follow only a
+ * local submission, and a relayed transaction only a relayed one, because the two kinds were submitted to different
+ * nodes.
  */
 function previousIn(pool: Pool, laneId: LaneId, id: TxId): TxId | null {
   const lane = laneIn(pool, laneId);
@@ -432,8 +445,8 @@ function drop(pool: Pool, id: TxId): void {
 function leave(pool: Pool, laneId: LaneId, id: TxId): number {
   const lane = laneIn(pool, laneId);
   const { bytes, from, chain, previous, next, isCopy } = queued(lane, id);
-  // A transaction that was submitted at two nodes can become final early, and so leave from the middle of the lane. Its
-  // two neighbours are then linked to each other.
+  // Link the transaction's two neighbours to each other. A transaction can leave from the middle of a lane: if it was
+  // submitted to two nodes, a proposer may have taken it from the front of the other node's lane.
   if (previous !== null) queued(lane, previous).next = next;
   if (next !== null) queued(lane, next).previous = previous;
   if (lane.last === id) lane.last = previous;

@@ -6,13 +6,13 @@ import { answerQueues, copiesOf, isGuest, isOfAnswers, type LaneId, type Pool, t
 interface Limits {
   readonly txs: number;
   readonly bytes: number;
-  /** A further limit for one kind of transaction. */
+  /** Limits one kind of transaction, such as sealed ones: a block takes at most `max` for which `has` is true. */
   readonly capped?: { readonly max: number; readonly has: (tx: Transaction) => boolean } | undefined;
 }
 
 /**
- * Answers (validators' decryption shares) normally go first in a block. If they would fill every block, the other lanes
- * go first in one out of this many blocks.
+ * Answers (validators' decryption shares) normally go first in a block, and could leave no room for other transactions.
+ * So once in this many blocks, if answers alone would fill the block, the other transactions go first.
  */
 const ANSWERS_LAST_EVERY = 4;
 
@@ -60,8 +60,9 @@ function takeInTurns(pool: Pool, limits: Limits, turns: Turn[]): Pooled[] {
 }
 
 /**
- * One position in the round-robin, as a list of the lanes that share the position. These lanes take turns among
- * themselves, and the first lane in the list is next.
+ * A proposer fills a block round-robin, and takes one transaction per turn in each cycle. A turn is the list of the
+ * lanes that share it: one lane, or the lanes of all observers. The first lane in the list supplies the next
+ * transaction, and then moves to the end of the list.
  */
 type Turn = Iterator<Pooled, undefined>[];
 
@@ -82,9 +83,9 @@ function turnsOf(pool: Pool, rotation: number): Turn[] {
 }
 
 /**
- * Iterates over a validator's lane. Skips the transactions that are also in an observer's lane, unless a later
- * transaction needs them as predecessors. Without the skipping, transactions that a validator only forwards for
- * observers would delay the transactions of that validator's own clients.
+ * Iterates over a validator's lane, and skips the transactions that are also in an observer's lane. The validator has
+ * only forwarded those, and they should not delay the transactions of its own clients. A skipped transaction is still
+ * yielded if a later transaction must follow it.
  */
 function* withoutForwarded(pool: Pool, entries: Iterable<Pooled>): Generator<Pooled, undefined> {
   const omitted = new Map<TxId, Pooled[]>();
@@ -108,8 +109,8 @@ const rotated = <T>(list: readonly T[], by: number): T[] =>
   list.length === 0 ? [] : [...list.slice(by % list.length), ...list.slice(0, by % list.length)];
 
 /**
- * Takes the next transaction of a turn. A lane is removed from the turn if it is exhausted or its next transaction does
- * not fit.
+ * Takes one transaction from the lanes that share a turn in the round-robin. A lane is removed from `turn` if it is
+ * exhausted, or if its next transaction does not fit into the block.
  */
 function takeTurn(
   turn: Turn,

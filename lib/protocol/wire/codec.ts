@@ -112,8 +112,9 @@ export function createWire(n: number): Wire {
 }
 
 /**
- * The messages that have an encoding of their own. A `level` has the encoding of an empty range from height 0, and an
- * `upgrade` has fixed bytes.
+ * The message types that have their own tag on the wire. Two types have none. A `level` message is sent as an empty
+ * `range` message from height 0, at which no block exists. An `upgrade` message is sent as the fixed bytes
+ * `UPGRADE_NOTICE`.
  */
 type Encoded = Exclude<WireMessage, Level | UpgradeNotice>;
 
@@ -269,10 +270,12 @@ const blockMembers = ({ finality }: CertificateParts) => {
 };
 
 /**
- * The bytes of the message `upgrade`, which tells a peer that its release is too old for the table. Old releases do not
- * know that message, so it is disguised as a `hello` whose genesis has an unknown parameter, and the parameter's name is
- * the advice. A node of the previous release can send these bytes to an up-to-date peer too, so the decoder must not
- * treat them as a malformed `hello`.
+ * The bytes of the message `upgrade`, which tells a peer that its release is too old for the table. Old releases cannot
+ * decode a new message type, so the message is disguised as a `hello`. The genesis in that `hello` has one unknown
+ * parameter, whose name is the advice to upgrade.
+ *
+ * A node of the previous release can send these bytes to an up-to-date peer too, so the decoder must not treat them as
+ * a malformed `hello`.
  */
 const UPGRADE_NOTICE = concatBytes(
   // Wire version 1, a `hello` with a genesis, genesis version 3.

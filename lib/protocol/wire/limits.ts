@@ -3,7 +3,10 @@
 const KIB = 1024;
 const MIB = KIB * KIB;
 
-/** The largest message a link accepts: a range with one block of maximal size (P1), its header and its certificate. */
+/**
+ * The largest message that a link accepts. It fits a `range` message (a sync response) with one block of the maximum
+ * size (P1), including the block's header and certificate.
+ */
 export const MESSAGE_BYTES_MAX = 4 * MIB + 256 * KIB;
 /** The maximum number of IDs in one announcement or request: 128 KiB. */
 export const IDS_PER_MESSAGE_MAX = 4_096;
@@ -15,18 +18,19 @@ export const IDS_PER_MESSAGE_MAX = 4_096;
 export const BODIES_PER_MESSAGE_BYTES = 64 * KIB;
 /** The maximum number of transactions in one message. It bounds the time to decode a message of tiny transactions. */
 export const TXS_PER_MESSAGE_MAX = 4_096;
-/** The maximum number of blocks in one range. */
+/** The maximum number of blocks in one `range` message, which is the response to a sync request. */
 export const RANGE_BLOCKS_MAX = 256;
 /**
- * The maximum number of blocks that one request can ask for, which is the largest value of its `count` field. The
- * response to a large request is an outline, which has only the transaction IDs of most blocks.
+ * The maximum number of blocks that one sync request can ask for: the largest value of its `count` field. A peer
+ * responds to a large request with an outline, which has only the last block in full, and the transaction IDs of the
+ * others.
  */
 export const REQUEST_BLOCKS_MAX = 2 ** 32 - 1;
-/** A range ends at about this size, so that it fits into a message even if its last block is large. */
+/** A node stops adding blocks to a `range` message at about this size, so that even a large last block still fits. */
 export const RANGE_BYTES = 1.5 * MIB;
 /**
- * The maximum number of transaction IDs in one outline: 1 MiB. The IDs, the heights of their blocks and one whole block
- * must fit into one message together.
+ * The maximum number of transaction IDs in one `outline` message: 1 MiB of IDs. The message must also have room for the
+ * heights of the IDs' blocks, and for one whole block.
  */
 export const OUTLINE_IDS_MAX = 32 * KIB;
 /** The maximum number of headers in one response to `wantHeaders`: about 600 KiB. */
@@ -56,8 +60,8 @@ export const PUSHED_TX_BYTES_MAX = KIB;
 export const OWN_PUSHED_TX_BYTES_MAX = 16 * KIB;
 
 /**
- * The wire level, which tells a peer which of the newer messages a node can decode. Every node announces its level on
- * every link. No node of this release reads the level, but a node of the previous release does: it sends its `standing`
- * message, and the blocks of a table whose parameters have changed, only to peers that have announced this level.
+ * The wire level: a number that tells a peer which of the newer messages a node can decode. Every node announces its
+ * level on every link, but only nodes of the previous release read it. Until a peer has announced this level, such a
+ * node sends the peer neither its `standing` message nor the blocks of a table whose parameters have changed.
  */
 export const WIRE_LEVEL = 2;

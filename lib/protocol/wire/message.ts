@@ -64,13 +64,14 @@ export interface TransactionsMessage {
   readonly type: "transactions";
   readonly txs: readonly Transaction[];
   /**
-   * The predecessor of each transaction. A node of the previous release omits the list until it has received the
-   * receiver's greeting. A missing list means that all predecessors are `unknown`.
+   * The predecessor of each transaction in `txs`. A missing list means that all predecessors are `unknown`. A node of
+   * the previous release omits the list until the receiver has sent it a greeting (an empty `hello`).
    */
   readonly after?: readonly Predecessor[];
   /**
-   * The number of final transactions in the sender's log, at a time when these transactions were still pending (P19).
-   * Sent only on tables of genesis version 3, and only together with `after`.
+   * The size of the sender's log of final transactions, at a time when `txs` were still pending (P19). It tells the
+   * receiver that the transactions can have become final only after this log position. Sent only on tables of genesis
+   * version 3, and only together with `after`.
    */
   readonly pendingAt?: number;
   /**
@@ -93,7 +94,7 @@ export type BlockMessage =
   /** Requests the header and ids of a block of the current height. */
   | { readonly type: "wantBlock"; readonly blockId: BlockId }
   | { readonly type: "block"; readonly header: Header; readonly txIds: readonly TxId[] }
-  /** Requests final blocks. If the blocks do not fit into one range, the peer may respond with an outline. */
+  /** Requests final blocks. If they do not fit into one `Range`, the peer may respond with an `Outline`. */
   | { readonly type: "wantRange"; readonly from: Height; readonly count: number }
   | Range
   | Outline
@@ -140,9 +141,11 @@ export interface Outline {
 }
 
 /**
- * The response to `wantAnchor` (P22). If the validator set has changed at height `from` or later, the response has the
- * oldest of those changes, and the requester asks again. Otherwise it has `start`. A response with neither means that the
- * sender has no such anchor.
+ * The response to `wantAnchor` (P22). It has one of three forms:
+ * - If the validator set has changed at height `from` or later, `steps` has the oldest of those changes, and the
+ * requester asks again.
+ * - Otherwise, `start` has the anchor: a recent final block at which the requester can start its chain.
+ * - If the sender has no suitable anchor, `steps` is empty and `start` is null.
  */
 export interface Anchor {
   readonly type: "anchor";
@@ -152,10 +155,16 @@ export interface Anchor {
 }
 
 export interface AnchorStart {
-  /** The sender's tip. Its log has at least `dedupWindow` more entries than the log of `block`. */
+  /**
+   * The sender's newest final block. At least `dedupWindow` transactions have become final after `block`, up to this
+   * block.
+   */
   readonly head: CertifiedHeader;
   readonly block: RangeBlock;
-  /** The partially filled Merkle tiles of the log before `block`, lowest tier first. */
+  /**
+   * The right edge of the log's Merkle tree before `block`, which the receiver needs to append to the log. The tree is
+   * stored in pieces called tiles, and these are the partially filled ones, lowest tier first.
+   */
   readonly edge: readonly Bytes[];
 }
 

@@ -31,8 +31,9 @@ import { expireReserved, isInStoredWindow, isStale, withinWindow } from "./windo
  */
 const FULL_WAIT_MS = 15_000;
 /**
- * P23: the limits on the waiting submissions of this node's own user, which equal the capacity of the local lane. They
- * do not apply to a gateway's clients, because a gateway limits the memory of their requests before it reads them.
+ * P23: limits the submissions of this node's own user that wait in the admission queue. The limits equal the capacity
+ * of the mempool's local lane. They do not apply to a gateway's clients, because a gateway already limits the memory of
+ * those requests before it reads them.
  */
 const { txs: TXS_MAX, bytes: BYTES_MAX } = LANE_LIMITS.own;
 /** The request ID for a validator set change that this node submits itself. No client awaits the response. */
@@ -68,7 +69,8 @@ export function onSubmit(context: Context, input: Extract<NodeInput, { type: "su
     const error = refusal ?? validateSubmission(tx, table.params) ?? ofNode;
     if (error !== undefined) return { ok: false, id: null, rejection: error };
     const id = txIdOf(table.networkId, tx);
-    // If the quota refuses an envelope, the rest of the request is refused too, so that nothing overtakes the envelope.
+    // If a sealed transaction exceeds the client's quota, refuse the rest of the request too. Otherwise the later
+    // transactions would be ordered before the refused one.
     refusal = quota?.(id, tx);
     if (refusal !== undefined) return { ok: false, id: null, rejection: refusal };
     entries.push({ at, id, tx, oldIndex: -1, isFinal: false });
@@ -86,8 +88,8 @@ export function onSubmit(context: Context, input: Extract<NodeInput, { type: "su
 
 function lookUp({ node, out }: Context, request: RequestId, entries: readonly Entry[]): void {
   const ids = entries.map(({ id }) => id);
-  // Check the final blocks that are not stored yet right away. The store's lookup may miss these blocks, and they may
-  // have left the node's memory by the time that a slow lookup ends.
+  // Some final blocks may not be stored yet, so the store's lookup can miss them. Search those blocks in memory now,
+  // because the node may no longer have them in memory when a slow lookup ends.
   notePlaces(node, entries, withUnstored(node.finalized.unstored, ids, Array(ids.length).fill(null)));
   out.push({ type: "lookUp", ids, purpose: { type: "submit", request, tip: node.core.tip.height } });
 }
@@ -179,9 +181,9 @@ function takeTurns(context: Context): Storing[] {
     const id = present(queue[0], "a request of a client that waits");
     const request = present(requests.get(id), "a request that waits");
     const entry = present(request.entries[request.next], "a transaction that waits");
-    // Skip this client until the lookup of its request has finished. Also skip it if the same transaction was finalized
-    // long ago, and has left the node's deduplication window but perhaps not the store's window, which lags behind. The
-    // store would ignore the new submission as a duplicate.
+    // Skip this client until the lookup of its request has finished. Also skip the client if it resubmits an old final
+    // transaction that has just left the node's deduplication window. The store's window moves a little later, and
+    // until then the store would ignore the new submission as a duplicate.
     if (!request.isLookedUp || (!entry.isFinal && isInStoredWindow(node, entry.oldIndex))) continue;
     // Stop at the first transaction that does not fit. If smaller transactions overtook it, it could wait forever.
     if (room <= 0 || isLaneFull(node, entry.tx)) break;
@@ -200,8 +202,9 @@ function takeTurns(context: Context): Storing[] {
 function take(context: Context, request: RequestId, { retryFrom, isCovered }: Request, entry: Entry): Storing | null {
   const { node } = context;
   const { at, id, tx, isFinal } = entry;
-  // A retry is late if its first attempt may have become final before the deduplication window begins. The node then
-  // cannot tell whether the transaction is already in the log.
+  // A client retries a submission that got no response, and `retryFrom` is the log size before its first attempt. The
+  // retry is late if the deduplication window has moved past that position. The first attempt may then be final
+  // although the lookup cannot find it.
   const isLate = !isCovered && retryFrom !== null && !node.pool.laneOf.has(id) && isStale(node, retryFrom);
   // P40: validate the transaction again, because an amendment may have enabled sealed transactions while it waited.
   const refusal = isLate ? LATE_RETRY : (nodeRefusal(node) ?? validateSubmission(tx, node.table.params));
@@ -232,10 +235,11 @@ export const isChangePending = ({ admission, pool }: NodeState, id: TxId | null)
   id !== null && (admission.changes.has(id) || pooledTx(pool, id) !== undefined);
 
 /**
- * Adds this node's own validator set change to the mempool, unless the lookup has found the transaction final. The
- * lookup is needed because anyone can put a copy of a change into a block, and a final transaction in the mempool would
- * make every proposal of this validator invalid. A change bypasses the admission queue, and may use the last entries of
- * an almost full log (P29).
+ * Adds this node's own validator set change to the mempool, unless the lookup has found the transaction final. It may
+ * be final already, because any node can put a copy of the change into a block. A final transaction in the mempool
+ * would make every proposal of this validator invalid.
+ *
+ * A change bypasses the admission queue, and is accepted even if the log is too full for other transactions (P29).
  */
 export function onChangeLookedUp(context: Context, id: TxId, tx: Transaction, isFinal: boolean): void {
   const { node } = context;

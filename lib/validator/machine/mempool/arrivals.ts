@@ -70,14 +70,15 @@ export function onTransactions(context: Context, from: PeerId, message: Transact
     const tx = message.txs[i] as Transaction;
     if (validateTransaction(tx, node.table.params) !== undefined) {
       const rejection = reject("oversize", "got a transaction larger than the genesis allows");
-      // P40: the sender may have applied an amendment that this node has not reached.
+      // P40: blame the sender only if the size limit cannot change. Otherwise the sender may have applied an amendment
+      // that raises the limit, and that this node has not reached yet.
       if (!isAmendable(node.table.params)) out.push({ type: "blame", peer: from, rejection });
       return;
     }
     const id = txIdOf(node.table.networkId, tx);
-    // If the peer may not submit, ignore the predecessor that it names, but respect the value `unknown`, which keeps
-    // the transaction out of the mempool. Such a peer may just be serving the transactions of a proposed block, which
-    // the peer has not verified.
+    // If the table's `submitters` rule excludes this peer, treat the transaction as having no predecessor. The
+    // exception is the predecessor `unknown`, which keeps a transaction out of the mempool. A peer sends `unknown` when
+    // it only passes on a transaction of a proposed block, which the peer may not have verified.
     const claimed = message.after?.[i] ?? "unknown";
     const predecessor = isAllowed || claimed === "unknown" ? claimed : "none";
     const isWanted = node.mempool.wants.byId.has(id);
@@ -147,8 +148,8 @@ export function onAnswersVerified(context: Context, { ids, purpose }: Delivery, 
 }
 
 /**
- * Resumes the delivery of the validator set changes that came from peers that may not submit, once the signatures of
- * those changes have been checked.
+ * A peer that may not submit transactions can still send a validator set change, which waits in `peer.change` while its
+ * signatures are checked. This function passes each change whose check has finished to {@link onTransactions} again.
  */
 export function deliverChanges(context: Context): void {
   for (const [from, peer] of context.node.peers) {
@@ -189,10 +190,11 @@ export function onDelivered(
   const added: TxId[] = [];
   const orphans: TxId[] = [];
   let isFull = false;
-  // The window may have moved during the lookup.
+  // The deduplication window may have moved during the lookup, so check again that "not found" means "not final".
   const isTooOld = isStale(node, pendingAt) || !hasWindow(node);
-  // A peer that may not submit can deliver only a validator set change. The loop checks again that the mempool lacks
-  // the change, because a copy with another salt may have entered the mempool during the lookup.
+  // If the table's `submitters` rule excludes this peer, `txs` can only be validator set changes. The loop below checks
+  // again that each change is new, because the same change with another salt (and so another ID) may have entered the
+  // mempool during the lookup.
   const isAllowed = mayDeliver(node, node.peers.get(from));
   for (let i = 0; i < txs.length; i++) {
     const tx = txs[i] as Transaction;
@@ -255,9 +257,9 @@ export function releaseEarly(context: Context): void {
 const GAP_RATE = { burst: 16, perSecond: 4 } as const;
 
 /**
- * Requests the gaps from a peer. A gap is a predecessor that one of the peer's held transactions waits for, and that
- * only other peers have delivered. The node sends the request only if some held transaction is neither in the mempool
- * nor in a proposed block, and so has no other way into a block.
+ * Requests the gaps from a peer. A gap is a predecessor that the mempool has from other peers, but that this peer must
+ * deliver too before its buffered (held) transactions can enter the mempool. The request is skipped if every held
+ * transaction is already in the mempool or in a proposed block, because they can all become final without it.
  */
 function requestGaps(context: Context, from: PeerId): void {
   const { pool, peers } = context.node;
@@ -279,9 +281,9 @@ export function requestOrphans(context: Context): void {
 }
 
 /**
- * Requests transactions from a peer again, and drops the IDs that do not fit into one message. An honest peer's IDs
- * always fit, because such a peer causes at most one orphan (a held transaction whose predecessor is final) for each of
- * its lanes.
+ * Requests transactions from a peer again. IDs that do not fit into one message are dropped, which happens only with a
+ * faulty peer. An honest peer causes few requests: at most one orphan (a held transaction whose predecessor is final)
+ * for each queue of its mempool.
  */
 function requestAgain(context: Context, from: PeerId, ids: readonly TxId[]): void {
   if (ids.length > 0) sendTo(context, [from], { type: "want", ids: ids.slice(0, IDS_PER_MESSAGE_MAX) });

@@ -1,19 +1,20 @@
 /**
- * P19: on a table with a deduplication window, a node that has just started defers submissions without responding to
- * them. The node may be about to adopt an anchor: a recent block from which it continues, skipping the blocks in
- * between. That would expire every transaction that the node had accepted. The node could no longer tell whether such a
- * transaction is final, because a client may also have submitted it to another node, and it may be in a skipped block.
+ * P19: on a table with a deduplication window, a node that has just started makes submissions wait, without a response.
+ * The node may be far behind, and about to skip ahead to a recent final block (an anchor). Every transaction that the
+ * node had accepted would then expire. The reason is that a client may also have submitted the transaction to another
+ * node, so it may be in a skipped block, and this node could not tell.
  */
 import { isSyncing } from "@/lib/protocol/sync/sync";
 import { type Context, towardsSeats } from "@/lib/validator/machine/state/context";
 import { hasWindow } from "@/lib/validator/machine/state/joinState";
 
-/** A node counts as level with a peer that is at most this many blocks ahead. Such a lag is normal. */
+/** A node counts as up to date with a peer that is at most this many blocks ahead. Such a lag is normal. */
 const LEVEL_BLOCKS = 2;
 
 /**
- * Runs after every input. Stops deferring submissions once the node is level with a peer, has caught up, is the only
- * validator, or has waited long enough. A node that has adopted an anchor first needs the whole deduplication window.
+ * Runs after every input. Stops deferring submissions once the node is up to date with a peer, has finished syncing, is
+ * the only validator, or has waited long enough. A node that has skipped ahead to an anchor must first download all IDs
+ * of the deduplication window.
  */
 export function endHoldIfDue(context: Context, hasAdvanced: boolean): void {
   const { node, now } = context;

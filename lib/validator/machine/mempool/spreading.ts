@@ -45,9 +45,10 @@ import { storeExpired } from "./window";
  */
 export const FORWARD_DELAY_MS = 5;
 /**
- * P23: the rate limit for batches of observers' transactions. A batch costs up to three messages on each link: the
- * small transactions, the IDs of the large transactions, and the response to the request for the large transactions. At
- * one batch every 5 ms, observers could use up the message allowance that the other validators give this node.
+ * P23: limits how often this node forwards a batch of observers' transactions. Without the limit, observers could
+ * trigger a batch every 5 ms, and this node would exceed the message rate that the other validators allow it. A batch
+ * costs up to three messages on each link: one with the small transactions, one with the IDs of the large transactions,
+ * and one with the large transactions when the peer requests them.
  */
 export const FORWARD_RATE = { burst: 200, perSecond: 50 } as const;
 const REMIND_MS = 5_000;
@@ -110,10 +111,12 @@ export function forward(context: Context): void {
 }
 
 /**
- * Returns the peers that get this node's transactions without the flag `toAll`. If this node is an observer, these
- * peers forward the transactions to the validators. An observer that is connected to a quorum picks only one validator
- * as its forwarder. The observer picks no forwarder if all the validators that it cannot reach have stopped voting (are
- * "silent", P44).
+ * Returns the peers that must forward an observer's transactions to the validators. The other peers get the
+ * transactions with the flag `toAll`, which tells them not to forward.
+ * - An observer that is connected to less than a quorum picks all peers in `to`.
+ * - An observer that is connected to a quorum picks one validator. It picks none if all the validators that it cannot
+ * reach have stopped voting (are "silent", P44).
+ * - A validator never sets `toAll`, so for a validator the result is all of `to`.
  */
 export function forwardersAmong({ core, peers, table }: NodeState, to: readonly PeerId[]): readonly PeerId[] {
   const reached = new Set(to.flatMap((peer) => peers.get(peer)?.seat ?? []));
@@ -123,11 +126,11 @@ export function forwardersAmong({ core, peers, table }: NodeState, to: readonly 
 }
 
 /**
- * Returns the distant (high-latency) validators to which an observer announces its large transactions when the
- * observer's uplink may be overloaded. The observer assumes an overload if its oldest transaction has been pending for
- * a whole round timeout. The observer then picks only f + 1 distant validators, so that at least one is honest. These
- * validators forward the transactions over their own uplinks.
- * @returns null if the node announces to all validators
+ * Relieves an observer's uplink. If the observer's oldest transaction has been pending for a whole round timeout, the
+ * uplink may be overloaded. Among the distant (high-latency) validators, the observer then announces its large
+ * transactions to only f + 1, so that at least one is honest. These validators forward the transactions over their own
+ * uplinks.
+ * @returns those f + 1 validators, or null if the node announces to all validators
  */
 export function spreadersAmong({ node, now }: Context, to: readonly PeerId[]): readonly PeerId[] | null {
   const { core, pool, peers, table } = node;
@@ -147,8 +150,8 @@ const waitsForNextRound = ({ table, latenessMs, mempool }: NodeState): boolean =
   mempool.hasForwarded && isLarge(table.n) && gatherMs(table, latenessMs) > 0;
 
 /**
- * Releases the submissions and the outbox transactions that have waited for this round. This function uses no timer,
- * because a timer would fire too late for the round's proposal.
+ * Runs when a round begins. A node may have delayed the storing of submissions, or the forwarding of its outbox, until
+ * this round. This function ends both delays at once, because a timer would fire too late for the round's proposal.
  */
 export function onRoundBegan(context: Context): void {
   const { node } = context;

@@ -30,11 +30,12 @@ const LEAVING = reject(
 export const FORGED_PAUSE_MS = 2_000;
 
 /**
- * Returns the reason why the parameter `submitters` makes this node refuse all submissions, or undefined. A validator
- * stops accepting submissions shortly before it loses its seat, so that the other validators still take every
- * transaction that it has accepted. Faulty validators must not be able to trigger this refusal. The validator therefore
- * stops only once it is itself willing to approve the change that takes its seat, or that change has more than f
- * approvals.
+ * Returns a rejection if the parameter `submitters` makes this node refuse all submissions; otherwise undefined.
+ *
+ * A validator that loses its seat may no longer submit. It therefore starts to refuse submissions a little earlier,
+ * while the other validators still take the transactions that it has accepted. Faulty validators must not be able to
+ * trigger this refusal. So the refusal starts only when the validator itself agrees to the change that takes its seat,
+ * or when that change has more than f approvals.
  */
 export function submitterRefusal(node: NodeState): Rejection | undefined {
   const { table, core, bySeat } = node;
@@ -47,7 +48,10 @@ export function submitterRefusal(node: NodeState): Rejection | undefined {
   return undefined;
 }
 
-/** Sends this node's submitter proof. Call for every hello, because a peer that has restarted has forgotten the proof. */
+/**
+ * Sends the proof that this node holds a key listed in the parameter `submitters`. Call for every `hello`, because a
+ * peer that has restarted has forgotten the proof.
+ */
 export function proveSubmitter(context: Context, to: PeerId): void {
   const { submitter } = context.node.mempool;
   if (submitter !== null) sendTo(context, [to], submitter);

@@ -46,21 +46,25 @@ import { forgetExpired } from "./window";
 const RESPONSE_BYTES_MAX = PARAMS.maxBlockBytes.max;
 
 /**
- * The target size of the mempool, in blocks of the current size limit (blockSize.ts) for each second of the round
- * timeout. The target grows with the timeout, because slow rounds leave time to accept more transactions. A transaction
- * costs every validator work as soon as it is in a mempool, so a table that accepts far more than it can finalize has
- * less and less time for consensus.
+ * Sets the target size of the mempool, as a number of full blocks per second of round timeout. For example, with a
+ * timeout of 2 seconds, the target is 12 blocks of the current size limit (blockSize.ts). The target grows with the
+ * timeout, because slow rounds leave time to accept more transactions.
+ *
+ * Without a target, a table could accept far more than it can finalize. Every pending transaction costs every validator
+ * work, so less and less time would be left for consensus.
  */
 const BLOCKS_AHEAD = 6;
 
 /**
- * Returns how many more submissions the mempool has room for. The pending transactions of all nodes count against the
- * target size, because the validators share the blocks. However, each node may always fill its own share.
+ * Returns how many more submissions the mempool has room for. All pending transactions count against the mempool's
+ * target size, also those from peers, because they compete for the same blocks. However, this node's own clients may
+ * always use 1/n of the target.
  */
 export function roomFor(node: NodeState): number {
   const { pool, table } = node;
   const share = shareOf(node);
-  // If the log is full or this node may not submit, the refusal is permanent, so a submission need not wait for room.
+  // If the log is full or this node may not submit, waiting cannot help. Report unlimited room, so that the submissions
+  // leave the admission queue and are refused at once.
   if (share === 0 || !maySubmit(node)) return Number.POSITIVE_INFINITY;
   const most = BLOCKS_AHEAD * Math.max(1, table.params.roundMs / 1_000) * node.blocks.txsMax;
   const own = ownSize(pool);
@@ -85,10 +89,12 @@ export const addSubmission = (node: NodeState, id: TxId, tx: Transaction, isChan
   logRefusal(node, id, isChange) ?? submitToPool(node.pool, id, tx);
 
 /**
- * Builds the write that stores these submissions. A transaction that the mempool already held is written again, because
- * its first write may not have finished.
- * On a table with a deduplication window, a transaction whose first write has finished is left out. A block or an
- * anchor could delete the stored transaction before this write runs, and this write would then bring it back.
+ * Builds the write that stores these submissions. If a client has submitted a transaction a second time, it is written
+ * again, because the first write may not have finished.
+ *
+ * On a table with a deduplication window, the transaction is not written again once the first write has finished.
+ * Before the second write runs, a block or an anchor could delete the transaction from the store. The second write
+ * would then bring it back as pending.
  */
 export const batchOf = ({ pool, table }: NodeState, taken: readonly Storing[]): WriteBatch => ({
   pool: taken
@@ -161,7 +167,8 @@ export function poolChanged(context: Context): void {
  * already be on their way to the peer. The peer gets any remaining transactions from other peers or through sync.
  *
  * S40: an observer gets only the transactions that a proposed or final block lists, unless the observer forwards
- * transactions for this node. Knowing an ID is not enough, because each response reveals the ID of a predecessor.
+ * transactions for this node. This holds even if the observer knows a pending transaction's ID. Each response names a
+ * predecessor, so from one ID the observer could fetch all earlier pending transactions.
  */
 export function onWant(context: Context, from: PeerId, ids: readonly TxId[]): void {
   const { node } = context;
@@ -175,8 +182,9 @@ export function onWant(context: Context, from: PeerId, ids: readonly TxId[]): vo
     const tx = (getsPending ? pooledTx(node.pool, id) : undefined) ?? bodyIn(node.blocks.assembly, id) ?? final.get(id);
     const isNews = (named: TxId | null | undefined) => ![named, undefined].includes(predecessorToSend(node.pool, id));
     if (tx === undefined) continue;
-    // Send a large transaction to the same peer a second time only after a round has failed. A needless second copy
-    // would delay the next round, and that delay would cause another needless copy.
+    // An urgent request is served even if an earlier copy may still be in transit. A request for a large transaction
+    // counts as urgent only after a round has failed. Otherwise a needless second copy would delay the next round, and
+    // that delay would cause another needless copy.
     const isWorthIt = hasRoundFailed || encodedTxBytes(tx) <= PUSHED_TX_BYTES_MAX;
     const isUrgent = isWorthIt && node.core.seat !== null && bodyIn(node.blocks.assembly, id) !== undefined;
     if (sent !== undefined && !takeRequest(sent, id, context.now.monotonicMs, isNews, isUrgent)) continue;
@@ -184,9 +192,9 @@ export function onWant(context: Context, from: PeerId, ids: readonly TxId[]): vo
     if (bytes > RESPONSE_BYTES_MAX) break;
     bodies.set(id, tx);
   }
-  // Set the flag `toAll` (no need to forward) if this node is an observer and a validator has requested the observer's
-  // own transactions. The observer has announced those transactions to every validator that gets its small
-  // transactions. Omit the flag if the requesting validator is one of those that must forward the transactions.
+  // The flag `toAll` tells a validator that it need not forward the transactions. An observer sets the flag when a
+  // validator requests the observer's own transactions, because the observer has announced them to the other validators
+  // too. The exception is a validator that the observer has picked to forward its transactions.
   const to = node.core.seat === null ? towardsSeats(context) : [];
   const isAnnounced = to.includes(from) && [...bodies.keys()].every((id) => isOwn(node.pool, id));
   const forwarders = spreadersAmong(context, to) ?? forwardersAmong(node, to);

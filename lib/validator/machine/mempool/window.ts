@@ -1,10 +1,11 @@
 /**
- * P19: keeps an accepted transaction from becoming final twice on a table with a deduplication window (P20).
+ * P19: keeps an accepted transaction from becoming final twice on a table with a deduplication window (P20). On such a
+ * table, a node recognizes a duplicate only among the newest final transactions.
  *
- * A node removes a transaction from its mempool when it applies the block that contains the transaction. Every
- * transaction in the mempool is therefore known to be pending at the node's current log size. This file handles the two
- * cases in which that knowledge does not cover the whole log: a message from a peer whose log was much shorter, and a
- * jump to an anchor, which skips log entries (P22).
+ * Normally the mempool holds no final transaction, because the node removes the transactions of every block that it
+ * applies. This file handles the two cases in which a final transaction could go unnoticed:
+ * - A peer that is far behind sends a transaction that became final so long ago that it has left the window.
+ * - The node jumps to an anchor (a recent final block), and so never applies the blocks in between (P22).
  */
 
 import type { TxId } from "@/lib/protocol/chain/ids";
@@ -20,8 +21,8 @@ import type { TxPlace } from "@/lib/validator/records/blocks";
 import { EXPIRED_MAX } from "@/lib/validator/records/expired";
 
 /**
- * Replaces with null each lookup result that lies below the deduplication window. The store may still know such old
- * entries, but the verdict on a peer's transaction must not depend on them.
+ * Treats a transaction as not found (null) if its log entry is older than the deduplication window. The store may still
+ * have such old entries, but they must not decide whether this node accepts a peer's transaction.
  */
 export function withinWindow(
   { table, log }: NodeState,
@@ -32,34 +33,36 @@ export function withinWindow(
 }
 
 /**
- * True if the store's deduplication window may include this log position. The store's window lags behind the node's
- * window by the final blocks that are not stored yet.
+ * True if the store may still treat the transaction at this log position as a duplicate. The store moves its
+ * deduplication window only when it writes a block, so its window can include older entries than the node's window.
  */
 export const isInStoredWindow = ({ table, log, finalized }: NodeState, index: number): boolean =>
   index >= windowStart(table.params, storedLogSize(finalized.unstored, log.range.size));
 
 /**
- * True if transactions that were pending at log size `pendingAt` may since have become final and left this node's
- * deduplication window, so that a lookup cannot find them. The window is computed as if the blocks that are being
- * written were already stored, because the store may already have moved its window.
+ * True if a lookup can no longer tell whether a transaction is final. The transaction was pending when the log had
+ * `pendingAt` entries. If the deduplication window now starts after that position, the transaction may have become
+ * final and left the window. Blocks that are being written count as stored here, because the store may already have
+ * moved its window.
  */
 export function isStale({ table, log, finalized }: NodeState, pendingAt: number): boolean {
   return pendingAt < windowStart(table.params, (finalized.writing?.grown.log ?? log).range.size);
 }
 
 /**
- * Returns the IDs of the expired transactions, to be stored together with an anchor. The anchor's write empties the
- * stored mempool. {@link expirePending} later stores the submissions that do not expire, but the node may crash before
- * then. The list therefore includes every pending transaction that was submitted to this node.
+ * Returns the list of expired IDs to store together with an anchor. The list includes every pending transaction that
+ * was submitted to this node, because storing the anchor deletes the stored mempool. {@link expirePending} stores a few
+ * of those transactions again afterwards, but the node may crash before that write.
  */
 export const expiredAtAnchor = ({ pool, mempool }: NodeState): TxId[] =>
   [...new Set([...mempool.expired, ...(pool.lanes.get("own")?.queue.keys() ?? [])])].slice(-EXPIRED_MAX);
 
 /**
- * Empties the mempool after the node has stored an anchor, because any pending transaction may be among the skipped log
- * entries. Transactions from peers are dropped, and their origins announce them again. This node's own transactions
- * become `expired`. The exceptions are the submissions that are still being written, and so have no response yet: the
- * node stores those submissions again.
+ * Empties the mempool after the node has jumped to an anchor (a recent final block). The node has not seen the blocks
+ * that it skipped, so any pending transaction may already be final.
+ * - Transactions from peers are dropped. The nodes to which they were submitted announce them again.
+ * - Transactions that this node has accepted from its own clients get the status `expired`.
+ * - Submissions that are still being written have no response yet, so the node keeps them and stores them again.
  */
 export function expirePending(context: Context): void {
   const { node, out } = context;
@@ -83,10 +86,10 @@ export function expirePending(context: Context): void {
 }
 
 /**
- * Restores the list of expired transactions after a restart. Reports the list again, because the node may have stopped
- * before the first report.
- * @param reserved the transactions that release 1.1.0 accepted in the namespace reserved for answers. No peer takes
- * these transactions any more, so they expire too.
+ * Restores the list of expired transactions after a restart. Reports them in the trace again, because the node may have
+ * stopped before it reported them.
+ * @param reserved transactions that release 1.1.0 accepted from clients in the namespace that is now reserved for
+ * validators' answers (decryption shares). No peer takes these transactions any more, so they expire too.
  */
 export function restoreExpired(context: Context, stored: readonly TxId[], reserved: readonly TxId[]): void {
   const { node, out } = context;
@@ -100,9 +103,9 @@ export function restoreExpired(context: Context, stored: readonly TxId[], reserv
 }
 
 /**
- * P40: drops those of the given transactions that clients submitted to the namespace reserved for validators' answers
- * to sealed transactions. Once an amendment has enabled sealed transactions, only validators may write to that
- * namespace (P38). A transaction that is being stored stays until its write has finished.
+ * P40: drops clients' transactions that use a namespace that has become reserved. Once an amendment has enabled sealed
+ * transactions, that namespace is only for validators' answers, which carry decryption shares (P38). Checks only the
+ * given IDs. A transaction that is being stored stays until its write has finished.
  */
 export function expireReserved(context: Context, ids: readonly TxId[]): void {
   const { pool, table } = context.node;
