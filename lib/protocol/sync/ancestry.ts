@@ -22,7 +22,7 @@ export interface Ancestry {
    * block takes only 32 bytes, and no peer can add a block of another chain.
    */
   readonly pages: { readonly from: Height; readonly ids: Bytes }[];
-  /** The validator set that follows the checkpoint; null until the checkpoint's header has arrived. */
+  /** The hash of the validator set in effect after the checkpoint block; null until that block's header arrives. */
   seatsAfter: SetHash | null;
   readonly sources: Map<PeerId, Source>;
 }
@@ -102,9 +102,9 @@ export function extendAncestry(ancestry: Ancestry, headers: readonly Header[]): 
 }
 
 /**
- * Returns the peer to ask now, if any. The peers take turns, and a late response makes the node ask the next peer too.
- * Between two responses of honest peers, a faulty peer can therefore delay the node only by about a second, or by twice
- * the time that a page of headers takes.
+ * Returns the peer to ask for headers now, if any. The peers take turns. If a response is late, the node asks the next
+ * peer too, so a faulty peer cannot stall the download. Before each honest response, a faulty peer can add only a short
+ * delay: about a second, or twice the time that a page of headers takes.
  * @param peers the peers that may be asked; all others are forgotten
  */
 export function nextSource(
@@ -125,8 +125,9 @@ export function nextSource(
   const free = [...sources].filter(
     ([, source]) => !isWaiting(source) && (!source.hasFailed || nowMs - source.askedAtMs >= PAUSE_MS),
   );
-  // On a slow link, a late page is probably still in transit. Another peer is therefore asked only when the wait has
-  // lasted twice as long as that other peer's own last page took.
+  // On a slow link, a late page of headers is probably still in transit, and a duplicate request would not help. So ask
+  // another peer only if that peer is likely to be quicker. For example, a peer whose last page took 3 s is asked only
+  // after the node has waited twice as long, 6 s.
   const quicker = free.filter(([, { pageMs }]) => nowMs - lastAskedMs >= 2 * pageMs);
   return quicker.sort(([, a], [, b]) => a.askedAtMs - b.askedAtMs)[0] ?? null;
 }

@@ -14,15 +14,15 @@ export interface Anchoring {
   readonly prunedBelow: Map<PeerId, Height>;
   readonly turns: Map<PeerId, Turn>;
   /**
-   * The running trial, if any: a last chance for ordinary sync. The node gives up its history for an anchor only if
-   * ordinary sync makes too little progress during the trial.
+   * The running trial, if any. A trial is a last chance for ordinary block sync before the node skips ahead to an
+   * anchor, which discards its history. The node skips only if sync makes too little progress during the trial.
    */
   trial: Trial | null;
 }
 
 /**
- * A trial of ordinary sync. The trial begins when a verified anchor proves that the node is more than one deduplication
- * window behind.
+ * A period in which the node holds off skipping to an anchor, to see whether ordinary block sync makes progress. The
+ * trial begins when a verified anchor proves that the node is more than one deduplication window behind.
  */
 interface Trial {
   /** The tip when the trial began. */
@@ -91,8 +91,9 @@ export const hasPruned = ({ prunedBelow }: Anchoring, peer: PeerId, height: Heig
   (prunedBelow.get(peer) ?? 0) > height;
 
 /**
- * Ends the trial if ordinary sync has reached the anchor, or has advanced by about one full response. Less progress does
- * not count, because a faulty peer could otherwise hold the node back by serving one block at a time.
+ * Cancels the trial, and with it the planned skip to an anchor, if ordinary sync is working. Sync counts as working if
+ * it has reached the anchor's height, or has delivered about as much as one full response holds. Less progress does not
+ * count, because a faulty peer could otherwise hold the node back by serving one block at a time.
  */
 export function noteProgress(anchoring: Anchoring, { height, logSize }: Position): void {
   const { trial } = anchoring;

@@ -35,8 +35,8 @@ export interface Reach {
    */
   readonly landmark: Height;
   /**
-   * Blocks up to this height are requested in full, either because a peer served no outline or because the validator
-   * wants every block ({@link IN_ORDER}).
+   * Blocks up to this height are requested in full, and never as an outline. Sync raises this height when a peer
+   * answers a request for an outline with full blocks. It is {@link IN_ORDER} if the node wants every block.
    */
   wholeUntil: Height;
   /** A validator that lacks more blocks than this asks for an outline. Default: {@link FAR_BEHIND}. */
@@ -51,7 +51,10 @@ export const IN_ORDER = Number.MAX_SAFE_INTEGER;
  * takes at most RANGE_BYTES of memory (P23).
  */
 const RANGES_AHEAD_MAX = 6;
-/** The number of blocks that can be requested at once. A validator that lacks more blocks asks for an outline. */
+/**
+ * The number of full blocks that all parallel requests can cover together. A validator that is further behind than this
+ * asks for an outline.
+ */
 export const FAR_BEHIND = (RANGES_AHEAD_MAX + 1) * RANGE_BLOCKS_MAX;
 
 export interface Gap {
@@ -69,7 +72,10 @@ export const countIn = (range: Range | Outline): number =>
 export const blocksOf = (range: Range | Outline): readonly RangeBlock[] =>
   range.type === "range" ? range.blocks : [range.last];
 
-/** Outlines stop this many blocks before the peer's tip, because users are most likely to look at the newest blocks. */
+/**
+ * The number of newest blocks that are fetched in full even by a node that skips the older ones with an outline. Users
+ * are most likely to look at the newest blocks.
+ */
 const NEWEST_WHOLE = RANGE_BLOCKS_MAX;
 
 /** The next outline to request, or an empty list if one is pending. Returns null if full blocks should be requested. */
@@ -89,8 +95,8 @@ export function outlineGaps(
   const from = last + 1;
   const isLacked = lacked === from && highest > last;
   if ((highest - last <= farBehind && !isLacked) || last < wholeUntil) return null;
-  // If the peers lack the next block, they may have no full block except their tip. An outline must end in a full
-  // block, so it then extends to the peers' tip.
+  // An outline must end with a full block. Peers that lack the next block (`isLacked`) may have skipped blocks
+  // themselves, and may hold only their tip in full. In that case, request an outline that reaches their tip.
   const isToTip = isLacked || highest - last <= FAR_BEHIND;
   const end = isToTip ? Math.max(highest, last + OUTLINED_MIN) : highest - NEWEST_WHOLE;
   const until = landmark > last ? Math.min(landmark, end) : end;

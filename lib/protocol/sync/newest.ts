@@ -15,9 +15,10 @@ const NEWEST_MAX = 24;
 const NEWEST_PAUSE_MS = 2_000;
 
 /**
- * The request for the newest blocks, if one is due. Call this before `requestsDue`, which gives every peer a request.
- * The requested heights depend only on the height that the chosen peer claims. A peer that lies about its height
- * therefore cannot keep the node from getting the newest blocks of other peers.
+ * Returns the request for the newest blocks, if one is due. Call this before `requestsDue`, which would leave no peer
+ * free to ask.
+ * The node asks one peer for the blocks that end at that peer's own claimed height, not at the highest claim of all. A
+ * peer that lies about its height therefore cannot spoil the requests to other peers.
  */
 export function newestDue(sync: Sync, tipHeight: Height, nowMs: number): readonly Due[] {
   if (sync.heads.size === 0) return []; // Fast path for the usual case.

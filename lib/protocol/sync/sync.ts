@@ -30,9 +30,12 @@ export interface Sync extends Reach, Coverage {
   readonly overdue: Map<PeerId, Request>;
   /** Peers whose overdue response may still be in transit, and the time at which that response counts as lost. */
   readonly sending: Map<PeerId, number>;
-  /** Each peer's last large response. */
+  /** The size and duration of each peer's last large response, from which sync estimates the peer's bandwidth. */
   readonly transfers: Map<PeerId, Transfer>;
-  /** The last block whose request was postponed because its transactions were arriving, and when the delay began. */
+  /**
+   * The last block that sync held off requesting, and since when. Sync holds off while the node is already receiving
+   * that block's transactions outside sync, so that they are not downloaded twice.
+   */
   postponed: { readonly height: Height; readonly sinceMs: number } | null;
   readonly banned: Set<PeerId>;
   /**
@@ -53,9 +56,9 @@ export interface Sync extends Reach, Coverage {
   /** The number of times that the validator set has changed since the certificate of `goal` was verified. */
   goalAge: number;
   /**
-   * P43: the newest era that this node knows. A new era begins when the operators restart a stuck table (a revival) and
-   * final blocks may be lost. The node learns of it from a certificate or from the revival itself. Only certificates of
-   * this era can prove a `goal`.
+   * P43: the newest era (range of round numbers) that this node knows. An era begins when the operators revive a stuck
+   * table in a way that may give up final blocks. The node learns of a new era from a certificate or from the revival
+   * itself. A certificate from an older era cannot raise `goal`, because its block may have been given up.
    */
   era: number;
   /** How long a response may take before another peer is asked. */
@@ -85,19 +88,20 @@ const TIMEOUT_MAX_MS = 80_000;
 /** The minimum wait before a second peer is asked for the blocks right after the tip. */
 const SECOND_ASKED_MIN_MS = 1_000;
 /**
- * The number of blocks to request from a second peer when the first peer is late, and the second may be no quicker.
- * Such requests are small, because they may duplicate a response that is in transit. Their size doubles from `first` up
- * to `most`.
+ * The size, in blocks, of a backup request: one that goes to a second peer because the first peer is late. These sizes
+ * apply if the second peer may be no quicker than the first. The request is kept small, because the first peer's
+ * response may still be in transit. Successive backup requests double in size, from `first` up to `most`.
  */
 const SAMPLE_BLOCKS = { first: 4, most: 64 };
 /**
- * If a peer's last large response took longer than this, its link has low bandwidth, and duplicate requests would slow
- * the link down further.
+ * A peer whose last large response took longer than this counts as having a slow link. Sync avoids sending such a peer
+ * duplicate requests, which would slow the link down further.
  */
 const LATENCY_MAX_MS = 2_000;
 /**
- * The minimum time before a response counts as lost, and its peer may be asked again. Links are reliable, so only a
- * restart or a full buffer loses a response. In this time a full range crosses a link of 0.7 Mbit/s.
+ * The minimum time before a response counts as lost, and its peer may be asked again. The time can be long because
+ * losses are rare: links are reliable, so only a restart or a full buffer loses a response. The value is long enough to
+ * send the largest range at 0.7 Mbit/s.
  */
 const LOST_MIN_MS = 20_000;
 
@@ -140,9 +144,10 @@ export function noteHead(sync: Sync, peer: PeerId, height: Height): void {
 }
 
 /**
- * P34: counts changes of the validator set, and expires `goal` after `changesMax` of them. By then, every signer of the
- * certificate that proved `goal` may be a former or a faulty validator. The goal and its era are therefore dropped
- * until a peer proves them again. Returns true if the goal was lowered.
+ * P34: counts the validator set changes since a certificate proved `goal`, the height that sync aims for. After
+ * `changesMax` changes, that certificate is no longer trusted, because each of its signers may be a former or a faulty
+ * validator. `goal` then falls back to the tip or the checkpoint, and `era` to the tip's era, until a peer proves them
+ * again. Returns true if `goal` was lowered.
  * @param tip the certificate of the newest final block
  */
 export function ageGoal(
@@ -213,7 +218,8 @@ export const isAwaited = ({ requests, overdue }: Sync, peer: PeerId, range: Rang
 
 /** Accepts a range that was requested, even if it is late. Returns false for any other. */
 export function arrive(sync: Sync, peer: PeerId, range: Range | Outline, nowMs: number): boolean {
-  // If the peer was asked for this range twice, the response counts for the first request.
+  // The response can match two requests, if the peer timed out and was then asked for the same range again. In that
+  // case, measure the response time from the first request.
   const all = [sync.overdue, sync.requests].filter((requests) => respondsTo(range, requests.get(peer)));
   const request = all[0]?.get(peer);
   if (request === undefined) return false;
@@ -230,8 +236,9 @@ export function arrive(sync: Sync, peer: PeerId, range: Range | Outline, nowMs: 
   const held = sync.ranges.get(range.from);
   if (count === 0) {
     sync.empty.set(peer, request.askedAtMs);
-    // A peer may have no certificate for the last of these blocks, and so be able to prove them only together with
-    // later blocks. The buffered range that follows them is therefore dropped, so that the next request covers both.
+    // The response is empty. The peer may have the blocks, but no certificate for the last one, which a response must
+    // end with. A longer request could end at a later block that has a certificate. So drop the already downloaded
+    // range that follows the requested blocks, which lets the next request extend into those heights.
     sync.ranges.delete(request.from + request.count);
   } else if (held === undefined || count > countIn(held.range)) sync.ranges.set(range.from, { peer, range });
   if (range.type === "range" && count > 0 && request.count > RANGE_BLOCKS_MAX)
@@ -295,7 +302,7 @@ export function requestsDue(sync: Sync, tipHeight: Height, nowMs: number, applie
   giveUpLate(sync, nowMs);
   releaseSenders(sync, tipHeight, nowMs);
   for (const [peer, head] of sync.heads) if (head <= tipHeight) sync.heads.delete(peer);
-  // The measurements would be out of date by the next sync.
+  // Once the node has caught up, forget the peers' measured bandwidths. They would be out of date by the next sync.
   if (sync.heads.size === 0 && tipHeight >= sync.goal) sync.transfers.clear();
   for (const [peer, atMs] of sync.empty) if (nowMs - atMs >= TIMEOUT_MIN_MS) sync.empty.delete(peer);
   const requests: Due[] = [];
@@ -320,7 +327,8 @@ function noteLack(sync: Sync, next: Height, nowMs: number): void {
   if (lacked === next || wholeUntil === IN_ORDER || empty.size === 0 || heads.size === 0) return;
   if (sync.refused?.height !== next) sync.refused = { height: next, sinceMs: nowMs };
   const isLacked = [...heads.keys()].every((peer) => empty.has(peer) || sync.sending.has(peer));
-  // The wait for open requests is limited, because a peer that keeps reconnecting always has an open request.
+  // Normally, switch to an outline only when no request is open. But a peer that keeps reconnecting always has an open
+  // request, so after `2 * TIMEOUT_MAX_MS` switch anyway.
   if (!(isLacked && requests.size + ranges.size === 0) && nowMs - sync.refused.sinceMs < 2 * TIMEOUT_MAX_MS) return;
   for (const peer of [...requests.keys()]) forgetRequest(sync, peer, nowMs);
   sync.lacked = next;
@@ -350,9 +358,10 @@ function askPeer(sync: Sync, to: PeerId, { from, count: wanted, least = 1 }: Gap
 }
 
 /**
- * Asks a further peer for the blocks right after the tip, if their request is late, because all ranges that have
- * arrived wait for these blocks. The wait depends on the bandwidth of the peer that would be asked next, and not on
- * that of the late peer. A faulty peer therefore cannot delay the request to an honest peer.
+ * If the request for the blocks right after the tip is late, asks another peer for them too. These blocks are urgent,
+ * because no later range can be applied without them.
+ * How long the node waits before it asks depends on the bandwidth of the peer that it would ask next, not on that of
+ * the late peer. A faulty peer therefore cannot prolong the wait by appearing slow.
  */
 function askSecond(sync: Sync, next: Height, nowMs: number): Due | null {
   const { requests, ranges, paces, transfers, timeoutMs } = sync;
@@ -361,8 +370,8 @@ function askSecond(sync: Sync, next: Height, nowMs: number): Due | null {
   const asked = [...requests.values()].filter(({ from, count }) => holdsNext(from, count));
   const [first, latest] = [asked[0], asked.at(-1)];
   if (first === undefined || latest === undefined) return null;
-  // The quickest peer indicates the speed of the validator's own link. Each further request doubles the wait, to avoid
-  // congesting that link.
+  // Base the wait on the quickest peer's response time: if even that peer is slow, this node's own link is probably the
+  // bottleneck. Each further duplicate request doubles the wait, to avoid congesting that link.
   const usualMs = Math.max(SECOND_ASKED_MIN_MS, Math.min(timeoutMs / 2, 2 * Math.min(...paces.values())));
   const waitedMs = nowMs - latest.askedAtMs;
   if (waitedMs < doubled(usualMs, Number.POSITIVE_INFINITY, Math.max(0, asked.length - 2))) return null;
@@ -375,13 +384,15 @@ function askSecond(sync: Sync, next: Height, nowMs: number): Due | null {
   if (to === undefined) return null;
   const count = first.from + first.count - next;
   const sample = Math.min(count, SAMPLE_BLOCKS.most, Math.max(SAMPLE_BLOCKS.first, next - first.from));
-  // The late peer may still be sending if it has sent a large response before, or if its expected response time is
-  // below the maximum. A peer that has failed gets the maximum.
+  // Guess whether the late peer's response is still in transit. If so, the second peer may be asked for only a few
+  // blocks, to avoid downloading the whole range twice. The guess is yes if the late peer has delivered a large
+  // response before, or is not ranked as failed. (`putLast` gives a failed peer a pace of at least `TIMEOUT_MAX_MS`.)
   const mayBeSending = [...requests].some(
     ([peer, request]) => request === first && (transfers.has(peer) || (paces.get(peer) ?? 0) < TIMEOUT_MAX_MS),
   );
-  // If the late request is for an outline, the second request is never shortened to a few blocks. Those blocks would
-  // move the tip, and an outline is useless unless it starts right after the tip.
+  // A request for more than `RANGE_BLOCKS_MAX` blocks asks for an outline. If such a request is late, never ask the
+  // second peer for only a few blocks. Applying those blocks would advance the tip and make the late outline useless,
+  // because an outline must start right after the tip.
   const isSample = mayBeSending && (to !== quicker || !transfers.has(to)) && first.count <= RANGE_BLOCKS_MAX;
   if (to !== quicker && first.count > RANGE_BLOCKS_MAX) return null;
   return askPeer(sync, to, { from: next, count: isSample ? sample : count }, nowMs);
@@ -436,7 +447,10 @@ export function unserved({ goal, heads, requests, ranges, empty }: Sync, tipHeig
 export const isCatchingUp = (sync: Sync, tipHeight: Height): boolean =>
   sync.goal > tipHeight + 1 && unserved(sync, tipHeight) === 0;
 
-/** True if blocks have arrived, or a peer is ahead that has not yet failed to deliver them. */
+/**
+ * True if sync can make progress: downloaded blocks are waiting, or some peer is ahead of this node and has neither
+ * timed out nor sent an empty response.
+ */
 export const hasSource = ({ heads, ranges, empty, overdue }: Sync): boolean =>
   ranges.size > 0 || [...heads.keys()].some((peer) => !empty.has(peer) && !overdue.has(peer));
 

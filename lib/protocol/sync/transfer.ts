@@ -19,8 +19,8 @@ export interface Transfer {
 const MEASURED_BYTES_MIN = 24 * 1024;
 const ID_BYTES = 32;
 /**
- * The cap on an estimate, as a multiple of the measured duration. That duration includes latency, which does not grow
- * with the size of a response.
+ * An estimated response time is at most this many times the measured one. Scaling up by the number of blocks
+ * overestimates, because part of the measured time is latency, which does not grow with the size of a response.
  */
 const FACTOR_MAX = 8;
 

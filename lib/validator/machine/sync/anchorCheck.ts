@@ -69,7 +69,10 @@ export function checkSteps(
   return { checks, opened: null };
 }
 
-/** Checks the anchor against the validator sets that `steps` lead through, and rebuilds the log after its block. */
+/**
+ * Checks the anchor and its certificates, using the validator sets that result from the set changes in `steps`. Also
+ * rebuilds the log's Merkle tree as it is after the anchor block.
+ */
 export function checkAnchor(
   node: NodeState,
   steps: readonly SeatStep[],
@@ -88,9 +91,10 @@ export function checkAnchor(
   if (error !== undefined) return error;
   if (header.seatsAfter !== tableWith(node, steps, header.height + 1).setHash)
     return reject("wrong-set", `got block ${header.height} as an anchor, without the change that it makes`);
-  // If the anchor block changes the validator set, that change must start from the set that `steps` lead to. Check the
-  // change transaction itself, because the header names only the next set. The certificate is no proof either: the peer
-  // may have omitted an earlier change after which the same validators still sign.
+  // If the anchor block changes the validator set, check that the peer has omitted no earlier change from `steps`. The
+  // block's change transaction names the set that it replaces, which must be the set that results from `steps`. Nothing
+  // else would reveal an omission: the header names only the next set, and the certificate still verifies if the
+  // omitted change kept the certificate's signers.
   if (header.seatsAfter !== table.setHash && changeIn(body[0])?.change.before !== table.setHash)
     return reject("wrong-set", `got block ${header.height} as an anchor, without the change before it`);
   // The anchor must be at least one deduplication window older than the peer's tip. Otherwise the node would lack
@@ -143,7 +147,8 @@ export function judgeAnchor(
   const { height } = ancestry.checkpoint;
   if (certificate.height <= height && ancestorAt(ancestry, certificate.height) === null) return "unknown";
   if (steps.some(({ header }) => header.height === height)) return "ours";
-  // The blocks above the checkpoint must be certified by the set that follows the checkpoint, or by its successors.
+  // The checkpoint's header names the validator set for the next height (`seatsAfter`). If the peer's response goes
+  // beyond the checkpoint, its set changes must result in that same set.
   if (ancestry.seatsAfter === null) return "unknown";
   if (ancestry.seatsAfter !== tableWith(node, steps, height + 1).setHash)
     return head.height <= height
@@ -154,9 +159,10 @@ export function judgeAnchor(
 }
 
 /**
- * P34: true if the block of this set change is known to be the final block of its height. Call only for a change that
- * came with an anchor that is on the node's chain. Below the checkpoint, the block must be a known ancestor of the
- * checkpoint, because former validators can sign another block that leads to the same set.
+ * P34: true if the block that contains this validator set change is known to be on the node's chain. A change at or
+ * above the checkpoint always counts. A change below the checkpoint counts only if its block is a known ancestor of the
+ * checkpoint, because former validators can sign a different block that results in the same set.
+ * The change must have come with an anchor that is on the node's chain.
  */
 export const isConfirmed = ({ checkpoint, catchUp }: NodeState, { certificate }: SeatStep): boolean =>
   certificate.height >= (checkpoint?.height ?? 0) ||

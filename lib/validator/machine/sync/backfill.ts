@@ -53,8 +53,8 @@ export function onMissingRead(context: Context, { read, missing }: HistoryResult
     backfill.lackedByAllSinceMs = null;
     trace(context, { type: "missing", blocks: sizeOf(missing) });
   }
-  // Some skipped blocks are no longer missing, so let pruning run again. Pruning cannot make a skipped block the first
-  // kept block, so it may now be able to drop more.
+  // Some skipped blocks are no longer missing, so make pruning run again. A pruned history must begin with a block that
+  // is stored in full, so the missing blocks may have been holding pruning back.
   if (sizeOf(missing) < sizeOf(backfill.missing)) context.node.joining.pruneAtSize = 0;
   backfill.missing = missing;
   backfill.isStale = false;
@@ -64,10 +64,11 @@ export function onMissingRead(context: Context, { read, missing }: HistoryResult
 const sizeOf = (span: Span | null): number => (span === null ? 0 : span.until - span.from);
 
 /**
- * True while backfill must wait, because it would compete with the Ethereum executor's download of a state snapshot. A
- * validator does not wait, because it may have to answer the sealed transactions in skipped blocks (P38). The wait also
- * ends if the node has failed to fetch a block for a reader, because only backfill can authenticate a block that former
- * validators signed (P34).
+ * True while backfill must wait, so that it does not compete with the Ethereum executor's download of a state snapshot.
+ * Backfill does not wait in two cases:
+ * - The node is a validator. It may have to publish decryption shares for sealed transactions in skipped blocks (P38).
+ * - A client's read of a block has failed. If former validators signed that block, only backfill can authenticate it,
+ * by following parent IDs down from a stored block (P34).
  */
 export function yieldsToExecutor({ node: { execution, core, history }, now }: Context): boolean {
   if (execution === undefined || execution.isReady || core.seat !== null) return false;
@@ -127,16 +128,16 @@ export function onBackfilled(context: Context, job: Job, got: number | null): vo
     const wanted = task.until - task.from;
     const fitting = Math.ceil(RESPONSE_BYTES / Math.max(1, blockBytes));
     if (got >= Math.min(wanted, fitting)) backfill.count = Math.min(RANGE_BLOCKS_MAX, 2 * backfill.count, fitting);
-    // The peer's response was shorter than requested, perhaps because the peer has no certificate for the last blocks.
-    // Extend the next request, so that the response can end at a later block that has a certificate.
+    // The response lacks only its last few blocks. A response must end with a certificate, and the peer may have none
+    // for those blocks. So request `beyond` extra blocks next time, to let the response end at a later certificate.
     else if (backfill.beyond === 0 && wanted - got < PROOF_BLOCKS_MAX) backfill.beyond = PROOF_BLOCKS_MAX;
     // The response was cut short for another reason, so request fewer blocks next time.
     else if (got > 0) backfill.count = got;
     else if (wanted > 1) backfill.count = 1;
     else {
-      // No peer had the newest missing block, so download the oldest missing blocks for `RETRY_MS`. Count that time
-      // from the end of the pause (`dueMs`), because unresponsive peers can make the pause itself longer than
-      // `RETRY_MS`.
+      // No peer had the newest missing block, so switch to the oldest missing blocks for `RETRY_MS`. That period starts
+      // when the next job is due (`dueMs`), not now. After a job that waited for unresponsive peers, the pause until
+      // `dueMs` can be longer than `RETRY_MS`, and would use up the whole period.
       backfill.upwardsUntilMs = backfill.dueMs + RETRY_MS;
       backfill.refusedBy = job.asked.filter((peer) => !job.awaited.has(peer));
       backfill.lackedBy = candidates.flatMap((peer) => node.peers.get(peer)?.key ?? []);
@@ -150,15 +151,16 @@ export function onBackfilled(context: Context, job: Job, got: number | null): vo
  */
 const TIMEOUT_MS = 60_000;
 /**
- * Replaces `TIMEOUT_MS` while some peer has not responded. The wait must end, because anyone can connect as an
- * observer, and a validator may be faulty. The wait spans several attempts, so that a slow peer can still deliver the
- * blocks.
+ * How long to wait before the missing blocks count as lost, if some peer has not responded at all. The wait is longer
+ * than `TIMEOUT_MS` and spans several attempts, so that a slow peer can still deliver the blocks. It is finite, because
+ * the silent peer may be a faulty validator, or anyone who has connected as an observer.
  */
 const MUTE_TIMEOUT_MS = 300_000;
 
 /**
  * P22: decides whether the blocks that backfill cannot get are lost. If they are, the node reports the loss, and may
- * prune past the blocks. Runs after every peer has failed to serve both ends of the missing range.
+ * prune its history so that it begins after them. Runs when no peer could serve either the newest or the oldest of the
+ * missing blocks.
  */
 function onMissingUnserved(context: Context, { awaited }: Job): void {
   const { history, joining, table, core } = context.node;
@@ -182,7 +184,8 @@ function onMissingUnserved(context: Context, { awaited }: Job): void {
   // honest. The only validator of a table is exempt, because it has no other validator to ask.
   const isOnlyValidator = core.seat !== null && table.validators.length === 1;
   const isLost = isOnlyValidator ? hasWaited : isLacked && validators.length > table.f;
-  // An observer may be connected to fewer validators, so one connected validator is enough to report the loss.
+  // Reporting the loss needs less evidence than pruning does. An observer may never be connected to more than f
+  // validators, so it reports the loss even if it is connected to only one.
   const hasEnoughLinks = core.seat === null && validators.length > 0;
   const isReported = isLost || (isLacked && hasEnoughLinks) || validators.filter(hasPrunedAll).length > table.f;
   if (isReported && !backfill.isReportedPruned) {

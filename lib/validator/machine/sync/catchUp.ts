@@ -59,7 +59,8 @@ export function pumpSync(context: Context): void {
 }
 
 /**
- * How long transactions count as still arriving after the last delivery. One full message takes this long at 1 Mbit/s.
+ * If a peer delivered requested transactions less than this long ago, sync assumes that more are on their way. The
+ * value is the time that one full message takes at 1 Mbit/s.
  */
 const ARRIVING_MS = 2_000;
 /**
@@ -82,9 +83,10 @@ function awaitsTransactions({ node: { core, sync, blocks, mempool }, now }: Cont
 }
 
 /**
- * P42: makes sync request the decided block that this validator still lacks, if that block may have removed the
- * validator from the set. Peers serve such a block to a former validator only in response to `wantRange`. Call when
- * this node repeats a request for the block or its transactions.
+ * P42: lets a validator fetch the block that may have removed it from the validator set. After that block, peers treat
+ * the validator as a former one, and serve it the block only through sync (`wantRange`). So if the decided block is
+ * still missing, this function makes sync request it from the signers of its certificate.
+ * Call this whenever the node repeats a request for the block or its transactions.
  */
 export function syncLastBlock({ core, table, peers, sync, blocks }: NodeState): void {
   const { decision, height } = core.current;
@@ -229,9 +231,10 @@ const idsIn = ({ skipped, blocks }: Content): TxId[] => [
 ];
 
 /**
- * P20: returns, for each ID of {@link idsIn}, the log position at which its deduplication window starts. The peer's
- * claim of where each skipped block begins is unverified, so each skipped ID is treated as a block of its own. That
- * rule never rejects a valid chain.
+ * P20: returns, for each ID of {@link idsIn}, the log position at which its deduplication window starts. A window is
+ * normally measured back from the start of the transaction's block. For skipped blocks, that start is only the peer's
+ * unverified claim, so the window is measured back from the ID's own position instead. Such a window never starts
+ * earlier than the true one, so a valid chain is never rejected.
  */
 function windowStarts({ table: { params } }: NodeState, { skipped, blocks }: Content): number[] {
   const startOf = ({ header }: Assembled): number => header.logSize - header.txCount;
@@ -243,7 +246,11 @@ function windowStarts({ table: { params } }: NodeState, { skipped, blocks }: Con
   ];
 }
 
-/** Returns an ID that repeats an earlier one of `ids` within its window. `ids` begin at log position `first`. */
+/**
+ * Returns an ID that occurs twice in `ids` within one deduplication window, if there is one.
+ * @param first the log position of `ids[0]`
+ * @param starts for each ID, the log position at which its window starts
+ */
 function repeatedIn(ids: readonly TxId[], first: number, starts: readonly number[]): TxId | undefined {
   const newest = new Map<TxId, number>();
   return ids.find((id, i) => {
@@ -315,8 +322,8 @@ function finish(context: Context, applying: Applying): void {
     certificate?.blockId === blocks[i]?.blockId ? certificate : null,
   );
   const last = present(certificates.at(-1), "the certificate of a verified range");
-  // P43: the range belongs to a branch that the validators abandoned when they revived the table. This node does not
-  // report the peer as faulty, because the peer needs the connection to find out that its branch was abandoned.
+  // P43: the range belongs to a branch that the validators abandoned when they revived the table. Stop syncing from the
+  // peer, but do not report it as faulty: the peer needs the connection to learn that its branch was abandoned.
   if (isGivenUp(node.core, last)) {
     ban(node.sync, peer);
     return pumpSync(context);

@@ -17,7 +17,10 @@ import type { NodeState } from "@/lib/validator/machine/state/state";
 export const openAncestry = ({ core, catchUp }: NodeState): Ancestry | null =>
   catchUp.ancestry !== null && catchUp.ancestry.lowest.height > core.tip.height ? catchUp.ancestry : null;
 
-/** Runs after every input. Requests the next headers, and frees the ancestry once backfill no longer needs its IDs. */
+/**
+ * Runs after every input. Requests the next headers below the checkpoint. Once the node has reached the checkpoint and
+ * backfilled all skipped blocks, frees the ancestry (the block IDs learned from those headers).
+ */
 export function pumpAncestry(context: Context): void {
   const { node, now } = context;
   if (node.catchUp.ancestry === null) return;
@@ -58,8 +61,8 @@ export function onAncestryResponse(context: Context, peer: PeerId, response: Hea
   // A response with the needed header counts as useful even if another peer delivered that header first.
   const hasHelped = learned > 0 || (needed > ancestry.lowest.height && headers.some(({ height }) => height === needed));
   source.hasFailed = !hasHelped;
-  // If the peer has sent a full page of headers, ask the same peer again. Unresponsive peers then delay only the first
-  // page.
+  // If the peer has sent a full page of new headers, move it to the front of the queue, so that it is asked again. The
+  // node thus stays with a working peer, and does not wait for unresponsive peers before every page.
   if (learned === HEADERS_MAX) source.askedAtMs = 0;
   if (node.joining.trial !== null) node.joining.trial.headers += learned;
   const { height, id } = node.core.tip;

@@ -44,8 +44,8 @@ export function decideBlock(context: Context, blockId: BlockId, certificate: Fin
   // If sync is already writing blocks, there is nothing to do: those blocks start at this height, so they include the
   // decided block.
   if (node.finalized.writing !== null) return;
-  // P34: a height below the checkpoint was decided long ago, perhaps by votes that this node has forgotten. The node
-  // gets that height's block through sync instead.
+  // P34: ignore a consensus decision below the trusted checkpoint. That height was decided long ago, perhaps with votes
+  // of this node that it has since lost. The node gets the height's block through sync instead.
   if (isBelowCheckpoint(node)) return;
   const block = present(assembled(node.blocks.assembly, blockId), "the body of a block that is decided");
   const grown = present(node.blocks.examined.get(blockId)?.grown, "the log after a block that is decided");
@@ -81,8 +81,9 @@ export function writeFinal(
     "P34: a known ancestor",
   );
   node.finalized.writing = writing;
-  // The block is an anchor: the node skips all earlier blocks, and its history now starts here. `hasWindow` is false
-  // until sync has downloaded the transaction IDs that follow the anchor.
+  // `steps` is set only if the block is an anchor. The node then skips all earlier blocks, and its history starts at
+  // this block. It cannot detect duplicate transactions (see `hasWindow`) until sync has downloaded the transaction IDs
+  // that follow the anchor.
   if (writing.steps !== undefined)
     node.kept = { height: last.header.height, logIndex: last.header.logSize - last.header.txCount };
   push(context, writing, certificate, { type: "final", tip: tipOf(last.header, last.blockId), certificate }, beside);
@@ -105,8 +106,8 @@ function push(
   // List only the set changes before the anchor. If the anchor block itself changes the set, the store records that
   // change as it does for any other final block.
   const earlier = steps?.filter(({ header }) => header.height < last.header.height);
-  // P34: only the skipped set changes at or above the checkpoint may disable this validator's voting. Former validators
-  // may have forged a change below the checkpoint.
+  // P34: a set change that removes this validator disables its voting permanently. Of the changes that came with an
+  // anchor, count only those at or above the checkpoint, because former validators may have forged the earlier ones.
   const proven = steps?.filter(({ header }) => header.height >= (node.checkpoint?.height ?? 0)) ?? [];
   const newest = steps?.at(-1);
   const isReplacedByAny = [set, ...proven].some((next) => isReplaced(node, next));
@@ -122,8 +123,9 @@ function push(
         ...(set?.from === last.header.height + 1 ? { set } : {}),
       },
       ...(steps === undefined ? {} : { expired: expiredAtAnchor(node) }),
-      // P17: a validator that is still recovering from lost memory must recover again when the validator set changes.
-      // Store the `forgot` marker in the same write as the change, so that a crash cannot skip that second recovery.
+      // P17: a validator that has lost its stored votes must recover before it votes again. If the validator set
+      // changes during that recovery, the recovery must start over. Store the `forgot` flag in the same write as the
+      // change, so that the new recovery also happens after a crash.
       ...(set !== null && isAwaitingFloor(node.core, node.table) ? { forgot: true } : {}),
       voteFloor: isReplacedByAny ? NEVER : last.header.height + 1,
     },
@@ -178,7 +180,7 @@ function settleFinal(context: Context, writing: Writing, tip: Tip, certificate: 
   if (steps !== undefined) {
     trace(context, { type: "kept", height: tip.height });
     expirePending(context);
-    // `enterSet` below adds the newest set.
+    // Record the validator sets that the node skipped over, except the newest one, which `enterSet` adds below.
     node.sets.push(...steps.slice(0, -1).map(setOfStep));
   }
   releaseEarly(context);
@@ -191,8 +193,8 @@ function settleFinal(context: Context, writing: Writing, tip: Tip, certificate: 
   forgetHeight(context);
   const pool = { type: "pool", waiting: proposable(node) } as const;
   const decided = { type: "decided", tip, certificate } as const;
-  // After a validator set change, queue `decided` before `pool`, because the consensus core must not apply the new set
-  // to the old height.
+  // If the validator set has changed, queue `decided` first, which moves the consensus core to the next height.
+  // Otherwise the core would handle the `pool` input at the old height, but with the new set.
   context.queue.push(
     ...(set === null ? [pool, decided] : [{ ...decided, seating: enterSet(node, set, tip.height) }, pool]),
   );
@@ -211,8 +213,9 @@ function settleSet(context: Context, before: ChainConfig, steps: Writing["steps"
   for (const { onSetChanged } of features) onSetChanged?.(context, before);
   trace(context, { type: "seated", from: node.table.from });
   const step = steps?.at(-1);
-  // P34: report the checkpoint that goes into the table's link (its URL). Normally that is the newest set change. If
-  // that change is unconfirmed, former validators may have forged it, so report the node's own checkpoint instead.
+  // P34: report the checkpoint to put into the table's invitation URL. Normally that is the block of the newest set
+  // change. If that block is not known to be on this node's chain, former validators may have forged it. In that case,
+  // report the checkpoint that this node itself was given.
   const given = step !== undefined && !isConfirmed(node, step) ? node.checkpoint : null;
   const { height, blockId } = given ?? step?.certificate ?? last;
   if (isPrunable(node.table.params)) trace(context, { type: "checkpoint", height, blockId });
@@ -235,7 +238,6 @@ function forgetHeight({ node }: Context): void {
   node.blocks.assembly.missing.clear();
   node.blocks.examined.clear();
   node.blocks.durable.clear();
-  // Cancel the requests for proposed blocks and their transactions, which were needed only for the decided height.
   forgetNeeded(node.blocks.wants);
   forgetNeeded(node.mempool.wants);
 }

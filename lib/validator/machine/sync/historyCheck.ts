@@ -66,8 +66,8 @@ export function compareWithStore(
 }
 
 /**
- * P34: true if the block cannot be a forgery by former validators. Used for a block that no stored block names as its
- * parent.
+ * P34: true if the block cannot be a forgery by former validators. Normally the parent ID in the next block proves
+ * this. This function is the fallback for when the next block is not stored.
  */
 function isAuthentic(node: NodeState, block: FinalBlock): boolean {
   const { blockId, header, certificate } = block;

@@ -22,13 +22,13 @@ import { onReviewed, reviewLater } from "./review";
 /** How long a peer may take to respond before the next peer is asked. */
 export const RESPONSE_TIMEOUT_MS = 10_000;
 /**
- * The maximum response timeout. The timeout grows up to this value after a slow response. A peer that may be the last
- * source of the blocks always gets this much time.
+ * The maximum response timeout. After a slow response, the timeout grows up to this value. A peer gets the full value
+ * if it is the only peer, or if backfill is close to declaring the blocks lost.
  */
 const SLOW_TIMEOUT_MS = 30_000;
 /**
- * The response time per block that this node assumes for a peer that it has not measured yet. The node also adds this
- * value to a peer's measured time after an incomplete response. It asks the fastest peers first.
+ * The fetcher ranks peers by their response time per block, and asks the fastest first. This value is the time assumed
+ * for a peer that has not been measured yet. It is also the penalty added for an incomplete response.
  */
 const UNKNOWN_COST_MS = 100;
 /**
@@ -136,7 +136,8 @@ const costOf = ({ history }: NodeState, peer: PeerId): number => history.costs.g
 function askNextPeer(context: Context, job: Job): void {
   const { node, now } = context;
   const { task, candidates, asked } = job;
-  // This node may have pruned the blocks since the task was planned.
+  // Give up if this node has pruned the blocks since the task was planned. A block that changes the validator set is
+  // still fetched, because pruning keeps such blocks.
   if (task.from < node.kept.height && lastBefore(node, task.from) !== task.from) return finish(context, job, 0);
   const [peer] = candidates
     .filter((candidate) => node.peers.has(candidate) && !asked.includes(candidate))
@@ -167,8 +168,8 @@ function onUnserved(context: Context, job: Job): void {
 function giveUpOn(context: Context, job: Job, peer: PeerId): void {
   const { node } = context;
   if (node.peers.has(peer)) node.history.costs.set(peer, costOf(node, peer) + RESPONSE_TIMEOUT_MS);
-  // The failed peer may be one that was asked earlier and has responded late. In that case, resume waiting for the peer
-  // that was asked last, because another peer's useless response must not cut that wait short.
+  // If the failed peer is the one that was asked last, ask the next peer. Otherwise the failure is a late, useless
+  // response from an earlier peer. The peer that was asked last must still get its full time, so keep waiting for it.
   const { turn, held } = job;
   if (turn === null || turn.peer === peer) return askNextPeer(context, job);
   [job.stage, job.held] = [turn, null];
@@ -242,9 +243,9 @@ function accept(context: Context, job: Job, { peer, tookMs, blocks: all }: Check
 function onStored(context: Context, job: Job, blocks: readonly FinalBlock[]): void {
   const { task } = job;
   const until = task.type === "newest" ? task.until : lastOf(blocks).header.height + 1;
-  // Schedule verification of the certificates that were just stored. Recheck a few earlier blocks too: a later block's
-  // certificate can be the proof that they are final, and this write may have replaced that certificate with an
-  // unverified one.
+  // Schedule verification of the certificates that were just stored. Include the few blocks before them too. Those
+  // blocks may rely on a later block's certificate as their proof of finality, and this write may have replaced that
+  // certificate with an unverified one.
   if (blocks.some(({ certified }) => !certified))
     reviewLater(context, { from: Math.max(1, task.from - PROOF_BLOCKS_MAX + 1), until });
   if (task.type === "newest") readMissing(context);
@@ -269,6 +270,6 @@ function finish(context: Context, job: Job, got: number | null): void {
   }
   if (task.type === "repair") return;
   if (task.reader === null) return onReviewed(context, job, got ? task.from + got - 1 : null);
-  // The client gets the fetched blocks even if the disk had no room for them.
+  // Answer the client with the fetched blocks, even if storing them failed, for example on a full disk.
   out.push({ type: "answerReader", reader: task.reader, blocks: stage.type === "write" ? stage.blocks : [] });
 }

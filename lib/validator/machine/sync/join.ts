@@ -29,17 +29,21 @@ import type { NodeState } from "@/lib/validator/machine/state/state";
 import { checkAnchor, checkSteps, judgeAnchor } from "./anchorCheck";
 import { writeFinal } from "./finalize";
 
-/** The `from` of the `verifyRange` effect for a response to `wantAnchor`. No range of blocks starts at height 0. */
+/**
+ * A placeholder height that marks a `verifyRange` effect as the signature check of a `wantAnchor` response. It cannot
+ * be confused with the start of a real range of blocks, because no range starts at height 0.
+ */
 export const ANCHOR_CHECK: Height = 0;
 /**
- * How long a new node waits for its first anchor before it also requests blocks. Adopting the anchor would discard
- * those blocks.
+ * How long a new node waits for its first anchor before it also requests blocks. Blocks downloaded earlier would be
+ * wasted, because adopting an anchor discards them.
  */
 const HOLD_MS = 2_000;
 /**
- * The time that is added to a trial (see {@link wantedFrom}) if all the peers that claim to have pruned the next block
- * could be faulty. The value is twice the longest request timeout, so that a slow validator can still deliver the
- * blocks. An unresponsive validator delays the node by no more than this time.
+ * Extra time for ordinary sync to deliver the next block before the node skips to an anchor (see {@link wantedFrom}).
+ * It applies if too few validators confirm that the block is pruned, so that the claim may be a lie. The value is twice
+ * the longest request timeout, so that a slow validator can still deliver the block. An unresponsive validator delays
+ * the node by no more than this time.
  */
 const UNCONFIRMED_MS = 160_000;
 
@@ -56,7 +60,8 @@ export function pumpJoin(context: Context): void {
   if (needsEveryBlock(node)) return reportIfPruned(context);
   const logSizeMin = wantedFrom(context);
   if (logSizeMin === null) return;
-  // A peer can have an anchor only if it is ahead by enough blocks to hold a whole window.
+  // An anchor lies a whole deduplication window before the peer's tip. A peer therefore has a useful anchor only if it
+  // is ahead of this node by at least the number of blocks that such a window fills.
   const blocksMin = Math.max(2, Math.ceil(table.params.dedupWindow / table.params.maxBlockTxs));
   const ahead = [...sync.heads]
     .filter(([peer, head]) => head - core.tip.height > blocksMin || hasPruned(joining, peer, core.tip.height + 1))
@@ -100,29 +105,33 @@ function eagerFrom({ sync, core, table, pool, retention, kept, execution }: Node
   const { logSize, timestampMs } = core.tip;
   const window = table.params.dedupWindow ?? 0;
   if (!retention.maySkip || needsAllBlocks(table) || sync.wholeUntil === IN_ORDER || ownSize(pool) > 0) return null;
-  // E19: a validator that executes the Ethereum chain does not skip blocks by choice. It could resume execution after
-  // the skipped blocks only from a state certificate, and the next such certificate may need its own signature.
+  // E19: a validator that executes the Ethereum chain skips blocks only if it has to. After skipping, it could resume
+  // execution only from a state that other validators have certified. They may be unable to certify the next state
+  // without this validator's signature.
   if (execution !== undefined && core.seat !== null) return null;
   if (logSize === 0) return 1;
   if (retention.ageMs > 0 && atMs - timestampMs < retention.ageMs) return null;
-  // The node has little history to lose: it has only just joined, or the table was young when the node last saw it.
+  // The node stores at most two deduplication windows of history, so it has little to lose. Either it has only just
+  // joined, or the chain was still short when the node was last online.
   if (logSize - kept.logIndex <= 2 * window) return logSize + window;
-  // A pruning node would drop its present history anyway once it has caught up.
+  // A node that prunes may skip if the anchor is far enough ahead. After catching up that far, the node would prune its
+  // present history anyway.
   return retention.entries === null ? null : logSize + Math.max(window, retention.entries - window);
 }
 
 /**
  * Returns the smallest log size of an anchor that is worth requesting, or null if the node should request no anchor.
- * One reason for a request is a peer's claim that it has pruned the next block, but such a claim may be false. In that
- * case the node does not adopt the first anchor at once. That anchor only starts a trial: a period in which ordinary
- * sync can still deliver the blocks.
+ * The node also requests an anchor if a peer claims to have pruned the next block. That claim may be false, so the node
+ * does not adopt such an anchor at once. It first starts a trial: a period in which ordinary sync can still deliver the
+ * blocks.
  */
 function wantedFrom(context: Context): number | null {
   const { node, now } = context;
   const { joining, core } = node;
   if (needsEveryBlock(node)) return null;
   const isPruned = [...joining.prunedBelow.keys()].some((peer) => hasPruned(joining, peer, core.tip.height + 1));
-  // A gateway (`IN_ORDER`) keeps requesting anchors during its trial, to compare the anchors of all peers.
+  // Most nodes wait for the end of the trial before they request another anchor. A gateway (`IN_ORDER`) keeps
+  // requesting anchors during the trial, so that it can pick the newest one that any peer has.
   const isDue = node.sync.wholeUntil === IN_ORDER || now.monotonicMs >= (joining.trial?.untilMs ?? 0);
   return isPruned && isDue ? core.tip.logSize : eagerFrom(node, now.wallMs);
 }
@@ -141,8 +150,8 @@ function isPruningConfirmed(context: Context): boolean {
 }
 
 /**
- * True if the node feeds a gateway's archive and already has blocks, so that it must not adopt an anchor. An archive
- * may begin late if no peer has the oldest blocks, but must not have a gap.
+ * True if the node feeds a gateway's archive and already has blocks. Such a node must not skip to an anchor, because an
+ * archive must have no gap. An empty archive may start at an anchor, if no peer has the oldest blocks.
  */
 const needsEveryBlock = ({ sync, core }: NodeState): boolean => sync.wholeUntil === IN_ORDER && core.tip.height > 0;
 
@@ -155,8 +164,8 @@ function reportIfPruned(context: Context): void {
   const next = core.tip.height + 1;
   const peers = [...sync.heads.keys()];
   if (joining.toldPruned === next || !peers.every((peer) => hasPruned(joining, peer, next))) return;
-  // Require the validators to confirm the pruning. If this node has in fact caught up, the peers that claim to be ahead
-  // are all faulty, and their reports are false.
+  // The reports of the peers that claim to be ahead are not enough, so the validators must confirm the pruning. If this
+  // node is in fact up to date, only faulty peers claim to be ahead, and all of those reports can be lies.
   if (!isPruningConfirmed(context)) return;
   joining.toldPruned = next;
   const firstKept = Math.min(...peers.map((peer) => joining.prunedBelow.get(peer) ?? next));
@@ -177,7 +186,8 @@ export function onAnchor(context: Context, peer: PeerId, message: Anchor): void 
     start === null ? checkSteps(node, attempt.steps, from, steps) : checkAnchor(node, attempt.steps, start);
   if ("code" in checked) return refuse(context, attempt, checked);
   if (start === null) attempt.steps.push(...steps);
-  // Only a full page extends the turn. Otherwise a faulty peer could prolong its turn by sending one change at a time.
+  // Extend the peer's deadline only if the response has the maximum number of set changes. Otherwise a faulty peer
+  // could keep the node waiting by sending one change at a time.
   if (steps.length === ANCHOR_STEPS_MAX) attempt.deadlineMs = context.now.monotonicMs + attempt.timeoutMs;
   attempt.stage = { type: "verifying", opened: checked.opened };
   out.push({ type: "verifyRange", peer, from: ANCHOR_CHECK, checks: checked.checks });

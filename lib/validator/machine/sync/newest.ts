@@ -24,7 +24,8 @@ export function examineNewest({ node, out }: Context, peer: PeerId, { from, bloc
     ({ header }, i) => header.height === from + i && (i === 0 || header.parentId === headers[i - 1]?.blockId),
   );
   if (!last || !certificate || !isChain || certificate.blockId !== last.blockId) return;
-  // P33: the current validators have decided these blocks only if the last header still names the current set.
+  // P33: this node can verify only certificates of the validator set that it knows. If the last header names another
+  // set, the set has changed since this node's tip, so ignore the blocks.
   if (last.header.seatsAfter !== node.table.setHash) return;
   if (certificate.height !== last.header.height || validateCertificate(certificate, node.table) !== undefined) return;
   node.catchUp.newest = { peer, from, headers, certificate };

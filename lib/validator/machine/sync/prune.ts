@@ -16,8 +16,9 @@ import type { Span } from "@/lib/validator/records/blocks";
 import { PROOF_BLOCKS_MAX } from "./proof";
 
 /**
- * The fraction of the deduplication window that a node keeps in addition to the window. A peer that has just adopted an
- * anchor still needs the IDs after that anchor, while the window moves on.
+ * The safety margin that a pruning node keeps beyond the deduplication window, as a fraction of that window. A joining
+ * peer starts from an anchor just before the window, and then downloads the transaction IDs after the anchor. The chain
+ * grows meanwhile, so without the margin this node could prune those IDs before the peer has them.
  */
 const SLACK = 1 / 4;
 /**
@@ -27,8 +28,8 @@ const SLACK = 1 / 4;
 const STEP = 1 / 16;
 
 /**
- * If a feature's hold keeps a block that is more than this many heights below the tip, the node retries pruning after
- * this many heights, even if the log has not grown.
+ * The interval, in heights, at which pruning is retried while a feature keeps old blocks from being pruned (a hold).
+ * The retry happens even if the log has not grown. Only a hold more than this many heights below the tip causes it.
  */
 const HELD_HEIGHTS = 16;
 
@@ -68,7 +69,8 @@ const holdsOf = ({ node, features }: Pick<Context, "node" | "features">, isShort
 
 /**
  * Returns the lowest height that these holds keep from being pruned, or infinity if there is no hold.
- * @param isReported if given, only the holds whose `isReported` has this value count
+ * @param isReported true to count only the holds whose feature notifies pruning when the hold moves, false to count
+ * only the others. By default, all holds count.
  */
 const lowest = (holds: readonly Hold[], isReported?: boolean): Height =>
   Math.min(...holds.filter((hold) => hold.isReported === (isReported ?? hold.isReported)).map(({ from }) => from));
@@ -89,10 +91,11 @@ export function whyNotPruning(context: Pick<Context, "node" | "features">): stri
 }
 
 /**
- * Prunes up to the end of a range of skipped blocks that no peer has any more. This can happen if the node's anchor was
- * the oldest block that a peer's hold (`keepFrom`) kept. Such an anchor has no safety margin (see `SLACK`), so the
- * peers may prune the blocks after it before this node has backfilled them. The node then drops its anchor too, and its
- * history begins after the lost range.
+ * Gives up on skipped blocks that no peer has any more. The node prunes its anchor too, so that its history begins
+ * after the lost blocks and has no gap.
+ * Blocks can be lost like this if the anchor was the oldest block that a peer still kept for a feature (`keepFrom`).
+ * Such an anchor lacks the safety margin of `SLACK`, so the peers may prune the blocks after it before this node has
+ * backfilled them.
  */
 export function pruneLostBlocks(context: Context, { from, until }: Span): void {
   const { retention, kept, table, core } = context.node;
@@ -113,7 +116,8 @@ export function keepOnlyWindow({ node }: Context): void {
 export function onAnchorFound(context: Context, { header }: HistoryResult & { type: "anchorFound" }): void {
   const { node, out } = context;
   if (header === null || header.logSize - header.txCount <= node.kept.logIndex) return;
-  // Check the holds again, because an executor that has lost its state may have lowered `keepFrom` during the search.
+  // Check again that no feature needs the blocks to be pruned. While the store was searching, the Ethereum executor may
+  // have lost its state, and may now need older blocks to rebuild it.
   if (header.height > lowest(holdsOf(context, node.joining.isShort), true)) return;
   node.kept = { height: header.height, logIndex: header.logSize - header.txCount };
   trace(context, { type: "kept", height: header.height });
