@@ -26,13 +26,13 @@ export const CHANGES_PER_BLOCK_MAX = 4;
  * block's header.
  */
 export function awaitsVerdicts(context: Context, taken: readonly Pooled[], height: Height): boolean {
-  // The chain holds a limited number of transactions, and the last of that capacity is reserved for validator set
-  // changes. When only reserved capacity remains, `taken` is empty, so search the whole mempool for a change.
+  // The log has a maximum size, and its last entries are reserved for validator set changes. When only those entries
+  // are free, `taken` is empty, so search the whole mempool for a change.
   const { node } = context;
   const changes = taken.length > 0 ? changesAmong(taken) : pooledChanges(node, height);
-  // If a quorum has approved a change, search the whole mempool for that change. Otherwise the change could expire at
-  // the end of its sender's long queue, because each block may take only a few transactions, or only a few encrypted
-  // transactions (P38).
+  // If a quorum has approved a change, look for it in the whole mempool, not only in `taken`. The change may be at the
+  // end of its sender's long queue, and could expire before its turn. A queue moves slowly if each block takes only a
+  // few transactions, or only a few encrypted transactions (P38).
   const approved = (hasQuorumForChange(node) ? pooledChanges(node, height) : changes).find((pooled) =>
     isApprovedHere(node, pooled),
   );

@@ -27,8 +27,8 @@ export function handoverObstacle(node: NodeState, leaver: Seat | null): string |
 }
 
 /**
- * True if the validator with this key can still read and submit after it has lost its seat (P19, P42). A key that is
- * listed in `submitters` may also read.
+ * True if the validator with this key can still vote for the bridge's handover after it has lost its seat. To do so it
+ * must be allowed to read and to submit (P19, P42). A key that is listed in `submitters` may do both.
  */
 export const canVoteUnseated = ({ table: { params } }: NodeState, key: PublicKey): boolean =>
   (params.submitters ?? params.readers)?.includes(key) ?? true;

@@ -31,9 +31,9 @@ function noteCaughtUp({ node, now }: Context, { height: before }: Handled): void
   const { execution, core, table } = node;
   if (execution === undefined || execution.hasCaughtUp) return;
   const waitMs = isProvenBehind(node) ? null : waitMsOf(node);
-  // The wait restarts if this input has advanced the tip by many blocks or past a validator set change. Such a jump
-  // shows that the node was still behind. It can be the only such proof, because the node cannot verify the heights
-  // that its peers claim until it has synced the set changes before those heights (P33).
+  // Restart the wait if this input has advanced the tip by many blocks or past a validator set change, because the node
+  // was then still behind. Such a jump may be the only evidence. The node cannot verify a peer's claim of a later
+  // height until it has synced the set changes before that height (P33).
   const hasLeapt = core.tip.height > before + LAG_MAX || table.from > before + 1;
   if (waitMs === null || hasLeapt) execution.quietSinceMs = null;
   if (waitMs === null) return;
@@ -41,7 +41,8 @@ function noteCaughtUp({ node, now }: Context, { height: before }: Handled): void
   if (now.monotonicMs < execution.quietSinceMs + waitMs) return;
   execution.hasCaughtUp = true;
   execution.quietSinceMs = null;
-  // Restore the usual lag beyond which sync skips blocks, because from now on the executor needs every block.
+  // `skipIfLong` lowered the lag at which sync skips blocks. Restore the default, because from now on the executor
+  // needs every block.
   if (node.sync.farBehind === SKIPPING_BLOCKS) node.sync.farBehind = FAR_BEHIND;
 }
 

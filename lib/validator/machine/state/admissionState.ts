@@ -28,16 +28,19 @@ export interface Admission {
   readonly withdrawn: Set<RequestId>;
   /** The IDs of this node's own validator set changes whose store lookup is in progress. */
   readonly changes: Set<TxId>;
-  /** The total size of the requests from the node's own user. */
+  /** The total size of the requests in `requests` that come from the node's own user, not from a gateway client. */
   readonly own: { txs: number; bytes: number };
   /** The number of store lookups in progress. */
   lookUps: number;
   /**
-   * The number of lookups that must finish before the next store write begins. Waiting for them lets requests that
-   * arrive together share one write.
+   * The number of store lookups that the next write of submissions waits for. Each request is first looked up to see
+   * whether its transactions are already final. By waiting, requests that arrive together share one write.
    */
   awaited: number;
-  /** The height at which this node last skipped blocks (P22). A lookup that began below this height is repeated. */
+  /**
+   * The tip's height just after sync last skipped blocks (P22). A store lookup that began at a lower tip is repeated,
+   * because it may have missed transactions in the skipped blocks.
+   */
   skippedTo: Height;
   /** The number of store writes in progress. */
   writes: number;
@@ -61,7 +64,10 @@ export interface Admission {
 export interface Request {
   readonly client: ClientId | null;
   readonly bytes: number;
-  /** For a retry of a submission that got no response: the log size before the first attempt. */
+  /**
+   * If the client retries a submission that got no response, the log size before the first attempt; otherwise null. If
+   * that attempt became final, its transactions are at this log index or later.
+   */
   readonly retryFrom: number | null;
   /** The transactions that were not refused on arrival. The entries from index `next` on are still waiting. */
   readonly entries: readonly Entry[];
@@ -71,9 +77,9 @@ export interface Request {
   open: number;
   isLookedUp: boolean;
   /**
-   * True while the node can tell whether the first attempt of a retried submission became final. For that, the node
-   * must have checked every log entry from `retryFrom` on, either in the request's lookup or in the blocks finalized
-   * since the lookup.
+   * Matters only for a retry. True if the node has checked every log entry from `retryFrom` on, and so knows whether
+   * the first attempt became final. The request's store lookup checks the existing entries, and the node checks each
+   * later block when that block becomes final.
    */
   isCovered: boolean;
 }
@@ -83,7 +89,10 @@ export interface Entry {
   readonly at: number;
   readonly id: TxId;
   readonly tx: Transaction;
-  /** The index of the transaction's newest log entry if that entry is below the deduplication window; otherwise -1. */
+  /**
+   * Set if the same transaction was finalized so long ago that it has left the deduplication window, and so may be
+   * submitted again. The value is the index of its newest log entry, or -1 if no such entry is known.
+   */
   oldIndex: number;
   isFinal: boolean;
 }

@@ -21,21 +21,28 @@ export interface Answering {
    * the block by restarting its log at a later block (an anchor), and can never download the skipped block (P22).
    */
   lostHeight: Height | null;
-  /** What this node knows about the recent blocks for which it still accepts answers (sealing/rules/answerLanes.ts). */
+  /**
+   * What this node knows about each final block that is recent enough for answers to it to count
+   * (sealing/rules/answerLanes.ts).
+   */
   readonly recent: Map<Height, RecentBlock>;
   /**
-   * The answers in `recent` that are not final yet, and that were dropped from the mempool when the node restarted its
-   * log at an anchor block. Maps each answer's ID to the height of the answered block.
+   * The answers that were still pending when the node skipped ahead to an anchor block and emptied its mempool. An
+   * answer in `recent` normally counts as final once it has left the mempool, but these answers must not. Maps each
+   * answer's ID to the height of the answered block.
    */
   readonly dropped: Map<TxId, Height>;
   /** True while an `answerEnvelopes` effect runs. Only one runs at a time. */
   isWorking: boolean;
-  /** True if this validator's proposal waits for answers (sealing/rules/proposing.ts). */
+  /**
+   * True if this validator is the proposer, and delays its block until more answers arrive
+   * (sealing/rules/proposing.ts).
+   */
   isAwaited: boolean;
   /**
-   * The backoff between this validator's proposals of a validator set change; null before the first attempt. `from` is
-   * the first height at which the validator may try again, and `pause` is the number of heights to wait after that next
-   * attempt.
+   * The backoff for proposing a validator set change; null before the first attempt. Such a proposal can fail if
+   * answers are still missing (sealing/rules/proposing.ts). This validator may try again at height `from`. After that
+   * attempt, it waits for another `pause` heights.
    */
   retry: { readonly from: Height; readonly pause: number } | null;
 }
@@ -43,7 +50,10 @@ export interface Answering {
 export interface RecentBlock {
   /** The number of envelopes in the block; null if this node has not seen the block since it started. */
   envelopes: number | null;
-  /** How many answers each honest validator signs for the block; null until this validator has signed its own. */
+  /**
+   * How many answer transactions one validator needs to cover all envelopes of the block. Null until this validator has
+   * signed its own answers, from which it takes the number.
+   */
   answersEach: number | null;
   /** The IDs of the answers with a valid signature, by signer. Each answer is in the mempool, dropped or final. */
   readonly answers: Map<PublicKey, Set<TxId>>;
@@ -71,8 +81,9 @@ export type AnsweringEffect =
   /** Decrypt this seat's shares of a final block's envelopes, and sign the answers. */
   | ({ readonly type: "answerEnvelopes"; readonly height: Height } & Readonly<Owed>)
   /**
-   * For each entry of `seats`, find the envelopes in the block at that height that the entry's seat has not answered.
-   * Only answers in stored blocks up to `tip` count. `seats` is sorted by ascending height.
+   * Find the envelopes that are still unanswered. Each entry of `seats` names a block's height and a seat, and asks
+   * which envelopes of that block the seat has not answered. Only answers in stored blocks up to `tip` count. `seats`
+   * is sorted by ascending height.
    */
   | { readonly type: "findUnanswered"; readonly seats: readonly SeatAt[]; readonly tip: Height };
 

@@ -28,8 +28,9 @@ const BLOCK_TXS_FIRST = 4 * BLOCK_TXS_MIN;
  */
 const FIRST_SEATS = 4;
 /**
- * The time that a full block may take beyond that of a small block, as a fraction of `roundMs`. The remainder of the
- * round is a safety margin, because under load one block in ten takes twice the usual time.
+ * The fraction of `roundMs` that a block's size may add to a round. With 0.4 and a round of 1 s, a full block may take
+ * 400 ms longer than a small block. The rest of the round is a safety margin, because under load one block in ten takes
+ * twice the usual time.
  */
 const ROUND_SHARE = 0.4;
 /**
@@ -95,8 +96,9 @@ export const txsNow = ({ table, blocks, core: { current } }: Sizing): number =>
   txsInBlock(table, blocks.txsMax, roundInEra(current.round) - current.leaderless);
 
 /**
- * Returns the limit on the bytes of a block in the current round. A transaction of the maximum size always fits. Until
- * a round fails, the block has room for one such transaction from each sender, because each sender has its own uplink.
+ * Returns the limit on the bytes of a block in the current round. One transaction of the maximum size always fits. If
+ * no round has failed at this height, the block has room for one such transaction per sender. Those transactions can
+ * travel in parallel, because each sender has its own uplink.
  */
 export function bytesNow(node: Sizing & { readonly pool: Pool }): number {
   const { table, core, pool } = node;
@@ -104,8 +106,9 @@ export function bytesNow(node: Sizing & { readonly pool: Pool }): number {
   const txs = txsNow(node);
   if (txs >= maxBlockTxs) return maxBlockBytes;
   const failed = roundInEra(core.current.round) - core.current.leaderless;
-  // `assumed` is a minimum for the limit, in transactions. It grows with `roundMs`, because a longer round should leave
-  // time for more bytes. The minimum is 0 if slow blocks have cut the limit below its initial value.
+  // The byte limit normally corresponds to `txs` transactions. A table with long rounds has time for more bytes, so the
+  // limit corresponds to at least `assumed` transactions: the initial limit for each second of `roundMs`. This
+  // allowance is dropped if slow blocks have cut `txsMax` below the initial limit.
   const first = firstSize(table);
   const assumed = node.blocks.txsMax < first ? 0 : Math.floor((first * table.params.roundMs) / 1_000 / 2 ** failed);
   const largest = maxTxBytes + BYTES_PER_TX;
@@ -115,8 +118,9 @@ export function bytesNow(node: Sizing & { readonly pool: Pool }): number {
 }
 
 /**
- * Returns a block's size, measured in transactions. A block counts as full if it has no room for another transaction as
- * large as its largest one.
+ * Returns a block's size, measured in transactions: its transaction count or its bytes divided by `BYTES_PER_TX`,
+ * whichever is larger. If a second copy of the block's largest transaction would not fit, the block counts as full, and
+ * the result is at least `sizeMax`.
  */
 function sizeOf({ txCount }: Header, body: readonly Transaction[], sizeMax: number): number {
   let [bytes, largest] = [0, 0];
@@ -176,9 +180,9 @@ function noteSmallBlock({ table, bySeat }: Sizing, proposer: Seat, tookMs: numbe
 }
 
 /**
- * Returns the baseline time to finalize a small block: the highest per-proposer average after the f highest are
- * discarded. Those f are discarded because under load only faulty proposers make small blocks, and they could inflate
- * the baseline.
+ * Returns the usual time to finalize a small block. Each proposer has its own average, and the result is the highest
+ * average after the f highest are discarded. Under load only faulty proposers make small blocks, so up to f averages
+ * may be inflated on purpose.
  */
 const smallBlockMs = ({ table, bySeat }: Sizing): number =>
   [...bySeat.smallBlockMs.values()].sort((a, b) => b - a)[table.f] ?? 0;
@@ -188,18 +192,18 @@ function shrink(node: Sizing, slow: SlowBlock): void {
   const fitting = node.table.f === 0 ? slow.fitting : fittingWithoutAnyOne(blocks);
   const isConfirmed = fitting < node.blocks.txsMax;
   if (isConfirmed) node.blocks.txsMax = fitting;
-  // The slow blocks may all have been delayed by one faulty leader, and not by their size. So divide the limit by at
-  // most `GROWTH`, and only when the first block enters `slowBlocks`.
+  // One faulty leader may have delayed all the slow blocks, so their size may not be the cause. Lower the limit only
+  // slightly (by at most the factor `GROWTH`), and only for the first slow block.
   else if (blocks.length === 1) node.blocks.txsMax = Math.max(slow.fitting, Math.ceil(node.blocks.txsMax / GROWTH));
-  // After lowering the limit to the measured capacity (`fitting`), keep only the newest entry in `slowBlocks`. If the
-  // list were emptied, the next slow block would be its first entry, so one faulty leader could trigger the division by
-  // `GROWTH` again.
+  // After a confirmed cut, forget the older slow blocks but keep the newest. With an empty list, the next slow block
+  // would count as the first again, so one faulty leader could lower the limit once more through the branch above.
   node.bySeat.slowBlocks = isConfirmed ? [{ ...slow, fitting: node.blocks.txsMax }] : blocks;
 }
 
 /**
- * Returns a block size limit that one faulty validator cannot force down. Computes the limit once per validator, each
- * time ignoring the blocks that list that validator in `leaders`, and returns the highest result.
+ * Returns a block size limit that one faulty validator cannot force down. For each validator, supposes that it is the
+ * faulty one: ignores the blocks that it led, and takes the lowest `fitting` of the other blocks. Returns the highest
+ * of these results, which is infinity if one validator led all the blocks.
  */
 function fittingWithoutAnyOne(blocks: readonly SlowBlock[]): number {
   const without = (seat: Seat): number =>

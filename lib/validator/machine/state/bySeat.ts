@@ -12,8 +12,8 @@ export interface BySeat {
   /** P31: the latest invitation from each validator: maps the inviter's seat to the seat that it offers. */
   readonly invitations: Map<Seat, Seat>;
   /**
-   * P36: the first height that each validator has reported in this run. The node records these heights only while
-   * `seating.mayHaveVoted` is set.
+   * P36: the height in each validator's first Status message since this node started. A newcomer uses these heights to
+   * prove that its key has never had a seat (requests/standIn.ts). Recorded only while `seating.mayHaveVoted` is set.
    */
   readonly reported: Map<Seat, Height>;
   /**

@@ -67,8 +67,8 @@ export interface Hold {
   readonly from: Height;
   readonly reason: string;
   /**
-   * True if the feature notifies pruning when `from` rises, by setting `joining.mayPruneMore`. If false, pruning must
-   * call `keepFrom` periodically.
+   * True if the feature sets `joining.mayPruneMore` whenever it releases blocks by raising `from`. If false, the
+   * pruning code learns of released blocks only by calling `keepFrom` periodically.
    */
   readonly isReported: boolean;
 }
@@ -76,8 +76,8 @@ export interface Hold {
 export interface Obstacle {
   readonly reason: string;
   /**
-   * True if the validator must not approve the change while the obstacle lasts. If false, the feature itself delays the
-   * change.
+   * True if the validator must not approve the change while the obstacle lasts. If false, the obstacle only explains a
+   * delay that the feature enforces in its own code.
    */
   readonly stopsApproval: boolean;
 }

@@ -92,7 +92,10 @@ export type NodeTimer =
   | { readonly type: "consensus"; readonly timer: Timer }
   /** Forward the queued transactions (`outbox`) to the validators. */
   | { readonly type: "flush" }
-  /** The admission queue's batching delay has ended, or this node's own mempool queue has been full for too long. */
+  /**
+   * Process the waiting submissions. Either their batching delay has ended, or they have waited too long for room in
+   * the mempool.
+   */
   | { readonly type: "admission" }
   /** The batching delay has ended: build the proposal. */
   | { readonly type: "gather" }
@@ -130,7 +133,8 @@ export interface Storing {
 }
 
 /**
- * Identifies a query of the store for finalized transactions. `tip` is the finalized height at the time of the query.
+ * Says why the node asks the store whether some transactions are already final. `tip` is the finalized height at the
+ * time of the query.
  */
 export type LookUpPurpose =
   | { readonly type: "submit"; readonly request: RequestId; readonly tip: Height }
@@ -143,8 +147,8 @@ export type LookUpPurpose =
       /** For each transaction, the ID of the transaction that must be ordered before it, if any (P19). */
       readonly after: readonly (TxId | null)[];
       /**
-       * The size of the sender's log at a time when the sender knew that the transactions were still pending; 0 if the
-       * sender named no size (P19).
+       * P19: the sender states that the transactions were not final yet when its log had this size. This node therefore
+       * needs to look for them only in later log entries. 0 if the sender stated no size.
        */
       readonly pendingAt: number;
       /** The sender has sent the transactions to every validator (P19). */
@@ -205,12 +209,15 @@ export type NodeInput =
       readonly request: RequestId;
       readonly txs: readonly Transaction[];
       /**
-       * The gateway client that submits the transactions. Absent if the node's own user submits them. That user's
-       * encrypted transactions are exempt from the quota, because a web page could lose the payload of a refused
-       * transaction.
+       * The gateway client that submits the transactions. Absent if the node's own user submits them. The quota on
+       * pending encrypted transactions applies only to gateway clients. The node's own user is exempt, because a web
+       * page could lose the payload of a refused transaction.
        */
       readonly client?: ClientId | undefined;
-      /** For a retry of a submission that got no response: the log size before the first attempt (P19). */
+      /**
+       * P19: set if the client retries a submission that got no response. The value is the log size before the first
+       * attempt. If that attempt became final, its transactions are at this log index or later.
+       */
       readonly retryFrom?: number | undefined;
     }
   /** The client no longer wants this request to wait for room in the mempool. */
@@ -275,8 +282,8 @@ export type NodeNote =
     }
   | { readonly type: "pooled"; readonly ids: readonly TxId[]; readonly own: boolean }
   /**
-   * The node has dropped these transactions of its clients from the mempool, because it cannot tell whether they are
-   * already final (P19).
+   * The node has dropped these submitted transactions from its mempool (P19). This happens when the node skips blocks
+   * and cannot tell whether those blocks contain the transactions.
    */
   | { readonly type: "expired"; readonly ids: readonly TxId[] }
   /** This node accepted these transactions, but has since lost the right to submit, so its peers refuse them (P19). */

@@ -16,13 +16,14 @@ export interface Execution {
    */
   keepFrom: Height;
   /**
-   * True if the executor last reported that it has caught up, or that no peer has the chain; null before its first
-   * report.
+   * Whether the executor was ready at its last report; null before its first report. The executor is ready once it has
+   * caught up, or has waited in vain for a peer to offer a state from which it could start.
    */
   isReady: boolean | null;
   /**
-   * B2: the first height of the newest validator set to which the bridge's committee has finished handing over, or that
-   * needs no handover. Taken from the executor's last report, and absent if that report named no height.
+   * B2: after a validator set change, the bridge's old committee must sign a handover to the new one. This field is the
+   * first height of the newest validator set whose handover is complete or was not needed. Absent if the executor's
+   * last report named no height.
    */
   settledFrom?: Height | undefined;
   /**
@@ -30,7 +31,7 @@ export interface Execution {
    * downloads the blocks that it has skipped (backfill) in any case.
    */
   readonly awaitedUntilMs: number;
-  /** True if this run began with an empty store and no seat, so that the executor probably has no state. */
+  /** True if the node started with an empty store and no seat. Its executor then probably has no Ethereum state yet. */
   readonly isNew: boolean;
   /** True once the node has caught up with the table in this run (execution/feature.ts). */
   hasCaughtUp: boolean;
@@ -57,25 +58,29 @@ export const createExecution = ({ tip, seat }: State, nowMs: number): Execution 
 });
 
 /**
- * P31: true if the node's executor is ready enough for the node to request a seat. A newcomer that cannot sign states
- * yet would weaken the quorum of the state certificates.
+ * P31: true if the node's executor is far enough along for the node to request a seat. State certificates need the
+ * signatures of a quorum, so a validator that cannot sign Ethereum states yet would count like an offline one.
  */
 export const isReadyForSeat = (execution: Execution | undefined, nowMs: number): boolean =>
   execution === undefined || (execution.isReady ?? nowMs >= execution.awaitedUntilMs);
 
-/** If the log has more entries than this, a new executor loads a snapshot (E18). */
+/**
+ * If the log has more entries than this, a new executor loads a snapshot of the Ethereum state instead of executing
+ * every block (E18).
+ */
 const LONG_LOG_ENTRIES = 2_048;
 /**
- * If the log is long, a new node that is more than this many blocks behind syncs by outlines. An outline is a range of
- * blocks in which only the last block has a body. For a smaller lag an outline saves nothing, because the executor must
- * read the blocks after the certified state anyway.
+ * If the log is longer than `LONG_LOG_ENTRIES`, a new node that is more than this many blocks behind skips block
+ * bodies. It syncs by outlines, which are ranges of blocks in which only the last block has a body. With a smaller lag,
+ * skipping saves nothing. The executor starts from a slightly older snapshot, and needs every block after that snapshot
+ * anyway.
  */
 export const SKIPPING_BLOCKS = 16;
 
 /**
- * P22: makes a new node catch up by outlines once a response shows that the log is long, because the node's executor
- * will then load a snapshot. The log size in the response is unverified, but a false size only postpones the download
- * of some block bodies.
+ * P22: lets a new node skip block bodies (sync by outlines) if this sync response shows that the log is long. The
+ * node's executor will then load a snapshot, and so does not need the old blocks. The log size in the response is
+ * unverified, but a false size only postpones the download of some block bodies.
  */
 export function skipIfLong(execution: Execution | undefined, sync: Sync, response: Range | Outline): void {
   if (!execution?.isNew || execution.hasCaughtUp) return;

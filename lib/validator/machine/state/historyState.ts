@@ -48,15 +48,17 @@ export interface Backfill {
    */
   isReportedPruned: boolean;
   /**
-   * The signing keys of the peers that were connected when the request for the newest missing block failed, because no
-   * peer could serve that block.
+   * Set when no peer could serve the newest missing block: the signing keys of the peers that were connected during
+   * that attempt.
    */
   lackedBy: readonly PublicKey[];
-  /** The peers that responded to the failed request for the newest missing block, instead of timing out. */
+  /** Set together with `lackedBy`: the peers that responded without the block. Peers that timed out are not listed. */
   refusedBy: readonly PeerId[];
   /**
-   * The time since which the missing blocks have seemed lost on every attempt; null if they do not seem lost. The
-   * blocks seem lost if a peer has pruned them, and all connected validators, or more than f of them, lack the blocks.
+   * The time since which every attempt has found that the missing blocks seem lost; null if they do not seem lost. The
+   * blocks seem lost if both of these conditions hold:
+   * 1. At least one peer has pruned the blocks.
+   * 2. More than f validators lack the blocks, or all connected validators do.
    */
   lackedSinceMs: number | null;
   /** Like `lackedSinceMs`, but set only while every peer, including the observers, lacks the missing blocks. */
@@ -71,8 +73,9 @@ export interface Backfill {
   /** The number of blocks to ask for in the next request, adapted to the size of the blocks in the last response. */
   count: number;
   /**
-   * How many extra blocks to request beyond the missing ones. A response must end with a block whose certificate the
-   * peer holds, and the extra blocks make it likelier that the range contains such a block.
+   * How many already stored blocks to request after the missing ones. A response must end with a block whose
+   * certificate the peer holds. A peer does not hold a certificate for every block, so a longer range is likelier to
+   * contain one.
    */
   beyond: number;
   /**
@@ -123,8 +126,8 @@ export interface Job {
   /** The mean size of the blocks in the accepted response; 0 before that. */
   blockBytes: number;
   /**
-   * `turn` names the peer that was asked last, and the deadline for its response. `held` buffers that response if it
-   * arrives while the job is checking a late response from an earlier peer.
+   * `turn` names the peer that was asked last, and the deadline for its response. That response may arrive while the
+   * job is still checking a late response from an earlier peer. It then waits in `held`.
    */
   turn: Extract<Stage, { type: "peer" }> | null;
   held: Range | null;
@@ -142,8 +145,8 @@ export type Stage =
 export type HistoryIo =
   | { readonly type: "readMissing"; readonly read: number }
   /**
-   * Find the highest block in this range that can become the first block that pruning keeps (an anchor). The block's
-   * log size must be at most `logSizeMax`, and its timestamp at most `timestampMaxMs`.
+   * Find the point up to which the node can prune: the highest block in this range that can become the oldest stored
+   * block (the anchor). The block's log size must be at most `logSizeMax`, and its timestamp at most `timestampMaxMs`.
    */
   | ({ readonly type: "findAnchor"; readonly logSizeMax: number; readonly timestampMaxMs: number } & Span)
   /** Read which blocks in this range of heights are stored. */
@@ -151,8 +154,10 @@ export type HistoryIo =
   /** Find the highest stored block in this range of heights that has a valid certificate. */
   | ({ readonly type: "findProof" } & Span)
   /**
-   * Read the local data needed to check a peer's response: this node's copy of the response's last block, the block
-   * after that one, and the transaction IDs that this node has recorded for the response's blocks.
+   * Read the local data against which a peer's response is checked:
+   * - the stored block at `height`, which is the height of the response's last block
+   * - the stored block after it
+   * - the transaction IDs in the log from `logFrom` to `logUntil`, which the response's blocks must contain
    */
   | { readonly type: "inspect"; readonly height: Height; readonly logFrom: number; readonly logUntil: number }
   | { readonly type: "verify"; readonly checks: readonly SignatureCheck[] }
@@ -212,8 +217,9 @@ export type HistoryInput =
   | { readonly type: "damaged"; readonly height: Height };
 
 /**
- * The number of blocks in the first backfill request. Backfill cannot use a response that was cut short, so it requests
- * few blocks until it knows their size.
+ * The number of blocks in the first backfill request. Backfill works from the newest block downwards, so it cannot use
+ * a response that a size limit has cut short of the last requested block. It therefore requests few blocks until it
+ * knows their size.
  */
 const FIRST_BACKFILL_BLOCKS = 32;
 

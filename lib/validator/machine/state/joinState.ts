@@ -30,7 +30,7 @@ export interface Joining extends Anchoring {
   toldPruned: Height;
   /** The log size at which the node next looks for blocks to prune. */
   pruneAtSize: number;
-  /** The timestamp of the tip at which the node next looks for blocks that have become old enough to prune. */
+  /** The node next looks for blocks that are old enough to prune when its tip's timestamp reaches this value. */
   pruneAtMs: number;
   /**
    * The height at which the node tries again to prune, after a feature has prevented the pruning of an old block. Null
@@ -38,8 +38,8 @@ export interface Joining extends Anchoring {
    */
   pruneAtHeight: Height | null;
   /**
-   * `prunedAtHeight` is the tip's height at the last pruning step. `mayPruneMore` is true if a feature has since
-   * released blocks below that height.
+   * `prunedAtHeight` is the tip's height at the last scheduled pruning step. A feature may have kept that step from
+   * dropping some blocks. `mayPruneMore` is true if the feature has since released such blocks, so pruning runs again.
    */
   prunedAtHeight: Height;
   mayPruneMore: boolean;
@@ -53,7 +53,9 @@ export interface Retention {
   readonly entries: number | null;
   /** The node prunes no block that is younger than this, measured from the timestamp of its tip. */
   readonly ageMs: number;
-  /** True if the node may start at an anchor although its peers have the older blocks. */
+  /**
+   * True if the node may skip old blocks and start at an anchor, even when it could download those blocks from peers.
+   */
   readonly maySkip: boolean;
 }
 
@@ -86,8 +88,8 @@ export interface Attempt {
 }
 
 /**
- * The progress of an attempt. In the stage `verifying`, `opened` is null if the signatures being verified are those of
- * a page of validator set changes.
+ * The progress of an attempt. The peer first sends the validator set changes, in pages, and then the anchor. In the
+ * stage `verifying`, `opened` is null while a page is being verified, and holds the anchor while the anchor is.
  */
 type Stage =
   | { readonly type: "asked" }
@@ -99,7 +101,10 @@ export interface OpenedAnchor {
   /** The log up to and including the anchor block, with the stored hashes (tiles) that are needed to append to it. */
   readonly grown: Grown;
   readonly certificate: SeatStep["certificate"];
-  /** The peer's tip, which proves that a whole deduplication window of log entries follows the anchor block. */
+  /**
+   * The peer's certified tip. It proves that the anchor is old enough: at least one deduplication window of log entries
+   * lies between the anchor and this tip.
+   */
   readonly head: Checkpoint;
 }
 
@@ -124,8 +129,9 @@ export const isBelowCheckpoint = ({ checkpoint, core }: { checkpoint: Checkpoint
   checkpoint !== null && core.tip.height < checkpoint.height;
 
 /**
- * P20: true if the node has every ID of the deduplication window after its tip. A node that lacks some cannot detect a
- * repeated transaction, so it must not validate or build a block, or add a transaction to its mempool.
+ * P20: true if the node has the whole deduplication window, that is, all the recent transaction IDs that the next block
+ * must not repeat. A node that lacks some cannot detect a repeated transaction, so it must not validate or build a
+ * block, or add a transaction to its mempool.
  */
 export const hasWindow = ({ kept, table, core }: { kept: Kept; table: ChainConfig; core: State }): boolean =>
   kept.logIndex <= windowStart(table.params, core.tip.logSize);

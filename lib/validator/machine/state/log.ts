@@ -41,9 +41,11 @@ export interface Grown {
 }
 
 /**
- * A cache of the latest results of {@link growLog}, keyed by the list of IDs. In a gateway, the observer and then the
- * archive each append the same list, so the cache saves the second computation. A cache hit needs only the same
- * `range`, because logs with the same `range` have the same entries, and therefore the same `edge`.
+ * A cache of the latest results of {@link growLog}, keyed by the list of IDs. In a gateway, the observer and the
+ * archive each have their own log, and append the same list to it. The cache saves the second computation.
+ *
+ * A cached result is valid if the log before the append has the same `range` as `from`. There is no need to compare
+ * `edge`, because logs with the same `range` have the same entries.
  */
 const lastGrown = new Map<readonly TxId[], { readonly from: CompactRange; readonly grown: Grown }>();
 

@@ -15,8 +15,9 @@ import { gatherMs } from "./gatherTime";
 import type { NodeState } from "./state";
 
 /**
- * The delay after a write: `perTx` milliseconds for each transaction of that write except the first, and at most `most`
- * milliseconds. As a result, submissions are batched only if more than 200 arrive per second.
+ * The pause after a write of submissions: `perTx` milliseconds for each transaction beyond the first, up to `most`
+ * milliseconds. For example, a write of three transactions is followed by 10 ms. Batches therefore form only if
+ * transactions arrive less than 5 ms apart, which is more than 200 per second.
  */
 const GAP_MS = { perTx: 5, most: 20 };
 /**
@@ -25,8 +26,9 @@ const GAP_MS = { perTx: 5, most: 20 };
  */
 const WRITE_RATE: TokenRate = { burst: 100, perSecond: 1_000 / GAP_MS.perTx };
 /**
- * The number of messages that a write with a large transaction causes: the announcement, the peer's request, the
- * response, and the message with the small transactions.
+ * How many messages a write counts as in `WRITE_RATE` if it has a transaction that is too large to send unasked. That
+ * transaction takes three messages: the announcement of its ID, the peer's request, and the response. The fourth
+ * message carries the write's small transactions.
  */
 const ANNOUNCED_COST = 4;
 /**
@@ -35,8 +37,9 @@ const ANNOUNCED_COST = 4;
  */
 const SATURATED_MS = 3;
 /**
- * The number of validators whose batches the proposer expects to receive within one batching delay (gatherTime.ts). At
- * a table with fewer validators, the proposer shortens its wait in proportion.
+ * At a table with at least this many validators, the proposer waits one full batching delay (gatherTime.ts) for their
+ * batches of transactions. At a smaller table it waits proportionally less, for example 0.4 of the delay with four
+ * validators.
  */
 const BATCHES_PER_DELAY = 10;
 /**
@@ -49,7 +52,7 @@ const WRITE_DELAYS_MAX = 4;
  * broadcast, because the fixed cost per message is small compared with such a batch.
  */
 export const OFFERED_TXS_MAX = 8;
-/** A transaction that is not final after this many whole rounds is broadcast. */
+/** A transaction that was sent only to proposers is broadcast if it is still not final after this many whole rounds. */
 const ROUNDS_HELD_MAX = 2;
 
 /** P7: how long the proposer waits for transactions, from the start of the round. */
@@ -89,9 +92,9 @@ export function mayOffer(node: NodeState): boolean {
 export const isSmall = (tx: Transaction): boolean => encodedTxBytes(tx) <= PUSHED_TX_BYTES_MAX;
 
 /**
- * The node sends its own larger transactions in full only while its pending transactions total at most this many bytes.
- * Above this backlog it announces their IDs instead. Announcing then adds no latency, and lets each peer fetch the
- * transactions at the pace of its own link.
+ * A node normally sends its own large transactions in full, which saves a round trip. If its pending transactions total
+ * more than this many bytes, it announces only their IDs. With such a backlog the extra round trip adds no latency, and
+ * each peer can fetch the transactions at the pace of its own link.
  */
 const PUSHED_BACKLOG_BYTES_MAX = 1_048_576;
 
@@ -114,8 +117,8 @@ export function delayNextWrite(node: NodeState, txs: readonly Transaction[], now
   const cost = sizes.some((size) => size > bytesMax) ? ANNOUNCED_COST : 1;
   const isTooFast = spend(node.admission.writeRate, WRITE_RATE, cost, nowMs) < cost;
   const streamMs = Math.min(GAP_MS.most, GAP_MS.perTx * (txs.length - 1 + (isTooFast ? cost : 0)));
-  // After a write of a single transaction, the next write does not wait for a round to begin. A second transaction to
-  // share that write would probably not arrive in time.
+  // Wait for the next round only if this write has several transactions. A write of one transaction means that
+  // submissions are rare, so waiting would probably not produce a batch.
   const delays = writesByRounds(node) && txs.length > 1 ? WRITE_DELAYS_MAX : 1;
   const busyMs = delays * gatherMs(node.table, node.latenessMs);
   node.admission.nextWriteMs = nowMs + Math.max(streamMs, busyMs);

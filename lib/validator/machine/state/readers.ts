@@ -19,9 +19,11 @@ export function onTurnedAway(node: NodeState, nowMs: number, atMs?: number): voi
 }
 
 /**
- * Returns the keys that may read the chain, or undefined if every peer may read. If a validator has refused to let this
- * node read, the table may have added a `readers` list in a block that this node will never get. The node therefore
- * assumes an empty list until it gets a block that is newer than the refusal.
+ * Returns the keys that may read the chain, or undefined if every peer may read.
+ *
+ * The table may have added a `readers` list that excludes this node, which then never gets the block with that list.
+ * The node learns only that a validator refuses to let it read. After such a refusal the node assumes an empty list,
+ * until it gets a block that is newer than the refusal.
  */
 const readersOf = ({ table, core, turnedAwayMs = -1 }: NodeState): readonly PublicKey[] | undefined =>
   table.params.readers ?? (turnedAwayMs >= core.tip.timestampMs ? [] : undefined);
@@ -43,8 +45,9 @@ export const vouchedByAny = ({ seating, peers }: NodeState): PublicKey[] => [
 ];
 
 /**
- * The types of messages that a node sends even to peers that may not read. These messages reveal nothing, and a node
- * that is behind needs them to reach validators that it does not know yet.
+ * The types of messages that a node sends even to peers that may not read. These messages reveal nothing about the
+ * chain. A node that is behind must be able to send them to any peer, because the peer may have become a validator in a
+ * block that the node does not have yet.
  */
 const FOR_ANY_PEER: readonly WireMessage["type"][] = [
   "hello",
@@ -69,8 +72,8 @@ export function withheld(node: NodeState, effects: NodeEffect[]): NodeEffect[] {
     if (effect.type !== "serveRange" && effect.type !== "serveCertificate") return [effect];
     if (isReader(effect.to)) return [effect];
     const until = seatedUntil(node, node.peers.get(effect.to));
-    // A former validator gets no Status messages, so the node sends it the certificate of the last block that it helped
-    // to decide. Only that certificate tells the former validator how far to sync.
+    // A former validator that may not read gets no Status messages, so only a certificate can tell it how far to sync.
+    // Whichever height of its term it asks about, send the certificate of the last block that it helped to decide.
     if (effect.type === "serveCertificate") return effect.height < until ? [{ ...effect, height: until - 1 }] : [];
     return "count" in effect && effect.from < until
       ? [{ ...effect, count: Math.min(effect.count, until - effect.from) }]

@@ -28,21 +28,22 @@ export interface Requests {
    */
   isPromising: boolean;
   /**
-   * A bound on the round at which a revival plan may restart the table. The validator does not follow a plan whose
-   * round is too high, and each revival request from the operator raises the bound (requests/reviving.ts).
+   * Limits how far ahead a revival may restart the table. This validator refuses a revival plan whose round is too
+   * high, because a height has only a finite number of rounds. Each revival request from the operator raises the limit
+   * (requests/reviving.ts).
    */
   reach: number;
   /** The wall-clock time at which each request ends, by {@link requestIdOf}. */
   readonly expiries: Map<string, number>;
-  /** True if the requests differ from those of the last write. */
+  /** True if the requests have changed since the node last wrote them to the store. */
   isChanged: boolean;
   /** The number of writes of requests that are not durable yet. */
   writes: number;
   /** The standing that this node last announced to its peers; null if it has announced none. */
   told: Standing | null;
   /**
-   * The rate limiter for announcing standings that differ from the previous standing only in their vouches
-   * ({@link VOUCH_NEWS_RATE}).
+   * Limits how often the node announces a new standing (the message with its operator's requests) when only the vouches
+   * have changed ({@link VOUCH_NEWS_RATE}).
    */
   readonly vouchNews: TokenBucket;
   /** True while `vouchNews` delays the announcement of a standing. */
@@ -61,8 +62,9 @@ interface SeatingState {
 export interface HeldMotion {
   readonly motion: Motion;
   /**
-   * The earlier amendments that this motion corrects: those on the same subject that this validator had already signed
-   * when its operator requested the motion. The motion stays open even if those amendments become final.
+   * The earlier amendments that this motion overrides. For example, the operator asks to set a parameter to 5, this
+   * validator signs that amendment, and the operator then asks for 7. The signed amendment can still become final, and
+   * the motion for 7 stays open even then.
    */
   readonly corrects: readonly ChangeId[];
   /** The change that would carry out the motion now; null while the motion does not amount to a valid change. */
@@ -85,9 +87,9 @@ export interface MotionChange extends OpenChange {
 }
 
 /**
- * P23: the rate limit for announcing changed vouches. A peer's rate limiter counts each changed standing as 51 messages
- * from this node. Without this limit, a script that vouches in a loop would exhaust the peers' rate limiters, and so
- * delay this validator's votes.
+ * P23: the rate limit for announcing changed vouches. Each announcement (a standing) is expensive: a peer counts it as
+ * 51 messages against this node's message rate limit. Without `VOUCH_NEWS_RATE`, a script that vouches in a loop would
+ * use up that allowance, and the peers would delay this validator's votes.
  */
 export const VOUCH_NEWS_RATE: TokenRate = { burst: 8, perSecond: 1 };
 

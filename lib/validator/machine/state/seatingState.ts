@@ -42,8 +42,9 @@ export interface SeatingState {
   readonly relayed: TokenBucket;
   timerScheduled: boolean;
   /**
-   * P36: set if this node's keys come from a key file and may have been used with another store. If the node gets a
-   * seat, it must then assume that the keys have signed votes of which it has no record.
+   * P36: set if this node's keys come from a key file, and may have been used with another store before. The keys may
+   * then have signed votes that this store does not have. If the node gets a seat, it must act like a validator that
+   * has lost its stored votes.
    */
   mayHaveVoted?: boolean;
   readonly requests: Requests;
@@ -56,8 +57,8 @@ export interface SeatRequest extends OpenChange<SeatChange> {
    */
   readonly isQuiet?: true;
   /**
-   * The IDs of the transactions that this validator accepted from clients and that are not final yet. If `change`
-   * removes or replaces this validator, the validator does not approve the change until this list is empty.
+   * If `change` removes or replaces this validator, the validator delays its approval until the transactions that it
+   * has accepted from clients are final. These are the IDs that it still waits for.
    */
   awaited?: readonly TxId[];
 }

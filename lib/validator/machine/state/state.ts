@@ -68,8 +68,8 @@ export interface NodeState {
   readonly sync: Sync;
   readonly joining: Joining;
   /**
-   * The position at which the stored history begins. The position moves when the node prunes, or restarts its log at a
-   * recent block (an anchor). This field is updated before the store is (P22).
+   * The position at which the stored history begins. The position moves forward when the node prunes, or skips ahead to
+   * a recent block (an anchor). The node updates this field first, so the store may still hold older blocks (P22).
    */
   kept: Kept;
   retention: Retention;
@@ -132,13 +132,14 @@ export interface MempoolState {
    */
   readonly early: Early;
   /**
-   * The time until which a node that has just started defers submissions without responding (mempool/hold.ts). Null
-   * once that hold has ended, and on tables without a deduplication window.
+   * A node that has just started makes submissions wait, at most until this time. The node may be about to skip ahead
+   * to a recent block, which would drop every transaction that it had accepted (mempool/hold.ts). Null once the wait
+   * has ended, and on tables without a deduplication window.
    */
   holdUntilMs: number | null;
   /** The IDs of the client transactions that this node has most recently dropped as expired, oldest first (P19). */
   readonly expired: Set<TxId>;
-  /** True if IDs have left `expired` since the list was last stored. */
+  /** True if `expired` must be stored again, because IDs have been removed from it since the last write. */
   isExpiredChanged: boolean;
   /** The transactions that this node is requesting from peers. */
   readonly wants: Fetcher<TxId>;
@@ -146,7 +147,7 @@ export interface MempoolState {
   outbox: TxId[];
   /** True if this node has already forwarded transactions in the current round. */
   hasForwarded: boolean;
-  /** How many rounds have begun while each transaction was in the outbox. */
+  /** For each transaction in `outbox`, the number of rounds that have begun since the transaction was queued. */
   roundsHeld: ReadonlyMap<TxId, number>;
   flushScheduled: boolean;
   /** The rate limiter for the batches that this node forwards for observers. */
@@ -175,8 +176,9 @@ export interface CatchUpState {
 /** The latest finalized blocks, and the state of their writes to the store. Owned by `sync/finalize.ts`. */
 export interface FinalizedState {
   /**
-   * The height up to which the node ignores a conflicting block that former validators have certified, instead of
-   * treating it as a fork (P34). This height advances with the tip, except during catch-up sync.
+   * The tip's height as of the last time that the node was not catching up by sync. Former validators can still sign a
+   * conflicting block for an old height. Up to this height, the node ignores such a block instead of halting on a fork
+   * (P34).
    */
   settledHeight: Height;
   /**
@@ -202,8 +204,8 @@ export interface Neighbour {
   /** The peer's session key, as proved in the link's handshake; null if the host has not reported that key. */
   readonly session: string | null;
   /**
-   * The key that the peer has proved to own on this link. The key lets the peer submit or read only while the table's
-   * parameters list it (P19, P42).
+   * The key whose ownership the peer has proved on this link; null before such a proof. The peer may submit with this
+   * key while the parameter `submitters` lists it, and may read while `submitters` or `readers` lists it (P19, P42).
    */
   provenKey: PublicKey | null;
   /**
@@ -213,16 +215,19 @@ export interface Neighbour {
   standing?: Standing;
   motionIds?: readonly string[];
   /**
-   * The last height at which this node sent its Status to the peer because the peer had just gained the right to read,
-   * through an operator's vouch (P42).
+   * P42: when a peer gains the right to read through an operator's vouch, this node sends the peer its Status. This
+   * field is the last height at which the node did so, and limits these messages to one per height.
    */
   greetedAt?: Height;
   /**
-   * The validator set change from this peer whose signatures are being verified; null if there is none. Used only for a
-   * peer that may not submit transactions.
+   * A peer that may not submit transactions may still deliver validator set changes, one at a time. The change waits
+   * here while its signatures are verified. Null if no change is waiting.
    */
   change: { readonly id: TxId; readonly tx: Transaction; readonly pendingAt: number } | null;
-  /** The monotonic time at which a `change` from this peer last turned out to be forged. */
+  /**
+   * The monotonic time at which this peer last delivered a validator set change that proved to be forged. The node then
+   * ignores the peer's changes for `FORGED_PAUSE_MS`.
+   */
   forgedAtMs?: number;
   /** The mempool queue (lane) for this peer's transactions, used if the peer is not a validator. */
   readonly guestLane: GuestLane;
@@ -243,8 +248,9 @@ export interface Neighbour {
   /** The rate limiter for this peer's own seat requests. */
   readonly ownAsks: TokenBucket;
   /**
-   * The rate limiter for requesting gaps from this peer (P19). A gap is a transaction that must be ordered before one
-   * of this peer's transactions, but that only other peers have delivered so far (mempool/arrivals.ts).
+   * The rate limiter for requesting gaps from this peer (P19). Suppose that the peer sends transaction B, which must be
+   * ordered after A. If only other peers have delivered A so far, A is a gap, and the node asks this peer for A too
+   * (mempool/arrivals.ts).
    */
   readonly gapAsks: TokenBucket;
   /**
@@ -264,9 +270,10 @@ export const AHEAD_PER_PEER_MAX = 64;
 /**
  * The maximum number of store lookups in progress for one peer (P23). This node looks up each new transaction from a
  * peer to check whether it is already finalized. At the limit, further transactions from that peer are not added to the
- * mempool. They are not lost, because pending transactions are announced again periodically. The limit allows 16 MiB of
- * transactions, because one submitting node can have that much pending, and a validator that reconnects requests all of
- * it at once.
+ * mempool. They are not lost, because pending transactions are announced again periodically.
+ *
+ * Every 32 KiB of a lookup counts as one more lookup, so the limit allows 16 MiB of transactions. One submitting node
+ * can have that much pending, and a validator that reconnects requests all of it at once.
  */
 export const LOOK_UPS_PER_PEER_MAX = 512;
 /** How many IDs of finalized blocks are held in memory (`recentIds`). */
@@ -291,8 +298,8 @@ export interface Examination {
 
 export interface Writing {
   /**
-   * The validator set changes that lead up to an anchor, which is a recent block at which the node restarts its log.
-   * Present only when the node writes an anchor, which is then the only entry of `blocks` (P22).
+   * Present only when the node skips ahead to a recent block (an anchor), which is then the only entry of `blocks`.
+   * Lists the validator set changes that lead up to the anchor (P22).
    */
   readonly steps?: readonly SeatStep[];
   /** The transaction IDs of the older blocks that sync skipped. Null if sync skipped no block (P22). */

@@ -24,15 +24,15 @@ export const hasListedKey = (node: NodeState): boolean =>
   isListed(node, node.mempool.submitter?.key) || isListed(node, node.signingKey);
 
 /**
- * True if this node has accepted the transaction, but the peers no longer take it, because this node may no longer
- * submit.
+ * True if this node accepted the transaction and has since lost the right to submit, so that its peers refuse the
+ * transaction.
  */
 export const isUnsendable = (node: NodeState, id: TxId): boolean =>
   !maySubmit(node) && isOwn(node.pool, id) && pooledTx(node.pool, id)?.namespace !== CHANGES_NAMESPACE;
 
 /**
- * The status reported for an unsendable transaction. The transaction stays in the store, and still becomes final if a
- * validator received it earlier.
+ * The status reported for a transaction that this node accepted before it lost the right to submit. The transaction
+ * stays in the store, and still becomes final if a validator received it earlier.
  */
 export const UNSENDABLE = {
   type: "refused",
