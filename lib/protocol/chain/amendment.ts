@@ -37,7 +37,10 @@ const NUMBERS = [
   "sealedMax",
 ] as const;
 const OF_RULES = ["evm.workPerSecond", "evm.idleSeconds", "evm.keyless"] as const;
-/** The names that an amendment can set, in the order of application. `evm.rules` precedes the names that need it. */
+/**
+ * The parameters that an amendment can set, in the order in which they are applied. `evm.rules` comes before
+ * `OF_RULES`, because those parameters can be set only once `evm.rules` exists.
+ */
 export const AMENDABLE = [...NUMBERS, ...KEY_LISTS, "evm.gasLimit", "evm.faucet", "evm.rules", ...OF_RULES] as const;
 export type Amendable = (typeof AMENDABLE)[number];
 /** The amendable names whose value is 0 (off) or 1 (on). */
@@ -45,14 +48,20 @@ export const SWITCHES: readonly Amendable[] = [...KEY_LISTS, "evm.faucet", "evm.
 
 export const AMENDED_KEYS_MAX = 32;
 
-/** The parameters after an amendment that an operator asks for, or why a validator refuses the request. */
+/**
+ * Checks an operator's request for an amendment. Returns the new parameters, or the reason to refuse the request.
+ * Unlike {@link appliedParams}, it also refuses harmful values (harm.ts).
+ */
 export function amendedParams(before: Params, seats: number, amendment: Amendment): Result<Params, string> {
   const after = appliedParams(before, seats, amendment);
   const error = after.ok ? validateHarm(before, after.value) : undefined;
   return error === undefined ? after : err(error);
 }
 
-/** The parameters after an approved amendment, or why it has no effect. All releases must agree on the result. */
+/**
+ * Applies an approved amendment. Returns the new parameters, or the reason why the amendment has no effect. The result
+ * is part of consensus, so every software release must compute the same result.
+ */
 export function appliedParams(before: Params, seats: number, { values, keys }: Amendment): Result<Params, string> {
   if (!isAmendable(before)) return err("got a table of genesis version 1 or 2, want version 3");
   const unknown = values.find(({ name }) => !AMENDABLE.some((known) => known === name));

@@ -1,7 +1,7 @@
 /**
- * P34: a checkpoint is a block that a joining peer trusts, because a participant of the table has named it. Former
- * validators could sign a second chain with their old keys, and a joining peer has no other way to tell which of the
- * two chains came first.
+ * P34: a checkpoint is a block that a joining peer trusts, because a participant of the table has named it. It protects
+ * against a long-range attack, in which former validators sign a second chain with their old keys. Without a
+ * checkpoint, the joining peer could not tell which of the two chains came first.
  */
 import type { BlockId, Height, NetworkId } from "./ids";
 import { type Rejection, reject } from "./rejection";
@@ -24,7 +24,7 @@ export const validateCheckpoint = (
 /** The part of a table's URL after `#`, which identifies the chain. */
 export interface LinkIdentity {
   readonly networkId: NetworkId;
-  /** Null while the founders are still the validator set, because the genesis then suffices to identify the chain. */
+  /** Null if the validator set has never changed, because the genesis alone then identifies the chain. */
   readonly checkpoint: Checkpoint | null;
 }
 

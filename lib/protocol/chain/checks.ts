@@ -1,7 +1,8 @@
 /**
- * Checks a message before it may enter the core. `checksOf` refuses whatever can be refused without curve arithmetic
- * and lists the signatures and the VRF proof that are left to verify. The caller verifies them (lib/validator/runtime
- * with WebCrypto and noble, extras/simulator symbolically) and then gets the `Verified` message from `mintVerified`.
+ * Checks a message before it may enter the consensus core, in three steps:
+ * 1. `checksOf` runs the checks that need no curve arithmetic. It lists the signatures and the VRF proof to verify.
+ * 2. The caller verifies them. lib/validator/runtime uses WebCrypto and noble, and extras/simulator simulates this.
+ * 3. The caller passes the message to `mintVerified`, which returns it with the type `Verified`.
  */
 
 import { type Bytes, equalBytes, fromHex } from "@/lib/base/bytes";
@@ -41,7 +42,7 @@ export const UNKNOWN_SET = ignore("future", "got a message by validators that ar
 /** What the receiver already knows, so that nothing is verified twice (P23). */
 export interface CheckContext {
   readonly table: ChainConfig;
-  /** The configuration with the set that decides a height (P30). */
+  /** The configuration whose validator set decides `height`, or "unknown" if this node does not know that set (P30). */
   tableAt(height: Height): ChainConfig | "unknown";
   /** The current height. Commitments and proposals can be checked only at this height, because its seed is known. */
   readonly height: Height;
@@ -52,8 +53,8 @@ export interface CheckContext {
    */
   holds(certificate: Certificate): boolean;
   /**
-   * The counted vote with the same seat, height, round and kind as `like`, or null. A counted vote is either this
-   * validator's own or was verified earlier.
+   * Returns the vote that this node has already counted for the seat, height, round and kind of `like`, or null. That
+   * vote's signature needs no check, because the vote is this validator's own or was verified earlier.
    */
   counted(like: Vote): Vote | null;
 }
@@ -125,8 +126,9 @@ export function mintVerified(
     checks.known ?? Object.assign({}, commitment, { beta: beta as Bytes });
   if (message.type === "commitment") return { ...message, commitment: withBeta(message.commitment) } as VerifiedMessage;
   if (message.type !== "proposal") return message as VerifiedMessage;
-  // A proposal without a VRF output (β) is for a later height. For such a proposal, `bundleChecks` lists only the
-  // proposer's signature, so the rest of the bundle is unverified and is dropped (P17).
+  // A proposal has no VRF output (β) only if it is for a later height and signed by this validator's own seat (P17). In
+  // that case `bundleChecks` lists only the proposal's signature. The rest of the bundle is unverified, so it is
+  // dropped.
   if (beta === null && checks.known === null)
     return { type: "ownProposal", proposal: message.bundle.proposal } as VerifiedMessage;
   return {
@@ -162,8 +164,9 @@ function bundleChecks(bundle: ProposalBundle, context: CheckContext): Result<Che
     return err(reject("malformed", "got a header that is not the proposed block's"));
   if (commitment.height !== height || commitment.round !== round)
     return err(reject("malformed", "got the commitment of another round"));
-  // For a later height, the node admits only proposals that claim to be from its own seat. Checking the signature is
-  // enough, because a valid signature proves that this validator has lost its record of what it signed (P17).
+  // A proposal for a later height gets here only if it claims to be from this validator's own seat. If its signature is
+  // valid, this validator has been at that height before and has lost its stored votes (P17). Nothing else matters
+  // about such a proposal, so only the signature is checked.
   if (height > context.height) return signatures([proposal], withGuess(context, height));
   const ids = validateIds(header, bundle.txIds);
   if (ids !== undefined) return err(ids);

@@ -10,7 +10,10 @@ import type { Transaction } from "./transaction";
 /** The namespace of answers. It is directly below the namespace of validator set changes. */
 export const ANSWERS_NAMESPACE = 0xffff_fffe;
 
-/** An answer counts only if it is final at most this many heights after the block that it answers (P39). */
+/**
+ * An answer holds a validator's decryption shares for one block. It counts only if it becomes final at most this many
+ * heights after that block (P39).
+ */
 export const ANSWER_HEIGHTS_MAX = 256;
 
 /**

@@ -1,7 +1,8 @@
 /**
- * P43: round numbers are divided into eras of `ROUNDS_MAX` rounds each. A table starts in era 0. If operators restart a
- * stuck table (a revival) in a way that may lose final blocks, the table moves to a later era. Every vote signs its
- * round, so a message proves by itself whether it was signed before or after such a revival.
+ * P43: round numbers are divided into eras of `ROUNDS_MAX` (8,192) rounds each: era 0 has rounds 0 to 8,191, and so on.
+ * A table starts in era 0. Operators can restart a stuck table, which is called a revival. If the revival may lose
+ * final blocks, the table jumps to a later era. Every vote's signature covers its round, so the round shows whether the
+ * vote was signed before or after that revival.
  */
 import type { Round } from "./ids";
 import { ROUNDS_MAX } from "./status";
@@ -24,8 +25,9 @@ const CLOCK_START_MS = 1_735_689_600_000;
 const HOUR_MS = 3_600_000;
 
 /**
- * The era that a wall-clock time suggests: one era for each hour. The result is capped, so that even a wrong clock
- * leaves half of all eras for later revivals.
+ * Converts a time to an era: the number of hours since the start of 2025. A revival that begins a new era goes to at
+ * least this era. That keeps it from reusing the era of an earlier revival that no validator remembers. The result is
+ * capped, so that even a wrong clock leaves half of all eras for later revivals.
  */
 export const eraAt = (wallMs: number): number =>
   Math.min(Math.floor((wallMs - CLOCK_START_MS) / HOUR_MS), ERAS_MAX / 2);

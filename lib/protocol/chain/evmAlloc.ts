@@ -25,12 +25,15 @@ export interface AllocAccount {
 export type Alloc = readonly AllocAccount[];
 
 const BYTES_MAX = ALLOC_PIECES_MAX * ALLOC_PIECE_BYTES;
-/** The first byte of a piece, so that no piece looks like an envelope or an Ethereum transaction. */
+/**
+ * The encoded accounts are split into pieces, each the payload of one transaction. Every piece starts with this byte,
+ * so that it cannot be mistaken for a sealed transaction or an Ethereum transaction.
+ */
 const PIECE_TAG = 0x7c;
 const CODE_BYTES_MAX = 64 * 1024;
 /**
- * The limit on the sum of these accounts' balances. Even with the funded accounts and the faucet's grants, the total
- * supply then stays below 2²⁵⁶.
+ * The limit on the sum of all balances in an `Alloc`. Ether also comes from `evm.accounts` and from the faucet, and
+ * this limit keeps the total below 2²⁵⁶.
  */
 const SUPPLY_MAX = 2n ** 255n;
 
@@ -41,8 +44,8 @@ function validateAlloc(alloc: Alloc): string | undefined {
     if (address <= (alloc[at - 1]?.address ?? "")) return `got the account 0x${address} twice or out of order`;
     if (code.length > CODE_BYTES_MAX)
       return `got ${code.length} bytes of code for 0x${address}, want at most ${CODE_BYTES_MAX}`;
-    // Storage without code is refused, because a contract could be created at that address and then destroyed, and the
-    // engine never deletes storage.
+    // An account with storage but no code is refused. A contract could later be created at its address and
+    // self-destruct, which would have to delete that storage. The EVM engine never deletes storage.
     if (code.length === 0 && storage.length > 0)
       return `got storage without code for 0x${address}, want both or only code`;
     const repeated = storage.find(({ slot }, place) => slot <= (storage[place - 1]?.slot ?? ""));

@@ -10,13 +10,19 @@ export interface EvmParams {
   readonly fork: "osaka";
   /** The gas limit of one EVM block. */
   readonly gasLimit: number;
-  /** 1: at most one EVM block a second, with ascending timestamps. 0: an EVM block whenever there are transactions. */
+  /**
+   * With 1, the chain makes at most one EVM block a second, and each block has a later timestamp than its parent. With
+   * 0, it makes an EVM block whenever there are transactions.
+   */
   readonly blockSeconds: 0 | 1;
   /** Whether every address can ask for ether (E9). */
   readonly faucet: boolean;
   /** The funded accounts, in ascending order of their addresses. */
   readonly accounts: readonly FundedAccount[];
-  /** If present, nodes derive the chain by version 2 of the rules (the "second rules"); otherwise by version 1. */
+  /**
+   * The rules that derive the Ethereum chain from the table's blocks have two versions. If this field is present, nodes
+   * use version 2 (the "second rules") with these settings. Otherwise they use version 1.
+   */
   readonly rules?: EvmRules | undefined;
   /** If present, this chain continues from the state of another table's Ethereum chain (E21). */
   readonly carriedFrom?: CarriedFrom | undefined;
@@ -38,9 +44,12 @@ export const PORTAL_VERSION = 2;
 /** Smallest and largest accepted values, both inclusive. */
 export const L1_RANGES = { chainId: [2, Number.MAX_SAFE_INTEGER], deadlineSeconds: [10, 30 * 86_400] } as const;
 
-/** The state of another table that a chain continues. All hashes are 64 hexadecimal digits without `0x`. */
+/**
+ * The Ethereum state of an old table, from which a new table's Ethereum chain continues. All hashes are 64 hexadecimal
+ * digits without `0x`.
+ */
 export interface CarriedFrom {
-  /** The old table's network ID. `height` and `logRoot` identify the last of its blocks that the state includes. */
+  /** The old table's network ID. The state is the one after that table's block with this `height` and `logRoot`. */
   readonly networkId: string;
   readonly height: number;
   readonly logRoot: string;
@@ -57,15 +66,18 @@ export interface EvmRules {
   /** The execution budget per second, in units of work, which measure CPU time (E11). */
   readonly workPerSecond: number;
   /**
-   * The chain produces an empty block after this many seconds without a block (E12). With 0, the chain produces empty
-   * blocks only while the base fee is raised.
+   * The chain produces an empty block after this many seconds without a block (E12). 0 turns this off. Even with 0, the
+   * chain produces empty blocks while the base fee is above 1 gwei.
    */
   readonly idleSeconds: number;
   /** Whether transactions without a chain ID are executed. Such a transaction can be replayed on every chain. */
   readonly keyless: boolean;
   /** Whether any submitter may create blocks on demand and change the chain's time (E14). Only a devnet sets it. */
   readonly development: boolean;
-  /** The hashes of the pieces (evmAlloc.ts) that encode more accounts for the initial state (E15). Never empty. */
+  /**
+   * More accounts for the initial state (E15). Their encoding is too large for the genesis, so it is split into pieces,
+   * and only the pieces' hashes are listed here (evmAlloc.ts). If present, the list is not empty.
+   */
   readonly alloc?: readonly string[] | undefined;
 }
 
@@ -100,7 +112,7 @@ export interface FundedAccount {
 
 /** The default `evm` parameter of a new table. Such a table also needs `maxTxBytes` set to `EVM_MAX_TX_BYTES`. */
 export const defaultEvm = (): EvmParams => ({
-  // "evm" in ASCII. Namespace 0 stays free for the page and for curl.
+  // "evm" in ASCII. Namespace 0 is left for plain transactions, such as those submitted from the web page or with curl.
   namespace: 0x65_76_6d,
   fork: "osaka",
   gasLimit: 30_000_000,

@@ -19,7 +19,7 @@ type Feature = typeof isGenesisVersion3;
 /** True if the log never fills up. Its positions then need 64 bits. */
 export const hasUnboundedLog = (params: Versioned): boolean => isGenesisVersion3(params);
 
-/** P20: true if a node no longer knows that a transaction ID is final once the ID has left the deduplication window. */
+/** P20: true if nodes remember only the most recent `dedupWindow` final transaction IDs, and forget older IDs. */
 export const forgetsOldIds: Feature = (params) => isGenesisVersion3(params);
 
 /** True if a node may prune old blocks, and may join at a recent final block without downloading the older blocks. */

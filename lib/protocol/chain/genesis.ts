@@ -21,7 +21,7 @@ export const CHANGING_SET_VERSION = 2;
 /** The genesis version in which the validator set can change, and the log is unbounded. */
 export const UNBOUNDED_LOG_VERSION = 3;
 
-/** The genesis version that has exactly these parameters. */
+/** Infers the genesis version from the parameters: version 2 added `awayMs`, and version 3 added `dedupWindow`. */
 export function genesisVersionOf({ awayMs, dedupWindow }: Pick<Params, "awayMs" | "dedupWindow">): number {
   if (dedupWindow !== undefined) return UNBOUNDED_LOG_VERSION;
   return awayMs === undefined ? FIXED_SET_VERSION : CHANGING_SET_VERSION;
@@ -150,8 +150,8 @@ export function validateGenesis(genesis: Genesis): string | undefined {
 }
 
 /**
- * Checks that the parameters fit the version: `awayMs` must be present exactly in versions 2 and 3, whose set can
- * change, and `dedupWindow` exactly in version 3.
+ * Checks that the parameters fit the version. Version 1 has neither `awayMs` nor `dedupWindow`. Version 2, whose
+ * validator set can change, has only `awayMs`. Version 3 has both.
  */
 function validateVersion(version: number, { awayMs, dedupWindow }: Params): string | undefined {
   if ((version === UNBOUNDED_LOG_VERSION) !== (dedupWindow !== undefined))

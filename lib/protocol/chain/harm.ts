@@ -1,13 +1,14 @@
 /**
- * P40: parameter values that can do lasting harm. A validator neither requests nor signs an amendment that sets such a
- * value. The values are still valid in a block, because existing chains may contain them. A table that already has such
- * a value may leave it unchanged, or move it toward the limit.
+ * P40: limits that exclude parameter values that can do lasting harm. A validator neither requests nor signs an
+ * amendment that sets a harmful value. The limits are not rules of block validity, because existing chains may contain
+ * such values. If a table already has a harmful value, an amendment may keep the value or make it less harmful.
  */
 import type { Params } from "./params";
 
 /**
- * The highest harmless `maxDriftMs` on a table with an Ethereum chain. If the table's time stands still, the Ethereum
- * chain's clock continues to advance for at most this long (E12).
+ * The highest harmless `maxDriftMs` on a table with an Ethereum chain. A proposer can put the block time ahead by
+ * `maxDriftMs`, and the block time then almost stops until real time has caught up. The Ethereum chain's own clock
+ * keeps running meanwhile, but only until it is 60 seconds ahead of the block time (E12).
  */
 export const EVM_DRIFT_MS_MAX = 60_000;
 /**
@@ -16,18 +17,20 @@ export const EVM_DRIFT_MS_MAX = 60_000;
  */
 export const BLOCK_TXS_LOW = 100;
 /**
- * The fewest rounds that must fit into the deadline that the portal (the bridge contract on Layer 1) sets for a
- * deposit. A deposit is reported, executed and voted on in separate blocks, and each of these blocks may need several
- * rounds.
+ * A deposit's deadline must be at least this many rounds long. The portal (the bridge contract on Layer 1) sets that
+ * deadline. A deposit is reported, executed and voted on in separate blocks, and each block may need several rounds.
  */
 const DEADLINE_ROUNDS_MIN = 10;
-/** B3: the lowest harmless `evm.workPerSecond` with a portal. With less, the chain falls behind a flood of deposits. */
+/**
+ * B3: the lowest harmless `evm.workPerSecond` on a table with a bridge. With a smaller execution budget, deposits from
+ * Layer 1 can arrive faster than the chain executes them.
+ */
 const DEPOSIT_WORK_MIN = 17_000_000;
 
 /**
- * Checks that `maxDriftMs` is harmless. This is the only check in this file that can refuse a new table. The limits in
- * `validatePortal` do not apply to a new table, because its founders may want a short deposit deadline, so that they
- * can freeze the portal and test how users recover their funds on Layer 1.
+ * Checks that `maxDriftMs` is harmless. This check also applies when a table is created, unlike `validatePortal`. That
+ * check is skipped for a new table, because its founders may choose a short deposit deadline on purpose. A missed
+ * deadline freezes the bridge contract, which lets them test how users recover their funds on Layer 1.
  */
 export const validateDrift = ({ evm, maxDriftMs }: Params): string | undefined =>
   evm !== undefined && maxDriftMs > EVM_DRIFT_MS_MAX

@@ -25,7 +25,7 @@ import {
 import { VRF_PROOF_BYTES } from "./seed";
 
 export interface Header {
-  /** Present only in version 3, so that the JSON of earlier headers stays the same. */
+  /** Present only in version 3. Headers of versions 1 and 2 omit this field, so that their JSON form is unchanged. */
   readonly version?: 3 | undefined;
   readonly height: Height;
   /** The round in which the block was first proposed. It does not change if the block is re-proposed later. */

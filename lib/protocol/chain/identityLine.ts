@@ -37,7 +37,7 @@ export function parseIdentity(text: string): Result<PublicIdentity, string> {
   return err("got an identity with a wrong checksum: it was mistyped or damaged");
 }
 
-/** Accepts a public identity, or the signing key alone as `seats list` prints it. */
+/** Reads a signing key from an identity line (`rt1…`), or from the bare key as the command `seats list` prints it. */
 export function readSigningKey(text: string): Result<PublicKey, string> {
   const key = hashIn(text);
   if (key !== null) return ok(key as PublicKey);

@@ -1,23 +1,27 @@
 /**
- * P19: the limits that apply when a bounded log is nearly full. A block is valid up to `maxLogSize` (P20). These limits
- * are lower, and each validator applies them only to its own proposals and submissions.
+ * P19: the limits that apply when a bounded log is nearly full. A block is valid as long as the log stays within
+ * `maxLogSize` (P20). The limits in this file are lower and do not affect validity. Each validator applies them only to
+ * the blocks that it proposes and the transactions that are submitted to it.
  */
 import type { Params } from "./params";
 
-/** The fields of a table that both a validator's configuration and the page's view have. */
+/** The fields of `ChainConfig` that this file needs. The web page has them too, so it can call these functions. */
 interface Table {
   readonly n: number;
   readonly params: Pick<Params, "maxLogSize" | "awayMs">;
 }
 
-/** The fraction of `maxLogSize` that is set aside for the reserve, and again for the margin. Both are defined below. */
+/**
+ * The end of the log has two special areas, the reserve and the margin. Each takes this fraction of `maxLogSize`, up to
+ * its maximum below.
+ */
 const FRACTION = 1 / 32;
 /** The maximum size of the reserve: the last log entries, which only changes of the validator set may use. */
 const RESERVE_MAX = 256;
 /**
- * The maximum size of the margin: log entries set aside for transactions that a node accepted from clients, but could
- * not forward because the node was offline while the log filled up. The value equals the capacity of the mempool's
- * queue for local submissions.
+ * The maximum size of the margin: the log entries just before the reserve. They are kept for a node that accepts
+ * transactions from clients while it is offline, and so does not see the log fill up. The value is the most
+ * transactions that a mempool holds from its own clients.
  */
 const MARGIN_MAX = 32_768;
 const WARNING_FRACTION = 0.8;
@@ -29,9 +33,9 @@ export function proposalLimit({ params: { maxLogSize, awayMs } }: Table): number
 }
 
 /**
- * How many locally submitted transactions may be pending at this node. Nodes accept transactions concurrently and
- * without coordination, so the free log entries are divided into n + 1 shares: one for each seat, and one for an
- * observer.
+ * The most transactions from its own clients that this node may have pending. Nodes accept transactions without
+ * coordination, so together they could accept more than the log can hold. Each node therefore uses only its share of
+ * the free log entries. There are n + 1 shares: one for each seat, and one for an observer.
  * @param used the size of the log, plus the pending transactions that were submitted to other nodes
  */
 export function ownShare(table: Table, used: number): number {

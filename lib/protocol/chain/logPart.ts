@@ -7,7 +7,7 @@ import { type Height, type TxId, txIdPart } from "./ids";
 import { type Rejection, reject } from "./rejection";
 
 export interface LogPart {
-  /** The blocks with transactions in this part, in order. */
+  /** The blocks that `ids` belong to, in order of height. Empty blocks are not listed. */
   readonly filled: readonly Filled[];
   readonly ids: readonly TxId[];
 }
@@ -40,9 +40,9 @@ export function validateLogPart({ filled, ids }: LogPart, from: Height, until: H
 }
 
 /**
- * Adjusts the heights so that they ascend and lie in [from, until). Until a block is backfilled, the heights of its
- * transactions are as reported by a peer, and unverified. This node adjusts such heights before it forwards them,
- * because the receiver would blame this node for malformed heights.
+ * Clamps the heights so that they ascend and lie in [from, until). A node calls this before it sends heights to a peer.
+ * For blocks that the node has not downloaded yet, it knows only the heights that another peer reported, and these may
+ * be malformed. The receiver would blame this node for them.
  */
 export function inOrder(filled: readonly Filled[], from: Height, until: Height): Filled[] {
   const ordered: { height: Height; count: number }[] = [];
@@ -55,7 +55,7 @@ export function inOrder(filled: readonly Filled[], from: Height, until: Height):
   return ordered;
 }
 
-/** The ids at [begin, end) of a part, with their blocks. */
+/** Slices a part: returns its ids from index `begin` up to but excluding `end`, with the heights of their blocks. */
 export function cut({ filled, ids }: LogPart, begin: number, end: number): LogPart {
   return { filled: cutFilled(filled, begin, end), ids: ids.slice(begin, end) };
 }

@@ -30,8 +30,9 @@ export interface ProposalBundle<C extends Commitment = Commitment> {
   /** For a re-proposed ("carried") block, its attestation certificate from round `carriedFrom`; otherwise null. */
   readonly attestation: AttestationCertificate | null;
   /**
-   * The nullification certificates of the rounds after `carriedFrom`, or of all earlier rounds if the block is proposed
-   * for the first time. If there are too many certificates, the bundle has only the latest ones.
+   * Certificates that prove that earlier rounds of this height have failed. For a new block, they cover all earlier
+   * rounds. For a re-proposed block, they cover the rounds after `carriedFrom`. If there are too many, the bundle has
+   * only the latest ones.
    */
   readonly nullifications: readonly NullificationCertificate[];
 }

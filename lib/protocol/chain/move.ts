@@ -10,8 +10,8 @@ import type { NetworkId, PublicKey } from "./ids";
 const MOVE_FORMAT = "roundtable-move/1";
 export const NONCE_BYTES = 16;
 /**
- * The limits on a move's JSON. They are part of the format, because every JavaScript engine must accept the same moves,
- * whatever its stack size.
+ * The limits on a move's JSON. Without a fixed depth limit, deeply nested JSON could overflow the stack in one
+ * JavaScript engine but not in another. All engines must accept the same moves, so the limits are part of the format.
  */
 export const MOVE_JSON_LIMITS = { depthMax: 64, valuesMax: Number.POSITIVE_INFINITY };
 

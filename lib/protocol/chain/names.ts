@@ -5,16 +5,17 @@ import { type Part, refine, textUpTo } from "./codec";
 /** The longest name, in characters as users see them: accents, vowel signs and the parts of an emoji do not count. */
 const NAME_CHARS_MAX = 40;
 /**
- * The longest name in bytes. 40 characters of 4 bytes take 160; the remainder is for vowel signs, accents and joined
- * emoji. The limit cannot be much higher, because a genesis and a room snapshot contain many names and are bounded too.
+ * The longest name in UTF-8 bytes. 40 characters take up to 160 bytes. The other 96 bytes are for vowel signs, accents
+ * and the parts of joined emoji, which do not count as characters. The limit cannot be much higher, because a genesis
+ * and a room snapshot each contain many names and have size limits of their own.
  */
 const NAME_BYTES_MAX = 256;
 /** Control characters, line breaks, and direction marks, which can make one name look like another. */
 const FORBIDDEN = /[\p{Cc}\p{Cs}\p{Zl}\p{Zp}\u061C\u200E\u200F\u202A-\u202E\u2066-\u2069]/u;
 /**
- * The invisible characters that `tidyName` removes, because no script needs them between letters: every direction
- * control, zero-width spaces, the soft hyphen, and the placeholder for a picture in copied text. Joiners, variation
- * selectors and the tag characters of flag emoji stay.
+ * The invisible characters that `tidyName` removes, because no writing system needs them between letters. They are the
+ * text direction controls, zero-width spaces, the soft hyphen, and the placeholder for a picture in copied text.
+ * Joiners, variation selectors and the tag characters of flag emoji are not removed.
  */
 const UNSEEN = /[\u00AD\u061C\u200B\u200E\u200F\u202A-\u202E\u2060-\u206F\uFEFF\uFFF9-\uFFFC]/g;
 const BLANK = /^[\p{Z}\p{Cc}\p{Cf}\p{Default_Ignorable_Code_Point}\u2800]*$/u;
@@ -33,13 +34,14 @@ export function tidyName(typed: string): string {
   return BLANK.test(name) ? "" : name;
 }
 
-/** What is wrong with a new name, or undefined: it must be visible and fit a signed record. */
+/** What is wrong with a new name, or undefined. It needs a visible character, and must pass `validateRecordedName`. */
 export const validateName = (name: string): string | undefined =>
   name !== "" && BLANK.test(name) ? "got a name without visible characters" : validateRecordedName(name);
 
 /**
- * What is wrong with a name in a signed record, or undefined: 1 to 40 characters, NFC, no control or direction
- * characters. Invisible names are accepted here, because existing genesis records contain some.
+ * What is wrong with a name in signed data such as a genesis, or undefined. The name must have 1 to 40 characters, be
+ * in Unicode form NFC, and have no control or text direction characters. A name without visible characters is accepted
+ * here, because some existing genesis records contain such names.
  */
 export function validateRecordedName(name: string): string | undefined {
   if (name === "") return "got an empty name, want at least one character";

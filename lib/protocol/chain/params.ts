@@ -34,8 +34,8 @@ export interface Params {
    */
   readonly awayMs?: number | undefined;
   /**
-   * The number of newest log entries that a block must not repeat (P20). Present exactly in genesis version 3. In
-   * earlier versions a block must not repeat any entry of the log.
+   * A block must not repeat any of this many most recent final transactions (P20). Required in genesis version 3.
+   * Absent in earlier versions, where a block must not repeat any final transaction.
    */
   readonly dedupWindow?: number | undefined;
   /**
@@ -43,7 +43,10 @@ export interface Params {
    * Needs genesis version 3.
    */
   readonly submitters?: readonly PublicKey[] | undefined;
-  /** If present, nodes send blocks only to validators, submitters and these keys (P42). Ascending. Needs version 3. */
+  /**
+   * If present, nodes send blocks only to validators, submitters and these keys (P42). The keys are in ascending order.
+   * Needs genesis version 3.
+   */
   readonly readers?: readonly PublicKey[] | undefined;
   /** If present, gateways derive an Ethereum chain from one namespace. Needs genesis version 3. */
   readonly evm?: EvmParams | undefined;
@@ -125,17 +128,21 @@ export const PRESETS: Readonly<Record<Preset, Params>> = {
 export const AWAY_MS = 600_000;
 
 /**
- * The minimum `maxTxBytes` of a table whose validator set can change. Every change of a seat must fit into one
- * transaction, and with the 43 approvals of a table of 64 seats it takes up to about 3,300 bytes (P29).
+ * The minimum `maxTxBytes` of a table whose validator set can change. A change of the set must fit into one transaction
+ * (P29). At a table of 64 seats, a change carries 43 approvals and takes up to about 3,300 bytes.
  */
 export const CHANGE_BYTES_MIN = 4_096;
 
-/** The default of `dedupWindow`. It is part of the encoding (paramsCodec.ts), so it can never change. */
+/**
+ * The default of `dedupWindow`. It can never change, because an encoded genesis omits a parameter that has its default
+ * value (paramsCodec.ts).
+ */
 export const DEDUP_WINDOW = 2 ** 22;
 /**
- * `dedupWindow` of a new table whose validators sign Ethereum states. It is smaller than the default, because a joining
- * node downloads the whole window, and the default window would take longer to download than the state snapshot. A
- * small window is safe, because nonces already prevent an Ethereum transaction from executing twice.
+ * `dedupWindow` of a new table whose validators execute an Ethereum chain and sign its states. It is smaller than the
+ * default so that nodes can join quickly. A joining node downloads every transaction ID in the window, and with the
+ * default window that would take longer than downloading the Ethereum state. A small window is safe, because nonces
+ * already prevent an Ethereum transaction from executing twice.
  */
 export const EVM_DEDUP_WINDOW = 2 ** 15;
 /** The most keys in `submitters`, and also the most keys in `readers`. */
@@ -145,11 +152,11 @@ export const SEALED_MAX_DEFAULT = 256;
 /** The fewest seats of a table with sealing. With fewer, f is 0, so a single validator could read every envelope. */
 export const SEALED_SEATS_MIN = 4;
 /**
- * The most seats of a table that gets sealing by default. Larger tables get it only on request, because envelopes and
- * answers grow with the number of seats.
+ * A new table gets sealed transactions by default only if it has at most this many seats. A larger table gets them only
+ * on request, because the encrypted transactions and the validators' decryption shares take more space with every seat.
  */
 export const SEALED_SEATS_DEFAULT_MAX = 16;
-/** The largest log position that a JavaScript number holds exactly. */
+/** `maxLogSize` of an unbounded log: the largest integer that a JavaScript number holds exactly. */
 export const UNBOUNDED_LOG_SIZE = Number.MAX_SAFE_INTEGER;
 
 /** Converts parameters to genesis version 3: fills in the defaults of that version, and sorts the lists. */
@@ -175,7 +182,7 @@ export function withSealing(params: Params, seats: number): Params {
 }
 
 /**
- * P20: the log position at which the deduplication window starts, for a block that follows `logSize` entries. The block
+ * P20: the log position at which the deduplication window starts, when the log has `logSize` entries. The next block
  * must not repeat any transaction at or after that position.
  */
 export const windowStart = ({ dedupWindow }: Pick<Params, "dedupWindow">, logSize: number): number =>
@@ -205,7 +212,10 @@ export function validateParams(params: Params, seats: number): string | undefine
   );
 }
 
-/** The rules of {@link validateParams} that depend on the number of seats, and that a set change can break. */
+/**
+ * Runs only those checks of {@link validateParams} that depend on the number of seats. Adding or removing a validator
+ * can make them fail.
+ */
 export const validateSeatCount = (params: Params, seats: number): string | undefined =>
   validateDelegation(params, seats) ?? validateSealing(params, seats);
 
@@ -213,8 +223,8 @@ const validateDelegation = ({ delegation }: Params, seats: number): string | und
   delegation === "whitepaper" && seats < 2 ? "got whitepaper delegation for 1 seat, want at least 2 seats" : undefined;
 
 /**
- * The minimum `maxTxBytes` of a table with `sealedMax`. It leaves room for an envelope with one slot for each seat, the
- * envelope's other fields and a payload.
+ * The minimum `maxTxBytes` of a table with `sealedMax`. An envelope (a sealed transaction) holds one encrypted share
+ * for each seat. This size leaves room for those shares, the envelope's other fields and a payload.
  */
 export const sealedTxBytesMin = (seats: number): number => 2 * KIB + 128 * seats;
 
@@ -231,7 +241,8 @@ function validateSealing({ sealedMax = 0, maxTxBytes }: Params, seats: number): 
 function validateUnbounded(params: Params): string | undefined {
   const { submitters, readers, maxLogSize, awayMs } = params;
   if (!isGenesisVersion3(params)) {
-    // Earlier versions do not encode these parameters, so the founders would not have signed them.
+    // A genesis of version 1 or 2 encodes no optional parameter other than `awayMs`. The founders' signatures would not
+    // cover such a parameter, so it is refused.
     const unsigned = NAMES.find((name) => "isOptional" in PARAMS[name] && name !== "awayMs" && params[name]);
     return unsigned && `got ${unsigned} without dedupWindow, want genesis version 3`;
   }

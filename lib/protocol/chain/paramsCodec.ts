@@ -50,8 +50,9 @@ export const paramsPart: Part<Params> = struct<Params & { readonly awayMs: numbe
 export const paramsCodec = codec("parameters", paramsPart);
 
 /**
- * The named parameters: all parameters without a fixed field. The type is derived from `Params`, so that {@link VALUES}
- * fails to compile until it has an encoding for a new parameter.
+ * The parameters that are encoded as a list of names and values. The other parameters have fixed positions in the
+ * encoding. This type is derived from `Params`, so that {@link VALUES} fails to compile until it has an encoding for a
+ * new parameter.
  */
 type Named = Omit<Params, keyof typeof boundedFields | "awayMs"> & {
   readonly evmCarriedFrom?: CarriedFrom | undefined;

@@ -1,7 +1,8 @@
 /**
- * P36: a pinned genesis is fixed in advance by a genesis file. The founders may need several attempts to sign it. All
- * attempts have the same network ID, so the ID cannot show that an attempt is recent. The attempt number therefore
- * encodes the time of the attempt, in seconds after the genesis time.
+ * P36: a pinned genesis is fixed in advance by a genesis file. The founders may need several attempts until all of them
+ * have signed it, and each attempt has a number. A founder must be able to tell a new attempt from a replayed one. The
+ * network ID does not help, because it is the same in every attempt. The attempt number therefore encodes the time of
+ * the attempt, in seconds after the genesis time.
  */
 import type { Genesis } from "./genesis";
 
@@ -12,18 +13,21 @@ export interface PinnedGenesis {
 }
 
 /**
- * The size of each of the two ranges of attempt numbers. A table without `api` uses the range that starts at 0, and a
- * table with `api` uses the range that starts at this value (P25). 2³⁰ seconds are 34 years.
+ * An attempt number counts the seconds since the genesis time, and this offset is added if `api` is set (P25). The
+ * number thus also shows whether `api` is set. The seconds stay below the offset for 34 years.
  */
 const ATTEMPTS = 2 ** 30;
 
-/** The first attempt whose time is later than `timeMs`. */
+/** The lowest attempt number that encodes a time later than `timeMs`. */
 export function attemptAfter({ genesis, api }: PinnedGenesis, timeMs: number): number {
   const seconds = Math.floor((timeMs - genesis.genesisTimeMs) / 1_000) + 1;
   return (api ? ATTEMPTS : 0) + Math.min(Math.max(seconds, 0), ATTEMPTS - 1);
 }
 
-/** The time of an attempt in milliseconds since the Unix epoch, or null if the attempt does not match `api`. */
+/**
+ * The time that an attempt number encodes, in milliseconds since the Unix epoch. Null if the number is outside the
+ * range that a table with this `api` setting uses.
+ */
 export function timeOfAttempt({ genesis, api }: PinnedGenesis, attempt: number): number | null {
   const seconds = attempt - (api ? ATTEMPTS : 0);
   return seconds < 0 || seconds >= ATTEMPTS ? null : genesis.genesisTimeMs + 1_000 * seconds;

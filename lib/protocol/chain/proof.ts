@@ -18,13 +18,19 @@ export interface BlockDetail {
   readonly certificate: FinalityCertificate | null;
   /** The parent's header. Null at height 1, whose parent is the genesis, and if the parent is pruned. */
   readonly parent: Header | null;
-  /** The compact range of the log before this block (merkle/range.ts), from which the new root is computed (P21). */
+  /**
+   * The roots of the complete Merkle subtrees that cover the log before this block: a compact range (merkle/range.ts).
+   * Together with the block's transaction ids, they give the new log root (P21).
+   */
   readonly rangeBefore: readonly Bytes[];
 }
 
 /** A final block as a validator has stored it. */
 export interface StoredBlock extends Omit<BlockDetail, "parent" | "rangeBefore"> {
-  /** Whether the certificate was verified. An unverified certificate that came with a synced block may be invalid. */
+  /**
+   * True if this node has verified the block's certificate. Sync can store a block without verifying its certificate,
+   * which may then be invalid.
+   */
   readonly certified: boolean;
 }
 
@@ -72,7 +78,10 @@ export interface Receipt extends Pick<InclusionBundle, "sealed" | "tx" | "txId" 
  */
 export interface KeptStart {
   readonly block: StoredBlock;
-  /** The Merkle tiles of the log that were partially filled before the block. They may have grown since then. */
+  /**
+   * The log's Merkle tree is stored in chunks called tiles (merkle/tiles.ts). These are the tiles that were only partly
+   * filled before `block`, and to which later transactions are appended. They may already contain later entries.
+   */
   readonly tiles: readonly { readonly tier: number; readonly column: number; readonly bytes: Bytes }[];
   /** Every change of the validator set below the block, verified. */
   readonly steps: readonly SeatStep[];

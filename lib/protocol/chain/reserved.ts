@@ -1,6 +1,7 @@
 /**
- * P38: on a table with `sealedMax`, only validators may submit to the answers' namespace. This is an admission rule,
- * and not a rule of block validity (P20).
+ * P38: on a table with sealed transactions, validators publish their decryption shares in transactions called answers.
+ * Only validators may submit to the namespace of answers. Nodes enforce this when they accept a transaction. It is not
+ * a rule of block validity (P20).
  */
 import { ANSWERS_NAMESPACE, isAnswer } from "./envelopeTags";
 import type { Params } from "./params";
@@ -12,8 +13,9 @@ export const validateSubmission = (tx: Transaction, params: Params): Rejection |
   validateTransaction(tx, params) ?? (isReserved(params, tx) ? RESERVED : undefined);
 
 /**
- * True if clients may not submit this transaction, because it is in the answers' namespace. If a genesis has put its
- * Ethereum chain into that namespace, only payloads with the tag of an answer are reserved.
+ * True if clients may not submit this transaction, because its namespace is reserved for the validators' decryption
+ * shares ("answers"). A genesis may have given that same namespace to its Ethereum chain. Clients must then be able to
+ * use it, so only payloads that start with an answer's tag are refused.
  */
 export const isReserved = (params: Params, tx: Transaction): boolean =>
   params.evm?.namespace === ANSWERS_NAMESPACE

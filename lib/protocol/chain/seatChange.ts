@@ -1,7 +1,7 @@
 /**
  * P29: a change of the validator set is a transaction in a reserved namespace. The change takes effect after its block
- * if it is the block's first transaction and has the approvals of exactly a quorum of the current set. Otherwise it is
- * an ordinary transaction, so an invalid change never makes a block invalid.
+ * on two conditions: it is the block's first transaction, and it carries approvals from exactly a quorum of the current
+ * set. Otherwise it counts as an ordinary transaction, so an invalid change never makes a block invalid.
  */
 import { assert } from "@/lib/base/assert";
 import { type Bytes, concatBytes, equalBytes, fromHex } from "@/lib/base/bytes";
@@ -25,7 +25,7 @@ import { TRANSACTION_VERSION, type Transaction } from "./transaction";
 import { SEATS_MAX, type Validator, type ValidatorSet, validateSeats, validatorPart } from "./validatorSet";
 import type { SignatureCheck } from "./votes";
 
-/** The namespace of changes. It is the highest namespace. */
+/** The namespace of the transactions that change the validator set or the parameters. It is the highest namespace. */
 export const CHANGES_NAMESPACE = 0xffff_ffff;
 
 export type SeatChange =
@@ -37,8 +37,8 @@ export type SeatChange =
   | (Change & { readonly type: "remove" });
 
 /**
- * P40: a change that amends the parameters. Validators derive it from their operators' requests, so it never appears in
- * an `ask` message.
+ * P40: a change that amends the parameters. Each validator builds it locally from the operators' requests. Unlike a
+ * `SeatChange`, it is therefore never sent in an `ask` message (a request for approvals).
  */
 export interface AmendChange extends Omit<Change, "seat"> {
   readonly type: "amend";
@@ -58,9 +58,9 @@ interface Change {
 export interface Approval {
   readonly seat: Seat;
   /**
-   * True if the approving validator's operator has vouched for the newcomer's keys (P31). Otherwise the validator
-   * approves a replacement only because the seat's current validator is absent or hands the seat over. Approvals of
-   * removals and amendments are always marked as vouched.
+   * True if the approving validator's operator has declared that it trusts the newcomer's keys (P31). False if the
+   * validator approves a replacement only because the seat's current holder is absent or hands the seat over. Always
+   * true for removals and amendments.
    */
   readonly vouched: boolean;
   readonly signature: Bytes;
@@ -128,7 +128,10 @@ export const approvalBytes = (id: ChangeId, { seat, vouched }: Omit<Approval, "s
  */
 export type VouchScope = Seat | "handover" | "any";
 
-/** How many approvals must be marked as vouched: the smallest number of validators that could fork the chain (P2). */
+/**
+ * How many approvals of a change must have `vouched` set, which means that an operator trusts the newcomer. 2q − n is
+ * the smallest number of faulty validators that could fork the chain (P2).
+ */
 export const vouchersNeeded = ({ n, q }: Pick<ChainConfig, "n" | "q">): number => 2 * q - n;
 
 /**
@@ -203,8 +206,8 @@ export interface PendingChange {
 }
 
 /**
- * The change that a block's first transaction makes if its signatures are valid. Null if the transaction makes no
- * change even with valid signatures.
+ * Reads a change of the validator set from a block's first transaction, and checks everything except its signatures.
+ * Returns the new set with the signatures that are left to verify, or null if there is no change or a check fails.
  * @param height the block's height
  */
 export function pendingChange(
@@ -253,8 +256,9 @@ export const consentCheck = ({ signingKey }: Validator, id: ChangeId, signature:
 });
 
 /**
- * The transaction of an approved change.
- * @param salt a new salt lets a node submit the change again, after a block has included it too late to take effect
+ * Builds the transaction that carries an approved change.
+ * @param salt gives the transaction another ID. A change can become final without taking effect, for example if it is
+ * not first in its block. With the same ID, a second submission would be refused as a duplicate.
  */
 export const changeTransaction = (approved: ApprovedChange, salt: Bytes = new Uint8Array(0)): Transaction => ({
   version: TRANSACTION_VERSION,

@@ -31,8 +31,8 @@ export const namesSet = (networkId: NetworkId, header: Header, set: ValidatorSet
   header.seatsAfter === setHashOf(networkId, set) && provesParams(header.seedAfter, set.params);
 
 /**
- * The encoding of a step. It ends with the parameters if and only if the header is stamped (stamp.ts), so a step of a
- * table that was never amended has none.
+ * The encoding of a step (the proof of one validator set change). The parameters come last, and only if the header's
+ * seed contains their hash (stamp.ts). That is never the case before a table's first amendment.
  */
 export function seatStepPart(certificate: Part<FinalityCertificate>): Part<SeatStep> {
   const plain = struct<Omit<SeatStep, "params">>({

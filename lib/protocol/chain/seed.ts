@@ -1,7 +1,8 @@
 /**
- * P3: the randomness beacon. Each block updates the seed with the VRF output of its commitment. Nothing else (such as
- * transactions, timestamps or block ids) affects the seed, so no validator can bias it by grinding. A committer can
- * only withhold its VRF output, which gives the committer at most one bit of influence and makes the round fail.
+ * P3: the randomness beacon. Each block updates the seed with the VRF output of its round's committer. Nothing else
+ * (such as transactions, timestamps or block ids) affects the seed, so no validator can bias it by grinding. A
+ * committer's only choice is to publish its VRF output or to withhold it, which makes the round fail. That gives the
+ * committer at most one bit of influence.
  */
 
 import { type Bytes, concatBytes, fromHex } from "@/lib/base/bytes";

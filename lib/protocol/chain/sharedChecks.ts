@@ -1,8 +1,10 @@
 /**
- * Lets the validators of one thread share the results of identical checks. A devnet's validators all receive the same
- * certificates, commitments and envelopes, and would spend a quarter of their thread's time on repeating each other's
- * checks. Only successes are cached. A failure is not conclusive, because libsodium rejects some signatures that the
- * protocol's rules (ZIP-215) accept.
+ * Lets validators that run in the same thread share the results of identical checks. A devnet's validators all receive
+ * the same certificates, commitments and envelopes. Without sharing, the thread would spend a quarter of its time on
+ * repeated checks.
+ *
+ * Only successes are cached. A failed check does not prove that a signature is invalid, because libsodium rejects some
+ * signatures that the protocol's rules (ZIP-215) accept.
  */
 import { type Bytes, concatBytes, toHex } from "@/lib/base/bytes";
 import { remember } from "@/lib/base/recent";
@@ -20,7 +22,10 @@ export interface SharedChecks {
 /** An implementation without a cache, for a validator that has its thread to itself. */
 export const UNSHARED: SharedChecks = { signatures: (_, verify) => verify(), proof: (_, verify) => verify() };
 
-/** The most successful checks in each of the two caches. That covers more than ten heights of the largest devnet. */
+/**
+ * The capacity of each of the two caches (signatures and VRF proofs). It is enough for all checks of more than ten
+ * heights in the largest devnet.
+ */
 export const SUCCESSES_MAX = 1_024;
 
 export function createSharedChecks(): SharedChecks {

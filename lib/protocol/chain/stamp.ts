@@ -1,7 +1,8 @@
 /**
- * P40: on a table whose parameters were amended, a block that changes the validator set embeds a hash of the next
- * parameters in its random seed (`seedAfter`). Such a seed is "stamped". The hash goes into the seed because a header
- * has no field for the parameters, and no field can be added, since the genesis fixes the header's version.
+ * P40: once a table's parameters have been amended, each block that changes the validator set must also commit to the
+ * next parameters. A header has no field for them, and no field can be added, because the genesis fixes the header's
+ * version. So a hash of the parameters replaces the end of the header's random seed (`seedAfter`). Such a seed is
+ * "stamped".
  */
 import { fromHex } from "@/lib/base/bytes";
 import { idOf, type Seed } from "./ids";
@@ -10,8 +11,10 @@ import type { Params } from "./params";
 import { unboundedParamsPart } from "./paramsCodec";
 
 /**
- * The lengths in hexadecimal digits of a stamped seed's three parts: the start of the original seed, a mark that
- * identifies the seed as stamped, and a hash of the parameters.
+ * A stamped seed has three parts, whose lengths are given here in hexadecimal digits:
+ * - `seed`: the start of the original seed.
+ * - `mark`: a hash of that start. `isStamped` recognizes a stamped seed by it.
+ * - `params`: a hash of the parameters.
  */
 const DIGITS = { seed: 24, mark: 16, params: 24 };
 
@@ -31,8 +34,8 @@ export function stamped(seed: Seed, params: Params | undefined): Seed {
 }
 
 /**
- * Whether the seed of a block that changes the set is stamped with these parameters. If `params` is undefined, the seed
- * must not be stamped, which proves that the table was never amended.
+ * True if `seed`, from a block that changes the validator set, is stamped with these parameters. `params` is undefined
+ * for a table that was never amended. In that case the result is true if the seed is not stamped.
  */
 export const provesParams = (seed: Seed, params: Params | undefined): boolean =>
   params === undefined ? !isStamped(seed) : stamped(seed, params) === seed;

@@ -36,39 +36,48 @@ export interface Standing {
   readonly motions: readonly Motion[];
   readonly revival: RevivalStanding | null;
   /**
-   * The revival whose plan the sender has promised or opened. The sender reports it until the chain has passed the
-   * heights that the revival affects.
+   * The revival (restart of a stuck table) that the sender has committed to, or null. The sender keeps reporting it
+   * until its tip is two blocks above the revival's height.
    */
   readonly bound: Revival | null;
 }
 
 export interface RevivalStanding {
   readonly report: RevivalReport;
-  /** The ID of the plan that the sender has promised durably. */
+  /** The ID of the revival plan that the sender has stored durably ("promised"), or null if it has promised none. */
   readonly promised: string | null;
 }
 
 export interface RevivalReport {
-  /** Distinguishes this request from the operator's earlier requests. It is the request's time in milliseconds. */
+  /** The time of the operator's request for a revival, in milliseconds. It tells repeated requests apart. */
   readonly nonce: number;
   readonly tipId: BlockId;
   /** The validators that do not take part in the revival, in ascending order. */
   readonly without: readonly PublicKey[];
-  /** The highest round that the sender has entered or promised at the height after `tipId`. */
+  /**
+   * The sender's highest round at the height after `tipId`. This is a round that the sender has entered, or in which it
+   * has promised to resume voting under an earlier revival plan.
+   */
   readonly round: Round;
   /** The sender's newest finality vote at the height after `tipId`. */
   readonly vote: { readonly round: Round; readonly blockId: BlockId; readonly hasBlock: boolean } | null;
   readonly isLost: boolean;
 }
 
-/** The revival that a participant has promised, in the form that the consensus core and the store use. */
+/**
+ * A revival (restart of a stuck table) that a validator has committed to. The consensus core and the store use this
+ * form.
+ */
 export interface Revival {
   readonly height: Height;
   /** The round in which voting resumes. This validator votes in no earlier round. */
   readonly round: Round;
   /** The highest round in which any participant has cast a finality vote at `height`, or null if none has. */
   readonly finalRound: Round | null;
-  /** False while this validator has only promised the plan. It does not vote until it has opened the plan. */
+  /**
+   * True once every participant has promised the same revival plan, and this validator has resumed voting ("opened" the
+   * plan). Until then, this validator does not vote.
+   */
   readonly isOpen: boolean;
   /** True if this validator had lost its stored votes before the revival. */
   readonly wasLost: boolean;
@@ -83,7 +92,7 @@ export const motionPart = union<Motion>({
   remove: [2, struct<Motion & { type: "remove" }>({ type: literal("remove"), key: publicKeyPart })],
 });
 
-/** The ID of a motion. Operators type this ID, and compare it with each other's. */
+/** The ID of a motion. Operators type it, and compare IDs to check that they mean the same motion. */
 export const motionIdOf = (motion: Motion): string => idOf("rt/motion/v1", pack(motionPart, motion));
 
 export const reportPart = struct<RevivalReport>({
@@ -122,11 +131,14 @@ export const standingPart = struct<Standing>({
 
 /** P43: the validators that cannot vote, and so prevent a stuck table from forming a quorum. */
 export interface Stuck {
-  /** The validators that have lost their stored votes for the next height, even if a revival lets them vote again. */
+  /**
+   * The validators that have lost their stored votes for the height being decided. A validator stays in this list even
+   * after a revival at that height has allowed it to vote again.
+   */
   readonly lost: readonly Seat[];
   /**
-   * The validators that still have their stored votes but cannot vote together with the others, because they have not
-   * finished a revival or took no part in it.
+   * The validators that still have their stored votes, but do not start this height in the same round as the others. A
+   * revival moves its participants to a new round, and these validators have not finished it or took no part in it.
    */
   readonly apart: readonly Seat[];
   /** The validators without a link to this node. */

@@ -9,7 +9,10 @@ export interface Status {
   readonly height: Height;
   /** The ID of the last final block (the tip), which is at height − 1. */
   readonly tipId: BlockId;
-  /** The tip's finality certificate, which proves `height`. Null only at height 1, where the tip is the genesis. */
+  /**
+   * The tip's finality certificate, which proves that the chain has reached `height`. Null only at height 1, where the
+   * tip is the genesis.
+   */
   readonly tipCertificate: FinalityCertificate | null;
   readonly round: Round;
   readonly attestation: AttestationCertificate | null;
@@ -21,7 +24,7 @@ export interface Status {
   readonly voteFloor: Height;
   /** The first height at which idle mode is possible, as far as the sender knows (P14). */
   readonly idleFrom: Height;
-  /** The messages of its current round that the sender already has, so that the peer responds with only the others. */
+  /** Which messages of its current round the sender already has. The peer responds with only the missing messages. */
   readonly seen: SeenOfRound;
 }
 
@@ -34,14 +37,15 @@ export interface SeenOfRound {
 }
 
 /**
- * The maximum size of the `nullified` bitmap. It allows 8,192 rounds per height and era, which take more than a day in
- * every preset (P14, P23).
+ * The maximum size of the `nullified` bitmap. With one bit per round, it limits a height to 8,192 rounds (in each era,
+ * see era.ts). That many rounds take more than a day with every timing preset (P14, P23).
  */
 export const NULLIFIED_BYTES_MAX = 1024;
 export const ROUNDS_MAX = 8 * NULLIFIED_BYTES_MAX;
 /**
- * P44: validators skip silent leaders only in rounds below this number. In later rounds every leader gets its whole
- * deadline, so liveness does not depend on which validators seem silent.
+ * P44: validators give up a round without waiting if its committer or proposer has been silent, but only in rounds
+ * below this number. In later rounds they always wait for the full timeout. Liveness therefore does not depend on which
+ * validators seem silent.
  */
 export const SKIPPED_ROUNDS_MAX = 16;
 

@@ -8,8 +8,8 @@ import type { VouchScope } from "./seatChange";
 import { type Motion, motionIdOf } from "./standing";
 
 /**
- * An operator's request, reduced to the fields that determine its subject. `leave` (a seat handover) and `revive` need
- * no fields, because a validator holds at most one request of each of these types.
+ * An operator's request, with only the fields that `replaces` needs to detect a conflict between two requests. `leave`
+ * (a seat handover) and `revive` need no fields, because a validator holds at most one request of each of these types.
  */
 export type Decision =
   | { readonly type: "vouch"; readonly key: PublicKey; readonly scope: VouchScope }
@@ -30,7 +30,10 @@ export function replaces(later: Decision, earlier: Decision, validators: Seated)
   return seat >= 0 && seat === seatDecidedBy(earlier, validators);
 }
 
-/** The seat that a request concerns: the seat that a vouch names, or the seat of the validator to remove. Else −1. */
+/**
+ * The seat that a request concerns, or −1 if there is none. A request to vouch for a newcomer may name a seat. A
+ * request to remove a validator concerns that validator's seat.
+ */
 function seatDecidedBy(decision: Decision, validators: Seated): number {
   if (decision.type === "vouch") return typeof decision.scope === "number" ? decision.scope : -1;
   const key = decision.type === "motion" && decision.motion.type === "remove" ? decision.motion.key : null;
@@ -39,8 +42,9 @@ function seatDecidedBy(decision: Decision, validators: Seated): number {
 
 export const sharesSubject = (later: Amendment, earlier: Amendment): boolean =>
   later.values.some(({ name }) => earlier.values.some((held) => held.name === name)) ||
-  // Removing a key from one list also cancels an earlier request to add that key to the other list. A submitter may
-  // also read (P42), so the removed key could otherwise regain access through the other list.
+  // There are two key lists, `readers` and `submitters`. Removing a key from either list also cancels an earlier
+  // request to add that key to the other list. Otherwise a removed reader could be added as a submitter, and submitters
+  // may read too (P42).
   later.keys.some(({ list, key, isListed }) =>
     earlier.keys.some((held) => held.key === key && (held.list === list || (held.isListed && !isListed))),
   ) ||
@@ -48,8 +52,9 @@ export const sharesSubject = (later: Amendment, earlier: Amendment): boolean =>
   removesListOf(earlier, later);
 
 /**
- * True if the first amendment turns off a key list, and the second amendment adds or removes a key in that list. The
- * two conflict: turning a list off admits every key, while adding a key turns the list on again.
+ * True if the first amendment turns off a key list (`readers` or `submitters`), and the second amendment adds or
+ * removes a key in that list. Such amendments conflict. For example, turning off `readers` lets every peer read, but
+ * adding a reader afterwards would turn the list on again and lock the other peers out.
  */
 const removesListOf = ({ values }: Amendment, { keys }: Amendment): boolean =>
   values.some(({ name, value }) => value === 0 && keys.some(({ list }) => list === name));

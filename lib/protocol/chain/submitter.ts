@@ -1,6 +1,7 @@
 /**
  * P19: an observer's proof that it holds a key from the parameter `submitters`. The submitter key signs the observer's
- * session key, and the link handshake proves the session key, so a copied proof is useless on any other session's link.
+ * session key. A copied proof is useless to another peer, because that peer would also have to prove in the link
+ * handshake that it holds the session key.
  */
 import { type Bytes, concatBytes, fromHex } from "@/lib/base/bytes";
 import { ascii } from "@/lib/protocol/crypto/hash";

@@ -5,8 +5,8 @@
 import type { ChainConfig } from "./genesis";
 
 /**
- * The number of validators from which each validator receives a given update. At a table with at most `NOTIFIERS + 1`
- * seats, every validator sends its updates to all the others.
+ * Each validator receives an update (a Status or a forwarded certificate) from only this many other validators. At a
+ * table with at most `NOTIFIERS + 1` seats, that is all the others.
  */
 export const NOTIFIERS = 4;
 
@@ -19,8 +19,8 @@ export const isLarge = (seats: number): boolean => seats > NOTIFIERS + 1;
  */
 const SEATS_MIN = 4;
 /**
- * A small table uses collection only if `roundMs` is at most this value. Longer rounds leave enough time to broadcast
- * every vote, which lets each validator see the individual votes arrive.
+ * A table of 4 or 5 seats uses vote collection only if `roundMs` is at most this value. With longer rounds there is
+ * enough time to broadcast every vote, so that each validator can see the individual votes arrive.
  */
 const QUICK_ROUND_MS = 1_000;
 
@@ -29,11 +29,14 @@ export const mayBeCollected = (seats: number, roundMs: number): boolean =>
   isLarge(seats) || (seats >= SEATS_MIN && roundMs <= QUICK_ROUND_MS);
 
 /**
- * The largest table whose observers get attestation certificates. With more seats, a second certificate for each block
- * would cost an observer too many signature checks.
+ * Observers get attestation certificates only at a table with at most this many seats. They already verify each block's
+ * finality certificate. With more seats, a second certificate would cost them too many signature checks.
  */
 const WATCHED_SEATS_MAX = 16;
 
-/** P13: true if the table is small and slow enough that observers get the attestations of each block, to display them. */
+/**
+ * P13: true if observers get each block's attestation certificate, so that they can display it. This is the case only
+ * at a table with few seats and long rounds.
+ */
 export const sharesAttestations = ({ n, params }: ChainConfig): boolean =>
   n <= WATCHED_SEATS_MAX && params.roundMs > QUICK_ROUND_MS;

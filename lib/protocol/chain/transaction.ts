@@ -70,7 +70,7 @@ function createNamer(networkId: NetworkId) {
   return { networkId, idOf, known: new WeakMap<Transaction, TxId>() };
 }
 
-/** The `createNamer` result for the most recently used network. A process rarely uses more than one network. */
+/** The id function and id cache of the most recently used network. A process rarely uses more than one network. */
 let namer: ReturnType<typeof createNamer> | null = null;
 
 /**

@@ -28,8 +28,8 @@ export interface ValidatorSet {
   /** The validators, in seat order. */
   readonly seats: readonly Validator[];
   /**
-   * All parameters that apply to this set. Present only from the table's first amendment on (P40). The set's hash and
-   * its codec leave them out.
+   * The chain's parameters while this set decides. Absent until the table's first amendment (P40). They are not part of
+   * the set's hash or encoding.
    */
   readonly params?: Params;
 }
@@ -57,8 +57,8 @@ export function validateSeats(seats: readonly Validator[]): string | undefined {
 
 /**
  * Caches the keys that passed `isAcceptableKey`, because checking a key takes as long as checking a signature. The same
- * keys recur: at every height a node tests whether a set change is possible, and the candidate sets differ by only one
- * validator.
+ * keys are checked again and again: at every height, a node validates possible next validator sets, and each of them
+ * differs from the current set by only one validator.
  */
 const accepted = new Map<PublicKey, true>();
 

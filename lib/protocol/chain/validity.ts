@@ -75,8 +75,9 @@ export function validateDraw(header: Header, parent: Tip, table: ChainConfig, be
   if (header.proposer !== drawn)
     return reject("wrong-proposer", `got proposer ${header.proposer}, the draw says ${drawn}`);
   const seed = nextSeed(parent.seed, beta);
-  // P40: a block that changes the set may replace the end of its seed with a mark and a hash of the parameters
-  // (stamp.ts). Only the seed's unchanged start and the mark are checked here, because checking the hash needs the
+  // P40: a block that changes the validator set may have a "stamped" seed, which ends with a hash of the next
+  // parameters (stamp.ts). Stamping leaves the start of the seed, its stem, unchanged. This function checks only that
+  // the stem is right and that the seed is stamped. It cannot check the hash, because the next parameters depend on the
   // block's first transaction.
   const mayBeStamped = header.seatsAfter !== table.setHash && stemOf(header.seedAfter) === stemOf(seed);
   if (header.seedAfter !== seed && !(mayBeStamped && isStamped(header.seedAfter)))
@@ -93,7 +94,7 @@ export function validateIds(header: Header, txIds: readonly TxId[]): Rejection |
   return undefined;
 }
 
-/** Checks the transactions against the listed ids, the limits, and what the header says of their namespaces. */
+/** Checks that a block's transactions match its listed ids, the size limits, and the header's namespace fields. */
 export function validateBody(
   table: ChainConfig,
   header: Pick<Header, "namespaceCount" | "namespaceRoot">,
@@ -126,7 +127,7 @@ export function validateEnvelopes(
   return count > sealedMax ? reject("block-too-large", `got ${count} envelopes, want at most ${sealedMax}`) : undefined;
 }
 
-/** Checks the total size of the transactions, or of those that have arrived. */
+/** Checks the total size of a block's transactions. While a block is still arriving, `bytes` is the size so far. */
 export const validateBytes = (bytes: number, { params }: ChainConfig): Rejection | undefined =>
   bytes > params.maxBlockBytes
     ? reject("block-too-large", `got ${bytes} bytes of transactions, want at most ${params.maxBlockBytes}`)

@@ -58,8 +58,8 @@ export type SignedMessage = Commitment | SlotMessage;
 export type Unsigned<M extends SignedMessage> = M extends SignedMessage ? Omit<M, "signature"> : never;
 
 /**
- * P10: why a validator nullified a round. The reason is signed, but ignored when votes are counted or compared. The whitepaper's
- * three edge cases are `noCommitment`, `noProposal` and `noQuorum`.
+ * P10: why a validator nullified a round. The reason is signed, but ignored when votes are counted or compared. The
+ * whitepaper's three edge cases are `noCommitment`, `noProposal` and `noQuorum`.
  */
 export const REASON = {
   noCommitment: 1,
@@ -83,8 +83,8 @@ export const NULLIFY_REASONS = {
 export type NullifyReason = keyof typeof NULLIFY_REASONS;
 
 /**
- * The kinds of slot. Nullify votes and finality votes share `resolve`, so that the store refuses a validator's finality
- * vote after its nullify vote in the same round, and vice versa (P16).
+ * The kinds of slot. A store holds one signed message for each height, round and kind (P16). Nullify votes and finality
+ * votes share the kind `resolve`, so a validator can cast only one of the two in a round.
  */
 export type SlotKind = "propose" | "attest" | "resolve";
 export interface Slot {
@@ -186,7 +186,10 @@ export function signed(message: Unsigned<SlotMessage>, signature: Bytes): SlotMe
   }
 }
 
-/** True if two messages of one slot have the same value; the reason of a nullify vote is not part of it (P10). */
+/**
+ * True if two messages of the same height, round and kind sign the same value. Two nullify votes count as the same even
+ * if their reasons differ (P10).
+ */
 export function sameValue(a: Unsigned<SlotMessage>, b: Unsigned<SlotMessage>): boolean {
   if (a.type !== b.type) return false;
   if (a.type === "nullify" || b.type === "nullify") return true;
