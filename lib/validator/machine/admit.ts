@@ -105,8 +105,9 @@ function admitHello(node: NodeState, from: PeerId, signedGenesis: SignedGenesis 
   const peer = node.peers.get(from);
   if (peer === undefined) return UNKNOWN_PEER;
   if (signedGenesis === null) return "deliver";
-  // P23: once a peer has switched to another network, it must open a new link to return to this network. Otherwise the
-  // peer could switch back and forth, and each time make this node repeat the messages for a newly connected peer.
+  // P23: refuse a peer that was on this network, then sent a hello for another network, and now wants to return on the
+  // same link. Otherwise the peer could switch back and forth, and each time make this node send all the messages for a
+  // newly connected peer.
   if (peer.network === "other" && node.core.peers.has(from)) return UNKNOWN_PEER;
   // Skip hashing the genesis if both peers run in one process and share the genesis object, as in the sandbox. With 64
   // validators, hashing once per pair of peers would take seconds.
@@ -150,8 +151,8 @@ function admitEvidence(node: NodeState, peer: Neighbour, message: WireMessage & 
   if (table !== "unknown") return isAccused(node, table.validators[seat]?.signingKey, height) ? KNOWN : "verify";
   // Evidence for a height below 1 goes on to the checks, which reject it as malformed.
   if (height < 1) return "verify";
-  // Evidence may fill only half of the peer's buffer, because the chain may never reach the evidence's height. The
-  // other half stays free for the peer's messages for the next height.
+  // Evidence for a future height may fill only half of this peer's message buffer. The chain may never reach that
+  // height, so the evidence could stay forever, and the peer's messages for the next height need room too.
   if (peer.ahead.length >= AHEAD_PER_PEER_MAX / 2) return EARLY;
   peer.ahead.push(message);
   return WAITS;

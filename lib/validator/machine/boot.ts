@@ -97,7 +97,7 @@ export function bootNode(boot: Boot, now: Instant): { node: NodeState; effects: 
       slots: image.slots,
       certificates: image.certificates,
       blocks: current,
-      // The mempool is not loaded yet. The `pool` input below reports its real size.
+      // The mempool is not loaded yet. `resume` later tells the consensus core the real number of waiting transactions.
       poolWaiting: 0,
       restarted,
       alwaysSkips,
@@ -151,7 +151,8 @@ function startHalted(node: NodeState, fork: Fork, image: ChainImage): NodeEffect
 
 /**
  * Resumes the work of the node's previous run, and returns the first effects.
- * @param reserved the IDs of the stored submissions that the mempool no longer accepts
+ * @param reserved the IDs of stored client transactions in the namespace that is now reserved for validators (P38). The
+ * node reports these transactions as expired.
  */
 function resume(
   node: NodeState,

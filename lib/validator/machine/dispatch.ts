@@ -272,8 +272,8 @@ function onLookedUp(context: Context, { purpose, ids, places: stored }: NodeInpu
     case "change":
       return onChangeLookedUp(context, ids[0] as TxId, purpose.tx, places[0] !== null);
     case "answers":
-      // Skip `withinWindow` for answers (the validators' decryption shares for encrypted transactions). No client
-      // resubmits an answer, so an answer counts as final even if its log entry is older than the deduplication window.
+      // Unlike a client's transaction, an answer (a validator's decryption shares for encrypted transactions) counts as
+      // a duplicate however old its log entry is, because no client resubmits an answer. So skip `withinWindow`.
       return onAnswersLookedUp(context, ids, places);
     case "block":
       return onRepeatsFound(context, purpose.blockId, ids, places);

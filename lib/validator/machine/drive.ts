@@ -67,9 +67,9 @@ export function translate(context: Context, effect: Effect): void {
       return onEvidence(context, effect.evidence);
     case "raiseFloor": {
       const { voteFloor } = effect;
-      // P17: the vote floor is the height below which this validator never votes again. Storing the floor normally
-      // clears the `forgot` flag, which marks that votes may have been lost. If a validator set change is being
-      // written, the flag stays set, because the recovery starts again in the new set.
+      // P17: a validator that may have lost stored votes (the `forgot` flag) recovers by storing a vote floor, the
+      // height below which it never votes again. The same write normally clears the flag. If a validator set change is
+      // being written, the flag stays set, because the validator must repeat its recovery with the new set.
       const batch = { voteFloor, forgot: (node.finalized.writing?.set ?? null) !== null };
       out.push({ type: "write", batch, vote: null, purpose: { type: "floor", voteFloor } });
       return;

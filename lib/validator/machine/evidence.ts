@@ -20,8 +20,9 @@ export function onEvidence(context: Context, evidence: Evidence): void {
   const { signingKey } = present(finalTableAt(node, height).validators[evidence.first.seat], "the accused validator");
   const accused = accusedOf(node, signingKey);
   const hasRoom = accused.heights.size < EVIDENCE_PER_KEY_MAX;
-  // Evidence beyond the limit is not stored, so the node remembers only the last height that it reported (`countedAt`).
-  // That is enough to avoid reporting a height twice, because evidence mostly arrives in order of height.
+  // Report each height only once. `heights` lists only the stored evidence, so beyond the storage limit the node
+  // remembers just the last reported height (`countedAt`), and ignores evidence at or below it. Little is missed,
+  // because evidence mostly arrives in order of height.
   if (accused.heights.has(height) || (!hasRoom && height <= accused.countedAt)) return;
   if (hasRoom) {
     accused.heights.add(height);

@@ -1,6 +1,6 @@
 /**
- * The list of the optional features, which is defined only here. The order of the list determines the order of effects,
- * so reordering the list requires a new rules version (see README.md).
+ * The only list of the validator's optional features. Their hooks run in this order, which determines the order of the
+ * state machine's effects. Reordering the list therefore requires a new rules version (see README.md).
  */
 import { EXECUTION } from "@/lib/validator/machine/execution/feature";
 import { OPERATOR_REQUESTS, SEAT_REQUESTS } from "@/lib/validator/machine/requests/feature";

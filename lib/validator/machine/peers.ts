@@ -32,8 +32,8 @@ function neighbourOf(
   { seat, key, session = null }: Extract<NodeInput, { type: "peerUp" }>,
 ): Neighbour {
   const own = key ?? (seat === null ? null : (table.validators[seat]?.signingKey ?? null));
-  // P31: the peer no longer counts as a voter until it votes again, because it may have reconnected with an empty
-  // store.
+  // P31: a validator that reconnects may have lost its store, and may then be unable to vote. Remove it from `voters`
+  // (the validators that a validator set change can rely on) until it votes again.
   if (own !== null) seating.voters.delete(own);
   return {
     seat: own === null ? null : seatOf(table, own),
@@ -80,8 +80,8 @@ export function onNear(context: Context, peer: PeerId): void {
 }
 
 /**
- * Sends a peer the greeting (a `hello` without a genesis) and the version of this node's wire protocol (`level`). A
- * peer that runs the previous release considers this node too old if it gets neither message.
+ * Sends a peer the two messages that open a link: the greeting (a `hello` without a genesis), and the version of this
+ * node's wire protocol (`level`). A peer that runs the previous release would otherwise consider this node too old.
  */
 function introduce(context: Context, to: PeerId): void {
   greet(context, to);
@@ -123,8 +123,8 @@ export function onHello(context: Context, from: PeerId): void {
   updateAbsenceWatch(context.node, context.now.monotonicMs);
   feed(context, { type: "peerUp", peer: from, seat: peer.seat });
   if (peer.isNear) feed(context, { type: "near", peer: from });
-  // P19: announce this node's pending transactions now only if the peer is a validator. An observer should get them
-  // only if no validator is connected, and a validator's hello may still be on its way. If no validator connects, the
-  // `remind` timer announces the transactions to the observer.
+  // P19: announce this node's pending transactions now only if the peer is a validator. Observers are the fallback for
+  // when no validator is connected, and it is too early to tell, because a validator's hello may be on its way. If no
+  // validator connects, the `remind` timer announces the transactions to the observer.
   if (peer.seat !== null) announceOwn(context, [from]);
 }

@@ -12,7 +12,7 @@ import type { WireMessage } from "@/lib/protocol/wire/message";
 import type { NodeState } from "@/lib/validator/machine/state/state";
 
 export interface Verdict {
-  /** The sender is blamed if the action is `reject`. */
+  /** Why the message is dropped. The sender is blamed for misbehaviour if `rejection.action` is `reject`. */
   readonly rejection: Rejection;
   /** For the trace: whether the message is valid; null if that is unknown. */
   readonly verified: boolean | null;

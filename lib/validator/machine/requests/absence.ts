@@ -36,10 +36,10 @@ export function noteVoter({ seating }: NodeState, table: ChainConfig, seat: Seat
 }
 
 /**
- * P31: returns the online seats on which a new validator set can rely. In genesis version 3, these are only the seats
- * that are known to vote. An online validator may be unable to vote, because a validator that starts from a key file
- * with a new store skips three heights (P36). If the new set needed that validator's vote at those heights, the table
- * would stop for good.
+ * P31: returns the online seats whose votes a new validator set can rely on. From genesis version 3, being online is
+ * not enough: this node must also have seen the validator vote. A validator that starts from a key file with a new
+ * store is online, but does not vote for three heights (P36). If the new set needed that validator's vote at those
+ * heights, the table would stop for good.
  */
 export function votingSeats(node: NodeState): readonly Seat[] {
   const { table, core, seating } = node;

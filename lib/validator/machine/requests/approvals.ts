@@ -18,7 +18,10 @@ export function repeatApproval(context: Context, { id, approvals }: OpenChange, 
   if (approval !== undefined) sendTo(context, to, { type: "approval", id, approval });
 }
 
-/** Submits the change if q validators have approved it, at least 2q − n of them manually. Returns null otherwise. */
+/**
+ * Submits the change and returns its transaction ID, if the change has q approvals. At least 2q − n of them, the fewest
+ * validators that could fork the chain, must be manual (`vouched`) rather than automatic. Otherwise returns null.
+ */
 export function submitIfApproved(context: Context, open: OpenChange, saltBytes?: number): TxId | null {
   const { table } = context.node;
   const all = [...open.approvals.values()].sort((a, b) => Number(b.vouched) - Number(a.vouched) || a.seat - b.seat);

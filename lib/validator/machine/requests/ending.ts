@@ -26,8 +26,8 @@ export function retract(node: NodeState, id: string): void {
   if (request === undefined) return;
   if (request.type === "motion") seating.requests.motions.delete(id);
   if (request.type === "revive") retractRevival(node);
-  // If the operator vouched for a newcomer to take this validator's own seat, the vouch is also a request to hand the
-  // seat over. Ending either request therefore ends both.
+  // A vouch that gives a newcomer this validator's own seat is stored twice: in `vouches`, and in `leaving` as a
+  // request to hand the seat over. Ending either request therefore ends both.
   const key = request.type === "vouch" ? request.key : request.type === "leave" ? request.successor : undefined;
   if (key) seating.vouches.delete(key);
   if (key !== undefined && seating.leaving?.successor === key) Object.assign(seating, { leaving: null, own: null });
@@ -48,8 +48,9 @@ export function isFulfilled({ table }: NodeState, motion: Motion): boolean {
 }
 
 /**
- * Ends the requests that final changes have fulfilled or overtaken. Call after a restart or a validator set change.
- * @param since the `from` height of the set that the requests were last checked against
+ * Ends the operator's requests that a finalized change has fulfilled or made obsolete ("overtaken"). Call after a
+ * restart or a validator set change.
+ * @param since the first height of the validator set against which the requests were last checked
  */
 export function endOvertaken(node: NodeState, since: Height): void {
   const { table, seating, signingKey, sets } = node;
@@ -62,14 +63,14 @@ export function endOvertaken(node: NodeState, since: Height): void {
     if (request.type !== "motion") return false;
     const { motion } = request;
     const corrects = seating.requests.motions.get(requestIdOf(request))?.corrects ?? [];
-    // A motion ends if the table already has the values that it asks for. The exception is a correction: a motion that
-    // undoes an amendment that this validator has signed and that may still become final. A correction lasts until the
-    // validator set changes.
+    // A motion normally ends once the table has the values that it asks for. A correction is the exception. Example:
+    // this validator has signed a change from A to B, and its operator then asks for A again. The table still has A,
+    // but the change to B may yet become final. The correction therefore stays until the validator set changes.
     if (isFulfilled(node, motion)) return corrects.length === 0 || newer.length > 0;
     if (motion.type === "remove") return newer.some(({ seats }) => !hasKey(seats, motion.key));
-    // This node does not know the content of the newer changes, so end the motion if the table has ever been amended.
-    // Comparing the parameters would not be enough, because an amendment can leave no trace in them, for example when
-    // it revokes a key that was not listed yet.
+    // An amendment of the same parameter ends the motion, but this node has not seen what the newer changes contain. To
+    // be safe, end the motion if the table has ever been amended. Comparing the old and new parameters is not enough,
+    // because some amendments leave them equal, such as one that revokes a key that was not listed.
     if (seen === null) return newer.length > 0 && table.isAmended === true;
     if (corrects.includes(changeIdOf(table.networkId, seen))) return false;
     return seen.type === "amend" && sharesSubject(seen.amendment, motion.amendment);
@@ -89,9 +90,9 @@ function soleChangeSince(node: NodeState, since: Height): TableChange | null {
 }
 
 /**
- * Ends each amendment request that release 1.2.0 stored, if any final amendment has changed one of the request's
- * parameters or lists. Release 1.2.0 did not end a request when an amendment became final, and its stored record does
- * not show whether the request or the amendment came first.
+ * Migrates the amendment requests that release 1.2.0 stored. Ends a request if any final amendment has changed a
+ * parameter or key list that the request names. Release 1.2.0 should have ended such a request if the amendment came
+ * later, but did not. The stored record does not show which came first, so this function ends the request either way.
  */
 export function endAmendedSubjects(node: NodeState): void {
   const history = node.sets.map(({ from }) => finalTableAt(node, from).params);

@@ -45,8 +45,8 @@ export const OPERATOR_REQUESTS: Feature = { onHandled: [reviewRequests] };
 
 function reviewRequests(context: Context, { input, height, table }: Handled): void {
   const { node } = context;
-  // Handle a validator set change here and not in `onSetChanged`. The peers must be told the new height, and the
-  // consensus core enters that height only after `onSetChanged` has run.
+  // React to a validator set change here and not in `onSetChanged`. `greetReaders` must tell the peers the new height,
+  // and the consensus core enters that height only after `onSetChanged` has run.
   if (node.table !== table) {
     reportUnsendable(context);
     endOvertaken(node, table.from);

@@ -1,8 +1,9 @@
 /**
- * P32: a node that is still backfilling (downloading the blocks that it skipped) delays a change in which a validator
- * leaves, because that validator may have the only copy of the skipped blocks (P22). The node does not wait for a
- * validator that is disconnected, or that has failed to serve the blocks. The node delays only a request that the
- * leaving validator has approved, so a faulty validator cannot delay a removal that the other operators have requested.
+ * P32: delays a validator's departure while this node is still backfilling (downloading the blocks that it skipped),
+ * because the leaving validator may have the only copy of those blocks (P22). There is no delay in these cases:
+ * - The leaving validator is disconnected, or has failed to serve the blocks.
+ * - The leaving validator has not approved the change itself. Otherwise a faulty validator could use its blocks to
+ *   delay a removal that the other operators have requested.
  */
 import type { Seat } from "@/lib/protocol/chain/ids";
 import type { Obstacle } from "@/lib/validator/machine/state/context";

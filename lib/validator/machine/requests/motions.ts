@@ -74,8 +74,9 @@ export function requestersOf({ core, seating, peers }: NodeState, motionId: stri
 }
 
 /**
- * Returns the expiry height of a motion's change. All validators compute the same height, except while their tips lie
- * on different sides of a multiple of `UNTIL_STEP`.
+ * Returns the expiry height for the change that carries out a motion. The validators must all sign the same change, so
+ * the tip is rounded to a multiple of `UNTIL_STEP`. For example, tips 0 to 127 give 256, and tips 128 to 255 give 384.
+ * Validators disagree only while their tips lie in different intervals.
  */
 const untilOf = (tip: Height): Height => (Math.floor(tip / UNTIL_STEP) + 2) * UNTIL_STEP;
 const UNTIL_STEP = ASK_HEIGHTS_MAX / 2;
@@ -117,8 +118,8 @@ export function validateMotion(node: NodeState, motion: Motion): string | undefi
 }
 
 /**
- * Returns the reason why this validator would not sign the motion now, however many operators have asked for it, or
- * undefined.
+ * Returns why this validator would not sign the motion now, even if a quorum of operators had asked for it. Returns
+ * undefined if there is no such obstacle.
  */
 export function obstacleOf(context: Pick<Context, "node" | "features">, motion: Motion): string | undefined {
   const { node } = context;
@@ -134,10 +135,10 @@ export function obstacleOf(context: Pick<Context, "node" | "features">, motion: 
 }
 
 /**
- * Submits the approved change if it is this validator's turn. The turn passes to the next seat at each height, so that
- * the log normally gets only one copy of the change. The turns must not depend on which validators report that they
- * have the motion, because faulty validators can lie about that. A change that became final without taking effect is
- * submitted again.
+ * Submits the approved change if it is this validator's turn, which is when tip height mod n equals its seat. Taking
+ * turns means that the log normally gets only one copy of the change. Every seat gets a turn, whether or not it claims
+ * to support the motion, because a faulty validator can lie about that. If the change became final without taking
+ * effect, it is submitted again.
  */
 function submitInTurn(context: Context, open: MotionChange): void {
   const { node } = context;
@@ -145,15 +146,15 @@ function submitInTurn(context: Context, open: MotionChange): void {
   const { height } = core.tip;
   if (open.approvals.size < table.q || open.lookedAt === height) return;
   open.lookedAt = height;
-  // P14: leave idle mode, in which the turn would pass to the next seat only once a minute.
+  // P14: leave idle mode. An idle table makes one block a minute, so each validator's turn would last a minute.
   leaveIdleMode(context);
   if (height % table.n !== core.seat || isChangePending(node, open.txId)) return;
   if (!hasApprovedChange(node)) open.txId = submitIfApproved(context, open, SALT_BYTES);
 }
 
 /**
- * The length of the salt in a motion's transaction. A proposer that opposes the motion can finalize a copy of the
- * transaction without effect, which uses up that copy's ID. A salt of this length allows too many IDs for the proposer
- * to use them all up.
+ * The length of the salt in a motion's transaction. The salt gives each submission of the change a new transaction ID.
+ * A proposer that opposes the motion can put the transaction into a block so that it has no effect, and a final ID
+ * cannot be used again. With 16 bytes of salt, the proposer cannot use up all possible IDs in this way.
  */
 const SALT_BYTES = 16;

@@ -42,8 +42,8 @@ function validateMotionRequest(node: NodeState, motion: Motion): string | undefi
   const replaced = replacedBy(node, { type: "motion", motion });
   const isPresent = isFulfilled(node, motion);
   const isReversal = isPresent && correctedBy(node, motion).length > 0;
-  // A motion that asks for the values that the table already has is still accepted if it replaces earlier requests. Its
-  // effect is to withdraw the requests that would change those values.
+  // A motion that asks for the table's current values would change nothing. Accept it anyway if it replaces earlier
+  // requests, because an operator can withdraw those requests in this way.
   if (isPresent && !isReversal && replaced.length > 0) return undefined;
   const { motions } = node.seating.requests;
   const error = isReversal ? undefined : validateMotion(node, motion);
@@ -90,16 +90,18 @@ export function pumpRequests(context: Context, hasMoved: boolean): void {
 }
 
 /**
- * Sends this node's standing to the peers if it has changed. If only the vouches have changed, and more often than
- * `VOUCH_NEWS_RATE` allows, the standing is held back until a later input.
+ * Sends this node's standing (its release and its operator's requests) to the peers, if the standing has changed. A
+ * change that affects only the vouches is rate-limited by `VOUCH_NEWS_RATE`. Above that rate, the function sets
+ * `isVouchHeld`, and a later call sends the standing.
  */
 function announceStanding(context: Context): void {
   const { node, now } = context;
   const { requests } = node.seating;
   const { told, vouchNews } = requests;
   const standing = standingOf(node);
-  // If an announcement is being held back, send it even if the vouches have since returned to those last announced. A
-  // peer that connected in the meantime has received the vouches of that moment, and needs the update.
+  // Skip an unchanged standing, unless the rate limit has delayed an announcement (`isVouchHeld`). Suppose that the
+  // vouches changed from A to B and back to A during the delay. A peer that connected in between has received B, and
+  // must be told A.
   if (!requests.isVouchHeld && (told === null ? isBlank(standing) : isSame(standing, told))) return;
   requests.isVouchHeld = false;
   if (told !== null && isSame({ ...standing, vouched: told.vouched }, told)) {
@@ -114,9 +116,9 @@ const isSame = (a: Standing, b: Standing | undefined): boolean => JSON.stringify
 
 /**
  * Writes the operator's requests to the store.
- * @param promise the data of a revival that this validator has just promised or opened (reviving.ts). The data goes
- * into the same write as the requests, so that a restarted node never finds the data of one revival together with its
- * report for another revival.
+ * @param promise the state of a revival that this validator has just agreed to or resumed voting under (reviving.ts).
+ * The validator's report for that revival is stored with the requests. One write covers both, so that a restart never
+ * finds the state of one revival together with the report for another.
  */
 function store({ node, now, out }: Context, promise: WriteBatch | undefined): void {
   const { requests } = node.seating;
@@ -167,7 +169,8 @@ export function restoreRequests(node: NodeState, { setFrom, items, ignoringOlder
     corrections?.signed.map((change) => ({ id: changeIdOf(table.networkId, change), change })) ?? [];
   if (ignoringOlder === undefined) migrate(node);
   endOvertaken(node, setFrom);
-  // Store the requests again, so that the next restart does not check them against the same changes.
+  // If the validator set has changed, store the requests again under the current set. The next restart then does not
+  // check them against the same set changes a second time.
   if (setFrom !== table.from && items.length > 0) noteRequests(seating);
   seating.requests.needsReview = true;
 }
@@ -208,16 +211,16 @@ export function sendStanding(context: Context, peers: readonly PeerId[]): void {
 }
 
 /**
- * Resends this node's standing, because a peer may have missed it, for example while the peer was not allowed to read
- * (P42).
+ * Resends this node's standing (its release and its operator's requests). A peer may have missed the message, for
+ * example because the table restricts who may read it, and the peer had no read access at the time (P42).
  */
 export function repeatStanding(context: Context): void {
   if (context.node.seating.requests.told !== null) sendStanding(context, neighbours(context));
 }
 
 /**
- * Records a peer's standing. Records an observer's standing too, because this node may learn later that the sender has
- * a seat.
+ * Records a peer's standing (its release and its operator's requests). An observer's standing is recorded too, because
+ * this node may be behind, and may learn later that the sender is a validator.
  */
 export function onStanding(context: Context, from: PeerId, standing: Standing): void {
   const { node } = context;
@@ -237,9 +240,9 @@ export const nonReaders = (context: Context): readonly PeerId[] =>
   neighbours(context).filter((id) => !mayRead(context.node, context.node.peers.get(id)));
 
 /**
- * Sends this node's height to the peers that the operator's request has just allowed to read. `announceStanding` sends
- * the standing to those peers.
- * @param shutOut the peers that were not allowed to read before the operator's request
+ * Sends this node's height to the peers that have just gained read access to the table, because this node's operator
+ * has vouched for them (P42). `announceStanding` sends the standing to those peers.
+ * @param shutOut the peers that had no read access before the operator's request
  */
 export function greetAdmitted(context: Context, shutOut: readonly PeerId[]): void {
   const { node } = context;
@@ -247,8 +250,9 @@ export function greetAdmitted(context: Context, shutOut: readonly PeerId[]): voi
 }
 
 /**
- * P23: true if the peer may now read and should be told this node's height. Returns true at most once for each peer and
- * height, because a validator can withdraw and repeat a vouch at will.
+ * P23: true if the peer now has read access to the table, and should be told this node's height. Returns true at most
+ * once for each peer and height. A validator's vouch grants read access, so a faulty validator could otherwise trigger
+ * endless messages by withdrawing and repeating its vouch.
  */
 function isNewReader(node: NodeState, peer: Neighbour | undefined): boolean {
   const { height } = node.core.current;
@@ -258,10 +262,10 @@ function isNewReader(node: NodeState, peer: Neighbour | undefined): boolean {
 }
 
 /**
- * P42: sends this node's height and standing to the peers, because a peer that has only just been allowed to read has
- * not been told the height.
- * @param peers the recipients. A caller that is handling a peer's message must pass only the peers whose read access
- * that message can have changed (P23).
+ * P42: sends this node's height and standing to the peers, if the table restricts read access (`readers`). A peer that
+ * has only just gained access has received neither.
+ * @param peers the recipients; all peers by default. When handling a peer's message, pass only the peers whose access
+ * the message can have changed, so that one message cannot trigger a broadcast (P23).
  */
 export function greetReaders(context: Context, peers: readonly PeerId[] = neighbours(context)): void {
   if (context.node.table.params.readers === undefined) return;

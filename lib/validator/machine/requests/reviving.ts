@@ -1,11 +1,14 @@
 /**
- * P43: revives a stuck table, which is a table where too many validators have lost memory (their stored votes) to form
- * a quorum. The participants, all validators that the operators have not named as absent, agree on the round in which
- * the table continues. Each participant publishes a report, and the reports together form a plan. A participant first
- * promises the plan durably, and opens it (resumes voting) once all participants have promised it.
+ * P43: revives a stuck table. A table is stuck if so many validators have lost memory (their stored votes) that the
+ * others cannot form a quorum. The participants in a revival are all validators that the operators have not named as
+ * absent. They agree in three steps on the round in which the table continues:
+ * 1. Each participant publishes a report of its round and its newest finality vote. All reports together form the plan.
+ * 2. Each participant promises the plan: it stores the plan, stops voting at this height, and tells its peers.
+ * 3. Once all participants have promised the same plan, each one opens the plan, which means that it votes again.
  *
- * A survivor is a participant that has not lost memory. With too few survivors, a revival may lose final blocks. Such a
- * revival starts a new era: a later range of round numbers, which tells new votes apart from those for the lost blocks.
+ * A survivor is a participant that has not lost memory. With at most n − q survivors, a revival may lose final blocks.
+ * Such a revival starts a new era, which is a later range of round numbers. The round of a vote then shows whether the
+ * vote is new or belongs to the lost blocks.
  */
 
 import { type Bytes, fromHex } from "@/lib/base/bytes";
@@ -33,13 +36,16 @@ import { noteRequests } from "@/lib/validator/machine/state/requestState";
 import type { NodeState } from "@/lib/validator/machine/state/state";
 import type { WriteBatch } from "@/lib/validator/records/writes";
 
-/** Returns this node's seat, even if the node has stopped voting at a small table because it has lost memory. */
+/**
+ * Returns this node's seat, even if `core.seat` is null only because the validator has lost its stored votes. That
+ * happens at a table of at most three validators, where such a validator cannot recover and becomes an observer (P17).
+ */
 export const heldSeat = ({ core, table, signingKey }: NodeState): Seat | null =>
   core.seat ?? (core.hasLostSeat && signingKey !== null ? seatOf(table, signingKey) : null);
 
 /**
- * P17: returns the first height at which this validator may vote again after it has lost memory. Returns 0 if nothing
- * keeps the validator from voting.
+ * P17: returns the first height at which this validator may vote again after it has lost its stored votes. Returns the
+ * largest safe integer if that height is not known yet, and 0 if nothing keeps the validator from voting.
  */
 export function lostUntilOf(node: NodeState): Height {
   if (heldSeat(node) === null) return 0;
@@ -48,15 +54,17 @@ export function lostUntilOf(node: NodeState): Height {
 }
 
 /**
- * Returns the revival that this validator has promised or opened, or null. The validator reports the revival until its
- * tip is two blocks above the revival's height, because a peer that is one height behind still needs to know of it.
+ * Returns the revival that binds this validator, because the validator has promised the revival's plan or already votes
+ * under it. Returns null if there is none. A revival at height h is returned until block h + 2 is final, because a peer
+ * that is one height behind still needs to hear of the revival.
  */
 export const boundOf = ({ core: { revival, tip } }: NodeState): Revival | null =>
   revival !== undefined && tip.height <= revival.height + 1 ? revival : null;
 
 /**
- * Returns the validators that make the table stuck. Returns null unless lost memory or an earlier revival keeps the
- * connected validators from forming a quorum.
+ * Returns the validators that cannot vote, if they are so many that the table has no quorum. Returns null if a quorum
+ * can vote, or if the only cause is that validators are offline. The other possible causes are that a validator has
+ * lost its stored votes, or that an earlier revival has left it in a different round from the others.
  * @param without the keys of validators that count as absent even if they are connected. Operators need this option
  * because a faulty validator can falsely claim to be voting, and so hide that the table is stuck.
  */
@@ -64,15 +72,19 @@ export const stuckOf = (node: NodeState, without: readonly PublicKey[] = []): St
   lackOf(node, without, node.table.n - node.table.q);
 
 /**
- * Like {@link stuckOf}, but also returns a result if the table still seems to have a quorum. Returns null only if no
- * validator has lost memory or is apart (unable to vote with the others because of a revival). A table that is weakened
- * in this way may turn out to be stuck once the operators name another validator as absent.
+ * Like {@link stuckOf}, but returns a result even if the table still seems to have a quorum. It is enough that one
+ * validator has lost its stored votes, or that a revival keeps one validator from voting with the others. Such a table
+ * may turn out to be stuck once the operators name another validator as absent.
  */
 export const weakenedOf = (node: NodeState): Stuck | null => lackOf(node, [], 0);
 
 /**
- * Returns the validators that cannot vote, grouped by cause. Returns null if there are at most `tolerated` of them, or
- * if all of them are merely absent.
+ * Returns the validators that cannot vote, grouped by cause:
+ * - `lost`: the validator has lost its stored votes;
+ * - `apart`: a revival keeps the validator from voting in the same round as the others;
+ * - `absent`: the validator is not connected, or is listed in `without`.
+ *
+ * Returns null if there are at most `tolerated` such validators, or if all of them are merely absent.
  */
 function lackOf(node: NodeState, without: readonly PublicKey[], tolerated: number): Stuck | null {
   const { table, core, peers } = node;
@@ -86,7 +98,8 @@ function lackOf(node: NodeState, without: readonly PublicKey[], tolerated: numbe
   const lost = seats.filter((seat) => (linked.get(seat)?.lostUntil ?? 0) > core.current.height);
   const absent = seats.filter((seat) => !linked.has(seat));
   const others = seats.filter((seat) => linked.has(seat) && !lost.includes(seat));
-  // Validators vote together only if they start this height in the same round.
+  // Validators can vote together only if they start this height in the same round. Find each validator's starting
+  // round: 0 without a revival, the revival's round once the revival is open, and null if the validator cannot vote.
   const revivalOf = (seat: Seat) => revivalAt({ revival: linked.get(seat)?.bound ?? undefined }, core.current.height);
   const starts = others.map((seat) => {
     const revival = revivalOf(seat);
@@ -97,8 +110,8 @@ function lackOf(node: NodeState, without: readonly PublicKey[], tolerated: numbe
   const apart = others.filter((_, at) => starts[at] !== common);
   const [unable, spare] = [lost.length + apart.length, table.n - table.q];
   if (unable === 0 || unable + absent.length <= tolerated) return null;
-  // A validator that had lost memory may vote again after a revival, but it does not count as a survivor in the next
-  // revival at this height.
+  // A validator that has lost its stored votes may vote again after a revival, but it still does not know how it voted
+  // before. If this height needs a second revival, the validator therefore still counts as `lost`.
   const isLost = (seat: Seat): boolean => lost.includes(seat) || revivalOf(seat)?.wasLost === true;
   return {
     lost: seats.filter(isLost),
@@ -109,8 +122,9 @@ function lackOf(node: NodeState, without: readonly PublicKey[], tolerated: numbe
 }
 
 /**
- * True if this node is behind and can expect to receive blocks. A certificate for a higher block is not enough: every
- * old receipt contains a certificate, and the blocks that lead to it may be lost.
+ * True if this node is behind and can expect to receive the missing blocks. Having seen a certificate for a higher
+ * block is not enough. Any peer can copy such a certificate from an old receipt, even if no peer has the blocks any
+ * more.
  */
 function expectsBlocks({ sync, core, joining, catchUp, finalized }: NodeState): boolean {
   if (sync.goal <= core.tip.height) return false;
@@ -118,9 +132,9 @@ function expectsBlocks({ sync, core, joining, catchUp, finalized }: NodeState): 
 }
 
 /**
- * True if the revival's round has failed, and this node still lacks the block that the plan must finalize again
- * (`Plan.vote`), or that block's attestation certificate. In that case, the participant that reported the finality vote
- * for the block has lied or has gone. No round can succeed without the block and its certificate.
+ * True if a revival has failed for lack of a block. If a participant has reported a finality vote, the revived table
+ * must finalize that vote's block (`Plan.vote`). No round can succeed without the block and its attestation
+ * certificate. If either is still missing after the revival's first round, that participant has lied or has left.
  */
 function lacksKeptBlock({ core: { revival, current } }: NodeState): boolean {
   if (revival?.height !== current.height || revival.finalRound === null || current.round <= revival.round) return false;
@@ -129,7 +143,8 @@ function lacksKeptBlock({ core: { revival, current } }: NodeState): boolean {
 }
 
 /**
- * Returns the reason why this validator refuses its operator's request for a revival after block `tipId`, or undefined.
+ * Returns why this validator refuses its operator's request to revive the table on top of block `tipId`. Returns
+ * undefined if the validator accepts the request.
  */
 export function validateRevival(node: NodeState, tipId: BlockId, without: readonly PublicKey[]): string | undefined {
   const { table, core, signingKey } = node;
@@ -147,9 +162,10 @@ export function validateRevival(node: NodeState, tipId: BlockId, without: readon
 }
 
 /**
- * Returns an error if a participant runs a release before 3.0.0. Call for a revival that may lose blocks: such a
- * revival starts a new era, and older releases can vote only in era 0. Staying in era 0 for such a participant would be
- * unsafe, because a faulty validator can claim any release.
+ * Returns an error if a participant in the revival runs a release before 3.0.0. Call this function only for a revival
+ * that may lose blocks. Such a revival starts a new era (range of round numbers), and older releases can vote only in
+ * era 0. Staying in era 0 to suit them would be unsafe, because a faulty validator could force that by claiming to run
+ * an old release.
  */
 function validateReleases({ table, peers }: NodeState, without: readonly PublicKey[]): string | undefined {
   for (const { seat, standing } of peers.values()) {
@@ -172,15 +188,13 @@ export function requestRevival({ node, now }: Context, without: readonly PublicK
 }
 
 /**
- * The number of rounds by which each revival request of the operator raises the highest round that this validator may
- * promise. A limit is needed because a height has a finite number of rounds, and a validator never takes back a
- * promise.
- *
- * The same number of rounds stays reserved for each validator that the operators may still name as absent. Otherwise a
- * faulty validator could use up the rounds, and so prevent a later revival that excludes it.
- *
- * Each request also raises the highest era that the validator may promise by this number, counted from the validator's
- * own era or clock.
+ * Limits how far a revival may jump ahead in rounds. A height has a finite number of rounds, and a validator that has
+ * promised to continue in some round never goes back. Without a limit, one false report could use up all rounds.
+ * - Each time the operator requests a revival, this validator may promise a round that is this much higher.
+ * - The last rounds of a height stay reserved: this many for each validator that the operators could still name as
+ *   absent. A faulty validator therefore cannot use up the rounds that a later revival without it would need.
+ * - Each request also lets the validator promise an era that is this many eras further ahead. That limit counts from
+ *   the validator's current era, or from the era that its clock gives if that is later.
  */
 const ROUNDS_PER_REQUEST = 256;
 
@@ -207,8 +221,8 @@ const isOpened = ({ core, seating }: NodeState): boolean =>
   (seating.requests.revival?.promised ?? null) !== null && core.revival?.isOpen === true;
 
 /**
- * Returns the revival standing (the report and the promise) of each participant, in seat order. The standing is null
- * for a participant that has not asked for the same revival.
+ * Returns each participant's report for the revival, and the plan that the participant has promised, in seat order. The
+ * entry is null if the participant has not asked for the same revival (the same tip and absent validators).
  */
 export function participantsOf(node: NodeState, own: RevivalStanding): ReadonlyMap<Seat, RevivalStanding | null> {
   const { tipId, without } = own.report;
@@ -227,8 +241,9 @@ export interface Plan {
   readonly id: string;
   readonly round: Round;
   /**
-   * The newest finality vote that `planOf` accepts from the reports. The table finalizes this vote's block again,
-   * unless the vote's round was nullified.
+   * The finality vote with the highest round in the participants' reports. If the revival may lose blocks, a vote
+   * counts only if its voter has the block. The revived table finalizes this vote's block, unless the vote's round was
+   * nullified.
    */
   readonly vote: RevivalReport["vote"];
   readonly survivors: number;
@@ -253,9 +268,11 @@ export function planOf(node: NodeState, standings: readonly RevivalStanding[]): 
 }
 
 /**
- * Returns the era that corresponds to the median of the participants' clocks. Each report's nonce is the time of the
- * operator's request. The era depends on the clocks because the reports may not reveal an earlier revival: every store
- * that knew the era of that revival may have been lost.
+ * Returns the era (range of round numbers) for the present time, by the median of the participants' clocks. A report's
+ * `nonce` is the time at which the operator requested the revival.
+ *
+ * A new era must be later than the era of every earlier revival. The reports alone cannot ensure that, because every
+ * store that knew of an earlier revival may have been lost. The clocks have advanced regardless.
  */
 function eraByClocks(reports: readonly RevivalReport[]): number {
   const times = reports.map(({ nonce }) => nonce).sort((a, b) => a - b);
@@ -263,16 +280,17 @@ function eraByClocks(reports: readonly RevivalReport[]): number {
 }
 
 /**
- * The number of hexadecimal digits in each half of a plan's ID. The first half identifies the operators' requests, and
- * the second half identifies the participants' reports.
+ * The number of hexadecimal digits in each half of a revival plan's ID. The first half is a hash of the nonces, so it
+ * changes only when an operator makes a new request. The second half is a hash of the participants' whole reports.
  */
 const HALF = 32;
 const hasOtherRequests = ({ promised }: RevivalStanding, { id }: Plan): boolean =>
   promised !== null && !promised.startsWith(id.slice(0, HALF));
 
 /**
- * Runs after every input, and promises or opens the plan when that is due. Returns the data that the caller must store
- * together with the requests, so that the data is durable before any vote that the revival allows.
+ * Advances the revival after every input. Promises the plan once all participants have reported, and opens the plan
+ * (resumes voting) once all have promised it. Returns the data that the caller must store in the same write as the
+ * operator's requests, so that the data is durable before any vote that the revival allows.
  */
 export function pumpRevival(context: Context): WriteBatch | undefined {
   const { node } = context;
@@ -286,9 +304,10 @@ export function pumpRevival(context: Context): WriteBatch | undefined {
   const standings = [...participantsOf(node, own).values()];
   if (!standings.every((each) => each !== null)) return;
   const plan = planOf(node, standings);
-  // The plan that this validator promised was based on different operator requests, so peers may have opened that plan,
-  // and the report must be rebuilt. If only the reports have changed, the promised plan cannot have been opened, and
-  // the report stays. Rebuilding the report for every new plan could make the reports change forever.
+  // The plan may have changed since this validator promised it:
+  // - If an operator has made a new request, peers may already have voted under the old plan. Rebuild the own report.
+  // - If only a report has changed, no peer can have voted under the old plan. Keep the own report, because rebuilding
+  //   it changes the plan again, and the reports might never settle.
   if (hasOtherRequests(own, plan)) return refresh(node, own);
   if (!isPossible(node, plan, standings.length) || !isEraPossible(context, own.report, plan, standings)) return;
   if (standings.some((each) => hasOtherRequests(each, plan))) return;
@@ -301,8 +320,8 @@ export function pumpRevival(context: Context): WriteBatch | undefined {
   if (isOpen) noteEra(node.sync, eraOf(plan.round), node.core.tip.height);
   else Object.assign(requests, { revival: { report: own.report, promised: plan.id }, isPromising: true });
   noteRequests(node.seating);
-  // Store the block of this validator's finality vote too. The vote was stored without the block, and the plan may rely
-  // on this validator's copy.
+  // If this validator has reported a finality vote, also store the block that it voted for. The vote was stored without
+  // the block, and the revived table may need this validator's copy.
   const block =
     vote?.hasBlock && !node.blocks.durable.has(vote.blockId) ? assembled(node.blocks.assembly, vote.blockId) : null;
   if (block !== null) node.blocks.durable.add(block.blockId);
@@ -310,10 +329,10 @@ export function pumpRevival(context: Context): WriteBatch | undefined {
 }
 
 /**
- * True if this validator may promise the plan. The plan's round must be within the limits of `ROUNDS_PER_REQUEST`. If
- * the plan has a finality vote, this validator also needs an attestation certificate from the vote's round or a later
- * round, because the table could not continue without that certificate. An honest voter has such a certificate and
- * sends it to its peers.
+ * True if this validator may promise the revival plan, which has two conditions:
+ * - The plan's round is within the limits described at `ROUNDS_PER_REQUEST`.
+ * - If the plan has a finality vote, this validator holds an attestation certificate from that vote's round or a later
+ *   one. The table cannot continue without the certificate. An honest voter has it and sends it to its peers.
  */
 function isPossible({ core: { current }, seating, table }: NodeState, { round, vote }: Plan, seats: number): boolean {
   const reach = Math.max(seating.requests.reach, roundInEra(current.round) + ROUNDS_PER_REQUEST);
@@ -322,9 +341,11 @@ function isPossible({ core: { current }, seating, table }: NodeState, { round, v
 }
 
 /**
- * True if this validator may enter the plan's era. A revival with enough survivors starts no new era, so its era can be
- * later than this validator's only because of an earlier revival. In that case, more than f participants must have
- * reported the era, so that at least one of them is honest.
+ * True if this validator may enter the era (range of round numbers) in which the revival plan continues.
+ *
+ * If more than n − q participants (`survivors`) still have their stored votes, the revival starts no new era. The
+ * plan's era can then be later than this validator's only if the validator has missed an earlier revival. More than f
+ * participants must report that era, so that at least one of them is honest.
  */
 function isEraPossible(
   { node, now }: Context,
@@ -337,9 +358,9 @@ function isEraPossible(
   if (era <= eraOf(own.round)) return true;
   if (plan.survivors > table.n - table.q)
     return all.filter(({ report }) => eraOf(report.round) === era).length > table.f;
-  // Limit how far ahead the new era may be, counting from this validator's clock or from the era that it has entered.
-  // If the limit counted from an era that the validator has only promised, a faulty validator could raise the limit
-  // with every new report.
+  // The new era may be at most `reach` eras ahead of this validator's clock or of its current era, whichever is later.
+  // An era that the validator has promised but not entered does not count. Otherwise a faulty validator could push the
+  // limit further with each new report.
   return era < Math.min(Math.max(eraOf(core.current.round), eraAt(now.wallMs)) + seating.requests.reach, ERAS_MAX);
 }
 
@@ -349,8 +370,9 @@ export function retractRevival({ seating }: NodeState): undefined {
 }
 
 /**
- * Rebuilds this validator's report. A participant still votes until it has promised a plan, so its report can change.
- * The round in a new report is at least the round of any earlier promise.
+ * Rebuilds this validator's report for the revival. A validator keeps voting until it has promised a plan, so the round
+ * and the vote in its report can become outdated. The new report's round is never below a round that the validator has
+ * already promised.
  */
 function refresh(node: NodeState, held: RevivalStanding): undefined {
   const report = reportOf(node, held.report);

@@ -73,8 +73,8 @@ export function onAsk(context: Context, from: PeerId | null, message: Extract<Se
   // Keep only the latest request of each newcomer. Forwarded requests can arrive out of order, so the request with the
   // highest expiry height counts as the latest.
   const earlier = [...asks].filter(([, ask]) => isOfSame(ask.change, change));
-  // Removal requests are unsigned, so a relayed one could be forged. Replace a stored removal request only if the new
-  // one comes directly from the validator being removed.
+  // Removal requests are unsigned, so a peer could forge one and pretend to relay it. A stored removal request is
+  // therefore replaced only by one that comes directly from the validator being removed.
   const supersedes = (held: SeatChange): boolean => held.type === "remove" || held.until >= change.until;
   const isFirstHand = from === null || isAskedBy(node.peers.get(from), change);
   if (!isFirstHand && earlier.some(([, ask]) => supersedes(ask.change))) return;
@@ -86,8 +86,8 @@ export function onAsk(context: Context, from: PeerId | null, message: Extract<Se
   keepAsk(node, { id, change, consent, approvals: new Map(), ...(isQuiet && { isQuiet }) });
   if (!isQuiet) {
     sendTo(context, othersThan(context, from), message);
-    // Leave idle mode, because a newcomer is approved only after several more blocks. Do so only if needed, because
-    // leaving idle mode sends a Status to every peer.
+    // Leave idle mode (one block a minute), because a newcomer must wait several blocks for its approval. Skip this if
+    // the start of idle mode is already as far away as it can be, because the call sends a Status to every peer.
     if (node.core.idleFrom < node.core.current.height + heightsUntilIdle(node.table)) leaveIdleMode(context);
   }
   reportStandIns(context);
@@ -105,8 +105,8 @@ const isOfSame = (a: SeatChange, b: SeatChange): boolean =>
 export function onApproval(context: Context, from: PeerId | null, id: ChangeId, approval: Approval): void {
   const { seating, bySeat } = context.node;
   const [ask, ofMotion] = [bySeat.asks.get(id), motionChangeOf(seating, id)];
-  // P41: for a motion (an operator's request for an amendment or a removal), a validator sends only its own approval.
-  // It forwards no other approvals, because the validators that support the motion are connected to each other.
+  // P41: the approvals of a motion (an operator's request for an amendment or a removal) are not forwarded. The
+  // validators that support the motion are connected to each other, so each one sends only its own approval.
   if (ofMotion !== undefined && approval.vouched && isNewApproval(ofMotion, approval)) {
     ofMotion.approvals.set(approval.seat, approval);
     if (from === null) repeatApproval(context, ofMotion, seatedPeers(context));
@@ -160,8 +160,9 @@ export function repeatAsks(context: Context): void {
 }
 
 /**
- * P41: requests the removal of this validator's seat again if the earlier seat request is no longer valid. The
- * operator's request to leave outlasts restarts, other changes of the set, and the expiry of the change.
+ * P41: if the operator has asked to leave the table, keeps a valid request for the removal of this validator's seat
+ * open. The operator's decision lasts, but the seat request is lost in a restart, becomes invalid when the validator
+ * set changes, and expires at a fixed height. This function then creates a new seat request.
  */
 function renewRemoval(context: Context): void {
   const { node } = context;
@@ -215,11 +216,12 @@ function isPossible(context: Context, change: SeatChange): boolean {
   if (approvalObstacle(context, change.type === "add" ? null : change.seat) !== undefined) return false;
   const n = table.n + (change.type === "add" ? 1 : change.type === "remove" ? -1 : 0);
   const staying = votingSeats(node).filter((seat) => change.type === "add" || seat !== change.seat).length;
-  // A quorum of the new validator set must be online. If the new set has four or more seats, count only the current
-  // validators that stay in it. With fewer seats, a quorum needs every seat, so count the newcomer too.
+  // A quorum of the new validator set must be online. If the new set has four or more seats, the current validators
+  // that stay must form that quorum without the newcomer. With fewer seats a quorum needs every seat, so the newcomer
+  // counts too.
   if (staying + (change.type !== "remove" && n < 4 ? 1 : 0) < quorum(n)) return false;
-  // Allow a removal only if it lowers the quorum size. The set and the quorum then both shrink by one, so the table
-  // tolerates as many offline validators as before (P2).
+  // Allow a removal only if it lowers the quorum size, so that the table tolerates as many offline validators as before
+  // (P2). For example, 5 validators (quorum 4) may become 4 (quorum 3), but 4 may not become 3 (still quorum 3).
   if (change.type === "remove") return quorum(n) < table.q;
   const { newcomer } = change;
   const here = [...peers.values()].some(
@@ -243,13 +245,16 @@ export function reportStandIns(context: Context): void {
   trace(context, { type: "standIns", away });
 }
 
-/** Records that the user vouches for a newcomer. The vouch replaces the earlier requests about that newcomer or seat. */
+/**
+ * Records that the operator vouches for a newcomer, which means that the operator trusts the newcomer's keys. The vouch
+ * replaces the operator's earlier requests about the same newcomer or seat.
+ */
 export function onVouch(context: Context, key: PublicKey, scope: VouchScope): void {
   const { core, seating } = context.node;
   endReplaced(context.node, { type: "vouch", key, scope });
   remember(seating.vouches, key, scope, VOUCHES_MAX);
   noteRequests(seating, { type: "vouch", key, scope });
-  // A validator that gives its own seat to a newcomer hands that seat over.
+  // Vouching for a newcomer to take this validator's own seat means that this validator leaves.
   if (scope === core.seat) return onLeave(context, key);
   if (typeof scope === "number") {
     if (seating.leaving?.successor === key) seating.leaving = null;
@@ -302,8 +307,9 @@ function inviteAgain(context: Context, change: SeatChange): void {
 }
 
 /**
- * Updates the absence tracking and the vouches. Call after a validator set change. A vouch for a specific seat follows
- * that seat's validator to its new seat number, and ends when that validator has left.
+ * Updates the absence tracking and the vouches after a validator set change, which may renumber the seats. If the
+ * operator has vouched for a newcomer to replace a specific validator, the vouch moves to that validator's new seat
+ * number. The vouch ends if that validator has left.
  */
 export function renewSeating({ node, now }: Context, before: ChainConfig): void {
   const { seating, table } = node;

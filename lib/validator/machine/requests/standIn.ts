@@ -80,8 +80,10 @@ export function onInvite(context: Context, from: PeerId, seat: Seat): void {
 }
 
 /**
- * Creates or renews this node's seat request. Also submits an approved change that has waited for backfill, or that was
- * finalized without taking effect, which happens when the change is not the first transaction in its block.
+ * Creates or renews this node's seat request. Also submits the change that the request asks for, if the change is
+ * approved and one of these holds:
+ * - The submission was delayed until this node had downloaded the old blocks (historyHold.ts).
+ * - An earlier submission became final without effect, because it was not the first transaction in its block.
  */
 export function renewOwnAsk(context: Context): void {
   const { node, now, out } = context;
@@ -166,14 +168,15 @@ export function submitOwn(context: Context, ask: SeatRequest): void {
 }
 
 /**
- * P36: true if this node's key cannot have held a seat, and so cannot have voted, while the node used an earlier store.
- * The node knows this once its tip has reached the heights that q validators have reported since the node started.
+ * P36: true if this node knows that its key had no seat before the node started. A key file can outlive its store, so a
+ * key that had a seat may have signed votes that this store lacks.
  *
- * Suppose that a change to the current validator set gave this key a seat before the node started. Any q validators
- * include an honest one that voted for that change. The change therefore lies at or below the highest reported height,
- * and the node would have applied it by now. A later change became final after the node started.
+ * Each validator reports its height after the node starts. The node has its proof once its tip has reached q of these
+ * heights without a change that gives the key a seat. The reason: if such a change was final before the start, one of
+ * those q validators is honest and voted for it. That validator's reported height is at or above the change, so the
+ * node would have applied the change by now. Any change above the tip thus became final after the start.
  *
- * Any q reports are enough, so a validator that reports a false height cannot keep the newcomer out.
+ * Any q validators will do, so one that reports a false height cannot keep the newcomer out.
  */
 function provesUnseated({ node, out }: Context): boolean {
   const { seating, table, core } = node;

@@ -30,8 +30,8 @@ import { UNSTORED_MAX } from "@/lib/validator/machine/state/unstored";
 import type { TxPlace } from "@/lib/validator/records/blocks";
 
 /**
- * The validator resends an answer that is not final after this many heights, and then each time the answer's age has
- * doubled.
+ * If an answer is still not final this many heights after it was signed, the validator resends it. Further resends back
+ * off: each comes when the answered block is twice as many heights old as at the previous resend.
  */
 const RESEND_HEIGHTS = 4;
 
@@ -51,9 +51,10 @@ export function restoreAnswering({ node, out }: Context): void {
 }
 
 /**
- * Records in `lostHeight` the newest skipped height for which this validator may owe answers. The node skipped that
- * height by restarting its chain at a later block, the anchor. Call this function after the node has applied the
- * validator set changes up to the anchor.
+ * Handles a node that has skipped ahead to a recent block (the anchor). The skipped blocks may hold envelopes that this
+ * validator should have answered, and it cannot download them. Sets `lostHeight` to the newest skipped height at which
+ * the validator had a seat and answers still count. Call this function after the node has applied the validator set
+ * changes up to the anchor.
  */
 export function oweBelowAnchor({ node }: Pick<Context, "node">, anchor: Height, tip: Height): void {
   if (!mayAnswer(node)) return;
@@ -73,7 +74,10 @@ function markUnseen(node: NodeState, from: Height, until: Height) {
   return seats;
 }
 
-/** Records the envelopes that this validator must answer in consecutive blocks that this node has just finalized. */
+/**
+ * Records which envelopes (encrypted transactions) this validator must answer with its key shares.
+ * @param blocks consecutive blocks that this node has just finalized
+ */
 export function oweFinal({ node }: Context, blocks: readonly StoredBlock[]): void {
   const tip = present(blocks.at(-1), "a final block").header.height;
   const from = firstAnswerable(tip);
@@ -81,8 +85,8 @@ export function oweFinal({ node }: Context, blocks: readonly StoredBlock[]): voi
   if (!mayAnswer(node)) return;
   markUnseen(node, Math.max(from, node.core.tip.height + 1), tip + 1 - blocks.length);
   for (const block of blocks) if (block.header.height >= from) owe(node, block);
-  // Release the envelopes of older blocks from memory, because those blocks are in the store. A backlog then needs
-  // memory only for its IDs (P23).
+  // Keep the envelopes themselves in memory only for the newest blocks, whose writes may be unfinished. Older ones can
+  // be read from the store, so a backlog of unanswered envelopes takes memory only for their IDs (P23).
   for (const [height, owed] of node.answering.owed) if (height <= tip - UNSTORED_MAX) owed.envelopes = null;
 }
 
@@ -120,7 +124,7 @@ function owe(node: NodeState, { blockId, header, txIds: all, body }: StoredBlock
 
 /**
  * Stops tracking the answers that have become final. This covers the validator's own answers (`signed`), and the
- * answers that left the mempool when the node adopted an anchor (`dropped`).
+ * answers that were discarded with the mempool when the node skipped ahead to a recent block (`dropped`).
  * @param ids the IDs of final transactions
  */
 export function settleAnswers(node: NodeState, ids: readonly TxId[]): void {
@@ -157,8 +161,9 @@ export function onAnswering(context: Context, input: AnsweringInput): readonly H
   if (owed === undefined) return [];
   answering.owed.delete(height);
   if (answers === null) return markUnseen(node, height, height + 1).map((unread) => unread.height);
-  // Record how many answers each validator needs for this block, but only if these answers cover all of the block's
-  // envelopes. They may not after a restart, because the validator then signs only the answers that are not final yet.
+  // Every honest validator splits its shares for a block into the same number of answers, so record this validator's
+  // count as `answersEach`. Skip that if these answers cover only some of the block's envelopes. This happens after a
+  // restart, when the validator answers only the envelopes that its final answers do not cover.
   const block = recentBlock(node, height);
   if (owed.txIds.length === block.envelopes) block.answersEach = answers.length;
   const ids = answers.map((tx) => {
@@ -211,7 +216,8 @@ export function pumpAnswering(context: Context, hasAdvanced: boolean): void {
   const { answering } = node;
   if (hasAdvanced) age(context);
   if (answering.isWorking || answering.owed.size === 0) return;
-  // A validator that is catching up does not spend time on answers that would come too late.
+  // Pick the oldest block whose answers still count at the height that sync is heading for. A validator that is
+  // catching up thus spends no time on answers that would come too late.
   const from = firstAnswerable(node.sync.goal);
   const height = Math.min(...[...answering.owed.keys()].filter((each) => each >= from));
   const owed = answering.owed.get(height);

@@ -22,7 +22,8 @@ export const SEALING: Feature = {
     const { early } = context.node.mempool;
     answering.retry = null;
     if (before.params.sealedMax || !table.params.sealedMax) return;
-    // P40: an amendment has turned sealing on.
+    // P40: an amendment has turned sealing on, so the namespace for answers is now reserved for validators. Drop the
+    // pending transactions that clients had submitted to that namespace.
     for (const { arrivals } of [...early.values()])
       for (const { id, tx } of [...arrivals.values()]) if (isReserved(table.params, tx)) resolve(early, id);
     expireReserved(context, [...pool.laneOf.keys()]);

@@ -20,16 +20,17 @@ import { UNSTORED_MAX } from "@/lib/validator/machine/state/unstored";
 const COPIES_MAX = 2;
 
 /**
- * Returns the lowest height that can still be answered. An answer to an older block does not count if it is included in
- * the block after `tip`.
+ * Returns the lowest height whose envelopes can still be answered. An answer counts only if it becomes final within
+ * `ANSWER_HEIGHTS_MAX` heights of the block that it answers, and a new answer is final at `tip + 1` at the earliest.
  */
 export const firstAnswerable = (tip: Height): Height => Math.max(1, tip + 1 - ANSWER_HEIGHTS_MAX);
 
 /**
- * True if this validator may still owe answers when the table is at height `head`. That is the case if the validator
- * may have voted at a height after a block that can still be answered. Decrypting that block's envelopes relies on
- * f + 1 honest validators, and this validator may be one of them. It could not answer after skipping ahead to an
- * anchor, which would discard the block.
+ * True if the table, now at height `head`, may still need this validator's answers (key shares for envelopes). The
+ * validator should then not skip ahead to a recent block, because it could never answer the blocks that it skips.
+ *
+ * The validator may have voted up to `UNSTORED_MAX` heights beyond its stored tip. If blocks of those heights can still
+ * be answered, it may be one of the f + 1 honest validators whose shares are needed to decrypt their envelopes.
  */
 export function mayOweAnswers(node: NodeState, head: Height): boolean {
   const tip = node.core.tip.height;
@@ -44,9 +45,9 @@ export function recentBlock({ answering: { recent } }: NodeState, height: Height
 }
 
 /**
- * True if the answer is within its signer's limit, which allows every answer that an honest validator could have a
- * reason to send. A faulty or former validator can sign anything, so only this limit bounds how many of its answers
- * enter the log (P23).
+ * True if the mempool may accept this answer without exceeding the limit per signer and answered block. The limit is
+ * `COPIES_MAX` times the number of answers that the block's envelopes need, so an honest validator stays within it. A
+ * faulty or former validator can sign any number of answers, and only this limit keeps them out of the log (P23).
  */
 export function hasRoomFor(node: NodeState, signer: PublicKey, id: TxId, { height, entries }: Answer): boolean {
   const { params } = node.table;
@@ -61,13 +62,15 @@ export function hasRoomFor(node: NodeState, signer: PublicKey, id: TxId, { heigh
   );
 }
 
-/** Records an answer with a valid signature that is in the mempool or final. */
+/**
+ * Counts an answer towards its signer's limit. The answer must have a valid signature, and be in the mempool or final.
+ */
 export function noteAnswer(node: NodeState, signer: PublicKey, id: TxId, height: Height): void {
   const { answers } = recentBlock(node, height);
   answers.set(signer, (answers.get(signer) ?? new Set<TxId>()).add(id));
 }
 
-/** Adds an answer with a valid signature to the lane of its signer. */
+/** Adds an answer with a valid signature to the mempool, which has one queue (lane) for each signer's answers. */
 export function poolAnswer(node: NodeState, signer: PublicKey, id: TxId, tx: Transaction, height: Height): Added {
   const added = addToPool(node.pool, `answers ${signer}`, id, tx);
   if (typeof added !== "object") noteAnswer(node, signer, id, height);
@@ -75,8 +78,9 @@ export function poolAnswer(node: NodeState, signer: PublicKey, id: TxId, tx: Tra
 }
 
 /**
- * Records the answers in the mempool as dropped, just before the node adopts an anchor and empties the mempool. These
- * answers must not count as final until a block contains them.
+ * Records the answers in the mempool as `dropped`. Call just before the node skips ahead to a recent block (an anchor)
+ * and empties the mempool. `firstUnresolved` assumes that an answer that has left the mempool is final, which is not
+ * true of these answers.
  */
 export function noteDroppedAnswers({ answering, pool }: NodeState): void {
   for (const [height, { answers }] of answering.recent)
@@ -85,8 +89,9 @@ export function noteDroppedAnswers({ answering, pool }: NodeState): void {
 }
 
 /**
- * Returns the lowest height at which fewer than q validators have finalized all their answers (decryption shares), or
- * infinity. A validator that is behind may still have to answer that block, and needs its peers to have the block.
+ * Returns the lowest height whose block pruning should keep for other validators, or infinity. A block with envelopes
+ * is kept until all answers (decryption shares) of q validators to that block are final. Until then, a validator that
+ * is behind may have to download the block in order to answer it.
  */
 export function firstUnresolved(node: NodeState): Height {
   const isFinal = (id: TxId): boolean => !node.pool.laneOf.has(id) && !node.answering.dropped.has(id);

@@ -14,23 +14,24 @@ import type { NodeState } from "@/lib/validator/machine/state/state";
 /** The limit on the pending envelopes of all namespaces together, as a multiple of `sealedMax`. */
 const BLOCKS_PENDING = 2;
 /**
- * The limit on one client's pending envelopes, as a multiple of the room that is left under the total limit. A client's
- * limit is higher than a namespace's limit. A client that serves several namespaces, such as an application's backend,
- * can therefore still submit while one of those namespaces is flooded.
+ * A client may add an envelope only while it has fewer pending than this factor times the free room under the total
+ * limit. For a namespace the factor is 1. The client's factor is higher so that a client that serves several
+ * namespaces, such as an application's backend, can still submit while one of them is flooded.
  */
 const CLIENT_SHARE = 3;
 
 /**
  * Returns a function that checks the transactions of one request against the quota. Call it for each transaction in
- * order. An envelope is accepted only if its namespace has fewer envelopes pending than there is room left under the
- * total limit. A single busy namespace thus gets `sealedMax` envelopes, the limit of one block, and leaves room for the
- * other namespaces. A client that floods many namespaces gets three quarters of the total limit.
+ * order. An envelope is accepted only while its namespace has fewer envelopes pending than there are free places.
+ *
+ * Example: with `sealedMax` = 100, the gateway has 200 places. A single busy namespace stops at 100 envelopes, which
+ * fill one block, and leaves 100 places for other namespaces. A client that floods many namespaces stops at 150.
  */
 export function envelopeQuota(node: NodeState, request: RequestId, client: ClientId) {
   const { table, pool, admission } = node;
   let pending: PendingEnvelope[] | null = null;
   return (id: TxId, tx: Transaction): Rejection | undefined => {
-    // An envelope that is sent again after a lost response takes no further room.
+    // An envelope that is already in the mempool takes no further room. A client may resubmit it after a lost response.
     if (!isEnvelope(table.params, tx) || isOwn(pool, id)) return undefined;
     pending ??= pendingEnvelopes(node);
     admission.envelopes = pending;

@@ -26,9 +26,10 @@ export interface Candidate {
 const FORGED = reject("bad-signature", "got an answer whose signature does not verify");
 
 /**
- * Returns a peer's transaction in the answers' namespace as a candidate for a signature check, or null if the mempool
- * would not accept it. A validator may forward the answers of other validators, and a former validator may deliver only
- * its own answers. The same rules apply on a table with `submitters`.
+ * Runs the cheap checks on a transaction that a peer has sent in the namespace for answers. Returns what is needed to
+ * verify the answer's signature, or null if the mempool would not accept the answer anyway. A validator may forward any
+ * validator's answers, but a former validator may deliver only its own. A table's list of allowed `submitters` does not
+ * apply to answers.
  */
 export function candidateOf(node: NodeState, from: PeerId, id: TxId, tx: Transaction): Candidate | null {
   const peer = node.peers.get(from);
@@ -45,7 +46,7 @@ export function candidateOf(node: NodeState, from: PeerId, id: TxId, tx: Transac
 
 /**
  * Blames the sender of a forged answer, unless the sender is a validator. Banning a validator would cost the table that
- * validator's votes, and the limit on lookups per peer already bounds the work that it can cause.
+ * validator's votes. It can cause only bounded work anyway, because each peer has a limit on pending store lookups.
  */
 export function onForgedAnswer({ node, out }: Context, from: PeerId): void {
   if (node.peers.get(from)?.seat === null) out.push({ type: "blame", peer: from, rejection: FORGED });

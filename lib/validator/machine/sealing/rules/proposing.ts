@@ -18,14 +18,14 @@ import { type Context, feed } from "@/lib/validator/machine/state/context";
 import type { Build, NodeState } from "@/lib/validator/machine/state/state";
 
 /**
- * If one of a proposer's own answers is more than this many heights late, the proposer takes no envelopes, so that its
- * answers can catch up.
+ * A proposer puts no envelopes into its block while one of its own answers is not final, and the block to be answered
+ * is more than this many heights old. This lets its answers catch up.
  */
 const LATE_HEIGHTS = 32;
 /**
- * A validator attests no new block while it still has to sign an answer that is more than this many heights late. Every
- * quorum includes f + 1 honest validators, so the chain cannot advance further until those validators have signed their
- * answers. The answers then have the rest of the `ANSWER_HEIGHTS_MAX` heights to become final.
+ * A validator stops attesting new blocks while it has not signed its answers to a block that is more than this many
+ * heights old. Every quorum includes f + 1 honest validators, so the chain waits until that many have signed their
+ * answers. An answer counts for `ANSWER_HEIGHTS_MAX` heights, so half of that time is then left to finalize them.
  */
 const OVERDUE_HEIGHTS = ANSWER_HEIGHTS_MAX / 2;
 /** The longest time that a proposer waits for answers, as a fraction of `roundMs`. */
@@ -69,12 +69,13 @@ export function awaitsAnswers({ node, now, out }: Context, build: Build, taken: 
   if (roundInEra(build.round) > 0 || (answering.owed.size === 0 && answering.signed.size === 0)) return false;
   const waitMs = params.clearingMs + Math.min(params.idleMs, WAIT_SHARE * params.roundMs);
   const leftMs = Math.ceil(core.current.enteredAtMs + waitMs - now.monotonicMs);
-  // A pending validator set change does not end the wait, because the change must wait for this validator's answers
-  // anyway.
+  // Any transaction other than an envelope or an answer ends the wait, so that it is not delayed. A validator set
+  // change is the exception, because it cannot be proposed anyway until this validator's answers are final.
   const others = withoutChanges(node, taken, build.height);
   if (leftMs <= 0 || !others.every(({ tx }) => isEnvelope(params, tx) || isAnswer(params, tx))) return false;
-  // The proposer also waits if its block would be empty while it is signing answers. Empty blocks in quick succession
-  // would use up the heights in which those answers still count.
+  // There are two reasons to wait: too few validators have answered the previous block, or the block would be empty
+  // while the proposer is still signing its own answers. An answer counts only for a limited number of heights, and a
+  // quick series of empty blocks would use them up.
   if (!lacksAnswers(node) && !(others.length === 0 && answering.isWorking)) return false;
   node.blocks.gathering = build;
   answering.isAwaited = true;
@@ -82,7 +83,10 @@ export function awaitsAnswers({ node, now, out }: Context, build: Build, taken: 
   return true;
 }
 
-/** True if the newest final block needs answers, and the mempool holds answers to it from at most f validators. */
+/**
+ * True if the newest final block has envelopes that this validator is still answering, and the mempool holds answers to
+ * that block from fewer than the f + 1 validators that decryption needs.
+ */
 function lacksAnswers({ answering: { owed, signed }, core: { tip }, pool, table }: NodeState): boolean {
   if (!owed.has(tip.height) && ![...signed.values()].some(({ height }) => height === tip.height)) return false;
   const answered = answerQueues(pool).filter((queue) => {
@@ -93,10 +97,12 @@ function lacksAnswers({ answering: { owed, signed }, core: { tip }, pool, table 
 }
 
 /**
- * True if the proposer must postpone a pending validator set change to a later block. The proposer includes the change
- * once its own answers are final, because the other validators' answers have then probably arrived too. If those
- * answers are still missing, the round fails. Later rounds of that height then leave the change out, and this proposer
- * doubles its pause before the next attempt.
+ * True if the proposer must leave a pending validator set change out of its block. A validator attests such a change
+ * only if all its own answers (key shares for envelopes) are final or in that block.
+ *
+ * The proposer cannot know when that holds for the others, so it tries once its own answers are final. If it is too
+ * early, the round fails, and later rounds of that height leave the change out. After each attempt the proposer pauses
+ * for twice as many heights as before.
  */
 export function defersChange(node: NodeState, height: Height): boolean {
   const { table, answering, core } = node;
@@ -115,15 +121,16 @@ export function defersChange(node: NodeState, height: Height): boolean {
 }
 
 /**
- * Returns `taken` without the validator set changes that may be valid. Such a change would take effect as the block's
- * first transaction, and would be lost in any other position.
+ * Returns the transactions of `taken`, except for validator set changes that are not known to be invalid. A proposer
+ * that postpones a change must leave it out entirely. As the block's first transaction the change would take effect,
+ * and in any other position it would become final without effect.
  */
 export const withoutChanges = ({ table, blocks }: NodeState, taken: readonly Pooled[], height: Height): Pooled[] =>
   taken.filter(({ id, tx }) => blocks.changes.get(id) === "invalid" || pendingChange(table, height, tx) === null);
 
 /**
- * Runs after every input. Tells the consensus core which valid blocks this validator may now attest. A block may have to
- * wait until this validator's decryption shares for earlier blocks are in it or are final ({@link mayAttest}).
+ * Runs after every input. Tells the consensus core which valid blocks this validator may now attest. A block may have
+ * to wait until this validator's decryption shares for earlier blocks are in it or are final ({@link mayAttest}).
  */
 export function clearBlocks(context: Context): void {
   const { node } = context;
@@ -136,15 +143,17 @@ export function clearBlocks(context: Context): void {
 
 /**
  * True if the rules for sealed transactions allow this validator to attest the block. A faulty proposer can ignore
- * {@link envelopesInBlock}, so the attesting validators also check that the block neither outruns their answers nor
- * delays a validator set change.
+ * {@link envelopesInBlock}, so each validator also refuses a block in these cases:
+ * - The block changes the validator set, and one of this validator's answers is neither final nor in the block.
+ * - This validator has fallen more than `OVERDUE_HEIGHTS` behind with signing its answers.
+ * - The block adds envelopes while a validator set change is pending, which would delay the change.
  */
 function mayAttest(node: NodeState, { header, txIds, body }: Assembled): boolean {
   const { table, answering } = node;
   if (header.seatsAfter !== table.setHash) return hasAnswered(answering, txIds);
   if (header.height - Math.min(...answering.owed.keys()) > OVERDUE_HEIGHTS) return false;
-  // While a validator set change is pending, the validator attests no block with envelopes in round 0. Later rounds are
-  // exempt, because their honest proposers may not know about the change.
+  // The rule against envelopes during a pending validator set change applies only in round 0. An honest proposer may
+  // not know about the change, and its blocks would otherwise be refused in every round.
   return (
     roundInEra(header.round) > 0 ||
     !isChangePending(node, header.height) ||
