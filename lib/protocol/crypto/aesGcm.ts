@@ -9,7 +9,10 @@ export const AES_KEY_BYTES = 16;
 const NONCE = new Uint8Array(12);
 const NAME = "AES-GCM";
 
-/** @param key fresh random bytes. Encrypting a second message with the same key would reveal both messages. */
+/**
+ * Encrypts one message with AES-GCM.
+ * @param key fresh random bytes. Encrypting a second message with the same key would reveal both messages.
+ */
 export async function encryptOnce(subtle: SubtleCrypto | undefined, key: Bytes, plain: Bytes): Promise<Bytes> {
   if (subtle === undefined) return new Uint8Array((await ownCipher(key)).encrypt(plain));
   const imported = await subtle.importKey("raw", key, NAME, false, ["encrypt"]);

@@ -8,8 +8,8 @@ import { type Bytes, concatBytes } from "@/lib/base/bytes";
 import { decodePoint, Point } from "./point";
 
 /**
- * An implementation of the curve. Scalars are below the group order. A point `P` can be used only with the
- * implementation that created it.
+ * An implementation of edwards25519. Every scalar argument must be below the group order. `P` is the implementation's
+ * own type for points, so a point cannot be passed to another implementation.
  */
 export interface Curve<P = unknown> {
   readonly B: P;
@@ -33,7 +33,8 @@ export const NOBLE_CURVE: Curve<Point> = {
   isSmallOrder: (point) => point.isSmallOrder(),
   clearCofactor: (point) => point.clearCofactor(),
   multiply: (k, P) => P.multiply(k),
-  // If P is the base point B, its multiples are precomputed. Otherwise the two products share their doublings.
+  // Computes s·P − c·Q. If P is the base point B, noble has precomputed its multiples, so s·P is cheap. For any other
+  // P, `mulAddUnsafe` computes both products in one double-and-add loop, which saves half of the doublings.
   difference(sBytes, P, cBytes, Q) {
     const [s, c] = [Point.Fn.fromBytes(sBytes), Point.Fn.fromBytes(cBytes)];
     return P === Point.BASE

@@ -21,12 +21,13 @@ export const VRF_OUTPUT_BYTES = 64;
 export type VrfError = "vrf-key-invalid" | "vrf-proof-malformed" | "vrf-proof-wrong";
 
 /**
- * The values that RFC 9381 §5.1 step 1 derives from a secret key and allows to be cached. They never leave the worker.
+ * A VRF key in the form that proving needs. RFC 9381 §5.1 step 1 derives these values from the secret key, and allows
+ * caching them. The secret values never leave the validator's worker.
  */
 export interface VrfKey {
-  /** PK_string, 32 bytes. */
+  /** The public key, 32 bytes. RFC 9381 calls it PK_string. */
   readonly publicKey: Bytes;
-  /** The secret scalar, RFC 8032 §5.1.5, reduced modulo q. */
+  /** The secret scalar of RFC 8032 §5.1.5, reduced modulo the group order. */
   readonly x: bigint;
   /** The second half of the hashed secret key, from which nonces are derived (§5.4.2.2). */
   readonly noncePrefix: Bytes;
@@ -35,10 +36,11 @@ export interface VrfKey {
 /** Generates a 32-byte secret key for the caller to store. {@link vrfKey} derives the usable key from it. */
 export const vrfKeygen = (): Bytes => ed25519.utils.randomSecretKey();
 
-/** Derives x and Y = x·B from a 32-byte secret key. RFC 9381 §5.1 step 1. */
+/** Derives the secret scalar x and the public key Y = x·B from a 32-byte secret key. RFC 9381 §5.1 step 1. */
 export function vrfKey(secretKey: Uint8Array): VrfKey {
   assert(secretKey.length === VRF_SECRET_KEY_BYTES, "a VRF secret key has 32 bytes");
-  const x = Point.Fn.create(bytesToNumberLE(ed25519.utils.toMontgomerySecret(secretKey))); // The clamped first half.
+  // `toMontgomerySecret` returns the clamped first half of the key's SHA-512 hash.
+  const x = Point.Fn.create(bytesToNumberLE(ed25519.utils.toMontgomerySecret(secretKey)));
   return {
     publicKey: publicKeyOf(secretKey),
     x,
@@ -48,14 +50,14 @@ export function vrfKey(secretKey: Uint8Array): VrfKey {
 
 /** ECVRF_prove: returns the 80-byte proof π, which depends only on the key and the input alpha. RFC 9381 §5.1. */
 export function vrfProve(key: VrfKey, alpha: Uint8Array, curve: Curve = NOBLE_CURVE): Bytes {
-  const H = encodeToCurve(curve, key.publicKey, alpha); // step 2
-  const hString = curve.encode([H]); // step 3
-  const Gamma = curve.multiply(key.x, H); // step 4
-  const k = generateNonce(curve, key.noncePrefix, hString); // step 5
+  const H = encodeToCurve(curve, key.publicKey, alpha); // RFC 9381 §5.1 step 2
+  const hString = curve.encode([H]); // RFC 9381 §5.1 step 3
+  const Gamma = curve.multiply(key.x, H); // RFC 9381 §5.1 step 4
+  const k = generateNonce(curve, key.noncePrefix, hString); // RFC 9381 §5.1 step 5
   const strings = curve.encode([Gamma, curve.multiply(k, curve.B), curve.multiply(k, H)]);
-  const cString = generateChallenge(curve, key.publicKey, hString, strings); // step 6
-  const s = Point.Fn.create(k + bytesToNumberLE(cString) * key.x); // step 7
-  return concatBytes(strings.subarray(0, POINT_BYTES), cString, Point.Fn.toBytes(s)); // steps 8, 9
+  const cString = generateChallenge(curve, key.publicKey, hString, strings); // RFC 9381 §5.1 step 6
+  const s = Point.Fn.create(k + bytesToNumberLE(cString) * key.x); // RFC 9381 §5.1 step 7
+  return concatBytes(strings.subarray(0, POINT_BYTES), cString, Point.Fn.toBytes(s)); // RFC 9381 §5.1 steps 8, 9
 }
 
 /**
@@ -68,32 +70,37 @@ export function vrfVerify(
   proof: Uint8Array,
   curve: Curve = NOBLE_CURVE,
 ): Result<Bytes, VrfError> {
-  const Y = curve.decode(publicKey); // steps 1, 2
-  if (Y === undefined || curve.isSmallOrder(Y)) return err("vrf-key-invalid"); // step 3, §5.4.5
-  const decoded = decodeProof(curve, proof); // steps 4 to 6
+  const Y = curve.decode(publicKey); // RFC 9381 §5.3 steps 1, 2
+  if (Y === undefined || curve.isSmallOrder(Y)) return err("vrf-key-invalid"); // RFC 9381 §5.3 step 3, and §5.4.5
+  const decoded = decodeProof(curve, proof); // RFC 9381 §5.3 steps 4 to 6
   if (decoded === undefined) return err("vrf-proof-malformed");
   const { Gamma, cString, s } = decoded;
   const c = concatBytes(cString, new Uint8Array(s.length - C_BYTES));
-  const H = encodeToCurve(curve, publicKey, alpha); // step 7
-  const U = curve.difference(s, curve.B, c, Y); // step 8
-  const V = curve.difference(s, H, c, Gamma); // step 9
-  // Only canonical encodings can be decoded, so `publicKey` is already the encoding of Y.
-  const expected = generateChallenge(curve, publicKey, curve.encode([H, Gamma, U, V])); // step 10
-  return equalBytes(cString, expected) ? ok(proofToHash(curve, Gamma)) : err("vrf-proof-wrong"); // step 11
+  const H = encodeToCurve(curve, publicKey, alpha); // RFC 9381 §5.3 step 7
+  const U = curve.difference(s, curve.B, c, Y); // RFC 9381 §5.3 step 8
+  const V = curve.difference(s, H, c, Gamma); // RFC 9381 §5.3 step 9
+  // The RFC hashes the encoding of Y. `publicKey` is already that encoding, because `curve.decode` accepts only the
+  // canonical encoding of a point.
+  const expected = generateChallenge(curve, publicKey, curve.encode([H, Gamma, U, V])); // RFC 9381 §5.3 step 10
+  return equalBytes(cString, expected) ? ok(proofToHash(curve, Gamma)) : err("vrf-proof-wrong"); // §5.3 step 11
 }
 
-/** ECVRF_proof_to_hash: β of a proof already known to be valid. It verifies nothing. RFC 9381 §5.2. */
+/**
+ * ECVRF_proof_to_hash of RFC 9381 §5.2: returns the VRF output β of a proof. It does not verify the proof, so the
+ * caller must already know that the proof is valid.
+ */
 export function vrfProofToHash(proof: Uint8Array, curve: Curve = NOBLE_CURVE): Result<Bytes, VrfError> {
-  const decoded = decodeProof(curve, proof); // steps 1 to 3
+  const decoded = decodeProof(curve, proof); // RFC 9381 §5.2 steps 1 to 3
   return decoded === undefined ? err("vrf-proof-malformed") : ok(proofToHash(curve, decoded.Gamma));
 }
 
-/** cLen of RFC 9381 §5.5. */
+/** The length of the challenge c in a proof. RFC 9381 §5.5 calls it cLen. */
 const C_BYTES = 16;
 const ORDER = numberToBytesBE(Point.Fn.ORDER, Point.Fn.BYTES);
 
-// The prefixes of the three hashes in §5.4.1.1, §5.4.3 and §5.2. Each is suite_string 0x03 (§5.5), followed by that
-// section's front domain separator. All three hashes end with the same back domain separator, `BACK`.
+// The prefixes that keep the VRF's three hashes apart (RFC 9381 §5.4.1.1, §5.4.3 and §5.2). The first byte, 0x03, names
+// the cipher suite (suite_string, §5.5). The second byte names the hash (its "front domain separator"). The input of
+// every hash ends with `BACK`, the "back domain separator".
 const ENCODE_TO_CURVE = Uint8Array.of(0x03, 0x01);
 const CHALLENGE = Uint8Array.of(0x03, 0x02);
 const PROOF_TO_HASH = Uint8Array.of(0x03, 0x03);
@@ -105,7 +112,10 @@ const BACK = Uint8Array.of(0x00);
  */
 const TRIES_MAX = 256;
 
-/** RFC 9381 §5.4.1.1, ECVRF_encode_to_curve_try_and_increment; the salt is PK_string (§5.5). */
+/**
+ * Hashes the VRF input `alpha` to a curve point, by trying counter values until the hash decodes as a point (RFC 9381
+ * §5.4.1.1, ECVRF_encode_to_curve_try_and_increment). `salt` is the public key (§5.5).
+ */
 function encodeToCurve<P>(curve: Curve<P>, salt: Uint8Array, alpha: Uint8Array): P {
   for (let ctr = 0; ctr < TRIES_MAX; ctr++) {
     const hashString = curve.sha512(concatBytes(ENCODE_TO_CURVE, salt, alpha, Uint8Array.of(ctr), BACK));
@@ -129,19 +139,22 @@ function generateChallenge(curve: Curve, ...strings: readonly Uint8Array[]): Byt
 }
 
 /**
- * RFC 9381 §5.2 steps 4 to 7. Multiplying by the cofactor removes any component outside the prime-order subgroup that a
- * prover may have added to Γ.
+ * Computes the VRF output from the proof's point Γ (RFC 9381 §5.2 steps 4 to 7). A dishonest prover could add a point
+ * of small order to Γ. Multiplying by the cofactor removes that point, so it cannot change the output.
  */
 function proofToHash<P>(curve: Curve<P>, Gamma: P): Bytes {
   return curve.sha512(concatBytes(PROOF_TO_HASH, curve.encode([curve.clearCofactor(Gamma)]), BACK));
 }
 
-/** RFC 9381 §5.4.4; undefined is the RFC's INVALID, which includes a non-canonical Γ and s ≥ q. */
+/**
+ * Splits a proof into the point Γ, the challenge and the scalar s (RFC 9381 §5.4.4). Returns undefined where the RFC
+ * returns INVALID, for example if Γ is not canonically encoded or s is not below the group order.
+ */
 function decodeProof<P>(curve: Curve<P>, proof: Uint8Array) {
   if (proof.length !== VRF_PROOF_BYTES) return undefined;
-  const cString = proof.subarray(POINT_BYTES, POINT_BYTES + C_BYTES); // step 2
-  const s = proof.subarray(POINT_BYTES + C_BYTES); // steps 3, 7
-  if (compareBytes(s.toReversed(), ORDER) >= 0) return undefined; // step 8, before the costly step 4
-  const Gamma = curve.decode(proof.subarray(0, POINT_BYTES)); // steps 1, 4
+  const cString = proof.subarray(POINT_BYTES, POINT_BYTES + C_BYTES); // RFC 9381 §5.4.4 step 2
+  const s = proof.subarray(POINT_BYTES + C_BYTES); // RFC 9381 §5.4.4 steps 3, 7
+  if (compareBytes(s.toReversed(), ORDER) >= 0) return undefined; // RFC 9381 §5.4.4 step 8, before the costly step 4
+  const Gamma = curve.decode(proof.subarray(0, POINT_BYTES)); // RFC 9381 §5.4.4 steps 1, 4
   return Gamma === undefined ? undefined : { Gamma, cString, s };
 }

@@ -36,7 +36,7 @@ export function isAcceptableKey(publicKey: Uint8Array): boolean {
  * of itself) and every copy of a genesis, and decoding a key requires a costly square root.
  */
 const judged = new Map<string, boolean>();
-/** The size of that cache: twice the number of signing and VRF keys in the largest validator set. */
+/** The size of the cache `judged`. The largest validator set has 128 signing and VRF keys, and two such sets fit. */
 const JUDGED_KEYS_MAX = 256;
 
 /**

@@ -13,7 +13,7 @@ import { withNativeX25519 } from "./nativeX25519";
 import { NOBLE_X25519, X25519_BYTES } from "./x25519";
 
 const { sharedSecret } = withNativeX25519(NOBLE_X25519);
-/** RFC 7748 §6.1: a public key is X25519(secret, 9). */
+/** The base point of X25519, u = 9. A public key is X25519(secret, 9) (RFC 7748 §6.1). */
 const BASE_POINT = new Uint8Array(X25519_BYTES).fill(9, 0, 1);
 
 /** The length of the authentication tag, which encryption adds to each message. */
@@ -57,7 +57,10 @@ export interface LinkCipher {
   decrypt(key: Bytes, nonce: Bytes, ciphertext: Bytes): Bytes;
 }
 
-/** @param secret 32 fresh random bytes */
+/**
+ * Starts this end's half of a key exchange.
+ * @param secret 32 fresh random bytes
+ */
 export function createChannelHalf(secret: Bytes, cipher: LinkCipher = builtInCipher): ChannelHalf {
   const publicKey = present(sharedSecret(secret, BASE_POINT), "a public key");
   return {

@@ -43,7 +43,8 @@ export const sha256Hex = (bytes: Uint8Array): string =>
   nodeCrypto?.hash?.("sha256", bytes, "hex") ?? toHex(portable(bytes));
 
 /**
- * The ASCII bytes of a tag. This avoids TextEncoder, a platform API that the type checker does not allow in pure code.
+ * Encodes a tag as ASCII bytes. TextEncoder is a platform API, and the type checker forbids those in the
+ * platform-independent code that calls this function.
  */
 export function ascii(text: string): Bytes {
   const bytes = new Uint8Array(text.length);

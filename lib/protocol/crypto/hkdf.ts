@@ -10,17 +10,17 @@ import { HASH_BYTES, sha256 } from "./hash";
 /** HMAC-SHA256 (RFC 2104) of the concatenated parts. The key has at most 64 bytes. */
 export type Hmac = (key: Bytes, parts: readonly Bytes[]) => Bytes;
 
-/** RFC 5869 §2.2: 32 bytes. */
+/** HKDF-Extract (RFC 5869 §2.2): derives a 32-byte pseudorandom key from the input key material `ikm`. */
 export const extract = (salt: Bytes, ikm: readonly Bytes[], hmac: Hmac = plainHmac): Bytes => hmac(salt, ikm);
 
-/** RFC 5869 §2.3: the first `length` bytes of T(1). */
+/** HKDF-Expand (RFC 5869 §2.3): derives up to 32 bytes from the key `prk`. One HMAC block, T(1), is enough for that. */
 export function expand(prk: Bytes, info: readonly Bytes[], length: number, hmac: Hmac = plainHmac): Bytes {
   assert(length <= HASH_BYTES, "the output has at most one block");
   const block = hmac(prk, [...info, FIRST_COUNTER]);
   return length === HASH_BYTES ? block : block.slice(0, length);
 }
 
-/** @throws if the key is too long for an {@link Hmac} */
+/** Returns the key's length. Throws if the key is longer than the 64 bytes that an {@link Hmac} accepts. */
 export function hmacKeyLength({ length }: Bytes): number {
   assert(length <= BLOCK_BYTES, "the key fits into a block");
   return length;

@@ -23,15 +23,17 @@ export interface KeyPair {
   readonly publicKey: Bytes;
 }
 
-/** The context of a message. Decryption fails unless the sender and the recipient use the same values. */
+/** Values that are bound to a message. Decryption fails unless the sender and the recipient pass the same values. */
 interface Binding {
   readonly info: Bytes;
   readonly aad?: Bytes;
 }
 
 /**
- * The RFC's SealBase. Returns the encapsulated key `enc`, followed by the ciphertext. `ikmE` must be secret, have at
- * least 32 bytes of entropy, and never be used for two messages.
+ * Encrypts one message (SealBase in RFC 9180). Returns `enc`, the sender's ephemeral public key, followed by the
+ * ciphertext.
+ * @param ikmE the randomness for the ephemeral key. It must be secret, have at least 32 bytes of entropy, and never be
+ *   used for two messages.
  * @throws if the recipient's key has small order (§7.1.4)
  */
 export function hpkeEncrypt(
@@ -60,20 +62,23 @@ export function hpkeDecrypt(
   if (ciphertext.length < HPKE_OVERHEAD_BYTES) return null;
   const enc = ciphertext.subarray(0, X25519_BYTES);
   const agreed = x25519.sharedSecret(recipient.secret, enc);
-  if (agreed === null) return null; // §7.1.4
+  if (agreed === null) return null; // RFC 9180 §7.1.4: `enc` has small order.
   const key = keySchedule(hmac, extractAndExpand(hmac, agreed, enc, recipient.publicKey), info);
   return aeadDecrypt(key, aad, ciphertext.subarray(X25519_BYTES));
 }
 
-/** §7.1.3: the secret of DeriveKeyPair. */
+/** Derives an X25519 secret key from the randomness `ikm`, as DeriveKeyPair does in RFC 9180 §7.1.3. */
 export const deriveSecret = (hmac: Hmac, ikm: Bytes): Bytes =>
   labeledExpand(hmac, labeledExtract(hmac, EMPTY, DKP_PRK, ikm), SK, [], X25519_BYTES);
 
-/** §4.1: the KEM's shared secret. */
+/** Derives the shared secret from the X25519 result `agreed` and both public keys (RFC 9180 §4.1). */
 const extractAndExpand = (hmac: Hmac, agreed: Bytes, enc: Bytes, pkR: Bytes): Bytes =>
   labeledExpand(hmac, labeledExtract(hmac, EMPTY, EAE_PRK, agreed), SHARED_SECRET, [enc, pkR], HASH_BYTES);
 
-/** §5.1 without a pre-shared key. The only message has sequence number 0, so its nonce is `base_nonce` (§5.2). */
+/**
+ * Derives the message's key and nonce (RFC 9180 §5.1, without a pre-shared key). The RFC XORs `base_nonce` with each
+ * message's sequence number (§5.2). Only message 0 is ever sent, so its nonce is `base_nonce` itself.
+ */
 function keySchedule(hmac: Hmac, sharedSecret: Bytes, info: Bytes): AeadKey {
   pskIdHash ??= labeledExtract(hmac, EMPTY, PSK_ID_HASH, EMPTY);
   const context = [MODE_BASE, pskIdHash, labeledExtract(hmac, EMPTY, INFO_HASH, info)];
@@ -86,13 +91,16 @@ function keySchedule(hmac: Hmac, sharedSecret: Bytes, info: Bytes): AeadKey {
 
 let pskIdHash: Bytes | undefined;
 
-/** LabeledExtract of §4. Each label in this file already includes the version and the suite's ID. */
+/** LabeledExtract of RFC 9180 §4. `label` already begins with the version and suite ID that the RFC prepends. */
 const labeledExtract = (hmac: Hmac, salt: Bytes, label: Bytes, ikm: Bytes): Bytes => extract(salt, [label, ikm], hmac);
 
 const labeledExpand = (hmac: Hmac, prk: Bytes, label: Bytes, info: readonly Bytes[], length: number): Bytes =>
   expand(prk, [Uint8Array.of(length >> 8, length), label, ...info], length, hmac);
 
-/** The IDs of §7: KEM 0x0020, KDF 0x0001, AEAD 0x0003. */
+/**
+ * A label begins with the version and the algorithm IDs of RFC 9180 §7: 0x0020 for the X25519 key encapsulation (KEM),
+ * and in suite labels also 0x0001 for HKDF-SHA256 and 0x0003 for ChaCha20-Poly1305.
+ */
 const kemLabel = (name: string): Bytes => ascii(`HPKE-v1KEM\x00\x20${name}`);
 const suiteLabel = (name: string): Bytes => ascii(`HPKE-v1HPKE\x00\x20\x00\x01\x00\x03${name}`);
 

@@ -1,7 +1,7 @@
 /** A long big-endian integer modulo a small one, without BigInt. It maps a VRF output to a seat (P6). */
 import { assert } from "@/lib/base/assert";
 
-/** The largest modulus n. Intermediate values are below 256 · n, so they stay safe integers. */
+/** The largest modulus n for `modBytes`. Its intermediate values are below 256 · n, so they stay safe integers. */
 export const MODULUS_MAX = 2 ** 32;
 
 /** `bytes`, read as a big-endian integer, modulo `n` (an integer from 1 to {@link MODULUS_MAX}). */

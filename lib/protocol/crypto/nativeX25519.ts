@@ -5,12 +5,12 @@ import { nodeBuffer, nodeCrypto } from "@/lib/base/builtins";
 import { type Bytes, concatBytes, fromHex } from "@/lib/base/bytes";
 import { unlessZero, type X25519, X25519_BYTES } from "./x25519";
 
-/** The DER encoding of an X25519 private key in PKCS #8, up to the secret (RFC 8410 §7). */
+/** The DER bytes that precede the 32-byte secret in the PKCS #8 encoding of an X25519 key (RFC 8410 §7). */
 const PKCS8_PREFIX = "302e020100300506032b656e04220420";
 
 /**
- * Returns `engine` with a faster `sharedSecret`, if Node.js provides one. Imported keys are cached by array, so the
- * caller must not modify the array of a secret.
+ * Returns `engine` with a faster `sharedSecret`, if Node.js provides one. Each secret is imported into OpenSSL once,
+ * and is then recognized by the identity of its array. The caller must therefore not modify that array.
  */
 export function withNativeX25519(engine: X25519): X25519 {
   const [crypto, buffer] = [nodeCrypto, nodeBuffer];

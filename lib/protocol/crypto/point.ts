@@ -20,8 +20,9 @@ export function decodePoint(bytes: Uint8Array): Point | undefined {
 }
 
 /**
- * The point of a public key, or undefined unless it is canonically encoded, on the curve and not of small order. With a
- * key of small order one signature is valid for many messages (P1), and the VRF output is not unique (RFC 9381 §5.4.5).
+ * Decodes a public key. Returns undefined if the key is not canonically encoded, is not on the curve, or has small
+ * order. With a key of small order, one signature is valid for many messages (P1), and the VRF output is not unique
+ * (RFC 9381 §5.4.5).
  */
 export function decodeKey(publicKey: Uint8Array): Point | undefined {
   const point = decodePoint(publicKey);

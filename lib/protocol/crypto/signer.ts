@@ -19,7 +19,7 @@ export type StoredSigningKey =
 export interface SigningKey {
   /** 32 bytes. */
   readonly publicKey: Bytes;
-  /** 64 bytes, RFC 8032 §5.1.6. */
+  /** Returns the 64-byte Ed25519 signature of the message (RFC 8032 §5.1.6). */
   sign(message: Bytes): Promise<Bytes>;
   readonly stored: StoredSigningKey;
 }

@@ -1,9 +1,11 @@
 /**
- * Verifies signatures under ZIP-215, with WebCrypto where that is possible. WebCrypto is about ten times faster than
- * noble, but browsers differ on malformed signatures. However, any signature that a browser accepts is also valid under
- * ZIP-215: the cofactorless equation implies the cofactored equation, and both rules require S below the group order.
- * So the verifier trusts WebCrypto when it accepts a signature, and checks again with noble when it rejects one. All
- * browsers thus get the same result.
+ * Verifies Ed25519 signatures under the ZIP-215 rules, with WebCrypto where that is possible. WebCrypto is about ten
+ * times faster than the noble library, but browsers disagree about malformed signatures. So the verifier trusts
+ * WebCrypto when it accepts a signature, and checks again with noble when it rejects one. All browsers thus get the
+ * same result.
+ *
+ * Trusting WebCrypto is safe, because any signature that a browser accepts is also valid under ZIP-215. The browser's
+ * cofactorless equation implies ZIP-215's cofactored equation, and both require S to be below the group order.
  */
 import { type Bytes, fromHex, toHex } from "@/lib/base/bytes";
 import { remember } from "@/lib/base/recent";
@@ -13,7 +15,7 @@ import { verifyZip215 } from "./ed25519";
 export const VERIFIER_KEYS_MAX = 256;
 
 export interface Verifier {
-  /** Whether the signature is valid under ZIP-215. Never rejects. */
+  /** Whether the signature is valid under ZIP-215. The promise never rejects. */
   verify(signature: Bytes, message: Bytes, publicKey: Bytes): Promise<boolean>;
 }
 
@@ -26,7 +28,8 @@ export interface Ed25519Engine<Key> {
 const NOBLE: Verifier["verify"] = async (signature, message, publicKey) => verifyZip215(signature, message, publicKey);
 
 /**
- * @param subtle absent on plain http, where browsers have no WebCrypto; `decide` then verifies everything.
+ * Creates a verifier that tries WebCrypto first, and calls `decide` for each signature that WebCrypto does not accept.
+ * @param subtle absent on plain http, where browsers have no WebCrypto. `decide` then verifies every signature.
  * @param decide an exact implementation of ZIP-215
  */
 export const createVerifier = (subtle?: SubtleCrypto, decide = NOBLE): Verifier =>
@@ -79,8 +82,9 @@ export function createVerifierOn<Key>(engine: Ed25519Engine<Key>, decide = NOBLE
 const ALGORITHM = { name: "Ed25519" } as const;
 
 /**
- * Two signatures for testing an engine: TEST 2 of RFC 8032 §7.1, and a copy with the group order added to S, which is
- * invalid under ZIP-215. An engine that rejects the first or accepts the second is not used.
+ * Test data for a platform's Ed25519 engine. `signature` is valid (TEST 2 of RFC 8032 §7.1). `malleated` is a copy with
+ * the group order added to S, which is invalid under ZIP-215. The verifier uses an engine only if it accepts
+ * `signature` and rejects `malleated`.
  */
 const PROBE = {
   publicKey: fromHex("3d4017c3e843895a92b70aa74d1b7ebc9c982ccf2ec4968cc0cd55f12af4660c"),

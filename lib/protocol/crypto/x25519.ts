@@ -4,13 +4,13 @@ import type { Bytes } from "@/lib/base/bytes";
 
 export const X25519_BYTES = 32;
 
-/** Secrets and public keys have 32 bytes. A secret is clamped before each use. */
+/** X25519 key exchange. Secrets and public keys have 32 bytes. Each call clamps the secret (RFC 7748 §5). */
 export interface X25519 {
   publicKey(secret: Bytes): Bytes;
   /** Null if the result is all zeros, which happens exactly for public keys of small order (RFC 7748 §6.1). */
   sharedSecret(secret: Bytes, publicKey: Bytes): Bytes | null;
   /**
-   * The Montgomery form of an Edwards key, for repeated use.
+   * Converts an Ed25519 or VRF public key to an X25519 key, and prepares that key for many exchanges.
    * @throws like {@link montgomeryKeyOf}
    */
   peerOf(edwardsKey: Bytes): X25519Peer;
@@ -19,7 +19,10 @@ export interface X25519 {
 /** A fixed public key, for which an implementation may keep precomputed values. */
 export interface X25519Peer {
   readonly publicKey: Bytes;
-  /** The public key of an ephemeral secret, and that secret's {@link X25519.sharedSecret} with this peer. */
+  /**
+   * Runs one key exchange with this peer. Returns the public key of the ephemeral `secret`, and the shared secret as
+   * {@link X25519.sharedSecret} computes it.
+   */
   exchange(secret: Bytes): { readonly publicKey: Bytes; readonly shared: Bytes | null };
 }
 
@@ -55,5 +58,8 @@ export const NOBLE_X25519: X25519 = {
  */
 export const montgomeryKeyOf = (edwardsKey: Bytes): Bytes => ed25519.utils.toMontgomery(edwardsKey);
 
-/** The secret scalar of RFC 8032 §5.1.5: the first half of SHA-512 of the secret key, clamped. */
+/**
+ * Converts an Ed25519 or VRF secret key to an X25519 secret. The result is the secret scalar of RFC 8032 §5.1.5: the
+ * first half of the key's SHA-512 hash, clamped.
+ */
 export const montgomerySecretOf = (edwardsSecret: Bytes): Bytes => ed25519.utils.toMontgomerySecret(edwardsSecret);

@@ -27,8 +27,8 @@ import type { Primitives, SealTable } from "./types";
 export interface AnswerEntry {
   readonly txId: TxId;
   /**
-   * The decrypted share. Null ("unfit") if the seat's slot in the envelope does not decrypt, or if the decrypted share
-   * does not match the slot's hash.
+   * The seat's decrypted share. It is null if the envelope's slot for this seat does not decrypt, or if the decrypted
+   * share does not match the hash in that slot. Such a slot is called "unfit".
    */
   readonly share: Bytes | null;
 }
@@ -91,7 +91,10 @@ export const entriesPerAnswer = ({ maxTxBytes }: Pick<Params, "maxTxBytes">): nu
 export const answerBytes = (networkId: NetworkId, unsigned: UnsignedAnswer): Bytes =>
   concatBytes(SIGNATURE_LABEL, fromHex(networkId), unsignedCodec.encode(unsigned));
 
-/** @param signingKey the key of the answer's seat, in the validator set that decided the answered block */
+/**
+ * The key, bytes and signature with which to verify an answer.
+ * @param signingKey the answering validator's key, from the validator set that decided the envelopes' block
+ */
 export const answerCheck = (networkId: NetworkId, signingKey: PublicKey, answer: Answer): SignatureCheck => ({
   key: fromHex(signingKey),
   bytes: answerBytes(networkId, answer),
@@ -102,8 +105,9 @@ export const answerTransaction = (unsigned: UnsignedAnswer, signature: Bytes): T
   transactionOf(concatBytes(ANSWER_TAG, answerCodec.encode({ ...unsigned, signature })));
 
 /**
- * The answer in a transaction, with its signature unchecked; null if the transaction is not one. An answer must have no
- * salt, because otherwise any peer could copy it under new transaction IDs.
+ * Parses the answer in a transaction, without checking its signature. Returns null if the transaction is not an answer.
+ * An answer must have no salt. The signature does not cover the salt, so any peer could otherwise resubmit the answer
+ * with other salts, each time under a new transaction ID.
  */
 export function answerIn({ namespace, salt, payload }: Transaction): Answer | null {
   if (namespace !== ANSWERS_NAMESPACE || salt.length > 0 || !hasTag(payload, ANSWER_TAG)) return null;

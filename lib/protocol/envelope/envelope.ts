@@ -1,8 +1,12 @@
 /**
- * P37: seals (encrypts) a payload into an envelope that any f + 1 seats can open, and no f seats can. An envelope is a
- * deterministic function of its context, its payload and one 32-byte seed. The seed is secret-shared, and the envelope
- * has one slot for each seat, which holds that seat's encrypted share. A reader who has recovered the seed can seal the
- * payload again and compare, which checks every slot, even the slots of seats that have not published their shares.
+ * P37: seals (encrypts) a payload into an envelope. Any f + 1 seats together can open the envelope, but f seats cannot.
+ *
+ * The payload's key is derived from a 32-byte seed, which is split into one secret share per seat. The envelope has a
+ * slot for each seat, which holds that seat's share, encrypted to the seat's key.
+ *
+ * Sealing is deterministic: the same context (see format.ts), payload and seed give the same envelope. A reader who has
+ * recovered the seed therefore seals the payload again and compares the two envelopes. This checks every slot, even
+ * those of seats that have not published their shares.
  */
 import { assert } from "@/lib/base/assert";
 import { type Bytes, equalBytes, fromHex } from "@/lib/base/bytes";
@@ -37,9 +41,10 @@ export type { SealTable } from "./types";
 export type Plain = Pick<Transaction, "namespace" | "salt" | "payload">;
 
 /**
- * The envelope of `plain`, as a transaction with the same namespace and salt.
+ * Encrypts the payload of `plain`. Returns a transaction with the same namespace and salt, whose payload is the
+ * envelope.
  * @param secret 32 fresh random bytes
- * @throws RangeError for an empty payload, a reserved namespace, or a set that cannot have envelopes
+ * @throws RangeError for an empty payload, a reserved namespace, or a validator set that does not support sealing
  */
 export function seal(p: Primitives, table: SealTable, plain: Plain, secret: Bytes): Transaction {
   const { namespace, salt, payload } = plain;
@@ -48,7 +53,7 @@ export function seal(p: Primitives, table: SealTable, plain: Plain, secret: Byte
     throw new RangeError(`got a secret of ${secret.length} bytes, want ${SHARE_BYTES}`);
   if (payload.length === 0) throw new RangeError("got an empty payload, want at least 1 byte");
   if (namespace >= ANSWERS_NAMESPACE) throw new RangeError(`got namespace ${namespace}, want one that is not reserved`);
-  // With f = 0, every share would be the seed itself.
+  // With f = 0, one share opens an envelope, so every validator could read the payload by itself.
   if (faultyMax(seats) === 0) throw new RangeError(`got ${seats} seats, want at least 4 for sealing`);
   if (table.setHash === null) throw new RangeError("got a table of genesis version 1, want one that allows sealing");
   const context = contextHash({ networkId: table.networkId, setHash: table.setHash, namespace, salt });
@@ -63,9 +68,9 @@ export function sealedPayloadMax(params: Pick<Params, "maxTxBytes">, seats: numb
 }
 
 /**
- * Derives an envelope's seed from the sender's secret, the context and the payload. Opening publishes the seed but not
- * the sender's secret. If a sender reuses a secret for another context or payload, the seeds are therefore unrelated,
- * and opening one envelope reveals nothing about the other.
+ * Derives an envelope's seed from the sender's secret, the context and the payload. The secret itself is not used as
+ * the seed, because opening an envelope makes its seed public. A sender that reuses a secret for another context or
+ * payload gets an unrelated seed, so opening one envelope reveals nothing about the other.
  */
 export const seedOf = (context: Bytes, secret: Bytes, payload: Bytes): Bytes =>
   extract(secret, [SEED_LABEL, context, payload]);
@@ -102,7 +107,10 @@ function envelopeOf(p: Primitives, table: SealTable, context: Bytes, seed: Bytes
   return { ...unsigned, signature: p.sign(signingSecret, envelopeBytes(context, unsigned)) };
 }
 
-/** An envelope for this set, with a valid signature. Its slots may still be wrong. */
+/**
+ * An envelope that is sealed for the validator set `table` and has a valid signature. The encrypted shares in its slots
+ * are unchecked, and may still be wrong.
+ */
 export interface CheckedEnvelope {
   readonly table: SealTable;
   readonly context: Bytes;
@@ -116,14 +124,17 @@ export interface CheckedEnvelope {
 export type EnvelopeError = "malformed" | "former-set" | "bad-signature";
 
 /**
- * Runs the checks on an envelope that need no secret. Validators (P38) and readers (P39) run the same checks. Never
- * throws.
+ * Checks what needs no secret key: the envelope's encoding, its validator set and its signature. Validators (P38) and
+ * readers of the log (P39) run the same checks. Never throws.
  */
 export function checkEnvelope(p: Primitives, table: SealTable, tx: Transaction): CheckedEnvelope | EnvelopeError {
   return verified(p, unverifiedIn(table, tx));
 }
 
-/** {@link checkEnvelope} for each transaction, at about half the cost if all signatures are valid. */
+/**
+ * Runs {@link checkEnvelope} on each transaction. The signatures are verified as a batch, which about halves the cost
+ * if all of them are valid.
+ */
 export function checkEnvelopes(
   p: Primitives,
   table: SealTable,
@@ -157,7 +168,7 @@ function unverifiedIn(table: SealTable, tx: Transaction): Unverified | EnvelopeE
   return { check, ifValid: { table, context, envelope } };
 }
 
-/** Whether the envelope commits to this share for this seat. */
+/** Whether the share matches the hash that the envelope holds for this seat's share. */
 export function fits({ context, envelope }: CheckedEnvelope, seat: Seat, share: Bytes): boolean {
   const slot = envelope.slots[seat];
   if (slot === undefined || share.length !== SHARE_BYTES) return false;
@@ -165,8 +176,9 @@ export function fits({ context, envelope }: CheckedEnvelope, seat: Seat, share: 
 }
 
 /**
- * Recovers the payload from f + 1 shares that have passed {@link fits}, keyed by seat. Returns null unless sealing the
- * payload again gives the same envelope. The result is the same for any f + 1 such shares. Never throws.
+ * Decrypts an envelope's payload. As a check, it seals the payload again, and returns null unless that gives the same
+ * envelope. The result therefore does not depend on which seats supplied the shares. Never throws.
+ * @param shares f + 1 shares by seat, each of which has passed {@link fits}
  */
 export function open(p: Primitives, checked: CheckedEnvelope, shares: ReadonlyMap<Seat, Bytes>): Bytes | null {
   const { table, context, envelope } = checked;

@@ -11,11 +11,11 @@ import { PUBLIC_KEY_BYTES, SIGNATURE_BYTES } from "@/lib/protocol/crypto/ed25519
 import { ascii, HASH_BYTES, sha256, taggedHash } from "@/lib/protocol/crypto/hash";
 import { HPKE_OVERHEAD_BYTES } from "@/lib/protocol/crypto/hpke";
 
-/** The length of the shared seed, and so of a share. */
+/** The length of an envelope's seed. Each secret share of the seed has the same length. */
 export const SHARE_BYTES = 32;
 const SEALED_SHARE_BYTES = SHARE_BYTES + HPKE_OVERHEAD_BYTES;
 
-/** One seat's part of an envelope. */
+/** One seat's part of an envelope: the hash of the seat's share, and the share encrypted to the seat's key. */
 export interface Slot {
   readonly shareHash: Bytes;
   readonly sealedShare: Bytes;
@@ -24,7 +24,7 @@ export interface Slot {
 export interface UnsignedEnvelope {
   readonly setHash: SetHash;
   readonly oneTimeKey: Bytes;
-  /** In seat order. */
+  /** One slot for each seat, in seat order. */
   readonly slots: readonly Slot[];
   /** The padded payload, encrypted. */
   readonly ciphertext: Bytes;
@@ -57,7 +57,7 @@ export const envelopeCodec = codec(
 
 export const envelopePayload = (envelope: Envelope): Bytes => concatBytes(ENVELOPE_TAG, envelopeCodec.encode(envelope));
 
-/** The envelope in a transaction's payload, unchecked; null if the bytes are not one. */
+/** Decodes the envelope in a transaction's payload, without verifying it. Null if the payload does not decode. */
 export function envelopeIn({ payload }: Pick<Transaction, "payload">): Envelope | null {
   if (!hasTag(payload, ENVELOPE_TAG)) return null;
   const decoded = envelopeCodec.decode(payload.subarray(ENVELOPE_TAG.length));
@@ -88,7 +88,10 @@ const contextCodec = codec(
 export const contextHash = (context: Context): Bytes =>
   taggedHash("rt/sealed/context/v1", contextCodec.encode(context));
 
-/** HPKE's `info`. A slot that is copied to another seat, one-time key or context does not decrypt. */
+/**
+ * The `info` input with which HPKE encrypts a seat's share. It binds the share to this seat, one-time key and context:
+ * if a slot is copied to a place where any of them differs, the slot does not decrypt.
+ */
 export const slotInfo = (context: Bytes, oneTimeKey: Bytes, seat: Seat): Bytes =>
   concatBytes(SLOT_LABEL, context, oneTimeKey, Uint8Array.of(seat));
 
@@ -104,11 +107,11 @@ const SHARE_LABEL = ascii("rt/sealed/share/v1");
 const SIGNATURE_LABEL = ascii("rt/sealed/signature/v1");
 
 const STEP_BYTES = 1024;
-/** The padded lengths below {@link STEP_BYTES}. Longer payloads are padded to a multiple of that constant. */
+/** A short payload is padded to one of these lengths. A longer one is padded to a multiple of {@link STEP_BYTES}. */
 const SMALL_STEPS = [256, 512];
 const END_MARK = 0x80;
 
-/** The smallest padding step that holds `length` bytes. */
+/** Rounds `length` up to the next padded length: 256, 512, or a multiple of 1,024. */
 const paddedBytes = (length: number): number =>
   SMALL_STEPS.find((step) => length <= step) ?? Math.ceil(length / STEP_BYTES) * STEP_BYTES;
 
@@ -118,7 +121,7 @@ export function paddedPayloadMax(room: number): number {
   return step === undefined ? 0 : step - 1;
 }
 
-/** The payload, the byte 0x80, and zeros up to the next step. */
+/** Pads a payload: appends the byte 0x80, and then zeros up to 256 bytes, 512 bytes or a multiple of 1,024. */
 export function pad(payload: Bytes): Bytes {
   const padded = new Uint8Array(paddedBytes(payload.length + 1));
   padded.set(payload);
@@ -127,8 +130,9 @@ export function pad(payload: Bytes): Bytes {
 }
 
 /**
- * Removes the padding. Returns null unless a payload of at least one byte precedes the end mark. Padding that is too
- * long passes here, and is detected when the payload is sealed again.
+ * Removes the padding. Returns null unless the input is a non-empty payload, followed by `END_MARK` and then only
+ * zeros. Too many zeros are accepted here. `open` in envelope.ts detects them when it seals the payload again and
+ * compares.
  */
 export function unpad(padded: Bytes): Bytes | null {
   const end = padded.findLastIndex((byte) => byte !== 0);

@@ -17,11 +17,12 @@ import { type CheckedEnvelope, checkEnvelopes, type EnvelopeError, fits, open } 
 import type { Primitives, SealTable } from "./types";
 
 /**
- * Why an envelope is void. A share fits if it matches the envelope's hash for its seat.
- * - `former-set`: sealed for another set than the one that decided the block; the sender may seal again.
- * - `inconsistent`: f + 1 shares fit, but yield no payload that seals to the same envelope.
- * - `too-few-shares`: q seats have answered, with at most f fitting shares.
- * - `unanswered`: none of this has happened within 256 heights.
+ * Why an envelope is void, which means that it yields no payload. A share is valid if it matches the hash that the
+ * envelope holds for the share's seat.
+ * - `former-set`: the envelope was not sealed for the validator set that decided its block. The sender may seal again.
+ * - `inconsistent`: f + 1 shares are valid, but they yield no payload that gives the same envelope when sealed again.
+ * - `too-few-shares`: a quorum of seats has answered, but at most f of their shares are valid.
+ * - `unanswered`: 256 heights after its block, the envelope had neither opened nor become void for another reason.
  */
 export type VoidReason = EnvelopeError | "inconsistent" | "too-few-shares" | "unanswered";
 
@@ -29,12 +30,12 @@ export type Opening =
   | {
       readonly state: "opened";
       readonly payload: Bytes;
-      /** The answers whose shares opened the envelope, in log order. */
+      /** The IDs of the validators' answers whose shares opened the envelope, in log order. */
       readonly answers: readonly TxId[];
     }
   | { readonly state: "void"; readonly reason: VoidReason };
 
-/** A final block, or those of its transactions that the reader wants. */
+/** A final block. `txIds` and `body` may be limited to the transactions in which the caller is interested. */
 export interface OpenerBlock {
   readonly header: Header;
   readonly blockId: BlockId;
@@ -44,12 +45,12 @@ export interface OpenerBlock {
 
 export interface OpenedBlock<Block = OpenerBlock> {
   readonly block: Block;
-  /** In the order of `block.body`; null for a transaction that is not an envelope. */
+  /** The outcome of each transaction in `block.body`, in order. Null for a transaction that is not an envelope. */
   readonly openings: readonly (Opening | null)[];
 }
 
 export interface Progress {
-  /** `shares` is the number of fitting shares so far, and `needed` is the number that opens the envelope. */
+  /** The number of published shares that match the envelope's share hashes. Opening takes `needed` such shares. */
   readonly shares: number;
   readonly needed: number;
   /** The number of seats that have answered, with or without a share. */
@@ -58,8 +59,9 @@ export interface Progress {
 
 export interface Opener<Block extends OpenerBlock = OpenerBlock> {
   /**
-   * Adds a final block. The caller must add blocks in ascending order, each before the answers of any greater height.
-   * @param table the set that decided the block; needed only if the block has an envelope
+   * Adds a final block. The caller must add blocks in ascending order, and must add the block at height h before it
+   * calls `addAnswers` for a height above h.
+   * @param table the validator set that decided the block. It is needed only if the block has an envelope.
    */
   addBlock(block: Block, table: SealTable | null): void;
   /**
@@ -68,15 +70,18 @@ export interface Opener<Block extends OpenerBlock = OpenerBlock> {
    * is waiting for answers, the caller must add every height after the envelope's block, without gaps.
    */
   addAnswers(height: Height, txIds: readonly TxId[], body: readonly Transaction[]): void;
-  /** The next height whose answers are needed; null if no envelope waits. */
+  /** The height with which to call `addAnswers` next. Null if no envelope is waiting for answers. */
   wanted(): Height | null;
-  /** Removes and returns the leading blocks whose envelopes are all resolved. */
+  /**
+   * Removes and returns the added blocks, oldest first. Stops at the first block in which an envelope is still waiting
+   * for answers.
+   */
   take(): readonly OpenedBlock<Block>[];
   /** The progress of the waiting envelope with this ID; null if no such envelope waits. */
   progress(txId: TxId): Progress | null;
 }
 
-/** An envelope that waits for answers. */
+/** The answers counted so far for an envelope that is not yet opened or void. */
 interface Tally {
   /** The envelope's index in the block's body. */
   readonly index: number;
@@ -86,7 +91,7 @@ interface Tally {
   readonly answers: TxId[];
 }
 
-/** A block with at least one envelope that waits. */
+/** A block in which at least one envelope is still waiting for the validators' answers. */
 interface Waiting {
   readonly blockId: BlockId;
   readonly table: SealTable;
@@ -160,8 +165,8 @@ export function createOpener<Block extends OpenerBlock = OpenerBlock>(
 }
 
 /**
- * Voids the block's envelopes that fail `checkEnvelopes`, and starts a tally for each of the others. Validators never
- * answer an envelope that fails those checks.
+ * Starts a tally of answers for each envelope of the block that passes `checkEnvelopes`. An envelope that fails is void
+ * immediately, because validators never publish shares for it.
  */
 function startTallies(p: Primitives, params: Pick<Params, "sealedMax">, block: OpenerBlock, into: Waiting): void {
   const found = [...block.body.entries()].filter(([, tx]) => isEnvelope(params, tx));
@@ -180,7 +185,8 @@ function count(p: Primitives, { blockId, table, openings, tallies }: Waiting, an
   const { seat, entries } = answer;
   const validator = table.validators[seat];
   if (answer.blockId !== blockId || validator === undefined) return;
-  // The signature is the expensive check, so it is made only if the answer could change a tally.
+  // Verifying the signature is expensive. Skip the answer unless a waiting envelope in it still lacks this seat's
+  // share.
   if (!entries.some(({ txId }) => tallies.get(txId)?.shares.has(seat) === false)) return;
   if (!p.verify(answerCheck(table.networkId, validator.signingKey, answer))) return;
   for (const { txId, share } of entries) {
@@ -199,15 +205,16 @@ function count(p: Primitives, { blockId, table, openings, tallies }: Waiting, an
 }
 
 /**
- * The envelope's outcome, or null while it must wait. The shares are checked before the quorum, because the q-th answer
- * may bring the last share that is needed.
+ * The envelope's outcome, or null if it needs more answers. Opening is tried before giving up, because the answer that
+ * completes a quorum may also bring the last share that is needed.
  */
 function outcomeOf(p: Primitives, { checked, answered, shares, answers }: Tally): Opening | null {
   if (shares.size === sharesNeeded(checked.table)) {
     const payload = open(p, checked, shares);
     return payload === null ? voided("inconsistent") : { state: "opened", payload, answers };
   }
-  // Any q seats include f + 1 honest ones, whose shares all fit if the envelope is well-formed.
+  // Every quorum includes f + 1 honest validators, and a correctly sealed envelope gives each of them a valid share. So
+  // if a quorum has answered and the valid shares are still too few, the envelope was sealed wrongly.
   return answered.size >= quorum(checked.table.validators.length) ? voided("too-few-shares") : null;
 }
 

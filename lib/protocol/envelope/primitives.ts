@@ -83,5 +83,8 @@ function primitivesOf(engine: Engine): Primitives {
 
 const keyPairOf = (x25519: X25519, secret: Bytes): KeyPair => ({ secret, publicKey: x25519.publicKey(secret) });
 
-/** The number of cached recipients. A gateway reads many tables, and each recipient takes up to 30 KiB. */
+/**
+ * The maximum number of recipients' keys in the cache. It covers several validator sets, because a gateway reads many
+ * tables. It is bounded, because one key with its precomputed values takes up to 30 KiB.
+ */
 const RECIPIENTS_MAX = 4 * SEATS_MAX;

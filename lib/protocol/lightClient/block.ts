@@ -23,8 +23,8 @@ import { checkForm, checkSignatures } from "./certificate";
 import { type CheckStep, type Finding, fails, holds, runChecks } from "./steps";
 
 /**
- * True if the block is valid and final. Calls `emit` after each step.
- * @param outputOf the output of a VRF proof, or null if the proof is invalid. Default: ECVRF.
+ * True if the block is valid and final. Calls `emit` after each check.
+ * @param outputOf verifies a VRF proof and returns its output, or null if the proof is invalid. Default: ECVRF.
  */
 export function verifyBlock(
   detail: BlockDetail,
@@ -35,11 +35,12 @@ export function verifyBlock(
   outputOf: (check: VrfCheck) => Bytes | null = ecvrfOutput,
 ): Promise<boolean> {
   const { header, blockId, certificate } = detail;
-  // P22: a pruned store lacks the parent of its oldest block. That block's certificate still proves its finality.
+  // P22: a pruned store lacks the parent of its oldest block, so the checks that need the parent are skipped for that
+  // block. Its certificate still proves that it is final.
   const isOldest = header.version === 3 && header.height > 1 && detail.parent === null;
   let beta: Bytes | null = null;
   function checkProof(): Finding {
-    // P3, P4: the proof must be that of the committing validator for this height and round.
+    // P3, P4: the header's VRF proof must come from the round's committer, and be for this height and round.
     const { height, round, commitmentProof: proof } = header;
     const committer = committerOf(table, height, round);
     const key = fromHex(table.validators[committer]?.vrfKey ?? "");
@@ -87,7 +88,7 @@ function ecvrfOutput({ key, alpha, proof }: VrfCheck): Bytes | null {
   return verified.ok ? verified.value : null;
 }
 
-/** Proposer and seed must follow from the VRF output (P6, P3). */
+/** Checks that the header's proposer (P6) and seed (P3) are those that the VRF output `beta` determines. */
 function checkDraw({ header, parent }: BlockDetail, table: ChainConfig, beta: Bytes | null): Finding {
   if (beta === null) return fails("got a VRF proof without a valid output");
   const error = validateDraw(header, before(parent, table), table, beta);
@@ -99,7 +100,8 @@ const before = (parent: BlockDetail["parent"], table: ChainConfig): Tip =>
   parent === null ? genesisTip(table) : tipOf(parent, blockIdOf(parent));
 
 /**
- * The transactions must be within the limits, and appending their ids must give the log root of the header (P20, P21).
+ * Checks that the block's transactions are within the table's limits, and that appending their IDs to the previous log
+ * gives the header's log root (P20, P21).
  */
 function checkLog({ header, txIds, body, rangeBefore }: BlockDetail, table: ChainConfig): Finding {
   const error = validateIds(header, txIds) ?? (body === null ? undefined : validateBody(table, header, txIds, body));

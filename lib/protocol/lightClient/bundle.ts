@@ -24,8 +24,8 @@ export const BUNDLE_FORMAT = "roundtable-proof/1";
 /** The format of proof files for tables with genesis version 3. */
 export const WIDE_BUNDLE_FORMAT = "roundtable-proof/2";
 /**
- * The maximum size of an encoded proof. It allows for a path of 53 hashes, a transaction of 256 KiB, and two signatures
- * from each of 64 seats.
+ * The maximum size of an encoded proof. It allows for a Merkle path of 53 hashes, a transaction of 256 KiB, and two
+ * signatures from each of 64 seats: one in the genesis and one in the certificate.
  */
 const BUNDLE_BYTES_MAX = 512 * 1024;
 

@@ -10,7 +10,10 @@ import { openSignedGenesis, type SignedGenesis } from "@/lib/protocol/chain/sign
 import type { Verifier } from "@/lib/protocol/crypto/verifier";
 import { type Finding, fails, holds } from "./steps";
 
-/** Checks everything but the signatures: kind, height, block, and a quorum of distinct seats in order. */
+/**
+ * Checks everything but the signatures: the certificate must be a finality certificate for this height and block, and
+ * its signers must be a quorum of distinct seats in ascending order.
+ */
 export function checkForm(certificate: Certificate, table: ChainConfig, height: Height, blockId: BlockId): Finding {
   if (certificate.type !== "finality") return fails(`got a ${certificate.type} certificate, want finality`);
   if (certificate.height !== height) return fails(`got a certificate of height ${certificate.height}, want ${height}`);
@@ -36,7 +39,7 @@ export async function checkSignatures(
     : fails(`got signatures of seats ${wrong.join(", ")} that do not verify`);
 }
 
-/** The configuration of a signed genesis, if all n acknowledgements are valid (P25). */
+/** Verifies that all n validators of a genesis have signed it (P25), and returns the chain's configuration. */
 export async function openRecord(record: SignedGenesis, verifier: Verifier): Promise<Result<ChainConfig, string>> {
   const opened = openSignedGenesis(record);
   if (!opened.ok) return err(opened.error.detail);

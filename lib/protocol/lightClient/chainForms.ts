@@ -29,8 +29,8 @@ const anyHeader = fields<Omit<Header, "version"> & { readonly version: number | 
 });
 
 /**
- * Parses a header. `namespaceCount`, `namespaceRoot` and `seatsAfter` must be all present or all null, because the
- * block ID covers them only together.
+ * Parses a header. `namespaceCount`, `namespaceRoot` and `seatsAfter` must be all present or all null. The block ID
+ * hashes either all three or none, so a header with only some of them would carry unauthenticated values.
  */
 export const headerForm: Form<Header> = (value, at, unknownFields) => {
   const { version, ...header } = anyHeader(value, at, unknownFields);

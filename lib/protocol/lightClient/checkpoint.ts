@@ -13,19 +13,23 @@ import type { InclusionBundle, Receipt } from "@/lib/protocol/chain/proof";
  */
 export type CheckpointResult = "connected" | "contradicted" | "unknown";
 
-/** @param proof a proof that the caller has already verified */
+/**
+ * Whether the proof's transaction is on the same chain as the trusted checkpoint block.
+ * @param proof a proof that the caller has already verified
+ */
 export function checkpointResultOf(
   proof: Receipt | InclusionBundle,
   { height, blockId }: Checkpoint,
 ): CheckpointResult {
   const headers = "headers" in proof ? proof.headers : [proof.header];
-  // If the proof has the checkpoint's header, the transaction's block is the checkpoint or one of its ancestors.
+  // The headers lead from the certified block down to the transaction's block. If the checkpoint is among them, the
+  // transaction's block is the checkpoint or one of its ancestors.
   const descended = headers.find((header) => header.height === height);
   if (descended !== undefined) return blockIdOf(descended) === blockId ? "connected" : "contradicted";
   const step = "steps" in proof ? proof.steps.find(({ header }) => header.height === height) : undefined;
   if (step === undefined) return "unknown";
   if (blockIdOf(step.header) !== blockId) return "contradicted";
-  // The checkpoint block is one of the proof's set changes, so the set that it introduces is trusted. If the proof's
-  // certificate is for a later height, that set or one of its successors has signed the certificate.
+  // The checkpoint block made one of the proof's validator set changes, so the new set is trusted. A certificate for a
+  // later height was signed by that set or by a successor, so it is trusted too.
   return proof.certificate.height > height ? "connected" : "unknown";
 }

@@ -5,16 +5,19 @@
  */
 import { type Bytes, fromHex, isHex } from "@/lib/base/bytes";
 
-/** @param at the path of the value, for error messages, e.g. `headers[2].round` */
+/**
+ * A parser for one JSON value. It returns the typed value, or throws {@link Misformed}.
+ * @param at the path of the value, for error messages, e.g. `headers[2].round`
+ */
 export type Form<T> = (value: unknown, at: string, unknownFields: UnknownFields) => T;
 
 /**
- * How a form treats unknown fields. In a proof file they are refused, because they could mislead a person who reads the
- * file. In a gateway's response they are ignored, because a newer gateway may add fields.
+ * How a parser treats unknown fields. In a proof file they are refused, because they could mislead a person who reads
+ * the file. In a gateway's response they are ignored, because a newer gateway may add fields.
  */
 export type UnknownFields = "refused" | "ignored";
 
-/** The error that a form throws for an invalid value. Its message has the form "got X, want Y". */
+/** The error that a parser throws for an invalid value. Its message reads "got X, want Y". */
 export class Misformed extends Error {
   override readonly name = "Misformed";
 }
@@ -90,7 +93,7 @@ export const list =
       ? value.map((each, i) => item(each, `${at}[${i}]`, unknownFields))
       : refuseForm(at, Array.isArray(value) ? `${value.length} entries` : value, `a list of at most ${max}`);
 
-/** Makes a form optional: a null or missing value is parsed as null. */
+/** Wraps a parser so that it accepts a null or missing value, and returns null for it. */
 export const orNull =
   <T>(form: Form<T>): Form<T | null> =>
   (value, at, unknownFields) =>

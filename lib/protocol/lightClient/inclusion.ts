@@ -10,7 +10,7 @@ import { txIdOf } from "@/lib/protocol/chain/transaction";
 import { leafHash } from "@/lib/protocol/merkle/hasher";
 import { inclusionSteps } from "@/lib/protocol/merkle/verify";
 
-/** Where one bit is changed: in the transaction, or in a hash of the path, counted from the leaf. */
+/** Which bit to flip: one in the transaction, or one in the path's sibling hash number `at` (0 is next to the leaf). */
 export type Flip = { readonly type: "transaction" } | { readonly type: "sibling"; readonly at: number };
 
 /** One step of the path, with hashes in hexadecimal. `isWrong` is true if the flipped bit has changed `hash`. */
@@ -26,7 +26,7 @@ export interface InclusionPath {
   readonly leaf: string;
   readonly isLeafWrong: boolean;
   readonly steps: readonly PathStep[];
-  /** The root computed from the path, and the one in the signed header. */
+  /** The root that is computed from the path. It must equal `signedRoot`, the log root in the signed header. */
   readonly root: string;
   readonly signedRoot: string;
   readonly holds: boolean;

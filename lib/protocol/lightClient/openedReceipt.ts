@@ -30,8 +30,8 @@ import { type CheckStep, type Finding, fails, holds, runChecks } from "./steps";
 
 const OPENED_RECEIPT_FORMAT = "roundtable-receipt/4";
 /**
- * The maximum size of an opened receipt. It fits the envelope and six answers of maximum size, which is the number of
- * answers that a table of sixteen seats needs.
+ * The maximum size of an opened receipt. It has room for the envelope and six answers of maximum size. Six answers
+ * (f + 1) open an envelope on a table of sixteen seats.
  */
 export const OPENED_BYTES_MAX = 4 * 1024 * 1024;
 

@@ -1,5 +1,6 @@
 /**
- * Reads and verifies the files that prove a transaction: receipts, and the older inclusion proofs, which prove less.
+ * Reads and verifies the two kinds of file that prove a transaction. A receipt proves the transaction's exact block.
+ * The older inclusion proof shows only that the transaction was final at or before some height.
  */
 
 import type { Bytes } from "@/lib/base/bytes";
@@ -58,7 +59,7 @@ function fieldsOf(file: string): Result<Readonly<Record<string, unknown>>, strin
 function receiptInResponse(file: string): Result<Receipt, string> {
   const saved = parseSaved(file, RECEIPT_BYTES_MAX, "a receipt");
   if (!saved.ok) return saved;
-  // `duplicate` is ignored. The response to a submission has this field, and no receipt can prove its value.
+  // A gateway's response to a submission also has the field `duplicate`. It is ignored, as no receipt can prove it.
   const { receipt, duplicate: _, ...said } = saved.value as Readonly<Record<string, unknown>>;
   const read = receiptFromJson(receipt);
   if (!read.ok) return err(`in its receipt: ${read.error}`);
@@ -78,12 +79,15 @@ export const verifyProof = (
 ): Promise<boolean> =>
   isReceipt(proof) ? verifyAnyReceipt(proof, verifier, nowMs, emit) : verifyBundle(proof, verifier, nowMs, emit);
 
-/** The opened payload that the file states, or null. It is proven only if {@link verifyProof} accepts the file. */
+/**
+ * The decrypted payload that the file claims for its sealed transaction, or null if the file has none. The claim is
+ * proven only if {@link verifyProof} accepts the file.
+ */
 export const openedPayloadOf = (proof: ProofFile): Bytes | null => (isOpened(proof) ? proof.opening.payload : null);
 
 /**
- * Whether the file's transaction is an envelope (P37). An inclusion proof contains no amendments, so the genesis
- * parameters decide in that case.
+ * Whether the file's transaction is an envelope (P37), which depends on whether the table had sealing enabled. A
+ * receipt shows if an amendment enabled it. An inclusion proof has no amendments, so its genesis parameters are used.
  */
 export const provesEnvelope = (proof: ProofFile): boolean =>
   isEnvelope(isReceipt(proof) ? sealingOf(proof) : proof.sealed.genesis.params, proof.tx);

@@ -1,7 +1,7 @@
 /**
- * Verifies, reads and writes receipts. A receipt proves the exact position of a transaction, offline (P21). It proves
- * the transaction's block by a chain of parent links from a certified block, and the transaction's entry by a Merkle
- * path in that block's log.
+ * Verifies, reads and writes receipts. A receipt proves the exact position of a transaction, offline (P21). A
+ * certificate proves that some block is final. Parent links lead from that block down to the transaction's block. A
+ * Merkle path then leads from the transaction's ID to the log root in that block's header.
  */
 import { fromHex, toHex } from "@/lib/base/bytes";
 import { countOf } from "@/lib/base/format";
@@ -31,7 +31,8 @@ import { type CheckStep, type Finding, fails, holds, runChecks } from "./steps";
 
 export const RECEIPT_FORMAT = "roundtable-receipt/2";
 /**
- * The format of receipts for tables with genesis version 3. The fields are the same, and a position can exceed 32 bits.
+ * The format of receipts for tables with genesis version 3. It has the same fields as {@link RECEIPT_FORMAT}, but the
+ * transaction's index in the log can exceed 32 bits.
  */
 export const WIDE_RECEIPT_FORMAT = "roundtable-receipt/3";
 export const receiptFormatOf = ({ genesis }: SignedGenesis) =>
@@ -122,8 +123,8 @@ export async function verifyReceipt(
 }
 
 /**
- * Checks the height and position that the receipt states. The block's own transactions are the last `txCount` entries
- * of its log.
+ * Checks the height and the position in the block that the receipt states. `own` is the header of the transaction's
+ * block, whose transactions are the last `own.txCount` of the `own.logSize` log entries.
  */
 function checkPlace({ height, index, position }: Receipt, own: Header): Finding {
   if (height !== own.height) return fails(`got height ${height}, want ${own.height}`);
@@ -135,8 +136,8 @@ function checkPlace({ height, index, position }: Receipt, own: Header): Finding 
 }
 
 /**
- * The JSON of a receipt's validator set changes. A step includes its parameters only if they are needed to tell whether
- * the transaction is an envelope.
+ * The JSON of a receipt's validator set changes. The table's parameters are left out of every change, except the one
+ * whose parameters are needed to tell whether the transaction is an envelope (a sealed transaction).
  */
 export function receiptStepsJson(receipt: Placed) {
   const needed = sealingStep(receipt);
@@ -212,7 +213,7 @@ const paramsForm: Form<Params> = (value, at, unknownFields) => {
   return decoded.ok ? decoded.value : refuseForm(at, value, `parameters: ${decoded.error.detail}`);
 };
 
-/** The maximum number of steps to parse. It is more than fit into a receipt. */
+/** The maximum number of validator set changes to parse. A receipt reaches its size limit before this number. */
 const STEPS_MAX = 1_000;
 
 const givenStep = fields<

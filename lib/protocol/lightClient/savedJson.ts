@@ -6,7 +6,10 @@ import { boundedJson, JSON_LIMITS, type JsonLimits, JsonOverLimit } from "@/lib/
 import { messageOf } from "@/lib/base/messageOf";
 import { err, ok, type Result } from "@/lib/base/result";
 
-/** @param what the expected kind of file, for error messages, e.g. "a receipt" */
+/**
+ * Parses a saved JSON file. Returns an error if the file is too large, is not JSON, or repeats a field.
+ * @param what the expected kind of file, for error messages, e.g. "a receipt"
+ */
 export function parseSaved(
   file: string,
   bytesMax: number,
@@ -41,7 +44,7 @@ function repeatedName(json: string): string | null {
     if (token === "{" || token === "[") open.push(new Set());
     else if (token === "}" || token === "]") open.pop();
     else if (token === ":") {
-      // A name may be spelled with escapes.
+      // The token before a colon is a field name. Decode it, because "a" and "\u0061" are the same name.
       const name = JSON.parse(last) as string;
       const names = open.at(-1);
       if (names?.has(name)) return name;

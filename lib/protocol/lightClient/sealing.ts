@@ -1,4 +1,7 @@
-/** P40: what a receipt proves about sealing, on a table where an amendment may have turned sealing on. */
+/**
+ * P40: decides from a receipt whether sealing was enabled at the transaction's block. The genesis alone cannot always
+ * tell, because an amendment may have enabled sealing later.
+ */
 import { isEnvelope } from "@/lib/protocol/chain/envelopeTags";
 import type { Params } from "@/lib/protocol/chain/params";
 import type { Receipt, SeatStep } from "@/lib/protocol/chain/proof";
@@ -7,15 +10,16 @@ import { isStamped } from "@/lib/protocol/chain/stamp";
 export type Placed = Pick<Receipt, "sealed" | "steps" | "height" | "tx">;
 
 /**
- * Returns the parameters to pass to `isEnvelope` for the receipt's transaction. Their `sealedMax` may differ from the
- * value in effect at that block, but gives the same result.
+ * Returns the parameters to pass to `isEnvelope` for the receipt's transaction. Use them for nothing else: `isEnvelope`
+ * gives the right result with them, but their `sealedMax` may not be the value that applied at the transaction's block.
  */
 export const sealingOf = (receipt: Placed): Pick<Params, "sealedMax"> =>
   sealingStep(receipt)?.params ?? receipt.sealed.genesis.params;
 
 /**
- * The validator set change whose parameters decide whether the transaction is an envelope. Undefined if the genesis
- * parameters decide.
+ * Finds the parameters that tell whether sealing was enabled for the transaction. Returns the last validator set change
+ * before the transaction's block, which carries those parameters if the table was amended by then. Returns undefined if
+ * the genesis parameters are enough.
  */
 export function sealingStep({ sealed: { genesis }, steps, height, tx }: Placed): SeatStep | undefined {
   // The genesis parameters suffice in two cases: they enable sealing, which no amendment can turn off again, or the

@@ -1,6 +1,6 @@
 /**
- * Verifies a chain's validator set changes (P30). A set's certificate is valid only from the first height that the set
- * decides, and only for a header that names this set or its successor.
+ * Verifies a chain's validator set changes (P30). A set may certify only blocks at or above the first height that it
+ * decides. The certified header's `seatsAfter` must be the hash of that set or of the set that replaces it.
  */
 import { err, ok, type Result } from "@/lib/base/result";
 import type { FinalityCertificate } from "@/lib/protocol/chain/certificate";
@@ -13,15 +13,15 @@ import type { Verifier } from "@/lib/protocol/crypto/verifier";
 import { checkForm, checkSignatures } from "./certificate";
 
 /**
- * P40: whether each step (a validator set change) of an amended table must include the parameters that apply after it.
- * Receipts omit these parameters. If a step omits them, the resulting configuration has the correct validators, but its
- * `params` may be wrong.
+ * P40: whether a step (a validator set change) of an amended table must include the parameters that apply after it. It
+ * is "optional" for receipts, which usually omit them. After a step without parameters, the resulting configuration has
+ * the correct validators, but its `params` may be wrong.
  */
 export type StepParams = "required" | "optional";
 
 /**
- * Verifies each step against the validator set before it. Returns the configuration after the last step, or the error
- * of the first step that fails.
+ * Verifies a sequence of validator set changes, each against the set before it. Returns the configuration after the
+ * last change, or the error of the first change that is invalid.
  */
 export async function followSeats(
   table: ChainConfig,

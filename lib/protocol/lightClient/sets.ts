@@ -13,7 +13,10 @@ import type { Verifier } from "@/lib/protocol/crypto/verifier";
 import { followSeats, type StepParams } from "./seatSteps";
 import { type Finding, fails, holds } from "./steps";
 
-/** The sets of a chain as far as they are known, oldest first, and the blocks that changed them. */
+/**
+ * The validator sets that a light client has verified. `tables` has the configuration of each set, oldest first.
+ * `changedBy` has the ID of each block that changed the set, by height.
+ */
 export interface KnownSets {
   readonly tables: readonly [ChainConfig, ...ChainConfig[]];
   readonly changedBy: ReadonlyMap<Height, BlockId>;
@@ -31,8 +34,8 @@ export const setAt = ({ tables }: KnownSets, height: Height): ChainConfig =>
   tables.findLast(({ from }) => from <= height) ?? tables[0];
 
 /**
- * The first height from which these validators have decided without interruption. An amendment starts a new
- * configuration but does not change the validators (P40).
+ * The height since which the given configuration's validators have been unchanged. It can be lower than the
+ * configuration's `from`, because an amendment starts a new configuration with the same validators (P40).
  */
 export function seatedFrom({ tables }: KnownSets, { from, validators }: ChainConfig): Height {
   const keysOf = (seats: ChainConfig["validators"]): string => seats.map(({ signingKey }) => signingKey).join();
@@ -40,7 +43,7 @@ export function seatedFrom({ tables }: KnownSets, { from, validators }: ChainCon
   return tables[former + 1]?.from ?? from;
 }
 
-/** Returns the known sets extended by one step, or an error unless the latest known set has signed the change. */
+/** Adds one validator set change to the known sets. Returns an error unless the latest known set has signed it. */
 export async function afterStep(
   known: KnownSets,
   step: SeatStep,
@@ -53,7 +56,10 @@ export async function afterStep(
   return ok({ tables: [...known.tables, next.value], changedBy });
 }
 
-/** The set whose certificate counts for a header; undefined if the header names a set that is not known. */
+/**
+ * The validator set that must have certified this header. Undefined if the header's `seatsAfter` reveals a set change
+ * that is not known.
+ */
 export function decidingSet({ tables, changedBy }: KnownSets, header: Header): ChainConfig | undefined {
   const table = tables.findLast(({ from }) => from <= header.height);
   const isKnown = header.seatsAfter === table?.setHash || changedBy.get(header.height) === blockIdOf(header);
@@ -61,11 +67,12 @@ export function decidingSet({ tables, changedBy }: KnownSets, header: Header): C
 }
 
 /**
- * Checks that each header is the parent of the header before it in the list. Two more rules apply:
- * - At a height where the validator set changed, the header must be the block that is known to have made the change,
- *   because the new set has no authority over earlier blocks.
- * - Each header must name a known set. The same validators may have signed two changes in a row, so a proof could
- *   otherwise omit the first change and hide the parameters that applied between the two (P40).
+ * Checks that the headers, newest first, are linked by their parent IDs. Two more rules apply to each ancestor:
+ * - If a known validator set change happened at its height, it must be the block that made that change. Otherwise the
+ *   new set could forge earlier blocks, by certifying a block that descends from them.
+ * - Its `seatsAfter` must be a known set. The same validators may have signed two changes in a row, so the second
+ *   change verifies without the first. A proof could then omit the first, and hide the parameters that applied between
+ *   the two (P40).
  */
 export function checkDescent(headers: readonly Header[], known: KnownSets): Finding {
   for (const [i, header] of headers.entries()) {

@@ -2,7 +2,7 @@
 export interface CheckStep {
   readonly name: CheckName;
   readonly ok: boolean;
-  /** What was found; if the check failed, of the form "got X, want Y". */
+  /** A description of the check's result, for the user. If the check failed, it reads "got X, want Y". */
   readonly found: string;
   readonly tookMs: number;
 }

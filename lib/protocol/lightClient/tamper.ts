@@ -1,6 +1,6 @@
 /**
- * Changes one bit of a block, to show that verification fails: each kind of change is detected by a different step
- * (P20).
+ * Corrupts one part of a block, to demonstrate that verification then fails. Each kind of corruption is caught by a
+ * different check of `verifyBlock` (P20).
  */
 import { fromHex, toHex } from "@/lib/base/bytes";
 import { blockIdOf } from "@/lib/protocol/chain/header";

@@ -10,10 +10,13 @@ const WORD = 2 ** 32;
 export const shiftRight = (n: number, bits: number): number =>
   n < WORD && bits < 32 ? n >>> bits : Math.floor(n / 2 ** bits);
 
-/** ⌊log₂ n⌋ for n > 0, and −1 for 0. `Math.log2` would round up just below a large power of two. */
+/**
+ * The position of the highest 1 bit: ⌊log₂ n⌋ for n > 0, and −1 for 0. `Math.log2` is not exact enough: for example, it
+ * returns 53 for 2^53 − 1.
+ */
 export const highestBit = (n: number): number => (n < WORD ? 31 - Math.clz32(n) : 63 - Math.clz32(n / WORD));
 
-/** The number of zeros below the lowest 1 of n > 0. */
+/** The number of 0 bits below the lowest 1 bit, e.g. 2 for 12 (binary 1100). `n` must be above 0. */
 export function trailingZeros(n: number): number {
   const low = n | 0;
   return low === 0 ? 32 + trailingZeros(n / WORD) : 31 - Math.clz32(low & -low);

@@ -1,7 +1,10 @@
 /** The maximum size of the log, and the errors with which this folder's functions report a bad index, hash or proof. */
 import { err, type Result } from "@/lib/base/result";
 
-/** The most leaves a log can have (P1). Sizes and indices exceed 32 bits, so they are shifted only with bits.ts. */
+/**
+ * The maximum number of leaves in a log (P1). Sizes and indices can exceed 32 bits, so shift them with the functions of
+ * bits.ts. JavaScript's shift operators would truncate them.
+ */
 export const LOG_SIZE_MAX = Number.MAX_SAFE_INTEGER;
 
 /** Why an argument or proof is wrong; `detail` has the form "got X, want Y". */

@@ -8,10 +8,10 @@ import { type Bytes, concatBytes, writeHex } from "@/lib/base/bytes";
 import { remember } from "@/lib/base/recent";
 import { HASH_BYTES, sha256 } from "@/lib/protocol/crypto/hash";
 
-/** MTH({}) = SHA-256 of nothing: the root of a log without entries. */
+/** The root of an empty log. RFC 9162 defines it as the SHA-256 of the empty string. */
 export const EMPTY_ROOT: Bytes = sha256(new Uint8Array(0));
 
-/** MTH({d}) = SHA-256(0x00 ‖ d): 32 bytes. */
+/** The 32-byte hash of a leaf: SHA-256(0x00 ‖ entry). */
 export function leafHash(entry: Uint8Array): Bytes {
   return sha256(concatBytes(LEAF_PREFIX, entry));
 }
@@ -24,15 +24,15 @@ export function leafHashOf(id: string): Bytes {
 }
 
 /**
- * The number of ID lists whose leaf hashes are cached. A hash takes about 240 bytes of heap, so the cache covers only
- * the newest blocks.
+ * The number of transaction ID lists whose leaf hashes `leafHashesOf` caches. Each cached hash takes about 240 bytes of
+ * heap, so the cache is kept small and covers only the newest blocks.
  */
 export const KNOWN_LISTS_MAX = 4;
 const knownLeaves = new Map<readonly string[], readonly Bytes[]>();
 
 /**
- * The leaf hashes of a list of transaction IDs. The result is cached, because a block's IDs are leaves both of the log
- * and of their namespace's tree.
+ * The leaf hashes of a list of transaction IDs. The result is cached, because a block's IDs go into two Merkle trees:
+ * the log, and the block's tree for their namespace.
  * @param ids the cache key; the caller must not change the array afterwards
  */
 export function leafHashesOf(ids: readonly string[]): readonly Bytes[] {

@@ -10,13 +10,16 @@ import { error, LOG_SIZE_MAX, type MerkleError, outOfRange } from "./bounds";
 import { coverage, foldRight, type NodeId } from "./range";
 
 /**
- * A plan has one entry for each hash of the proof, in order. An entry lists, left to right, the stored nodes from which
- * that hash is computed. A perfect subtree needs one node. The incomplete subtree at the right edge needs several,
- * because its root is not stored.
+ * Says which tree nodes a proof is built from. For each hash of the proof, in order, it lists the stored nodes that
+ * combine into that hash, left to right. Usually that is one node, the root of a perfect subtree. An incomplete subtree
+ * at the right edge of the tree needs several nodes, because its root is not stored.
  */
 export type ProofPlan = readonly (readonly NodeId[])[];
 
-/** PATH(index, D[size]), RFC 9162 §2.1.3.1: the siblings on the way from the leaf to the root. */
+/**
+ * Plans an inclusion proof: the siblings on the way from the leaf to the root. RFC 9162 §2.1.3.1 calls it PATH(index,
+ * D[size]).
+ */
 export function planInclusion(index: number, size: number): Result<ProofPlan, MerkleError> {
   const bad = outOfRange("size", size, 1, LOG_SIZE_MAX) ?? outOfRange("index", index, 0, size - 1);
   if (bad !== undefined) return bad;
@@ -36,8 +39,9 @@ export function planInclusion(index: number, size: number): Result<ProofPlan, Me
 }
 
 /**
- * PROOF(first, D[second]), RFC 9162 §2.1.4.1. The RFC requires 0 < first. Here an empty proof shows that the empty log
- * is consistent with every log, because the first block of a chain extends the empty log.
+ * Plans a proof that the log of `second` leaves begins with the log of `first` leaves. RFC 9162 §2.1.4.1 calls it
+ * PROOF(first, D[second]). Unlike the RFC, this function allows `first` to be 0, because a chain's first block extends
+ * the empty log. The proof is then empty.
  */
 export function planConsistency(first: number, second: number): Result<ProofPlan, MerkleError> {
   const bad = outOfRange("second size", second, 0, LOG_SIZE_MAX) ?? outOfRange("first size", first, 0, second);
@@ -45,8 +49,9 @@ export function planConsistency(first: number, second: number): Result<ProofPlan
   if (first === 0) return ok([]);
   const path: (readonly NodeId[])[] = [];
   let [begin, end] = [0, second];
-  // This loop is the RFC's SUBPROOF(m, D[begin:end], b). The leaves before `begin` are already proven, and the RFC's
-  // flag b is true while `begin` is 0.
+  // Descend from the root until the subtree of leaves begin … end − 1 ends where the first log ends. At each level, the
+  // half that is not entered goes into the proof. This is SUBPROOF(m, D[begin:end], b) of RFC 9162, whose flag b is
+  // true while `begin` is 0.
   while (first < end) {
     const middle = begin + largestPowerBelow(end - begin);
     if (first <= middle) {
@@ -57,7 +62,8 @@ export function planConsistency(first: number, second: number): Result<ProofPlan
       begin = middle;
     }
   }
-  // The proof includes this subtree, unless it is the whole first log, whose root the verifier already has.
+  // Add the subtree at which the descent ended. If it begins at leaf 0, it is the whole first log, and is left out
+  // because the verifier already has that root.
   if (begin > 0) path.push(coverage(begin, end));
   return ok(path.reverse());
 }
@@ -80,5 +86,5 @@ export function assembleProof(
   return ok(proof);
 }
 
-/** RFC 9162 §2.1.1: the k with k < n ≤ 2k, for n > 1. */
+/** The largest power of two below n, for n > 1. A tree of n leaves has that many on its left (RFC 9162 §2.1.1). */
 const largestPowerBelow = (n: number): number => 2 ** highestBit(n - 1);

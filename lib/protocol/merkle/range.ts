@@ -18,7 +18,10 @@ export interface NodeId {
   readonly index: number;
 }
 
-/** The subtree roots of a log, left to right: one hash for each 1 bit of `size`, most significant bit first. */
+/**
+ * The roots of the perfect subtrees that cover a log, left to right. There is one for each 1 bit of `size`. For
+ * example, a log of 13 leaves (binary 1101) has subtrees of 8, 4 and 1 leaves.
+ */
 export interface CompactRange {
   readonly size: number;
   readonly hashes: readonly Bytes[];
@@ -26,19 +29,24 @@ export interface CompactRange {
 
 export const EMPTY_RANGE: CompactRange = { size: 0, hashes: [] };
 
-/** Whether untrusted data has the form of a range; the functions below require it. */
+/**
+ * Whether an untrusted range is well-formed: it needs one 32-byte hash for each 1 bit of its size. The functions below
+ * require a well-formed range.
+ */
 export const isRange = ({ size, hashes }: CompactRange): boolean =>
   Number.isSafeInteger(size) &&
   size >= 0 &&
   hashes.length === countOnes(size) &&
   hashes.every(({ length }) => length === HASH_BYTES);
 
-/** Called for each completed node: for every new leaf, then for the subtrees it completes, lowest level first. */
+/**
+ * A callback that `append` calls for each new leaf, and then for each subtree that the leaf completes, smallest first.
+ */
 export type Visit = (level: number, index: number, hash: Bytes) => void;
 
 /**
- * Returns a new range with the leaves appended, and does not change `range`. Hashes about one inner node per leaf
- * (P21).
+ * Returns a new range with the leaves appended, and does not change `range`. On average, each leaf costs about one hash
+ * of an inner node (P21).
  */
 export function append(range: CompactRange, leafHashes: readonly Bytes[], visit?: Visit): CompactRange {
   assert(range.size + leafHashes.length <= LOG_SIZE_MAX, "a log does not outgrow its bound");
@@ -61,7 +69,7 @@ export function append(range: CompactRange, leafHashes: readonly Bytes[], visit?
   return { size, hashes };
 }
 
-/** MTH of the range's leaves, RFC 9162 §2.1.1: 32 bytes. */
+/** The 32-byte Merkle root of the log that the range covers. RFC 9162 §2.1.1 calls it MTH. */
 export function rootOf(range: CompactRange): Bytes {
   assert(range.hashes.length === countOnes(range.size), "a compact range has a hash for each 1 of its size");
   return range.hashes.length === 0 ? EMPTY_ROOT : foldRight(range.hashes);
@@ -75,8 +83,9 @@ export function foldRight(hashes: readonly Bytes[]): Bytes {
 }
 
 /**
- * The perfect subtrees that cover leaves begin … end − 1, left to right. The range must be aligned like a subtree of a
- * log: `begin` must be a multiple of the smallest power of two that is at least end − begin.
+ * The perfect subtrees that cover leaves begin … end − 1, left to right. For example, leaves 8 … 13 give subtrees of 4
+ * and 2 leaves. The leaves must be those of one subtree of a log: round end − begin up to a power of two, and `begin`
+ * must be a multiple of the result.
  */
 export function coverage(begin: number, end: number): readonly NodeId[] {
   const nodes: NodeId[] = [];

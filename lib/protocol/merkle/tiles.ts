@@ -1,15 +1,17 @@
 /**
- * The storage format of the Merkle tree. The tree is cut into tiles, each a subtree of 8 levels without its root. The
- * tile in tier t and column c has the nodes of levels 8t … 8t + 7 above the c-th group of 2^(8t + 8) leaves. A tile's
- * lowest row has up to 256 nodes, which are called its entries. The root above a full tile is an entry of a tile in the
- * next tier.
+ * The storage format of the Merkle tree. The tree is cut into tiles. A tile is a subtree of 8 levels, called its rows,
+ * without the subtree's root. Its lowest row has up to 256 nodes, which are called its entries.
  *
- * Format: a tile stores the 32-byte hashes of its rows 0, 2, 4 and 6 (levels 8t, 8t + 2, …). Each node is appended as
- * soon as its subtree is complete, lower rows first. A tile therefore grows only at its end, and its length says which
- * nodes it has. A tile with e entries has 32 · (e + ⌊e/4⌋ + ⌊e/16⌋ + ⌊e/64⌋) bytes, and a full tile has 10,880.
+ * Tiles are stacked in tiers. Tier 0 holds levels 0 to 7, so its entries are the leaves. Tier 1 holds levels 8 to 15,
+ * and each of its entries is the root above one full tile of tier 0. In general, tier t holds levels 8t to 8t + 7, and
+ * each of its tiles covers 2^(8t + 8) leaves. A tile's column is its position in its tier, from the left.
+ *
+ * Format: a tile stores the 32-byte hashes of its rows 0, 2, 4 and 6. Each node is appended as soon as its subtree is
+ * complete, lower rows first. A tile therefore grows only at its end, and its length says which nodes it has. A tile
+ * with e entries has 32 · (e + ⌊e/4⌋ + ⌊e/16⌋ + ⌊e/64⌋) bytes, and a full tile has 10,880.
  *
  * A node of an odd row is not stored, but is computed with one hash from its two children in the same tile. Storing all
- * rows would take 50% more space. Storing only the entries would cost up to 127 hashes per row when a proof is read.
+ * rows would take 50% more space. If only the entries were stored, reading one node would cost up to 127 hashes.
  */
 import { assert, present } from "@/lib/base/assert";
 import type { Bytes } from "@/lib/base/bytes";
@@ -28,7 +30,7 @@ const TILE_LEVELS = 8;
 export const TILE_ENTRIES_MAX = 2 ** TILE_LEVELS;
 const STORED_ROWS: readonly number[] = [0, 2, 4, 6];
 
-/** The tiers that have a node in a log of this size. */
+/** The tiers (layers of tiles, each 8 tree levels high) that are not empty in a log of this size. */
 const tiersOf = (size: number) => [0, 1, 2, 3, 4, 5, 6].slice(0, Math.floor(highestBit(size) / TILE_LEVELS) + 1);
 
 export const TILE_BYTES_MAX = bytesOf(TILE_ENTRIES_MAX);
@@ -84,16 +86,16 @@ export function openTiles(size: number): readonly { readonly tile: TileId; reado
   return open.filter(({ bytes }) => bytes > 0);
 }
 
-/** The result of an append: the new range, and the complete bytes of every changed tile, by {@link tileKey}. */
+/** The result of an append: the new range, and all bytes of each changed tile, keyed by {@link tileKey}. */
 export interface Appended {
   readonly range: CompactRange;
   readonly tiles: ReadonlyMap<string, Bytes>;
 }
 
 /**
- * P21: appends leaves, and writes the nodes that they complete into tiles.
- * @param partial the current bytes, by {@link tileKey}, of each tile that {@link dirtyTiles} lists with `bytesBefore` >
- * 0. Each tier has at most one such tile.
+ * P21: appends leaves to the log, and writes each tree node that becomes complete into its tile.
+ * @param partial the current bytes of the partially filled tiles that the append extends, keyed by {@link tileKey}.
+ *   Each tier has at most one such tile. {@link dirtyTiles} lists them with a `bytesBefore` above 0.
  */
 export function appendToTiles(
   range: CompactRange,
@@ -116,7 +118,10 @@ export function appendToTiles(
   return { range: after, tiles };
 }
 
-/** Writes hashes consecutively into the tiles of a tier: nodes are stored in the order in which they are completed. */
+/**
+ * Returns a function that appends one hash to the given tiles of a tier, and moves on to the next tile when one is
+ * full. Appending is enough, because a tile stores nodes in the order in which they become complete.
+ */
 function createWriter(tiles: readonly { readonly bytes: Bytes; readonly at: number }[]): (hash: Bytes) => void {
   let next = 0;
   let bytes: Bytes = new Uint8Array(0);
@@ -149,14 +154,18 @@ function dirtyTilesOf(tier: number, before: number, after: number): readonly Dir
   return dirty;
 }
 
-/** The length in bytes of a tile with the given number of entries. */
+/**
+ * The length in bytes of a tile with `entries` nodes in its lowest row. A tile stores every second row, and each stored
+ * row has a quarter as many nodes as the stored row below it.
+ */
 function bytesOf(entries: number): number {
   return HASH_BYTES * (entries + (entries >>> 2) + (entries >>> 4) + (entries >>> 6));
 }
 
 /**
- * Reads the hash of a node in a stored row. Nodes are stored in the order of their completion. Among the nodes that one
- * leaf completes, lower rows come first.
+ * Reads the hash of a node in one of `STORED_ROWS`. A tile stores nodes in the order in which they become complete, and
+ * lower rows first if one leaf completes several. `entries` is the length of the tile's lowest row when this node
+ * becomes complete. `nodes` counts the stored nodes up to and including this one.
  */
 function readStored(tile: Uint8Array, row: number, column: number): Bytes | undefined {
   const entries = (column + 1) << row;

@@ -27,7 +27,7 @@ export function verifyInclusion(
 ): Result<void, MerkleError> {
   const steps = inclusionSteps(leafHash, index, size, proof);
   if (!steps.ok) return steps;
-  return matches("root", steps.value.at(-1)?.hash ?? leafHash, root); // Step 5, "compare r against the root_hash".
+  return matches("root", steps.value.at(-1)?.hash ?? leafHash, root); // RFC step 5
 }
 
 /** Computes from the proof every hash on the path from the leaf to the root. Does not check the resulting root. */
@@ -37,27 +37,27 @@ export function inclusionSteps(
   size: number,
   proof: readonly Bytes[],
 ): Result<readonly InclusionStep[], MerkleError> {
-  // 1. Compare leaf_index against tree_size; fail unless it is smaller.
+  // RFC 9162 step 1: fail unless the leaf's index is below the size of the tree.
   const bad =
     outOfRange("size", size, 1, LOG_SIZE_MAX) ?? outOfRange("index", index, 0, size - 1) ?? malformed(leafHash, proof);
   if (bad !== undefined) return bad;
-  let [fn, sn] = [index, size - 1]; // 2.
-  let r = leafHash; // 3.
+  let [fn, sn] = [index, size - 1]; // RFC step 2
+  let r = leafHash; // RFC step 3
   const steps: InclusionStep[] = [];
   for (const p of proof) {
-    if (sn === 0) return error("proof-too-long", `got ${proof.length} hashes, want ${steps.length}`); // 4.1
-    const side = fn & 1 || fn === sn ? "left" : "right"; // 4.2
-    r = side === "left" ? nodeHash(p, r) : nodeHash(r, p); // 4.2.1, or 4.2 "otherwise"
+    if (sn === 0) return error("proof-too-long", `got ${proof.length} hashes, want ${steps.length}`); // RFC step 4.1
+    const side = fn & 1 || fn === sn ? "left" : "right"; // RFC step 4.2
+    r = side === "left" ? nodeHash(p, r) : nodeHash(r, p); // RFC step 4.2.1, or the "otherwise" branch of 4.2
     steps.push({ sibling: p, side, hash: r });
-    [fn, sn] = stepUp(fn, sn); // 4.2.2, 4.3
+    [fn, sn] = stepUp(fn, sn); // RFC steps 4.2.2, 4.3
   }
-  if (sn !== 0) return error("proof-too-short", `got ${proof.length} hashes, want more`); // 5.
+  if (sn !== 0) return error("proof-too-short", `got ${proof.length} hashes, want more`); // RFC step 5
   return ok(steps);
 }
 
 /**
- * Whether the log of `second` leaves begins with the log of `first` leaves. RFC 9162 §2.1.4.2, and the
- * two cases that the RFC leaves out: equal sizes and an empty first log, both with an empty proof (P21).
+ * Checks that the log of `second` leaves begins with the log of `first` leaves (RFC 9162 §2.1.4.2). It also handles two
+ * cases that the RFC leaves out: equal sizes, and an empty first log. In both, the proof must be empty (P21).
  */
 export function verifyConsistency(
   first: number,
@@ -82,7 +82,10 @@ export function verifyConsistency(
   return climb(first, second, firstRoot, secondRoot, proof);
 }
 
-/** RFC 9162 §2.1.4.2 for 0 < first < second. */
+/**
+ * Verifies a consistency proof for 0 < first < second, by the steps of RFC 9162 §2.1.4.2. It recomputes both roots from
+ * the proof: `fr` becomes the first root, and `sr` the second.
+ */
 function climb(
   first: number,
   second: number,
@@ -90,30 +93,31 @@ function climb(
   secondRoot: Bytes,
   proof: readonly Bytes[],
 ): Result<void, MerkleError> {
-  // 1. An empty consistency_path fails. 2. If first is an exact power of two, first_hash is put before it.
+  // RFC 9162 step 1: an empty proof fails. Step 2: if `first` is a power of two, prepend `firstRoot` to the proof.
   if (proof.length === 0) return error("proof-too-short", "got 0 hashes, want more");
   const [head = firstRoot, ...path] = countOnes(first) === 1 ? [firstRoot, ...proof] : proof;
-  let [fn, sn] = [first - 1, second - 1]; // 3.
-  while (fn & 1) [fn, sn] = [shiftRight(fn, 1), shiftRight(sn, 1)]; // 4.
-  let [fr, sr] = [head, head]; // 5.
+  let [fn, sn] = [first - 1, second - 1]; // RFC step 3
+  while (fn & 1) [fn, sn] = [shiftRight(fn, 1), shiftRight(sn, 1)]; // RFC step 4
+  let [fr, sr] = [head, head]; // RFC step 5
   for (const c of path) {
-    if (sn === 0) return error("proof-too-long", `got ${proof.length} hashes, want fewer`); // 6.1
+    if (sn === 0) return error("proof-too-long", `got ${proof.length} hashes, want fewer`); // RFC step 6.1
     if (fn & 1 || fn === sn) {
-      fr = nodeHash(c, fr); // 6.2.1
-      sr = nodeHash(c, sr); // 6.2.2
+      fr = nodeHash(c, fr); // RFC step 6.2.1
+      sr = nodeHash(c, sr); // RFC step 6.2.2
     } else {
-      sr = nodeHash(sr, c); // 6.2 "otherwise"
+      sr = nodeHash(sr, c); // RFC step 6.2, "otherwise" branch
     }
-    [fn, sn] = stepUp(fn, sn); // 6.2.3, 6.3
+    [fn, sn] = stepUp(fn, sn); // RFC steps 6.2.3, 6.3
   }
-  if (sn !== 0) return error("proof-too-short", `got ${proof.length} hashes, want more`); // 7.
+  if (sn !== 0) return error("proof-too-short", `got ${proof.length} hashes, want more`); // RFC step 7
   const begins = matches("first root", fr, firstRoot);
   return begins.ok ? matches("second root", sr, secondRoot) : begins;
 }
 
 /**
- * Moves one level up, and skips the levels at which a node on the right border has no sibling.
- * RFC 9162 §2.1.3.2, steps 4.2.2 and 4.3, and §2.1.4.2, steps 6.2.3 and 6.3.
+ * Moves one level up the tree. `fn` is the index of the current node in its level, and `sn` is the index of that
+ * level's last node. Levels at which the current node is the last one and has no sibling are skipped. See RFC 9162
+ * §2.1.3.2, steps 4.2.2 and 4.3, and §2.1.4.2, steps 6.2.3 and 6.3.
  */
 function stepUp(fn: number, sn: number): [fn: number, sn: number] {
   const lone = fn === sn && fn > 0 ? trailingZeros(fn) : 0;

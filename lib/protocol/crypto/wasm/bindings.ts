@@ -31,7 +31,7 @@ export interface WasmCurve extends Curve<RawPoint> {
   verifyBatch(batch: readonly Signed[]): boolean;
   /** Whether one signature is valid under ZIP-215. */
   verify(signed: Signed): boolean;
-  /** Ed25519, RFC 8032 §5.1.5 and §5.1.6. */
+  /** The Ed25519 public key of a secret key (RFC 8032 §5.1.5). `sign` follows §5.1.6. */
   publicKeyOf(secretKey: Bytes): Bytes;
   sign(secretKey: Bytes, message: Bytes): Bytes;
   sha256(bytes: Uint8Array): Bytes;
@@ -123,8 +123,8 @@ function curveOf(call: Call): WasmCurve {
 }
 
 /**
- * The number of key exchanges with a peer after which the multiples of its key are precomputed. The precomputation
- * costs about as much as it saves in this many exchanges.
+ * After this many key exchanges with one peer, a lookup table is built from the peer's key, which makes later exchanges
+ * faster. Building the table takes about as long as it saves in this many exchanges.
  */
 export const TABLE_AFTER_USES = 40;
 
@@ -151,9 +151,7 @@ function x25519Of(call: Call, decode: WasmCurve["decode"]): X25519 {
   return x25519;
 }
 
-/**
- * Asserts the length of a secret key. An argument that is too short would cause a trap and leave the module unusable.
- */
+/** Asserts that a secret key has 32 bytes. A shorter key would crash the WebAssembly module and leave it unusable. */
 function checked(secret: Bytes): Bytes {
   assert(secret.length === SECRET_KEY_BYTES, "a secret key has 32 bytes");
   return secret;
