@@ -48,7 +48,7 @@ export interface Tables {
   markForgot(forgot: boolean): void;
   promise(attempt: number, network: NetworkId | null): void;
   putGenesis(record: SignedGenesis): void;
-  /** Stores the certificate, unless a certificate for the same statement is already stored. */
+  /** Stores the certificate, unless one of the same type, height, round and block is already stored. */
   keepCertificate(certificate: Certificate): void;
   keepCandidate(candidate: Candidate): void;
   /**
@@ -82,7 +82,10 @@ export interface Tables {
    * for each validator (P18).
    */
   accuse(evidence: Evidence): void;
-  /** Stores a validator set change from a block between the tip and a new anchor, and the resulting validator set. */
+  /**
+   * Stores a validator set change, and the resulting set. The change is from a block that the node skips as it jumps
+   * ahead to a recent final block (an anchor).
+   */
   keepStep(step: SeatStep): void;
 }
 
@@ -123,9 +126,11 @@ export function applyBatch(tables: Tables, batch: WriteBatch): WriteResult {
 }
 
 /**
- * P43: stores the revival, which is the plan to restart a stuck table. If the revival is open, meaning that voting may
- * resume, lowers the vote floor to the revival's height. The floor is not lowered if the tip has already reached that
- * height, because a later block may have raised the floor, for example to end this validator's seat (P32).
+ * P43: stores the revival, which is the plan to restart a stuck table. Once the revival allows voting to resume
+ * (`isOpen`), the vote floor is lowered to the revival's height.
+ *
+ * If the tip has already reached that height, the floor stays. A block since then may have raised the floor on purpose,
+ * for example because this validator gave up its seat (P32).
  */
 function revive(tables: Tables, revival: Revival): void {
   tables.markRevival(revival);
@@ -159,8 +164,8 @@ function refuse(tables: Tables, batch: WriteBatch): void {
   if (batch.signedGenesis !== undefined) refuseGenesis(tables, batch.signedGenesis, batch);
   for (const message of batch.slots ?? []) {
     if (message.height < Math.max(tables.voteFloor, batch.voteFloor ?? 0)) continue;
-    // A damaged slot must not be overwritten, and its message is lost. The validator can vote again once it has raised
-    // its vote floor (P17).
+    // A damaged slot held a vote that can no longer be read. A new vote could contradict that vote, so the write is
+    // refused. The validator can vote again once it has raised its vote floor above this height (P17).
     if (tables.slot(slotOf(message)) === "damaged")
       throw new StorageError("failed", `slot ${JSON.stringify(slotOf(message))} fails its checksum`);
   }
@@ -206,9 +211,12 @@ function refuseBlocks(tip: TipMark | null, { anchor, skipped, blocks }: NonNulla
 }
 
 /**
- * P25: throws if the store already belongs to another network, or if this validator has already acknowledged a later
- * attempt at agreeing on a genesis. P36 allows the genesis of an earlier attempt if the same write sets `forgot`, the
- * flag that says the store may lack some of the validator's votes.
+ * P25: throws if the store must not accept this genesis. There are two such cases:
+ * - The store already belongs to another network.
+ * - The founders made several attempts to agree on a genesis, and this validator has acknowledged a later attempt.
+ *
+ * P36 allows the second case if the same write sets `forgot`, the flag that says the store may lack some of the
+ * validator's votes.
  */
 function refuseGenesis(tables: Tables, signedGenesis: SignedGenesis, { promisedAttempt, forgot }: WriteBatch): void {
   const { signedGenesis: held } = tables;

@@ -1,6 +1,7 @@
 /**
- * P17: the record `born` holds a hash of the identity, and is written in the transaction that creates a store. If the
- * hash is missing or does not match, the key was copied without its votes, or copied into another seat's store.
+ * P17: detects a signing key that was copied without the record of its votes. When a store is created, a hash of its
+ * identity (keys and role) is written to the record `born`. If that hash is missing or does not match, the key was
+ * copied on its own, or copied into another seat's store.
  */
 import { type Bytes, concatBytes, equalBytes } from "@/lib/base/bytes";
 import { vrfKeygen } from "@/lib/protocol/crypto/ecvrf";

@@ -1,6 +1,7 @@
 /**
- * A Bloom filter: false positives are possible, false negatives are not. Keys are two 32-bit words that are already
- * uniformly distributed; the i-th bit is a + i·b (Kirsch and Mitzenmacher, 2006).
+ * A Bloom filter: false positives are possible, false negatives are not. A key is two 32-bit words, a and b, that are
+ * already uniformly distributed, so it needs no hashing. The i-th bit that a key sets is at position a + i·b (Kirsch
+ * and Mitzenmacher, 2006).
  */
 import type { Bytes } from "@/lib/base/bytes";
 

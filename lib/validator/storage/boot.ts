@@ -161,8 +161,12 @@ async function withBody(reader: Reader, { blockId, header, ids }: CandidateRecor
 }
 
 /**
- * Reads the heights that are stored in the marks `anchor` and `unconfirmed`. If a record is damaged, the height of the
- * first kept block is used instead. That is safe, because neither stored height can be above that block.
+ * Reads two heights (see `ChainImage`):
+ * - `anchor`: the newest final block that the node adopted without the blocks before it.
+ * - `unconfirmed`: the height up to which validator set changes may be forged.
+ *
+ * If a record is damaged, the height at which the stored history begins is used instead. That errs on the safe side,
+ * because the real height cannot be higher.
  */
 async function readAnchorMarks(reader: Reader, kept: BootImage["kept"]) {
   const marks: { anchor?: Height; unconfirmed?: Height } = {};

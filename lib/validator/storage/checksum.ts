@@ -41,8 +41,8 @@ export function unflip(place: string, guarded: Bytes): Bytes | undefined {
   const length = guarded.length - SUM_BYTES;
   if (length < 0) return undefined;
   const bytes = guarded.slice(0, length);
-  // A CRC is linear, so the difference between the two checksums depends only on the flipped bit's distance from the
-  // end.
+  // XOR the computed checksum with the stored one. A CRC is linear, so if one bit has flipped, the result depends only
+  // on how far that bit is from the end of the data. The loop tries each distance until one gives this result.
   const difference = sum(place, bytes) ^ readU32({ bytes: guarded, at: length });
   const isInSum = (difference & (difference - 1)) === 0;
   if (isInSum) return bytes;
@@ -54,12 +54,12 @@ export function unflip(place: string, guarded: Bytes): Bytes | undefined {
   return undefined;
 }
 
-/** Returns the CRC register after one more zero bit. */
+/** Advances a CRC computation by one input bit of value 0. */
 const shifted = (crc: number): number => (crc & 1 ? (crc >>> 1) ^ POLYNOMIAL : crc >>> 1);
 
 /**
  * The minimum input length for which zlib's native CRC is used. For shorter inputs, the native call costs more than it
- * saves. The minimum also keeps empty arrays away from zlib, which returns 0 for them instead of the initial value.
+ * saves. The minimum must be above 0, because for an empty array zlib returns 0 instead of the initial value.
  */
 const NATIVE_BYTES_MIN = 256;
 

@@ -69,10 +69,12 @@ async function isConfirmed(reader: Reader, record: Put, bytes: Bytes): Promise<b
 }
 
 /**
- * Whether a corrected tile of the log's Merkle tree is valid. Two checks must pass. First, the tile's upper rows must
- * be the hashes of its entries. Second, the right edge of the tree must hash to the log root in the newest header,
- * which confirms the entries that have no parent node yet. Tiles are corrected because a pruned store may lack the
- * transaction IDs from which to rebuild them.
+ * Whether a corrected tile, a stored piece of the log's Merkle tree, is valid. Two checks must pass:
+ * - Hashing the tile's lowest row must reproduce its upper rows.
+ * - The right edge of the tree must hash to the log root in the newest header. This confirms the tile's last hashes,
+ *   which have no parent in the tile yet.
+ *
+ * Correcting a tile matters because a pruned store may lack the transaction IDs from which to rebuild it.
  */
 async function isTileOfLog(reader: Reader, key: string, bytes: Bytes): Promise<boolean> {
   const entries = Array.from({ length: TILE_ENTRIES_MAX }, (_, index) => readNode(bytes, { level: 0, index }) ?? []);
@@ -114,8 +116,8 @@ async function isNamedSet(reader: Reader, bytes: Bytes): Promise<boolean> {
     ["blocks", (await reader.lastKey("blocks", EVERYTHING)) ?? ""],
   ] as const) {
     const block = open(table, key, blockRecord, await reader.get(table, key));
-    // P40: the set's hash does not cover amended parameters, so they are checked separately. Only the seed of the block
-    // that changes the set commits to them.
+    // P40: the set's hash does not cover amended parameters, so they are checked separately. The block that changes the
+    // set has a hash of the parameters stamped into its seed. Other blocks cannot confirm them.
     if (typeof block === "object" && block.header.seatsAfter === hash && provesParams(block.header.seedAfter, params))
       return true;
   }
@@ -137,7 +139,10 @@ async function isSignedBlock(reader: Reader, bytes: Bytes): Promise<boolean> {
   });
 }
 
-/** Whether the body, with this corrected piece in it, contains the transactions of the final block at its height. */
+/**
+ * Whether this corrected piece of a block body is right. The piece is joined with the body's other pieces, and the
+ * result must contain exactly the transactions of the final block at that height.
+ */
 async function isFinalBody(reader: Reader, piece: Put): Promise<boolean> {
   const heightKey = numberKey(numberOf(piece.key));
   const block = open("blocks", heightKey, blockRecord, await reader.get("blocks", heightKey));

@@ -75,7 +75,7 @@ export async function openDurableStore(
   return {
     async boot() {
       const image = await rebuilt(() => readBootImage(engine, birth, pool));
-      // Remove the submissions that were already final when they were written to the pool.
+      // The stored pool may still hold transactions that are already final (poolWrites.ts). Remove them.
       const final = await finalAmong(memory, image.pool);
       if (final.length > 0 && isPrunable(memory.tip?.header)) await writes.submit({ dropFromPool: final });
       else pool.remove(final);
@@ -146,7 +146,7 @@ interface Memory extends Known {
 
 const NOTHING_SUBMITTED: Submitted = { places: new Map(), signedGenesis: null };
 
-/** Commits all batches in one transaction, in order. */
+/** Commits all batches in one database transaction, in order. */
 async function commit(
   engine: Engine,
   memory: Memory,
@@ -210,8 +210,8 @@ function remember(memory: Memory, { tables, pool, logged, anchors, prunes }: Wri
 }
 
 /**
- * Looks up the batches' submissions in the log. In version 3, a submission that became final while it waited for its
- * write must not be stored (poolWrites.ts).
+ * Looks up the batches' submitted transactions in the log, because one may have become final while it waited to be
+ * written. From chain version 3 on, a final transaction must not be stored in the pool (poolWrites.ts).
  */
 async function lookUpSubmitted(memory: Memory, batches: readonly WriteBatch[]): Promise<Submitted> {
   const ids = batches.flatMap(({ pool = [] }) => pool.map(({ id }) => id));
@@ -222,8 +222,8 @@ async function lookUpSubmitted(memory: Memory, batches: readonly WriteBatch[]): 
 }
 
 /**
- * Adds rewritten ID records to the ID index again, because the index may still hold the old block heights of those IDs
- * in memory.
+ * Indexes these records of IDs again after they were rewritten. The rewrite may have corrected the block heights of the
+ * IDs, and the index may still have the old heights in memory.
  */
 function indexAgain(index: IdIndex, records: readonly Placed[]): void {
   for (const { first, record } of records) index.add(first, { filled: record.filled, ids: unpackIds(record.ids) });
@@ -257,8 +257,8 @@ async function rebuiltPool(engine: Engine, key: string): Promise<readonly PoolEn
 }
 
 /**
- * Returns the IDs of the pool entries that are already final within the deduplication window. If an entry's final copy
- * is older than the window, the entry is a resubmission and stays in the pool.
+ * Returns the IDs of the pool entries that are already final within the deduplication window. A transaction that became
+ * final before the window may be submitted again, so such an entry is not returned and stays in the pool.
  */
 async function finalAmong(
   { index, tip, signedGenesis }: Memory,

@@ -89,9 +89,9 @@ export interface Engine {
     body: (reader: Reader) => Promise<Planned<T>>,
   ): Promise<T>;
   /**
-   * Inserts the `fresh` records, whose keys must not exist yet, and applies `changes`, with `strict` durability. Unlike
-   * `write`, it does not wait for a read first. This halves the round trips in an engine whose every request is a
-   * message to another process. An engine that would gain nothing omits the method.
+   * A faster form of `write` that does not wait for a read first. It inserts the `fresh` records, whose keys must not
+   * exist yet, and applies `changes`, with `strict` durability. This halves the round trips if each request of the
+   * engine is a message to another process. An engine that would gain nothing omits the method.
    * @param seen a record to read in the same transaction
    * @returns the value that `seen` had just before the write. If a key of `fresh` already exists, returns undefined and
    *   changes nothing.

@@ -1,8 +1,10 @@
 /**
- * The format version of a store, which prevents an older release from opening records that it would misread or wrongly
- * ignore. To add such a kind of record, raise {@link STORE_FORMAT}, and write {@link needsFormat} in the same
- * transaction as the record. Because the version is written only with such a record, opening a store writes no version
- * and works on a full disk. extras/headless/seats/sqliteEngine.ts copies the version to SQLite's `user_version`.
+ * The format version of a store. It stops an older release from opening a store with records that the release would
+ * misread or wrongly ignore. To add such a kind of record, raise {@link STORE_FORMAT}, and write {@link needsFormat} in
+ * the same database transaction as the record.
+ *
+ * The version is written only together with such a record, and not when a store is opened. So a store also opens on a
+ * full disk. extras/headless/seats/sqliteEngine.ts copies the version to SQLite's `user_version`.
  */
 import type { Change, Put, Reader } from "./engine";
 import { numberKey, numberOf, within } from "./keys";
@@ -11,10 +13,13 @@ import { StorageError } from "./store";
 
 /** The highest version that this release reads. */
 export const STORE_FORMAT = 1;
-/** The version of a store that records a fork (P24). */
+/** The format version that a store needs once it holds the record of a fork (P24). */
 export const FORK_FORMAT = 1;
 
-/** The key prefix of the version marks. Each version has its own mark, so that no write can lower the version. */
+/**
+ * The key prefix of the version records. Each version is written under its own key, and the highest key counts, so no
+ * write can lower the version.
+ */
 const MARKS = "format";
 
 export const needsFormat = (version: number): Put => put("marks", `${MARKS}/${numberKey(version)}`, flagRecord, true);

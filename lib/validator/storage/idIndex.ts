@@ -28,17 +28,17 @@ export interface IdIndex {
   find(ids: readonly TxId[]): Promise<(TxPlace | null)[]>;
   /** Indexes an ID record that was appended to the log or that replaced another. `first` is its first log position. */
   add(first: number, part: LogPart): void;
-  /** Drops the entries below this log position. Call this after the store has dropped that part of the log. */
+  /** Removes the IDs below this log position from the index. Call this after the store has pruned them from the log. */
   dropBelow(logIndex: number): void;
-  /** Resolves when all pending writes of runs have finished. */
+  /** Resolves when the index has finished all of its pending disk writes. */
   settled(): Promise<void>;
 }
 
-/** Maximum number of damaged runs that one look-up may meet and rebuild before it fails. */
+/** Maximum number of attempts at one look-up. An attempt that finds a part of the index damaged rebuilds that part. */
 const ATTEMPTS_MAX = 8;
 /**
- * The number of ID records per read when the tail is loaded. That many records hold at most 80 MiB of IDs, and usually
- * far less.
+ * How many records of IDs one database read fetches while the index loads. 64 records hold at most 80 MiB of IDs, and
+ * usually far less.
  */
 const BLOCKS_AT_ONCE = 64;
 
@@ -81,8 +81,8 @@ export function openIdIndex(engine: Engine, secret: Bytes, shape = SHAPE): IdInd
   }
 
   /**
-   * Writes runs to disk while the tail has enough IDs to fill one. If a write fails, the IDs stay in memory, and the
-   * write is retried after the next block.
+   * Moves IDs from memory to disk once there are enough of them to fill a run. If a write fails, the IDs stay in
+   * memory, and the write is retried after the next block.
    */
   async function growSoon(): Promise<void> {
     if (growing || !hasFullRun(index)) return;
@@ -103,7 +103,8 @@ export function openIdIndex(engine: Engine, secret: Bytes, shape = SHAPE): IdInd
         const suspects = suspectsOf(index, ids, places);
         const damaged = suspects.length === 0 ? undefined : await confirm(index, suspects, places);
         if (damaged === undefined) return places;
-        // A run that was merged or dropped during the look-up is not damaged.
+        // A bucket of this run could not be read. If the run was merged or pruned during the look-up, that is expected,
+        // and a retry is enough. Otherwise the run is damaged and must be rebuilt.
         if (index.runs.includes(damaged.run)) void begin(() => replace(index, damaged));
       }
       throw new StorageError("failed", "the index of transaction ids cannot be read");
@@ -115,7 +116,7 @@ export function openIdIndex(engine: Engine, secret: Bytes, shape = SHAPE): IdInd
     dropBelow(logIndex) {
       const isRunGone = Math.floor(logIndex / shape.runIds) > Math.floor(index.from / shape.runIds);
       forgetBelow(index, logIndex);
-      // If a failure or a crash leaves these runs on disk, they are deleted when the next run is dropped.
+      // If this deletion fails or a crash undoes it, the next call of `dropRunsBelow` deletes the leftover runs too.
       if (isRunGone) serially(() => dropRunsBelow(engine, shape, logIndex)).catch(ignoreError);
     },
     async settled() {
@@ -126,7 +127,9 @@ export function openIdIndex(engine: Engine, secret: Bytes, shape = SHAPE): IdInd
 }
 
 interface Index extends Runs {
-  /** The IDs that no run covers yet, each with the height and log position of its newest occurrence. */
+  /**
+   * The newest IDs, which are not in a run (a hash table on disk) yet. Each maps to its newest occurrence in the log.
+   */
   tail: Map<TxId, Placed>;
   /** The size of the log. */
   end: number;
@@ -134,7 +137,10 @@ interface Index extends Runs {
   isLoaded: boolean;
 }
 
-/** An entry of the tail. It is a single flat object, because there may be millions of IDs a minute. */
+/**
+ * The location of an ID that is indexed in memory (`Index.tail`). It has no nested objects, to save allocations: there
+ * may be millions of IDs a minute.
+ */
 interface Placed extends TxPlace {
   /** The key of the ID record that holds this ID, which is the record's first log position. */
   readonly first: number;
@@ -164,7 +170,7 @@ function place({ tail }: Index, id: TxId, placed: Placed): void {
 const cutTail = ({ tail }: Index, from: number): void =>
   tail.forEach(({ index }, id) => void (index < from && tail.delete(id)));
 
-/** Sets the runs, without those that lie wholly below the kept log. */
+/** Sets `index.runs`. A run is left out if all the log positions that it covers are pruned. */
 function setRuns(index: Index, runs: readonly Run[]): void {
   index.runs = runs.filter((run) => endOf(index.shape, run) > index.from);
 }
@@ -177,7 +183,10 @@ function forgetBelow(index: Index, from: number): void {
   setRuns(index, index.runs);
 }
 
-/** Loads the runs and the tail from disk, and swaps both in at once, because a look-up in between would miss IDs. */
+/**
+ * Builds a new index from disk, and then replaces the contents of `index` in one step. If the older IDs (the runs) and
+ * the newest IDs (the tail) were replaced separately, a look-up in between would miss IDs.
+ */
 async function reload(index: Index): Promise<void> {
   const { engine, shape } = index;
   const { logIndex: from } = await engine.read(["marks"], readKept);
@@ -187,7 +196,7 @@ async function reload(index: Index): Promise<void> {
     at = await loadTail(fresh, at);
     await grow(fresh);
   }
-  // Apply the pruning and the additions that happened during the load.
+  // While `fresh` was loading, the store may have pruned or added blocks. Copy those changes from `index` to `fresh`.
   forgetBelow(fresh, index.from);
   const begin = Math.max(covered(fresh), fresh.from);
   for (const [id, placed] of index.tail) if (placed.index >= begin) place(fresh, id, placed);
@@ -195,13 +204,14 @@ async function reload(index: Index): Promise<void> {
 }
 
 /**
- * Moves IDs from the tail to disk, one full run at a time, and merges the last four runs whenever they have the same
- * level.
+ * Moves the oldest IDs from memory (the tail) to disk. Each group of `runIds` log positions becomes one hash table,
+ * called a run. Whenever the last four runs have the same size, they may be merged into one.
  */
 async function grow(index: Index): Promise<void> {
   const { engine, shape, keyOf, tail } = index;
   while (hasFullRun(index)) {
-    // A run has fewer IDs than positions if the log begins inside it, or if an ID occurs again later.
+    // The new run covers the next `runIds` log positions, but may get fewer entries than that. Its first positions may
+    // be pruned already, and an ID that occurs twice is in the tail only once, at its newer position.
     const end = covered(index) + shape.runIds;
     const words: number[] = [];
     tail.forEach(({ first, index: at }, id) => void (at < end && addEntry(words, keyOf(id), first, at - first)));
@@ -217,9 +227,11 @@ async function grow(index: Index): Promise<void> {
 }
 
 /**
- * Returns the last four runs if they are due to be merged: they have the same level and together form one run of the
- * next level. In a store that prunes, the merged run must also cover at most a quarter of the kept log, because pruning
- * can only drop a run as a whole.
+ * Returns the last four runs if they should be merged now. They must have the same level, and must line up with the
+ * boundaries of a run of the next level.
+ *
+ * A store that prunes also limits the merged run to a quarter of the log that it still stores. Pruning can only drop a
+ * whole run, so a large run would hold on to the entries of many pruned IDs.
  */
 function dueForMerge({ runs, shape, from, end }: Index): readonly Run[] | undefined {
   const last = runs.slice(-FANOUT);
@@ -237,8 +249,8 @@ async function replace(index: Index, { run, key }: Suspect): Promise<void> {
 }
 
 /**
- * Adds one batch of ID records to the tail, starting at this log position. Returns the position at which to continue,
- * or undefined at the end of the log.
+ * Reads the next batch of IDs from disk, starting at log position `from`, and adds them to the index's in-memory part
+ * (the tail). Returns the position at which to continue, or undefined at the end of the log.
  */
 async function loadTail(index: Index, from: number): Promise<number | undefined> {
   const entries = await index.engine.read(["ids", "marks"], async (reader) => {

@@ -1,4 +1,8 @@
-/** Confirms the possible hits of the ID index (idIndex.ts) by reading their buckets and the records of IDs. */
+/**
+ * The part of an ID look-up (idIndex.ts) that reads the disk. A Bloom filter can only say that an ID may be in a run,
+ * one of the index's hash tables. This file reads the ID's bucket in that hash table to get a log position, and then
+ * checks that the log has the ID at that position.
+ */
 import type { TxId } from "@/lib/protocol/chain/ids";
 import { heightAt } from "@/lib/protocol/chain/logPart";
 import type { TxPlace } from "@/lib/validator/records/blocks";
@@ -13,14 +17,17 @@ import { open } from "./records";
 import { bucketKey, bucketOf, firstOf, type Key, type Run, type Shape, type Spot, spotsIn } from "./runs";
 import { StorageError } from "./store";
 
-/** Maximum number of possible hits to check in one transaction. Their buckets take at most 16 MiB. */
+/**
+ * Maximum number of Bloom filter matches to check in one database transaction. Each check reads one bucket of a hash
+ * table from disk. A bucket has about 32 KiB, so one transaction reads up to about 16 MiB.
+ */
 const SUSPECTS_AT_ONCE = 512;
 
 export interface Runs {
   readonly engine: Engine;
   readonly shape: Shape;
   readonly keyOf: (id: TxId) => Key;
-  /** The runs, which cover the log without gaps, starting with the run that contains `from`. */
+  /** The index's hash tables on disk (runs.ts), in log order and without gaps. The first one covers position `from`. */
   runs: readonly Run[];
   /** The first log position that the store keeps. */
   from: number;
@@ -49,9 +56,9 @@ export function suspectsOf(
 }
 
 /**
- * Checks each suspect, an ID that a run's Bloom filter may contain, against the stored records. Writes the height and
- * log position of each confirmed ID's newest occurrence into `places`. Returns the first suspect whose bucket cannot be
- * read, if there is one.
+ * Checks on disk whether each suspect is really in the log. A suspect is an ID that matched the Bloom filter of a run
+ * (runs.ts), and may be a false positive. For each ID that is in the log, writes its newest occurrence into `places`.
+ * @returns the first suspect for which the run cannot be read, or undefined if all suspects were checked
  */
 export async function confirm(
   index: Runs,
@@ -66,7 +73,8 @@ export async function confirm(
     if (damaged !== undefined) return damaged;
   }
   if (lost.length === 0) return undefined;
-  // Pruning may have deleted these IDs during the look-up.
+  // The index pointed to positions at which no ID is stored. That is an error, unless those positions were pruned
+  // during the look-up.
   const { logIndex } = await engine.read(["marks"], readKept);
   const position = lost.find((at) => at >= logIndex);
   if (position !== undefined) throw new StorageError("failed", `got no id at log position ${position}, want one`);
@@ -74,8 +82,8 @@ export async function confirm(
 }
 
 /**
- * Checks one batch of suspects. Each bucket and each ID record is read once, however many suspects it holds.
- * @param lost collects the log positions that a bucket points to but that no record holds
+ * Does the work of {@link confirm} for one batch of IDs. A record that several of the IDs need is read only once.
+ * @param lost collects the log positions that the index points to, but at which no ID is stored
  */
 async function lookUp(
   reader: Reader,
@@ -102,8 +110,8 @@ async function lookUp(
   );
   for (const { suspect, spot } of hits) {
     const index = spot.first + spot.offset;
-    // If the record that the bucket points to lacks this ID, search by log position. This happens when a damaged record
-    // of several blocks was replaced with one record per block (restore.ts).
+    // The index names the record that held this ID when the ID was indexed. If that record was damaged, restore.ts may
+    // have split it into one record per block since. In that case, find the record by log position.
     const found = spotIn(records.get(spot.first), spot) ?? (await recordsAt(reader, index, index + 1))[0];
     if (found === undefined) lost.push(index);
     else if (index > (places[suspect.at]?.index ?? -1) && idIn(found.record.ids, index - found.first) === suspect.id)

@@ -32,7 +32,8 @@ import {
 export async function loadRuns(engine: Engine, shape: Shape, from: number): Promise<Run[]> {
   const entries = await engine.read(["runs"], (reader) => reader.entries("runs", EVERYTHING));
   const byFirst = new Map<number, Run>();
-  // Keys sort by level, so if two runs begin at the same position, the larger run is read last and is kept.
+  // If two runs begin at the same position, keep the larger one. The entries are sorted by level, so the larger run
+  // comes later and overwrites the smaller one in `byFirst`.
   for (const { key, value } of entries) {
     const filter = open("runs", key, plainRecord, value);
     const run = runOfKey(key);
@@ -45,7 +46,7 @@ export async function loadRuns(engine: Engine, shape: Shape, from: number): Prom
   return runs;
 }
 
-/** Writes the run of level 0 with this number and these entries. */
+/** Writes a new run of the smallest size (level 0). `all` holds all of its entries, not yet sorted into buckets. */
 export async function writeRun(engine: Engine, shape: Shape, number: number, all: Bucket): Promise<Run> {
   const run = { level: 0, number };
   const filter = emptyFilter(shape.runIds, filterBits(shape, run));
@@ -57,8 +58,9 @@ export async function writeRun(engine: Engine, shape: Shape, number: number, all
 }
 
 /**
- * Merges four runs into one run of the next level. It works bucket by bucket, so that it needs little memory and blocks
- * other writes only briefly. The last transaction replaces the old runs. Returns undefined if a bucket is damaged.
+ * Merges four runs into one run of the next level. Each bucket is merged in a database transaction of its own, so the
+ * merge needs little memory and blocks other writes only briefly. A last database transaction replaces the old runs
+ * with the new one. Returns undefined if a bucket is damaged.
  */
 export async function mergeRuns(engine: Engine, shape: Shape, from: readonly Run[]): Promise<Run | undefined> {
   const [eldest] = from as [Run, ...Run[]];
@@ -86,7 +88,8 @@ export async function mergeRuns(engine: Engine, shape: Shape, from: readonly Run
 }
 
 /**
- * Removes the runs that lie wholly below this log position, and any buckets that unfinished merges left in that range.
+ * Deletes the runs that cover only log positions below `logIndex`. Also deletes any buckets that an interrupted merge
+ * left behind for those positions.
  */
 export function dropRunsBelow(engine: Engine, shape: Shape, logIndex: number): Promise<void> {
   const changes = Array.from({ length: shape.levels }, (_, level): Change[] => {
@@ -97,7 +100,9 @@ export function dropRunsBelow(engine: Engine, shape: Shape, logIndex: number): P
   return engine.write(["runs", "buckets"], "relaxed", async () => ({ changes, value: undefined }));
 }
 
-/** Removes a run whose bucket is missing or damaged, unless the bucket is readable by now. */
+/**
+ * Deletes a run after a look-up could not read this bucket. Reads the bucket again first, and keeps the run if it can.
+ */
 export const dropRun = (engine: Engine, run: RunId, bucket: number): Promise<void> =>
   engine.write(["runs", "buckets"], "relaxed", async (reader) => {
     const whole = (await readBucket(reader, run, bucket)) !== undefined;

@@ -1,8 +1,8 @@
 /**
- * The encoding of the log's transaction IDs on disk. An ID record holds the IDs of one block, or of several skipped
- * blocks, whose IDs the node downloaded ahead of the blocks themselves (P22). A record's key is the log position of its
- * first ID. The first byte tells the two forms apart: the record of a single block begins with the block's height,
- * whose first byte is 0.
+ * The encoding of the log's transaction IDs on disk. An ID record's key is the log position of its first ID. A record
+ * has one of two forms, which its first byte tells apart:
+ * - The IDs of one block. The record begins with the block's 64-bit height, so its first byte is 0.
+ * - The IDs of several skipped blocks, downloaded ahead of the blocks themselves (P22). The first byte is 1.
  */
 import { type Bytes, fromHex, toHex } from "@/lib/base/bytes";
 import { bytesUpTo, codec, listUpTo, type Part, struct, u8, u64 } from "@/lib/protocol/chain/codec";
@@ -13,8 +13,8 @@ import { PARAMS } from "@/lib/protocol/chain/params";
 export const TX_ID_BYTES = 32;
 const BLOCK_TXS_MAX = PARAMS.maxBlockTxs.max;
 /**
- * Maximum number of IDs in a record of skipped blocks. The limit holds a record, including its block heights, below 64
- * KiB, because Chromium is slow to store larger values.
+ * Maximum number of IDs in a record of skipped blocks. This keeps the record, including its block heights, smaller than
+ * 64 KiB. Chromium is slow to store larger values.
  */
 const SKIPPED_IDS_MAX = 1_408;
 

@@ -33,7 +33,7 @@ export function createIndexedDbEngine(database: IDBPDatabase<Schema>): IndexedDb
     if (!(error instanceof DOMException)) return error;
     if (lost !== undefined) return lost;
     if (error.name === "QuotaExceededError") return new StorageError("quota", "the disk is full", { cause: error });
-    // https://w3c.github.io/IndexedDB/#dom-idbdatabase-transaction: the connection is closing.
+    // This error means that the connection is closing: https://w3c.github.io/IndexedDB/#dom-idbdatabase-transaction
     if (error.name === "InvalidStateError") return new StorageError("lost", error.message, { cause: error });
     return new StorageError("failed", `${error.name}: ${error.message}`, { cause: error });
   }
@@ -76,8 +76,8 @@ export function createIndexedDbEngine(database: IDBPDatabase<Schema>): IndexedDb
         await finish(transaction, changes, fresh);
         return { seen: await record };
       } catch (error) {
-        // Any abort is reported as if a key of `fresh` already existed, because Chromium does not always say why it
-        // aborted a transaction during its commit.
+        // Undefined tells the caller that a key of `fresh` already existed. It is also returned for an unexplained
+        // abort, because Chromium does not always say why it aborted a transaction during its commit.
         if (lost === undefined && error instanceof DOMException && UNDONE.includes(error.name)) return undefined;
         throw explain(error);
       }

@@ -7,7 +7,7 @@ import type { Kept, Span, TxPlace } from "@/lib/validator/records/blocks";
 /** Returns the height and log position at which the stored history begins if its first block has this header. */
 export const keptFrom = ({ height, logSize, txCount }: Header): Kept => ({ height, logIndex: logSize - txCount });
 
-/** Whether the chain allows pruning. Before version 3, a validator needs every ID of the log (P20). */
+/** Whether the chain allows pruning. Before chain version 3, a validator needs every ID of the log (P20). */
 export const isPrunable = (header: Header | undefined): boolean => header?.version === 3;
 
 /** Removes the pruned heights from the span of heights that await backfill, because pruned blocks are not missing. */
@@ -17,8 +17,9 @@ export function missingFrom(missing: Span | null, { height }: Kept): Span | null
 }
 
 /**
- * Returns the column of the first Merkle tile in this tier that pruning keeps. That tile and the later ones are enough
- * for the right edge of the tree at every kept log size, and for the inclusion proof of every kept entry.
+ * Returns the column of the first tile in this tier that pruning must keep. Tiles are the stored pieces of the log's
+ * Merkle tree. This tile and the later ones are enough to compute the tree's right edge at any log size from `logIndex`
+ * on, and to prove the inclusion of any ID from there on.
  */
 export const firstKeptColumn = (tier: number, { logIndex }: Kept): number => Math.floor(logIndex / 256 ** (tier + 1));
 

@@ -1,6 +1,7 @@
 /**
  * The keys of records. A key is a string that sorts like the numbers in it, so that every engine can use the same keys.
- * The parts of a key are joined by "/". The range of a prefix ends at "0", the character after "/".
+ * The parts of a key are joined by "/". In ASCII, "0" follows "/", so the keys under the prefix "set" are those from
+ * "set/" up to "set0".
  */
 import { type Certificate, certificateKey } from "@/lib/protocol/chain/certificate";
 import type { BlockId, Height, Seat } from "@/lib/protocol/chain/ids";
@@ -30,8 +31,8 @@ export const only = (key: string): KeyRange => ({ from: key, until: `${key}\0` }
 export const slotKey = ({ height, round, kind }: Slot): string => `${numberKey(height)}/${numberKey(round)}/${kind}`;
 
 /**
- * The key of a certificate. It includes the block ID, so that certificates of one slot for different blocks are both
- * stored. Together they prove a fork.
+ * The key of a certificate. It includes the block ID, so that two certificates of the same type, height and round are
+ * both stored if they are for different blocks. Together they prove a fork.
  */
 export const certificateRecordKey = (certificate: Certificate): string =>
   `${numberKey(certificate.height)}/${certificateKey(certificate)}/${certificate.type === "nullify" ? "" : certificate.blockId}`;

@@ -27,7 +27,8 @@ interface Found {
 export async function findRecords(reader: Reader, from: number, until: number): Promise<Found> {
   if (from >= until) return { records: [], damaged: [] };
   const entries = await reader.entries("ids", between(from, until));
-  // The range usually starts at a block, where a record begins too, so the preceding record is rarely needed.
+  // If no record begins exactly at `from`, also read the preceding record, which may contain that position. This is
+  // rare, because `from` is usually a block's first position, where a record begins too.
   const before = entries[0]?.key === numberKey(from) ? undefined : await reader.lastKey("ids", below(from));
   const value = before === undefined ? undefined : await reader.get("ids", before);
   const all = before === undefined || value === undefined ? entries : [{ key: before, value }, ...entries];
@@ -58,9 +59,11 @@ interface Piece {
 }
 
 /**
- * Returns the pieces of these records that cover log positions [from, until), without overlap, up to the first position
- * that no record holds. Stored records can overlap: restore.ts replaces a damaged record with one record per block, and
- * the last of those may extend into the next record.
+ * Returns the slices of these records that cover log positions [from, until), each position once. Stops at the first
+ * position that no record holds.
+ *
+ * Stored records can overlap. restore.ts replaces a damaged record with one record per block, and the last of those
+ * blocks may also have IDs in the next record.
  */
 function piecesOf(records: readonly Placed[], from: number, until: number): Piece[] {
   const found: Piece[] = [];

@@ -4,16 +4,18 @@
 import type { Height } from "@/lib/protocol/chain/ids";
 import type { Span } from "@/lib/validator/records/blocks";
 
-/** Returns the missing span after the blocks between the tip and `until` were skipped. */
+/**
+ * Returns the span of heights that await backfill, after the node has skipped the blocks between the tip and `until`.
+ */
 export const withSkipped = (missing: Span | null, tipHeight: Height, until: Height): Span => ({
   from: missing?.from ?? tipHeight + 1,
   until,
 });
 
 /**
- * Returns the span that is still missing once all blocks in the span `whole` are backfilled. The missing span shrinks
- * only from its upper end. If `whole` does not reach that end, because more blocks were skipped during the backfill,
- * the missing span is unchanged.
+ * Returns the span of heights that is still missing once all blocks in the span `whole` are backfilled. The missing
+ * span shrinks only from its upper end: [10, 50) without [30, 50) is [10, 30). If more blocks were skipped during the
+ * backfill, `whole` does not reach the upper end, and the missing span stays as it is.
  */
 export function withoutWhole(missing: Span | null, whole: Span | null): Span | null {
   if (missing === null || whole === null || whole.until < missing.until) return missing;

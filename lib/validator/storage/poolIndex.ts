@@ -9,7 +9,10 @@ import { numberKey } from "./keys";
 export interface PoolIndex {
   has(id: TxId): boolean;
   ids(): Iterable<TxId>;
-  /** For each record that holds any of these IDs, returns how many pending transactions remain without these IDs. */
+  /**
+   * Returns how many pending transactions each record would have left if these IDs were removed. Records that hold none
+   * of the IDs are left out.
+   */
   countsWithout(ids: Iterable<TxId>): ReadonlyMap<string, number>;
   /** Returns the key for a new record whose first transaction is `first`. The key sorts after all existing keys. */
   nextKey(first: TxId): string;

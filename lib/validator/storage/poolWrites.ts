@@ -1,8 +1,10 @@
 /**
- * The changes that one database transaction makes to the stored pool (P19). Before chain version 3, a pool record may
- * still hold entries that are final, because a restarting node finds their IDs in the log and ignores them. In version
- * 3, old IDs are pruned from the log, so the database transaction that makes an entry final must also remove the entry
- * from its record. Otherwise the validator would propose the entry again after a later restart.
+ * The changes that one database transaction makes to the stored pool (P19).
+ *
+ * Before chain version 3, a stored pool record may keep entries that are already final. A restarting node finds their
+ * IDs in the log and ignores them. In version 3 that is not enough, because old IDs are pruned from the log: after a
+ * later restart, the validator would propose such an entry again. So the write that makes an entry final must also
+ * remove the entry from its pool record.
  */
 import type { Header } from "@/lib/protocol/chain/header";
 import type { TxId } from "@/lib/protocol/chain/ids";
@@ -20,8 +22,8 @@ import { open, POOL_CHUNK_MAX, poolRecord, putPool } from "./records";
 /** What the store has looked up about the submissions in a database transaction, before that transaction begins. */
 export interface Submitted {
   /**
-   * The height and log position of each submission that is in the log, and null for the others, by ID. Before version 3
-   * the log is not searched, so every value is null.
+   * Maps the ID of each submission to its height and log position, or to null if it is not in the log. Before chain
+   * version 3 the log is not searched, so every value is null.
    */
   readonly places: ReadonlyMap<TxId, TxPlace | null>;
   /** The genesis, which defines the deduplication window. Null if none of the submissions can be in the log. */
@@ -31,13 +33,16 @@ export interface Submitted {
 export interface PoolWrites {
   /** Adds entries to the pool, except those that are already in it or are final within the deduplication window. */
   keep(entries: readonly PoolEntry[], tip: Header | undefined): void;
-  /** Removes the IDs in `part` from the pool, and records that they are appended to the log at position `first`. */
+  /**
+   * Removes the transactions in `part`, which have become final, from the pool. Also notes their log positions, which
+   * begin at `first`, so that `keep` does not add them again.
+   */
   settle(first: number, part: LogPart): void;
   drop(ids: Iterable<TxId>): void;
   clear(): void;
   /** Returns the writes of the new records. Call this once, after the last batch. */
   puts(): readonly Change[];
-  /** Rewrites or deletes the stored records that lose entries. */
+  /** Returns the changes that take the removed entries out of their stored records. An emptied record is deleted. */
   removals(reader: Reader): Promise<readonly Change[]>;
   /** Updates the pool's index. Call this when the transaction is durable. */
   remember(): void;

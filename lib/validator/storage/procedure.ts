@@ -6,7 +6,7 @@ import type { Store } from "./store";
 
 export type Procedure<T> = Generator<unknown, T, unknown>;
 
-/** The same methods, each of which may also return its result without a promise. */
+/** The methods of `T`, except that each may return its result either directly or in a promise. */
 export type MaybeAsync<T> = {
   readonly [K in keyof T]: T[K] extends (...args: infer A) => Promise<infer R> ? (...args: A) => R | Promise<R> : never;
 };

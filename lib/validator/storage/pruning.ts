@@ -14,17 +14,17 @@ import { rebuilding } from "./rebuild";
 import { blockRecord, bodyBytes, keptRecord, missingRecord, open, put } from "./records";
 import { StorageError } from "./store";
 
-/** Maximum number of blocks that one step drops. It is small because a vote may have to wait for a step. */
+/** Maximum number of blocks that one pruning step drops. It is small because a vote may have to wait for the step. */
 const STEP_BLOCKS_MAX = 128;
-/** A step also ends once the bodies that it drops reach this size. */
+/** A pruning step also ends once the block bodies that it drops reach this size. */
 const STEP_BYTES = 2 * 2 ** 20;
-/** A log of 2⁵³ entries has this many tiers of tiles. */
+/** The Merkle tree is stored in tiles of 8 levels each. The largest log, of 2⁵³ entries, needs 7 tiers of tiles. */
 const TIERS = 7;
 
 export interface Pruner {
   /** See `WriteBatch.pruneBefore`. After a storage error, pruning continues at the next request. */
   request(height: Height): void;
-  /** Resolves when no step is left. */
+  /** Resolves when no pruning is under way. */
   settled(): Promise<void>;
 }
 
@@ -62,8 +62,8 @@ const step = (engine: Engine, height: Height): Promise<Kept | null> =>
     const before = await readKept(reader);
     const kept = height > before.height ? await nextKept(reader, before, height) : null;
     if (kept === null) return { changes: [], value: null };
-    // The ID record that holds the first kept ID may also hold IDs of earlier, skipped blocks. This step leaves that
-    // record in place, and a later step deletes it.
+    // One record can hold the IDs of several blocks, so the new start of the log may fall inside a record. That record
+    // stays, and a later pruning step deletes it.
     const recordAt = async (at: number) => numberOf((await reader.lastKey("ids", below(at + 1))) ?? numberKey(0));
     const records = { from: await recordAt(before.logIndex), until: await recordAt(kept.logIndex) };
     const changes = [
@@ -81,7 +81,8 @@ async function nextKept(reader: Reader, before: Kept, height: Height): Promise<K
   let kept: Kept | null = null;
   for (const { key, value } of entries) {
     const block = open("blocks", key, blockRecord, value);
-    // A damaged block is dropped with the blocks around it.
+    // The history cannot begin at a damaged block, whose header is unreadable. Move on, so that the damaged block is
+    // pruned once the history begins at a later block.
     if (typeof block !== "object") continue;
     const next = keptFrom(block.header);
     if (next.height > height) break;
@@ -115,7 +116,10 @@ export function removals(before: Kept, kept: Kept, records: Span, changes: reado
   return [...remove("blocks", heights), ...remove("bodies", heights), ...remove("ids", ids), ...tiles.flat()];
 }
 
-/** Returns the changes to the marks `kept` and `missing` for a history that begins at `kept`. */
+/**
+ * Returns the changes that record `kept` as the start of the stored history. They also remove the heights below it from
+ * `missing`, the span of blocks that await backfill.
+ */
 export function marksOf(kept: Kept, missing: Span | null): Change[] {
   const left = missingFrom(missing, kept);
   const mark: Change =
@@ -126,7 +130,8 @@ export function marksOf(kept: Kept, missing: Span | null): Change[] {
 }
 
 /**
- * Splits a span into the ranges that remain when `numbers` are removed from it. `numbers` must be in ascending order.
+ * Splits a span into the ranges that remain when `numbers`, which must be in ascending order, are removed from it. For
+ * example, [1, 9) without 4 gives [1, 4) and [5, 9).
  */
 function without({ from, until }: Span, numbers: readonly number[]): Span[] {
   const inside = numbers.filter((number) => from <= number && number < until);

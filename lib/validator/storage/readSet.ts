@@ -1,6 +1,6 @@
 /**
- * The read set of a transaction: everything that its batches depend on, read in one round trip before any change. A
- * damaged metadata record (mark) is treated as if it had its most restrictive value.
+ * The read set of a database transaction: everything that its write batches depend on, read in one round trip before
+ * any change. A damaged metadata record (mark) is treated as if it had its most restrictive value.
  */
 import type { Bytes } from "@/lib/base/bytes";
 import type { Height } from "@/lib/protocol/chain/ids";
@@ -40,16 +40,16 @@ export interface ReadSet {
   /** The stored blocks that change the validator set. They are read only if a batch adopts an anchor. */
   readonly setChanges: readonly SetChange[];
   /**
-   * The changes that replace a damaged `promised` mark and remove a damaged `revival` mark. They are computed only if a
+   * The changes that repair the records `promised` and `revival` if they are damaged (see `readMends`). Empty unless a
    * batch sets `forgot`, the flag that says the store may lack some of the validator's votes.
    */
   readonly mends: readonly Change[];
 }
 
 /**
- * The promised attempt is the highest genesis attempt that this validator has acknowledged. If its record is damaged,
- * this value is used instead. The value is above every real attempt, because no genesis may start while the promised
- * attempt is unknown.
+ * The value that stands in for a damaged record of the promised attempt. The founders may need several attempts to
+ * agree on a genesis. The promised attempt is the highest one that this validator has acknowledged, and the store
+ * refuses the genesis of any lower attempt. This value is above every real attempt, so every genesis is refused.
  */
 const DAMAGED_PROMISE = Number.MAX_SAFE_INTEGER - 1;
 
@@ -72,8 +72,8 @@ export async function readPromise(reader: Reader): Promise<number | "damaged"> {
 }
 
 /**
- * Reads the network ID of the genesis that this validator acknowledged in the promised attempt. Returns null if the ID
- * is unknown, in which case the validator acknowledges no further genesis of that attempt.
+ * Reads the network ID of the genesis that this validator acknowledged in its latest attempt at founding the table.
+ * Returns null if the ID is unknown. The validator then acknowledges no further genesis in that attempt.
  */
 export async function readPromisedNetwork(reader: Reader): Promise<PromisedNetwork | null> {
   const key = "promisedNetwork";
@@ -96,7 +96,10 @@ export const readSets = async (reader: Reader): Promise<readonly ValidatorSet[]>
     ({ key, value }) => openWhole("marks", key, setRecord, value) as ValidatorSet,
   );
 
-/** Returns the database tables that a transaction of these batches needs. */
+/**
+ * Returns the database tables that are needed to write these batches.
+ * @param collects true if the write also deletes pool records that have no pending transactions left
+ */
 export function scopeOf(batches: readonly WriteBatch[], collects: boolean): TableName[] {
   const scope: TableName[] = ["marks"];
   for (const { slots, certificates, candidates, final, voteFloor, pool, dropFromPool, evidence } of batches) {
@@ -155,9 +158,9 @@ export async function loadReadSet(
 }
 
 /**
- * P17: returns the changes that remove a damaged `revival` mark and replace a damaged `promised` mark. From then on
- * the flag `forgot`, which the batch sets, records the loss instead. If the two marks stayed damaged, they would force
- * a recovery at every start.
+ * P17: returns the changes that repair two records, if they are damaged: `revival` is removed, and `promised` is
+ * overwritten with {@link DAMAGED_PROMISE}. Otherwise the validator would find the damage at every start, and go
+ * through recovery each time. The loss is still on record, because the same write sets the flag `forgot`.
  */
 async function readMends(reader: Reader): Promise<Change[]> {
   const revival = open("marks", "revival", revivalRecord, await reader.get("marks", "revival"));

@@ -93,14 +93,14 @@ function assemble(records: readonly BlockRecord[], ids: readonly Placed[], piece
   });
 }
 
-/** Returns the last stored block of this span whose log has at most `logSizeMax` entries. */
+/** Returns the last stored block in this span of heights whose `header.logSize` is at most `logSizeMax`. */
 export const readLastBlock = (engine: Engine, { from, until }: Span, logSizeMax: number): Promise<FinalBlock | null> =>
   engine.read(["blocks", "ids", "bodies"], async (reader) => {
     let found: BlockRecord | null = null;
     // This is a binary search, which works because the log size never decreases with the height.
     for (let [low, high] = [from, until - 1]; low <= high; ) {
-      // Try the highest block first. It is usually the result, unless the blocks are so large that it exceeds the
-      // limit.
+      // Try the highest block first, because it is usually the result. The search goes on only if the blocks hold so
+      // many transactions that the log exceeds `logSizeMax` within the span.
       const middle = found === null && high === until - 1 ? high : Math.ceil((low + high) / 2);
       const key = await reader.lastKey("blocks", between(low, middle + 1));
       const value = key && (await reader.get("blocks", key));

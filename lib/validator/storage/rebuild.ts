@@ -73,9 +73,12 @@ const derived = (reader: Reader, table: TableName, key: string): Promise<Put | u
         : undefined;
 
 /**
- * Rebuilds the mark `kept`, which says where the stored history begins. The new mark points to the first stored block
- * that does not change the validator set, or to the tip if there is no such block. The lost mark may have pointed to a
- * set-changing block just before that block. The difference is harmless, because set-changing blocks are never pruned.
+ * Rebuilds the record `kept`, which says where the stored history begins. Pruning spares the blocks that change the
+ * validator set, so the oldest stored block may lie before that point. The history is therefore taken to begin at the
+ * first stored block that does not change the set, or at the tip if all do.
+ *
+ * If the history really began with a set change, the new record points a little too high. That is harmless, because
+ * such a block is never pruned.
  */
 async function keptAnew(reader: Reader): Promise<Put | undefined> {
   const changes = new Set((await readSetChanges(reader)).map(({ height }) => height));
@@ -87,8 +90,9 @@ async function keptAnew(reader: Reader): Promise<Put | undefined> {
 }
 
 /**
- * Returns the lowest log position from which the stored IDs reach `until` without a gap. These IDs are needed because
- * the deduplication window may begin among them.
+ * Walks back from log position `until` for as long as IDs are stored without a gap, and returns the position reached. A
+ * store can have IDs that are older than its first block. It needs them, because the deduplication window may reach
+ * back that far.
  */
 async function firstLogged(reader: Reader, until: number): Promise<number> {
   for (let at = until; ; ) {
@@ -102,8 +106,9 @@ async function firstLogged(reader: Reader, until: number): Promise<number> {
 const BLOCKS_AT_ONCE = 256;
 
 /**
- * Rebuilds an ID record from block bodies. The record extends to the start of the next record. It may hold several
- * blocks, and may begin or end within a block (idsRecord.ts).
+ * Rebuilds a record of transaction IDs by hashing the transactions in the stored block bodies. The record covers the
+ * log from the position in its key to the position in the next record's key. It may span several blocks, and may begin
+ * or end in the middle of a block (idsRecord.ts).
  */
 async function idsAnew(reader: Reader, key: string): Promise<Put | undefined> {
   const first = numberOf(key);
@@ -113,8 +118,8 @@ async function idsAnew(reader: Reader, key: string): Promise<Put | undefined> {
   const networkId = networkIdOf(signedGenesis.genesis);
   const [next] = await reader.entries("ids", onwards(first + 1), 1);
   let from = await heightOfPosition(reader, first, tip.header.height);
-  // A block below the kept history is stored only because it changes the validator set. The blocks after it are pruned,
-  // so its ID record ends with the block and does not reach the next record.
+  // An ID record normally ends where the next one begins. The exception is a block that survived pruning only because
+  // it changes the validator set. The blocks after it are gone, so its record ends where the block ends.
   const alone = from < (await readKept(reader)).height ? await lastBlockIn(reader, below(from + 1)) : undefined;
   const until = alone?.header.logSize ?? (next === undefined ? tip.header.logSize : numberOf(next.key));
   const filled: Filled[] = [];
@@ -140,7 +145,7 @@ async function idsAnew(reader: Reader, key: string): Promise<Put | undefined> {
   return put("ids", key, idsRecord, recordOf({ filled, ids }));
 }
 
-/** The height of the first stored block whose log reaches beyond this position. */
+/** Returns the height of the first stored block whose `logSize` exceeds this log position, by binary search. */
 async function heightOfPosition(reader: Reader, position: number, tipHeight: Height): Promise<Height> {
   let [low, high] = [1, tipHeight];
   while (low < high) {
@@ -161,8 +166,9 @@ const openBlock = (key: string, value: Bytes | undefined): BlockRecord =>
   present(openWhole("blocks", key, blockRecord, value), "a block under its key");
 
 /**
- * Rebuilds a Merkle tile from its entries, the hashes in its lowest row. A tile's bytes do not depend on its position
- * in the tree, so the entries are appended as leaves to an empty log, and that log's first tile is the result.
+ * Rebuilds a tile, a stored piece of the log's Merkle tree, from the hashes in its lowest row. A tile's bytes depend
+ * only on those hashes, and not on its position in the tree. So this function appends the hashes to an empty tree, and
+ * takes the first tile of that tree.
  */
 async function tileAnew(reader: Reader, key: string): Promise<Put | undefined> {
   const [tier = 0, column = 0] = key.split("/").map(numberOf);

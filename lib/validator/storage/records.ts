@@ -71,7 +71,10 @@ export interface PromisedNetwork {
 }
 
 export const heightRecord: Codec<Height> = codec("height", u64);
-/** Holds the promised attempt plus one, because the encoding is unsigned and attempt −1 means no promise. */
+/**
+ * The highest attempt at agreeing on a genesis that this validator has acknowledged, or −1 for none. The record holds
+ * that number plus one, because the encoding is unsigned.
+ */
 export const attemptRecord: Codec<number> = codec("attempt", u64);
 export const promisedNetworkRecord = codec(
   "promised network",
@@ -165,8 +168,8 @@ export function open<T>(
 }
 
 /**
- * Like {@link open}, but throws if the record is damaged. It is for records that no vote depends on, and for those
- * without which the store must not open.
+ * Like {@link open}, but throws if the record is damaged. Use it where the caller cannot go on without the record:
+ * either no vote depends on the record and only this read fails, or the store must refuse to open.
  * @throws StorageError `failed`
  */
 export function openWhole<T>(

@@ -22,8 +22,8 @@ const PAUSE_MS = 4_000;
 const QUOTA_FRACTION = 0.05;
 const KEY = "reserve";
 /**
- * Matches a key that shows the reserve is complete: either the filler record at offset 0, which is written last, or the
- * single record in which earlier releases stored the whole reserve.
+ * Matches a key whose presence shows that the whole reserve was written. Such a key is `reserve/a/0`, the filler record
+ * that is written last, or `reserve/a`, the single record that earlier releases wrote. The same holds for `b`.
  */
 const WHOLE = /^reserve\/[ab](\/0)?$/;
 /** The key range of all filler records. */
@@ -46,14 +46,20 @@ export interface Reserve {
 }
 
 export function createReserve(engine: Engine, pauseMs = PAUSE_MS): Reserve {
-  /** In the state `full`, the reserve still exists, but the disk has no other free space. */
+  /**
+   * - `unknown`: the reserve has not been checked or allocated since the store was opened.
+   * - `kept`: the reserve exists.
+   * - `full`: the disk is full, but the reserve has not been deleted.
+   * - `spent`: the disk is full, and the reserve was deleted or could not be allocated.
+   */
   let state: "unknown" | "kept" | "full" | "spent" = "unknown";
 
   const isSpent = (): boolean => state === "spent";
 
   /**
-   * Writes a new reserve and only then deletes the old one, so that the call succeeds only if the disk has free space
-   * for a whole reserve. The reserve is written in small pieces, because a vote has to wait for any write in progress.
+   * Writes a new reserve, and only then deletes the old one. Success therefore proves that the disk had enough free
+   * space for a whole reserve. The reserve is written in small pieces, because a vote has to wait for any write in
+   * progress.
    */
   async function write(): Promise<void> {
     const { quotaBytes } = await engine.usage();
@@ -66,7 +72,8 @@ export function createReserve(engine: Engine, pauseMs = PAUSE_MS): Reserve {
         // Filler is never read, so it has no checksum.
         const value = incompressible(Math.min(PIECE_BYTES, bytes - at));
         await change({ type: "put", table: "marks", key: `${side}/${at}`, value });
-        // After a full disk, write without pauses, because submissions are rejected until the reserve is back.
+        // Pause only during the first allocation. Once the disk has been full, submissions are rejected until the
+        // reserve is complete again, so it is written without pauses.
         if (state !== "unknown") continue;
         await sleep(pauseMs * (0.5 + Math.random()));
         if (isSpent())

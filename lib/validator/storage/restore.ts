@@ -45,8 +45,9 @@ export const fillBlocks = (
   });
 
 /**
- * Returns the changes that make the stored ID records match these consecutive blocks. The IDs are normally
- * stored already. If their record was damaged, each affected block gets a new record of its own.
+ * Returns the changes that make the stored transaction IDs match these consecutive blocks. Normally the IDs are already
+ * stored, and at most their block heights need correcting. If the record that held them is damaged, each affected block
+ * gets a new record of its own.
  */
 async function idsOf(
   reader: Reader,

@@ -1,7 +1,10 @@
 /**
- * The format of the ID index (idIndex.ts). The index consists of runs. A run is an immutable index of runIds · 4^level
- * consecutive log positions. Runs follow each other without gaps, larger runs first, like the digits of a number. On
- * disk, a run is a hash table with unordered buckets of (key, position). In memory, it is a Bloom filter.
+ * The format of the ID index (idIndex.ts). The index consists of runs. A run is an immutable hash table of the IDs at
+ * consecutive log positions. A run of level 0 covers `runIds` positions, and each further level covers four times as
+ * many. The runs cover the log without gaps, larger runs first. For example, 6 · `runIds` positions are covered by one
+ * run of level 1 and two runs of level 0.
+ *
+ * On disk, a run consists of buckets, each an unordered list of (key, position). Memory holds only its Bloom filter.
  */
 import type { Bytes } from "@/lib/base/bytes";
 import type { TxId } from "@/lib/protocol/chain/ids";
@@ -9,7 +12,7 @@ import { taggedHash } from "@/lib/protocol/crypto/hash";
 import { numberKey } from "./keys";
 
 export interface Shape {
-  /** The number of IDs in a run of level 0. Up to this many of the newest IDs are kept in memory, outside any run. */
+  /** The number of IDs in the smallest kind of run (level 0). New IDs stay in memory until there are this many. */
   readonly runIds: number;
   /** The average number of IDs in a bucket. runIds / bucketIds must be a power of two. */
   readonly bucketIds: number;
@@ -44,9 +47,11 @@ export const bucketOf = (shape: Shape, run: Pick<RunId, "level">, a: number): nu
   Math.floor((a / 2 ** 32) * bucketsOf(shape, run));
 
 /**
- * Returns the number of Bloom filter bits per ID. The last level holds nearly all IDs of a large log, so it gets only
- * 10 bits to save memory: 2²⁴ IDs then take less than 24 MiB. The lower levels hold at most 4.2 million IDs together,
- * so they get 16 bits, which makes false positives, and the disk reads that they cost, very rare.
+ * Returns the number of Bloom filter bits per ID for a run of this level.
+ * - The highest level holds nearly all IDs of a large log, so it gets only 10 bits, to save memory. The filters of 2²⁴
+ *   IDs then take less than 24 MiB.
+ * - The lower levels hold at most 4.2 million IDs in total, so they can afford 16 bits. False positives, which each
+ *   cost a disk read, are then very rare.
  */
 export const filterBits = ({ levels }: Shape, { level }: Pick<RunId, "level">): number =>
   level < levels - 1 ? 16 : 10;
@@ -59,7 +64,7 @@ export function runOfKey(key: string): RunId {
   return { level: Number.parseInt(level, 16), number: Number.parseInt(number, 16) };
 }
 
-/** The 64 bits that represent an id in runs, as two words. */
+/** The key of a transaction ID in the index's hash tables: 64 bits, as two 32-bit words. */
 export type Key = readonly [a: number, b: number];
 
 /**
@@ -108,9 +113,9 @@ export interface Spot {
 }
 
 /**
- * The entries of a bucket, in this machine's byte order. Each entry has four words: two for the {@link Key}, and two
- * for the {@link Spot}. An entry holds only the low 32 bits of `Spot.first`. The high bits are derived from the log
- * position at which the run begins.
+ * One bucket of a hash table, as 32-bit words in this machine's byte order. Each entry has four words: two for the ID's
+ * {@link Key}, then `Spot.first` and `Spot.offset`. Only the low 32 bits of `Spot.first` are stored. `spotsIn` restores
+ * the high bits from the log position at which the run begins.
  */
 export type Bucket = Uint32Array<ArrayBuffer>;
 const ENTRY_WORDS = 4;
@@ -132,7 +137,8 @@ export function spotsIn(bucket: Bucket, [a, b]: Key, runFirst: number): Spot[] {
   const spots: Spot[] = [];
   for (let at = 0; at < bucket.length; at += ENTRY_WORDS)
     if (bucket[at] === a && bucket[at + 1] === b) {
-      // A record of IDs may begin shortly before the run, so the distance is signed.
+      // The entry has only the low 32 bits of `first`, so compute how far `first` is from `runFirst`. The distance can
+      // be negative, because the record that holds the ID may begin shortly before the run does.
       const distance = ((bucket[at + 2] as number) - (runFirst % 2 ** 32)) | 0;
       spots.push({ first: runFirst + distance, offset: bucket[at + 3] as number });
     }
@@ -144,8 +150,8 @@ export function forEachKey(bucket: Bucket, visit: (a: number, b: number) => void
 }
 
 /**
- * Distributes the entries of `from` over `count` adjacent buckets of a run that has `total` buckets, by the same rule
- * as {@link bucketOf}.
+ * Sorts the entries of the buckets `from` into `count` new buckets. The new buckets are adjacent buckets of a run that
+ * has `total` buckets in all. Each entry goes to the bucket that {@link bucketOf} gives for its key.
  */
 export function redistribute(from: readonly Bucket[], count: number, total: number): Bucket[] {
   const into = Array.from({ length: count }, (): number[] => []);

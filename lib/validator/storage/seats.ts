@@ -145,7 +145,8 @@ function fill(
   try {
     const writes: Promise<unknown>[] = [seat.put(identity, "identity"), seat.put(birthMark(identity), "born")];
     for (const { table, key, value } of FIRST_MARKS) writes.push(upgrade.objectStore(table).put(value, key));
-    // A failed write also fails the opening request, which is awaited.
+    // Only record the cause here. A failed write also fails the request that opens the database, and the caller awaits
+    // that request.
     for (const write of writes) write.catch(onRefused);
   } catch (cause) {
     // `put` throws if a value cannot be cloned (https://w3c.github.io/IndexedDB/#clone).

@@ -59,8 +59,8 @@ export interface Store {
    */
   blocks(from: Height, countMax: number, bytesMax: number): Promise<readonly FinalBlock[]>;
   /**
-   * Returns the consecutive headers at the upper end of the span, down to the first header that is missing or damaged.
-   * The result is in ascending order.
+   * Returns consecutive headers that end at the span's last height, in ascending order. If a header is missing or
+   * damaged, only the headers above it are returned.
    */
   headers(span: Span): Promise<readonly Header[]>;
   /**
@@ -68,7 +68,7 @@ export interface Store {
    * position may be older than the deduplication window, so the caller compares it with `windowStart`.
    */
   find(ids: readonly TxId[]): Promise<readonly (TxPlace | null)[]>;
-  /** Returns the last stored block of this span whose log has at most `logSizeMax` entries. */
+  /** Returns the last stored block in this span of heights whose `header.logSize` is at most `logSizeMax`. */
   lastBlock(span: Span, logSizeMax: number): Promise<FinalBlock | null>;
   /**
    * Returns the IDs at log positions [from, until) and their blocks' heights, up to the first ID that is not stored.
@@ -83,12 +83,13 @@ export interface Store {
   /** Returns the span of heights that contains all skipped blocks that are still missing, or null if there are none. */
   missing(): Promise<Span | null>;
   /**
-   * Backfills consecutive blocks that were skipped, except those that were pruned in the meantime. `whole`, if not
-   * null, is a span in which no block is missing after this write.
+   * Backfills consecutive blocks that were skipped, except those that were pruned in the meantime.
+   * @param whole a span of heights in which no block is missing after this write, or null. It is used to shrink the
+   *   span that `missing` returns.
    */
   fill(blocks: readonly FinalBlock[], whole: Span | null): Promise<void>;
   /**
-   * Returns the bytes used in the storage that holds this store, including other data, and the quota if it is known.
+   * Returns the usage and, if known, the quota of the underlying storage. The usage includes data outside this store.
    */
   usage(): Promise<{ readonly usedBytes: number; readonly quotaBytes: number | null }>;
   close(): void;

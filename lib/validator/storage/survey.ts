@@ -48,8 +48,9 @@ export const surveySeat = ({ name, signingKey }: SeatName, journal: JournalConte
 const NO_PROMISE = -1;
 
 /**
- * Determines {@link SeatSurvey.holds}. The journal is read only for submissions, because the promise, the genesis and
- * the validator sets are always written directly to the database.
+ * Determines what rights the key has ({@link SeatSurvey.holds}). Of the records that decide this, only submitted
+ * transactions can be in the journal. The promised genesis attempt, the genesis and the validator sets are always
+ * written directly to the database.
  */
 async function holdingOf(
   key: PublicKey,
@@ -98,8 +99,8 @@ function maySeat(signingKey: PublicKey, { key, value }: Entry): boolean {
 }
 
 /**
- * Maximum number of records to read in one transaction. It is small because a running validator's writes wait for the
- * transaction, and a record can be a whole block.
+ * Maximum number of records to read in one database transaction. It is small because a running validator's writes wait
+ * for the read, and a record can be a whole block.
  */
 const RECORDS_MAX = 64;
 

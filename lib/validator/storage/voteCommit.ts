@@ -29,9 +29,10 @@ export interface Known {
 }
 
 /**
- * Commits the batches on the fast path, or returns null if they need the full commit. This function learns only after
- * its write whether another tab has raised the vote floor above a vote. In that case the vote is already stored, but
- * the function returns null and the full commit refuses the vote, so the vote is never sent.
+ * Commits the batches on the fast path, or returns null if they need the full commit (durable.ts).
+ *
+ * Another tab may have raised the vote floor above one of the votes. This function finds that out only after it has
+ * stored the vote, and then returns null. The full commit refuses the vote, so the vote is never sent.
  */
 export async function commitVotes(
   engine: Engine,

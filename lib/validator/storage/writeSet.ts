@@ -1,6 +1,6 @@
 /**
- * The write set of a transaction. apply.ts applies batches to the write set, which collects the changes for the engine.
- * A group of batches therefore costs one round trip of reads (readSet.ts) and one commit.
+ * The write set of a database transaction. apply.ts applies batches to the write set, which collects the changes for
+ * the engine. A group of batches therefore costs one round trip of reads (readSet.ts) and one commit.
  */
 import type { Height } from "@/lib/protocol/chain/ids";
 import type { LogPart } from "@/lib/protocol/chain/logPart";
@@ -53,7 +53,7 @@ import {
 } from "./records";
 import { putStep } from "./steps";
 
-/** What a transaction changes. */
+/** What a database transaction changes. */
 export interface WriteSet {
   readonly tables: Tables;
   /** All changes except those to the pool. */
@@ -63,7 +63,7 @@ export interface WriteSet {
   readonly logged: readonly { readonly first: number; readonly part: LogPart }[];
   /** For each anchor block that the batches adopt, the height and log position at which the stored history restarts. */
   readonly anchors: readonly Kept[];
-  /** The heights of the prune requests. Pruning starts after the transaction. */
+  /** The `pruneBefore` heights of the batches. Pruning starts after the database transaction has committed. */
   readonly prunes: readonly Height[];
 }
 
@@ -83,7 +83,10 @@ export function createWriteSet(reads: ReadSet, tip: TipMark | null, pool: PoolWr
   return Object.assign(writes, { tables: tablesOf(writes, reads, tip) });
 }
 
-/** The read set with the batches applied so far, and the changes that they make. */
+/**
+ * A write set under construction. It starts with the stored values that were read (readSet.ts). Each batch updates
+ * those values and appends to `changes`.
+ */
 interface OpenWriteSet {
   readonly changes: Change[];
   readonly logged: { readonly first: number; readonly part: LogPart }[];
@@ -92,7 +95,7 @@ interface OpenWriteSet {
   readonly setChanges: SetChange[];
   readonly pool: PoolWrites;
   readonly slots: Map<string, SlotMessage | "damaged">;
-  /** The record keys of the stored certificates. `candidates` holds those of the stored candidates. */
+  /** The database keys of the stored certificates. */
   readonly certificates: Set<string>;
   readonly candidates: Set<string>;
   missing: Span | null;
@@ -111,8 +114,8 @@ function tablesOf(writes: OpenWriteSet, reads: ReadSet, tip: TipMark | null): Ta
     promisedAttempt: reads.promisedAttempt,
     signedGenesis: reads.signedGenesis,
     tip,
-    // If the vote floor is damaged, every slot counts as damaged, because any slot may have held a vote that was
-    // deleted when the floor was raised.
+    // Raising the vote floor deletes the votes below it. So if the floor's record is damaged, an empty slot may once
+    // have held a vote, and every slot counts as damaged.
     slot: (slot: Slot) => (hasFloor ? writes.slots.get(slotKey(slot)) : "damaged"),
     fillSlot(message) {
       const key = slotKey(slotOf(message));
@@ -121,7 +124,8 @@ function tablesOf(writes: OpenWriteSet, reads: ReadSet, tip: TipMark | null): Ta
     },
     lowerFloor: setFloor,
     markRevival: (revival) => changes.push(put("marks", "revival", revivalRecord, revival)),
-    // The fork record raises the format version, because an older release would ignore the record and vote.
+    // Also raise the format version, so that an older release refuses to open this store. That release would ignore the
+    // fork record and go on voting.
     markFork: (fork) => changes.push(put("marks", "fork", forkRecord, fork), needsFormat(FORK_FORMAT)),
     markRequests({ setFrom, items, ignoringOlder, corrections }) {
       changes.push(put("marks", "requests", requestsRecord, { setFrom, items }));
@@ -129,13 +133,14 @@ function tablesOf(writes: OpenWriteSet, reads: ReadSet, tip: TipMark | null): Ta
       if (corrections) changes.push(put("marks", "corrections", correctionsRecord, corrections));
     },
     raiseFloor(height) {
-      // The slots below the old floor are already deleted.
+      // Delete only the slots from the old floor upwards. The lower ones were deleted when the old floor was set.
       const from = tables.voteFloor;
       setFloor(height);
       changes.push(remove("slots", between(from, height)));
     },
     markForgot(forgot) {
-      // The repairs go first, so that they undo no write of another batch in this transaction.
+      // Put the repairs of damaged records before all other changes. Otherwise a repair could overwrite a value that an
+      // earlier batch of this database transaction has written to the same record.
       if (forgot) changes.unshift(...reads.mends);
       // Only the presence of the mark matters, so clearing it means deleting it.
       changes.push(forgot ? put("marks", "forgot", flagRecord, true) : remove("marks", only("forgot")));

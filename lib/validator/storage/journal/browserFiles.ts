@@ -37,9 +37,9 @@ export async function openBrowserFiles(seat: string): Promise<JournalFiles | nul
 }
 
 /**
- * Whether the browser cannot open any file. Outside Apple's systems, WebKit can expose `createSyncAccessHandle` without
- * implementing it (`IPC::SharedFileHandle::create`). This function tries a new file, because WebKitGTK 2.50 reports a
- * file as already open once it has refused to open that file.
+ * True if the browser cannot open journal files at all. Outside Apple's systems, WebKit can expose
+ * `createSyncAccessHandle` without implementing it (`IPC::SharedFileHandle::create`). The test uses a new file, because
+ * a file that has failed to open once gives a misleading error: WebKitGTK 2.50 reports it as already open.
  */
 async function opensNoFile(folder: FileSystemDirectoryHandle): Promise<boolean> {
   const name = `probe-${crypto.randomUUID()}`;
@@ -74,7 +74,7 @@ async function openFolder(): Promise<FileSystemDirectoryHandle | null> {
   try {
     return await (await navigator.storage.getDirectory()).getDirectoryHandle(JOURNAL_FOLDER, { create: true });
   } catch {
-    return null; // Private windows of some browsers refuse.
+    return null; // Some browsers deny access to the file system in a private window.
   }
 }
 

@@ -65,9 +65,8 @@ export interface Journal {
   /** Appends a record, which is durable when the call returns. @throws StorageError `quota`, `failed` */
   append(changes: readonly Change[]): void;
   /**
-   * Switches to the other file, and overwrites that file from its beginning. Call this only if the database has caught
-   * up with the journal as it was at some moment since the last `turn`. The database then has every record that will be
-   * overwritten.
+   * Switches to the other file, so that the next records overwrite it from its beginning. The database must already
+   * have every record in that file. It does if it has caught up with the journal at least once since the last `turn`.
    */
   turn(): void;
   /** The number of bytes appended since the last `turn`. */
@@ -86,8 +85,8 @@ export function continueJournal(
   newest: Pick<JournalRecord, "number" | "file">,
 ): Journal {
   let last = newest.number;
-  // Start in the other file, so that the record `newest` is not overwritten yet. During recovery, that record shows
-  // that no record is missing.
+  // Start in the file that does not hold the record `newest`, so that this record survives for now. Recovery looks for
+  // gaps in the record numbers, and needs a record to count from.
   let current = 1 - newest.file;
   let at = 0;
   return {
@@ -99,8 +98,8 @@ export function continueJournal(
       at += bytes.length;
     },
     turn() {
-      // Do not switch while nothing was appended to the current file, because the other file still has the newest
-      // record.
+      // If the current file has no new record yet, do not switch. The newest record is still in the other file, and
+      // would be overwritten.
       if (at === 0) return;
       current = 1 - current;
       at = 0;
@@ -135,8 +134,9 @@ function readFile(file: Readable, index: number, secret: number, after: number):
 
 function readRecord(bytes: Bytes, secret: number) {
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
-  // The header has its own checksum. Otherwise untrusted bytes all over the file could pose as headers with huge
-  // lengths, and each would cost a long checksum computation.
+  // Check the header's own checksum before trusting its length. After a damaged record, the reader also tries offsets
+  // inside records, whose bytes a client may have chosen. Each fake header with a huge length would otherwise cost a
+  // long checksum computation.
   if (view.getUint32(HEADER_SUM_AT) !== crc32(bytes.subarray(0, HEADER_SUM_AT), secret)) return undefined;
   const end = HEADER_BYTES + view.getUint32(0);
   if (end + SUM_BYTES > bytes.length || view.getUint32(end) !== crc32(bytes.subarray(0, end), secret)) return undefined;

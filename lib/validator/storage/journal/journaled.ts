@@ -24,8 +24,8 @@ import { createPatch, type Patch } from "./patch";
 /** How long changes accumulate before they are moved to the database. */
 const MOVE_AFTER_MS = 2_000;
 /**
- * While the journal is busy, a move is postponed for up to this many periods of `MOVE_AFTER_MS`. This saves work,
- * because each move is a durable transaction.
+ * While the journal is busy, moving its changes to the database is postponed for up to this many periods of
+ * `MOVE_AFTER_MS`. This saves work, because each move costs a durable database transaction.
  */
 const BUSY_WAITS = 4;
 /**
@@ -34,8 +34,9 @@ const BUSY_WAITS = 4;
  */
 const BUSY_RECORDS = 6;
 /**
- * Returns a random journal size of 1 to 2 MiB, above which a move starts without waiting for the timer. The journals of
- * all validators grow at the same pace, so with a fixed size all validators would move at the same time.
+ * Returns a random size between 1 and 2 MiB. Once the journal exceeds that size, its changes move to the database
+ * without waiting for the timer. The size is random because the journals of all validators grow at the same pace. With
+ * a fixed size, all validators would be busy with their databases at the same time.
  */
 const drawMoveBytes = (): number => 2 ** 20 * (1 + Math.random());
 /** Above this journal size, a write waits until the pending changes have moved to the database (backpressure). */
@@ -52,19 +53,19 @@ interface State {
   /** The database's record of the journal's state (mark.ts), as currently stored. */
   mark: JournalMark;
   /**
-   * True if the stored mark has `ahead` set, which allows the journal to hold changes that the database lacks. It
-   * becomes false as soon as a write that clears `ahead` is queued.
+   * True if the journal may take changes that the database lacks. The database must first have recorded this, as
+   * `mark.ahead`. Unlike `mark.ahead`, this field becomes false as soon as the write that clears `ahead` is queued.
    */
   isAhead: boolean;
-  /** A cache of the database tables and marks that votes depend on, as the database has them. */
+  /** A cache of the database's records that votes depend on. It excludes the changes that are only in the journal. */
   readonly known: Patch;
   /** The changes that are being moved to the database. */
   moving: Patch | null;
-  /** The changes that were journaled since the last move began. */
+  /** The changes that are in the journal, and have not begun to move to the database. */
   fresh: Patch;
-  /** Serializes the database writes that change the mark. */
+  /** Serializes the database writes that update `mark`. */
   readonly inTurn: ReturnType<typeof createSerialQueue>;
-  /** True if the last move failed because the disk was full. */
+  /** True if the last attempt to move changes to the database failed because the disk was full. */
   isFull: boolean;
   /** Once set, every read and write rejects with this error. */
   error: StorageError | null;
@@ -105,8 +106,9 @@ export async function openJournaled(database: Closable, files: JournalFiles): Pr
 
   function wait(left = BUSY_WAITS): void {
     const busyFrom = journal.last() + BUSY_RECORDS;
-    // The last waiting period has a random length, because all validators begin to write at the same block. If they all
-    // moved their changes at the same time, the table would lack a quorum until the moves finished.
+    // The last wait has a random length, so that the validators move their changes to their databases at different
+    // times. Their timers all start at the same block, and if all were busy at once, no quorum could vote until they
+    // had finished.
     const delayMs = left > 1 ? MOVE_AFTER_MS : MOVE_AFTER_MS * Math.random();
     timer = setTimeout(() => (left > 1 && journal.last() >= busyFrom ? wait(left - 1) : tidy()), delayMs);
   }
@@ -159,20 +161,24 @@ const readerOf = (database: Engine): Reader => ({
   lastKey: (table, range) => database.read([table], (reader) => reader.lastKey(table, range)),
 });
 
-/** Sets `ahead` in the stored mark, which records that the journal may be ahead of the database. */
+/** Records in the database that the journal may from now on hold changes that the database lacks (`mark.ahead`). */
 const goAhead = (state: State): Promise<void> =>
   state.inTurn(async () => {
     if (state.isAhead) return;
-    // Append an empty record first. Otherwise recovery could not tell an empty journal from a lost one.
+    // Append an empty record first, so that the journal is never empty while `ahead` is set. If recovery then finds no
+    // record, it knows that the journal was lost.
     state.journal.append([]);
     await give(state, [], { ahead: true, applied: state.journal.last() });
     state.isAhead = true;
   });
 
-/** Moves all pending changes to the database. If there are none, clears `ahead` in the stored mark. */
+/**
+ * Moves all pending changes from the journal to the database. If there are none, records in the database that the
+ * journal is no longer ahead of it.
+ */
 async function settleOrRest(state: State): Promise<void> {
   if (!state.fresh.isEmpty() || state.moving !== null || !state.isAhead) return settle(state);
-  // From here on, a journaled write first waits until `ahead` is set in the database again.
+  // Clear `isAhead` before the database write, so that any new write first calls `goAhead` and sets `ahead` again.
   state.isAhead = false;
   await state.inTurn(() => give(state, [], { ahead: false }));
 }
@@ -203,8 +209,8 @@ async function move(state: State): Promise<void> {
 }
 
 /**
- * Writes directly to the database. This is for changes that are too large for the journal, and for marks that must be
- * visible when the database is opened without its journal.
+ * Writes to the database, bypassing the journal. This is for changes that are too large for the journal. It is also for
+ * metadata such as the genesis, which must be visible even if the database is opened without its journal.
  */
 async function writeThrough(state: State, changes: readonly Change[]): Promise<void> {
   if (state.fresh.meets(changes) || state.moving?.meets(changes)) await settle(state);
@@ -212,7 +218,8 @@ async function writeThrough(state: State, changes: readonly Change[]): Promise<v
 }
 
 /**
- * Writes the changes and the updated mark to the database in one transaction.
+ * Writes the changes to the database. The same database transaction updates the record of the journal's state
+ * (mark.ts).
  * @throws StorageError `conflict` if another tab or process has written to the database, or the database's own error
  */
 async function give(
@@ -236,7 +243,7 @@ const scopeOf = (changes: readonly Change[]): TableName[] => [
 
 /** The database tables that hold only the consensus data of undecided heights. */
 const WORKING: readonly TableName[] = ["slots", "certificates", "candidates"];
-/** The marks that change with votes and blocks. */
+/** The keys of the metadata records (marks) that change along with votes and blocks. */
 const MARKS: readonly string[] = ["floor", "forgot"];
 
 const isOfVotes = (change: Change): boolean =>
@@ -279,8 +286,8 @@ function createScopes(): InScope {
 interface Recovered {
   readonly journal: Journal;
   /**
-   * The journal mark for the database, which is now up to date. The mark has a new checksum secret, which is written to
-   * the database before the journal gets ahead of the database.
+   * The journal's state (mark.ts) after recovery, when the database has all changes. It contains a new checksum secret
+   * that is not stored yet. `goAhead` stores the secret before the journal takes its first change.
    */
   readonly mark: JournalMark;
 }
@@ -301,9 +308,11 @@ async function recover(database: Engine, files: JournalFiles): Promise<Recovered
 }
 
 /**
- * Starts an empty journal for a database that is up to date. The files may still hold records that the stored mark does
- * not know of, such as the first record of a process that then crashed. A new checksum secret invalidates those
- * records, so that they are not read alongside new records with the same numbers.
+ * Starts an empty journal. The database must already have all changes.
+ *
+ * The files may still hold old records. For example, a process may have appended its first record, and crashed before
+ * it told the database. New records will reuse the numbers of such records. The journal therefore gets a new checksum
+ * secret, so that all old records fail their checksums and are never replayed.
  */
 function anew(files: JournalFiles, mark: Omit<JournalMark, "secret">): Recovered {
   const secret = crypto.getRandomValues(new Uint32Array(1))[0] as number;
@@ -317,10 +326,12 @@ function missingFrom(
   records: readonly JournalRecord[],
 ): { readonly changes: readonly Change[]; readonly forgot: boolean } {
   const changes = records.filter(({ number }) => number > mark.applied).flatMap((record) => record.changes);
-  // In this case, the validator has run on the database without the journal. Since then it votes only above all heights
-  // in the journal, so the journal's votes are not needed. Only the journal's submissions are replayed.
+  // If the database has changed unexpectedly, the validator has run on it without the journal. The validator then votes
+  // only above all heights in the journal (P17), so the journal's votes are not needed. Replay only the submitted
+  // transactions.
   if (!isUntouched(told, mark)) return { changes: changes.filter(isSubmission), forgot: told.forgot };
-  // Duplicate numbers are ignored, because release 1.0.0 could leave an empty record and then reuse its number.
+  // A gap in the record numbers means that a record was lost. A number that occurs twice is harmless: release 1.0.0
+  // could leave an empty record behind and then reuse its number.
   const numbers = [...new Set(records.map(({ number }) => number))];
   const [first] = numbers;
   const isWhole = first !== undefined && first <= mark.applied + 1 && numbers.every((it, i) => it === first + i);

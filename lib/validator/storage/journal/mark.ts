@@ -51,7 +51,10 @@ export async function readTold(reader: Reader): Promise<Told> {
   return { mark: open("marks", KEY, record, mark), forgot, tip: last === undefined ? 0 : numberOf(last) };
 }
 
-/** True unless a validator that ran without the journal has written blocks to the database or resumed voting. */
+/**
+ * True if the database is still in the state that `mark` describes. A validator that runs without the journal does not
+ * update `mark`. It is detected here if it has appended a block, or has cleared the flag `forgot` to resume voting.
+ */
 export const isUntouched = ({ forgot, tip }: Told, mark: JournalMark): boolean =>
   forgot === isSaidForgotten(mark) && tip === mark.tip;
 
@@ -66,8 +69,9 @@ export function markAfter(mark: JournalMark, changes: readonly Change[]): Journa
 }
 
 /**
- * Returns the changes to write to the database: `changes`, the journal mark, and the flag `forgot`. The flag is set if
- * the journal mark has `ahead` or `forgot` set, and is removed otherwise.
+ * Returns `changes` plus the writes of two records: `mark` itself, and the flag `forgot`. The flag warns a validator
+ * that opens the database without the journal that votes may be missing. So it is set if the journal may hold newer
+ * changes (`mark.ahead`) or if votes were really lost (`mark.forgot`), and is removed otherwise.
  */
 export const marked = (changes: readonly Change[], mark: JournalMark): readonly Change[] => [
   ...changes.filter((change) => !isForgot(change)),

@@ -11,7 +11,7 @@ export interface Patch {
   add(change: Change): void;
   isEmpty(): boolean;
   touches(tables: readonly TableName[]): boolean;
-  /** Whether one of these changes concerns a key that this patch changes. */
+  /** Whether any of these changes writes or removes a key that this patch also writes or removes. */
   meets(changes: readonly Change[]): boolean;
   /** Returns the net changes. For a record that was put and then removed, only the removal remains. */
   changes(): readonly Change[];
@@ -79,7 +79,10 @@ function readerOver(sheets: ReadonlyMap<TableName, Sheet>, below: Reader): Reade
       .map(([key, value]) => ({ key, value }))
       .sort((a, b) => (a.key < b.key ? -1 : 1));
 
-  /** Returns the lower layer's entries that no change covers: at least `countMax` of them, if that many exist. */
+  /**
+   * Reads from `below` the entries that this patch neither replaces nor removes. Stops once it has at least `countMax`
+   * of them.
+   */
   async function entriesBelow(
     table: TableName,
     sheet: Sheet,
