@@ -55,6 +55,13 @@ test("a store completes a partial reservation of disk space for votes, and keeps
   expect([...marks.keys()]).toEqual(["reserve/a"]);
 });
 
+test("a store reserves all 4 MiB after two attempts were interrupted, as by two early reloads", async () => {
+  const { engine, marks, used } = stage(100 * MIB);
+  for (const side of ["a", "b"]) marks.set(`reserve/${side}/${3.75 * MIB}`, MIB / 4);
+  await createReserve(engine, 0).keep();
+  expect(used()).toBe(4 * MIB);
+});
+
 test("if a vote needs space while the disk reserve is being written, all of the partial reserve is freed", async () => {
   const { engine, writes, used } = stage(100 * MIB);
   const reserve = createReserve(engine, 50);

@@ -83,7 +83,9 @@ export function createReserve(engine: Engine, pauseMs = PAUSE_MS): Reserve {
       await change({ type: "remove", table: "marks", range: within(side) });
       throw error;
     }
-    await change(...old.map((key): Change => ({ type: "remove", table: "marks", range: only(key) })));
+    // After two interrupted attempts, both sides have old keys. The new pieces have overwritten those of their side.
+    const replaced = old.filter((key) => !key.startsWith(side));
+    await change(...replaced.map((key): Change => ({ type: "remove", table: "marks", range: only(key) })));
   }
 
   const change = (...changes: readonly Change[]): Promise<void> =>
