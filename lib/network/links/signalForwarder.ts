@@ -115,8 +115,8 @@ function route(
 }
 
 /**
- * Whom this tab tells what is for everybody: of a mesh, the few that follow it in the order of session keys. So each is told
- * by as many, and whoever lacks a link to the sender hears of it all the same. If all told all, it would be sent n² times.
+ * The peers to which this tab forwards a broadcast: in a mesh, the few that follow it in the order of session keys. Each peer
+ * thus gets several copies, even without a link to the sender. Forwarding to all peers would take n² messages.
  */
 function shareOf(self: SessionId, others: readonly SessionId[], mesh: ReadonlySet<SessionId>): readonly SessionId[] {
   const inOrder = others.filter((other) => mesh.has(other)).sort();

@@ -219,7 +219,7 @@ export interface PeerState {
   readonly seat: Seat | null;
   /** True if the link has such low latency that processing a message takes longer than delivering it (P35). */
   readonly isNear: boolean;
-  /** If the peer is an observer, the last height at which it reported links to all validators (P13). */
+  /** If the peer is an observer, the last height at which it reported links to a quorum (P13). */
   readonly linkedAt?: Height;
   /** The number of consecutive times that this peer, as the proposer, has failed to collect the votes (P35). */
   readonly uncollected: number;
