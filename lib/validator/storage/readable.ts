@@ -26,5 +26,5 @@ export function* readableBlocks(
 export const readable = (...args: Parameters<typeof readableBlocks>): Promise<readonly FinalBlock[]> =>
   runAsync(readableBlocks(...args));
 
-/** True if a record is damaged or this one read failed. Use it only for reads that no vote depends on. */
+/** True if one record cannot be read, although the store still works. Use it only for reads that no vote depends on. */
 export const isUnreadable = (error: unknown): boolean => error instanceof StorageError && error.code === "failed";

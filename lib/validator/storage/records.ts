@@ -42,8 +42,8 @@ import { StorageError } from "./store";
 const BLOCK_TXS_MAX = PARAMS.maxBlockTxs.max;
 
 /**
- * Maximum number of submissions in one pool record. The state machine and group commit batch up to about 20 ms of
- * submissions into one write (P19).
+ * Maximum number of submissions in one pool record. One write holds the submissions of up to about
+ * 20 ms (P19).
  */
 export const POOL_CHUNK_MAX = 4_096;
 

@@ -154,7 +154,7 @@ function submitInTurn(context: Context, open: MotionChange): void {
 
 /**
  * The length of the salt in a motion's transaction. The salt gives each submission of the change a new transaction ID.
- * A proposer that opposes the motion can put the transaction into a block so that it has no effect, and a final ID
- * cannot be used again. With 16 bytes of salt, the proposer cannot use up all possible IDs in this way.
+ * A change takes effect only as the first transaction of a block. A proposer that opposes the motion can therefore put
+ * it second, which uses up its ID. With 16 bytes of salt, there is always another ID.
  */
 const SALT_BYTES = 16;

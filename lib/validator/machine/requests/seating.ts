@@ -276,7 +276,7 @@ export function onLeave(context: Context, successor: PublicKey | null): void {
   seating.leaving = { successor };
   noteRequests(seating, { type: "leave", successor });
   for (const [key, scope] of seating.vouches) if (scope === seat && key !== successor) seating.vouches.delete(key);
-  // Drop this node's own seat request, so that the node does not submit a removal that the user asked for earlier.
+  // If the user has asked for this seat's removal before, `own` still holds that request. Drop it, or it would be submitted.
   seating.own = null;
   if (successor !== null) invite(context, successor, seat);
   const ask = successor === null ? askForRemoval(node, seat) : null;

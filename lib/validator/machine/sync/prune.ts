@@ -69,8 +69,7 @@ const holdsOf = ({ node, features }: Pick<Context, "node" | "features">, isShort
 
 /**
  * Returns the lowest height that these holds keep from being pruned, or infinity if there is no hold.
- * @param isReported true to count only the holds whose feature notifies pruning when the hold moves, false to count
- * only the others. By default, all holds count.
+ * @param isReported if given, only the holds with this value of `Hold.isReported` count
  */
 const lowest = (holds: readonly Hold[], isReported?: boolean): Height =>
   Math.min(...holds.filter((hold) => hold.isReported === (isReported ?? hold.isReported)).map(({ from }) => from));
