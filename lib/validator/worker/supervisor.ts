@@ -16,6 +16,7 @@ import type { Mode, TraceFact } from "@/lib/trace/trace";
 import type { FaultInjector } from "@/lib/validator/faults/faultInjector";
 import { foundingSet, presentTable } from "@/lib/validator/machine/boot";
 import type { ExecutionProgress } from "@/lib/validator/port/execution";
+import { NEVER } from "@/lib/validator/machine/sync/finalize";
 import type { FromNode, Keep } from "@/lib/validator/port/port";
 import { haltedFact, historyOf, keptFacts, setsFact, tableViewOf } from "@/lib/validator/recording/describe";
 import type { Tracer } from "@/lib/validator/recording/tracer";
@@ -220,13 +221,23 @@ async function run(
     createRecorder: supervisor.deps.createRecorder,
     keep: supervisor.deps.keep,
     submitter: supervisor.deps.submitter ?? null,
-    onReplaced: () => void opened.retire?.(),
+    onReplaced: () => eraseKey(supervisor),
     onRecoverable: () => void restart(supervisor),
   });
   supervisor.running = { table, signedGenesis, runner, isStoreClosed: false };
   if (supervisor.isPaused) showPaused(supervisor);
   if (supervisor.progress !== null) runner.executor.report(supervisor.progress);
   links.attach(runner);
+  // An earlier run may have ended, or found the disk full, before it had erased the key.
+  if (image.voteFloor === NEVER && seat === null && hadSeat(image, signingKey)) eraseKey(supervisor);
+}
+
+/**
+ * P32: erases the key of a validator that has lost its seat. `close` waits for that. After a failure, the store still lets
+ * the key sign no vote, and the next start tries again.
+ */
+function eraseKey({ inTurn, deps }: Supervisor): void {
+  inTurn(async () => deps.opened.retire?.()).catch(() => undefined);
 }
 
 /** Restarts after a failed write (P16), on a full disk once there is room. Any other stop is final and shown to the page. */

@@ -139,7 +139,7 @@ function push(
  * its vote floor (the lowest height at which it may sign). A validator must store each vote before sending it, and the
  * store rejects votes below the floor, so no tab using this store can ever vote again.
  */
-const NEVER: Height = Number.MAX_SAFE_INTEGER;
+export const NEVER: Height = Number.MAX_SAFE_INTEGER;
 
 /** True if this validator has a seat now but is not in the next validator set. */
 const isReplaced = ({ table, signingKey }: NodeState, set: Pick<ValidatorSet, "seats"> | null): boolean =>

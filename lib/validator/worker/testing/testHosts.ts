@@ -24,6 +24,7 @@ import type { Seats } from "@/lib/validator/worker/seats";
 
 const ROOM = "R00MC0DE";
 const WRITE_MS = 3;
+const ERASE_MS = 100;
 
 export interface TestTab {
   readonly said: FromNode[];
@@ -33,6 +34,10 @@ export interface TestTab {
   setFull(isFull: boolean): void;
   /** Another program has locked its store, which does not open again meanwhile. */
   setLocked(isLocked: boolean): void;
+  /** Its next attempts to erase its key fail. */
+  failErasures(count: number): void;
+  hasBegunErasing(): boolean;
+  isKeyErased(): boolean;
   post(message: ToNode): Promise<void>;
   ask(question: Question): Promise<NodeResponse>;
   finalHeight(): number;
@@ -106,7 +111,15 @@ const isOf =
 
 async function openTab(index: number, tabs: readonly Tab[], time: Time): Promise<Tab> {
   const said: FromNode[] = [];
-  const disk: Disk = { tables: null, failingWrites: 0, isFull: false, isLocked: false };
+  const disk: Disk = {
+    tables: null,
+    failingWrites: 0,
+    failingErasures: 0,
+    hasBegunErasing: false,
+    isKeyErased: false,
+    isFull: false,
+    isLocked: false,
+  };
   const links = new Map<number, PeerId>();
   let emit: Tab["emit"] = () => undefined;
   const platform: Platform = {
@@ -150,6 +163,11 @@ async function openTab(index: number, tabs: readonly Tab[], time: Time): Promise
     setLocked(isLocked) {
       disk.isLocked = isLocked;
     },
+    failErasures(count) {
+      disk.failingErasures = count;
+    },
+    hasBegunErasing: () => disk.hasBegunErasing,
+    isKeyErased: () => disk.isKeyErased,
     finalHeight: () => disk.tables?.blocks.length ?? 0,
     async mode() {
       const response = await ask({ type: "trace", fromSeq: 0 });
@@ -173,6 +191,9 @@ function createAsk(post: Tab["post"], said: readonly FromNode[]): Tab["ask"] {
 interface Disk {
   tables: MemoryTables | null;
   failingWrites: number;
+  failingErasures: number;
+  hasBegunErasing: boolean;
+  isKeyErased: boolean;
   isFull: boolean;
   isLocked: boolean;
 }
@@ -197,6 +218,12 @@ function seatsOn(disk: Disk, clock: Clock): Seats {
     nameOf: (roomCode, publicKey) => `${roomCode}/${toHex(publicKey)}`,
     list: async () => [],
     open: async () => open(),
+    async retire() {
+      disk.hasBegunErasing = true;
+      await new Promise<void>((resolve) => clock.schedule(ERASE_MS, resolve));
+      if (disk.failingErasures-- > 0) throw new StorageError("quota", "the disk is full");
+      disk.isKeyErased = true;
+    },
     async create(identity) {
       disk.tables = emptyTables(identity);
       return open();
