@@ -20,7 +20,7 @@ test("the SDK, verify command and validator of the last release work with a new 
   expect(await runOlder("submit", [...atGateway, "--wait"], "from before\n")).toMatchObject({ code: 0 });
   const followed = await runOlder("follow", [...atGateway, "--once"]);
   expect(followed).toEqual({ code: 0, said: expect.stringMatching(/from today\n.*from before\n/) });
-  expect(await runOlder("verify", ["-"], receipt.text)).toMatchObject({ code: 0 });
+  expect(await runOlder("verify", ["-", "--network", receipt.networkId], receipt.text)).toMatchObject({ code: 0 });
   const link = `${site.origin}/r/${room}#${receipt.networkId}`;
   const args = ["--room", link, "--data", join(site.home, "older"), "--watch", "--json"];
   expect((await runOlder("validator", args, "", RUN_MS, receipt.txId)).said).toContain(receipt.txId);

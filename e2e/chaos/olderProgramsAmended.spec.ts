@@ -44,7 +44,7 @@ async function openTable(site: TestSite, room: string, seats: readonly Headless[
 
 test("the SDK and verify command of the last release keep working with an amended table", async ({ site }) => {
   const room = await site.room({ seats: 4, params: { sealedMax: 0 } });
-  const { client, atGateway, final, amend } = await openTable(site, room, await startSeats(site, room, 4));
+  const { client, link, atGateway, final, amend } = await openTable(site, room, await startSeats(site, room, 4));
   const before = await final("before");
   const watching = runOlder("follow", atGateway, "", 3 * RUN_MS, "the end");
   await amend({ maxTxBytes: 100_000, sealedMax: 8 });
@@ -56,11 +56,11 @@ test("the SDK and verify command of the last release keep working with an amende
   expect((await watching).said).toMatch(all);
   expect(await runOlder("follow", [...atGateway, "--once"])).toEqual({ code: 0, said: expect.stringMatching(all) });
   for (const { text } of [before, large, await final("after")])
-    expect(await runOlder("verify", ["-"], text)).toMatchObject({ code: 0 });
+    expect(await runOlder("verify", ["-", "--network", link], text)).toMatchObject({ code: 0 });
 
   expect(await runOlder("submit", [...atGateway, "--wait"], `${"x".repeat(90_000)}\n`)).toMatchObject({ code: 0 });
   expect(await runOlder("submit", [...atGateway, "--sealed", "--wait"], "secret\n")).toMatchObject({ code: 0 });
-  expect(await runOlder("verify", ["-"], sealed.receipt.text)).toMatchObject({ code: 0 });
+  expect(await runOlder("verify", ["-", "--network", link], sealed.receipt.text)).toMatchObject({ code: 0 });
 });
 
 test("peers of the last release follow an amendment, and keep their chain when upgraded", async ({
