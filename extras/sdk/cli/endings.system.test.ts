@@ -143,7 +143,17 @@ test.skipIf(isWindows).concurrent("an interrupted submit --sealed names the line
   child.stdin?.write("pay ada 1\n\npay ada 2\n");
   await until(() => gateway.pool.length === 2);
   child.kill("SIGINT");
-  expect((await ended).err).toContain("submit the input from line 4 on. Lines 1 to 3 may still be opened");
+  expect((await ended).err).toMatch(/Lines 1 to 3 may be lost or still pending. Submit those.*from line 4 on/);
+});
+
+test.concurrent("submit --sealed does not count lines as sent that a closed stdout has kept back", async () => {
+  const { gateway, start } = await table(sealingChain());
+  const { child, ended } = start("submit", ["--sealed", "--no-wait"]);
+  child.stdout?.destroy();
+  child.stdin?.write(numbered(3));
+  await until(() => gateway.pool.length === 3);
+  child.stdin?.end(numbered(2_000));
+  expect((await ended).err).toContain(`from line ${gateway.pool.length + 1} on`);
 });
 
 test.concurrent("submit --sealed exits only when its lines are opened", async () => {

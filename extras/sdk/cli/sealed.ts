@@ -62,9 +62,11 @@ async function openedPlacesAt(client: Client, namespace: number, height: number)
 /** Says how to finish a stopped run. Each envelope is a new transaction, so repeating the whole input would count lines twice. */
 export function adviceOnStop({ settled, sent }: { readonly settled: number; readonly sent: number }): string {
   if (sent === 0) return NOT_BEGUN;
+  const rest = `the input from line ${sent + 1} on.`;
   const uncertain = sent === settled + 1 ? `Line ${sent}` : `Lines ${settled + 1} to ${sent}`;
-  return [
-    `Do not run the same command again, which would count lines twice. To finish, submit the input from line ${sent + 1} on.`,
-    ...(sent > settled ? [`${uncertain} may still be opened, which \`follow\` shows.`] : []),
-  ].join(" ");
+  const steps =
+    sent > settled
+      ? `${uncertain} may be lost or still pending. Submit those that do not appear in \`follow\` as new blocks arrive, and then ${rest}`
+      : `To finish, submit ${rest}`;
+  return `Running the same command again could count lines twice. ${steps}`;
 }

@@ -116,6 +116,7 @@ async function submitLines(client: Client, options: Options<typeof OPTIONS>): Pr
   const confirm = options["no-wait"]
     ? null
     : createConfirm({ client, namespace, sealed, waitNotice, say: progress.say });
+  let batchEnd = 0;
   const submitBatch: Client["submitBatch"] = async (list) => {
     // After a signal, send nothing more while the process is exiting.
     if (isEnded) await new Promise(() => {});
@@ -124,6 +125,7 @@ async function submitLines(client: Client, options: Options<typeof OPTIONS>): Pr
     await confirm?.start();
     // A request that was repeated before this point has submitted nothing.
     if (!isBegun) wasRetried = false;
+    reached.sent = batchEnd;
     const results = sealed ? submitAllSealed(client, list) : client.submitBatch(list);
     const later = list.length > 1 ? " and the lines after it" : "";
     return waitNotice.during(`the gateway to accept line ${lines.responded + 1}${later}`, results);
@@ -147,7 +149,7 @@ async function submitLines(client: Client, options: Options<typeof OPTIONS>): Pr
       { submitBatch },
       sealed ? undefined : begin,
       (lastLine) => {
-        reached.sent = lastLine;
+        batchEnd = lastLine;
       },
     );
     for await (const batch of batches) {
