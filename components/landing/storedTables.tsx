@@ -114,8 +114,9 @@ function Entry({ table, extras, onGone }: EntryProps) {
               </Button>
             )}
             <Button size="sm" variant="danger" aria-disabled={isBusy} onClick={() => erase(question, false)}>
-              {isBusy ? "Deleting…" : `Delete ${question.losses.length > 0 ? "the keys " : ""}and forget`}
+              Delete {question.losses.length > 0 && "the keys "}and forget
             </Button>
+            {isBusy && <span className="self-center text-muted">Deleting…</span>}
           </div>
         </div>
       )}

@@ -14,7 +14,7 @@ import { isPhantom, type StoredTable, storedTables } from "./inventory";
 
 export interface Question {
   readonly losses: readonly string[];
-  /** True if the browser stores an extension's accounts for this table. The user may keep those. */
+  /** True if the browser stores an extension's accounts for this table, and also a chain. The user may keep the accounts. */
   readonly hasAccounts: boolean;
   /** Why the last answer has not deleted the table. */
   readonly obstacle: string | null;
@@ -28,7 +28,7 @@ export async function questionAbout(id: string, extras: readonly StoredItems[]):
 
 const questionOf = (table: StoredTable, extras: readonly StoredItems[]): Question => ({
   losses: lossesOf(table, localMemory(), extras),
-  hasAccounts: table.items.some((item) => isAccount(item, extras)),
+  hasAccounts: table.seats.length + table.chains.length > 0 && table.items.some((item) => isAccount(item, extras)),
   obstacle: null,
 });
 
@@ -66,7 +66,7 @@ async function forgetHolding(
     if (wanted.length > 0) return await forgetHolding([...held, ...wanted], id, consent, extras);
     if (question.losses.some((loss) => !consent.losses.includes(loss))) return { ...question, obstacle: CHANGED };
     const others = table.items.filter((item) => !isAccount(item, extras));
-    await erase(consent.keepsAccounts ? { ...table, items: others, ownsCode: false } : table);
+    await erase(consent.keepsAccounts ? { ...table, items: others } : table, consent.keepsAccounts);
     return null;
   } catch (error) {
     return { ...question, obstacle: `The browser could not delete all of this table: ${messageOf(error)}` };
@@ -98,7 +98,10 @@ const find = async (id: string, extras: readonly StoredItems[]) =>
   (await storedTables(extras)).find((table) => table.id === id);
 
 /** The tab may close after any step. The inventory then still finds the rest, and what names the table goes last. */
-async function erase({ code, ownsCode, seats, journals, chains, items }: StoredTable): Promise<void> {
+async function erase(
+  { code, ownsCode, seats, journals, chains, items }: StoredTable,
+  keepsLink = false,
+): Promise<void> {
   const local = localMemory();
   for (const item of items) local?.removeItem(item);
   forgetPlaces(
@@ -111,7 +114,7 @@ async function erase({ code, ownsCode, seats, journals, chains, items }: StoredT
   // After the seats, because a transaction needs free space.
   await deleteEvents(code);
   forgetStarter(code);
-  forgetTable(local, code);
+  if (!keepsLink) forgetTable(local, code);
 }
 
 // Names the keys that are lost with a table, and what they control. Reads only storage, because the table is not running.

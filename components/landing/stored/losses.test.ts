@@ -21,7 +21,7 @@ test.each([
   ["{damaged", "Its balance is unknown."],
 ])("the question names the account that is stored as %s", (item, funds) => {
   expect(lossesOf(TABLE, { getItem: () => item }, [storedItems])).toEqual([
-    `The Ethereum account 0xAda will be lost, with any ether that it has. ${funds}`,
+    `The Ethereum account 0xAda will be lost unless you keep it, with any ether that it has. ${funds}`,
   ]);
 });
 

@@ -48,7 +48,7 @@ function accountLoss(address: string, item: string | null): string {
     seen.length === 0
       ? "Its balance is unknown."
       : `Last seen with ${new Intl.ListFormat("en").format(seen)}, but it may have received more since.`;
-  return `The Ethereum account ${address} will be lost, with any ether that it has. ${last}`;
+  return `The Ethereum account ${address} will be lost unless you keep it, with any ether that it has. ${last}`;
 }
 
 /** A damaged item may still hold a key, so it is named too. */
