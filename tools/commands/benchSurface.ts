@@ -78,6 +78,8 @@ async function measure({ port }: URL, server: ChildProcess, { seconds }: Options
   memory.idleStreams = memoryOf(server);
   const flood = fork(resolve(ROOT, "tools/bench/surfaceFlood.ts"), [], { execArgv: ["--import", "tsx"] });
   flood.send(Number(port));
+  // The child responds once it has loaded. Loading runs at normal priority, and would slow the server down.
+  await countsOf(flood);
   await pause(1_000);
   const hostile = await feel();
   const counts = await countsOf(flood);
