@@ -47,13 +47,13 @@ async function Landing() {
       </header>
       <main tabIndex={-1} className="flex flex-1 flex-col gap-16 pb-16 outline-none">
         <StartPageProvider extensions={[ethereumStartExtension, bridgeStartExtension]}>
-          <div className="grid grid-cols-[minmax(0,1fr)] items-center gap-x-16 gap-y-8 pt-4 lg:min-h-[calc(100dvh-5rem)] lg:grid-cols-[minmax(0,1fr)_28rem] 2xl:grid-cols-[minmax(0,1fr)_34rem] lg:grid-rows-[1fr_auto_auto_1fr] lg:pt-0">
+          <div className="grid grid-cols-[minmax(0,1fr)] items-center gap-x-16 gap-y-8 pt-4 flat:gap-y-5 flat:pt-1 lg:min-h-[calc(100dvh-5rem)] lg:grid-cols-[minmax(0,1fr)_28rem] 2xl:grid-cols-[minmax(0,1fr)_34rem] lg:grid-rows-[1fr_auto_auto_1fr] lg:pt-0">
             <div className="flex flex-col gap-5 lg:row-start-2">
               {/* Its longest word fits a phone whatever the size of letters. */}
-              <h1 className="text-balance font-semibold text-[min(2.5rem,12vw)] leading-[1.1] tracking-tight lg:text-5xl lg:leading-[var(--text-5xl--line-height)]">
+              <h1 className="text-balance font-semibold text-[min(2.5rem,12vw)] leading-[1.1] tracking-tight lg:text-5xl lg:leading-[var(--text-5xl--line-height)] flat:text-2xl">
                 <span className="sr-only">Roundtable: </span>Browser tabs that agree on one order of transactions
               </h1>
-              <p className="max-w-prose text-pretty text-lg text-muted">
+              <p className="max-w-prose text-pretty text-lg text-muted flat:text-base">
                 See how a Layer-2 sequencer works when no server decides the order. Open a few tabs, and each is a
                 validator. Pause one, and watch the others go on. Use it to learn consensus, to build an app whose users
                 are its validators, or to test against a sequencer that fails.

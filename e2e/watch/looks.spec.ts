@@ -74,6 +74,14 @@ test("the landing page matches its reference screenshots", async ({ page }) => {
   await expectLook(page, ["landing-phone", PHONE, "dark"]);
 });
 
+test("in one of four windows on a laptop, the landing page shows its first button without scrolling", async ({
+  page,
+}) => {
+  await page.setViewportSize({ width: 683, height: 325 });
+  await page.goto("/");
+  await expect(page.getByRole("button", { name: "Start a table" }).first()).toBeInViewport({ ratio: 1 });
+});
+
 test("with a saved event history loaded, the views match their reference screenshots", async ({ page }) => {
   await page.setViewportSize(WIDE);
   await openTrace(page, "live");
