@@ -25,9 +25,10 @@ const CLOCK_START_MS = 1_735_689_600_000;
 const HOUR_MS = 3_600_000;
 
 /**
- * Converts a time to an era: the number of hours since the start of 2025. A revival that begins a new era goes to at
- * least this era. That keeps it from reusing the era of an earlier revival that no validator remembers. The result is
- * capped, so that even a wrong clock leaves half of all eras for later revivals.
+ * Converts a time to an era: the number of hours since the start of 2025. A revival (restart of a stuck table) that
+ * begins a new era chooses at least the era of the current time. The revival thus does not reuse the era of an earlier
+ * revival, even if no validator remembers the earlier revival. The result is capped, so that even a wrong clock leaves
+ * half of all eras for later revivals.
  */
 export const eraAt = (wallMs: number): number =>
   Math.min(Math.floor((wallMs - CLOCK_START_MS) / HOUR_MS), ERAS_MAX / 2);

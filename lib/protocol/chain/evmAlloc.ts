@@ -44,8 +44,9 @@ function validateAlloc(alloc: Alloc): string | undefined {
     if (address <= (alloc[at - 1]?.address ?? "")) return `got the account 0x${address} twice or out of order`;
     if (code.length > CODE_BYTES_MAX)
       return `got ${code.length} bytes of code for 0x${address}, want at most ${CODE_BYTES_MAX}`;
-    // An account with storage but no code is refused. A contract could later be created at its address and
-    // self-destruct, which would have to delete that storage. The EVM engine never deletes storage.
+    // An account with storage but no code is refused. A contract could later be created at that account's address, and
+    // then self-destruct. The self-destruct would have to delete the account's storage, but the EVM engine never
+    // deletes storage.
     if (code.length === 0 && storage.length > 0)
       return `got storage without code for 0x${address}, want both or only code`;
     const repeated = storage.find(({ slot }, place) => slot <= (storage[place - 1]?.slot ?? ""));

@@ -28,9 +28,11 @@ const DEADLINE_ROUNDS_MIN = 10;
 const DEPOSIT_WORK_MIN = 17_000_000;
 
 /**
- * Checks that `maxDriftMs` is harmless. This check also applies when a table is created, unlike `validatePortal`. That
- * check is skipped for a new table, because its founders may choose a short deposit deadline on purpose. A missed
- * deadline freezes the bridge contract, which lets them test how users recover their funds on Layer 1.
+ * Checks that `maxDriftMs` is harmless. Both amendments and new tables must pass this check.
+ *
+ * A new table need not pass the other check for harm, `validatePortal`, because its founders may choose a short deposit
+ * deadline on purpose. A missed deadline freezes the bridge contract, so the founders can test how users recover their
+ * funds on Layer 1.
  */
 export const validateDrift = ({ evm, maxDriftMs }: Params): string | undefined =>
   evm !== undefined && maxDriftMs > EVM_DRIFT_MS_MAX

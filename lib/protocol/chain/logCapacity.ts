@@ -19,9 +19,9 @@ const FRACTION = 1 / 32;
 /** The maximum size of the reserve: the last log entries, which only changes of the validator set may use. */
 const RESERVE_MAX = 256;
 /**
- * The maximum size of the margin: the log entries just before the reserve. They are kept for a node that accepts
- * transactions from clients while it is offline, and so does not see the log fill up. The value is the most
- * transactions that a mempool holds from its own clients.
+ * The maximum size of the margin: the log entries just before the reserve. A node that is offline does not see the log
+ * fill up, and keeps accepting transactions from its clients. The margin leaves room in the log for those transactions.
+ * The value is the most transactions that a mempool holds from its own clients.
  */
 const MARGIN_MAX = 32_768;
 const WARNING_FRACTION = 0.8;

@@ -13,8 +13,9 @@ export interface PinnedGenesis {
 }
 
 /**
- * An attempt number counts the seconds since the genesis time, and this offset is added if `api` is set (P25). The
- * number thus also shows whether `api` is set. The seconds stay below the offset for 34 years.
+ * The offset that is added to an attempt number if `api` is set (P25). Without the offset, the number is the time of
+ * the attempt to sign the genesis, in seconds since the genesis time. The seconds stay below the offset for 34 years,
+ * so the number also shows whether `api` is set.
  */
 const ATTEMPTS = 2 ** 30;
 

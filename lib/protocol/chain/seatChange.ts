@@ -129,8 +129,9 @@ export const approvalBytes = (id: ChangeId, { seat, vouched }: Omit<Approval, "s
 export type VouchScope = Seat | "handover" | "any";
 
 /**
- * How many approvals of a change must have `vouched` set, which means that an operator trusts the newcomer. 2q − n is
- * the smallest number of faulty validators that could fork the chain (P2).
+ * How many approvals of a change must have `vouched` set, which means that an operator trusts the newcomer. The
+ * threshold is 2q − n, where q is the quorum of the n validators. That is the smallest number of faulty validators that
+ * could fork the chain (P2).
  */
 export const vouchersNeeded = ({ n, q }: Pick<ChainConfig, "n" | "q">): number => 2 * q - n;
 

@@ -55,8 +55,8 @@ export interface RevivalReport {
   /** The validators that do not take part in the revival, in ascending order. */
   readonly without: readonly PublicKey[];
   /**
-   * The sender's highest round at the height after `tipId`. This is a round that the sender has entered, or in which it
-   * has promised to resume voting under an earlier revival plan.
+   * The sender's highest round at the height after `tipId`. Two kinds of round count: a round that the sender has
+   * entered, and a round in which the sender has promised to resume voting under an earlier revival plan.
    */
   readonly round: Round;
   /** The sender's newest finality vote at the height after `tipId`. */
@@ -138,7 +138,8 @@ export interface Stuck {
   readonly lost: readonly Seat[];
   /**
    * The validators that still have their stored votes, but do not start this height in the same round as the others. A
-   * revival moves its participants to a new round, and these validators have not finished it or took no part in it.
+   * revival moves its participants to a new round. These validators have not completed the revival, or took no part in
+   * the revival.
    */
   readonly apart: readonly Seat[];
   /** The validators without a link to this node. */

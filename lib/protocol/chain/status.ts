@@ -17,8 +17,8 @@ export interface Status {
   readonly round: Round;
   readonly attestation: AttestationCertificate | null;
   /**
-   * A bitmap in which bit r is set if the sender has the nullification certificate of round r of this era. Trailing
-   * zero bytes are omitted.
+   * A bitmap in which bit r is set if the sender has the nullification certificate of round r. Rounds are counted from
+   * the start of the sender's current era, which is a range of 8,192 rounds (era.ts). Trailing zero bytes are omitted.
    */
   readonly nullified: Bytes;
   readonly voteFloor: Height;

@@ -29,8 +29,9 @@ export const mayBeCollected = (seats: number, roundMs: number): boolean =>
   isLarge(seats) || (seats >= SEATS_MIN && roundMs <= QUICK_ROUND_MS);
 
 /**
- * Observers get attestation certificates only at a table with at most this many seats. They already verify each block's
- * finality certificate. With more seats, a second certificate would cost them too many signature checks.
+ * Observers get attestation certificates only at a table with at most this many seats. An observer already verifies
+ * each block's finality certificate. With more seats, a second certificate per block would cost the observer too many
+ * signature checks.
  */
 const WATCHED_SEATS_MAX = 16;
 

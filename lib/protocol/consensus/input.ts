@@ -33,7 +33,7 @@ export type Input =
   | { readonly type: "peerDown"; readonly peer: PeerId }
   /** The link to this peer has low latency (P35). */
   | { readonly type: "near"; readonly peer: PeerId }
-  /** This observer reports that it has links to a quorum of validators (P13). */
+  /** The peer, which is an observer, has reported that it has links to a quorum of validators (P13). */
   | { readonly type: "linked"; readonly peer: PeerId }
   /** `lateMs`: how long after its due time the timer was delivered. */
   | { readonly type: "timer"; readonly timer: Timer; readonly lateMs: number }

@@ -68,8 +68,9 @@ export interface BySeat {
   /** P44: the silent validators, which did not vote in a round that timed out and have not been heard from since. */
   readonly silent: readonly SilentMark[];
   /**
-   * P44: the time at which a seat's silent mark was last cleared while its validator was still many blocks behind. That
-   * validator is not marked again for a short while, so that it can catch up. In ticks, which are half of `roundMs`.
+   * P44: for each seat, the last time at which its silent mark was cleared while its validator was still many blocks
+   * behind. That validator is not marked again for a short while, so that it can catch up. The time is counted in
+   * ticks, and a tick is half of `roundMs`.
    */
   readonly returned?: ReadonlyMap<Seat, number> | undefined;
   /** P14: how long each proposer's recent blocks have taken from the proposal to the decision. */
@@ -288,7 +289,10 @@ export function finalityIn({ rounds }: HeightState): FinalityCertificate | null 
   return null;
 }
 
-/** The certificate of the same kind, height and round that this validator has, if any. */
+/**
+ * This validator's certificate of the same kind, height and round as the given certificate, or null. For a finality
+ * certificate at the tip's height, the result is the tip's certificate, whatever its round.
+ */
 export const heldCertificate = (state: State, { type, height, round }: Certificate): Certificate | null => {
   if (type === "finality" && height === state.tip.height) return state.tipCertificate;
   if (height !== state.current.height) return null;

@@ -1,5 +1,6 @@
 /**
- * X25519 with the OpenSSL of Node.js. If a secret is reused, OpenSSL takes a third of the WebAssembly module's time.
+ * X25519 with the OpenSSL of Node.js. If one secret is used for many key exchanges, OpenSSL takes a third of the time
+ * that the WebAssembly implementation takes.
  */
 import { nodeBuffer, nodeCrypto } from "@/lib/base/builtins";
 import { type Bytes, concatBytes, fromHex } from "@/lib/base/bytes";

@@ -185,8 +185,8 @@ function count(p: Primitives, { blockId, table, openings, tallies }: Waiting, an
   const { seat, entries } = answer;
   const validator = table.validators[seat];
   if (answer.blockId !== blockId || validator === undefined) return;
-  // Verifying the signature is expensive. Skip the answer unless a waiting envelope in it still lacks this seat's
-  // share.
+  // Verifying the answer's signature is expensive. So the answer is skipped unless it lists an envelope that is still
+  // waiting, and for which no valid share of this seat has been counted yet.
   if (!entries.some(({ txId }) => tallies.get(txId)?.shares.has(seat) === false)) return;
   if (!p.verify(answerCheck(table.networkId, validator.signingKey, answer))) return;
   for (const { txId, share } of entries) {

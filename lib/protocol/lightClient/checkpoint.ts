@@ -29,7 +29,8 @@ export function checkpointResultOf(
   const step = "steps" in proof ? proof.steps.find(({ header }) => header.height === height) : undefined;
   if (step === undefined) return "unknown";
   if (blockIdOf(step.header) !== blockId) return "contradicted";
-  // The checkpoint block made one of the proof's validator set changes, so the new set is trusted. A certificate for a
-  // later height was signed by that set or by a successor, so it is trusted too.
+  // The checkpoint is the block that made one of the proof's validator set changes, so the set after that change is
+  // trusted. If the proof's certificate is for a later height, that set or one of its successors has signed the
+  // certificate, so the certificate is trusted too.
   return proof.certificate.height > height ? "connected" : "unknown";
 }

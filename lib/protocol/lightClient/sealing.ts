@@ -10,8 +10,9 @@ import { isStamped } from "@/lib/protocol/chain/stamp";
 export type Placed = Pick<Receipt, "sealed" | "steps" | "height" | "tx">;
 
 /**
- * Returns the parameters to pass to `isEnvelope` for the receipt's transaction. Use them for nothing else: `isEnvelope`
- * gives the right result with them, but their `sealedMax` may not be the value that applied at the transaction's block.
+ * Returns the parameters to pass to `isEnvelope`, to tell whether the receipt's transaction is sealed. Use these
+ * parameters for nothing else: their `sealedMax` may differ from the value that applied at the transaction's block,
+ * although never in a way that changes the result of `isEnvelope`.
  */
 export const sealingOf = (receipt: Placed): Pick<Params, "sealedMax"> =>
   sealingStep(receipt)?.params ?? receipt.sealed.genesis.params;

@@ -27,8 +27,8 @@ export const firstSet = (table: ChainConfig): KnownSets => ({ tables: [table], c
 export const lastSet = ({ tables }: KnownSets): ChainConfig => tables.at(-1) as ChainConfig;
 
 /**
- * The configuration at a height. The result is reliable only if a block of that height or a later one has been verified
- * with these sets.
+ * The configuration at a height. The result is reliable only if a block of that height or a later height has been
+ * verified with these sets. Otherwise the sets may lack a change that happened before that height.
  */
 export const setAt = ({ tables }: KnownSets, height: Height): ChainConfig =>
   tables.findLast(({ from }) => from <= height) ?? tables[0];
@@ -67,12 +67,13 @@ export function decidingSet({ tables, changedBy }: KnownSets, header: Header): C
 }
 
 /**
- * Checks that the headers, newest first, are linked by their parent IDs. Two more rules apply to each ancestor:
- * - If a known validator set change happened at its height, it must be the block that made that change. Otherwise the
- *   new set could forge earlier blocks, by certifying a block that descends from them.
- * - Its `seatsAfter` must be a known set. The same validators may have signed two changes in a row, so the second
- *   change verifies without the first. A proof could then omit the first, and hide the parameters that applied between
- *   the two (P40).
+ * Checks that the headers, newest first, are linked by their parent IDs. Two more rules apply to each ancestor, which
+ * is every header after the first:
+ * - If a known validator set change happened at the ancestor's height, the ancestor must be the block that made that
+ *   change. Otherwise the new set could forge earlier blocks, by certifying a block that descends from the forgeries.
+ * - The ancestor's `seatsAfter` must be a known set. If the same validators have signed two changes in a row, the
+ *   second change verifies without the first change. Without this rule, a proof could omit the first change, and so
+ *   hide the parameters that applied between the two changes (P40).
  */
 export function checkDescent(headers: readonly Header[], known: KnownSets): Finding {
   for (const [i, header] of headers.entries()) {

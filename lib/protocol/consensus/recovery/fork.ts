@@ -24,9 +24,11 @@ export function haltIfForked(context: StepContext, certificate: FinalityCertific
 }
 
 /**
- * P43: true if this node can ignore the conflicting certificate `theirs`. That is the case if `theirs` is from before a
- * revival that abandoned its block, and this node has followed the revival. If instead this node has missed the
- * revival, its own block (`held`) is the abandoned one, so the result is false and the node halts.
+ * P43: true if this node can ignore the certificate `theirs`, which conflicts with this node's certificate `held`. A
+ * revival (the agreed restart of a stuck table) may abandon a final block, and then starts a new era of round numbers.
+ * If the two certificates are from different eras, there are two cases:
+ * - This node has followed the revival, and `theirs` is from before the revival. The result is true.
+ * - This node has missed the revival, so `held` is for the abandoned block. The result is false, and the node halts.
  */
 export const isOverruled = (state: State, held: FinalityCertificate, theirs: FinalityCertificate): boolean =>
   eraOf(theirs.round) !== eraOf(held.round) && theirs.round < firstRoundOf(state);

@@ -14,7 +14,10 @@ import { changeBySeat, editState, emit, note, type StepContext } from "@/lib/pro
 import { isGivenUp, revivalAt } from "./revival";
 import { broadcastStatus } from "./status";
 
-/** P17: after lost memory, the new vote floor is this far above the highest final height that the others report. */
+/**
+ * P17: after a validator has lost its stored votes, its new vote floor (the lowest height at which it may vote) is at
+ * least this many heights above the highest final height that the other validators report.
+ */
 const FORGOTTEN_HEIGHTS = 3;
 
 /**
@@ -64,8 +67,9 @@ export const canRecover = (n: number): boolean => n > 3;
  * recovery sets a vote floor from the heights that one validator set reports. That floor is not safe under a later set,
  * which can decide blocks without the validators that reported. The result is true in two cases:
  * - The validator has raised its vote floor, and is still two or more heights below that floor.
- * - P43: the validator lost memory before a revival, and is not yet past the revival's height. Also, a participant had
- *   voted to finalize a block at that height (`finalRound`), so that block may already have been final.
+ * - P43: a revival (the agreed restart of a stuck table) applies, and three conditions hold. The validator had lost
+ *   memory before the revival. The validator is not yet past the revival's height. A participant had voted to finalize
+ *   a block at that height (`finalRound`), so that block may already have been final.
  */
 export function isAwaitingFloor({ seat, voteFloor, current, revival }: State, table: StepContext["table"]): boolean {
   const isRevived = !!revival?.wasLost && revival.finalRound !== null && current.height <= revival.height;
@@ -128,9 +132,11 @@ export function endListening(context: StepContext): void {
 }
 
 /**
- * Raises the vote floor above every lost vote, once a quorum (q) of other validators has reported its final heights. If
- * this validator ever voted at some height, a quorum had nearly reached that height. At least one honest member of that
- * quorum is among those that reported. So no lost vote is far above the highest reported height.
+ * Raises the vote floor above every lost vote, once a quorum (q) of other validators has reported its final heights.
+ *
+ * The new floor is safe for this reason. If this validator ever voted at height h, a quorum had voted to finalize
+ * height h − 1, so each honest member of that quorum had finalized h − 2. Any two quorums share an honest validator, so
+ * one of the reported heights is at least h − 2. Adding `FORGOTTEN_HEIGHTS` therefore gives a floor above h.
  */
 function collectFinalHeight(context: StepContext, heights: ReadonlyMap<Seat, Height>): void {
   const { q } = context.table;

@@ -46,15 +46,16 @@ export function respondToStatus(context: StepContext, from: PeerId, status: Stat
   if (peer === undefined || status.height > current.height) return;
   const isLevel = status.height === current.height;
   if (mayRespond(context, from, peer, isLevel ? "level" : "behind")) respond(context, from, status);
-  // The commitment is sent even beyond the rate limit, because the proposer cannot propose without it, and it is about
-  // as short as the Status that asks for it.
+  // The round's commitment (VRF proof) is sent even if the peer has exceeded the rate limit, because the proposer
+  // cannot propose without the commitment. This response is cheap: a commitment is about as short as a Status.
   else if (isLevel && !status.seen.commitment) sendCommitment(context, from, status.round);
 }
 
 /**
  * P14: adopts the peer's `idleFrom` (the first height at which idle mode is allowed) if it is higher than this node's.
- * Real activity sets `idleFrom` to a node's height plus `heightsUntilIdle`. The peer's value is capped at that sum, for
- * whichever of the two nodes is further ahead. A lying peer can thus prevent idle mode, but can do no other harm.
+ * Real activity sets a node's `idleFrom` to that node's height plus `heightsUntilIdle`. The adopted value is therefore
+ * capped at `heightsUntilIdle` above the peer's height or this node's height, whichever is higher. A lying peer can
+ * thus prevent idle mode, but can do no other harm.
  */
 function learnIdleFrom(context: StepContext, { height, idleFrom }: Status): void {
   const { current } = context.state;
@@ -82,8 +83,9 @@ function mayRespond(context: StepContext, id: PeerId, peer: PeerState, kind: key
 
 function respond(context: StepContext, to: PeerId, status: Status): void {
   const { current, tipCertificate } = context.state;
-  // P43: if the peer's tip is from an earlier era than ours, a revival may have abandoned that block. The peer gets our
-  // finality certificate for the height of its tip, so that it can see whether the two blocks differ.
+  // P43: if the peer's tip is from an earlier era (range of rounds) than our tip, a revival has restarted the table
+  // since then, and may have abandoned the peer's tip. The peer gets our finality certificate for the height of the
+  // peer's tip, so that the peer can see whether the two blocks differ.
   if (status.tipCertificate !== null && status.tipCertificate.round < eraStart(tipCertificate?.round ?? 0))
     emit(context, { type: "serveDecision", peer: to, height: status.height - 1 });
   if (status.height < current.height) return emit(context, { type: "serveDecision", peer: to, height: status.height });
@@ -101,7 +103,8 @@ function respond(context: StepContext, to: PeerId, status: Status): void {
   // The certificates sent above will move the peer into our round, so it gets that round's proposal now. If it had to
   // ask with another Status, the rate limit might leave that Status unanswered.
   if (status.round < current.round) sendRound(context, to, current.round, NOTHING_SEEN);
-  // P5: the early commitment is sent again, because the peer may not have been connected when it was broadcast.
+  // P5: if this validator has already broadcast its commitment for the next height (`ahead`), it sends that commitment
+  // again, because the peer may not have been connected at the time of the broadcast.
   const ahead = context.state.ahead?.commitment ?? null;
   if (ahead !== null) emit(context, { type: "send", to, message: { type: "commitment", commitment: ahead } });
   sendVotes(context, to, status);

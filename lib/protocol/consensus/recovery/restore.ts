@@ -37,9 +37,9 @@ export interface Durable {
   /** False if this process started the chain. The validator then votes at once, unless `mustHearOthers` is set. */
   readonly restarted: boolean;
   /**
-   * P36: true for a validator with a key file, until its first block is final. The validator does not vote until f + 1
-   * other validators have sent a Status, however long that takes. At least one honest validator has then started the
-   * chain.
+   * P36: true if the validator's keys come from a key file, and the validator has no final block yet. The validator
+   * then does not vote until f + 1 other validators have sent a Status, however long that takes. Those f + 1 messages
+   * show that at least one honest validator has started the chain.
    */
   readonly mustHearOthers?: boolean;
   readonly revival?: Revival | undefined;

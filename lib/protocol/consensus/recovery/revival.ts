@@ -26,8 +26,8 @@ export function revivalAt({ revival }: Pick<State, "revival">, height: Height): 
 
 /**
  * The first round of the newest era that this node knows of. An era is a range of round numbers, and a revival that may
- * lose final blocks starts a new era. The node takes the latest era among its current round, the round in which a
- * revival has resumed voting, and the round that has decided its height.
+ * lose final blocks starts a new era. The newest era is that of the highest of three rounds: this node's current round,
+ * the round in which a revival has resumed voting, and the round that has decided the current height.
  */
 export function firstRoundOf(state: State): Round {
   const { height, round, decision } = state.current;
@@ -43,8 +43,9 @@ export const isGivenUp = (state: State, { height, round }: { readonly height: He
   height >= state.current.height && round < firstRoundOf(state);
 
 /**
- * True if the certificate belongs to a branch that a revival has abandoned. An attest certificate at the revival's
- * height is exempt. The revival may need it to propose again a block that was attested in the previous era.
+ * True if the certificate belongs to a branch that a revival has abandoned. The result is false for an attest
+ * certificate at the revival's height, because a proposer may need that certificate to re-propose a block that was
+ * attested in the previous era.
  */
 export const isCertificateGivenUp = (state: State, certificate: Certificate): boolean =>
   isGivenUp(state, certificate) && !(certificate.type === "attest" && certificate.height === state.revival?.height);

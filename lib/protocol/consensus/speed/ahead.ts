@@ -38,9 +38,10 @@ export function takeAhead(context: StepContext): void {
 }
 
 /**
- * True if an early commitment is still valid now that the previous block is final. A matching seed is not enough,
- * because two blocks of one round have the same seed. The block that became final may have changed the validator set,
- * so this validator may have another seat number, or no longer be the committer (P28).
+ * True if an early commitment is still valid now that the previous block is final. A matching seed does not prove that
+ * the expected block became final, because two blocks of one round have the same seed. A different block may have
+ * become final and changed the validator set. This validator may then have another seat number, or no longer be the
+ * committer (P28), so both are checked too.
  */
 const holds = ({ state, table }: StepContext, seed: Seed, { height, seat }: CheckedCommitment): boolean =>
   seed === state.tip.seed && seat === state.seat && seat === committerOf(table, height, 0);

@@ -93,9 +93,9 @@ export function judgeCollector(context: StepContext): void {
 }
 
 /**
- * Broadcasts a certificate that this validator has built from votes, if it is the round's proposer and has a
- * low-latency link (`isNear`) to any other validator. One such link is enough: the validator at its other end may have
- * low-latency links to a whole quorum. That validator then sends its votes only to the proposer, and expects the
+ * Broadcasts a certificate that this validator has built from votes, if this validator is the round's proposer and has
+ * a low-latency link (`isNear`) to any other validator. One such link is enough, because the peer at its other end may
+ * have low-latency links to a whole quorum. That peer then sends its votes only to this proposer, and expects the
  * certificate in return.
  */
 export function sendCertificate(context: StepContext, certificate: Certificate): void {

@@ -93,9 +93,11 @@ export function markAbsent(context: StepContext): void {
 }
 
 /**
- * True if this validator has marked a seat as silent at the current height. `markAbsent` marks further seats only in
- * that case. A seat with an older mark has its rounds skipped at once, often before the slowest running validator has
- * voted, so `markAbsent` would mark that slow validator each time.
+ * True if this validator has marked a seat as silent at the current height.
+ *
+ * `markAbsent`, which marks the validators that have not voted, runs only after such a new mark. If a leader's mark is
+ * from an earlier height, the leader's round is skipped at once, and often ends before the slowest running validator
+ * has voted. If `markAbsent` ran after those rounds too, it would mark that slow validator each time.
  */
 const hasNewMark = ({ bySeat, current }: State): boolean =>
   bySeat.silent.some(({ height }) => height === current.height);
@@ -108,9 +110,9 @@ const hasVoted = ({ current }: State, seat: Seat): boolean =>
 function addMark(context: StepContext, seat: Seat, round: Round): void {
   const { bySeat, current } = context.state;
   if (bySeat.silent.some((each) => each.seat === seat)) return;
-  // `returned` holds the tick at which a validator's silent mark was cleared while it was still catching up. That
-  // validator gets `LAG_TICKS_MAX` ticks to reach the tip before it can be marked again. With a new mark, the others
-  // would stop waiting for it, and it would fall behind again.
+  // `returned` holds the tick (half of `roundMs`) at which a validator's silent mark was cleared while that validator
+  // was still catching up. The validator gets `LAG_TICKS_MAX` ticks to reach the tip before it can be marked again.
+  // With a new mark, the other validators would stop waiting for it, and it would fall behind again.
   if (tickOf(context) - (bySeat.returned?.get(seat) ?? -Infinity) <= LAG_TICKS_MAX) return;
   const [height, nowMs] = [current.height, context.now.monotonicMs];
   changeBySeat(context, { silent: [...bySeat.silent, { seat, height, markedMs: nowMs, toldMs: nowMs }] });
@@ -153,11 +155,11 @@ export function unmarkSilent(context: StepContext, seat: Seat): void {
  */
 const LAG_MAX = 16;
 /**
- * A silent validator's mark is also cleared if its Status has a height that this node completed at most this many ticks
- * ago, however many heights have followed. A tick is half of `roundMs`.
+ * A silent validator's mark is also cleared if the height in its Status is recent: this node completed that height at
+ * most this many ticks ago. The number of heights since then does not matter. A tick is half of `roundMs`.
  *
- * Four ticks allow for two round trips, which is how old the height is that a validator reports after a block sync. A
- * validator whose round trip is longer than `roundMs` could not meet a deadline as a leader anyway.
+ * After a block sync, the height that a validator reports is two round trips old. Four ticks allow for two round trips
+ * of up to `roundMs` each. A validator with a longer round trip could not meet a deadline as a leader anyway.
  */
 const LAG_TICKS_MAX = 4;
 
@@ -183,9 +185,10 @@ export function notePassed(context: StepContext): void {
 }
 
 /**
- * Clears the mark of a validator whose Status shows that it follows the chain, so that the table waits for it again
- * (L20). Call for each Status of a validator that may vote. Votes alone cannot clear the mark of a distant or slow
- * validator: the others do not wait for it, so they have left the height before its votes arrive.
+ * Clears the silent mark of a validator whose Status shows that it follows the chain, so that the table waits for that
+ * validator again (invariant L20). Call for each Status of a validator that may vote. Votes alone cannot clear the mark
+ * of a distant or slow validator: the other validators do not wait for a marked validator, so they have left the height
+ * before its votes arrive.
  */
 export function noteLag(context: StepContext, seat: Seat, height: Height): void {
   const { bySeat, current } = context.state;
