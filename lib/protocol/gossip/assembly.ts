@@ -1,7 +1,7 @@
 /**
- * Assembles the blocks of the current height: header and ids come from a proposal or a peer, transactions from the pool
- * or by fetching. lib/validator/machine then checks a complete block and reports to the core (P8, P20). The assembly is
- * plain data that only these functions change.
+ * Assembles the blocks of the current height: header and ids come from a proposal or a peer, transactions from the
+ * mempool or by fetching. lib/validator/machine then validates a complete block and reports the result to the consensus
+ * core (P8, P20). The assembly is plain data that only these functions change.
  */
 import type { Header } from "@/lib/protocol/chain/header";
 import type { BlockId, TxId } from "@/lib/protocol/chain/ids";
@@ -71,7 +71,10 @@ export function begin(
   return lacking;
 }
 
-/** Adds a transaction to the blocks that wait for it. Returns those that are now complete or exceed `bytesMax`. */
+/**
+ * Adds a transaction to the blocks that wait for it. Of those blocks, returns the ones that are now complete or exceed
+ * `bytesMax`.
+ */
 export function supply(
   assembly: Assembly,
   id: TxId,

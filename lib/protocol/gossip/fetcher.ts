@@ -16,8 +16,8 @@ export interface Fetcher<Id extends string> {
   /** Per peer, when it last delivered something that was wanted, on the monotonic clock. */
   readonly deliveredAtMs: Map<PeerId, number>;
   /**
-   * For each peer, the time at which this node sent the last request that the peer has responded to. A peer responds in
-   * order, so a request that was sent before this time and has no response is lost.
+   * For each peer, the send time of the last request to which that peer has responded. A peer responds to requests in
+   * order. So if an earlier request to the same peer still has no response, that earlier request is lost.
    */
   readonly answeredMs: Map<PeerId, number>;
   /** For each peer, the recent interval between its deliveries, or between a request and its delivery. */
@@ -289,7 +289,8 @@ export function due<Id extends string>(
       stopExpecting(wanted);
     }
     if (wanted.askedAtMs !== null) rotate(wanted.holders);
-    // The known holders may be gone or lying, so in the end every peer is asked.
+    // A block needs this ID, and its known holders may be gone or lying. Once they have all been tried, add one more
+    // peer as a holder on each retry, so that in the end every peer is asked.
     if (wanted.needed && wanted.attempts >= wanted.holders.length) addOneOf(anyone, wanted.holders);
     const [holder] = wanted.holders;
     if (!wanted.needed && (holder === undefined || wanted.attempts >= ATTEMPTS_MAX)) {

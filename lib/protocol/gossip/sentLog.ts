@@ -35,8 +35,8 @@ interface Copy {
 /** The assumed speed of a link, 200 kbit/s. That is the speed of one of five links that share an uplink of 1 Mbit/s. */
 const SLOW_BYTES_PER_MS = 25;
 /**
- * If a sent transaction is estimated to arrive within this time, this node serves the peer's later requests for it. The
- * transaction arrives before the peer would request it, so a request means that the peer really lacks it.
+ * The estimated queueing time below which a sent transaction does not count as in transit. Such a transaction arrives
+ * before the peer would request it. If the peer still requests it, the peer really lacks it, so this node responds.
  */
 const QUEUED_MIN_MS = 150;
 /** The cap on the estimated queueing time. Without it, a fast link under load would seem to be hours behind. */

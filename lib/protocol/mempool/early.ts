@@ -51,9 +51,10 @@ export interface Arrival {
 }
 
 /**
- * P23: the capacity of the buffer for one peer, which equals the capacity of the mempool's lane for that peer. The two
- * together are as large as the peer's queue for its own clients (`LANE_LIMITS.own`), so that whole queue fits here. If
- * a transaction does not fit, it is dropped, and the peer announces it again.
+ * P23: the capacity of the buffer for one peer, which equals the capacity of the mempool's lane for that peer. Buffer
+ * and lane together are as large as the queue in which the peer keeps its own clients' transactions
+ * (`LANE_LIMITS.own`), so this node has room for that whole queue. If a transaction does not fit, it is dropped, and
+ * the peer announces it again.
  */
 const HELD_LIMITS = LANE_LIMITS.other;
 /**
@@ -93,8 +94,9 @@ export function mayFollow({ lanes }: Pool, from: PeerId, laneId: LaneId, { after
 }
 
 /**
- * Handles a transaction that is already final when it arrives. The transaction does not enter the lane. But if the same
- * peer has delivered its predecessor, or it has none, the transactions that wait for it may now enter.
+ * Handles a transaction that is already final when it arrives. The transaction does not enter the lane. But its held
+ * successors may now enter, provided that the transaction itself arrived in order: either it has no predecessor, or the
+ * same peer has delivered that predecessor.
  */
 export function offerFinal(pool: Pool, early: Early, from: PeerId, lane: LaneId, arrival: Arrival): void {
   if (!mayFollow(pool, from, lane, arrival)) return;
@@ -128,8 +130,9 @@ function wake(early: Early, from: PeerId, id: TxId): void {
 }
 
 /**
- * Records `id` as a gap, if a transaction that is held from this peer names it as its predecessor, and the mempool has
- * it only from other peers. See {@link takeGaps}.
+ * Records `id` as a gap, a predecessor that this node must request from the peer `from`. Two conditions must hold: a
+ * transaction in that peer's buffer waits for `id`, and the mempool has `id` only from other peers. See
+ * {@link takeGaps}.
  */
 export function noteGap(pool: Pool, early: Early, from: PeerId, id: TxId): void {
   const held = early.get(from);
@@ -237,7 +240,10 @@ function remove(held: Held, id: TxId): void {
   held.gaps.delete(arrival.after);
 }
 
-/** Moves ready transactions into the mempool as far as the lanes have room. Returns them, by peer. */
+/**
+ * Moves the held transactions that no longer wait for a predecessor into their lanes, as far as the lanes have room.
+ * Returns, by peer, those that are new to the mempool.
+ */
 export function release(pool: Pool, early: Early, laneOf: (peer: PeerId) => LaneId): Map<PeerId, Arrival[]> {
   const released = new Map<PeerId, Arrival[]>();
   for (const [peer, held] of early) {

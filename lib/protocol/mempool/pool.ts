@@ -2,8 +2,7 @@
  * P19: the mempool. Transactions wait in queues called lanes: one for local submissions, one for each validator that
  * delivers transactions, and one for each link to an observer. Each validator also has a lane for its answers, the
  * transactions that publish its decryption shares for sealed transactions (P38). A full lane rejects new transactions,
- * and accepted transactions are removed only when they are final. The pool is plain data that only these functions
- * change.
+ * and never evicts an accepted transaction to make room. The pool is plain data that only these functions change.
  *
  * Order (S16): each lane holds its transactions in the order in which its sender sent them (early.ts). A transaction
  * that several senders have delivered is therefore in each sender's lane. A proposer takes transactions from the front
@@ -58,8 +57,9 @@ export const isOfAnswers = (lane: LaneId): lane is AnswerLane => lane.startsWith
 /** How a transaction has entered a lane. */
 export interface Source {
   /**
-   * The peer that delivered the transaction. A transaction that names this one as its predecessor enters the lane only
-   * if it comes from the same peer. Null if this entry counts as a predecessor for no peer.
+   * The peer that delivered the transaction. A successor, which names this transaction as its predecessor, enters the
+   * lane only if the same peer delivers the successor too. Null if this entry lets no successor enter, whichever peer
+   * delivers it.
    */
   from: PeerId | null;
   /**
@@ -92,8 +92,8 @@ export interface Pooled extends Source {
   /** When this node first sent or announced its own transaction, on the monotonic clock. */
   forwardedAtMs?: number | undefined;
   /**
-   * True if another lane already had the transaction. Its bytes then count towards that lane's limit, and not this
-   * lane's, until the transaction leaves the pool.
+   * True if another lane already had the transaction. Until the transaction leaves the pool, its bytes count only
+   * towards the byte limit of that other lane.
    */
   readonly isCopy: boolean;
 }
@@ -254,8 +254,8 @@ export function submitToPool(pool: Pool, id: TxId, tx: Transaction): Added {
 }
 
 /**
- * Records that a submission has been stored. Returns true on the first call, unless the transaction has become final in
- * the meantime.
+ * Records that a local submission has been stored. Returns true on the first call for this transaction, unless the
+ * transaction has become final in the meantime.
  */
 export const confirm = (pool: Pool, id: TxId): boolean => pool.unwritten.delete(id);
 
@@ -293,7 +293,7 @@ export function pass(pool: Pool, lane: LaneId, id: TxId, source: Source): void {
   remember(laneIn(pool, lane).passed, id, source, PASSED_MAX);
 }
 
-/** Removes final transactions; unknown ids are ignored. */
+/** Removes transactions from every lane, for example because they are final. Unknown IDs are ignored. */
 export function removeFromPool(pool: Pool, ids: Iterable<TxId>): void {
   for (const id of ids) drop(pool, id);
 }

@@ -12,7 +12,8 @@ interface Limits {
 
 /**
  * Answers (validators' decryption shares) normally go first in a block, and could leave no room for other transactions.
- * So once in this many blocks, if answers alone would fill the block, the other transactions go first.
+ * As a safeguard, once in this many blocks the proposer checks whether answers alone would fill the block. If so, the
+ * other transactions go first.
  */
 const ANSWERS_LAST_EVERY = 4;
 
@@ -84,8 +85,8 @@ function turnsOf(pool: Pool, rotation: number): Turn[] {
 
 /**
  * Iterates over a validator's lane, and skips the transactions that are also in an observer's lane. The validator has
- * only forwarded those, and they should not delay the transactions of its own clients. A skipped transaction is still
- * yielded if a later transaction must follow it.
+ * only forwarded those, and they should not delay the transactions of its own clients. If a later transaction of the
+ * lane must stay behind a skipped transaction, the skipped transaction is yielded after all, just before the later one.
  */
 function* withoutForwarded(pool: Pool, entries: Iterable<Pooled>): Generator<Pooled, undefined> {
   const omitted = new Map<TxId, Pooled[]>();

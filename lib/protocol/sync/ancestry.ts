@@ -70,7 +70,10 @@ export function ancestorAt(ancestry: Ancestry | null, height: Height): BlockId |
   return toHex(page.ids.subarray(at, at + ID_BYTES)) as BlockId;
 }
 
-/** Why this block is not on the checkpoint's chain; undefined if it may be. */
+/**
+ * Returns a rejection if the checkpoint's chain has a different block at this height. Returns undefined if the IDs
+ * match, or if the chain's ID at this height is not known.
+ */
 export function validateAncestry(ancestry: Ancestry | null, height: Height, blockId: BlockId): Rejection | undefined {
   const known = ancestorAt(ancestry, height);
   return known === null || known === blockId

@@ -30,8 +30,8 @@ export interface Arrived {
 /** Limits on which blocks an outline may skip. */
 export interface Reach {
   /**
-   * The height of the checkpoint, or 0. No outline skips this block, because the node must compare the block's ID with
-   * the trusted ID.
+   * The height of the checkpoint (a block that the node is configured to trust), or 0 if there is none. No outline
+   * skips this block, because the node must compare the block's ID with the trusted ID.
    */
   readonly landmark: Height;
   /**
@@ -95,8 +95,8 @@ export function outlineGaps(
   const from = last + 1;
   const isLacked = lacked === from && highest > last;
   if ((highest - last <= farBehind && !isLacked) || last < wholeUntil) return null;
-  // An outline must end with a full block. Peers that lack the next block (`isLacked`) may have skipped blocks
-  // themselves, and may hold only their tip in full. In that case, request an outline that reaches their tip.
+  // An outline must end with a full block. If no peer can serve the next block (`isLacked`), the peers may have skipped
+  // blocks themselves, and may hold only their tip in full. So the requested outline must reach their tip.
   const isToTip = isLacked || highest - last <= FAR_BEHIND;
   const end = isToTip ? Math.max(highest, last + OUTLINED_MIN) : highest - NEWEST_WHOLE;
   const until = landmark > last ? Math.min(landmark, end) : end;

@@ -44,7 +44,8 @@ export interface Sync extends Reach, Coverage {
    */
   readonly empty: Map<PeerId, number>;
   /**
-   * A height whose full block no peer could serve, or 0. The blocks from this height on are requested as an outline.
+   * A height whose full block no peer could serve, or 0. The blocks from this height on are requested as an outline,
+   * which has only the transaction IDs of the blocks that it skips.
    */
   lacked: Height;
   /** The next block that this node needs, and when the node first noticed that a peer lacks it. See `noteLack`. */
@@ -193,8 +194,8 @@ export function dropPeer(sync: Sync, peer: PeerId): void {
 
 /**
  * Stops waiting for a request that may be lost, because the peer has restarted or this node was cut off. A late
- * response is still accepted. The peer is ranked last, because a faulty peer could otherwise withhold the next blocks
- * by feigning restarts.
+ * response is still accepted. The peer moves to the end of the order in which peers are asked. Otherwise a faulty peer
+ * could withhold the next blocks: it would feign a restart after each request, and be asked first again.
  */
 export function forgetRequest(sync: Sync, peer: PeerId, nowMs: number): void {
   const request = sync.requests.get(peer);
@@ -223,7 +224,8 @@ export function arrive(sync: Sync, peer: PeerId, range: Range | Outline, nowMs: 
   const all = [sync.overdue, sync.requests].filter((requests) => respondsTo(range, requests.get(peer)));
   const request = all[0]?.get(peer);
   if (request === undefined) return false;
-  // Only a complete and timely response adjusts the timeout. Otherwise a faulty peer could lengthen the timeout.
+  // Only a response that is complete and has not timed out adjusts the timeout. If other responses counted too, a
+  // faulty peer could lengthen the timeout, which all peers share.
   if (!isComplete(range, request)) putLast(sync, peer, nowMs);
   else if (all.includes(sync.requests)) {
     sync.paces.set(peer, nowMs - request.askedAtMs);
@@ -371,7 +373,8 @@ function askSecond(sync: Sync, next: Height, nowMs: number): Due | null {
   const [first, latest] = [asked[0], asked.at(-1)];
   if (first === undefined || latest === undefined) return null;
   // Base the wait on the quickest peer's response time: if even that peer is slow, this node's own link is probably the
-  // bottleneck. Each further duplicate request doubles the wait, to avoid congesting that link.
+  // bottleneck. To avoid congesting that link, the wait doubles for the third duplicate request and for each one after
+  // it.
   const usualMs = Math.max(SECOND_ASKED_MIN_MS, Math.min(timeoutMs / 2, 2 * Math.min(...paces.values())));
   const waitedMs = nowMs - latest.askedAtMs;
   if (waitedMs < doubled(usualMs, Number.POSITIVE_INFINITY, Math.max(0, asked.length - 2))) return null;
@@ -422,7 +425,10 @@ function giveUpLate(sync: Sync, nowMs: number): void {
   }
 }
 
-/** Lets a peer be asked again once its overdue response has arrived, is no longer needed, or counts as lost. */
+/**
+ * A peer whose request has timed out gets no new request while it may still be sending the response (`sending`). This
+ * function ends that pause once the response has arrived, is no longer needed, or counts as lost.
+ */
 function releaseSenders({ sending, overdue }: Sync, tipHeight: Height, nowMs: number): void {
   for (const [peer, lostAtMs] of sending) {
     const request = overdue.get(peer);

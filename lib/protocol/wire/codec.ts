@@ -163,8 +163,8 @@ const txsPart = listUpTo(TXS_PER_MESSAGE_MAX, transactionPart);
 const afterPart = listUpTo(TXS_PER_MESSAGE_MAX, predecessorPart);
 
 /**
- * The encoding of a `transactions` message. Everything after the transactions is optional, because a node of the
- * previous release omits it until that node has received the receiver's greeting (an empty `hello`).
+ * The encoding of a `transactions` message. Everything after the transactions is optional, because a sender that runs
+ * the previous release omits those fields until the receiver has sent it a greeting (an empty `hello`).
  */
 const transactionsPart: Part<TransactionsMessage> = refine<TransactionsMessage>(
   {

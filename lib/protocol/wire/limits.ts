@@ -61,7 +61,8 @@ export const OWN_PUSHED_TX_BYTES_MAX = 16 * KIB;
 
 /**
  * The wire level: a number that tells a peer which of the newer messages a node can decode. Every node announces its
- * level on every link, but only nodes of the previous release read it. Until a peer has announced this level, such a
- * node sends the peer neither its `standing` message nor the blocks of a table whose parameters have changed.
+ * level on every link, but only nodes of the previous release read it. Such an older node withholds two things from a
+ * peer until the peer has announced this level: the `standing` message, and the blocks of a table whose parameters have
+ * changed.
  */
 export const WIRE_LEVEL = 2;

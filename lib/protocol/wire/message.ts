@@ -48,7 +48,10 @@ export interface Level {
   readonly level: number;
 }
 
-/** The previous release sends this message to a peer whose `level` it has not yet received. The receiver ignores it. */
+/**
+ * Tells a peer to upgrade its release. A node of the previous release sends this notice to any peer whose `level`
+ * message has not arrived yet. This release ignores the notice.
+ */
 export interface UpgradeNotice {
   readonly type: "upgrade";
 }
@@ -156,8 +159,8 @@ export interface Anchor {
 
 export interface AnchorStart {
   /**
-   * The sender's newest final block. At least `dedupWindow` transactions have become final after `block`, up to this
-   * block.
+   * The sender's newest final block. The blocks after `block`, up to and including `head`, hold at least `dedupWindow`
+   * transactions.
    */
   readonly head: CertifiedHeader;
   readonly block: RangeBlock;

@@ -39,7 +39,7 @@ export interface Tables {
   slot(slot: Slot): SlotMessage | "damaged" | undefined;
 
   fillSlot(message: SlotMessage): void;
-  /** Raises the vote floor and deletes the slots below it. */
+  /** Raises the vote floor, the lowest height at which this validator may sign, and deletes the vote slots below it. */
   raiseFloor(voteFloor: Height): void;
   lowerFloor(voteFloor: Height): void;
   markRevival(revival: Revival): void;
@@ -52,8 +52,8 @@ export interface Tables {
   keepCertificate(certificate: Certificate): void;
   keepCandidate(candidate: Candidate): void;
   /**
-   * Makes the block the tip and removes its transactions from the pool. If the block's body was stored with a
-   * candidate, that body is kept.
+   * Makes the block the tip and removes its transactions from the pool. If the block is already stored as a candidate
+   * (a proposed block that a vote depends on), the candidate's body is kept.
    */
   append(block: FinalBlock): void;
   /**
@@ -69,7 +69,10 @@ export interface Tables {
   restart(kept: Kept, part: LogPart): void;
   /** See `WriteBatch.pruneBefore`. */
   pruneBefore(height: Height): void;
-  /** Drops the candidates and certificates up to this height, and the bodies of candidates that were not finalized. */
+  /**
+   * Drops the certificates and the candidates (proposed blocks) up to this height. A candidate's body is dropped too,
+   * unless that block became final.
+   */
   forgetThrough(height: Height): void;
   keepSet(set: ValidatorSet): void;
   putTile(tile: TileWrite): void;
@@ -129,8 +132,8 @@ export function applyBatch(tables: Tables, batch: WriteBatch): WriteResult {
  * P43: stores the revival, which is the plan to restart a stuck table. Once the revival allows voting to resume
  * (`isOpen`), the vote floor is lowered to the revival's height.
  *
- * If the tip has already reached that height, the floor stays. A block since then may have raised the floor on purpose,
- * for example because this validator gave up its seat (P32).
+ * If the tip has already reached the revival's height, the floor is not lowered. A block at or above that height may
+ * have raised the floor on purpose, for example because this validator gave up its seat (P32).
  */
 function revive(tables: Tables, revival: Revival): void {
   tables.markRevival(revival);
@@ -147,8 +150,8 @@ const anchorOf = ({ header }: FinalBlock, skipped: LogPart = NO_IDS): Kept => ({
 });
 
 /**
- * P16: fills the slot if it is empty, and returns the message that the slot holds. Returns null below the vote floor,
- * where no vote may be sent.
+ * P16: fills the slot if it is empty, and returns the message that the slot holds. Returns null if the message's height
+ * is below the vote floor, the lowest height at which this validator may still vote.
  */
 function getOrPut(tables: Tables, message: SlotMessage): SlotMessage | null {
   if (message.height < tables.voteFloor) return null;

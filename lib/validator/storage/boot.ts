@@ -137,8 +137,8 @@ async function readAll<T>(reader: Reader, table: TableName, record: Codec<T>): P
 }
 
 /**
- * Reads the candidates of undecided heights. A candidate without a readable body counts as damaged, because a vote may
- * depend on both the candidate and its body.
+ * Reads the candidates (proposed blocks) of undecided heights. A candidate without a readable body counts as damaged,
+ * because a vote may depend on both the candidate and its body.
  */
 async function readCandidates(reader: Reader, decided: Height): Promise<Read<Candidate>> {
   const records = await readAll(reader, "candidates", candidateRecord);
@@ -178,8 +178,8 @@ async function readAnchorMarks(reader: Reader, kept: BootImage["kept"]) {
 }
 
 /**
- * Reads the operator's requests. A damaged record is dropped. The operator can notice the loss, because the requests no
- * longer appear in the list of requests.
+ * Reads the operator's stored requests, such as a vouch for a newcomer. A damaged record is dropped. The operator can
+ * notice the loss, because the dropped requests are no longer listed.
  */
 async function readRequests(reader: Reader): Promise<StoredRequests | null> {
   const requests = open("marks", "requests", requestsRecord, await reader.get("marks", "requests"));

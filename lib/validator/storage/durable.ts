@@ -91,7 +91,7 @@ export async function openDurableStore(
     tile: (tier, column) => rebuilt(() => readTile(engine, tier, column)),
     kept: () => rebuilt(() => engine.read(["marks"], readKept)),
     prune(height) {
-      // Bodies above the tip are never pruned, because they belong to candidates that votes depend on.
+      // Bodies above the tip are never pruned, because they belong to proposed blocks that stored votes depend on.
       const until = Math.min(height, (memory.tip?.header.height ?? 0) + 1);
       const prune: Change = { type: "remove", table: "bodies", range: below(until) };
       return engine.write(["bodies"], "strict", async () => ({ changes: [prune], value: undefined }));
@@ -222,8 +222,8 @@ async function lookUpSubmitted(memory: Memory, batches: readonly WriteBatch[]): 
 }
 
 /**
- * Indexes these records of IDs again after they were rewritten. The rewrite may have corrected the block heights of the
- * IDs, and the index may still have the old heights in memory.
+ * Adds rewritten records of transaction IDs to the ID index again. The rewrite may have corrected the block heights of
+ * the IDs, and the index may still have the old heights in memory.
  */
 function indexAgain(index: IdIndex, records: readonly Placed[]): void {
   for (const { first, record } of records) index.add(first, { filled: record.filled, ids: unpackIds(record.ids) });
@@ -244,8 +244,8 @@ async function openPoolIndex(engine: Engine): Promise<PoolIndex> {
 }
 
 /**
- * Tries to correct a damaged pool record. If that fails, the record is dropped like an empty one, because no vote
- * depends on the pool. The boot image reports the loss.
+ * Tries to correct a damaged pool record. If the correction fails, the record is treated as empty and later deleted.
+ * That is safe, because no vote depends on the pool. The boot image reports the loss.
  */
 async function rebuiltPool(engine: Engine, key: string): Promise<readonly PoolEntry[] | undefined> {
   const read = () =>

@@ -3,8 +3,8 @@
  * misread or wrongly ignore. To add such a kind of record, raise {@link STORE_FORMAT}, and write {@link needsFormat} in
  * the same database transaction as the record.
  *
- * The version is written only together with such a record, and not when a store is opened. So a store also opens on a
- * full disk. extras/headless/seats/sqliteEngine.ts copies the version to SQLite's `user_version`.
+ * The version is written only together with such a record. Opening a store writes no version, so that a store can be
+ * opened even on a full disk. extras/headless/seats/sqliteEngine.ts copies the version to SQLite's `user_version`.
  */
 import type { Change, Put, Reader } from "./engine";
 import { numberKey, numberOf, within } from "./keys";

@@ -133,7 +133,10 @@ interface Index extends Runs {
   tail: Map<TxId, Placed>;
   /** The size of the log. */
   end: number;
-  /** Until the first load, the tail has only the blocks that were added since the store was opened. */
+  /**
+   * False until the index is first loaded from disk. Until then, `tail` has only the IDs that were added since the
+   * store was opened.
+   */
   isLoaded: boolean;
 }
 
@@ -227,8 +230,8 @@ async function grow(index: Index): Promise<void> {
 }
 
 /**
- * Returns the last four runs if they should be merged now. They must have the same level, and must line up with the
- * boundaries of a run of the next level.
+ * Returns the last four runs if they should be merged now. They must have the same level (size), and together they must
+ * cover exactly the log positions of one run of the next level.
  *
  * A store that prunes also limits the merged run to a quarter of the log that it still stores. Pruning can only drop a
  * whole run, so a large run would hold on to the entries of many pruned IDs.
@@ -270,7 +273,10 @@ async function loadTail(index: Index, from: number): Promise<number | undefined>
   return entries.length < BLOCKS_AT_ONCE ? undefined : end;
 }
 
-/** Ignores storage errors, which are harmless because the IDs are still in memory. Any other error is a bug. */
+/**
+ * Ignores a storage error of the index's background work. Such an error is harmless, because IDs that could not be
+ * written are still in memory. Any other error is a bug, and is rethrown.
+ */
 function ignoreError(error: unknown): void {
   if (!(error instanceof StorageError)) throw error;
 }

@@ -101,7 +101,8 @@ export function dropRunsBelow(engine: Engine, shape: Shape, logIndex: number): P
 }
 
 /**
- * Deletes a run after a look-up could not read this bucket. Reads the bucket again first, and keeps the run if it can.
+ * Deletes a run after a look-up could not read this bucket of the run. The bucket is first read once more, and if that
+ * read succeeds, the run is kept.
  */
 export const dropRun = (engine: Engine, run: RunId, bucket: number): Promise<void> =>
   engine.write(["runs", "buckets"], "relaxed", async (reader) => {

@@ -6,7 +6,10 @@ import { keptFrom } from "./kept";
 import { numberKey, numberOf, SETS, within } from "./keys";
 import { blockRecord, keptRecord, open, openWhole } from "./records";
 
-/** Reads where the history begins. A store that has pruned nothing has no `kept` mark. */
+/**
+ * Reads the height and log position at which the stored history begins. A store that has pruned nothing has no `kept`
+ * record, and its history begins at the first block.
+ */
 export const readKept = async (reader: Reader): Promise<Kept> =>
   openWhole("marks", "kept", keptRecord, await reader.get("marks", "kept")) ?? ALL_KEPT;
 

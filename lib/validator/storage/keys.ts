@@ -13,7 +13,7 @@ export interface KeyRange {
   readonly until: string;
 }
 
-/** The range of all keys. No key begins with a character above "~". */
+/** The range of all keys. Every key begins with a character below "~". */
 export const EVERYTHING: KeyRange = { from: "", until: "~" };
 
 /** 14 hexadecimal digits hold every safe integer. */

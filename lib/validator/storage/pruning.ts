@@ -81,8 +81,8 @@ async function nextKept(reader: Reader, before: Kept, height: Height): Promise<K
   let kept: Kept | null = null;
   for (const { key, value } of entries) {
     const block = open("blocks", key, blockRecord, value);
-    // The history cannot begin at a damaged block, whose header is unreadable. Move on, so that the damaged block is
-    // pruned once the history begins at a later block.
+    // Skip a damaged block. The stored history cannot begin there, because the block's log position is in its
+    // unreadable header. The damaged block is pruned once the history begins at a later block.
     if (typeof block !== "object") continue;
     const next = keptFrom(block.header);
     if (next.height > height) break;

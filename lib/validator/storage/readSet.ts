@@ -37,7 +37,10 @@ export interface ReadSet {
   readonly candidates: readonly string[];
   readonly tipHeight: Height;
   readonly missing: Span | null;
-  /** The stored blocks that change the validator set. They are read only if a batch adopts an anchor. */
+  /**
+   * The stored blocks that change the validator set. They are read only if a batch adopts an anchor, a recent final
+   * block at which the stored history restarts.
+   */
   readonly setChanges: readonly SetChange[];
   /**
    * The changes that repair the records `promised` and `revival` if they are damaged (see `readMends`). Empty unless a
@@ -73,7 +76,7 @@ export async function readPromise(reader: Reader): Promise<number | "damaged"> {
 
 /**
  * Reads the network ID of the genesis that this validator acknowledged in its latest attempt at founding the table.
- * Returns null if the ID is unknown. The validator then acknowledges no further genesis in that attempt.
+ * Returns null if the ID is unknown, in which case the validator acknowledges no further genesis in that attempt.
  */
 export async function readPromisedNetwork(reader: Reader): Promise<PromisedNetwork | null> {
   const key = "promisedNetwork";

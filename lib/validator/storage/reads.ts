@@ -1,4 +1,4 @@
-/** Reads of final blocks, and of the log's tiles. */
+/** Reads of final blocks, and of tiles, which are the stored pieces of the log's Merkle tree. */
 import { present } from "@/lib/base/assert";
 import type { Bytes } from "@/lib/base/bytes";
 import type { Header } from "@/lib/protocol/chain/header";

@@ -1,7 +1,7 @@
 /**
- * Rebuilds damaged records that are derived from other records: a block's IDs from its body, and the log's tiles from
- * the IDs or from the tiles below. A validator cannot vote without these records, so it rebuilds them itself instead of
- * waiting for a peer.
+ * Rebuilds damaged records that are derived from other records: a block's transaction IDs from its body, and a tile (a
+ * stored piece of the log's Merkle tree) from the IDs or from the tiles below it. A validator cannot vote without these
+ * records, so it rebuilds them itself instead of waiting for a peer.
  */
 import { present } from "@/lib/base/assert";
 import { type Bytes, fromHex } from "@/lib/base/bytes";
@@ -77,8 +77,8 @@ const derived = (reader: Reader, table: TableName, key: string): Promise<Put | u
  * validator set, so the oldest stored block may lie before that point. The history is therefore taken to begin at the
  * first stored block that does not change the set, or at the tip if all do.
  *
- * If the history really began with a set change, the new record points a little too high. That is harmless, because
- * such a block is never pruned.
+ * If the history really began with a set change, the new record points a little too high. That is harmless, because a
+ * block that changes the set is never pruned, and so stays in the store anyway.
  */
 async function keptAnew(reader: Reader): Promise<Put | undefined> {
   const changes = new Set((await readSetChanges(reader)).map(({ height }) => height));

@@ -42,8 +42,8 @@ import { StorageError } from "./store";
 const BLOCK_TXS_MAX = PARAMS.maxBlockTxs.max;
 
 /**
- * Maximum number of submissions in one pool record. One write holds the submissions of up to about
- * 20 ms (P19).
+ * Maximum number of submissions in one pool record. A record holds submissions from one write, and a node collects
+ * submissions for up to about 20 ms between two writes (P19).
  */
 export const POOL_CHUNK_MAX = 4_096;
 
@@ -168,8 +168,9 @@ export function open<T>(
 }
 
 /**
- * Like {@link open}, but throws if the record is damaged. Use it where the caller cannot go on without the record:
- * either no vote depends on the record and only this read fails, or the store must refuse to open.
+ * Like {@link open}, but throws if the record is damaged. Use it where the caller cannot go on without the record.
+ * There are two such cases. If no vote depends on the record, only this one read fails. If the validator must not run
+ * without the record, the error keeps the store from opening.
  * @throws StorageError `failed`
  */
 export function openWhole<T>(

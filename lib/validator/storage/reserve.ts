@@ -83,7 +83,9 @@ export function createReserve(engine: Engine, pauseMs = PAUSE_MS): Reserve {
       await change({ type: "remove", table: "marks", range: within(side) });
       throw error;
     }
-    // After two interrupted attempts, both sides have old keys. The new pieces have overwritten those of their side.
+    // Delete the old reserve. A reserve is written under one of two key prefixes, `reserve/a` or `reserve/b`. After two
+    // interrupted attempts, `old` has keys under both. Keep the keys under `side`, because the new pieces have
+    // overwritten those records.
     const replaced = old.filter((key) => !key.startsWith(side));
     await change(...replaced.map((key): Change => ({ type: "remove", table: "marks", range: only(key) })));
   }

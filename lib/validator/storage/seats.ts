@@ -1,7 +1,7 @@
 /**
  * The seats that are stored in this browser. Each seat has its own database, named after the schema, the room and the
- * signing key. Its database tables, key and marks are created in one transaction (P17). A new schema gives a new name,
- * so no database is upgraded while a tab uses it.
+ * signing key. Its database tables, key and initial metadata records are created in one transaction (P17). A new schema
+ * gives a new name, so no database is upgraded while a tab uses it.
  */
 
 import { deleteDB, type IDBPDatabase } from "idb";
@@ -131,7 +131,7 @@ export async function deleteSeat(name: string): Promise<void> {
 const TIMEOUT_MS = 2_000;
 
 /**
- * P17: creates the database tables, the identity and the marks atomically.
+ * P17: creates the database tables, the identity and the initial metadata records (marks) atomically.
  * @param onRefused called with the cause if a write fails, because the open request only reports that it was aborted
  */
 function fill(

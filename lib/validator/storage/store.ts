@@ -8,8 +8,9 @@
  * the slot returns the first message.
  *
  * Reads see all earlier writes of the same store object. If a second store object writes to the same data, the first
- * store sees changes to the slots, the vote floor and the promised attempt at once. It sees all other changes only
- * after it is reopened.
+ * store sees three kinds of change immediately: to the slots, to the vote floor (the lowest height at which the
+ * validator may sign), and to the promised attempt (the latest attempt at a genesis that the validator has
+ * acknowledged). The first store sees all other changes only after it is reopened.
  */
 import type { Bytes } from "@/lib/base/bytes";
 import type { Header } from "@/lib/protocol/chain/header";
@@ -64,8 +65,8 @@ export interface Store {
    */
   headers(span: Span): Promise<readonly Header[]>;
   /**
-   * Returns the height and log position of each ID's newest occurrence in the kept log, in the order of `ids`. A
-   * position may be older than the deduplication window, so the caller compares it with `windowStart`.
+   * Returns the height and log position of each ID's newest occurrence in the unpruned part of the log, in the order of
+   * `ids`. A position may be older than the deduplication window, so the caller compares it with `windowStart`.
    */
   find(ids: readonly TxId[]): Promise<readonly (TxPlace | null)[]>;
   /** Returns the last stored block in this span of heights whose `header.logSize` is at most `logSizeMax`. */

@@ -20,8 +20,8 @@ export interface SeatSurvey extends Pick<Identity, "purpose" | "createdAtMs"> {
   /** The table's name and network ID, or null until the store has the genesis. */
   readonly table: { readonly name: string; readonly networkId: string } | null;
   /**
-   * The rights that the key has. They cannot be derived from `purpose`, because a tab creates a key before it knows
-   * whether a seat is free.
+   * The rights that the key has. They cannot be derived from `purpose`, because a tab creates the key, and fixes its
+   * `purpose`, before the tab knows whether a seat is free.
    * - `seat`: the key has or had a seat, or the store cannot rule that out.
    * - `lobby`: the key has acknowledged no genesis, so it has no seat at a table that has started (P25).
    * - `access`: the table lists the key as a reader or submitter (P42).

@@ -31,8 +31,9 @@ export interface Known {
 /**
  * Commits the batches on the fast path, or returns null if they need the full commit (durable.ts).
  *
- * Another tab may have raised the vote floor above one of the votes. This function finds that out only after it has
- * stored the vote, and then returns null. The full commit refuses the vote, so the vote is never sent.
+ * Another tab may have raised the vote floor (the lowest height at which the validator may sign) above the height of
+ * one of the votes. This function sees the new floor only after it has stored the vote, and then returns null. The
+ * caller falls back to the full commit, which refuses the vote, so the vote is never sent.
  */
 export async function commitVotes(
   engine: Engine,

@@ -142,7 +142,7 @@ function tablesOf(writes: OpenWriteSet, reads: ReadSet, tip: TipMark | null): Ta
       // Put the repairs of damaged records before all other changes. Otherwise a repair could overwrite a value that an
       // earlier batch of this database transaction has written to the same record.
       if (forgot) changes.unshift(...reads.mends);
-      // Only the presence of the mark matters, so clearing it means deleting it.
+      // The flag `forgot` counts as set whenever its record exists, so the record is deleted to clear the flag.
       changes.push(forgot ? put("marks", "forgot", flagRecord, true) : remove("marks", only("forgot")));
     },
     promise(attempt, network) {
@@ -203,7 +203,7 @@ function append(writes: OpenWriteSet, block: FinalBlock): void {
   const { height, logSize } = header;
   changes.push(put("blocks", numberKey(height), blockRecord, { blockId, header, certificate, certified }));
   if (txIds.length > 0) log(writes, logSize - txIds.length, { filled: [{ height, count: txIds.length }], ids: txIds });
-  // If the block was a candidate, its body is already durable under the same key.
+  // If the block was stored while it was only proposed (as a candidate), its body is already stored under the same key.
   const durable = candidates.has(blockKey(height, blockId));
   if (!durable && body !== null && body.length > 0) changes.push(...putBody(height, blockId, body));
   for (const key of candidates)

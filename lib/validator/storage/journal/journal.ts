@@ -66,7 +66,8 @@ export interface Journal {
   append(changes: readonly Change[]): void;
   /**
    * Switches to the other file, so that the next records overwrite it from its beginning. The database must already
-   * have every record in that file. It does if it has caught up with the journal at least once since the last `turn`.
+   * have every record in that other file. This holds if the database has caught up with the journal at least once since
+   * the last `turn`.
    */
   turn(): void;
   /** The number of bytes appended since the last `turn`. */

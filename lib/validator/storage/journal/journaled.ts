@@ -53,8 +53,9 @@ interface State {
   /** The database's record of the journal's state (mark.ts), as currently stored. */
   mark: JournalMark;
   /**
-   * True if the journal may take changes that the database lacks. The database must first have recorded this, as
-   * `mark.ahead`. Unlike `mark.ahead`, this field becomes false as soon as the write that clears `ahead` is queued.
+   * True if new changes may be appended to the journal, which puts the journal ahead of the database. It becomes true
+   * only after `mark.ahead` is stored in the database. It becomes false earlier than `mark.ahead` does: as soon as the
+   * write that clears `mark.ahead` is queued.
    */
   isAhead: boolean;
   /** A cache of the database's records that votes depend on. It excludes the changes that are only in the journal. */
@@ -173,8 +174,8 @@ const goAhead = (state: State): Promise<void> =>
   });
 
 /**
- * Moves all pending changes from the journal to the database. If there are none, records in the database that the
- * journal is no longer ahead of it.
+ * Moves all pending changes from the journal to the database. If no change is pending, clears `mark.ahead` in the
+ * database instead, to record that the database has everything that the journal holds.
  */
 async function settleOrRest(state: State): Promise<void> {
   if (!state.fresh.isEmpty() || state.moving !== null || !state.isAhead) return settle(state);

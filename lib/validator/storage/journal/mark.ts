@@ -53,7 +53,8 @@ export async function readTold(reader: Reader): Promise<Told> {
 
 /**
  * True if the database is still in the state that `mark` describes. A validator that runs without the journal does not
- * update `mark`. It is detected here if it has appended a block, or has cleared the flag `forgot` to resume voting.
+ * update `mark`. This check detects such a validator if the validator has appended a block, or has cleared the flag
+ * `forgot` to resume voting.
  */
 export const isUntouched = ({ forgot, tip }: Told, mark: JournalMark): boolean =>
   forgot === isSaidForgotten(mark) && tip === mark.tip;
